@@ -1,8 +1,8 @@
 // @ts-check
 /** `npm run bench -- NAME [flags]`: runs the benchmark `bench/NAME.mjs`. */
-import { runNamed } from "./lib/run-named.mjs";
+import { runNamedScript } from "./lib/run-named.mjs";
 
-await runNamed("bench", {
+await runNamedScript("bench", {
   store: "the store beside etcd",
   client: "our client beside the npm package etcd3, on the same store",
   growth: "whether a store grows during an hour of overwrites",

@@ -1,8 +1,8 @@
 // @ts-check
 /** `npm run verify -- NAME [flags]`: runs the long check `verify/NAME.mjs`. */
-import { runNamed } from "./lib/run-named.mjs";
+import { runNamedScript } from "./lib/run-named.mjs";
 
-await runNamed("verify", {
+await runNamedScript("verify", {
   simulate: "the store in virtual time, with faults",
   "simulate-group": "Raft's core in groups whose members change",
   "simulate-rollout": "the control plane in virtual time, with each kind of workload",

@@ -26,7 +26,7 @@ it("each relative link leads to a file, and to a heading if it names one", () =>
   expect(broken).toEqual([]);
 });
 
-it("each path below packages/, scripts/ or test/ exists", () => {
+it("each path under packages/, scripts/ or test/ that the docs mention exists", () => {
   const missing = pages.flatMap((page) =>
     (proseOf(page).match(/(?<=`)(?:packages|scripts|test)\/[\w./-]+(?=`)/g) ?? [])
       .filter((path) => !existsSync(join(root, path)))

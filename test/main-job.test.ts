@@ -7,7 +7,7 @@ import { connectCluster, connectStore, type StoreClient } from "@sagong/orchestr
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { LocalCluster } from "./support/local-cluster.js";
 import { run } from "./support/tools.js";
-import { until } from "./support/until.js";
+import { retryUntil } from "./support/until.js";
 
 const LIMIT_MS = 120_000;
 const PORT_OFFSETS = [3_300, 4_300, 5_300, 6_300, 7_300, 8_300];
@@ -26,7 +26,7 @@ describe("sagong start", { timeout: 2 * LIMIT_MS }, () => {
       await Promise.all([client, ...members].map((one) => one.close()));
     });
     const expectRollout = (version: string): Promise<void> =>
-      until(`all pods run ${version}`, LIMIT_MS, async () => {
+      retryUntil(`all pods run ${version}`, LIMIT_MS, async () => {
         const pods = await client.pods.list();
         const logs = await Promise.all(
           pods.map(({ metadata }) => client.logs(`pod/${metadata.name}`)),
@@ -50,10 +50,10 @@ describe("sagong start", { timeout: 2 * LIMIT_MS }, () => {
     process.kill(await memberPid(leader.index), "SIGKILL");
 
     const survivor = members[(leader.index + 1) % members.length];
-    await until("a put is acknowledged", LIMIT_MS, async () => survivor?.put("after", "too"));
+    await retryUntil("a put is acknowledged", LIMIT_MS, async () => survivor?.put("after", "too"));
     await expectRollout("v2");
     // The killed member is restarted, and catches up.
-    await until("all members have both keys", LIMIT_MS, async () => {
+    await retryUntil("all members have both keys", LIMIT_MS, async () => {
       for (const member of members) {
         expect([await member.get("before"), await member.get("after")]).toEqual([
           "acknowledged",
@@ -71,7 +71,7 @@ describe("sagong start", { timeout: 2 * LIMIT_MS }, () => {
 
 async function startOnFreePorts(): Promise<void> {
   for (const offset of PORT_OFFSETS) {
-    cluster.moveTo(offset);
+    cluster.setPortOffset(offset);
     try {
       return await cluster.start();
     } catch (error) {
@@ -97,7 +97,7 @@ function deploymentOf(version: string): string {
 }
 
 function findLeader(members: readonly StoreClient[]): Promise<{ index: number; term: number }> {
-  return until("the three members have one leader", LIMIT_MS, async () => {
+  return retryUntil("the three members have one leader", LIMIT_MS, async () => {
     const statuses = await Promise.all(members.map((member) => member.admin.status()));
     expect(statuses.filter(({ isLeader }) => isLeader)).toHaveLength(1);
     const index = statuses.findIndex(({ isLeader }) => isLeader);

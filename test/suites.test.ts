@@ -12,7 +12,7 @@ import { repositoryRoot } from "./support/repository-root.js";
 const NEEDS = new RegExp(
   [
     String.raw`getuid\?\.\(\) [!=]== 0`,
-    String.raw`\b(?:canMakeNetworks|canMount|canOwnFiles|mayMount|hasTerminals|hasDirectDisk)\(`,
+    String.raw`\b(?:canCreateNetworkNamespaces|canMount|canOverrideFiles|mayMount|supportsTerminals|supportsDirectIo)\(`,
     String.raw`\b(?:findTool|findModule|findRelease|missingFor\w+)\(`,
     "command -[v] ",
     "skipped: need[s]",

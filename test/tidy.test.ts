@@ -8,7 +8,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SAGONG_VERSION } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { folderRings } from "./support/folder-rings.js";
+import { findFolderCycles } from "./support/folder-rings.js";
 import { findMissingReferences } from "./support/missing-references.js";
 import { PACKAGE_IMPORTS } from "./support/package-imports.js";
 
@@ -137,7 +137,7 @@ const UNCLEAR_START =
 const UNCLEAR_DOC_START = /\/\*\*\s+(?:\* )?((?:where|how|when|why)\b.*)/gi;
 
 describe("tidy", () => {
-  it("clock, random numbers and the process are parameters", () => {
+  it("only platform files use the clock, random numbers or the process directly", () => {
     const faults: string[] = [];
     for (const path of sources) {
       if (PLATFORM_FILES.some((allowed) => allowed.path.test(path))) continue;
@@ -169,7 +169,7 @@ describe("tidy", () => {
     ]);
   });
 
-  it("index.ts is the public surface: named re-exports only", () => {
+  it("index.ts contains only named re-exports", () => {
     const faults = sources
       .filter((path) => path.endsWith("/index.ts"))
       .filter((path) => {
@@ -216,7 +216,7 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("packages reach each other only through their exports, in one direction", () => {
+  it("packages import each other only through their exports, and without cycles", () => {
     const faults: string[] = [];
     for (const path of sources) {
       const own = path.split("/")[1] ?? "";
@@ -259,14 +259,14 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("sibling folders do not import each other in a ring", () => {
+  it("sibling folders have no import cycles", () => {
     const ring: Record<string, string> = {
       "src/a/deep/one.ts": 'import { b } from "../../b/two.js";',
       "src/b/two.ts": 'const { a } = await import("../a/deep/one.js");',
     };
-    expect(folderRings(Object.keys(ring), (path) => ring[path] ?? "")).toHaveLength(2);
+    expect(findFolderCycles(Object.keys(ring), (path) => ring[path] ?? "")).toHaveLength(2);
     const product = sources.filter((path) => !path.includes("/testing/"));
-    expect(folderRings(product, read)).toEqual([]);
+    expect(findFolderCycles(product, read)).toEqual([]);
   });
 
   it("projects reference the projects from which they import", () => {
@@ -302,7 +302,7 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("no marks of unfinished work", () => {
+  it("no file contains markers of unfinished work", () => {
     const mark = new RegExp(
       ["TO" + "DO", "FIX" + "ME", "X" + "XX"].map((m) => `\\b${m}\\b`).join("|"),
     );
@@ -339,7 +339,7 @@ describe("tidy", () => {
     expect(names.filter((name) => !known.includes(`\`${name}\``))).toEqual([]);
   });
 
-  it("the package sagong installs the library versions that its workspaces were built with", () => {
+  it("the sagong package depends on the same library versions that its workspaces were built with", () => {
     const {
       dependencies,
       peerDependencies,

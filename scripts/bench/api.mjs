@@ -48,13 +48,13 @@ if (flags.json !== undefined && flags["kube-apiserver"] === undefined) {
 }
 if (!flags["no-build"]) prepare();
 if (flags["kube-apiserver"] !== undefined) {
-  const { besideKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
+  const { compareWithKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
   const { "kube-apiserver": binary, "warm-up": warmUp, etcd, rounds, pods, json } = flags;
-  await besideKubeApiServer({ binary, etcd, rounds, pods, warmUp, json });
+  await compareWithKubeApiServer({ binary, etcd, rounds, pods, warmUp, json });
   process.exit(0);
 }
 // Imported after the build, which creates these modules.
-const { BenchedServer } = await import("./api/api-server.mjs");
+const { BenchmarkServer } = await import("./api/api-server.mjs");
 const { ApiClient } = await import("./api/api-client.mjs");
 const loads = await import("./api/api-loads.mjs");
 const { measureWatchedRequests } = await import("./api/watched-requests.mjs");
@@ -70,7 +70,7 @@ const WARM_UP_GETS = 10_000;
 const chosen = new Set(flags.only.split(","));
 const { pods, seconds, objects } = flags;
 const folder = mkdtempSync(`${tmpdir()}/sagong-bench-api-`);
-const server = await BenchedServer.start({
+const server = await BenchmarkServer.start({
   folder,
   profile: flags.profile,
   checkout: flags.before,
@@ -79,52 +79,52 @@ const server = await BenchedServer.start({
 const clients = [];
 // Remove all processes and the folder, however the program ends.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"]))
-  process.once(signal, leave);
+  process.once(signal, cleanUpAndExit);
 process.once("uncaughtException", (error) => {
   console.error(error);
-  leave();
+  cleanUpAndExit();
 });
 try {
   const client = await connectClient();
   const bench = { server, client };
   await new Promise((resolve) => setTimeout(resolve, IDLE_MS));
-  if (chosen.has("idle")) memory("API server idle", "120 MB");
+  if (chosen.has("idle")) printMemory("API server idle", "120 MB");
   const hasPods = ["create", "get", "list"].some((load) => chosen.has(load));
   if (hasPods) {
     // The warm-up uses another namespace, so that its pods do not appear in the measured lists.
     const warm = { namespace: "kube-public", count: flags["warm-up"] };
     if (warm.count > 0) await loads.measureCreates(bench, warm);
     const row = await loads.measureCreates(bench, { namespace: "default", count: pods });
-    if (chosen.has("create")) show(row);
+    if (chosen.has("create")) printRow(row);
   }
   if (chosen.has("guard")) {
     const load = { count: Math.min(pods, 1_500), rounds: 5 };
-    for (const row of await measureGuardedCreates(bench, load)) show(row);
+    for (const row of await measureGuardedCreates(bench, load)) printRow(row);
   }
   if (chosen.has("watched")) {
     const load = { count: Math.min(pods, 500), rounds: 40 };
-    for (const row of await measureWatchedRequests({ ...bench, folder }, load)) show(row);
+    for (const row of await measureWatchedRequests({ ...bench, folder }, load)) printRow(row);
   }
   if (chosen.has("get")) {
     await loads.measureGets(bench, { pods, count: WARM_UP_GETS });
-    show(await loads.measureGets(bench, { pods, count: 20_000 }));
+    printRow(await loads.measureGets(bench, { pods, count: 20_000 }));
   }
   if (chosen.has("list"))
-    for (const row of await loads.measureLists(bench, { pods, count: 7 })) show(row);
-  if (hasPods) memory(`API server with ${pods + flags["warm-up"]} pods`, "");
+    for (const row of await loads.measureLists(bench, { pods, count: 7 })) printRow(row);
+  if (hasPods) printMemory(`API server with ${pods + flags["warm-up"]} pods`, "");
   if (chosen.has("watch")) {
     const load = { watchers: 100, perSecond: 1_000, seconds };
     await loads.measureWatches(bench, load);
-    show(await loads.measureWatches(bench, load));
+    printRow(await loads.measureWatches(bench, load));
   }
   if (chosen.has("small")) {
-    await loads.fill(bench, objects);
+    await loads.seedStore(bench, objects);
     await server.stopApi();
     await server.startApi();
     const fresh = { server, client: await connectClient() };
     await loads.measureSmallObjects(fresh, { objects, count: WARM_UP_GETS });
-    show(await loads.measureSmallObjects(fresh, { objects, count: 20_000 }));
-    memory(`API server with ${objects} small objects`, "");
+    printRow(await loads.measureSmallObjects(fresh, { objects, count: 20_000 }));
+    printMemory(`API server with ${objects} small objects`, "");
   }
 } finally {
   await cleanUp();
@@ -137,7 +137,7 @@ async function connectClient() {
 }
 
 /** @param {import("./api/api-loads.mjs").Row} row */
-function show({ name, figure, target, apiMicros, storeMicros }) {
+function printRow({ name, figure, target, apiMicros, storeMicros }) {
   const cpu =
     apiMicros === undefined || storeMicros === undefined
       ? ""
@@ -146,11 +146,11 @@ function show({ name, figure, target, apiMicros, storeMicros }) {
 }
 
 /** @param {string} name @param {string} target */
-function memory(name, target) {
-  show({ name, target, figure: `${(server.residentBytes / 1e6).toFixed(0)} MB` });
+function printMemory(name, target) {
+  printRow({ name, target, figure: `${(server.residentBytes / 1e6).toFixed(0)} MB` });
 }
 
-function leave() {
+function cleanUpAndExit() {
   void cleanUp().then(() => process.exit(1));
 }
 

@@ -30,9 +30,13 @@ const { flags } = readCommandLine(HELP, {
 const { minutes, pods, changes: perSecond } = flags;
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
-const { BenchedServer } = await import("./api/api-server.mjs");
+const { BenchmarkServer } = await import("./api/api-server.mjs");
 const { ApiClient } = await import("./api/api-client.mjs");
-const { Changes, fill, WATCHED_POD } = await import("./console/changing-cluster.mjs");
+const {
+  PodChangeLoad: Changes,
+  createObjects: fill,
+  WATCHED_POD,
+} = await import("./console/changing-cluster.mjs");
 const { ConsoleProcess } = await import("./console/console-process.mjs");
 const { ConsoleTab } = await import("./console/console-tab.mjs");
 
@@ -59,7 +63,10 @@ try {
 }
 
 async function run() {
-  const server = await BenchedServer.start({ folder, profile: undefined, checkout: undefined }, 1);
+  const server = await BenchmarkServer.start(
+    { folder, profile: undefined, checkout: undefined },
+    1,
+  );
   endings.push(() => server.stop());
   const client = await ApiClient.connect(server, CONNECTIONS);
   endings.push(() => client.close());
@@ -73,15 +80,15 @@ async function run() {
   const tab = await ConsoleTab.open(flags.chromium);
   endings.push(() => tab.close());
 
-  const { rowsMs, liveMs } = await tab.firstTable(console.address);
+  const { rowsMs, liveMs } = await tab.measureFirstTable(console.address);
   show("first rows of the table", seconds(rowsMs));
   show(`all ${pods} pods are counted`, seconds(liveMs));
-  show("first rows after loading again", seconds(await tab.reload()));
+  show("first rows after loading again", seconds(await tab.measureReload()));
   const { perSecond: rate, longestMs, emptyShare } = await tab.scroll(SCROLL_SECONDS);
   show("frames a second while scrolling", rate.toFixed(0));
   show("longest frame", `${longestMs.toFixed(0)} ms`);
   show("frames without rows", `${(100 * emptyShare).toFixed(1)} %`);
-  await stayOpen({ tab, console, changes });
+  await measureLongSession({ tab, console, changes });
 }
 
 /**
@@ -91,7 +98,7 @@ async function run() {
  *   changes: InstanceType<typeof Changes>,
  * }} parts
  */
-async function stayOpen({ tab, console: process, changes }) {
+async function measureLongSession({ tab, console: process, changes }) {
   const beganMs = performance.now();
   const samples = [];
   console.log("\n minute  heap MB  DOM nodes  listeners  tab MB  console MB  changes/s  page");

@@ -58,15 +58,15 @@ function runInNamespaces() {
 async function measure(folder) {
   // Imported after the build, which creates the modules that they need.
   const { writeProject } = await import("./dev/five-services.mjs");
-  const { Starts } = await import("./dev/starts.mjs");
+  const { StartupBenchmark: Starts } = await import("./dev/starts.mjs");
   const starts = new Starts(writeProject(folder), { isVerbose: flags.verbose === true });
   /** @type {Map<string, import("./dev/starts.mjs").Times[]>} */
   const results = new Map();
   try {
-    for (const [name, times] of await starts.first()) results.set(name, [times]);
+    for (const [name, times] of await starts.measureFirstStart()) results.set(name, [times]);
     for (let round = 1; round <= flags.rounds; round++) {
       console.error(`round ${round}`);
-      for (const [name, times] of await starts.round())
+      for (const [name, times] of await starts.measureRound())
         results.set(name, [...(results.get(name) ?? []), times]);
     }
   } finally {

@@ -10,7 +10,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { Cluster, freePorts } from "./shared/clusters.mjs";
-import { isLate, SteadyWriter } from "./shared/steady-writer.mjs";
+import { isTimeout, SteadyWriter } from "./shared/steady-writer.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 
@@ -70,7 +70,7 @@ try {
 }
 if (flags.json)
   writeFileSync(flags.json, `${JSON.stringify({ ...flags, samples }, undefined, 2)}\n`);
-judge();
+checkGrowth();
 
 async function run() {
   const clients = cluster.endpoints.map((endpoint) =>
@@ -107,7 +107,7 @@ async function ignoreTimeout(ask) {
   try {
     await ask();
   } catch (error) {
-    if (!isLate(error)) throw error;
+    if (!isTimeout(error)) throw error;
     console.error("the store answered late");
   }
 }
@@ -130,7 +130,7 @@ function printRow(columns) {
   console.log(columns.map((column) => String(column).padStart(WIDTH)).join(""));
 }
 
-function judge() {
+function checkGrowth() {
   const quarter = (
     /** @type {number} */ n,
     /** @type {"residentMiB" | "databaseMiB"} */ figure,

@@ -56,7 +56,7 @@ async function measure(row) {
   try {
     await cluster.ready();
     const client = createEtcdClient({ endpoints: cluster.endpoints }, { clock: realClock() });
-    print([row, ...(await day(row, client, cluster))]);
+    print([row, ...(await simulateDay(row, client, cluster))]);
     await client.close();
   } finally {
     await cluster.remove();
@@ -69,7 +69,7 @@ async function measure(row) {
  * @param {import("@sagong/kv/client").EtcdClient} client
  * @param {Cluster} cluster
  */
-async function day(row, client, cluster) {
+async function simulateDay(row, client, cluster) {
   const real = realClock();
   const startMs = Date.UTC(2026, 0, 1);
   let nowMs = startMs;
@@ -118,7 +118,7 @@ async function day(row, client, cluster) {
   await new Promise((resolve) => setTimeout(resolve, 2_000)); // Compaction runs in the background.
   const { dbSize, dbSizeInUse } = await client.status();
   const resident = cluster.residentBytes.reduce((a, b) => a + b, 0);
-  const reads = row === "with history" ? await readTimes() : ["-", "-"];
+  const reads = row === "with history" ? await measureHistoricReads() : ["-", "-"];
   const sorted = turns.toSorted((a, b) => a - b);
   const [p50 = 0, max = 0] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
   const mib = (/** @type {number} */ bytes) => (bytes / MIB).toFixed(1);
@@ -166,8 +166,8 @@ async function day(row, client, cluster) {
   }
 
   /** Reads all pods as they were 23 hours ago, and all changes of one node's status. */
-  async function readTimes() {
-    const { revision } = await history.past.moment("23h");
+  async function measureHistoricReads() {
+    const { revision } = await history.past.resolveMoment("23h");
     const beganMs = performance.now();
     await history.past.list("/pods/", revision);
     const listedMs = performance.now();

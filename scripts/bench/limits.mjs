@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { loadavg, tmpdir } from "node:os";
 import { cellsOf, COLUMNS, failuresOf } from "./limits/result-table.mjs";
 import { machineFacts } from "./shared/machine.mjs";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
 
 const HELP = `npm run bench -- limits [flags]
@@ -28,14 +28,15 @@ const { flags } = readCommandLine(HELP, {
   "no-build": { type: "boolean" },
 });
 if (flags.record && (flags.only || flags.before))
-  refuse("--record needs all rows of this checkout");
+  exitWithUsageError("--record needs all rows of this checkout");
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
 const { ProbedServer } = await import("./limits/probed-server.mjs");
 const { prepareRows, ROWS, runRow } = await import("./limits/run-rows.mjs");
 
 const rows = ROWS.filter(({ name }) => flags.only?.some((text) => name.includes(text)) ?? true);
-if (rows.length === 0) refuse(`no row has such a name: ${ROWS.map(({ name }) => name).join("; ")}`);
+if (rows.length === 0)
+  exitWithUsageError(`no row has such a name: ${ROWS.map(({ name }) => name).join("; ")}`);
 const folder = mkdtempSync(`${tmpdir()}/sagong-bench-limits-`);
 // The servers end with this process. The handlers let it remove their folder.
 process.once("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));

@@ -65,8 +65,8 @@ if (process.env[INSIDE] !== "inside") {
 
 // Imported after the build, which creates these modules.
 const { MODES, NetworkBench } = await import("./network/network-bench.mjs");
-const { churn } = await import("./network/churn.mjs");
-const { fill, measureScale } = await import("./network/scale.mjs");
+const { measureChurn: churn } = await import("./network/churn.mjs");
+const { createServices: fill, measureScale } = await import("./network/scale.mjs");
 const { measureSpeed } = await import("./network/speed.mjs");
 
 const chosen = new Set(flags.only.split(","));

@@ -121,19 +121,19 @@ async function start(single, idleMs = flags.idle * 1_000) {
   const exited = once(child, "exit");
   try {
     const kubeconfig = `${dataDir}/kubeconfig`;
-    await until(() => existsSync(kubeconfig));
+    await waitUntil(() => existsSync(kubeconfig));
     const { client } = connectWithKubeconfig(kubeconfig, { clock: realClock() });
-    await until(() => client.list(NODES).then(() => true));
+    await waitUntil(() => client.list(NODES).then(() => true));
     const answerMs = performance.now() - startedMs;
     // The server creates the first namespaces shortly after its start.
-    await until(() => client.create(PODS, POD).then(() => true));
-    await until(async () => {
+    await waitUntil(() => client.create(PODS, POD).then(() => true));
+    await waitUntil(async () => {
       const { status } = await client.get(PODS, POD.metadata);
       return status?.phase === "Running";
     });
     const runningMs = performance.now() - startedMs;
     await client.close();
-    await until(() => !Number.isNaN(readyMs));
+    await waitUntil(() => !Number.isNaN(readyMs));
     await new Promise((resolve) => setTimeout(resolve, idleMs));
     return { answerMs, readyMs, runningMs, memory: memoryOf(child.pid ?? 0, dataDir) };
   } catch (error) {
@@ -146,7 +146,7 @@ async function start(single, idleMs = flags.idle * 1_000) {
 }
 
 /** @param {() => boolean | Promise<boolean>} isDone */
-async function until(isDone) {
+async function waitUntil(isDone) {
   const end = performance.now() + LIMIT_MS;
   let last;
   while (performance.now() < end) {

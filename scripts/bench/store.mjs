@@ -36,10 +36,12 @@ if (flags.from !== undefined) {
   process.exit(0);
 }
 if (!isOnPath("h2load")) {
-  refuse("h2load is not on the PATH: `npm run tools` installs it (Debian), or nghttp2 (Homebrew)");
+  exitWithError(
+    "h2load is not on the PATH: `npm run tools` installs it (Debian), or nghttp2 (Homebrew)",
+  );
 }
 const loads = chooseLoadsOrExit();
-const kinds = kindsOf();
+const kinds = selectedStoreKinds();
 const dataDir = flags.dataDir ?? tmpdir();
 mkdirSync(dataDir, { recursive: true });
 const folder = mkdtempSync(`${dataDir}/sagong-bench-`);
@@ -47,10 +49,10 @@ const bench = new Bench(flags, kinds, folder);
 // Remove all processes and the folder, however the program ends. This includes the case that the
 // reader of its output exits first.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
-  process.once(signal, leave);
+  process.once(signal, cleanUpAndExit);
 }
-process.stdout.on("error", leave);
-process.stderr.on("error", leave);
+process.stdout.on("error", cleanUpAndExit);
+process.stderr.on("error", cleanUpAndExit);
 try {
   const date = flags.date ?? new Date().toISOString().slice(0, 10);
   const machine = machineFacts({ date, folder, etcd: flags.etcd });
@@ -83,7 +85,7 @@ function readFlagsOrExit() {
   try {
     return readFlags(process.argv.slice(2));
   } catch (error) {
-    return refuse(`${error instanceof Error ? error.message : String(error)} (see --help)`);
+    return exitWithError(`${error instanceof Error ? error.message : String(error)} (see --help)`);
   }
 }
 
@@ -91,28 +93,29 @@ function chooseLoadsOrExit() {
   try {
     return chooseLoads(ALL_LOADS, flags);
   } catch (error) {
-    return refuse(error instanceof Error ? error.message : String(error));
+    return exitWithError(error instanceof Error ? error.message : String(error));
   }
 }
 
-function kindsOf() {
+function selectedStoreKinds() {
   /** @type {import("./shared/clusters.mjs").Kind[]} */
   const all = flags.product === undefined ? ["sagong", "etcd"] : [flags.product];
   if (flags.before !== undefined) all.push("before");
   if (!all.includes("etcd") || isOnPath(flags.etcd)) return all;
-  if (flags.etcd !== "etcd") refuse(`--etcd ${flags.etcd}: expected an etcd program`);
-  if (flags.product === "etcd") refuse("etcd is not on the PATH: `npm run tools` installs it");
+  if (flags.etcd !== "etcd") exitWithError(`--etcd ${flags.etcd}: expected an etcd program`);
+  if (flags.product === "etcd")
+    exitWithError("etcd is not on the PATH: `npm run tools` installs it");
   console.error("etcd is not on the PATH (`npm run tools`): measuring ours alone");
   return all.filter((kind) => kind !== "etcd");
 }
 
 /** @param {string} why @returns {never} */
-function refuse(why) {
+function exitWithError(why) {
   console.error(`bench store: ${why}`);
   process.exit(2);
 }
 
-function leave() {
+function cleanUpAndExit() {
   void cleanUp().then(() => process.exit(1));
 }
 

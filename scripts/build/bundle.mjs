@@ -8,7 +8,7 @@ import { copyDeclarations } from "./bundle/copy-declarations.mjs";
 import { licencesOf } from "./bundle/licences.mjs";
 import { build, install, root } from "../lib/prepare.mjs";
 
-if (!isOnlyInstalledInto()) {
+if (!isInstallInClone()) {
   install(); // `npm pack` in a fresh clone has no dependencies yet, and the bundler is one of them.
   const { bundlePrograms } = await import("./bundle/bundle-programs.mjs");
   const { buildPage } = await import("./build-page.mjs");
@@ -30,7 +30,7 @@ if (!isOnlyInstalledInto()) {
  * installation does not need the bundled package, and a clone that does not compile must still get
  * its dependencies.
  */
-function isOnlyInstalledInto() {
+function isInstallInClone() {
   const { npm_lifecycle_event: event, npm_command: command, INIT_CWD: startedIn } = process.env;
   if (event !== "prepare" || command === "pack" || command === "publish") return false;
   return startedIn === process.cwd();

@@ -20,7 +20,7 @@ const BUILD_STAMP = `${root}node_modules/.cache/sagong-shapes`;
  */
 export async function bundleProgram() {
   const program = `${BUNDLE_FOLDER}/program.js`;
-  if (isCurrent(program) && timeOf(program) > timeOf(BUILD_STAMP)) return;
+  if (isCurrent(program) && modifiedTimeOf(program) > modifiedTimeOf(BUILD_STAMP)) return;
   const startedMs = performance.now();
   process.stderr.write("Building … ");
   // The bundler keeps hundreds of MB until its process ends, and the caller may run for days.
@@ -37,6 +37,6 @@ export async function bundleProgram() {
 }
 
 /** @param {string} file */
-function timeOf(file) {
+function modifiedTimeOf(file) {
   return statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }

@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { root } from "../lib/prepare.mjs";
 import { shareShapes } from "./shared-shapes.mjs";
-import { commitOf, withCommit } from "./stamp-commit.mjs";
+import { commitOf, withCommitStamp } from "./stamp-commit.mjs";
 
 const CACHE = `${root}node_modules/.cache`;
 /**
@@ -46,7 +46,7 @@ function stampCommit() {
   if (!existsSync(file)) return false;
   const { atime, mtime } = statSync(file);
   const code = readFileSync(file, "utf8");
-  const stamped = withCommit(code, commitOf(root));
+  const stamped = withCommitStamp(code, commitOf(root));
   if (stamped === code) return false;
   writeFileSync(file, stamped);
   utimesSync(file, atime, mtime);

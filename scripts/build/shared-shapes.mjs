@@ -23,7 +23,7 @@ const BEGINS_WITH_SPREAD = /\{\s*\.\.\./;
 export function withSharedShapes(code) {
   if (!BEGINS_WITH_SPREAD.test(code)) return code;
   let [text, done] = ["", 0];
-  for (const start of spreadStarts(parseAst(code)).toSorted((a, b) => a - b)) {
+  for (const start of findLeadingSpreads(parseAst(code)).toSorted((a, b) => a - b)) {
     text += code.slice(done, start) + SPREAD;
     done = start;
   }
@@ -67,13 +67,13 @@ export function shareShapes(folder, sinceMs = 0) {
  * @param {unknown} node
  * @param {number[]} [starts]
  */
-function spreadStarts(node, starts = []) {
+function findLeadingSpreads(node, starts = []) {
   if (typeof node !== "object" || node === null) return starts;
   if ("type" in node && node.type === "ObjectExpression" && "properties" in node) {
     const [first, second] = /** @type {any[]} */ (node.properties);
     const isSpread = second && first.type === "SpreadElement";
     if (isSpread && first.argument.name !== "undefined") starts.push(first.start);
   }
-  for (const child of Object.values(node)) spreadStarts(child, starts);
+  for (const child of Object.values(node)) findLeadingSpreads(child, starts);
   return starts;
 }

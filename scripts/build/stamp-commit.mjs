@@ -20,6 +20,6 @@ export function commitOf(root) {
  * @param {string} code Source or compiled code of `packages/base/src/versions.ts`.
  * @param {string} commit
  */
-export function withCommit(code, commit) {
+export function withCommitStamp(code, commit) {
   return code.replace(CONSTANT, `$1"${commit}"`);
 }

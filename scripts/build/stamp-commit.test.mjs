@@ -1,19 +1,19 @@
 import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, it } from "vitest";
-import { commitOf, withCommit } from "./stamp-commit.mjs";
+import { commitOf, withCommitStamp } from "./stamp-commit.mjs";
 
 it("commitOf() is the checkout's commit, and empty outside a checkout", () => {
   expect(commitOf(new URL(".", import.meta.url).pathname)).toMatch(/^[0-9a-f]{40}$/);
   expect(commitOf(tmpdir())).toBe("");
 });
 
-it("withCommit() finds the constant in the source, and replaces an older commit", () => {
+it("withCommitStamp() finds the constant in the source, and replaces an older commit", () => {
   const source = readFileSync(
     new URL("../../packages/base/src/versions.ts", import.meta.url),
     "utf8",
   );
-  const stamped = withCommit(source, "0abc");
+  const stamped = withCommitStamp(source, "0abc");
   expect(stamped).toContain('SAGONG_COMMIT = "0abc"');
-  expect(withCommit(stamped, "")).toBe(source);
+  expect(withCommitStamp(stamped, "")).toBe(source);
 });

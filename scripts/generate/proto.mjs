@@ -400,13 +400,13 @@ function words(name) {
 
 function camel(name) {
   const [first = "", ...rest] = words(name);
-  return first + rest.map(capital).join("");
+  return first + rest.map(capitalize).join("");
 }
 
 function pascal(name) {
-  return words(name).map(capital).join("");
+  return words(name).map(capitalize).join("");
 }
 
-function capital(word) {
+function capitalize(word) {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }

@@ -35,12 +35,12 @@ export function readCommandLine(help, flags, { mayHaveWords = false } = {}) {
     console.log(help);
     process.exit(0);
   } catch (error) {
-    return refuse(error instanceof Error ? error.message : String(error));
+    return exitWithUsageError(error instanceof Error ? error.message : String(error));
   }
 }
 
 /** Ends the script because of its command line. @param {string} why @returns {never} */
-export function refuse(why) {
+export function exitWithUsageError(why) {
   const name = basename(process.argv[1] ?? "", ".mjs");
   console.error(`${name}: ${why} (see --help)`);
   process.exit(2);

@@ -32,7 +32,7 @@ export function install({ tools = true } = {}) {
   // uses.
   const command = existsSync(installed) ? ["install", "--no-save"] : ["ci"];
   const quietly = ["--no-fund", "--no-audit", "--loglevel=error"];
-  step("Installing dependencies", [
+  runStep("Installing dependencies", [
     "npm",
     ...command,
     ...quietly,
@@ -49,7 +49,7 @@ export function build(projects = [], { checksTypes = true } = {}) {
   const tsc = `${root}node_modules/typescript/bin/tsc`;
   const node = process.execPath;
   const scripts = ["share-shapes", "page"].map((name) => `${root}scripts/build/${name}.mjs`);
-  step(
+  runStep(
     "Building",
     [node, tsc, "-b", ...projects, ...(checksTypes ? [] : ["--noCheck"])],
     ...scripts.map((script) => /** @type {[string, string]} */ ([node, script])),
@@ -78,7 +78,7 @@ function isInstalled(tools) {
  * @param {string} what
  * @param {...[string, ...string[]]} commands
  */
-function step(what, ...commands) {
+function runStep(what, ...commands) {
   const started = performance.now();
   process.stderr.write(`${what} … `);
   for (const [program, ...args] of commands) {

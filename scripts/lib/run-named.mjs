@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
  * @param {string} group
  * @param {Readonly<Record<string, string>>} summaries One line for each name.
  */
-export async function runNamed(group, summaries) {
+export async function runNamedScript(group, summaries) {
   const [name = "--help", ...args] = process.argv.slice(2);
   const names = Object.keys(summaries);
   if (name === "--help" || name === "-h") {

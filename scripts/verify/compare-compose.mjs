@@ -2,7 +2,7 @@
 /** `npm run verify -- compare-compose`: compares our model of Compose projects with `docker-compose config`. */
 import { randomInt } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- compare-compose [--projects N] [--seed N] [--verbose] [FOLDER …]
@@ -26,9 +26,10 @@ const { flags, words } = readCommandLine(
   { mayHaveWords: true },
 );
 const wrong = words.find((path) => !statSync(path, { throwIfNoEntry: false })?.isDirectory());
-if (wrong !== undefined) refuse(`${wrong} is not a folder`);
+if (wrong !== undefined) exitWithUsageError(`${wrong} is not a folder`);
 const program = `${root}.tools/docker-compose`;
-if (!existsSync(program)) refuse("there is no docker-compose: `npm run tools` installs it");
+if (!existsSync(program))
+  exitWithUsageError("there is no docker-compose: `npm run tools` installs it");
 prepare();
 // Imported after the build, which creates these modules.
 const { compareFiles, compareFolder, VERDICTS } =

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { findKubeApiServer } from "./compare/find-kube-apiserver.mjs";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- compare-kube-apiserver [--binary FILE]
@@ -21,11 +21,13 @@ const { flags } = readCommandLine(HELP, {
 });
 const binary = flags.binary ?? findKubeApiServer();
 if (binary === undefined) {
-  refuse("there is no kube-apiserver: `npm run tools` installs one, --binary names another");
+  exitWithUsageError(
+    "there is no kube-apiserver: `npm run tools` installs one, --binary names another",
+  );
 }
 prepare();
 // Imported after the build, which creates these modules.
-const { BenchedServer } = await import("../bench/api/api-server.mjs");
+const { BenchmarkServer } = await import("../bench/api/api-server.mjs");
 const { freePorts } = await import("../bench/shared/clusters.mjs");
 const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
 const { storedObjects } = await import("./compare/stored-objects.mjs");
@@ -70,7 +72,7 @@ function differences(theirs, ours, path = "") {
   );
 }
 
-const around = new BenchedServer(
+const around = new BenchmarkServer(
   { folder, profile: undefined, checkout: undefined },
   await freePorts(6),
 );

@@ -8,7 +8,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { findKubeApiServer } from "./compare/find-kube-apiserver.mjs";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- compare-validation [--binary FILE] [--fields] [--resource NAME] [--write]
@@ -28,18 +28,20 @@ const { flags } = readCommandLine(HELP, {
 });
 const binary = flags.binary ?? findKubeApiServer();
 if (binary === undefined) {
-  refuse("there is no kube-apiserver: `npm run tools` installs one, --binary names another");
+  exitWithUsageError(
+    "there is no kube-apiserver: `npm run tools` installs one, --binary names another",
+  );
 }
 prepare();
 // Imported after the build, which creates these modules.
-const { BenchedServer } = await import("../bench/api/api-server.mjs");
+const { BenchmarkServer } = await import("../bench/api/api-server.mjs");
 const { freePorts } = await import("../bench/shared/clusters.mjs");
 const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
 const { packAnswers } = await import("./compare/validation/answers.mjs");
 const { DISABLED_PLUGINS } = await import("./compare/validation/ask-in-process.mjs");
 const { RunningServer } = await import("./compare/validation/ask-server.mjs");
 const { casesOf, nameOf, SAMPLES } = await import("./compare/validation/cases.mjs");
-const { differencesOf, isExplained, isVerdict } =
+const { differencesOf, isExplained, isAcceptanceDifference } =
   await import("./compare/validation/differences.mjs");
 
 const { KNOWN_DIFFERENCES } = await import("./compare/validation/known-differences.mjs");
@@ -60,8 +62,8 @@ const folder = mkdtempSync(`${tmpdir()}/sagong-compare-`);
 const options = { profile: undefined, checkout: undefined };
 const plugins = `--disable-admission-plugins=${DISABLED_PLUGINS.join(",")}`;
 // Each server has its own store, because both write the same objects.
-const ours = new BenchedServer({ folder: `${folder}/ours`, ...options }, await freePorts(6));
-const around = new BenchedServer({ folder: `${folder}/theirs`, ...options }, await freePorts(6));
+const ours = new BenchmarkServer({ folder: `${folder}/ours`, ...options }, await freePorts(6));
+const around = new BenchmarkServer({ folder: `${folder}/theirs`, ...options }, await freePorts(6));
 const server = ours.addServer(`${folder}/ours/api`, [plugins]);
 const reference = new KubeApiServer(`${folder}/theirs/api`);
 let asked = 0;
@@ -97,7 +99,7 @@ try {
   await Promise.all([ours.stop(), around.stop()]);
   rmSync(folder, { recursive: true, force: true });
 }
-const compared = flags.fields ? differences : differences.filter(isVerdict);
+const compared = flags.fields ? differences : differences.filter(isAcceptanceDifference);
 const unexplained = compared.filter((one) => !isExplained(one));
 for (const one of unexplained) console.log(one);
 const unused = flags.resource

@@ -6,10 +6,10 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
 import { EXCEPTIONS } from "./conformance/exceptions.mjs";
-import { formatTable, isConformant, judge } from "./conformance/report.mjs";
+import { formatTable, isConformant, classifyResults } from "./conformance/report.mjs";
 import { describeMissingRequirement } from "./conformance/requirements.mjs";
 import { queryTestProgram, runTests } from "./conformance/run.mjs";
 import { selectTests } from "./conformance/tests.mjs";
@@ -41,7 +41,7 @@ const { flags } = readCommandLine(HELP, {
   results: { type: "string", default: `${root}.conformance` },
   "no-build": { type: "boolean" },
 });
-if (flags.binary === undefined) refuse("--binary: expected Kubernetes' e2e.test");
+if (flags.binary === undefined) exitWithUsageError("--binary: expected Kubernetes' e2e.test");
 
 const binary = resolve(flags.binary);
 const beside = dirname(binary);
@@ -65,7 +65,7 @@ if (!flags["no-build"]) prepare();
 const { parseYaml } = await import("../../packages/apiserver/dist/server/parse-yaml.js");
 const { buildImages, conformanceImages, describeMissingPrograms, pullImages } =
   await import("./conformance/images.mjs");
-const { nameForRegistry, REPO_LIST } = await import("./conformance/registry.mjs");
+const { tagForRegistry, REPO_LIST } = await import("./conformance/registry.mjs");
 const { startCluster } = await import("./conformance/cluster.mjs");
 
 const all = /** @type {readonly { readonly codename: string }[]} */ (
@@ -96,7 +96,7 @@ if (areImagesBuilt) {
   }
 }
 
-const registryImages = await nameForRegistry(images, names);
+const registryImages = await tagForRegistry(images, names);
 const repoList = join(folder, "repo-list.yaml");
 writeFileSync(repoList, REPO_LIST);
 
@@ -128,7 +128,7 @@ try {
 } finally {
   await cluster.stop();
 }
-const rows = judge(selected, results, EXCEPTIONS);
+const rows = classifyResults(selected, results, EXCEPTIONS);
 console.log(`\n${formatTable(rows)}`);
 process.exitCode = isConformant(rows) ? 0 : 1;
 

@@ -8,7 +8,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, resolve } from "node:path";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
 import { findKubeApiServer } from "./compare/find-kube-apiserver.mjs";
 
@@ -26,13 +26,14 @@ const { flags, words } = readCommandLine(
   { generated: { type: "whole", min: 0, default: 0 }, warnings: { type: "boolean" } },
   { mayHaveWords: true },
 );
-if (words.length === 0 && flags.generated === 0) refuse("expected a folder, or --generated");
+if (words.length === 0 && flags.generated === 0)
+  exitWithUsageError("expected a folder, or --generated");
 const missing = words.find((path) => !existsSync(path));
-if (missing !== undefined) refuse(`${missing} does not exist`);
+if (missing !== undefined) exitWithUsageError(`${missing} does not exist`);
 const binary = findKubeApiServer();
 const kubectl = `${root}.tools/kubectl`;
 if (binary === undefined || !existsSync(kubectl))
-  refuse("it needs kubectl and kube-apiserver: `npm run tools` installs them");
+  exitWithUsageError("it needs kubectl and kube-apiserver: `npm run tools` installs them");
 prepare();
 // Imported after the build, which creates these modules.
 const { compactJson, sortFields } = await import("@sagong/api/codec");
@@ -40,11 +41,11 @@ const { LAST_APPLIED, parseManifests } = await import("@sagong/client/objects");
 const { importCommand } = await import("../../packages/cli/dist/import/import-command.js");
 const { writeOddProject } = await import("../../packages/cli/dist/testing/odd-projects.js");
 const { typeCommand } = await import("../../packages/cli/dist/testing/type-command.js");
-const { BenchedServer } = await import("../bench/api/api-server.mjs");
+const { BenchmarkServer } = await import("../bench/api/api-server.mjs");
 const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
 
 const folder = mkdtempSync(`${tmpdir()}/sagong-import-projects-`);
-/** Each object that was printed, in the form of `canonical()`, with its project. @type {[string, string][]} */
+/** Each object that was printed, in the form of `canonicalJson()`, with its project. @type {[string, string][]} */
 const printed = [];
 /** @type {Set<string>} */
 const failed = new Set();
@@ -96,7 +97,7 @@ async function importProject(path) {
     const name = `${read.kind}/${read.object.metadata.name}`;
     if (names.has(name)) fail(project, `has ${name} twice`);
     names.add(name);
-    printed.push([canonical(read.object), project]);
+    printed.push([canonicalJson(read.object), project]);
   }
 }
 
@@ -105,13 +106,13 @@ async function checkWithServers(reference) {
   const options = { profile: undefined, checkout: undefined };
   // Each server has its own store. The Sagong API server that belongs to the second store is not
   // used.
-  const ours = await BenchedServer.start({ folder: `${folder}/ours`, ...options }, 1);
+  const ours = await BenchmarkServer.start({ folder: `${folder}/ours`, ...options }, 1);
   try {
     createAll("Sagong", [`--kubeconfig=${folder}/ours/kubeconfig`]);
   } finally {
     await ours.stop();
   }
-  const around = await BenchedServer.start({ folder: `${folder}/theirs`, ...options }, 1);
+  const around = await BenchmarkServer.start({ folder: `${folder}/theirs`, ...options }, 1);
   const theirs = new KubeApiServer(`${folder}/theirs/api`);
   try {
     await around.stopApi();
@@ -152,7 +153,7 @@ function createAll(server, access) {
   );
   if (error) throw error;
   const records = stdout.split("\n").filter((line) => line !== "");
-  const accepted = new Set(records.map((line) => canonical(JSON.parse(line))));
+  const accepted = new Set(records.map((line) => canonicalJson(JSON.parse(line))));
   const others = printed.filter(([object]) => !accepted.has(object));
   for (const [object, project] of others) {
     const { kind, metadata } = JSON.parse(object);
@@ -166,6 +167,6 @@ function createAll(server, access) {
 }
 
 /** The object as JSON, without the fields that kubectl adds. @param {import("@sagong/api").KubeObject} object */
-function canonical({ metadata: { namespace: _namespace, ...metadata }, ...rest }) {
+function canonicalJson({ metadata: { namespace: _namespace, ...metadata }, ...rest }) {
   return compactJson(sortFields({ ...rest, metadata: { annotations: {}, ...metadata } }));
 }

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- matrix-vm [--minutes N] [RUN …]
@@ -33,10 +33,13 @@ const { buildImage } = await import("../../test/dist/matrix/vm/build-image.js");
 const { isRunName, RUNS } = await import("../../test/dist/matrix/vm/guest-names.js");
 
 const names = (words.length > 0 ? words : Object.keys(RUNS)).map((name) =>
-  isRunName(name) ? name : refuse(`${name}: expected one of ${Object.keys(RUNS).join(", ")}`),
+  isRunName(name)
+    ? name
+    : exitWithUsageError(`${name}: expected one of ${Object.keys(RUNS).join(", ")}`),
 );
 for (const program of ["qemu-system-x86_64", "mmdebstrap", "mke2fs"])
-  if (spawnSync("sh", ["-c", `command -v ${program}`]).status !== 0) refuse(`needs ${program}`);
+  if (spawnSync("sh", ["-c", `command -v ${program}`]).status !== 0)
+    exitWithUsageError(`needs ${program}`);
 if (!canRunMatrix()) process.exit(2);
 const image = buildImage();
 const folder = mkdtempSync(`${tmpdir()}/sagong-vm-`);

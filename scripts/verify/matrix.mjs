@@ -1,7 +1,7 @@
 // @ts-check
 /** `npm run verify -- matrix`: runs one scenario on many kinds of machines. See docs/reference/platforms.md. */
 import { rmSync } from "node:fs";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- matrix [--all] [ROWS …]
@@ -62,6 +62,6 @@ function chooseRows() {
       ? [...ROWS, ...MORE_ROWS]
       : words.flatMap((values) => selectRows(values));
   } catch (error) {
-    return refuse(error instanceof Error ? error.message : String(error));
+    return exitWithUsageError(error instanceof Error ? error.message : String(error));
   }
 }

@@ -1,7 +1,7 @@
 // @ts-check
 /** `npm run verify -- record-release`: records the interface of a release. See CONTRIBUTING.md. */
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { unpackCommit } from "../lib/install-release.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
 
@@ -24,9 +24,9 @@ const { versionAt } = await import("../../test/dist/package/compatibility/versio
 
 const commit =
   RELEASES.find((one) => one === words.join(" ")) ??
-  refuse(`"${words.join(" ")}": expected one of ${RELEASES.join(", ")}`);
+  exitWithUsageError(`"${words.join(" ")}": expected one of ${RELEASES.join(", ")}`);
 const program = `${root}.tools/released/${commit}/bin/sagong.mjs`;
-if (!existsSync(program)) refuse(`${commit} is not built: run npm run tools`);
+if (!existsSync(program)) exitWithUsageError(`${commit} is not built: run npm run tools`);
 const version = versionAt(program);
 const sources = mkdtempSync(`${root}node_modules/.release-`);
 try {

@@ -54,7 +54,7 @@ if (flags.list) {
   process.exit(0);
 }
 const limits = { seeds: flags.seeds, budgetMs: flags.minutes * 60_000 };
-const hunted = await huntAll(flags.jobs);
+const hunted = await testAllMutants(flags.jobs);
 console.log(renderMutantTable(hunted));
 for (const { class: name, reason } of ETCD_NOT_COVERED)
   console.log(`not covered: ${name}: ${reason}`);
@@ -75,7 +75,7 @@ function chosenMutants() {
  *
  * @param {number} jobs
  */
-async function huntAll(jobs) {
+async function testAllMutants(jobs) {
   /** @type {import("../../packages/robustness/dist/mutants/mutant-table.js").Hunted[]} */
   const done = [];
   const run = mutantProcesses();

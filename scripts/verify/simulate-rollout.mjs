@@ -28,11 +28,11 @@ const { flags } = readCommandLine(HELP, {
   check: { type: "boolean" },
 });
 
-if (!isMainThread) await work();
+if (!isMainThread) await runWorkerSeeds();
 else process.exitCode = await main();
 
 /** Runs the seeds of this thread and reports each result. */
-async function work() {
+async function runWorkerSeeds() {
   const { runRolloutSeeds } = await import("@sagong/robustness");
   const { runs, isChecked } = workerData;
   for await (const outcome of runRolloutSeeds(runs, { isChecked })) {

@@ -11,9 +11,9 @@ import { join } from "node:path";
 import { supervisedSpawnOptions } from "../bench/shared/clusters.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
-import { judge } from "./soak/bounds.mjs";
+import { checkBounds } from "./soak/bounds.mjs";
 import { churn } from "./soak/churn.mjs";
-import { measure, roomOf } from "./soak/measure.mjs";
+import { measure, headroomOf } from "./soak/measure.mjs";
 
 const HELP = `npm run verify -- soak [flags] [-- flags of sagong start]
 
@@ -76,7 +76,7 @@ const failures = new Map();
 
 const child = start();
 try {
-  await untilReady();
+  await waitUntilReady();
   const done = await run(child.pid ?? 0);
   report(done);
 } finally {
@@ -96,7 +96,7 @@ function start() {
   return started;
 }
 
-async function untilReady() {
+async function waitUntilReady() {
   const end = performance.now() + START_LIMIT_MS;
   while (!readFileSync(log, "utf8").includes("KUBECONFIG")) {
     if (child.exitCode !== null || performance.now() > end) {
@@ -143,7 +143,7 @@ async function run(pid) {
 
 /** @param {number} done number of finished actions */
 function report(done) {
-  const verdicts = judge(samples, { learnMinutes, room: roomOf });
+  const verdicts = checkBounds(samples, { learnMinutes, room: headroomOf });
   console.log(
     `\n${"".padEnd(36)}${["learned", "bound", "end"].map((word) => word.padStart(9)).join("")}`,
   );

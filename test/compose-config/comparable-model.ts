@@ -4,7 +4,7 @@
  */
 import { posix } from "node:path";
 import { parseDurationMs } from "@sagong/base";
-import type { Imported } from "@sagong/compose";
+import type { ImportResult } from "@sagong/compose";
 
 export type FlatModel = ReadonlyMap<string, string>;
 
@@ -20,7 +20,7 @@ const SETS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Variables and build arguments come from the workloads, so that their conversion is compared, too. */
-export function ourFlatModel({ model, workloads }: Imported): FlatModel {
+export function ourFlatModel({ model, workloads }: ImportResult): FlatModel {
   const services = mapValues(objectOf(model?.services), (tree, name) => {
     const service = objectOf(tree);
     const workload = workloads.find(({ sourceName }) => sourceName === name);
@@ -166,7 +166,7 @@ function addFields(flat: Map<string, string>, path: string, value: unknown): voi
   if (value === null || value === undefined) return;
   if (FREE_TEXT.test(path) && typeof value === "object") {
     for (const [name, text] of Object.entries(pairsOf(value)))
-      if (name !== "" && (text ?? emptyIn(path)) !== undefined)
+      if (name !== "" && (text ?? emptyValueAt(path)) !== undefined)
         flat.set(`${path}.${name}`, textOf(text ?? ""));
   } else if (UNIQUE_TEXTS.test(path) && (Array.isArray(value) || typeof value === "string")) {
     const texts = [...new Set(listOf(value).map(String))];
@@ -182,7 +182,7 @@ function addFields(flat: Map<string, string>, path: string, value: unknown): voi
 }
 
 /** A label without a value is empty. A variable without a value is not set. */
-function emptyIn(path: string): string | undefined {
+function emptyValueAt(path: string): string | undefined {
   return /\.(?:args|environment)$/.test(path) ? undefined : "";
 }
 

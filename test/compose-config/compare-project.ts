@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "nod
 import { homedir, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { diskFiles } from "@sagong/cli/disk-files";
-import { type Imported, ImportError, importFiles } from "@sagong/compose";
+import { type ImportResult, ImportError, importFiles } from "@sagong/compose";
 import { type FlatModel, ourFlatModel, theirFlatModel } from "./comparable-model.js";
 import type { GeneratedProject, Invocation } from "./generate-project.js";
 
@@ -131,7 +131,7 @@ function compareModels(ours: FlatModel, theirs: FlatModel, remarks: string): Com
   return { verdict: silent.length > 0 ? "different" : "warned", details };
 }
 
-function importOrError({ cwd, files, envFiles, ...rest }: Invocation): Imported | ImportError {
+function importOrError({ cwd, files, envFiles, ...rest }: Invocation): ImportResult | ImportError {
   const disk = diskFiles(undefined);
   try {
     return importFiles({

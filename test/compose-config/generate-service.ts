@@ -1,6 +1,6 @@
 /** Generates the fields of a service as YAML, in short and long forms. Pure. */
 import type { Dice } from "../fuzz/dice.js";
-import { commandLine, NAMES, quoted, template } from "./generate-values.js";
+import { commandLine, NAMES, randomlyQuote, template } from "./generate-values.js";
 
 /** `others` are the services that this one may depend on. */
 type FieldMaker = (dice: Dice, others: readonly string[]) => string;
@@ -17,7 +17,7 @@ export function serviceFields(dice: Dice, others: readonly string[]): readonly s
   });
 }
 
-function some<T>(dice: Dice, items: readonly T[]): readonly T[] {
+function randomSubset<T>(dice: Dice, items: readonly T[]): readonly T[] {
   return items.length === 0 ? [] : [...new Set(dice.list(1, 3, () => dice.pick(items)))];
 }
 
@@ -31,7 +31,7 @@ const map = (members: readonly string[]): string => `{${members.join(", ")}}`;
 const listOf =
   (...items: readonly string[]): FieldMaker =>
   (dice) =>
-    list(some(dice, items));
+    list(randomSubset(dice, items));
 const oneOf =
   (...values: readonly string[]): FieldMaker =>
   (dice) =>
@@ -39,7 +39,9 @@ const oneOf =
 const mapOf =
   (...members: readonly string[]): FieldMaker =>
   (dice) => {
-    const byKey = new Map(some(dice, members).map((member) => [member.split(":", 1)[0], member]));
+    const byKey = new Map(
+      randomSubset(dice, members).map((member) => [member.split(":", 1)[0], member]),
+    );
     return map([...byKey.values()]);
   };
 const either =
@@ -52,14 +54,14 @@ const either =
  * target.
  */
 function mountsOf(...groups: readonly (readonly string[])[]): FieldMaker {
-  return (dice) => list(some(dice, groups).map((group) => dice.pick(group)));
+  return (dice) => list(randomSubset(dice, groups).map((group) => dice.pick(group)));
 }
 
-function pairs(dice: Dice): string {
-  const names = some(dice, NAMES);
+function randomPairs(dice: Dice): string {
+  const names = randomSubset(dice, NAMES);
   if (dice.oneIn(2))
     return list(
-      names.map((name) => quoted(dice, dice.oneIn(5) ? name : `${name}=${template(dice)}`)),
+      names.map((name) => randomlyQuote(dice, dice.oneIn(5) ? name : `${name}=${template(dice)}`)),
     );
   const unquoted = [
     "1",
@@ -76,19 +78,19 @@ function pairs(dice: Dice): string {
   ];
   const value = (): string => {
     if (dice.oneIn(60)) return dice.pick(["1.10", "0755", "1e3", "0x1F", "1_000", "2026-01-01"]);
-    return dice.oneIn(3) ? dice.pick(unquoted) : quoted(dice, template(dice));
+    return dice.oneIn(3) ? dice.pick(unquoted) : randomlyQuote(dice, template(dice));
   };
   return map(names.map((name) => `${name}: ${value()}`));
 }
 
 function command(dice: Dice): string {
   if (dice.oneIn(8)) return dice.pick(["null", "[]", '""']);
-  if (dice.oneIn(2)) return quoted(dice, commandLine(dice));
-  return list(dice.list(1, 3, () => quoted(dice, template(dice))));
+  if (dice.oneIn(2)) return randomlyQuote(dice, commandLine(dice));
+  return list(dice.list(1, 3, () => randomlyQuote(dice, template(dice))));
 }
 
 function dependencies(dice: Dice, others: readonly string[]): string {
-  const names = some(dice, others);
+  const names = randomSubset(dice, others);
   if (dice.oneIn(2)) return list(names);
   const condition = (): string => dice.pick(["started", "healthy", "completed_successfully"]);
   const more = (): string => dice.pick(["", "", ", required: false", ", restart: true"]);
@@ -98,11 +100,17 @@ function dependencies(dice: Dice, others: readonly string[]): string {
 function build(dice: Dice): string {
   if (dice.oneIn(3)) return dice.pick([".", "./app", "../up", "https://example.com/a.git#main"]);
   const members = ["context: app", "dockerfile: Other", "target: last", "tags: [t1, t2]"];
-  return map(some(dice, [...members, `args: ${pairs(dice)}`, "additional_contexts: {lib: ./lib}"]));
+  return map(
+    randomSubset(dice, [
+      ...members,
+      `args: ${randomPairs(dice)}`,
+      "additional_contexts: {lib: ./lib}",
+    ]),
+  );
 }
 
 const FIELDS: Readonly<Record<string, FieldMaker>> = {
-  annotations: pairs,
+  annotations: randomPairs,
   build,
   cap_add: listOf("NET_ADMIN", "SYS_TIME", "CHOWN"),
   command,
@@ -133,7 +141,7 @@ const FIELDS: Readonly<Record<string, FieldMaker>> = {
       "{path: raw.env, format: raw}",
     ),
   ),
-  environment: pairs,
+  environment: randomPairs,
   expose: listOf("80", "'81'", "90-92", "53/udp"),
   extra_hosts: either(
     listOf("'h:10.0.0.1'", "h=10.0.0.2", "'g:::1'", "'g=[::2]'", "'gw:host-gateway'"),
@@ -150,9 +158,9 @@ const FIELDS: Readonly<Record<string, FieldMaker>> = {
   ),
   hostname: oneOf("one", "'${N:-two}'"),
   label_file: either(oneOf("labels.txt"), listOf("labels.txt")),
-  labels: pairs,
+  labels: randomPairs,
   links: (dice, others) =>
-    list(some(dice, others).map((name) => dice.pick([name, `'${name}:other'`]))),
+    list(randomSubset(dice, others).map((name) => dice.pick([name, `'${name}:other'`]))),
   logging: mapOf(
     "driver: local",
     "driver: json-file",
@@ -207,7 +215,7 @@ const FIELDS: Readonly<Record<string, FieldMaker>> = {
       "{type: tmpfs, target: /cache, tmpfs: {size: 1m}}",
     ],
   ),
-  volumes_from: (dice, others) => list(some(dice, others).map((name) => `'${name}:ro'`)),
+  volumes_from: (dice, others) => list(randomSubset(dice, others).map((name) => `'${name}:ro'`)),
 };
 
 /** Variables have the most rules, so their fields are chosen more often. */

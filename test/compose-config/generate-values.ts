@@ -59,7 +59,7 @@ function envValue(dice: Dice): string {
 }
 
 /** Returns the text as a YAML scalar, in one of the styles that preserve it. */
-export function quoted(dice: Dice, text: string): string {
+export function randomlyQuote(dice: Dice, text: string): string {
   if (/^[a-z/][\w/=.-]*$/i.test(text) && dice.oneIn(2)) return text;
   return text.includes("\n") || dice.oneIn(2)
     ? JSON.stringify(text)

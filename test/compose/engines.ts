@@ -15,11 +15,11 @@ const sagongOf = ({ sagong }: TestComputer): string => `"${process.execPath}" "$
 
 /** The first project starts the cluster, which all others share. */
 export const SAGONG_DEV: Engine = {
-  open: (computer) => computer.must(`${sagongOf(computer)} image build -t shell:1 image`),
+  open: (computer) => computer.runOrThrow(`${sagongOf(computer)} image build -t shell:1 image`),
   functions: (computer) => `
 compose() { ${sagongOf(computer)} dev --data-dir="$HOME/cluster" "$@"; }
 watch_files() { up; }`,
-  close: (computer) => computer.must(`${sagongOf(computer)} stop --data-dir=cluster`),
+  close: (computer) => computer.runOrThrow(`${sagongOf(computer)} stop --data-dir=cluster`),
 };
 
 const PODMAN_VARIABLES = `
@@ -51,7 +51,7 @@ done`;
 export const PODMAN: Engine = {
   async open(computer) {
     await computer.write("podman", new Map([["containers.conf", podmanSettings(computer.home)]]));
-    await computer.must(`${PODMAN_VARIABLES}
+    await computer.runOrThrow(`${PODMAN_VARIABLES}
 mkdir -p -m 700 run
 # As root, Podman keeps addresses and names in this folder, regardless of its store.
 [ "$(id -u)" != 0 ] || { mkdir -p /run/containers && mount -t tmpfs run /run/containers; }
@@ -69,5 +69,5 @@ watch_files() {
 }`,
   // The first attempt may fail to remove a container while another container uses its network.
   close: (computer) =>
-    computer.must(`${PODMAN_VARIABLES}\npodman rm -af --time=0 || podman rm -af --time=0`),
+    computer.runOrThrow(`${PODMAN_VARIABLES}\npodman rm -af --time=0 || podman rm -af --time=0`),
 };

@@ -41,7 +41,7 @@ export class TestComputer {
 
   static async open({ isRoot }: { readonly isRoot: boolean }): Promise<TestComputer> {
     const machine = await Machine.open("laptop", { hasOwnProcesses: true });
-    await machine.must(ADD_ADDRESS);
+    await machine.runOrThrow(ADD_ADDRESS);
     const computer = new TestComputer(
       machine,
       isRoot ? undefined : await OrdinaryUser.add(machine),
@@ -88,7 +88,7 @@ export class TestComputer {
   }
 
   /** Like `run()`, but throws with the output if the script fails. */
-  async must(script: string): Promise<void> {
+  async runOrThrow(script: string): Promise<void> {
     const { code, stdout, stderr } = await this.run(`set -e\n${script}`);
     if (code !== 0) throw new Error(`${script}: exit code ${code}: ${stderr}${stdout}`);
   }

@@ -67,7 +67,7 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     return page;
   }
 
-  it("signs in one browser, including its other tabs, with the printed address", async () => {
+  it("the printed URL signs in only one browser, including all its tabs", async () => {
     expect(new URL(context.pages()[0]?.url() ?? "").hash).toBe("#/");
     expect(await context.cookies()).toEqual([]);
     const tab = await openPage("");
@@ -110,7 +110,7 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     expect(await page.title()).toBe("Sagong");
   });
 
-  it("says why a pod does not run, and what an edit would change before it is saved", async () => {
+  it("explains why a pod is not running, and previews an edit before it is saved", async () => {
     const page = await openPage("pods/default/web-2");
     await page.getByText("pod/web-2").first().waitFor();
     await page.goto(new URL("/#/pods/default/waiting", console.address).href);

@@ -73,7 +73,7 @@ class Console {
   }
 
   /** Loads the first page. Returns the section that lists one type of objects with problems. */
-  async overview(part: string): Promise<Locator> {
+  async openOverviewSection(part: string): Promise<Locator> {
     await this.page.getByRole("link", { name: "Sagong" }).click();
     await this.page.setViewportSize({ width: 1_440, height: 900 });
     await this.page.reload();
@@ -151,7 +151,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     const { page } = shop;
     await shop.as("ann", "patch", "configmap", "settings", "-p", '{"data":{"URL":"db:5433"}}');
     await shop.as("ben", "rollout", "restart", "deployment/api");
-    const pods = await shop.overview("Pods");
+    const pods = await shop.openOverviewSection("Pods");
     const crashed = pods.getByRole("listitem").filter({ hasText: "CrashLoopBackOff" });
     await crashed.getByRole("link").first().click();
     await page.getByText("no answer from db:5433").first().waitFor();
@@ -165,13 +165,13 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await shop.waitForRollouts("api");
   });
 
-  it("traces a stuck rollout to its author, and rolls it back", async () => {
+  it("shows who started a stuck rollout, and rolls it back", async () => {
     const { page } = shop;
     const readinessProbe = { exec: { command: ["sh", "-c", "echo schema 7 is too old; exit 1"] } };
     const containers = [{ name: "main", image: "shop:2", readinessProbe }];
     const patch = JSON.stringify({ spec: { template: { spec: { containers } } } });
     await shop.as("ben", "patch", "deployment", "web", "-p", patch);
-    const deployments = await shop.overview("Deployments");
+    const deployments = await shop.openOverviewSection("Deployments");
     await deployments.getByRole("link", { name: "web" }).click();
     await page.getByText("Readiness probe failed: schema 7 is too old").waitFor();
     await page
@@ -182,11 +182,11 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await shop.waitForRollouts("web");
   });
 
-  it("traces a rollout blocked by a quota to the user who set the quota", async () => {
+  it("shows who created the quota that blocks a rollout", async () => {
     const { page } = shop;
     await shop.as("cleo", "create", "quota", "team", "--hard=pods=1");
     await shop.as("ben", "set", "image", "deployment/mail", "main=shop:2");
-    const deployments = await shop.overview("Deployments");
+    const deployments = await shop.openOverviewSection("Deployments");
     await deployments.getByRole("link", { name: "mail" }).click();
     await page.getByText(/exceeded quota: team, .*limited: pods=1/).waitFor();
     await page.getByText(/was created .* by cleo/).waitFor();
@@ -200,7 +200,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
 
   it("restores a deleted namespace with its objects, and shows who deleted it", async () => {
     await shop.as("dave", "delete", "namespace", "shop");
-    const deleted = await shop.overview("Deleted");
+    const deleted = await shop.openOverviewSection("Deleted");
     const row = deleted.getByRole("listitem").filter({ hasText: "Namespace shop" });
     await row.getByText("was deleted by dave at").waitFor();
     await checkAccessibility(shop.page);
@@ -219,12 +219,12 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     if (!hasDisk) return;
     const { page, cluster } = small;
     fillDisk(cluster.dataDir, 60 * MEBIBYTE);
-    const nodes = await small.overview("Nodes");
+    const nodes = await small.openOverviewSection("Nodes");
     await nodes.getByText("Ready,DiskPressure").waitFor();
     await nodes.getByRole("link", { name: "node-1" }).click();
     await page.getByText(/has too little disk space for .*; below \S+ it evicts pods/).waitFor();
     fillDisk(cluster.dataDir, 8 * MEBIBYTE);
-    const store = await small.overview("Store");
+    const store = await small.openOverviewSection("Store");
     await store.getByText("its disk is full, so the cluster accepts only deletions").waitFor();
     emptyDisk(cluster.dataDir);
     await page.getByText("1 member, healthy").waitFor();
@@ -232,7 +232,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
 
   it("shows how long a node has been missing, the effect on pods, and the fix", async () => {
     const { page } = shop;
-    const nodes = await shop.overview("Nodes");
+    const nodes = await shop.openOverviewSection("Nodes");
     await nodes.getByRole("link", { name: "node-2" }).click();
     await page.getByText(/has not reported its status for .*, since 20.*Z/).waitFor();
     await page.getByText(/its pods are replaced on other nodes in/).waitFor();

@@ -81,7 +81,7 @@ describe.skipIf(!hasTools)("the console's store page", () => {
     await page.getByText('"id": 12345678901234567890').waitFor();
   });
 
-  it("edits and deletes a key with the keyboard, without overwriting others' changes", async () => {
+  it("edits and deletes a key with the keyboard, without overwriting another client's changes", async () => {
     await goTo("store?key=app/name");
     await page.getByRole("button", { name: "Edit" }).press("Enter");
     const editor = page.getByRole("textbox", { name: "Value" });
@@ -139,7 +139,7 @@ describe.skipIf(!hasTools)("the console's store page", () => {
     await tab.getByRole("alert").getByText("with --endpoints").first().waitFor();
   });
 
-  it("shows an etcd with users", async () => {
+  it("connects to an etcd that requires authentication", async () => {
     await etcd.start(findTool("etcd") ?? "", ["--bcrypt-cost=4"]);
     const etcdctl = (...args: readonly string[]) =>
       run(findTool("etcdctl") ?? "", [`--endpoints=${etcd.endpoint}`, ...args], {

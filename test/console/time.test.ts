@@ -90,7 +90,7 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     expect(await kubectl(["get", "deployment", "web", "-o", path])).toBe("2");
   });
 
-  it("shows changes, warnings and restarts, and groups those that are close together", async () => {
+  it("shows changes, warnings and restarts, and groups events that are close in time", async () => {
     await kubectl(["set", "env", "deployment/web", "MODE=bad"]);
     await visit("timeline?namespace=default");
     const group = page.getByRole("button", { name: /changes, \d warnings?, \d+ restarts? from/ });

@@ -9,12 +9,12 @@ import {
   Uint,
   type Value,
 } from "@sagong/api/cel";
-import { judgeRules } from "./cel-judge.js";
-import { type Comparison, Fault, unlessRefused } from "./target.js";
+import { evaluateRulesOnServer } from "./cel-judge.js";
+import { type Comparison, CheckFailure, tryParse } from "./target.js";
 
 type Outcome = "is refused" | "fails" | "has our value" | "has another value";
 
-interface Question {
+interface RuleCheck {
   readonly input: Buffer;
   readonly rule: string;
   readonly ours: Outcome;
@@ -49,8 +49,8 @@ const NOT_COMPARED = [
 ];
 
 export async function compareExpressions(inputs: readonly Buffer[]): Promise<Comparison> {
-  const questions = inputs.flatMap((input) => questionOf(input) ?? []);
-  const verdicts = await judgeRules(questions.map(({ rule }) => rule));
+  const questions = inputs.flatMap((input) => ruleCheckOf(input) ?? []);
+  const verdicts = await evaluateRulesOnServer(questions.map(({ rule }) => rule));
   const judged = questions.filter(
     ({ rule }) => !/cost|unsupported conversion|^unjudged$/.test(verdicts.get(rule) ?? "unjudged"),
   );
@@ -62,7 +62,7 @@ export async function compareExpressions(inputs: readonly Buffer[]): Promise<Com
       ? /invalid \w+ argument/.test(detail)
       : theirs === "is refused" && THEIR_REFUSALS.some((reason) => reason.test(verdict));
     if (theirs === ours || isKnown) return [];
-    const fault = new Fault(
+    const fault = new CheckFailure(
       `${theirs} in kube-apiserver, but ${ours} here`,
       detail,
       verdict.replace(/^.*"[},]: /, ""),
@@ -79,7 +79,7 @@ function outcomeOf(verdict: string): Outcome {
 }
 
 /** Builds a rule that is true if the expression evaluates to the value that we computed. */
-function questionOf(input: Buffer): Question | undefined {
+function ruleCheckOf(input: Buffer): RuleCheck | undefined {
   const text = input.toString();
   if (input.length > TEXT_BYTES_MAX || NOT_COMPARED.some((form) => form.test(text)))
     return undefined;
@@ -95,7 +95,7 @@ function questionOf(input: Buffer): Question | undefined {
     if (isConditional && typeText(type).startsWith("optional_type(optional_type("))
       return undefined;
   }
-  const result = unlessRefused(CostExceeded, () => compiled.program.evaluate({}, COST_MAX));
+  const result = tryParse(CostExceeded, () => compiled.program.evaluate({}, COST_MAX));
   if (!result) return undefined;
   const { value } = result;
   // Go keeps the last of two equal keys. The specification demands an error.

@@ -37,7 +37,9 @@ const STARTER = pathToFileURL(
 ).href;
 
 /** Returns the error of each rule, or "" if it holds. Rules that were not judged are missing. */
-export async function judgeRules(rules: readonly string[]): Promise<ReadonlyMap<string, string>> {
+export async function evaluateRulesOnServer(
+  rules: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
   const verdicts = new Map<string, string>();
   const program = findTool("etcd");
   if (!existsSync(BINARY)) console.log("skipped: the comparison needs kube-apiserver");
@@ -53,7 +55,7 @@ export async function judgeRules(rules: readonly string[]): Promise<ReadonlyMap<
     for (let at = 0; at < rules.length; at += RULES_PER_REQUEST) {
       // The server evaluates rules only if all of them compile, so the refused rules are removed.
       for (let rest = rules.slice(at, at + RULES_PER_REQUEST); rest.length > 0;) {
-        const errors = await errorsOf(server, rest).catch(unlessHungUp);
+        const errors = await errorsOf(server, rest).catch(ignoreConnectionClosed);
         if (!errors) break;
         for (const rule of errors.size > 0 ? errors.keys() : rest)
           verdicts.set(rule, errors.get(rule) ?? "");
@@ -69,7 +71,7 @@ export async function judgeRules(rules: readonly string[]): Promise<ReadonlyMap<
 }
 
 /** kube-apiserver closes the connection if a rule makes it panic. Those rules stay without a verdict. */
-function unlessHungUp(error: unknown): undefined {
+function ignoreConnectionClosed(error: unknown): undefined {
   if (!hasCode(error, "ECONNRESET")) throw error;
   return undefined;
 }

@@ -1,5 +1,5 @@
 /** Random choices from a seed. */
-import { Dice as BasicDice } from "@sagong/base/testing";
+import { RandomPicker as BasicDice } from "@sagong/base/testing";
 
 export class Dice extends BasicDice {
   /** Calls one of the functions. */

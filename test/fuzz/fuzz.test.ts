@@ -5,7 +5,7 @@ import { SHORT_CASES } from "./all-targets.js";
 import { findingText } from "./report.js";
 import { runTarget, targetModule } from "./run-target.js";
 
-it.each(Object.entries(SHORT_CASES))("%s has no finding in %i cases", async (name, cases) => {
+it.each(Object.entries(SHORT_CASES))("fuzzing %s finds no bug in %i cases", async (name, cases) => {
   const result = await runTarget(targetModule(name), { seed: 1, cases, isLong: false });
   expect(result.findings.map((finding) => findingText(name, finding))).toEqual([]);
   expect(result.cases).toBe(cases);

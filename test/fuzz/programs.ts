@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { repositoryRoot } from "../support/repository-root.js";
-import { type Comparison, type Difference, Fault } from "./target.js";
+import { type Comparison, type Difference, CheckFailure } from "./target.js";
 
-export interface Answer {
+export interface ProgramResult {
   readonly isOk: boolean;
   readonly output: string;
   readonly error: string;
@@ -16,7 +16,7 @@ export interface Answer {
 export type RunProgram = (
   args: readonly string[],
   files: Readonly<Record<string, Uint8Array | string>>,
-) => Answer;
+) => ProgramResult;
 
 const TIMEOUT_MS = 60_000;
 const PATH = `${join(repositoryRoot(), ".tools")}:${process.env["PATH"]}`;
@@ -42,7 +42,7 @@ export function compareWith(
       try {
         await check(input, run);
       } catch (error) {
-        if (!(error instanceof Fault)) throw error;
+        if (!(error instanceof CheckFailure)) throw error;
         differences.push({ input, fault: error });
       }
     }
@@ -59,7 +59,7 @@ function isInstalled(program: string): boolean {
 function runInFolder(
   [program = "", ...args]: readonly string[],
   files: Parameters<RunProgram>[1],
-): Answer {
+): ProgramResult {
   const cwd = mkdtempSync(join(tmpdir(), "sagong-fuzz-"));
   try {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(cwd, name), content);
@@ -74,7 +74,7 @@ function runInFolder(
     });
     // A crash or a timeout must not look like a refusal. Go's runtime reports a "fatal error".
     if (signal !== null || /^fatal error: /m.test(stderr))
-      throw new Fault(`gets no answer from ${program}`, signal ?? stderr.slice(0, 200));
+      throw new CheckFailure(`gets no answer from ${program}`, signal ?? stderr.slice(0, 200));
     return { isOk: status === 0, output: stdout, error: stderr };
   } finally {
     rmSync(cwd, { recursive: true, force: true });

@@ -4,14 +4,14 @@ import type { Dice } from "./dice.js";
 
 export interface Target {
   /** Makes the case of a seed. */
-  makeCase(dice: Dice): Case | Promise<Case>;
+  makeCase(dice: Dice): FuzzCase | Promise<FuzzCase>;
   /** Compares the parser with a program, for many inputs at once. Only long runs call it. */
   compare?(inputs: readonly Buffer[]): Promise<Comparison>;
   /** Number of inputs for one call of `compare`. Default: 10. */
   readonly batchCases?: number;
 }
 
-export interface Case {
+export interface FuzzCase {
   readonly input: Buffer;
   /** False if `compare` must not get the input. Some programs give a meaning to broken text. */
   readonly isComparable?: boolean;
@@ -31,28 +31,28 @@ export interface Comparison {
 /** An input that the second implementation reads differently. */
 export interface Difference {
   readonly input: Buffer;
-  readonly fault: Fault;
+  readonly fault: CheckFailure;
 }
 
 /** A failed check. Faults of the same `kind` are reported once. */
-export class Fault extends Error {
-  override readonly name: string = "Fault";
+export class CheckFailure extends Error {
+  override readonly name: string = "CheckFailure";
   readonly kind: string;
 
   constructor(kind: string, ...details: readonly unknown[]) {
-    super([kind, ...details.map(show)].join("\n    "));
+    super([kind, ...details.map(formatValue)].join("\n    "));
     this.kind = kind;
   }
 }
 
 export function expectSame(kind: string, actual: unknown, expected: unknown): void {
-  if (!isDeepStrictEqual(actual, expected)) throw new Fault(kind, actual, expected);
+  if (!isDeepStrictEqual(actual, expected)) throw new CheckFailure(kind, actual, expected);
 }
 
 type ErrorType = abstract new (...args: never[]) => Error;
 
 /** Returns undefined if `parse` throws the parser's own error. Other errors are findings. */
-export function unlessRefused<T>(own: ErrorType, parse: () => T): T | undefined {
+export function tryParse<T>(own: ErrorType, parse: () => T): T | undefined {
   try {
     return parse();
   } catch (error) {
@@ -61,10 +61,7 @@ export function unlessRefused<T>(own: ErrorType, parse: () => T): T | undefined 
   }
 }
 
-export async function unlessRejected<T>(
-  own: ErrorType,
-  parsed: Promise<T>,
-): Promise<T | undefined> {
+export async function tryParseAsync<T>(own: ErrorType, parsed: Promise<T>): Promise<T | undefined> {
   try {
     return await parsed;
   } catch (error) {
@@ -75,7 +72,7 @@ export async function unlessRejected<T>(
 
 const SHOWN_CHARACTERS = 700;
 
-function show(value: unknown): string {
+function formatValue(value: unknown): string {
   return inspect(value, { depth: 8, breakLength: Infinity, compact: true }).slice(
     0,
     SHOWN_CHARACTERS,

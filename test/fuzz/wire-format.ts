@@ -2,7 +2,7 @@
 import { MessageDecodeError, Reader, Writer } from "@sagong/rpc/message";
 import type { Dice } from "./dice.js";
 import { mutate } from "./mutate.js";
-import { unlessRefused } from "./target.js";
+import { tryParse } from "./target.js";
 
 export interface Field {
   readonly tag: number;
@@ -14,28 +14,31 @@ export interface Field {
 
 /** Changes one field at any depth: repeats or removes it, changes its tag, or damages its bytes. */
 export function mutateMessage(dice: Dice, message: Uint8Array): Buffer {
-  const fields = unlessRefused(MessageDecodeError, () => split(message)) ?? [];
+  const fields = tryParse(MessageDecodeError, () => split(message)) ?? [];
   if (fields.length === 0 || dice.oneIn(6)) return mutate(dice, message);
   const at = dice.below(fields.length);
   const { tag, bytes, content } = fields[at] as Field; // In range.
   const changed =
     content && !dice.oneIn(4)
-      ? delimited(tag, mutateMessage(dice, content))
+      ? lengthDelimitedField(tag, mutateMessage(dice, content))
       : dice.choose<Uint8Array>(
           () => Buffer.concat([bytes, bytes]),
           () => Buffer.alloc(0),
           // The length is one byte too small, so the last inner field runs past the end.
           () =>
             content
-              ? Buffer.concat([delimited(tag, content.subarray(0, -1)), content.subarray(-1)])
+              ? Buffer.concat([
+                  lengthDelimitedField(tag, content.subarray(0, -1)),
+                  content.subarray(-1),
+                ])
               : bytes,
           () =>
             Buffer.concat([Buffer.of((bytes[0] ?? 0) ^ (1 << dice.below(7))), bytes.subarray(1)]),
-          () => Buffer.concat([bytes, delimited(tag | 2, dice.bytes(dice.below(3)))]),
+          () => Buffer.concat([bytes, lengthDelimitedField(tag | 2, dice.bytes(dice.below(3)))]),
           () =>
             dice.oneIn(20)
-              ? nested(tag, dice.pick([99, 101, 2_000]))
-              : delimited(tag, Buffer.alloc(0)),
+              ? deeplyNestedField(tag, dice.pick([99, 101, 2_000]))
+              : lengthDelimitedField(tag, Buffer.alloc(0)),
         );
   return Buffer.concat(fields.map((field, index) => (index === at ? changed : field.bytes)));
 }
@@ -52,15 +55,15 @@ export function split(message: Uint8Array): Field[] {
   return fields;
 }
 
-function delimited(tag: number, content: Uint8Array): Uint8Array {
+function lengthDelimitedField(tag: number, content: Uint8Array): Uint8Array {
   const writer = new Writer();
   writer.uint32(tag);
   writer.bytes(content);
   return writer.finish();
 }
 
-function nested(tag: number, depth: number): Uint8Array {
+function deeplyNestedField(tag: number, depth: number): Uint8Array {
   let bytes: Uint8Array = Buffer.alloc(0);
-  for (let level = 0; level < depth; level++) bytes = delimited(tag, bytes);
+  for (let level = 0; level < depth; level++) bytes = lengthDelimitedField(tag, bytes);
   return bytes;
 }

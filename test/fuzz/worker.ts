@@ -5,7 +5,7 @@ import { Dice } from "./dice.js";
 import { Progress } from "./progress.js";
 import { cpuMs, type Finding, type WorkerData } from "./run-target.js";
 import { shrink } from "./shrink.js";
-import { type Case, Fault, type Target } from "./target.js";
+import { type FuzzCase, CheckFailure, type Target } from "./target.js";
 
 /**
  * Bytes of buffers that one case may allocate, in total for both implementations and all checks.
@@ -30,16 +30,16 @@ let comparedMs = 0;
 for (let seed = first; seed < endSeed && Date.now() < endMs; seed++) {
   progress.begin(seed, Buffer.alloc(0));
   const one = await target.makeCase(new Dice(seed));
-  const result = await attempt(one, seed, one.input);
+  const result = await runCase(one, seed, one.input);
   progress.countCase(result === true);
-  if (result instanceof Fault) await shrinkAndPost(one, seed, result);
-  else if (isCompared(one)) batch.set(one.input, seed);
+  if (result instanceof CheckFailure) await shrinkAndPost(one, seed, result);
+  else if (shouldCompare(one)) batch.set(one.input, seed);
   if (batch.size === (target.batchCases ?? COMPARED.cases)) await compareBatch();
 }
 if (batch.size > 0) await compareBatch();
 parentPort?.postMessage("done");
 
-function isCompared({ input, isComparable = true }: Case): boolean {
+function shouldCompare({ input, isComparable = true }: FuzzCase): boolean {
   const isDue = comparedMs <= COMPARED.share * (performance.now() - beganMs);
   return (
     isLong && "compare" in target && isComparable && isDue && input.length <= COMPARED.bytesMax
@@ -56,41 +56,45 @@ async function compareBatch(): Promise<void> {
   comparedMs += performance.now() - startMs;
 }
 
-async function attempt(one: Case, seed: number, input: Buffer): Promise<boolean | Fault> {
+async function runCase(
+  one: FuzzCase,
+  seed: number,
+  input: Buffer,
+): Promise<boolean | CheckFailure> {
   progress.begin(seed, input);
   const [startMs, bytes] = [cpuMs(), getHeapStatistics().external_memory];
   try {
     const isAccepted = await one.check(input, new Dice(seed + 1));
     const [ms, grown] = [cpuMs() - startMs, getHeapStatistics().external_memory - bytes];
-    if (grown > BUFFER_BYTES_MAX) return new Fault("allocates too much", { bytes: grown });
+    if (grown > BUFFER_BYTES_MAX) return new CheckFailure("allocates too much", { bytes: grown });
     const isSlow = isLong && ms > SLOW_MS + SLOW_MS_PER_BYTE * input.length;
-    return isSlow ? new Fault("is too slow", { ms, bytes: input.length }) : isAccepted;
+    return isSlow ? new CheckFailure("is too slow", { ms, bytes: input.length }) : isAccepted;
   } catch (error) {
-    return error instanceof Fault ? error : foreignError(error);
+    return error instanceof CheckFailure ? error : unexpectedErrorFault(error);
   }
 }
 
 /** Errors are of one kind if they have the same type and come from the same file. */
-function foreignError(error: unknown): Fault {
+function unexpectedErrorFault(error: unknown): CheckFailure {
   const { name, message, stack = "" } = error instanceof Error ? error : new Error(String(error));
   const [, file = "", line = ""] = /((?:packages|test)\/[\w./-]+):(\d+)/.exec(stack) ?? [];
-  return new Fault(`throws ${name} in ${file}`, `line ${line}: ${message}`);
+  return new CheckFailure(`throws ${name} in ${file}`, `line ${line}: ${message}`);
 }
 
-async function shrinkAndPost(one: Case, seed: number, first: Fault): Promise<void> {
+async function shrinkAndPost(one: FuzzCase, seed: number, first: CheckFailure): Promise<void> {
   if (kinds.has(first.kind)) return;
   const deadlineMs = cpuMs() + SHRINK_MS;
   let fault = first;
   const input = await shrink(one.input, async (shorter) => {
-    const result = cpuMs() < deadlineMs && (await attempt(one, seed, shorter));
-    if (!(result instanceof Fault) || result.kind !== first.kind) return false;
+    const result = cpuMs() < deadlineMs && (await runCase(one, seed, shorter));
+    if (!(result instanceof CheckFailure) || result.kind !== first.kind) return false;
     fault = result;
     return true;
   });
   post(fault, seed, input);
 }
 
-function post({ kind, message }: Fault, seed: number, input: Buffer): void {
+function post({ kind, message }: CheckFailure, seed: number, input: Buffer): void {
   if (kinds.has(kind)) return;
   kinds.add(kind);
   parentPort?.postMessage({ kind, message, seed, input } satisfies Finding);

@@ -23,7 +23,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { LocalCluster } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import {
   type AnyMethod,
   type Credentials,
@@ -52,7 +52,7 @@ type Attempt = (name: string, as: Credentials, row: TableRow) => Promise<Verdict
  * Returns the cells of a table that are wrong. An attempt returns undefined for a cell that links
  * to another table.
  */
-async function wrongCells(heading: string, attempt: Attempt): Promise<readonly string[]> {
+async function findWrongCells(heading: string, attempt: Attempt): Promise<readonly string[]> {
   // The store's plain port receives no credentials, so one attempt covers all actors.
   const tried = heading === "The store" ? [...actors].slice(0, 1) : actors;
   const wrong: string[] = [];
@@ -115,7 +115,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     });
     const created = await cluster.kubectl(["create", "--validate=false", "-f", "-"], { input });
     if (created.code !== 0) throw new Error(created.stderr);
-    await until("the pod's account has a token", 60_000, async () => {
+    await retryUntil("the pod's account has a token", 60_000, async () => {
       const { stdout, stderr } = await cluster.kubectl([
         "-n",
         "blue",
@@ -128,7 +128,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     });
     actors.set("view", await pairOf("view")).set("edit", await pairOf("edit"));
     [ca, admin] = [pki.ca, await pairOf("admin", "system:masters")];
-    await until("the roles are aggregated", 60_000, async () => {
+    await retryUntil("the roles are aggregated", 60_000, async () => {
       const secrets = requestOf("GET /api/v1/namespaces/blue/secrets", at("https", 6442));
       if ((await tryHttp(secrets, actors.get("edit") ?? {})) !== "yes") throw new Error("refused");
     });
@@ -177,20 +177,20 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
           : "no";
       },
       64_127: async (port) => {
-        const [address = ""] = await cluster.lookUp("kubernetes.default");
+        const [address = ""] = await cluster.resolveService("kubernetes.default");
         const socket = connect(port, `127.0.2.${address.split(".")[1]}`).resume();
         await once(socket, "close");
         return socket.bytesRead > 0 ? "yes" : "no";
       },
     };
-    expect(await wrongCells("Ports", async (port, as) => probes[port]?.(Number(port), as))).toEqual(
-      [],
-    );
+    expect(
+      await findWrongCells("Ports", async (port, as) => probes[port]?.(Number(port), as)),
+    ).toEqual([]);
   });
 
   it("describes access to the API server correctly, and lists all its custom routes", async () => {
     expect(findUnlistedRoutes("The API server", Object.values(OWN_PATHS))).toEqual([]);
-    const wrong = await wrongCells("The API server", (name, as, row) => {
+    const wrong = await findWrongCells("The API server", (name, as, row) => {
       const path = `/api/v1/namespaces/${namespaceOf(row)}/configmaps`;
       const requests = [{ method: "POST", path, body: { metadata: { generateName: "new-" } } }];
       // 501: a cluster on one machine gives its keys to nobody.
@@ -206,7 +206,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
   it("describes access to the object service correctly, and lists all its methods", async () => {
     const methods = byName(Object.values(ObjectService.methods));
     expect(new Set(namesIn("The object service"))).toEqual(new Set(methods.keys()));
-    const wrong = await wrongCells("The object service", async (name, as, row) => {
+    const wrong = await findWrongCells("The object service", async (name, as, row) => {
       const key = { namespace: namespaceOf(row), name: "tried" };
       const object = bytes(JSON.stringify({ metadata: key }));
       const resource = SERVICE_ACCOUNTS;
@@ -235,7 +235,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     const store = createEtcdClient({ endpoints: [endpoint] }, { clock });
     onTestFinished(() => store.close());
     const { id: lease } = await store.leaseGrant({ ttl: 600 });
-    const wrong = await wrongCells("The store", async (name, _as, { cells }) => {
+    const wrong = await findWrongCells("The store", async (name, _as, { cells }) => {
       const isGuarded = cells["about"]?.includes("/registry/");
       const key = bytes(isGuarded ? "/registry/a" : "a");
       const watch = { key, rangeEnd: bytes(""), startRevision: 0, filters: [], watchId: 0 };
@@ -256,7 +256,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     });
     expect(wrong).toEqual([]);
     expect(findUnlistedRoutes("The store over HTTP", HTTP_ROUTES)).toEqual([]);
-    const overHttp = await wrongCells("The store over HTTP", (name, as) =>
+    const overHttp = await findWrongCells("The store over HTTP", (name, as) =>
       // 404: profiles are not enabled.
       tryHttp(requestOf(name, endpoint), as, name.includes("pprof") ? [404] : [403]),
     );
@@ -267,7 +267,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(findUnlistedRoutes("The node agent", AGENT_ROUTES)).toEqual([]);
     const agent = at("https", 10_250);
     expect(
-      await wrongCells("The node agent", (name, as) => tryHttp(requestOf(name, agent), as)),
+      await findWrongCells("The node agent", (name, as) => tryHttp(requestOf(name, agent), as)),
     ).toEqual([]);
   });
 
@@ -282,7 +282,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     onTestFinished(() => page.close());
     const { origin } = new URL(page.newAddress());
     expect(
-      await wrongCells("The web console", (name, as) => tryHttp(requestOf(name, origin), as)),
+      await findWrongCells("The web console", (name, as) => tryHttp(requestOf(name, origin), as)),
     ).toEqual([]);
   });
 

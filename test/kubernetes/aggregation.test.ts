@@ -4,11 +4,11 @@
  * resource metrics.
  */
 import { readFileSync } from "node:fs";
-import { type ExtensionServer, extensionServer } from "@sagong/fixtures/extension-server";
+import { type ExtensionServer, startExtensionServer } from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const LIMIT_MS = 60_000;
 /** The autoscaler checks every 15 seconds. On a busy machine everything else takes longer. */
@@ -23,7 +23,7 @@ describe.skipIf(findTool("kubectl") === undefined)("an aggregated API (kubectl)"
   let left = [{ metadata: { name: "two", namespace: "going" } }];
   beforeAll(async () => {
     await cluster.start();
-    extension = await extensionServer({
+    extension = await startExtensionServer({
       serviceName: "metrics.default.svc",
       frontProxyCa: readFileSync(`${cluster.dataDir}/pki/front-proxy/ca.crt`, "utf8"),
       answers: {
@@ -138,7 +138,7 @@ describe.skipIf(findTool("kubectl") === undefined)("an aggregated API (kubectl)"
   });
 
   it(
-    "scales a deployment up and down by a metric of its service",
+    "lets an autoscaler scale a deployment up and down on a metric of a service",
     { timeout: SCALING_MS * 2 },
     async () => {
       await ok(["create", "deployment", "web", "--image=none", "--", "sleep", "3600"]);
@@ -160,15 +160,17 @@ describe.skipIf(findTool("kubectl") === undefined)("an aggregated API (kubectl)"
       };
       await ok(["apply", "-f", "-"], JSON.stringify(autoscaler));
       const replicas = () => ok(["get", "deployment", "web", "-o", "jsonpath={.spec.replicas}"]);
-      await until("three replicas", SCALING_MS, async () => expect(await replicas()).toBe("3"));
+      await retryUntil("three replicas", SCALING_MS, async () =>
+        expect(await replicas()).toBe("3"),
+      );
       hits = "2";
-      await until("one replica", SCALING_MS, async () => expect(await replicas()).toBe("1"));
+      await retryUntil("one replica", SCALING_MS, async () => expect(await replicas()).toBe("1"));
     },
   );
 
   it("disappears when its APIService is deleted", { timeout: LIMIT_MS }, async () => {
     await ok(["delete", "apiservice", "v1beta1.custom.metrics.k8s.io"]);
-    await until("an unknown type", LIMIT_MS, async () => {
+    await retryUntil("an unknown type", LIMIT_MS, async () => {
       const { stderr } = await cluster.kubectl(["get", "hits.v1beta1.custom.metrics.k8s.io"]);
       expect(stderr).toMatch(
         /the server doesn't have a resource type|could not find the requested/,

@@ -11,7 +11,7 @@ import { freePorts } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findTool, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const kubectl = findTool("kubectl");
@@ -28,7 +28,7 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
   let output = "";
 
   /** Runs a command and returns its output. */
-  async function type(command: string): Promise<string> {
+  async function runCommand(command: string): Promise<string> {
     const env = {
       KUBECONFIG: `${dir}/kubeconfig`,
       ETCDCTL_ENDPOINTS: member?.endpoint ?? "",
@@ -84,7 +84,9 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
     );
     for (const stream of [server.stdout, server.stderr])
       stream?.on("data", (chunk: Buffer) => (output += chunk.toString("utf8")));
-    await until("the API server answers", LIMIT_MS, () => type("kubectl get namespace default"));
+    await retryUntil("the API server answers", LIMIT_MS, () =>
+      runCommand("kubectl get namespace default"),
+    );
   });
 
   afterAll(async () => {
@@ -98,10 +100,10 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
   });
 
   const readStoredSecret = (): Promise<string> =>
-    type(`sagong kv get --print-value-only ${SECRET}`);
+    runCommand(`sagong kv get --print-value-only ${SECRET}`);
 
   it("encrypts secrets in the store", async () => {
-    await type("kubectl create secret generic word --from-literal=word=swordfish");
+    await runCommand("kubectl create secret generic word --from-literal=word=swordfish");
     const value = await readStoredSecret();
     expect(value).toMatch(/^k8s:enc:aesgcm:v1:old:/);
     expect(value).not.toMatch(/swordfish|c3dvcmRmaXNo/);
@@ -109,20 +111,20 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
 
   it("rotates the encryption key while it is serving", async () => {
     useKeys("new", "old");
-    await until("they are written with the new key", LIMIT_MS, async () => {
-      await type("kubectl get secrets -o json | kubectl replace -f -");
+    await retryUntil("they are written with the new key", LIMIT_MS, async () => {
+      await runCommand("kubectl get secrets -o json | kubectl replace -f -");
       expect(await readStoredSecret()).toMatch(/^k8s:enc:aesgcm:v1:new:/);
     });
-    expect(await type("sagong history secret/word")).toContain("kubernetes-admin");
+    expect(await runCommand("sagong history secret/word")).toContain("kubernetes-admin");
     useKeys("new");
     const word = "kubectl get secret word -o jsonpath='{.data.word}' | base64 -d";
-    expect(await type(word)).toBe("swordfish");
+    expect(await runCommand(word)).toBe("swordfish");
   });
 
   it("records who deleted a deployment in the audit log", async () => {
-    await type("kubectl create deployment web --image=nginx");
-    await type("kubectl delete deployment web");
-    await until("it is written down", LIMIT_MS, async () => {
+    await runCommand("kubectl create deployment web --image=nginx");
+    await runCommand("kubectl delete deployment web");
+    await retryUntil("it is written down", LIMIT_MS, async () => {
       const events = readFileSync(log, "utf8").trimEnd().split("\n");
       const found = events.map((line) => JSON.parse(line) as unknown);
       expect(found).toContainEqual(
@@ -137,8 +139,8 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
   });
 
   it("has the flow schemas and priority levels of Kubernetes", async () => {
-    await until("they are there", LIMIT_MS, async () => {
-      const schemas = await type("kubectl get flowschemas --no-headers");
+    await retryUntil("they are there", LIMIT_MS, async () => {
+      const schemas = await runCommand("kubectl get flowschemas --no-headers");
       expect(schemas).toMatch(/^system-node-high +node-high +400 +ByUser +\S+ +False$/m);
     });
   });

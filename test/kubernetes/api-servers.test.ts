@@ -12,7 +12,7 @@ import { freePorts } from "@sagong/base/testing";
 import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { type SecuredEtcd, startSecuredEtcd } from "./support/secured-etcd.js";
 import { SAGONG } from "../support/sagong-program.js";
 
@@ -31,7 +31,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
   let store: SecuredEtcd | undefined;
 
   const answers = ({ client }: ApiServer): Promise<unknown> =>
-    until("an API server answers", LIMIT_MS, () => client.namespaces.get("default"));
+    retryUntil("an API server answers", LIMIT_MS, () => client.namespaces.get("default"));
 
   beforeAll(async () => {
     store = await startSecuredEtcd(dir, ["/registry/", "compact_rev_key"]);
@@ -48,7 +48,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
       const start = (): ChildProcess =>
         spawn(process.execPath, [SAGONG, "apiserver", ...flags], { stdio: "ignore" });
       const process_ = start();
-      await until("its kubeconfig is there", LIMIT_MS, async () => readFileSync(kubeconfig));
+      await retryUntil("its kubeconfig is there", LIMIT_MS, async () => readFileSync(kubeconfig));
       const server = { start, process: process_, client: connectCluster({ kubeconfig }) };
       servers.push(server);
       await answers(server);
@@ -66,7 +66,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
   it("apply CRDs, roles, policies and webhooks created through another server", async () => {
     const [first, ...others] = servers as [ApiServer, ...ApiServer[]]; // Three servers were started.
     const eventually = async (what: string, check: (client: ClusterClient) => Promise<void>) => {
-      for (const { client } of others) await until(what, LIMIT_MS, () => check(client));
+      for (const { client } of others) await retryUntil(what, LIMIT_MS, () => check(client));
     };
     const mayEve = async (client: ClusterClient): Promise<unknown> => {
       const asked = { verb: "list", group: "example.com", resource: "notes" };
@@ -120,12 +120,12 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
     };
     await use("5");
     for (const client of clients)
-      await until("the quota is known", LIMIT_MS, () =>
+      await retryUntil("the quota is known", LIMIT_MS, () =>
         expect(write(client, "more", true)).rejects.toThrow("exceeded quota: few"),
       );
     await use("0");
     for (const client of clients)
-      await until("there is room", LIMIT_MS, () => write(client, "one", true));
+      await retryUntil("there is room", LIMIT_MS, () => write(client, "one", true));
     const results = await Promise.allSettled(
       Array.from({ length: 8 }, (_, i) =>
         clients.map((client, at) => write(client, `map-${i}-${at}`)),
@@ -135,7 +135,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
     expect(await first.configMaps.list(place)).toHaveLength(5);
   });
 
-  it("keep serving when one is killed, and it catches up after its restart", async () => {
+  it("keep serving when one server is killed, and that server catches up after its restart", async () => {
     const [killed, second, third] = servers as [ApiServer, ApiServer, ApiServer];
     await stopProcess(killed.process, "SIGKILL");
     const made = await second.client.resource<Note>(NOTES).create({
@@ -143,7 +143,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
       spec: { text: "k" },
     });
     const waitForNote = (client: ClusterClient): Promise<Note> =>
-      until("the note is there", LIMIT_MS, () => client.resource<Note>(NOTES).get("kept"));
+      retryUntil("the note is there", LIMIT_MS, () => client.resource<Note>(NOTES).get("kept"));
     expect(await waitForNote(third.client)).toEqual(made);
     killed.process = killed.start();
     expect(await waitForNote(killed.client)).toEqual(made);

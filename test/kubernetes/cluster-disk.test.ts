@@ -9,7 +9,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { emptyDisk, fillDisk, mountSmallDisk, unmountDisk } from "../support/small-disk.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const hasTools = findTool("kubectl") !== undefined && findTool("etcdctl") !== undefined;
 const LIMIT_MS = 60_000;
@@ -41,7 +41,7 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
       expect((await etcdctl(["put", "a", "b"])).stdout).toBe("OK\n");
       // Leaves space for writes that members still make: acknowledged data, leases, deletions.
       fillDisk(cluster.dataDir, 8 * MEBIBYTE);
-      await untilSaid(
+      await waitForOutput(
         /is nearly full \(\d MiB free\): the store refuses writes, but reads still work/,
       );
       expect(await kubectl(["create", "configmap", "refused"])).toMatchObject({
@@ -54,7 +54,7 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
 
       // Now there is no space even for writes that are never refused, so the members must exit.
       fillDisk(cluster.dataDir, 0);
-      await until("a member stops", LIMIT_MS, async () => {
+      await retryUntil("a member stops", LIMIT_MS, async () => {
         const deletions = [1, 2, 3, 4].map(() =>
           etcdctl(["--command-timeout=1s", "del", LONG_KEY]),
         );
@@ -64,10 +64,10 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
         );
       });
       emptyDisk(cluster.dataDir);
-      await untilSaid(
+      await waitForOutput(
         /There is enough disk space again \(\d+ MiB free\): the store accepts writes/,
       );
-      await until("all is taken again", LIMIT_MS, async () => {
+      await retryUntil("all is taken again", LIMIT_MS, async () => {
         expect((await etcdctl(["put", "a", "d"])).stdout).toBe("OK\n");
         expect((await kubectl(["create", "configmap", "taken"])).stderr).toMatch(/^$|exists/);
       });
@@ -93,7 +93,7 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
     await cluster.start();
     expect((await cluster.etcdctl(["put", "a", "b"])).stdout).toBe("OK\n");
     rmSync(join(cluster.dataDir, "store-2"), { recursive: true });
-    await untilSaid(/store-2 stopped because .*start once with --refill-members/);
+    await waitForOutput(/store-2 stopped because .*start once with --refill-members/);
     expect((await cluster.etcdctl(["put", "a", "c"])).stdout).toBe("OK\n");
     await cluster.interrupt();
     await expect(cluster.start()).rejects.toThrow(
@@ -101,7 +101,7 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
     );
     await cluster.start(["--refill-members"]);
     const env = { ETCDCTL_ENDPOINTS: cluster.endpoints[1] ?? "" };
-    await until("store-2 has all", LIMIT_MS, async () => {
+    await retryUntil("store-2 has all", LIMIT_MS, async () => {
       const own = await cluster?.etcdctl(["get", "a", "--print-value-only", "--consistency=s"], {
         env,
       });
@@ -125,8 +125,8 @@ function clients(of: LocalCluster) {
   };
 }
 
-async function untilSaid(sentence: RegExp): Promise<void> {
-  await until(`it says ${String(sentence)}`, LIMIT_MS, async () => {
+async function waitForOutput(sentence: RegExp): Promise<void> {
+  await retryUntil(`it says ${String(sentence)}`, LIMIT_MS, async () => {
     expect(cluster?.said).toMatch(sentence);
   });
 }

@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
 const hasTools = findTool("kubectl") !== undefined && findTool("etcdctl") !== undefined;
@@ -50,14 +50,14 @@ describe.skipIf(!hasTools)("sagong start", () => {
     });
     const grant = await cluster.etcdctl(["lease", "grant", "60"]);
     const lease = /lease (\w+) granted/.exec(grant.stdout)?.[1] ?? "";
-    await until("the watch sees a put", 20_000, async () => {
+    await retryUntil("the watch sees a put", 20_000, async () => {
       await cluster.etcdctl(["put", `--lease=${lease}`, "watched", "leased"]);
       expect(seen).toContain("PUT\nwatched\nleased\n");
     });
     const txn = 'value("watched") = "leased"\n\nput won yes\n\nput won no\n\n';
     expect((await cluster.etcdctl(["txn"], { input: txn })).stdout).toContain("SUCCESS");
     await cluster.etcdctl(["lease", "revoke", lease]);
-    await until("the watch sees the lease's end", 20_000, async () => {
+    await retryUntil("the watch sees the lease's end", 20_000, async () => {
       expect(seen).toContain("DELETE\nwatched\n");
     });
     const exited = once(watch, "exit");
@@ -75,8 +75,13 @@ describe.skipIf(!hasTools)("sagong start", () => {
     for (const ip of ips) {
       expect(await (await fetch(`http://${ip}:8080/`)).text()).toMatch(/^hello from web-/);
     }
-    await until("the EndpointSlice lists the three", 10_000, async () => {
-      const slices = await json(["get", "endpointslices", "-l", "kubernetes.io/service-name=web"]);
+    await retryUntil("the EndpointSlice lists the three", 10_000, async () => {
+      const slices = await kubectlJson([
+        "get",
+        "endpointslices",
+        "-l",
+        "kubernetes.io/service-name=web",
+      ]);
       const addresses = slices.items
         .flatMap(({ endpoints }) => endpoints ?? [])
         .filter(({ conditions }) => conditions?.ready === true)
@@ -85,8 +90,8 @@ describe.skipIf(!hasTools)("sagong start", () => {
     });
     const address = ["get", "service", "web", "-o", "jsonpath={.spec.clusterIP}"];
     const { stdout: clusterIp } = await cluster.kubectl(address);
-    await until("DNS knows the service", 30_000, async () =>
-      expect(await cluster.lookUp("web.default")).toEqual([clusterIp]),
+    await retryUntil("DNS knows the service", 30_000, async () =>
+      expect(await cluster.resolveService("web.default")).toEqual([clusterIp]),
     );
     const again = await cluster.kubectl(["apply", "-f", WEB]);
     expect(again.stdout).toBe("deployment.apps/web unchanged\nservice/web unchanged\n");
@@ -98,13 +103,13 @@ describe.skipIf(!hasTools)("sagong start", () => {
     expect(described.stdout).toContain("Successfully assigned default/");
     expect(described.stdout).toMatch(/Image: +node:20/);
     const [ip = ""] = await podIps([pod]);
-    const logs = follow(["logs", "-f", pod]);
-    const watch = follow(["get", "pods", "-w"]);
-    await until("the log follows", 20_000, async () => {
+    const logs = spawnKubectl(["logs", "-f", pod]);
+    const watch = spawnKubectl(["get", "pods", "-w"]);
+    await retryUntil("the log follows", 20_000, async () => {
       await (await fetch(`http://${ip}:8080/followed`)).text();
       expect(logs.text()).toContain("GET /followed");
     });
-    await until("the watch lists the pod", 20_000, async () => {
+    await retryUntil("the watch lists the pod", 20_000, async () => {
       expect(watch.text()).toContain(pod);
     });
     await Promise.all([logs.stop(), watch.stop()]);
@@ -119,12 +124,12 @@ describe.skipIf(!hasTools)("sagong start", () => {
     await cluster.kubectl(["scale", "deploy/web", "--replicas=3"]);
     await cluster.kubectl(["set", "env", "deploy/web", "GREETING=bonjour"]);
     await waitForRollout();
-    await greets("bonjour");
+    await waitForGreeting("bonjour");
     expect((await cluster.kubectl(["rollout", "undo", "deploy/web"])).stdout).toBe(
       "deployment.apps/web rolled back\n",
     );
     await waitForRollout();
-    await greets("hello");
+    await waitForGreeting("hello");
   });
 
   it("keeps accepting writes when the leader is killed, and the member catches up", async () => {
@@ -132,14 +137,14 @@ describe.skipIf(!hasTools)("sagong start", () => {
     process.kill(cluster.memberPid(leader), "SIGKILL");
     const killedMs = performance.now();
     // The goal is 3 s. The time is printed and not asserted, because a busy machine is no failure.
-    await until("a put is acknowledged", 20_000, async () => {
+    await retryUntil("a put is acknowledged", 20_000, async () => {
       const put = await cluster.etcdctl(["--command-timeout=2s", "put", "after-kill", "yes"]);
       expect(put.stdout).toBe("OK\n");
     });
     console.log(`leader killed → next put ${(performance.now() - killedMs).toFixed(0)} ms`);
     await cluster.kubectl(["scale", "deploy/web", "--replicas=4"]);
     await waitForRollout();
-    await until("the members agree", 20_000, async () => {
+    await retryUntil("the members agree", 20_000, async () => {
       const { stdout, code } = await cluster.etcdctl(["endpoint", "hashkv"]);
       expect(code).toBe(0);
       const hashes = stdout
@@ -152,18 +157,18 @@ describe.skipIf(!hasTools)("sagong start", () => {
   });
 
   it.each(["apiserver", "scheduler", "controller-manager", "node"])(
-    "converges when the %s is killed, with no process duplicated or lost",
+    "recovers when the %s is killed, without duplicating or losing a process",
     async (part) => {
-      const before = await json(["get", "pods"]);
+      const before = await kubectlJson(["get", "pods"]);
       process.kill(cluster.pidOf(part), "SIGKILL");
       const replicas = before.items.length === 4 ? 3 : 4;
-      await until("the scale is taken", BUSY_MS, async () => {
+      await retryUntil("the scale is taken", BUSY_MS, async () => {
         const scaled = await cluster.kubectl(["scale", "deploy/web", `--replicas=${replicas}`]);
         expect(scaled.code).toBe(0);
       });
       await waitForRollout();
-      await until("as many servers run as pods", BUSY_MS, async () => {
-        const pods = await json(["get", "pods"]);
+      await retryUntil("as many servers run as pods", BUSY_MS, async () => {
+        const pods = await kubectlJson(["get", "pods"]);
         const live = pods.items.filter(({ metadata }) => !metadata.deletionTimestamp);
         expect(live).toHaveLength(replicas);
         const names = serverProcesses();
@@ -171,14 +176,14 @@ describe.skipIf(!hasTools)("sagong start", () => {
           live.map(({ metadata }) => metadata.name).toSorted(byText),
         );
       });
-      await until("the part runs again", BUSY_MS, async () => cluster.pidOf(part));
+      await retryUntil("the part runs again", BUSY_MS, async () => cluster.pidOf(part));
     },
   );
 
   it("stops the servers' processes when their Deployment is deleted", async () => {
     await cluster.kubectl(["delete", "-f", WEB]);
-    await until("no server is left", BUSY_MS, async () => {
-      expect((await json(["get", "pods"])).items).toEqual([]);
+    await retryUntil("no server is left", BUSY_MS, async () => {
+      expect((await kubectlJson(["get", "pods"])).items).toEqual([]);
       expect(serverProcesses()).toEqual([]);
     });
   });
@@ -190,24 +195,24 @@ describe.skipIf(!hasTools)("sagong start", () => {
     expect(await cluster.interrupt()).toBe(0);
     expect(cluster.leftovers()).toEqual([]);
     await cluster.start();
-    expect((await json(["get", "configmap", "kept"])).data).toEqual({ a: "b" });
+    expect((await kubectlJson(["get", "configmap", "kept"])).data).toEqual({ a: "b" });
     await waitForRollout();
-    await greets("hello");
+    await waitForGreeting("hello");
   });
 
   it("leaves no process when it is killed, and starts again on the same folder", async () => {
     process.kill(cluster.pid, "SIGKILL");
-    await until("every part has ended", 40_000, async () => {
+    await retryUntil("every part has ended", 40_000, async () => {
       expect(cluster.leftovers()).toEqual([]);
     });
     await cluster.start();
-    expect((await json(["get", "configmap", "kept"])).data).toEqual({ a: "b" });
+    expect((await kubectlJson(["get", "configmap", "kept"])).data).toEqual({ a: "b" });
   });
 
-  it("reports ready after a crash only once the node's new agent listens", async () => {
+  it("reports ready after a crash only when the node's new agent is listening", async () => {
     // The node's status stays Ready, as after a power loss.
     for (const pid of [cluster.pidOf("node"), cluster.pid]) process.kill(pid, "SIGKILL");
-    await until("every component has ended", 40_000, async () => {
+    await retryUntil("every component has ended", 40_000, async () => {
       expect(cluster.leftovers().filter((line) => line.includes("sagong.mjs"))).toEqual([]);
     });
     await cluster.start();
@@ -239,14 +244,14 @@ describe.skipIf(!hasTools)("sagong start", () => {
     readonly data?: Readonly<Record<string, string>>;
   }
 
-  async function json(args: readonly string[]): Promise<Answer> {
+  async function kubectlJson(args: readonly string[]): Promise<Answer> {
     const { stdout, stderr, code } = await cluster.kubectl([...args, "-o", "json"]);
     if (code !== 0) throw new Error(stderr);
     return JSON.parse(stdout) as Answer; // Printed by kubectl.
   }
 
   async function waitForRollout(): Promise<void> {
-    await until("the rollout ends", 60_000, async () => {
+    await retryUntil("the rollout ends", 60_000, async () => {
       const { code, stderr } = await cluster.kubectl(["rollout", "status", "deploy/web"]);
       expect(stderr).toBe("");
       expect(code).toBe(0);
@@ -254,7 +259,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
   }
 
   async function podIps(names?: readonly string[]): Promise<string[]> {
-    const { items } = await json(["get", "pods", "-l", "app=web"]);
+    const { items } = await kubectlJson(["get", "pods", "-l", "app=web"]);
     return items
       .filter(({ metadata }) => !metadata.deletionTimestamp)
       .filter(({ metadata }) => names === undefined || names.includes(metadata.name))
@@ -262,11 +267,11 @@ describe.skipIf(!hasTools)("sagong start", () => {
   }
 
   async function firstPod(): Promise<string> {
-    return (await json(["get", "pods", "-l", "app=web"])).items[0]?.metadata.name ?? "";
+    return (await kubectlJson(["get", "pods", "-l", "app=web"])).items[0]?.metadata.name ?? "";
   }
 
-  async function greets(greeting: string): Promise<void> {
-    await until(`all pods say ${greeting}`, 30_000, async () => {
+  async function waitForGreeting(greeting: string): Promise<void> {
+    await retryUntil(`all pods say ${greeting}`, 30_000, async () => {
       for (const ip of await podIps()) {
         expect(await (await fetch(`http://${ip}:8080/`)).text()).toContain(`${greeting} from`);
       }
@@ -287,7 +292,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
       .map(({ environment }) => /(?:^|\0)HOSTNAME=([^\0]*)/.exec(environment)?.[1] ?? "");
   }
 
-  function follow(args: readonly string[]): { text(): string; stop(): Promise<void> } {
+  function spawnKubectl(args: readonly string[]): { text(): string; stop(): Promise<void> } {
     const child = spawn(findTool("kubectl") ?? "", args, {
       env: { ...process.env, KUBECONFIG: cluster.kubeconfig },
       stdio: ["ignore", "pipe", "ignore"],

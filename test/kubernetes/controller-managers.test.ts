@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const LEASE = ["-n", "kube-system", "get", "lease", "kube-controller-manager"] as const;
@@ -29,7 +29,7 @@ describe.skipIf(findTool("kubectl") === undefined)("three controller managers", 
     for (const stream of [child.stdout, child.stderr]) {
       stream.on("data", (chunk: Buffer) => (said += chunk.toString("utf8")));
     }
-    await until(`${identity} waits`, LIMIT_MS, async () =>
+    await retryUntil(`${identity} waits`, LIMIT_MS, async () =>
       expect(said).toContain("another instance is the leader"),
     );
   }
@@ -52,14 +52,14 @@ describe.skipIf(findTool("kubectl") === undefined)("three controller managers", 
   const holder = async (): Promise<string> => (await cluster.kubectl([...LEASE, ...HOLDER])).stdout;
 
   /** Resolves with the name of a new leader after it has done some work. */
-  async function nextLeader(before: string, replicas: number): Promise<string> {
-    const leader = await until(`another than ${before} leads`, LIMIT_MS, async () => {
+  async function waitForNewLeader(before: string, replicas: number): Promise<string> {
+    const leader = await retryUntil(`another than ${before} leads`, LIMIT_MS, async () => {
       const now = await holder();
       expect(["", before]).not.toContain(now);
       return now;
     });
     await cluster.kubectl(["scale", "deployment/idle", `--replicas=${replicas}`]);
-    await until(`${leader} scales`, LIMIT_MS, async () => {
+    await retryUntil(`${leader} scales`, LIMIT_MS, async () => {
       const { stdout } = await cluster.kubectl(["get", "pods", "-l", "app=idle", "-o", "name"]);
       expect(stdout.trim().split("\n")).toHaveLength(replicas);
     });
@@ -77,14 +77,14 @@ describe.skipIf(findTool("kubectl") === undefined)("three controller managers", 
     await cluster.stop();
   });
 
-  it("fail over to a standby when the leader stops, and again after a kill -9", async () => {
+  it("fail over to a standby when the leader stops, and again when the next leader is killed", async () => {
     const first = await holder();
     expect(first).toBe("controller-manager-1");
     await end(first, "SIGTERM");
-    const second = await nextLeader(first, 2);
+    const second = await waitForNewLeader(first, 2);
     expect(["a", "b"]).toContain(second);
     await end(second, "SIGKILL");
-    const third = await nextLeader(second, 3);
+    const third = await waitForNewLeader(second, 3);
     expect(third).not.toBe(second);
   });
 });

@@ -9,7 +9,7 @@ import { splitComponents } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const WORK = fileURLToPath(new URL("support/controller-work.yaml", import.meta.url));
 const LIMIT_MS = 60_000;
@@ -25,7 +25,7 @@ describe.skipIf(findTool("kubectl") === undefined)("controllers with their own p
    * log. The new manager must be waiting for leadership before the old one exits. Otherwise the
    * replacement that the cluster starts at once could win the election.
    */
-  async function startTelling(): Promise<void> {
+  async function startVerboseManager(): Promise<void> {
     const pid = cluster.pidOf("controller-manager\0");
     const known = listProcesses().find((one) => one.pid === pid)?.command ?? "";
     const words = known.split("\0").filter((word) => word !== "");
@@ -34,11 +34,13 @@ describe.skipIf(findTool("kubectl") === undefined)("controllers with their own p
     manager = spawn(program, [...args, ...own], { stdio: ["ignore", "pipe", "pipe"] });
     for (const stream of [manager.stdout, manager.stderr])
       stream?.on("data", (chunk: Buffer) => (said += chunk.toString("utf8")));
-    await until("it waits", LIMIT_MS, async () =>
+    await retryUntil("it waits", LIMIT_MS, async () =>
       expect(said).toContain("another instance is the leader"),
     );
     process.kill(pid, "SIGTERM");
-    await until("it leads", LIMIT_MS, async () => expect(said).toContain("controllers started"));
+    await retryUntil("it leads", LIMIT_MS, async () =>
+      expect(said).toContain("controllers started"),
+    );
   }
 
   const get = async (...args: readonly string[]): Promise<string> =>
@@ -46,7 +48,7 @@ describe.skipIf(findTool("kubectl") === undefined)("controllers with their own p
 
   beforeAll(async () => {
     await cluster.start();
-    await startTelling();
+    await startVerboseManager();
   });
 
   afterAll(async () => {
@@ -56,10 +58,10 @@ describe.skipIf(findTool("kubectl") === undefined)("controllers with their own p
     await cluster.stop();
   });
 
-  it("are never denied, and act under their own names", async () => {
+  it("are never denied a request, and each acts under its own identity", async () => {
     expect(await cluster.kubectl(["apply", "-f", WORK])).toMatchObject({ code: 0 });
     const ready = "jsonpath={.status.readyReplicas}";
-    await until("workloads are ready", LIMIT_MS, async () => {
+    await retryUntil("workloads are ready", LIMIT_MS, async () => {
       expect(await get("deployment/web", "-n=work", "-o", ready)).toBe("2");
       expect(await get("statefulset/data", "-n=work", "-o", ready)).toBe("1");
       expect(await get("daemonset/each", "-n=work", "-o=jsonpath={.status.numberReady}")).toBe("1");

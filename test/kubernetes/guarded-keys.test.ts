@@ -7,7 +7,7 @@ import { statSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool, type Outcome } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const SECRET = "/registry/secrets/default/password";
 /** Timeout for a command. It takes a second on an idle machine. */
@@ -69,7 +69,7 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
     });
 
     it(
-      "are included in a backup, for which sagong kv finds the cluster's certificate",
+      "are included in a backup, because sagong kv finds the cluster's certificate",
       async () => {
         const file = `${cluster.dataDir}/backup.db`;
         const save = (env: Readonly<Record<string, string>>): Promise<Outcome> =>
@@ -110,7 +110,7 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
         },
       };
       await cluster.kubectl(["apply", "-f", "-"], { input: JSON.stringify(pod) });
-      const logs = await until("the pod has tried", 60_000, async () => {
+      const logs = await retryUntil("the pod has tried", 60_000, async () => {
         const { stdout } = await cluster.kubectl(["logs", "curious"]);
         expect(stdout).toContain(`${peer}: 1`);
         return stdout;

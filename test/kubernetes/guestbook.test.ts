@@ -11,7 +11,7 @@ import { LocalCluster } from "../support/local-cluster.js";
 import { hasMachines } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const PORT_OFFSET = 6_000;
 const PAGE = `http://guestbook.localhost:${10_080 + PORT_OFFSET}/`;
@@ -26,15 +26,15 @@ describe.skipIf(!hasAll)("a guestbook", () => {
 
   beforeAll(async () => {
     await cluster.start();
-    await must("apply", "-k", `${repositoryRoot()}/test/kubernetes/guestbook`);
+    await kubectlOrThrow("apply", "-k", `${repositoryRoot()}/test/kubernetes/guestbook`);
     for (const name of ["database", "api", "front"]) {
-      await must("rollout", "status", `deployment/${name}`, "--timeout=60s");
+      await kubectlOrThrow("rollout", "status", `deployment/${name}`, "--timeout=60s");
     }
-    await until("the page is there", WAIT_MS, () => ask(PAGE));
+    await retryUntil("the page is there", WAIT_MS, () => sendRequest(PAGE));
   });
   afterAll(() => cluster.stop());
 
-  async function must(...args: readonly string[]): Promise<string> {
+  async function kubectlOrThrow(...args: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await cluster.kubectl(args);
     if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}${stdout}`);
     return stdout.trim();
@@ -46,7 +46,7 @@ describe.skipIf(!hasAll)("a guestbook", () => {
       const entry = `Hello & <b>welcome</b>, ${Date.now()}`;
       const browser = await Browser.open();
       const waitUntilShown = (what: string, expected: unknown): Promise<void> =>
-        until(`the browser shows ${what}`, WAIT_MS, async () =>
+        retryUntil(`the browser shows ${what}`, WAIT_MS, async () =>
           expect(await browser.evaluate(what)).toEqual(expected),
         );
       const last = "[...document.querySelectorAll('li')].at(-1)?.innerText";
@@ -66,25 +66,25 @@ describe.skipIf(!hasAll)("a guestbook", () => {
   );
 
   it("loses no request during a frontend rollout, through the ingress or the service", async () => {
-    const ip = await must("get", "service", "front", "-o", "jsonpath={.spec.clusterIP}");
+    const ip = await kubectlOrThrow("get", "service", "front", "-o", "jsonpath={.spec.clusterIP}");
     const places = [`${PAGE}version`, `http://${ip}/version`];
     const stop = new AbortController();
     const counts = Promise.all(
       places.flatMap((place) =>
-        Array.from({ length: CLIENTS }, () => askSteadily(place, stop.signal)),
+        Array.from({ length: CLIENTS }, () => sendContinuously(place, stop.signal)),
       ),
     );
-    await must("set", "env", "deployment/front", "VERSION=second");
-    await must("rollout", "status", "deployment/front", "--timeout=60s");
+    await kubectlOrThrow("set", "env", "deployment/front", "VERSION=second");
+    await kubectlOrThrow("rollout", "status", "deployment/front", "--timeout=60s");
     for (const place of places) {
-      await until(`${place} is the second version`, WAIT_MS, async () =>
-        expect(await ask(place)).toBe("second"),
+      await retryUntil(`${place} is the second version`, WAIT_MS, async () =>
+        expect(await sendRequest(place)).toBe("second"),
       );
     }
-    await until("the first version's pods are gone", WAIT_MS, async () =>
-      expect((await must("get", "pods", "-l", "app=front", "-o", "name")).split("\n").length).toBe(
-        3,
-      ),
+    await retryUntil("the first version's pods are gone", WAIT_MS, async () =>
+      expect(
+        (await kubectlOrThrow("get", "pods", "-l", "app=front", "-o", "name")).split("\n").length,
+      ).toBe(3),
     );
     stop.abort();
     for (const { answers, faults } of await counts) {
@@ -101,12 +101,12 @@ interface CollectedAnswers {
 }
 
 /** Sends one request after another, each over a new connection. */
-async function askSteadily(place: string, signal: AbortSignal): Promise<CollectedAnswers> {
+async function sendContinuously(place: string, signal: AbortSignal): Promise<CollectedAnswers> {
   const answers = new Map<string, number>();
   const faults: string[] = [];
   while (!signal.aborted) {
     try {
-      const answer = await ask(place);
+      const answer = await sendRequest(place);
       answers.set(answer, (answers.get(answer) ?? 0) + 1);
     } catch (error) {
       faults.push(`${new Date().toISOString()} ${place}: ${String(error)}`);
@@ -117,7 +117,7 @@ async function askSteadily(place: string, signal: AbortSignal): Promise<Collecte
 }
 
 /** Resolves every name below `localhost` to this machine, like curl and browsers. */
-function ask(place: string): Promise<string> {
+function sendRequest(place: string): Promise<string> {
   const { hostname, host, port, pathname } = new URL(place);
   const isHere = hostname.endsWith(".localhost");
   return new Promise((resolve, reject) => {

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const CHART = fileURLToPath(new URL("support/charts/ledger", import.meta.url));
 const PORT_OFFSET = 3_000;
@@ -60,7 +60,7 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
     // Uses several times the requested CPU time, but leaves enough for other tests.
     const front = "--set=replicas=3,front=while :; do sleep 0.01; done";
     await helm(["upgrade", "ledger", CHART, front, ...WAIT]);
-    await until("the front has grown", LIMIT_MS, async () => {
+    await retryUntil("the front has grown", LIMIT_MS, async () => {
       const replicas = ["get", "deployment", "ledger-front", "-o", "jsonpath={.status.replicas}"];
       expect(await kubectl(replicas)).toBe("3");
     });
@@ -69,7 +69,7 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
   it("keeps the database's data after an uninstall", async () => {
     await helm(["uninstall", "ledger", ...WAIT]);
     const claims = [0, 1, 2].map((ordinal) => `persistentvolumeclaim/data-ledger-${ordinal}\n`);
-    await until("nothing else is left", LIMIT_MS, async () => {
+    await retryUntil("nothing else is left", LIMIT_MS, async () => {
       const left = await kubectl(["get", "pods,daemonsets,cronjobs,hpa,pdb,pvc", "-o", "name"]);
       expect(left.replace(/^pod\/now-.*\n/m, "")).toBe(claims.join(""));
     });

@@ -17,7 +17,7 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
   beforeAll(() => cluster.start());
   afterAll(() => cluster.stop());
 
-  it("installs a chart, and runs its hook before creating the rest", async () => {
+  it("installs a chart, and runs its hook before creating the other resources", async () => {
     expect(await helm(["install", "shop", CHART, ...WAIT])).toContain("STATUS: deployed");
     expect(await kubectl(["logs", "shop-prepare"])).toBe("prepared revision 1\n");
     expect(await deployment()).toMatchObject({
@@ -42,7 +42,7 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
     expect(told).toContain("hello");
   });
 
-  it("upgrades by removing dropped resources, and keeps others' changes", async () => {
+  it("an upgrade removes what the chart no longer has, and keeps other clients' changes", async () => {
     await kubectl(["annotate", "deployment", "shop", "example.com/note=mine"]);
     const values = ["--set=replicas=2,annotated=false,greeting=bye"];
     expect(await helm(["upgrade", "shop", CHART, ...values, ...WAIT])).toContain("REVISION: 2");

@@ -13,7 +13,7 @@ import { DASHBOARD_SERIES } from "./support/dashboard-series.js";
 import { LocalCluster } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const PORT_OFFSET = 4_000;
 /** The port offset that the page's command uses. */
@@ -31,8 +31,8 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
 
   beforeAll(async () => {
     await cluster.start();
-    await typePage(folder, cluster.dataDir);
-    await useEverything(cluster);
+    await runPageCommands(folder, cluster.dataDir);
+    await exerciseAllMetrics(cluster);
     const [port] = await freePorts(1);
     url = `http://127.0.0.1:${port}`;
     const args = ["--config.file=prometheus.yml", `--web.listen-address=127.0.0.1:${port}`];
@@ -43,17 +43,19 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
     await cluster.stop();
   });
 
-  async function ask<T>(path: string): Promise<T> {
+  async function queryPrometheus<T>(path: string): Promise<T> {
     const response = await fetch(`${url}/api/v1/${path}`);
     const { data } = (await response.json()) as { readonly data: T }; // Prometheus' envelope.
     return data;
   }
 
   /** Waits until each of the expressions has a value. */
-  async function haveValues(expressions: readonly string[]): Promise<void> {
-    await until("every expression has a value", WAIT_MS, async () => {
+  async function waitForValues(expressions: readonly string[]): Promise<void> {
+    await retryUntil("every expression has a value", WAIT_MS, async () => {
       const results = expressions.map(async (expression) => {
-        const { result } = await ask<Result>(`query?query=${encodeURIComponent(expression)}`);
+        const { result } = await queryPrometheus<Result>(
+          `query?query=${encodeURIComponent(expression)}`,
+        );
         return result.length > 0 ? [] : [expression];
       });
       expect((await Promise.all(results)).flat()).toEqual([]);
@@ -61,21 +63,21 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
   }
 
   it("scrapes every component with the documented configuration", async () => {
-    await until("all targets are up", WAIT_MS, async () => {
-      const { activeTargets: targets } = await ask<Targets>("targets");
+    await retryUntil("all targets are up", WAIT_MS, async () => {
+      const { activeTargets: targets } = await queryPrometheus<Targets>("targets");
       expect(targets.length).toBeGreaterThan(0);
       expect(targets.filter(({ health }) => health !== "up")).toEqual([]);
     });
   });
 
-  it("has a value for every alert, and none fires in a healthy cluster", async () => {
+  it("has data for every alert expression, and no alert fires in a healthy cluster", async () => {
     const { groups } = parse(readFileSync(`${folder}/sagong.rules.yml`, "utf8")) as RuleFile; // See rules.ts.
     const rules = groups.flatMap((group) => group.rules);
     // With its comparison removed, an alert's expression returns the value that the alert checks.
     const values = rules.map(({ expr }) => expr.replace(/ (==|>|<) [\d* .]+$/, ""));
     // Backup metrics exist only on machines with automatic backups.
-    await haveValues(values.filter((value) => !value.startsWith("sagong_backup_")));
-    const { alerts } = await ask<Alerts>("alerts");
+    await waitForValues(values.filter((value) => !value.startsWith("sagong_backup_")));
+    const { alerts } = await queryPrometheus<Alerts>("alerts");
     const names = alerts.map(({ labels }) => labels["alertname"]);
     // The machine's disk may be full or slow.
     expect(names.filter((name) => !name?.includes("Disk"))).toEqual([]);
@@ -83,10 +85,10 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
 
   it.each(Object.entries(DASHBOARD_SERIES))(
     "has the series that dashboards need: %s",
-    (_, series) => haveValues(series),
+    (_, series) => waitForValues(series),
   );
 
-  it("prints rules that promtool accepts, and that fire for every problem", async () => {
+  it("prints alert rules that promtool accepts, and an alert fires for every problem", async () => {
     const tests = `${folder}/alerts-test.yaml`;
     copyFileSync(`${repositoryRoot()}/test/kubernetes/support/alerts-test.yaml`, tests);
     const tested = await run(promtool ?? "", ["test", "rules", tests]);
@@ -113,7 +115,7 @@ interface RuleFile {
 }
 
 /** Types the page's commands in a new folder. */
-async function typePage(folder: string, dataDir: string): Promise<void> {
+async function runPageCommands(folder: string, dataDir: string): Promise<void> {
   mkdirSync(`${folder}/bin`, { recursive: true });
   symlinkSync(dataDir, `${folder}/.sagong`);
   symlinkSync(`${repositoryRoot()}/packages/cli/bin/sagong.mjs`, `${folder}/bin/sagong`);
@@ -136,13 +138,13 @@ function commandsOfPage(): string {
 }
 
 /** Metrics of claims, limits, services and names only have values when something uses them. */
-async function useEverything(cluster: LocalCluster): Promise<void> {
+async function exerciseAllMetrics(cluster: LocalCluster): Promise<void> {
   const input = readFileSync(`${repositoryRoot()}/test/kubernetes/support/monitored.yaml`, "utf8");
   const applied = await cluster.kubectl(["apply", "-f", "-"], { input });
   expect(applied).toMatchObject({ code: 0, stderr: "" });
   const waited = await cluster.kubectl(["wait", "pod/web", "--for=condition=Ready"]);
   expect(waited).toMatchObject({ code: 0, stderr: "" });
-  await until("DNS knows the service", WAIT_MS, () => cluster.lookUp("web.default"));
+  await retryUntil("DNS knows the service", WAIT_MS, () => cluster.resolveService("web.default"));
   for (const scope of ["--namespace=default", "--all-namespaces"])
     expect((await cluster.kubectl(["get", "pods", scope])).stdout).toContain("web");
 }

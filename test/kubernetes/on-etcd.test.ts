@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findTool, type Outcome, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
@@ -57,7 +57,7 @@ describe.skipIf(!hasTools)("our components on the original etcd", () => {
       `--cert-dir=${dir}/pki`,
       `--kubeconfig=${kubeconfig}`,
     );
-    await until("the API server answers", 30_000, async () => {
+    await retryUntil("the API server answers", 30_000, async () => {
       const { code, stderr } = await kubectl("get", "namespace", "default");
       if (code !== 0) throw new Error(stderr);
     });
@@ -91,7 +91,7 @@ describe.skipIf(!hasTools)("our components on the original etcd", () => {
   it("roll out a Deployment completely", async () => {
     const applied = await kubectl("apply", "-f", WEB);
     expect(applied.stderr).toBe("");
-    await until("the rollout ends", 60_000, async () => {
+    await retryUntil("the rollout ends", 60_000, async () => {
       const { code } = await kubectl("rollout", "status", "deploy/web");
       expect(code).toBe(0);
     });
@@ -104,12 +104,12 @@ describe.skipIf(!hasTools)("our components on the original etcd", () => {
 
   it("scale down and delete the Deployment", async () => {
     expect((await kubectl("scale", "deploy/web", "--replicas=1")).code).toBe(0);
-    await until("two are gone", 30_000, async () => {
+    await retryUntil("two are gone", 30_000, async () => {
       const pods = await kubectl("get", "pods", "--no-headers");
       expect(pods.stdout.trim().split("\n")).toHaveLength(1);
     });
     expect((await kubectl("delete", "-f", WEB)).code).toBe(0);
-    await until("all are gone", 30_000, async () => {
+    await retryUntil("all are gone", 30_000, async () => {
       expect((await kubectl("get", "pods", "--no-headers")).stdout).toBe("");
     });
   });

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { writeSelfSignedCertificate } from "../support/self-signed.js";
 import { findModule, findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const FOLDER = fileURLToPath(new URL("support/operator/", import.meta.url));
 const SERVICE = "operator.sites-system.svc";
@@ -63,12 +63,12 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
     expect(await text()).toBe('{"index":"hello"}');
     // The operator reverts changes that others make to its objects.
     await kubectl(`patch configmap home-pages -p {"data":{"index":"mine"}}`);
-    await until("the page is as the site has it", LIMIT_MS, async () =>
+    await retryUntil("the page is as the site has it", LIMIT_MS, async () =>
       expect(await text()).toBe('{"index":"hello"}'),
     );
   });
 
-  it("has its webhook validate a site in the version that the webhook supports", async () => {
+  it("validates a site through its webhook, in the API version that the webhook supports", async () => {
     expect(await kubectl("apply -f -", site("rude", "damn"))).toContain(
       'admission webhook "pages.sites.example.com" denied the request: page index is rude',
     );
@@ -90,10 +90,10 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
   it("fails over to its other replica when the leader is deleted", async () => {
     const first = await leader();
     await kubectl(`-n sites-system delete pod ${first} --wait=false`);
-    await until("another replica leads", LIMIT_MS, async () =>
+    await retryUntil("another replica leads", LIMIT_MS, async () =>
       expect(["", first]).not.toContain(await leader()),
     );
-    await until("the webhooks answer", LIMIT_MS, async () =>
+    await retryUntil("the webhooks answer", LIMIT_MS, async () =>
       expect(await kubectl("apply -f -", site("second", "too"))).toContain("website"),
     );
     expect(await kubectl(`wait site/second --for=condition=Ready ${PATIENCE}`)).toContain("met");
@@ -105,7 +105,7 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
     expect(await readSiteList()).toBe('{"default.home":"en","default.second":"en"}');
     expect(await kubectl(`delete site home ${PATIENCE}`)).toContain("deleted");
     expect(await readSiteList()).toBe('{"default.second":"en"}');
-    await until("its pages are gone", LIMIT_MS, async () =>
+    await retryUntil("its pages are gone", LIMIT_MS, async () =>
       expect(await kubectl("get configmap home-pages")).toContain("not found"),
     );
     // The definition is deleted only after the operator has released the last site.

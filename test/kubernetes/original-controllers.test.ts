@@ -11,7 +11,7 @@ import { realClock } from "@sagong/base/real";
 import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findTool, type Outcome, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
@@ -77,7 +77,7 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
     run(kubectlPath, args, { env: { KUBECONFIG: kubeconfig }, ...(input && { input }) });
 
   /** Flag with a new kubeconfig for a component, like those of `sagong start`. */
-  async function access(component: string): Promise<string> {
+  async function kubeconfigFlagFor(component: string): Promise<string> {
     const pki = await openPki(pkiDir, { clock: realClock(), say: () => undefined });
     const isNode = component.startsWith("node-");
     const user = isNode ? `system:node:${component}` : `system:${component}`;
@@ -112,27 +112,32 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
       `--cert-dir=${pkiDir}`,
       `--kubeconfig=${kubeconfig}`,
     );
-    await until("the API server answers", LIMIT_MS, async () => {
+    await retryUntil("the API server answers", LIMIT_MS, async () => {
       const { code, stderr } = await kubectl(["get", "namespace", "default"]);
       if (code !== 0) throw new Error(stderr);
     });
     const local = ["--leader-elect=false", "--bind-address=127.0.0.1"];
     start(
       managerPath,
-      await access("kube-controller-manager"),
+      await kubeconfigFlagFor("kube-controller-manager"),
       ...local,
       "--secure-port=34257",
       "--use-service-account-credentials",
       `--root-ca-file=${pkiDir}/ca.crt`,
       `--service-account-private-key-file=${pkiDir}/sa.key`,
     );
-    start(schedulerPath, await access("kube-scheduler"), ...local, "--secure-port=34259");
+    start(
+      schedulerPath,
+      await kubeconfigFlagFor("kube-scheduler"),
+      ...local,
+      "--secure-port=34259",
+    );
     start(
       process.execPath,
       SAGONG,
       "node",
       "--node-name=node-1",
-      await access("node-1"),
+      await kubeconfigFlagFor("node-1"),
       `--data-dir=${dir}/node`,
       "--port=34250",
       "--pod-cidr=127.201.0.0/16",
@@ -151,17 +156,17 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("run a Deployment to ready pods, and a Job with a new volume", async () => {
+  it("bring a Deployment's pods to ready, and run a Job with a new volume", async () => {
     expect((await kubectl(["apply", "-f", WEB])).stderr).toBe("");
     expect((await kubectl(["create", "-f", "-"], JSON.stringify(KEPT))).stderr).toBe("");
-    await until("the deployment is complete", LIMIT_MS, async () => {
+    await retryUntil("the deployment is complete", LIMIT_MS, async () => {
       const { stdout, stderr } = await kubectl(["rollout", "status", "deployment/web"]);
       expect(`${stdout}${stderr}`).toContain("successfully rolled out");
     });
     const completed = ["wait", "--for=condition=Complete", "job/keep", "--timeout=60s"];
     expect(await kubectl(completed)).toMatchObject({ code: 0 });
     const ready = "jsonpath={.items[*].endpoints[*].conditions.ready}";
-    await until("the service has endpoints", LIMIT_MS, async () => {
+    await retryUntil("the service has endpoints", LIMIT_MS, async () => {
       const slices = ["get", "endpointslices", "-l", "kubernetes.io/service-name=web"];
       const { stdout } = await kubectl([...slices, "-o", ready]);
       expect(stdout).toBe("true true true");
@@ -170,7 +175,7 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
 
   it("delete the dependents of a deleted object", async () => {
     expect((await kubectl(["delete", "deployment/web", "job/keep"])).code).toBe(0);
-    await until("the pods are deleted", LIMIT_MS, async () => {
+    await retryUntil("the pods are deleted", LIMIT_MS, async () => {
       expect((await kubectl(["get", "pods", "-o", "name"])).stdout).toBe("");
     });
     const ended = started.filter(({ child }) => child.exitCode !== null);

@@ -20,7 +20,7 @@ import { REPEATS_ALL } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { isAsExpected, parseScenario } from "../support/scenario.js";
 import { findTool, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const FOLDER = join(repositoryRoot(), "test/kubernetes/scenarios");
 const LIMIT_MS = 60_000;
@@ -83,7 +83,7 @@ describe.skipIf(found.length === 0)("scenarios", () => {
             `${file}:${step.line}: ${step.command}\n${text}\n[exit ${exit}]`;
           expect(describeStep(shown, code)).toBe(describeStep(expected, exitCode));
         };
-        await (step.isRepeated ? until(step.command, LIMIT_MS, attempt) : attempt());
+        await (step.isRepeated ? retryUntil(step.command, LIMIT_MS, attempt) : attempt());
       }
     });
   });

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 /** Timeout for a command. It takes a second on an idle machine. */
 const COMMAND_MS = 200_000;
@@ -19,12 +19,12 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
   beforeAll(() => cluster.start());
   afterAll(() => cluster.stop());
 
-  it("serves Kubernetes, and etcd on every member, and spreads pods over nodes", async () => {
+  it("serves the Kubernetes API, serves etcd on every member, and spreads pods over the nodes", async () => {
     expect((await cluster.etcdctl(["put", "a", "b"])).stdout).toBe("OK\n");
     const status = await cluster.etcdctl(["endpoint", "status"]);
     expect(status.stdout.trim().split("\n")).toHaveLength(3);
     expect((await cluster.kubectl(["apply", "-f", WEB])).code).toBe(0);
-    await until("the rollout ends", 60_000, async () => {
+    await retryUntil("the rollout ends", 60_000, async () => {
       const { code } = await cluster.kubectl(["rollout", "status", "deploy/web"]);
       expect(code).toBe(0);
     });
@@ -35,7 +35,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
       "jsonpath={.items[*].spec.nodeName}",
     ]);
     expect(new Set(nodes.stdout.split(" "))).toEqual(new Set(["node-1", "node-2"]));
-    expect(await cluster.lookUp("kubernetes.default")).toEqual([
+    expect(await cluster.resolveService("kubernetes.default")).toEqual([
       expect.stringMatching(/^127\.\d+\.128\.1$/),
     ]);
   });
@@ -45,32 +45,32 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     expect(cluster.leftovers()).toEqual([]);
     await cluster.start();
     expect((await cluster.etcdctl(["get", "a", "--print-value-only"])).stdout).toBe("b\n");
-    await podsRun();
+    await waitForRunningPods();
   });
 
   it("stops its pods when the terminal closes", async () => {
     expect(await cluster.interrupt("SIGHUP")).toBe(0);
     expect(cluster.leftovers()).toEqual([]);
     await cluster.start();
-    await podsRun();
+    await waitForRunningPods();
   });
 
   it("adopts its pods' processes after it was killed, and stops them when it stops", async () => {
-    const before = servers();
+    const before = serverPids();
     await cluster.interrupt("SIGKILL");
-    expect(servers()).toEqual(before);
+    expect(serverPids()).toEqual(before);
     await cluster.start();
-    await podsRun();
-    expect(servers()).toEqual(before);
+    await waitForRunningPods();
+    expect(serverPids()).toEqual(before);
     expect(await cluster.interrupt()).toBe(0);
     expect(cluster.leftovers()).toEqual([]);
   });
 
   it("moves to other ports with all its data", async () => {
-    cluster.moveTo(1_010);
+    cluster.setPortOffset(1_010);
     await cluster.start();
     expect((await cluster.etcdctl(["get", "a", "--print-value-only"])).stdout).toBe("b\n");
-    await podsRun();
+    await waitForRunningPods();
   });
 
   it("keeps the number of store members that it was first started with", async () => {
@@ -87,7 +87,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     }
   });
 
-  it("is the default cluster for sagong kv and for a shell next to its folder", async () => {
+  it("is found by sagong kv, and by a shell that sources .sagong/env, without any flags", async () => {
     const home = mkdtempSync(`${tmpdir()}/sagong-beside-`);
     try {
       symlinkSync(cluster.dataDir, `${home}/.sagong`);
@@ -139,7 +139,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
 
       await cluster.start();
       expect(await readGreeting()).toBe("hello");
-      await podsRun();
+      await waitForRunningPods();
     } finally {
       rmSync(home, { recursive: true, force: true });
     }
@@ -156,8 +156,8 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     expect(outcome.code).toBe(2);
   });
 
-  async function podsRun(): Promise<void> {
-    await until("the pods run again", 60_000, async () => {
+  async function waitForRunningPods(): Promise<void> {
+    await retryUntil("the pods run again", 60_000, async () => {
       const ready = await cluster.kubectl([
         "get",
         "deployment",
@@ -167,12 +167,12 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
       ]);
       expect(ready.stdout).toBe("3");
       // Right after a start, the status still shows the state from before the start.
-      expect(servers()).toHaveLength(3);
+      expect(serverPids()).toHaveLength(3);
     });
   }
 
   /** Process ids of the web servers. */
-  function servers(): readonly number[] {
+  function serverPids(): readonly number[] {
     return listProcesses()
       .filter(({ command }) => command.startsWith("node\0-e\0") && command.includes("GREETING"))
       .filter(({ environment }) => environment.includes(cluster.dataDir))

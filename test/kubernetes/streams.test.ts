@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool, type Outcome } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const POD = fileURLToPath(new URL("support/streams-pod.yaml", import.meta.url));
 const LIMIT_MS = 40_000;
@@ -84,7 +84,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
       expect(stderr).toContain("container other is not valid for pod inside");
     });
 
-    it("port-forward handles many connections to several ports, and half-close", async () => {
+    it("port-forward handles many connections to several ports, and supports half-close", async () => {
       const ports = ["22570", "22571"];
       const words = ["pod/inside", ...ports.map((port) => `:${port}`)];
       const forward = await startForward(words, env, [findTool("kubectl") ?? "", "-v=4"]);
@@ -96,13 +96,13 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
       await forward.stop();
     });
 
-    it("port-forward reports errors at the pod", async () => {
+    it("port-forward reports errors that occur on the pod's side", async () => {
       const forward = await startForward(["service/inside", ":80"], env);
       expect(await sendTo(forward.ports[0] ?? 0, 1)).toBe("1 bytes");
       await forward.stop();
       const refused = await startForward(["inside", ":22579"], env);
       await sendTo(refused.ports[0] ?? 0, 1);
-      await until("it says so", LIMIT_MS, async () =>
+      await retryUntil("it says so", LIMIT_MS, async () =>
         expect(refused.said()).toMatch(/dial tcp \d.*:22579: connect: connection refused/),
       );
       await refused.stop();
@@ -138,7 +138,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     const said = { stdout: "", stderr: "" };
     child.stdout.on("data", (part) => (said.stdout += String(part)));
     child.stderr.on("data", (part) => (said.stderr += String(part)));
-    await until("it is attached", LIMIT_MS, async () =>
+    await retryUntil("it is attached", LIMIT_MS, async () =>
       expect(said.stderr).toContain("The subprotocol is v5"),
     );
     await cluster.kubectl(["exec", "talks", "--", "touch", "go"]);
@@ -161,7 +161,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     expect(done).toMatchObject({ code: 0, stdout: "got it\n" });
     const copy = "debug inside --copy-to=copied --image=tools -c looks -- sh -c".split(" ");
     await cluster.kubectl([...copy, "echo copied"]);
-    await until("the copy has spoken", LIMIT_MS, async () =>
+    await retryUntil("the copy has spoken", LIMIT_MS, async () =>
       expect((await cluster.kubectl(["logs", "copied", "-c", "looks"])).stdout).toBe("copied\n"),
     );
     await cluster.kubectl(["delete", "pod", "copied", "--wait=false"]);
@@ -175,7 +175,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     await cluster.kubectl(["wait", "--for=condition=Ready", "pod/talker", "--timeout=40s"]);
     const debug = "debug talker --image=tools -c looks -q -- echo debugged".split(" ");
     await cluster.kubectl(debug);
-    await until("all have spoken", LIMIT_MS, async () => {
+    await retryUntil("all have spoken", LIMIT_MS, async () => {
       const { stdout } = await log("talker", "--all-containers", "--prefix");
       expect(stdout.trimEnd().split("\n").toSorted()).toEqual([
         "[pod/talker/init] prepared",
@@ -206,7 +206,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
   it("top reports the usage of nodes and pods", async () => {
     const script = "while :; do :; done";
     await cluster.kubectl(["run", "busy", "--image=none", "--command", "--", "sh", "-c", script]);
-    await until("it is busy", LIMIT_MS, async () => {
+    await retryUntil("it is busy", LIMIT_MS, async () => {
       const { stdout } = await cluster.kubectl(["top", "pod", "busy", "--no-headers"]);
       expect(stdout).toMatch(/^busy +[1-9]\d*m +\d+Mi/);
     });
@@ -227,7 +227,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     const socket = new WebSocket(server.replace("https", "wss") + path, protocols, options);
     const messages: string[] = [];
     socket.on("message", (data: Buffer) => messages.push(data.toString("hex")));
-    await until("it tells the port on both", LIMIT_MS, async () =>
+    await retryUntil("it tells the port on both", LIMIT_MS, async () =>
       expect(messages.toSorted()).toEqual(["002a58", "012a58"]),
     );
     expect(socket.protocol).toBe("v4.channel.k8s.io");
@@ -243,11 +243,11 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     const pods = "/api/v1/namespaces/default/pods/web:22573/proxy";
     const getRaw = async (path: string): Promise<string> =>
       (await cluster.kubectl(["get", "--raw", path])).stdout;
-    await until("it answers", LIMIT_MS, async () =>
+    await retryUntil("it answers", LIMIT_MS, async () =>
       expect(await getRaw(`${pods}/x?y=1`)).toBe(`/x?y=1<a href="${pods}/next">there</a>`),
     );
     const services = "/api/v1/namespaces/default/services/web:22573/proxy";
-    await until("its service does", LIMIT_MS, async () =>
+    await retryUntil("its service does", LIMIT_MS, async () =>
       expect(await getRaw(`${services}/`)).toBe(`/<a href="${services}/next">there</a>`),
     );
     const child = spawn(findTool("kubectl") ?? "", ["proxy", "--port=0"], {
@@ -271,9 +271,9 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
         stdio: "ignore",
       },
     );
-    await until("it runs", LIMIT_MS, async () => expect(isRunning()).toBe(true));
+    await retryUntil("it runs", LIMIT_MS, async () => expect(isRunning()).toBe(true));
     child.kill("SIGKILL");
-    await until("it is gone", LIMIT_MS, async () => expect(isRunning()).toBe(false));
+    await retryUntil("it is gone", LIMIT_MS, async () => expect(isRunning()).toBe(false));
   });
 
   it("cp copies files and folders, both ways", async () => {
@@ -365,7 +365,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     for (const stream of [child.stdout, child.stderr]) {
       stream.on("data", (part) => (text += String(part)));
     }
-    const ports = await until("it listens", LIMIT_MS, async () => {
+    const ports = await retryUntil("it listens", LIMIT_MS, async () => {
       const lines = [...text.matchAll(/^Forwarding from 127\.0\.0\.1:(\d+) /gm)];
       expect(lines).toHaveLength(words.length - 1);
       return lines.map(([, port]) => Number(port));

@@ -9,7 +9,7 @@ import { startCluster } from "@sagong/orchestrator/testing";
 import { expect, it, onTestFinished } from "vitest";
 import { hasMachines, Machine } from "../support/machines.js";
 import { findTool, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const DOCKERFILE = `FROM scratch
@@ -69,9 +69,9 @@ it.skipIf(!canRun || !hasMachines())("buildah resolves FROM golang to docker.io"
   mkdirSync(join(dir, "base"));
   writeFileSync(join(dir, "base/version"), "from the mirror");
   const [base, store] = [`${mirror}/library/golang:latest`, `--store ${dir}/store`];
-  await machine.must(`${sagong} image build-from-folder ${dir}/base ${base} ${store}`);
-  await until("the mirror has the image", 60_000, () =>
-    machine.must(`${sagong} image push ${base} ${store}`),
+  await machine.runOrThrow(`${sagong} image build-from-folder ${dir}/base ${base} ${store}`);
+  await retryUntil("the mirror has the image", 60_000, () =>
+    machine.runOrThrow(`${sagong} image push ${base} ${store}`),
   );
   const settings = join(dir, "registries.conf");
   writeFileSync(
@@ -81,10 +81,13 @@ it.skipIf(!canRun || !hasMachines())("buildah resolves FROM golang to docker.io"
   writeFileSync(join(dir, "base/Dockerfile"), "FROM golang\nENV BUILT=yes\n");
   const env = { ...builderStorage(dir), CONTAINERS_REGISTRIES_CONF: settings };
 
-  await machine.must(`${sagong} image build --builder buildah -t app:1 ${dir}/base ${store}`, {
-    env,
-  });
-  await machine.must(`${sagong} image unpack app:1 ${dir}/app ${store}`);
+  await machine.runOrThrow(
+    `${sagong} image build --builder buildah -t app:1 ${dir}/base ${store}`,
+    {
+      env,
+    },
+  );
+  await machine.runOrThrow(`${sagong} image unpack app:1 ${dir}/app ${store}`);
   expect(readFileSync(join(dir, "app/version"), "utf8")).toBe("from the mirror");
 });
 

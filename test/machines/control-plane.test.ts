@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.js";
 import { hasMachines, type Machine } from "../support/machines.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const kubectlPath = findTool("kubectl");
 const TEST_MS = 600_000;
@@ -78,7 +78,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
       return (await machine(name).run(["sh", "-c", words])).stdout;
     }
     const waitUntilReady = (name: Name, nodes: string): Promise<string> =>
-      until(`${nodes} ready`, WAIT_MS, () =>
+      retryUntil(`${nodes} ready`, WAIT_MS, () =>
         kubectl(name, `wait --for=condition=Ready ${nodes} --timeout=20s`),
       );
 
@@ -93,14 +93,14 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
         const said = await start("a", "init --node-name a");
         const [, join = ""] = /sagong (join .* --control-plane .*)/.exec(said) ?? [];
         await start("b", `${join} --node-name b`);
-        await start("c", `${await plane.joinWords("b")} --node-name c`);
+        await start("c", `${await plane.joinArguments("b")} --node-name c`);
         await waitUntilReady("c", "node/a node/b node/c");
-        const members = await machine("c").must(`${SAGONG} kv member list`);
+        const members = await machine("c").runOrThrow(`${SAGONG} kv member list`);
         expect(members.split("\n").map((line) => line.split(", ").slice(1, 3))).toEqual(
           expect.arrayContaining(NAMES.map((name) => ["started", name])),
         );
         const words = `. ${folder("a")}/env && ${SAGONG} kv endpoint health --cluster`;
-        const health = await machine("a").must(words);
+        const health = await machine("a").runOrThrow(words);
         expect(health.match(/ is healthy/g)).toHaveLength(NAMES.length);
       },
       TEST_MS,
@@ -115,28 +115,28 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
         ["https://10.30.0.1:10257/healthz", "ok"],
         ["https://10.30.0.1:10259/healthz", "ok"],
       ])
-        expect(await machine("b").must(`curl -sSfk ${place}`)).toContain(text);
+        expect(await machine("b").runOrThrow(`curl -sSfk ${place}`)).toContain(text);
     });
 
     it(
       "keeps working when the first machine is partitioned and killed",
       async () => {
-        await until("a write is acknowledged", WAIT_MS, () =>
+        await retryUntil("a write is acknowledged", WAIT_MS, () =>
           kubectl("a", "apply -f -", JSON.stringify(KEPT)),
         );
-        await plane.lan.router.must("ip link set to-a down");
+        await plane.lan.router.runOrThrow("ip link set to-a down");
         await plane.kill("a");
-        await until("what was acknowledged is there", WAIT_MS, async () =>
+        await retryUntil("what was acknowledged is there", WAIT_MS, async () =>
           expect(await kubectl("b", "get configmap kept -o jsonpath={.data.by}")).toBe("a"),
         );
-        await until("others take writes", WAIT_MS, () =>
+        await retryUntil("others take writes", WAIT_MS, () =>
           kubectl("c", "apply -f -", JSON.stringify(DEPLOYMENT)),
         );
-        await until("new pods run", WAIT_MS, () =>
+        await retryUntil("new pods run", WAIT_MS, () =>
           kubectl("b", "wait --for=condition=Available deployment/web --timeout=20s"),
         );
-        await until("new machines are not sent to the one that is gone", WAIT_MS, async () =>
-          expect(await plane.joinWords("b")).toMatch(/^join 10\.30\.0\.[23]:6443 /),
+        await retryUntil("new machines are not sent to the one that is gone", WAIT_MS, async () =>
+          expect(await plane.joinArguments("b")).toMatch(/^join 10\.30\.0\.[23]:6443 /),
         );
       },
       TEST_MS,
@@ -145,15 +145,15 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
     it(
       "lets the first machine rejoin at another address, and catch up",
       async () => {
-        await plane.lan.router.must("ip link set to-a up");
-        await machine("a").must(
+        await plane.lan.router.runOrThrow("ip link set to-a up");
+        await machine("a").runOrThrow(
           `ip address delete 10.30.0.1/24 dev eth0 && ip address add ${NEW_ADDRESS}/24 dev eth0 && ip route add default via 10.30.0.254`,
         );
         await start("a", `init --advertise-address ${NEW_ADDRESS}`);
         const own = `--kubeconfig=${folder("a")}/pki/apiserver.kubeconfig`;
         expect(await kubectl("a", `get deployment web -o name ${own}`)).toBe("deployment.apps/web");
         await waitUntilReady("a", "node/a");
-        expect(await machine("b").must(`${SAGONG} kv member list`)).toContain(
+        expect(await machine("b").runOrThrow(`${SAGONG} kv member list`)).toContain(
           `started, a, https://${NEW_ADDRESS}:2380`,
         );
       },
@@ -161,9 +161,9 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
     );
 
     it(
-      "replaces a machine: it is removed, reports that and stops, and joins again",
+      "a removed machine reports its removal, stops, and can join again",
       async () => {
-        await until("c is removed", WAIT_MS, async () => {
+        await retryUntil("c is removed", WAIT_MS, async () => {
           const words = `${SAGONG} node remove c --data-dir ${folder("a")}`;
           const { stdout, stderr } = await machine("a").run(["sh", "-c", words], TOOL);
           // The second message appears if the first answer was lost and the command was repeated.
@@ -175,18 +175,18 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
         expect(removed?.child.exitCode).toBe(3); // systemd does not restart it then.
         const old = `${folder("c")}.old`;
         renameSync(folder("c"), old);
-        await until("the API server refuses what c had", WAIT_MS, async () => {
+        await retryUntil("the API server refuses what c had", WAIT_MS, async () => {
           const asked = `${kubectlPath} --kubeconfig=${old}/kubeconfig --server=https://${NEW_ADDRESS}:6443 get nodes`;
           const { stderr } = await machine("c").run(["sh", "-c", asked]);
           expect(stderr).toContain("the certificate was revoked: its machine was removed");
         });
         for (const port of [2379, 2380]) {
-          await until(`port ${port} refuses what c had`, WAIT_MS, async () => {
+          await retryUntil(`port ${port} refuses what c had`, WAIT_MS, async () => {
             expect(await curl("b", { pki: `${folder("b")}/pki/etcd`, port })).toMatch(/^40/);
             expect(await curl("c", { pki: `${old}/pki/etcd`, port })).toBe("000");
           });
         }
-        await start("c", `${await plane.joinWords("a")} --node-name c`);
+        await start("c", `${await plane.joinArguments("a")} --node-name c`);
         await waitUntilReady("b", "node/c");
       },
       TEST_MS,

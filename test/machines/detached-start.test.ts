@@ -64,7 +64,7 @@ it("a detached start that fails says why, and leaves no process", async () => {
   });
 });
 
-it("a backup of a lost folder starts as a new cluster, whose pods resolve services", async () => {
+it("a backup restores a lost folder as a new cluster, whose pods can resolve services", async () => {
   await sagong(...START);
   await sagong("create", "configmap", "kept");
   expect(await sagong("backup", "save", "backup.db")).toMatchObject({ code: 0 });

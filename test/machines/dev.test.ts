@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { listProcesses } from "../support/local-cluster.js";
 import { hasMachines } from "../support/machines.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const LIMIT_MS = 240_000;
@@ -81,7 +81,7 @@ services:
     });
     for (const stream of [dev.stdout, dev.stderr])
       stream?.on("data", (text) => (said += String(text)));
-    await until("the app is ready", LIMIT_MS, async () => {
+    await retryUntil("the app is ready", LIMIT_MS, async () => {
       if (!said.includes("The app is ready")) throw new Error(said);
     });
   }, LIMIT_MS);
@@ -97,14 +97,14 @@ services:
     rmSync(dir, { recursive: true });
   }, LIMIT_MS);
 
-  it("prints the address of each service, and their logs in one stream", async () => {
+  it("prints each service's address, and merges the services' logs into one stream", async () => {
     // This also holds without a default route, as in a test's own network.
     expect(said).not.toContain("share this machine's network");
     expect(said).toContain(`web is ready  http://localhost:${webPort}\n`);
     expect(said).toContain(`api is ready  http://localhost:${apiPort}\n`);
     expect(await answer(webPort)).toBe("first");
     expect(await answer(apiPort)).toBe("data");
-    await until("the worker speaks", LIMIT_MS, async () => {
+    await retryUntil("the worker speaks", LIMIT_MS, async () => {
       expect(said).toContain("worker | hello\n");
     });
   });
@@ -115,13 +115,13 @@ services:
     write("web/site/index.html.new", "second");
     const startMs = performance.now();
     renameSync(join(site, "index.html.new"), join(site, "index.html"));
-    await until("the file is there", LIMIT_MS, async () => {
+    await retryUntil("the file is there", LIMIT_MS, async () => {
       expect(await answer(webPort)).toBe("second");
     });
     console.log(`a saved file was served after ${(performance.now() - startMs).toFixed(0)} ms`);
     const dataDir = join(app, ".sagong");
     const pods = ["get", "pods", "-o", "yaml", `--kubeconfig=${join(dataDir, "kubeconfig")}`];
-    await until("sagong why can name the file", LIMIT_MS, async () => {
+    await retryUntil("sagong why can name the file", LIMIT_MS, async () => {
       const { stdout } = await run(process.execPath, [SAGONG, ...pods], { cwd: app, env });
       expect(stdout).toMatch(/sagong\.dev\/updated-files: [\s\S]*Z index\.html/);
     });
@@ -129,12 +129,12 @@ services:
     write("web/site/drafts/a.txt", "no");
     mkdirSync(join(site, "news"));
     write("web/site/news/a.txt", "yes");
-    await until("the new folder is there", LIMIT_MS, async () => {
+    await retryUntil("the new folder is there", LIMIT_MS, async () => {
       expect(await answer(webPort, "/news/a.txt")).toBe("yes");
     });
     expect((await fetch(`http://localhost:${webPort}/drafts/a.txt`)).status).toBe(404);
     rmSync(join(site, "news"), { recursive: true });
-    await until("the folder is gone", LIMIT_MS, async () => {
+    await retryUntil("the folder is gone", LIMIT_MS, async () => {
       expect((await fetch(`http://localhost:${webPort}/news/a.txt`)).status).toBe(404);
     });
     write("data/index.html", "edited");
@@ -146,17 +146,17 @@ services:
       "compose.yaml",
       `${compose("bye")}  broken: { build: { context: ., dockerfile: api.Dockerfile }, command: [sh, -c, "echo no database; exit 3"], depend_on: [api] }\n`,
     );
-    await until("the misspelt field is reported", LIMIT_MS, async () => {
+    await retryUntil("the misspelt field is reported", LIMIT_MS, async () => {
       expect(said).toContain("broken.depend_on: is unknown (did you mean depends_on?)");
     });
-    await until("the worker says the new text", LIMIT_MS, async () => {
+    await retryUntil("the worker says the new text", LIMIT_MS, async () => {
       expect(said).toContain("worker | bye\n");
     });
-    await until("the reason is printed", LIMIT_MS, async () => {
+    await retryUntil("the reason is printed", LIMIT_MS, async () => {
       expect(said).toMatch(/^broken .*exit code 3[\s\S]*\| no database/m);
     });
     write("compose.yaml", "services: [web]\n");
-    await until("the error is printed", LIMIT_MS, async () => {
+    await retryUntil("the error is printed", LIMIT_MS, async () => {
       expect(said).toContain('services is ["web"], expected a map');
     });
     expect(await answer(webPort)).toBe("second");

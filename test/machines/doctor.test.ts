@@ -133,7 +133,7 @@ const MACHINES: readonly BrokenMachine[] = [
         "authority",
         `IP:${OWN_ADDRESS}`,
       );
-      await machine.must(
+      await machine.runOrThrow(
         "mount -t tmpfs own /usr/local/share/ca-certificates; rm -rf /etc/ca-certificates/update.d/*",
       );
       await machine.serve(`const read = require("fs").readFileSync;
@@ -154,12 +154,12 @@ async function withMachine(test: (machine: DoctorMachine) => Promise<void>): Pro
 describe.skipIf(!hasMachines())("sagong doctor", () => {
   it("finds no problem behind Docker's firewall, and changes nothing", () =>
     withMachine(async (machine) => {
-      await machine.must("iptables -P FORWARD DROP");
+      await machine.runOrThrow("iptables -P FORWARD DROP");
       // The machine has copies of volume mounts from other tests' pods, and those pods may end at
       // any time.
       const mounts = "grep -v '/pods/.*/volume' /proc/mounts";
       const state = (): Promise<string> =>
-        machine.must(`iptables -S; ip -o -4 address; ${mounts}; ls -A . ..`);
+        machine.runOrThrow(`iptables -S; ip -o -4 address; ${mounts}; ls -A . ..`);
       const before = await state();
       const { code, stdout } = await machine.sagong("doctor");
       expect(stdout).toMatch(/^ok +runtime +runc .* starts a container$/m);
@@ -176,7 +176,7 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
     "names the cause on a machine with $title",
     ({ harm, flags = [], check, cause, advice }) =>
       withMachine(async (machine) => {
-        await (typeof harm === "string" ? machine.must(harm) : harm(machine));
+        await (typeof harm === "string" ? machine.runOrThrow(harm) : harm(machine));
         const { code, problems } = await machine.doctor(...flags);
         const fix = expect.stringMatching(advice ?? /./);
         expect({ code, problems }).toEqual({
@@ -187,7 +187,7 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
         // The doctor takes the flags of `sagong start`.
         const [first, second, ...more] = problems[0]?.fix?.split(" ") ?? [];
         const isStart = first === "sagong" && second === "start";
-        if (!isStart) await machine.must(problems[0]?.fix ?? "");
+        if (!isStart) await machine.runOrThrow(problems[0]?.fix ?? "");
         const after = await machine.doctor(...flags, ...(isStart ? more : []));
         expect(after).toMatchObject({ code: 0, problems: [] });
         expect(after.findings).toContainEqual(expect.objectContaining({ check, level: "ok" }));
@@ -217,14 +217,14 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
             "--output=json",
           ]),
         );
-      await machine.must(`${inside.join(" ")} sysctl -w user.max_user_namespaces=0`);
+      await machine.runOrThrow(`${inside.join(" ")} sysctl -w user.max_user_namespaces=0`);
       const { problems, findings } = await doctor();
       const fix = "sudo sysctl -w user.max_user_namespaces=15000";
       expect(problems).toMatchObject([{ check: "user-namespaces", fix }]);
       expect(findings).toContainEqual(
         expect.objectContaining({ check: "firewall", level: "skipped" }),
       );
-      await machine.must(fix.replace("sudo", inside.join(" ")));
+      await machine.runOrThrow(fix.replace("sudo", inside.join(" ")));
       const after = await doctor();
       expect(after.problems).toEqual([]);
       expect(after.findings[0]).toMatchObject({ check: "runtime", level: "ok" });
@@ -233,14 +233,14 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
 
   it("runs after a failed start, without contacting another machine", () =>
     withMachine(async (machine) => {
-      await machine.must(`${HIDE_RUNC}
+      await machine.runOrThrow(`${HIDE_RUNC}
         echo nameserver ${SILENT_ADDRESS} >/etc/resolv.conf
         nft 'table inet watch { chain out { type filter hook output priority 0; meta l4proto { tcp, udp } counter; }; }'`);
       const { code, stderr } = await machine.sagong("start", "--container-runtime=oci");
       expect(stderr).toMatch(
         /^sagong start: .*\nThese problems .*\nproblem +runtime +runc is not installed.*\n +Fix: .*\n$/,
       );
-      expect([code, await machine.must("nft list table inet watch; ls -A")]).toEqual([
+      expect([code, await machine.runOrThrow("nft list table inet watch; ls -A")]).toEqual([
         1,
         expect.stringMatching(/packets 0 [^]*\}$/),
       ]);

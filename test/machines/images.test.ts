@@ -55,7 +55,7 @@ function requireSuccess(outcome: Outcome): Outcome {
 }
 
 describe("sagong image and sagong registry", () => {
-  it("an image round-trips from a folder through the registry to a folder", async () => {
+  it("an image survives a round trip from a folder to the registry and back", async () => {
     const name = `${host}/site:1`;
     await runImageCommand("one", "build-from-folder", join(dir, "site"), name, "--at", "/srv");
     await runImageCommand("one", "push", name);

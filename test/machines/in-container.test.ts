@@ -12,7 +12,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { hasMachines } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { BASE_IMAGE, openPodmanMachine, type PodmanMachine } from "./support/podman-machine.js";
 
 const SAGONG = `${process.execPath} ${join(repositoryRoot(), "packages/cli/bin/sagong.mjs")}`;
@@ -36,7 +36,7 @@ describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
   let [dir, project] = ["", ""];
   let podman: PodmanMachine;
   const type = (line: string): Promise<string> =>
-    podman.machine.must(`cd ${project} && ${line}`, { env: podman.env, timeoutMs: LIMIT_MS });
+    podman.machine.runOrThrow(`cd ${project} && ${line}`, { env: podman.env, timeoutMs: LIMIT_MS });
 
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), "sagong-in-container-"));
@@ -68,7 +68,7 @@ describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
     onTestFinished(() => void start.kill("SIGKILL"));
     let said = "";
     for (const output of [start.stdout, start.stderr]) output.on("data", (text) => (said += text));
-    await until("the start ends", LIMIT_MS, async () =>
+    await retryUntil("the start ends", LIMIT_MS, async () =>
       expect(said).toMatch(/To stop it: +Ctrl-C|sagong start: /),
     );
     expect(said).toContain("https://127.0.0.1:7442");

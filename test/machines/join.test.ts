@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { findTool, type Outcome } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const kubectlPath = findTool("kubectl");
@@ -43,15 +43,15 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
   }
 
   const kubectl = (words: string, input = ""): Promise<string> =>
-    a.must(`${kubectlPath} --kubeconfig=${dir}/a/kubeconfig ${words}`, { input });
+    a.runOrThrow(`${kubectlPath} --kubeconfig=${dir}/a/kubeconfig ${words}`, { input });
   const token = (words: string): Promise<string> =>
-    a.must(`${sagong} token ${words} --kubeconfig=${dir}/a/kubeconfig`);
+    a.runOrThrow(`${sagong} token ${words} --kubeconfig=${dir}/a/kubeconfig`);
   const asB = (words: string): Promise<Outcome> => b.run(["sh", "-c", `${sagong} ${words}`]);
   const startB = (): ChildProcess =>
     start(b, `join ${join} --node-name=b --data-dir=${dir}/b --log-level=warn`);
   const tokenId = (): string => /--token (\w+)/.exec(join)?.[1] ?? "";
   const waitUntilReady = (name: string): Promise<string> =>
-    until(`${name} is ready`, WAIT_MS, () =>
+    retryUntil(`${name} is ready`, WAIT_MS, () =>
       kubectl(`wait --for=condition=Ready ${name} --timeout=30s`),
     );
 
@@ -60,12 +60,12 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     [a, b] = lan.machines as readonly [Machine, Machine];
     // Every real machine has a default route. The kernel needs a route to service addresses before
     // it rewrites them.
-    for (const machine of [a, b]) await machine.must("ip route add default via 10.30.0.254");
+    for (const machine of [a, b]) await machine.runOrThrow("ip route add default via 10.30.0.254");
     start(
       a,
       `start --network=pods --advertise-address=${A} --single --members=1 --data-dir=${dir}/a`,
     );
-    join = await until("a token", WAIT_MS, () => token("create --print-join-command"));
+    join = await retryUntil("a token", WAIT_MS, () => token("create --print-join-command"));
     join = join.replace(/^sagong join /, "");
   });
 
@@ -86,30 +86,34 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     await kubectl("expose pod web --port=8000 --target-port=80");
     const ip = await kubectl("get service web -o 'jsonpath={.spec.clusterIP}'");
     for (const machine of [a, b]) {
-      await until(`an answer on ${machine.name}`, WAIT_MS, async () => {
-        expect(await machine.must(`curl -sS -m5 http://${ip}:8000`)).toBe("web");
+      await retryUntil(`an answer on ${machine.name}`, WAIT_MS, async () => {
+        expect(await machine.runOrThrow(`curl -sS -m5 http://${ip}:8000`)).toBe("web");
       });
     }
   });
 
   it("gives the node a certificate, so that kubectl logs and exec work", async () => {
-    await until("the pod's log", WAIT_MS, async () => expect(await kubectl("logs web")).toBe("up"));
+    await retryUntil("the pod's log", WAIT_MS, async () =>
+      expect(await kubectl("logs web")).toBe("up"),
+    );
     expect(await kubectl("exec web -- hostname")).toBe("web");
   });
 
   it("serves the metrics of its service proxy to other machines", async () => {
-    expect(await a.must("curl -sS -m5 http://10.30.0.2:10249/metrics")).toContain("kubeproxy_");
+    expect(await a.runOrThrow("curl -sS -m5 http://10.30.0.2:10249/metrics")).toContain(
+      "kubeproxy_",
+    );
   });
 
   it("lets its pods find services by name", async () => {
-    await until("the pod finds its service", WAIT_MS, async () => {
+    await retryUntil("the pod finds its service", WAIT_MS, async () => {
       expect(await kubectl("exec web -- curl -sS -m5 http://web.default:8000")).toBe("web");
     });
   });
 
   it("shows anonymous callers only the cluster's address", async () => {
     const get = (path: string): Promise<string> =>
-      b.must(`curl -ksS -m5 -o /dev/null -w '%{http_code}' https://${A}:6443${path}`);
+      b.runOrThrow(`curl -ksS -m5 -o /dev/null -w '%{http_code}' https://${A}:6443${path}`);
     const maps = "/api/v1/namespaces/kube-public/configmaps";
     expect(await get(`${maps}/cluster-info`)).toBe("200");
     for (const path of [maps, `${maps}/other`, "/api/v1/nodes", "/api", "/openapi/v3"]) {
@@ -142,8 +146,8 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     const ask = `curl -sS -m5 http://${ip}:8000`;
     expect((await a.run(["sh", "-c", ask])).code).not.toBe(0);
     node = start(b, `join --data-dir=${dir}/b --log-level=warn`);
-    await until("the pod answers again", WAIT_MS, async () =>
-      expect(await a.must(ask)).toBe("web"),
+    await retryUntil("the pod answers again", WAIT_MS, async () =>
+      expect(await a.runOrThrow(ask)).toBe("web"),
     );
   });
 
@@ -152,7 +156,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     expect([code, stderr]).toEqual([1, expect.stringContaining("stop that process first")]);
   });
 
-  it("cannot use a deleted node's certificate to become another node", async () => {
+  it("rejects an attempt to join under another name with a deleted node's certificate", async () => {
     await stop(node);
     await kubectl("delete node b");
     const { code, stderr } = await asB(`join --node-name=c --data-dir=${dir}/b`);

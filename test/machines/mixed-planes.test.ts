@@ -8,12 +8,12 @@ import { join } from "node:path";
 import { connectCluster } from "@sagong/orchestrator/client";
 import { afterEach, describe, expect, it } from "vitest";
 import { ObjectLoad } from "./support/object-load.js";
-import { PlaneMachine } from "./support/plane-machine.js";
+import { ControlPlaneMachine } from "./support/plane-machine.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { spreadDeployment } from "./support/spread-deployment.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findRelease, findTool, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const RELEASE = findRelease("9b27a4f2") ?? "";
 const CURRENT = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
@@ -26,7 +26,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
   () => {
     const dir = mkdtempSync(join(tmpdir(), "sagong-planes-"));
     let store: StoreProcess | undefined;
-    let machines: readonly PlaneMachine[] = [];
+    let machines: readonly ControlPlaneMachine[] = [];
     afterEach(async () => {
       for (const machine of machines) await machine.close();
       await store?.end("SIGTERM");
@@ -39,13 +39,13 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         [store] = await storeCluster(dir, { count: 1 });
         await store?.start();
         const storeUrl = `http://${store?.endpoint}`;
-        machines = await PlaneMachine.create(2, { storeUrl, dir });
-        const [a, b] = machines as readonly [PlaneMachine, PlaneMachine]; // Two were created.
+        machines = await ControlPlaneMachine.create(2, { storeUrl, dir });
+        const [a, b] = machines as readonly [ControlPlaneMachine, ControlPlaneMachine]; // Two were created.
         await a.start(RELEASE, [b]);
         await b.start(CURRENT, [a]);
         const client = connectCluster({ kubeconfig: a.kubeconfig });
         // The balancer cuts the connections of a server that is too busy with its start to answer.
-        await until("the Deployment is applied", LIMIT_MS, () =>
+        await retryUntil("the Deployment is applied", LIMIT_MS, () =>
           client.apply([spreadDeployment(REPLICAS, { command: ["sleep", "infinity"] })]),
         );
         const before = await waitForRunningPods(a, REPLICAS);
@@ -56,7 +56,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
           [a, CURRENT],
           [b, RELEASE],
         ] as const) {
-          await machine.change(program);
+          await machine.upgradeTo(program);
           // All components have to work together for another pod.
           replicas += 1;
           await kubectl(a, "scale", "deployment/web", `--replicas=${replicas}`);
@@ -83,9 +83,12 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
 /**
  * Waits until `count` pods are ready. Returns their names with the start times of their containers.
  */
-function waitForRunningPods(machine: PlaneMachine, count: number): Promise<readonly string[]> {
+function waitForRunningPods(
+  machine: ControlPlaneMachine,
+  count: number,
+): Promise<readonly string[]> {
   const fields = `{range .items[?(@.status.containerStatuses[0].ready==true)]}{.metadata.name} {.status.containerStatuses[0].state.running.startedAt}{"\\n"}{end}`;
-  return until(`${count} pods are ready`, LIMIT_MS, async () => {
+  return retryUntil(`${count} pods are ready`, LIMIT_MS, async () => {
     const text = await kubectl(machine, "get", "pods", "-o", `jsonpath=${fields}`);
     const pods = text.trim().split("\n");
     expect(pods).toHaveLength(count);
@@ -93,7 +96,10 @@ function waitForRunningPods(machine: PlaneMachine, count: number): Promise<reado
   });
 }
 
-async function kubectl({ kubeconfig }: PlaneMachine, ...words: readonly string[]): Promise<string> {
+async function kubectl(
+  { kubeconfig }: ControlPlaneMachine,
+  ...words: readonly string[]
+): Promise<string> {
   const program = findTool("kubectl") ?? "";
   const { code, stdout, stderr } = await run(program, [`--kubeconfig=${kubeconfig}`, ...words]);
   if (code !== 0) throw new Error(stderr);

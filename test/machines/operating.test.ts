@@ -4,7 +4,7 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { PageShell, readPages } from "./support/page-shell.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const PAGES = [
   ["store/operating", "operate/backups", "store/recovery"],
@@ -20,12 +20,12 @@ describe.skipIf(!hasTools)("pages for operators", () => {
   afterEach(() => shell.close());
 
   it.each(PAGES.map((pages) => ({ pages })))(
-    "docs: $pages work as printed",
+    "the commands in $pages work as printed",
     async ({ pages }) => {
       shell = new PageShell();
       for (const step of await readPages(pages)) {
         // Retries the command, as a user would do while a member is starting.
-        await until(step.code, step.shown === undefined ? 0 : STEP_LIMIT_MS, async () => {
+        await retryUntil(step.code, step.shown === undefined ? 0 : STEP_LIMIT_MS, async () => {
           expect(await shell.runStep(step)).toBe(step.shown);
         });
       }

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.js";
 import { hasMachines } from "../support/machines.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const TEST_MS = 600_000;
 const PASSWORD = { secretKeyRef: { name: "login", key: "password" } };
@@ -51,7 +51,7 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
   const backup = (): string => plane.folder("cluster.tar");
   /** Runs a command in the pod, which also needs the secret. */
   const expectWorkload = (name: string): Promise<void> =>
-    until("the workload runs", WAIT_MS, async () =>
+    retryUntil("the workload runs", WAIT_MS, async () =>
       expect(await plane.kubectl(name, "exec deployment/web -- printenv PASSWORD")).toBe("kept"),
     );
   const nodes = (name: string): Promise<string> => plane.kubectl(name, "get nodes -o name");
@@ -60,25 +60,25 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
     plane = await ControlPlane.open({ a: "10.31.0.1", b: "10.31.0.2", c: "10.31.0.3" });
     await plane.start("a", "init --node-name a --apiserver-cert-extra-sans api.test");
     for (const name of ["b", "c"]) {
-      await plane.start(name, `${await plane.joinWords("a")} --node-name ${name}`);
+      await plane.start(name, `${await plane.joinArguments("a")} --node-name ${name}`);
     }
-    await until("the objects are written", WAIT_MS, () =>
+    await retryUntil("the objects are written", WAIT_MS, () =>
       plane.kubectl("a", "apply -f -", JSON.stringify(OBJECTS)),
     );
     await expectWorkload("a");
     await plane
       .machine("c")
-      .must(`${SAGONG} backup save ${backup()} --data-dir ${plane.folder("c")}`);
+      .runOrThrow(`${SAGONG} backup save ${backup()} --data-dir ${plane.folder("c")}`);
   }, TEST_MS);
   afterAll(() => plane.close(), TEST_MS);
 
   it(
-    "continues on the last machine, which lists the machines that it waits for",
+    "continues on the last remaining machine, which lists the missing machines",
     async () => {
       await plane.destroy("a");
       await plane.destroy("b");
       const last = plane.running.get("c");
-      await until("c says what it waits for", WAIT_MS, async () =>
+      await retryUntil("c says what it waits for", WAIT_MS, async () =>
         expect(last?.output).toContain(
           "Waiting for a (10.31.0.1) and b (10.31.0.2): the control plane needs 2 of its 3 machines.",
         ),
@@ -104,10 +104,10 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
       await expectWorkload("a");
       const ca = `--cacert ${plane.folder("a")}/pki/ca.crt`;
       const named = "--resolve api.test:6443:10.31.0.1 https://api.test:6443/readyz";
-      expect(await plane.machine("a").must(`curl -sS ${ca} ${named}`)).toBe("ok");
+      expect(await plane.machine("a").runOrThrow(`curl -sS ${ca} ${named}`)).toBe("ok");
 
-      await plane.start("b", `${await plane.joinWords("a")} --node-name b`);
-      const members = await plane.machine("b").must(`${SAGONG} kv member list`);
+      await plane.start("b", `${await plane.joinArguments("a")} --node-name b`);
+      const members = await plane.machine("b").runOrThrow(`${SAGONG} kv member list`);
       const names = members.split("\n").map((line) => line.split(", ")[2]);
       expect(new Set(names)).toEqual(new Set(["a", "b"]));
     },

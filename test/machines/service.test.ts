@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const SAGONG = `${process.execPath} ${repositoryRoot()}/packages/cli/bin/sagong.mjs`;
 const kubectl = findTool("kubectl");
@@ -26,8 +26,10 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong init --service"
   beforeAll(async () => {
     lan = await openLan({ a: ["10.40.0.1/24"] });
     [machine] = lan.machines as readonly [Machine];
-    await machine.must("ip route add default via 10.40.0.254");
-    await machine.must("mkdir -p /etc/systemd/system && mount -t tmpfs units /etc/systemd/system");
+    await machine.runOrThrow("ip route add default via 10.40.0.254");
+    await machine.runOrThrow(
+      "mkdir -p /etc/systemd/system && mount -t tmpfs units /etc/systemd/system",
+    );
     mkdirSync(`${dir}/bin`);
     writeFileSync(`${dir}/bin/systemctl`, `#!/bin/sh\necho "$*" >>${dir}/calls\n`, { mode: 0o755 });
   });
@@ -37,32 +39,34 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong init --service"
   });
 
   const sagong = (words: string): Promise<string> =>
-    machine.must(`PATH=${dir}/bin:$PATH ${SAGONG} ${words}`);
+    machine.runOrThrow(`PATH=${dir}/bin:$PATH ${SAGONG} ${words}`);
   /** Everything on the machine that belongs to a cluster. */
   const traces = async (): Promise<string> =>
-    machine.must("nft list tables; ip -brief link; ip route; ls /run/netns");
+    machine.runOrThrow("nft list tables; ip -brief link; ip route; ls /run/netns");
 
   it(
     "writes a unit that runs the machine, and uninstall cleans up after a crash",
     async () => {
       const before = await traces();
       await sagong(`init --service --single --advertise-address 10.40.0.1 --data-dir ${dataDir}`);
-      const unit = await machine.must("cat /etc/systemd/system/sagong.service");
+      const unit = await machine.runOrThrow("cat /etc/systemd/system/sagong.service");
       // Without special characters, systemd and the shell read the line alike.
       const command = /^ExecStart=(.*)$/m.exec(unit)?.[1] ?? "";
       const [program, ...args] = [...machine.prefix, "sh", "-c", `exec ${command}`];
       const service = spawn(program, args, { stdio: "ignore" });
       const config = `${kubectl} --kubeconfig=${dataDir}/kubeconfig`;
-      await until("a pod runs", WAIT_MS, async () => {
-        await machine.must(`${config} get pod web || ${config} run web --image=host -- sleep 1000`);
-        await machine.must(`${config} wait pod/web --for=condition=Ready --timeout=20s`);
+      await retryUntil("a pod runs", WAIT_MS, async () => {
+        await machine.runOrThrow(
+          `${config} get pod web || ${config} run web --image=host -- sleep 1000`,
+        );
+        await machine.runOrThrow(`${config} wait pod/web --for=condition=Ready --timeout=20s`);
       });
       expect(await traces()).not.toBe(before);
       service.kill("SIGKILL");
       await once(service, "exit");
       expect(await sagong("uninstall --yes")).toContain(`Removed ${dataDir}`);
       expect(existsSync(dataDir)).toBe(false);
-      expect(await machine.must("ls /etc/systemd/system")).toBe("");
+      expect(await machine.runOrThrow("ls /etc/systemd/system")).toBe("");
       expect(await traces()).toBe(before);
     },
     TEST_MS,

@@ -18,7 +18,7 @@ import {
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const MANIFEST = join(repositoryRoot(), "test/machines/support/shop.yaml");
@@ -43,12 +43,12 @@ describe.skipIf(!canRun)("a shop built from Debian's programs", { timeout: TEST_
   }
 
   const sagong = (words: string): Promise<string> =>
-    machine.must(`${process.execPath} ${SAGONG} ${words}`);
+    machine.runOrThrow(`${process.execPath} ${SAGONG} ${words}`);
   const kubectl = (words: string): Promise<string> =>
-    machine.must(`${kubectlPath} --kubeconfig=${dir}/data/kubeconfig ${words}`);
+    machine.runOrThrow(`${kubectlPath} --kubeconfig=${dir}/data/kubeconfig ${words}`);
   /** Waits longer than the usual timeout of a command. */
   const waitFor = (words: string): Promise<string> =>
-    until(words, WAIT_MS, () => kubectl(`${words} --timeout=30s`));
+    retryUntil(words, WAIT_MS, () => kubectl(`${words} --timeout=30s`));
   const sql = (statement: string): Promise<string> =>
     kubectl(
       `exec db-0 -- psql --host=db --username=postgres --tuples-only --no-align --command="${statement}"`,
@@ -65,10 +65,10 @@ describe.skipIf(!canRun)("a shop built from Debian's programs", { timeout: TEST_
   beforeAll(async () => {
     lan = await openLan({ one: ["10.10.0.1/24"] });
     [machine] = lan.machines as readonly [Machine];
-    await machine.must("ip route add default via 10.10.0.2");
+    await machine.runOrThrow("ip route add default via 10.10.0.2");
     // Uses a separate image store, so that no image stays on the machine that runs the test.
     mkdirSync(join(dir, "images"));
-    await machine.must(
+    await machine.runOrThrow(
       `mkdir -p /var/lib/sagong/images && mount --bind ${dir}/images /var/lib/sagong/images`,
     );
     start("registry", `--data-dir=${dir}/registry`, "--log-level=error");
@@ -107,7 +107,9 @@ describe.skipIf(!canRun)("a shop built from Debian's programs", { timeout: TEST_
   it("serves the page through the service", async () => {
     await waitFor("rollout status deployment/web");
     const address = await kubectl("get service web -o jsonpath={.spec.clusterIP}");
-    expect(await machine.must(`curl -sS -m5 http://${address}`)).toBe("<h1>The shop is open</h1>");
+    expect(await machine.runOrThrow(`curl -sS -m5 http://${address}`)).toBe(
+      "<h1>The shop is open</h1>",
+    );
     expect(await kubectl("logs deployment/web")).toContain('"GET / HTTP/1.1" 200');
   });
 

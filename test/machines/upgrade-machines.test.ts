@@ -14,7 +14,7 @@ import { hasMachines } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { spreadDeployment } from "./support/spread-deployment.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const kubectl = findTool("kubectl");
 const TEST_MS = 600_000;
@@ -70,10 +70,10 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
     for (const name of NAMES) install(name, "old");
     plane = await ControlPlane.open(ADDRESSES, { isSingle: false, programOf });
     await plane.start("a", "init --node-name a");
-    const words = await plane.joinWords("a");
+    const words = await plane.joinArguments("a");
     await Promise.all(["b", "c"].map((name) => plane.start(name, `${words} --node-name ${name}`)));
     await plane.kubectl("a", "apply -f -", JSON.stringify(OBJECTS));
-    await until("the pods are ready", WAIT_MS, () =>
+    await retryUntil("the pods are ready", WAIT_MS, () =>
       plane.kubectl("a", "wait --for=condition=Available deployment/web --timeout=20s"),
     );
   }, TEST_MS);
@@ -117,7 +117,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
   }
 
   it(
-    "loses and rejects no write, answers every request, and keeps all pods",
+    "loses no write, rejects no write, answers every request, and keeps all pods",
     async () => {
       const pods = (): Promise<string> =>
         plane.kubectl(

@@ -64,7 +64,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
     expect(await kubectl("exec", "shell", "--", "sh", "-c", look)).toBe("0\nshell\nsleep 1000 ");
   });
 
-  it("a pod that requests a user namespace is rejected, as on any node without support", async () => {
+  it('a pod that requests a user namespace is rejected with the usual "not supported" error', async () => {
     const overrides = JSON.stringify({ spec: { hostUsers: false } });
     await kubectl("run", "own-users", "--image=shell:1", `--overrides=${overrides}`);
     await expect

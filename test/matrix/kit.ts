@@ -55,7 +55,11 @@ export async function makeKit(): Promise<string> {
 }
 
 async function addPrograms(kit: string): Promise<void> {
-  const here = new Shell([]).with({ KIT: kit, CLONE: repositoryRoot(), NODE: process.execPath });
+  const here = new Shell([]).withVariables({
+    KIT: kit,
+    CLONE: repositoryRoot(),
+    NODE: process.execPath,
+  });
   mkdirSync(`${kit}/bin`);
   const copies = [
     [findTool("kubectl") ?? "", "bin/kubectl"],
@@ -64,10 +68,10 @@ async function addPrograms(kit: string): Promise<void> {
   for (const [from = "", to = ""] of copies) {
     // Hard links cost no time or space, but do not work across disks.
     await here
-      .with({ FROM: from, TO: `${kit}/${to}` })
-      .must('cp -aHT --link "$FROM" "$TO" || cp -aHT "$FROM" "$TO"');
+      .withVariables({ FROM: from, TO: `${kit}/${to}` })
+      .runOrThrow('cp -aHT --link "$FROM" "$TO" || cp -aHT "$FROM" "$TO"');
   }
-  await here.must('"$NODE" "$CLONE/scripts/build/write-package.mjs" "$KIT/sagong"');
+  await here.runOrThrow('"$NODE" "$CLONE/scripts/build/write-package.mjs" "$KIT/sagong"');
   symlinkSync("../sagong/bin/sagong.mjs", `${kit}/bin/sagong`);
 }
 
@@ -80,7 +84,7 @@ async function addImage(kit: string): Promise<void> {
     await startRegistry(machine, kit);
     const sagong = `${process.execPath} ${kit}/bin/sagong`;
     const image = `localhost:${REGISTRY_PORT}/${IMAGE_PATH} --store ${kit}/image/store`;
-    await machine.must(
+    await machine.runOrThrow(
       `${sagong} image build-from-folder ${files} ${image} --entrypoint 'httpd -f -h /home/web' && ${sagong} image push ${image}`,
     );
   } finally {

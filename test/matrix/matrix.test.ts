@@ -18,7 +18,7 @@ describe.skipIf(!canRunMatrix())("the matrix", () => {
   afterAll(() => rmSync(kit, { recursive: true }));
 
   it.each(ROWS.map((row) => [nameOf(row), row] as const))(
-    "runs pods and leaves nothing on the machine %s",
+    "runs pods and leaves nothing behind on the machine %s",
     (_name, row) => runRow(kit, row),
     LIMIT_MS,
   );
@@ -29,7 +29,7 @@ describe("the rows of the matrix", () => {
    * Returns the cells of the first table below a heading in docs/reference/platforms.md, without
    * the header row.
    */
-  function tableBelow(heading: string): readonly (readonly string[])[] {
+  function tableBelowHeading(heading: string): readonly (readonly string[])[] {
     const page = readFileSync(`${repositoryRoot()}/docs/reference/platforms.md`, "utf8");
     const [table = ""] = /^(?:\|.*\n)+/m.exec(page.split(`\n## ${heading}\n`)[1] ?? "") ?? [];
     const lines = table.trim().split("\n").slice(2);
@@ -41,8 +41,8 @@ describe("the rows of the matrix", () => {
   });
 
   it("match the rows in docs/reference/platforms.md", () => {
-    expect(tableBelow("The matrix")).toEqual(ROWS.map(valuesOf));
-    const runs = tableBelow("A freshly booted machine").map((cells) => cells.slice(0, 2));
+    expect(tableBelowHeading("The matrix")).toEqual(ROWS.map(valuesOf));
+    const runs = tableBelowHeading("A freshly booted machine").map((cells) => cells.slice(0, 2));
     expect(runs).toEqual(Object.entries(RUNS));
   });
 });

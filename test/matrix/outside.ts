@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { Machine } from "../support/machines.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { FAR_ROUND_TRIP_MS, type Row } from "./rows.js";
 import { COMMAND_MS, POLL_MS, Shell } from "./shell.js";
 
@@ -26,13 +26,17 @@ export const PAGE = "hello from the image";
 
 const SAID_LENGTH_MAX = 4_096;
 
-export interface Outside {
+export interface ExternalNetwork {
   readonly machine: Machine;
   close(): Promise<void>;
 }
 
 /** Gives the network of the process `pid` an interface `eth0`, which is not configured yet. */
-export async function openOutside(kit: string, row: Row, pid: number): Promise<Outside> {
+export async function openExternalNetwork(
+  kit: string,
+  row: Row,
+  pid: number,
+): Promise<ExternalNetwork> {
   const machine = await Machine.open("outside", { hasOwnProcesses: true });
   const folder = mkdtempSync(`${tmpdir()}/sagong-cable-`);
   const close = async (): Promise<void> => {
@@ -40,11 +44,12 @@ export async function openOutside(kit: string, row: Row, pid: number): Promise<O
     rmSync(folder, { recursive: true });
   };
   try {
-    if (row.registry === "near") await machine.must("ip link add wan type veth peer name eth0");
-    else await addSlowCable(machine, `${folder}/hub`);
+    if (row.registry === "near")
+      await machine.runOrThrow("ip link add wan type veth peer name eth0");
+    else await addDelayedLink(machine, `${folder}/hub`);
     // The outside machine cannot see the process, so this command enters only that machine's
     // network namespace.
-    await new Shell(["nsenter", `--target=${machine.pid}`, "--net"]).must(`
+    await new Shell(["nsenter", `--target=${machine.pid}`, "--net"]).runOrThrow(`
       ip link set eth0 netns ${pid}
       ip link set wan up
       ip address add ${OUTSIDE_ADDRESS}/24 dev wan`);
@@ -59,11 +64,11 @@ export async function openOutside(kit: string, row: Row, pid: number): Promise<O
 export function startRegistry(machine: Machine, kit: string): Promise<void> {
   const flags = `--listen=0.0.0.0:${REGISTRY_PORT} --data-dir=${kit}/registry`;
   const line = `${process.execPath} ${kit}/bin/sagong registry ${flags}`;
-  return startDaemon(machine, line, listensAt(REGISTRY_PORT));
+  return startDaemon(machine, line, portCheckCommand(REGISTRY_PORT));
 }
 
 /** A command line that succeeds if a program listens at this port. */
-export function listensAt(port: number): string {
+export function portCheckCommand(port: number): string {
   return `ss --no-header --listening --tcp --udp sport = :${port} | grep -q .`;
 }
 
@@ -77,11 +82,11 @@ export async function startDaemon(machine: Machine, line: string, isReady: strin
   const child = spawn(program, args, { stdio: ["pipe", "ignore", "pipe"] });
   let said = "";
   child.stderr.on("data", (text) => (said = `${said}${String(text)}`.slice(-SAID_LENGTH_MAX)));
-  await until(
+  await retryUntil(
     `${line} is ready`,
     COMMAND_MS,
     async () => {
-      if (child.exitCode === null) await machine.must(isReady);
+      if (child.exitCode === null) await machine.runOrThrow(isReady);
     },
     POLL_MS,
   );
@@ -89,7 +94,7 @@ export async function startDaemon(machine: Machine, line: string, isReady: strin
 }
 
 /** Not every kernel has netem, so a program delays the packets, in both directions. */
-async function addSlowCable(machine: Machine, hub: string): Promise<void> {
+async function addDelayedLink(machine: Machine, hub: string): Promise<void> {
   const hasHub = `ip link show eth0 && test -S ${hub}/ctl`;
   await startDaemon(machine, `vde_switch --hub --tap eth0 --sock ${hub}`, hasHub);
   const filter = `wirefilter -v ${hub}:tap://wan -d ${FAR_ROUND_TRIP_MS / 2}`;

@@ -28,24 +28,24 @@ const DROP = `
 
 /** Changes files only through mounts. The machine must already be connected to the outside. */
 export async function prepareMachine(root: Shell, kit: string, row: Row): Promise<void> {
-  await root.must(`
+  await root.runOrThrow(`
     ip address add ${MACHINE_ADDRESS}/24 dev eth0
     ip link set eth0 up
     ip route add default via ${OUTSIDE_ADDRESS}`);
-  await root.must(
+  await root.runOrThrow(
     "hosts=$(mktemp); cat /etc/hosts - >$hosts; chmod 644 $hosts; mount --bind $hosts /etc/hosts",
     { input: HOSTS },
   );
-  if (row.firewall === "drop") await root.must(DROP);
+  if (row.firewall === "drop") await root.runOrThrow(DROP);
   if (row.runc === "recent") {
     // This runc looks for its library first in the clone, which may be inaccessible, and then in
     // the system folders.
-    await root.must(`
+    await root.runOrThrow(`
       library=$(ldd /usr/sbin/runc | awk '/libseccomp/ { print $3 }')
       mount --bind ${kit}/recent-runc/lib/libseccomp.so.2 $library`);
   }
   const url = `http://${REGISTRY_NAME}:${REGISTRY_PORT}/v2/`;
-  const seconds = await root.must(
+  const seconds = await root.runOrThrow(
     `curl -fsS --noproxy '*' -o /dev/null -w '%{time_connect}' ${url}`,
   );
   if (row.registry === "far") {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { Machine } from "../support/machines.js";
 import { OrdinaryUser } from "../support/ordinary-user.js";
-import { openOutside, OUTSIDE_ADDRESS } from "./outside.js";
+import { openExternalNetwork, OUTSIDE_ADDRESS } from "./outside.js";
 import { prepareMachine, variablesOf } from "./prepare-machine.js";
 import type { Row } from "./rows.js";
 import { runScenario } from "./scenario.js";
@@ -19,21 +19,23 @@ export async function runRow(
   try {
     const machine = await Machine.open("laptop", { hasOwnProcesses: true });
     endings.push(() => machine.close());
-    const outside = await openOutside(kit, row, machine.pid);
+    const outside = await openExternalNetwork(kit, row, machine.pid);
     endings.push(() => outside.close());
     for (const name of ["home", "images"]) mkdirSync(`${folder}/${name}`);
     writeFileSync(`${folder}/resolv.conf`, `nameserver ${OUTSIDE_ADDRESS}\n`, { mode: 0o644 });
-    const root = new Shell([...machine.prefix, "env", `--chdir=${folder}/home`]).with({
+    const root = new Shell([...machine.prefix, "env", `--chdir=${folder}/home`]).withVariables({
       HOME: `${folder}/home`,
     });
-    await root.must(`
+    await root.runOrThrow(`
       mount --bind ${folder}/resolv.conf /etc/resolv.conf
       mkdir -p /var/lib/sagong
       mount --bind ${folder}/images /var/lib/sagong`);
-    await prepareMachine(root.with({ TMPDIR: folder }), kit, row);
+    await prepareMachine(root.withVariables({ TMPDIR: folder }), kit, row);
     const ordinary = row.user === "ordinary" ? await OrdinaryUser.add(machine) : undefined;
     endings.unshift(() => ordinary?.remove());
-    const user = (ordinary ? new Shell(ordinary.prefix()) : root).with(variablesOf(kit, row));
+    const user = (ordinary ? new Shell(ordinary.prefix()) : root).withVariables(
+      variablesOf(kit, row),
+    );
     await runScenario({ row, root, user, report });
   } finally {
     for (const end of endings.toReversed()) await end();

@@ -4,14 +4,14 @@
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { appObjects } from "./app-objects.js";
 import { IMAGE_PATH, PAGE, REGISTRY_NAME, REGISTRY_PORT } from "./outside.js";
 import type { Row } from "./rows.js";
 import { POLL_MS, type Shell } from "./shell.js";
-import { assertAsBefore, groupsInUse, readTraces } from "./traces.js";
+import { assertNoNewLeftovers, groupsInUse, readLeftovers } from "./traces.js";
 
-export interface Stage {
+export interface ScenarioContext {
   readonly row: Row;
   /** Prepares and inspects the machine. */
   readonly root: Shell;
@@ -38,17 +38,20 @@ export const WAIT_MS = 120_000;
 const ALWAYS_THERE = /^process: .*httpd/m;
 
 /** Rejects with the first step that fails, and with the state of the cluster. */
-export async function runScenario(stage: Stage, options: ScenarioOptions = {}): Promise<void> {
+export async function runScenario(
+  stage: ScenarioContext,
+  options: ScenarioOptions = {},
+): Promise<void> {
   const { row, root, user, report } = stage;
   await expectNoLeftovers(stage, async (noteTraces) => {
     report("start");
     const flags = `--detach --network=${row.network} --insecure-registry=${REGISTRY}`;
     try {
-      await user.must(`${options.start ?? "sagong start"} ${flags}`);
-      await usePods(stage, IMAGE, options.objects);
+      await user.runOrThrow(`${options.start ?? "sagong start"} ${flags}`);
+      await exercisePods(stage, IMAGE, options.objects);
       await assertRowApplies(row, root, user);
       await options.whileRunning?.();
-      assert.doesNotMatch(await user.must("cat .sagong/log/*.log"), /needs the program/);
+      assert.doesNotMatch(await user.runOrThrow("cat .sagong/log/*.log"), /needs the program/);
       await noteTraces();
     } catch (cause) {
       const state = await describeCluster(user);
@@ -56,7 +59,7 @@ export async function runScenario(stage: Stage, options: ScenarioOptions = {}): 
       throw new Error(`${String(cause)}\n${state}`, { cause });
     }
     report("stop");
-    await user.must("sagong stop");
+    await user.runOrThrow("sagong stop");
   });
 }
 
@@ -65,33 +68,33 @@ export async function runScenario(stage: Stage, options: ScenarioOptions = {}): 
  * run.
  */
 export async function expectNoLeftovers(
-  { root, report }: Stage,
+  { root, report }: ScenarioContext,
   use: (noteTraces: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
-  const before = await readTraces(root);
+  const before = await readLeftovers(root);
   const groupsBefore = await groupsInUse(root);
   const groups: string[] = [];
   await use(async () => {
-    assert.match((await readTraces(root)).join("\n"), ALWAYS_THERE);
+    assert.match((await readLeftovers(root)).join("\n"), ALWAYS_THERE);
     groups.push(...[...(await groupsInUse(root))].filter((one) => !groupsBefore.has(one)));
   });
   report("nothing left");
   await eventually("the machine is as before", async () => {
-    await assertAsBefore(root, before);
+    await assertNoNewLeftovers(root, before);
     assert.deepEqual({ groups: groups.filter((folder) => existsSync(folder)) }, { groups: [] });
   });
 }
 
 /** Creates the pods `web` and `client`, and connects to `web` in every supported way. */
-export async function usePods(
-  { row, user, report }: Stage,
+export async function exercisePods(
+  { row, user, report }: ScenarioContext,
   image: string,
   more: readonly object[] = [],
 ): Promise<void> {
   // On the machine's network, the service of the ingress has port 80.
   const port = row.network === "pods" ? 80 : 8_080;
   report("pod from an image");
-  await user.must(
+  await user.runOrThrow(
     `kubectl create --validate=false -f - && kubectl wait --for=condition=Ready pods --all --timeout=${WAIT_MS}ms`,
     {
       input: JSON.stringify({
@@ -102,36 +105,42 @@ export async function usePods(
     },
   );
   report("exec");
-  assert.equal(await user.must("kubectl exec client -- cat /home/web/index.html"), PAGE);
+  assert.equal(await user.runOrThrow("kubectl exec client -- cat /home/web/index.html"), PAGE);
   report("service by name");
   // The static busybox's wget crashes.
   const request = String.raw`printf 'GET / HTTP/1.0\r\n\r\n' | kubectl exec -i client -- nc -w 5 web ${port}`;
   await eventually("the service answers", async () =>
-    assert.match(await user.must(request), new RegExp(`${PAGE}$`)),
+    assert.match(await user.runOrThrow(request), new RegExp(`${PAGE}$`)),
   );
   report("ingress");
   await eventually("the ingress answers", async () =>
-    assert.equal(await user.must("curl -fsS -m 10 -H 'Host: web.localhost' 127.0.0.1:10080"), PAGE),
+    assert.equal(
+      await user.runOrThrow("curl -fsS -m 10 -H 'Host: web.localhost' 127.0.0.1:10080"),
+      PAGE,
+    ),
   );
 }
 
-/** Like `until()`, but the message has the last failure. */
+/** Like `retryUntil()`, but the message has the last failure. */
 export async function eventually<T>(what: string, attempt: () => Promise<T>): Promise<T> {
-  return until(what, WAIT_MS, attempt, POLL_MS).catch((error: Error) => {
+  return retryUntil(what, WAIT_MS, attempt, POLL_MS).catch((error: Error) => {
     throw new Error(`${error.message}: ${String(error.cause)}`, { cause: error });
   });
 }
 
 /** Checks that the cluster runs with the row's Node, runc and user, and not with the machine's. */
 async function assertRowApplies(row: Row, root: Shell, user: Shell): Promise<void> {
-  const agent = await root.must("pgrep --newest --full 'sagong(.mjs)? [n]ode '");
-  assert.match(await root.must(`/proc/${agent}/exe --version`), new RegExp(`^v${row.node}\\.`));
-  assert.equal((await root.must(`ps -o uid= -p ${agent}`)) === "0", row.user === "root");
+  const agent = await root.runOrThrow("pgrep --newest --full 'sagong(.mjs)? [n]ode '");
+  assert.match(
+    await root.runOrThrow(`/proc/${agent}/exe --version`),
+    new RegExp(`^v${row.node}\\.`),
+  );
+  assert.equal((await root.runOrThrow(`ps -o uid= -p ${agent}`)) === "0", row.user === "root");
   const runc = row.runc === "debian" ? "/usr/sbin/runc" : "runc";
   const [, version = "none"] =
-    /^runc version (\S+)/.exec(await user.must(`${runc} --version`)) ?? [];
+    /^runc version (\S+)/.exec(await user.runOrThrow(`${runc} --version`)) ?? [];
   const field = "{.items[0].status.nodeInfo.containerRuntimeVersion}";
-  const runtime = await user.must(`kubectl get nodes -o 'jsonpath=${field}'`);
+  const runtime = await user.runOrThrow(`kubectl get nodes -o 'jsonpath=${field}'`);
   assert.ok(runtime.includes(version), `the node has ${runtime}, expected runc ${version}`);
 }
 

@@ -19,7 +19,7 @@ export class Shell {
   }
 
   /** The same shell with more variables. */
-  with(variables: Readonly<Record<string, string>>): Shell {
+  withVariables(variables: Readonly<Record<string, string>>): Shell {
     const words = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
     return new Shell([...this.#prefix, "env", ...words]);
   }
@@ -33,7 +33,7 @@ export class Shell {
   }
 
   /** Returns the output of a command line. Throws with all its output if it fails. */
-  async must(line: string, options?: RunOptions): Promise<string> {
+  async runOrThrow(line: string, options?: RunOptions): Promise<string> {
     const { code, stdout, stderr } = await this.run(line, options);
     if (code === 0) return stdout.trim();
     throw new Error(`${line}: exit code ${code}: ${stderr}${stdout}`);

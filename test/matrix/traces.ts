@@ -24,22 +24,22 @@ const LISTS = {
 /** Lines such as `link: eth0`. */
 export type Traces = readonly string[];
 
-export async function readTraces(root: Shell): Promise<Traces> {
+export async function readLeftovers(root: Shell): Promise<Traces> {
   const lists = Object.entries(LISTS).map(
     ([kind, line]) => `lines=$(${line}); echo "$lines" | sed -n 's/^ *\\(.\\)/${kind}: \\1/p'`,
   );
   const script = lists.join("\n");
-  return (await root.with({ SCRIPT: script }).must('exec setsid --wait sh -ec "$SCRIPT"')).split(
-    "\n",
-  );
+  return (
+    await root.withVariables({ SCRIPT: script }).runOrThrow('exec setsid --wait sh -ec "$SCRIPT"')
+  ).split("\n");
 }
 
 /**
  * Throws if the machine has traces that it did not have `before`, or if an earlier trace is gone.
  * Processes and other tests' mounts are allowed to be gone.
  */
-export async function assertAsBefore(root: Shell, before: Traces): Promise<void> {
-  const now = await readTraces(root);
+export async function assertNoNewLeftovers(root: Shell, before: Traces): Promise<void> {
+  const now = await readLeftovers(root);
   const left = now.filter((line) => !before.includes(line));
   // A test machine starts with copies of other tests' mounts. Those mounts disappear when their
   // tests end.
@@ -56,7 +56,9 @@ export async function assertAsBefore(root: Shell, before: Traces): Promise<void>
  */
 export async function groupsInUse(root: Shell): Promise<ReadonlySet<string>> {
   // A process may end before its file is read.
-  const lines = await root.must("cat /proc/[0-9]*/cgroup 2>/dev/null | cut -d : -f 3- | sort -u");
+  const lines = await root.runOrThrow(
+    "cat /proc/[0-9]*/cgroup 2>/dev/null | cut -d : -f 3- | sort -u",
+  );
   // Slices belong to systemd, which keeps them.
   const paths = lines
     .split("\n")

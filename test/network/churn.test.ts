@@ -1,6 +1,6 @@
 /** Runs `npm run bench -- network --churn` for some seconds. */
 import { join } from "node:path";
-import { canMakeNetworks } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
 import { repositoryRoot } from "../support/repository-root.js";
 import { run } from "../support/tools.js";
@@ -8,7 +8,7 @@ import { run } from "../support/tools.js";
 /** Timeout for one whole cluster per proxy on a busy machine. */
 const TIMEOUT_MS = 300_000;
 
-describe.skipIf(!canMakeNetworks())("endpoints that are added and removed", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("endpoints that are added and removed", () => {
   it("cause no failed connection, with either proxy", { timeout: TIMEOUT_MS }, async () => {
     const program = join(repositoryRoot(), "scripts/bench/network.mjs");
     const words = [program, "--churn", "--seconds=4", "--no-build"];

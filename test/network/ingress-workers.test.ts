@@ -14,7 +14,7 @@ import { connectWithKubeconfig } from "@sagong/client";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const INGRESS = join(repositoryRoot(), "test/network/support/busy-ingress.mjs");
@@ -56,7 +56,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
       )
       .map(({ pid }) => pid);
 
-  async function workerListens(): Promise<number> {
+  async function expectWorkerListening(): Promise<number> {
     const [worker = 0] = workers();
     expect(countListeningSockets(worker)).toBeGreaterThan(0);
     return worker;
@@ -92,9 +92,9 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
   });
 
   it("adds a worker process, removes it when idle, and loses no request", async () => {
-    const clients = new KeptClients(port);
+    const clients = new KeepAliveClients(port);
     ingress.kill("SIGUSR2"); // Makes the ingress busy.
-    const worker = await until("a worker answers", WAIT_MS, workerListens);
+    const worker = await retryUntil("a worker answers", WAIT_MS, expectWorkerListening);
     // Only the worker can accept these connections.
     ingress.kill("SIGSTOP");
     const [stream] = (await once(
@@ -107,7 +107,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
     ingress.kill("SIGCONT");
 
     ingress.kill("SIGUSR2"); // Makes the ingress idle.
-    await until("the worker accepts no more", WAIT_MS, async () =>
+    await retryUntil("the worker accepts no more", WAIT_MS, async () =>
       expect(countListeningSockets(worker)).toBe(0),
     );
     socket.write("still there");
@@ -119,23 +119,23 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
     expect(await clients.stop()).toEqual([]);
     socket.destroy();
     stream.destroy();
-    await until("the worker ends", WAIT_MS, async () => expect(workers()).toEqual([]));
+    await retryUntil("the worker ends", WAIT_MS, async () => expect(workers()).toEqual([]));
   });
 
   it("replaces a killed worker, and leaves no worker if the ingress is killed", async () => {
-    const clients = new KeptClients(port);
+    const clients = new KeepAliveClients(port);
     ingress.kill("SIGUSR2"); // Makes the ingress busy.
-    const first = await until("a worker answers", WAIT_MS, workerListens);
+    const first = await retryUntil("a worker answers", WAIT_MS, expectWorkerListening);
     process.kill(first, "SIGKILL");
-    await until("its successor answers", WAIT_MS, async () => {
-      expect(await workerListens()).not.toBe(first);
+    await retryUntil("its successor answers", WAIT_MS, async () => {
+      expect(await expectWorkerListening()).not.toBe(first);
     });
     await clients.stop();
     ingress.kill("SIGKILL");
-    await until("the successor ends too", WAIT_MS, async () => expect(workers()).toEqual([]));
+    await retryUntil("the successor ends too", WAIT_MS, async () => expect(workers()).toEqual([]));
   });
 
-  it("accepts --ingress-engine=haproxy, logs a note and forwards requests itself", async () => {
+  it("accepts --ingress-engine=haproxy, but logs a note and uses the built-in proxy", async () => {
     const place = { host: HOST, port: PORT_OFFSET + 10_090 };
     const flags = ["--ingress-engine=haproxy", `--http-port=${place.port}`, "--https-port=0"];
     const args = [SAGONG, "ingress", `--kubeconfig=${cluster.kubeconfig}`, ...flags];
@@ -143,7 +143,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
     onTestFinished(() => void own.kill("SIGKILL"));
     let log = "";
     for (const output of [own.stdout, own.stderr]) output.on("data", (text) => (log += text));
-    await until("the ingress answers", WAIT_MS, async () => {
+    await retryUntil("the ingress answers", WAIT_MS, async () => {
       const asked = get({ ...place, agent: false });
       const [response] = (await once(asked, "response")) as [IncomingMessage]; // Node emits the event with this type.
       response.resume();
@@ -173,7 +173,7 @@ function linkOf(path: string): string {
 }
 
 /** Clients that send one request after the other, and keep their connections open. */
-class KeptClients {
+class KeepAliveClients {
   readonly #agent = new Agent({ keepAlive: true, maxSockets: CLIENTS });
   readonly #port: number;
   readonly #loops: readonly Promise<void>[];

@@ -3,18 +3,18 @@
  * reached at their node ports, and pods share the address.
  */
 import { fileURLToPath } from "node:url";
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const WAIT_MS = 60_000;
 const MANIFEST = fileURLToPath(new URL("support/localhost-only.yaml", import.meta.url));
 const kubectlPath = findTool("kubectl");
 
-describe.skipIf(!canMakeNetworks() || kubectlPath === undefined)(
+describe.skipIf(!canCreateNetworkNamespaces() || kubectlPath === undefined)(
   "a machine with only 127.0.0.1",
   () => {
     let network: NetworkNamespace;
@@ -54,11 +54,11 @@ describe.skipIf(!canMakeNetworks() || kubectlPath === undefined)(
           [30_081, "one"],
           [30_082, "two"],
         ] as const) {
-          await until(`${name} answers at its node port`, WAIT_MS, async () =>
+          await retryUntil(`${name} answers at its node port`, WAIT_MS, async () =>
             expect(await ask(port)).toBe(name),
           );
         }
-        await until("the ingress answers", WAIT_MS, async () =>
+        await retryUntil("the ingress answers", WAIT_MS, async () =>
           expect(await ask(10_080, "one.localhost")).toBe("one"),
         );
         const command = `${kubectlPath} --kubeconfig=${cluster.kubeconfig} port-forward pod/two 18082:8082`;

@@ -1,9 +1,9 @@
 /** Pods with their own networks on a laptop, which is a network namespace with a strict firewall and a changing address. */
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const WAIT_MS = 90_000;
@@ -11,7 +11,7 @@ const SERVER =
   'require("http").createServer((_, out) => out.end("hello")).listen(80); console.log("up")';
 const kubectlPath = findTool("kubectl");
 
-describe.skipIf(!canMakeNetworks() || kubectlPath === undefined)("a laptop", () => {
+describe.skipIf(!canCreateNetworkNamespaces() || kubectlPath === undefined)("a laptop", () => {
   let laptop: NetworkNamespace;
   let cluster: LocalCluster;
   let firewall: string;
@@ -19,7 +19,7 @@ describe.skipIf(!canMakeNetworks() || kubectlPath === undefined)("a laptop", () 
   const kubectl = (...words: readonly string[]): Promise<string> =>
     laptop.run(kubectlPath ?? "", `--kubeconfig=${cluster.kubeconfig}`, ...words);
   const askService = (): Promise<string> =>
-    until("a pod reaches a service by its name", WAIT_MS, () =>
+    retryUntil("a pod reaches a service by its name", WAIT_MS, () =>
       kubectl("exec", "client", "--", "curl", "-sS", "-m2", "--noproxy", "*", "http://web"),
     );
 

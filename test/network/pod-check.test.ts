@@ -38,7 +38,7 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
 
   beforeAll(async () => {
     machine = await DoctorMachine.open();
-    await machine.must(`iptables ${RULE}`);
+    await machine.runOrThrow(`iptables ${RULE}`);
     const started = await machine.sagong(
       "start",
       "--detach",
@@ -68,16 +68,16 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
       .toMatch(/^node\/node-1 has failed its pod check[^]*-j DROP[^]*iptables -I FORWARD/);
   });
 
-  it("prevents sagong dev from reporting the app as ready until the fix has run", async () => {
+  it("keeps sagong dev from reporting the app as ready until the fix is applied", async () => {
     await expect.poll(dev.said, WAIT).toContain("idle is ready");
     await expect.poll(dev.said, WAIT).toContain(RULE);
     expect(dev.said()).not.toContain("The app is ready");
-    await machine.must(fix);
+    await machine.runOrThrow(fix);
     await expect.poll(dev.said, WAIT).toContain("Pods work now.\nThe app is ready.");
     await expect.poll(log, WAIT).toContain("Pods work now.");
   });
 
-  it("passes the doctor's check after the fix, which leaves no object or event", async () => {
+  it("passes the doctor's check after the fix, and the check leaves no object or event behind", async () => {
     const { findings } = await machine.doctor("--container-runtime=process");
     expect(findings.filter(({ check }) => check === "pods")).toEqual(ALL_PASSED);
     const { stdout } = await machine.sagong("get", "nodes,pods,events", "-A", "-o", "json");
@@ -87,14 +87,16 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
 
   it("can stop during a check, and leaves nothing behind", async () => {
     await dev.stop();
-    await machine.must("iptables -I FORWARD -j DROP");
+    await machine.runOrThrow("iptables -I FORWARD -j DROP");
     const folder = join(machine.project, ".sagong/node-1/pod-check");
     const doctor = machine.startSagong("doctor", "--container-runtime=process");
     await expect.poll(() => existsSync(folder), WAIT).toBe(true);
     expect(await machine.sagong("stop")).toMatchObject({ code: 0 });
     await doctor.stop();
     expect(existsSync(folder)).toBe(false);
-    expect(await machine.must("ls /run/netns; ip -o link | grep -e sg- -e veth || true")).toBe("");
+    expect(
+      await machine.runOrThrow("ls /run/netns; ip -o link | grep -e sg- -e veth || true"),
+    ).toBe("");
     await expect
       .poll(() => listProcesses().filter(({ command }) => command.includes(machine.project)), WAIT)
       .toEqual([]);

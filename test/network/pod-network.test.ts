@@ -12,7 +12,7 @@ import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { findTool, type Outcome } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const kubectlPath = findTool("kubectl");
@@ -65,7 +65,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
   const kubectl = (...args: readonly string[]): Promise<Outcome> =>
     a.run([kubectlPath ?? "", `--kubeconfig=${dir}/kubeconfig`, ...args]);
 
-  async function must(...args: readonly string[]): Promise<string> {
+  async function kubectlOrThrow(...args: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await kubectl(...args);
     if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}${stdout}`);
     return stdout.trim();
@@ -101,23 +101,23 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     });
 
   const get = async (name: string): Promise<PodView> =>
-    JSON.parse(await must("get", "pod", name, "-o", "json")) as PodView;
+    JSON.parse(await kubectlOrThrow("get", "pod", name, "-o", "json")) as PodView;
 
   async function addressesOf(name: string): Promise<readonly [v4: string, v6: string]> {
-    await must("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=60s");
+    await kubectlOrThrow("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=60s");
     const [v4, v6] = (await get(name)).status.podIPs;
     return [v4?.ip ?? "", v6?.ip ?? ""];
   }
 
   /** Client address that the server at `place` sees, once it answers. */
   const readClientAddress = (place: string, from: (words: readonly string[]) => Promise<Outcome>) =>
-    until(`an answer of ${place}`, WAIT_MS, async () => {
+    retryUntil(`an answer of ${place}`, WAIT_MS, async () => {
       const { code, stdout, stderr } = await from(["curl", "-gsS", "-m5", `http://${place}`]);
       if (code !== 0) throw new Error(stderr);
       return stdout;
     });
   const waitUntilClosed = (place: string, from: (words: readonly string[]) => Promise<Outcome>) =>
-    until(`${place} is closed`, WAIT_MS, async () => {
+    retryUntil(`${place} is closed`, WAIT_MS, async () => {
       const { stderr } = await from(["curl", "-gsS", "-m1", `http://${place}`]);
       expect(stderr).toContain("timed out");
     });
@@ -145,7 +145,9 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
       `--kubeconfig=${dir}/kubeconfig`,
       "--log-level=warn",
     );
-    await until("the API server answers", WAIT_MS, () => must("get", "--raw", "/readyz"));
+    await retryUntil("the API server answers", WAIT_MS, () =>
+      kubectlOrThrow("get", "--raw", "/readyz"),
+    );
     const clients = [`--kubeconfig=${dir}/kubeconfig`, "--log-level=warn"];
     start(
       a,
@@ -154,11 +156,11 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
       "--allocate-node-cidrs",
       "--cluster-cidr=10.244.0.0/16,fd00:244::/48",
     );
-    await a.must("echo 0 | tee /proc/sys/net/bridge/bridge-nf-call-*tables");
+    await a.runOrThrow("echo 0 | tee /proc/sys/net/bridge/bridge-nf-call-*tables");
     startNode(a, "a");
     nodeB = startNode(b, "b");
-    await until("both nodes are ready", WAIT_MS, () =>
-      must("wait", "--for=condition=Ready", "node/a", "node/b", "--timeout=30s"),
+    await retryUntil("both nodes are ready", WAIT_MS, () =>
+      kubectlOrThrow("wait", "--for=condition=Ready", "node/a", "node/b", "--timeout=30s"),
     );
     await run("web-a", "a");
     await run("other-a", "a");
@@ -175,7 +177,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("have an address of each IP family, which pods on both machines see", async () => {
+  it("have an address in each IP family, which pods on both machines can see", async () => {
     const places = [await addressesOf("other-a"), await addressesOf("web-b")];
     const own = await addressesOf("web-a");
     expect(own[0]).toMatch(/^10\.244\.\d\.2$/);
@@ -188,7 +190,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
 
   it("have traffic metrics", async () => {
     await addressesOf("web-a");
-    const metrics = await must("get", "--raw", "/api/v1/nodes/a/proxy/metrics/cadvisor");
+    const metrics = await kubectlOrThrow("get", "--raw", "/api/v1/nodes/a/proxy/metrics/cadvisor");
     for (const direction of ["receive", "transmit"])
       expect(metrics).toMatch(
         new RegExp(
@@ -216,10 +218,10 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     const [v4] = await addressesOf("port-b");
     await readClientAddress(`${ADDRESSES.b}:8088`, fromPod("web-a"));
     await readClientAddress("127.0.0.1:8088", (words) => b.run(words));
-    await must("delete", "pod", "port-b");
-    await until("the address is free", WAIT_MS, async () => {
+    await kubectlOrThrow("delete", "pod", "port-b");
+    await retryUntil("the address is free", WAIT_MS, async () => {
       expect(readdirSync(`${dir}/b/runtime/network/addresses/sagong`)).not.toContain(v4);
-      expect(await b.must("iptables -t nat -S")).not.toContain("8088");
+      expect(await b.runOrThrow("iptables -t nat -S")).not.toContain("8088");
     });
   });
 
@@ -251,14 +253,14 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     const onB = (words: readonly string[]): Promise<Outcome> => b.run(words);
     expect(await readClientAddress("127.0.0.1:8089", onB)).toBe("port-local");
     expect(await readClientAddress(`${ADDRESSES.b}:8089`, onB)).toBe("port-tcp");
-    await until("the pod answers over UDP", WAIT_MS, async () => {
+    await retryUntil("the pod answers over UDP", WAIT_MS, async () => {
       const { stdout } = await a.run([process.execPath, "-e", ask]);
       expect(stdout.trim()).toBe("port-udp");
     });
-    await must("delete", "pod", ...pods.map(({ name }) => name));
+    await kubectlOrThrow("delete", "pod", ...pods.map(({ name }) => name));
   });
 
-  it("keep their network when the agent is killed, and get a new one if it is broken", async () => {
+  it("keep their network when the agent is killed, and get a new network if theirs is broken", async () => {
     const before = await addressesOf("web-b");
     await run("broken-b", "b");
     const [broken] = await addressesOf("broken-b");
@@ -268,20 +270,22 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
       (await addressesOf("web-a"))[0],
     );
     const cut = `ip -n $n address show to ${broken} | grep -q eth0 && ip -n $n link delete eth0`;
-    await b.must(`for n in $(ls /run/netns); do ${cut}; done; true`);
+    await b.runOrThrow(`for n in $(ls /run/netns); do ${cut}; done; true`);
     nodeB = startNode(b, "b");
-    await until("the next agent runs commands in it", WAIT_MS, async () => {
-      const addresses = await must("exec", "web-b", "--", "hostname", "-I");
+    await retryUntil("the next agent runs commands in it", WAIT_MS, async () => {
+      const addresses = await kubectlOrThrow("exec", "web-b", "--", "hostname", "-I");
       expect(addresses.split(" ").toSorted()).toEqual([...before].toSorted());
     });
     const own = (await addressesOf("web-a"))[0];
-    const restarts = await until("the other pod runs again", WAIT_MS, async () => {
-      const [v4 = ""] = (await must("exec", "broken-b", "--", "hostname", "-I")).split(" ");
+    const restarts = await retryUntil("the other pod runs again", WAIT_MS, async () => {
+      const [v4 = ""] = (await kubectlOrThrow("exec", "broken-b", "--", "hostname", "-I")).split(
+        " ",
+      );
       expect(await readClientAddress(`${v4}:8080`, fromPod("web-a"))).toBe(own);
-      return must("get", "pod", "broken-b", "-o", "jsonpath={..restartCount}");
+      return kubectlOrThrow("get", "pod", "broken-b", "-o", "jsonpath={..restartCount}");
     });
     expect(Number(restarts)).toBeGreaterThan(0);
-    await must("delete", "pod", "broken-b");
+    await kubectlOrThrow("delete", "pod", "broken-b");
   });
 
   it("wait while plug-ins fail, report why, and start once the plug-ins work", async () => {
@@ -289,8 +293,8 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     const list = { cniVersion: "1.0.0", name: "broken", plugins: [{ type: "missing" }] };
     writeFileSync(`${dir}/cni-b/1.conflist`, JSON.stringify(list));
     await run("late-b", "b");
-    await until("an event says why", WAIT_MS, async () => {
-      const events = await must("events", "--for=pod/late-b");
+    await retryUntil("an event says why", WAIT_MS, async () => {
+      const events = await kubectlOrThrow("events", "--for=pod/late-b");
       expect(events).toMatch(
         /FailedCreatePodSandBox .*Failed to create pod sandbox: .*failed to find plugin "missing" in path/,
       );
@@ -299,8 +303,8 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     expect(conditions.find(({ type }) => type === "PodReadyToStartContainers")?.status).toBe(
       "False",
     );
-    await until("only the other pod has a namespace", WAIT_MS, async () => {
-      expect(await b.must("ls /run/netns | wc -l")).toBe("1");
+    await retryUntil("only the other pod has a namespace", WAIT_MS, async () => {
+      expect(await b.runOrThrow("ls /run/netns | wc -l")).toBe("1");
     });
     rmSync(`${dir}/cni-b/1.conflist`);
     await addressesOf("late-b");
@@ -308,39 +312,39 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
 
   it("reach each other through a tunnel if a router is between the machines", async () => {
     // From here on, each machine is in its own subnet, and `a` is the only route to the other.
-    await b.must(`ip address delete ${ADDRESSES.b}/24 dev eth0`);
-    await b.must(`ip address add ${ADDRESSES.b}/32 dev eth0`);
-    await b.must(
+    await b.runOrThrow(`ip address delete ${ADDRESSES.b}/24 dev eth0`);
+    await b.runOrThrow(`ip address add ${ADDRESSES.b}/32 dev eth0`);
+    await b.runOrThrow(
       `ip route add 10.10.0.254 dev eth0 && ip route add ${ADDRESSES.a} via 10.10.0.254`,
     );
-    await a.must("ip address add 10.10.0.253/32 dev eth0");
-    await a.must(`ip route add ${ADDRESSES.b}/32 via 10.10.0.254`);
-    await lan.router.must("ip address add 10.10.0.254/24 dev br0");
-    await lan.router.must("echo 1 >/proc/sys/net/ipv4/ip_forward");
+    await a.runOrThrow("ip address add 10.10.0.253/32 dev eth0");
+    await a.runOrThrow(`ip route add ${ADDRESSES.b}/32 via 10.10.0.254`);
+    await lan.router.runOrThrow("ip address add 10.10.0.254/24 dev br0");
+    await lan.router.runOrThrow("echo 1 >/proc/sys/net/ipv4/ip_forward");
     // The agents are not notified. They check their routes when a node is added, or after half a
     // minute.
     await apply({ apiVersion: "v1", kind: "Node", metadata: { name: "c" } });
-    await until("both have a tunnel", WAIT_MS, async () => {
+    await retryUntil("both have a tunnel", WAIT_MS, async () => {
       for (const machine of [a, b]) {
-        expect(await machine.must("ip route")).toMatch(
+        expect(await machine.runOrThrow("ip route")).toMatch(
           /10.244.\d.0\/24 via 10.244.\d.0 dev sagong-vxlan/,
         );
       }
     });
-    await must("delete", "node", "c");
+    await kubectlOrThrow("delete", "node", "c");
     const own = await addressesOf("web-a");
     const [v4, v6] = await addressesOf("web-b");
     expect(await readClientAddress(`${v4}:8080`, fromPod("web-a"))).toBe(own[0]);
     expect(await readClientAddress(`[${v6}]:8080`, fromPod("web-a"))).toBe(own[1]);
     // Several packets that are larger than the tunnel's MTU.
-    const size = await a.must(`curl -sS -m20 http://${v4}:8080/?size=3000000 | wc -c`);
+    const size = await a.runOrThrow(`curl -sS -m20 http://${v4}:8080/?size=3000000 | wc -c`);
     expect(size).toBe("3000000");
   });
 
   it("obey network policies, whichever machine the other pod is on", async () => {
     const places = await addressesOf("web-b");
-    await must("label", "pod", "web-b", "app=web");
-    await must("label", "pod", "web-a", "app=client");
+    await kubectlOrThrow("label", "pod", "web-b", "app=web");
+    await kubectlOrThrow("label", "pod", "web-a", "app=client");
     await applyPolicy("clients-only", {
       podSelector: { matchLabels: { app: "web" } },
       ingress: [{ from: [{ podSelector: { matchLabels: { app: "client" } } }] }],
@@ -351,7 +355,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
       await readClientAddress(place, fromPod("web-a"));
       await readClientAddress(place, (words) => b.run(words));
     }
-    await must("delete", "networkpolicy", "clients-only");
+    await kubectlOrThrow("delete", "networkpolicy", "clients-only");
     await readClientAddress(`${v4}:8080`, fromPod("other-a"));
   });
 
@@ -360,7 +364,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     await applyPolicy("nobody-in", { podSelector: { matchLabels: { app: "client" } } });
     for (const place of [`${v4}:8080`, `[${v6}]:8080`])
       await waitUntilClosed(place, fromPod("other-a"));
-    await must("delete", "networkpolicy", "nobody-in");
+    await kubectlOrThrow("delete", "networkpolicy", "nobody-in");
     await readClientAddress(`${v4}:8080`, fromPod("other-a"));
   });
 
@@ -376,7 +380,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     } finally {
       for (const hog of hogs) hog.kill("SIGKILL");
     }
-    await must("delete", "networkpolicy", "nobody-in");
+    await kubectlOrThrow("delete", "networkpolicy", "nobody-in");
     await readClientAddress(`${v4}:8080`, fromPod("other-a"));
   });
 
@@ -387,6 +391,11 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     const asks = `require("http").get("http://${v4}:8080", () => process.exit(1)).setTimeout(1000, () => process.exit(0))`;
     const container = { name: "c", image: "host", command: ["node", "-e", asks] };
     await run("early", "b", { containers: [container], restartPolicy: "Never" });
-    await must("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/early", "--timeout=60s");
+    await kubectlOrThrow(
+      "wait",
+      "--for=jsonpath={.status.phase}=Succeeded",
+      "pod/early",
+      "--timeout=60s",
+    );
   });
 });

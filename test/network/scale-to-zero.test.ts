@@ -4,7 +4,7 @@
  */
 import { startCluster } from "@sagong/orchestrator/testing";
 import { expect, it } from "vitest";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const LIMIT_MS = 100_000;
 
@@ -45,7 +45,7 @@ it("an idle workload stops, and starts again for its first clients", async () =>
     const ask = async (): Promise<string> =>
       (await fetch(`http://${spec?.clusterIP}:8099`, { headers: { connection: "close" } })).text();
     for (const round of [1, 2]) {
-      await until(`the workload is idle, round ${round}`, LIMIT_MS, async () => {
+      await retryUntil(`the workload is idle, round ${round}`, LIMIT_MS, async () => {
         const deployment = await cluster.client.deployments.get("web");
         expect(deployment.status?.replicas ?? 0).toBe(0);
         expect(deployment.spec?.replicas).toBe(0);

@@ -14,7 +14,7 @@ import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const CLIENT = fileURLToPath(new URL("support/traffic-client.mjs", import.meta.url));
@@ -112,7 +112,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
   }
 
   const kubectl = (words: string, input = ""): Promise<string> =>
-    one.must(`${kubectlPath} --kubeconfig=${dir}/data/kubeconfig ${words}`, { input });
+    one.runOrThrow(`${kubectlPath} --kubeconfig=${dir}/data/kubeconfig ${words}`, { input });
 
   beforeAll(async () => {
     lan = await openLan(
@@ -135,16 +135,16 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     async () => {
       const sagong = `${process.execPath} ${SAGONG}`;
       const data = `--data-dir=${dir}/alone`;
-      await one.must(`${sagong} start --detach --network=pods --single --members=1 ${data}`);
+      await one.runOrThrow(`${sagong} start --detach --network=pods --single --members=1 ${data}`);
       const config = `--kubeconfig=${dir}/alone/kubeconfig`;
       const asks = `curl -ksS -m5 https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/version`;
-      await one.must(
+      await one.runOrThrow(
         `${kubectlPath} ${config} run asks --image=host --restart=Never --command -- sh -c '${asks}'`,
       );
       const phase = "--for=jsonpath={.status.phase}=Succeeded";
-      await one.must(`${kubectlPath} ${config} wait ${phase} pod/asks --timeout=60s`);
-      await one.must(`${sagong} stop ${data}`);
-      expect(await one.must("ip -brief link | grep -c ^")).toBe("2"); // Only lo and eth0.
+      await one.runOrThrow(`${kubectlPath} ${config} wait ${phase} pod/asks --timeout=60s`);
+      await one.runOrThrow(`${sagong} stop ${data}`);
+      expect(await one.runOrThrow("ip -brief link | grep -c ^")).toBe("2"); // Only lo and eth0.
     },
   );
 
@@ -152,20 +152,20 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     // A default route to the first node, as a router would have.
     for (const machine of [one, two, outside]) {
       const router = machine === one ? HOSTS.two : HOSTS.one;
-      await machine.must(`ip route add default via ${router[4]}`);
-      await machine.must(`ip -6 route add default via ${router[6]}`);
+      await machine.runOrThrow(`ip route add default via ${router[4]}`);
+      await machine.runOrThrow(`ip -6 route add default via ${router[6]}`);
       if (mode === "nftables" || machine === outside) continue;
       // In this mode a process accepts the connections, so the external addresses must belong to
       // the machine.
-      await machine.must(`ip address add ${EXTERNAL[4]}/32 dev lo`);
-      await machine.must(`ip address add ${EXTERNAL[6]}/128 dev lo`);
+      await machine.runOrThrow(`ip address add ${EXTERNAL[4]}/32 dev lo`);
+      await machine.runOrThrow(`ip address add ${EXTERNAL[6]}/128 dev lo`);
     }
     start(one, ...cluster.split(" "));
-    await until("the first nodes are ready", WAIT_MS, () =>
+    await retryUntil("the first nodes are ready", WAIT_MS, () =>
       kubectl("wait --for=condition=Ready node/node-1 node/node-2 --timeout=30s"),
     );
-    await joinSecond();
-    await until("the second machine's node is ready", WAIT_MS, () =>
+    await joinSecondNode();
+    await retryUntil("the second machine's node is ready", WAIT_MS, () =>
       kubectl("wait --for=condition=Ready node/two --timeout=30s"),
     );
     await kubectl(
@@ -173,7 +173,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
       JSON.stringify({ apiVersion: "v1", kind: "List", items: OBJECTS }),
     );
     await kubectl("wait --for=condition=Ready pod --all --timeout=180s");
-    services = await until("addresses of all load balancers", WAIT_MS, async () => {
+    services = await retryUntil("addresses of all load balancers", WAIT_MS, async () => {
       const { items } = JSON.parse(await kubectl("get services -o json")) as {
         readonly items: readonly ServiceView[];
       };
@@ -185,13 +185,13 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     });
   });
 
-  async function joinSecond(): Promise<void> {
+  async function joinSecondNode(): Promise<void> {
     const pki = await openPki(`${dir}/data/pki`, { clock: realClock() });
     const pair = await pki.nodeCertificate("two", [HOSTS.two[4]]);
     const server = `https://${HOSTS.one[4]}:6443`;
     const kubeconfig = `${dir}/two.kubeconfig`;
     writeKubeconfig(kubeconfig, { server, ca: pki.ca, user: "system:node:two", pair });
-    const dns = await until("the service of the cluster's DNS", WAIT_MS, () =>
+    const dns = await retryUntil("the service of the cluster's DNS", WAIT_MS, () =>
       kubectl("-n kube-system get service kube-dns -o 'jsonpath={.spec.clusterIP}'"),
     );
     start(
@@ -222,7 +222,10 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
   const ofFamily = (ips: readonly string[], family: 4 | 6): string =>
     ips.find((ip) => ip.includes(":") === (family === 6)) ?? "none";
 
-  function placeOf(way: string, family: 4 | 6): { readonly host: string; readonly port: number } {
+  function targetAddressOf(
+    way: string,
+    family: 4 | 6,
+  ): { readonly host: string; readonly port: number } {
     const [name = "", at] = way.split(": ");
     const service = services.get(name);
     const nodePort = service?.spec.ports?.[0]?.nodePort ?? 0;
@@ -246,15 +249,18 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
   }
 
   /** Returns the answers per access method and IP family, in the format of `wanted`. */
-  async function ask(client: Client, places: object): Promise<Readonly<Record<string, string>>> {
+  async function collectAnswers(
+    client: Client,
+    places: object,
+  ): Promise<Readonly<Record<string, string>>> {
     const command = (dns?: string): string =>
       `${process.execPath} ${CLIENT} '${JSON.stringify({ places, dns })}'`;
     const dns = `${HOSTS.one[4]}:10053`;
     const asked = {
       "a pod": () => kubectl(`exec on-node-1 -- ${command()}`),
       "a pod of the other machine": () => kubectl(`exec on-two -- ${command()}`),
-      "the machine": () => one.must(command(dns)),
-      "another machine": () => outside.must(command(dns)),
+      "the machine": () => one.runOrThrow(command(dns)),
+      "another machine": () => outside.runOrThrow(command(dns)),
     };
     return JSON.parse(await asked[client]()) as Readonly<Record<string, string>>;
   }
@@ -269,14 +275,14 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
         const name = `${way} (IPv${family})`;
         wanted[name] = ANSWERS[answer];
         places[name] = {
-          ...placeOf(way, family),
+          ...targetAddressOf(way, family),
           family,
           enough: answer === "all" ? 3 : undefined,
         };
       }
     }
-    await until(`${client} reaches all`, WAIT_MS, async () => {
-      const heard = Object.entries(await ask(client, places)).map(([way, names]) => {
+    await retryUntil(`${client} reaches all`, WAIT_MS, async () => {
+      const heard = Object.entries(await collectAnswers(client, places)).map(([way, names]) => {
         const isOne = wanted[way] === ANSWERS.same && ANSWERS.all.split(" ").includes(names);
         return [way, isOne ? ANSWERS.same : names];
       });
@@ -287,7 +293,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
   it("tell load balancers how many pods a machine has, across all its nodes", async () => {
     const port = services.get("outside-local")?.spec.healthCheckNodePort;
     for (const [{ 4: host }, count] of [[HOSTS.one, 2] as const, [HOSTS.two, 1] as const]) {
-      const answer = await outside.must(`curl -sS -m5 http://${host}:${port}`);
+      const answer = await outside.runOrThrow(`curl -sS -m5 http://${host}:${port}`);
       expect(answer).toContain(`"localEndpoints": ${count},`);
     }
   });
@@ -306,14 +312,14 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
       await kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "List", items: IDLE }));
       const ip = await kubectl("get service idle -o 'jsonpath={.spec.clusterIP}'");
       const request = `curl -sS -m60 http://${ip}`;
-      await until("the workload has no pods", WAIT_MS, async () => {
+      await retryUntil("the workload has no pods", WAIT_MS, async () => {
         const replicas = await kubectl("get deployment idle -o 'jsonpath={.spec.replicas}'");
         expect(replicas).toBe("0");
         expect(await kubectl("get pods --selector app=idle -o name")).toBe("");
       });
       const answers = await Promise.all([
         kubectl(`exec on-two -- ${request}`),
-        one.must(request),
+        one.runOrThrow(request),
         kubectl(`exec on-node-1 -- ${request}`),
       ]);
       for (const answer of answers) expect(answer).toMatch(/^idle-/);
@@ -322,9 +328,9 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
 
   it("leave the machine's network as it was", async () => {
     await stopAll();
-    expect(await one.must("ip -brief link | grep -c ^")).toBe("2"); // Only lo and eth0.
-    expect(await one.must("nft list tables")).toBe("");
-    expect(await one.must("ls /run/netns")).toBe("");
+    expect(await one.runOrThrow("ip -brief link | grep -c ^")).toBe("2"); // Only lo and eth0.
+    expect(await one.runOrThrow("nft list tables")).toBe("");
+    expect(await one.runOrThrow("ls /run/netns")).toBe("");
   });
 });
 

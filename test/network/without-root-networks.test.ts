@@ -22,7 +22,7 @@ import { hasMachines, Machine } from "../support/machines.js";
 import { OrdinaryUser } from "../support/ordinary-user.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const LIMIT_MS = 300_000;
 const PATIENT = { timeout: LIMIT_MS / 4, interval: 200 };
@@ -97,8 +97,9 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
   const servers: ChildProcess[] = [];
 
   const sagong = (words: string): Promise<string> =>
-    user.must(`${process.execPath} ${user.program} ${words}`, { timeoutMs: LIMIT_MS });
-  const curl = (url: string): Promise<string> => user.must(`curl --noproxy '*' -fsS -m 20 ${url}`);
+    user.runOrThrow(`${process.execPath} ${user.program} ${words}`, { timeoutMs: LIMIT_MS });
+  const curl = (url: string): Promise<string> =>
+    user.runOrThrow(`curl --noproxy '*' -fsS -m 20 ${url}`);
   const inApi = (line: string): Promise<string> =>
     sagong(`exec deployment/api -- sh -c ${shellQuoted(line)}`);
   const askNeighbour = (): Promise<string> =>
@@ -107,7 +108,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     );
   /** Processes of this test's user, and of its containers. */
   const ofUser = (): ReturnType<typeof listProcesses> =>
-    listProcesses().filter(({ pid, command }) => command !== "" && isOfUser(pid, user));
+    listProcesses().filter(({ pid, command }) => command !== "" && isOwnedByUser(pid, user));
   const kill = (word: string): void => {
     const found = ofUser().filter(({ command }) => command.includes(word));
     expect(found).not.toEqual([]);
@@ -124,7 +125,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     [dev, said] = [child, ""];
     for (const stream of [child.stdout, child.stderr])
       stream.on("data", (text) => (said += String(text)));
-    await until("dev reports the app", LIMIT_MS / 2, async () => {
+    await retryUntil("dev reports the app", LIMIT_MS / 2, async () => {
       if (!said.includes(awaited)) throw new Error(said);
     });
   }
@@ -163,9 +164,9 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
 
   beforeAll(async () => {
     [machine, neighbour] = await Promise.all([Machine.open("laptop"), Machine.open("neighbour")]);
-    await machine.join(neighbour, ["eth0", "eth0"]);
-    await neighbour.must("ip address add 10.10.0.1/24 dev eth0");
-    await machine.must(
+    await machine.connectTo(neighbour, ["eth0", "eth0"]);
+    await neighbour.runOrThrow("ip address add 10.10.0.1/24 dev eth0");
+    await machine.runOrThrow(
       "ip address add 10.10.0.2/24 dev eth0 && ip route add default via 10.10.0.1",
     );
     user = await OrdinaryUser.add(machine);
@@ -183,7 +184,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     user.remove();
   }, LIMIT_MS);
 
-  it("dev runs a four-service app, and reports the port that replaces port 80", async () => {
+  it("sagong dev runs a four-service app, and reports which port it uses instead of port 80", async () => {
     expect(said).toContain("web: port 80 needs root; it answers at port 28080 instead");
     await expect.poll(() => curl("localhost:28080"), PATIENT).toBe("1");
   });
@@ -221,7 +222,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     expect(ofUser().filter(({ command }) => command.includes("/pasta\0"))).not.toEqual([]);
   });
 
-  it("a start after kill -9 takes over the containers", async () => {
+  it("sagong start adopts the running containers after a kill -9", async () => {
     killCluster();
     await sagong("start --detach");
     await expect.poll(() => inApi("psql -h db -Atc 'select 7'"), PATIENT).toBe("7");
@@ -229,7 +230,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     expect(await sagong(`get pods -l app=db -o '${restarts}'`)).toBe("0");
   });
 
-  it("--reset stops a killed cluster's containers, and dev reports what a machine lacks", async () => {
+  it("--reset stops a killed cluster's containers, and sagong dev reports missing prerequisites", async () => {
     killCluster();
     expect(ofUser().filter(({ command }) => command.startsWith("postgres"))).not.toEqual([]);
     await user.replaceFile("/usr/sbin/nft", "");
@@ -248,7 +249,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
  * Other tests have a user with the same id. Only this user's processes have mounts from its home
  * folder.
  */
-function isOfUser(pid: number, { home }: OrdinaryUser): boolean {
+function isOwnedByUser(pid: number, { home }: OrdinaryUser): boolean {
   try {
     const isRoot = /^Uid:\t0\t/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
     return (

@@ -43,7 +43,7 @@ describe.runIf(process.platform === "linux")("ports, routes and exit codes", () 
   });
 });
 
-it("detects the breaking changes of ade8ad53", () => {
+it("detects the breaking changes relative to commit ade8ad53", () => {
   const [old, later] = [readRecord("9b27a4f2"), readRecord("ade8ad53")];
   expect(findBreakingTypeChanges(old.types, later.types)).toEqual(
     expect.arrayContaining([

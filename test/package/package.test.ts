@@ -9,14 +9,14 @@ import { join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BareRoot, hasBareRoots } from "./support/bare-root.js";
-import { differencesAsScripts } from "./support/differences-as-scripts.js";
+import { findScriptLoadDifferences } from "./support/differences-as-scripts.js";
 import { loadedBytes } from "./support/loaded-bytes.js";
 import { LocalCluster } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { installRunners, runExample, RUNNERS } from "./support/runner-examples.js";
 import { FreshInstall } from "./support/stranger.js";
 import { findTool, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const root = repositoryRoot();
 const PORT_OFFSET = 1_000;
@@ -68,10 +68,10 @@ describe("npm pack", () => {
   it("has cacheable scripts with the same exports as their modules", async () => {
     const modules = readdirSync(join(root, "dist/chunks")).map((name) => `./chunks/${name}`);
     expect(modules.length).toBeGreaterThan(100);
-    expect(await differencesAsScripts(join(root, "dist"), modules)).toEqual([]);
+    expect(await findScriptLoadDifferences(join(root, "dist"), modules)).toEqual([]);
   });
 
-  it("applies the shared-shapes rewrite to object spreads, and nowhere else", async () => {
+  it("applies withSharedShapes() only to object spreads", async () => {
     const script = join(root, "scripts/build/shared-shapes.mjs"); // Scripts have no declarations.
     const { withSharedShapes } = (await import(script)) as {
       readonly withSharedShapes: (code: string) => string;
@@ -180,7 +180,7 @@ async function runDeployment(user: FreshInstall): Promise<void> {
     await cluster.start();
     const manifest = join(root, "test/support/web.yaml");
     expect((await cluster.kubectl(["apply", "-f", manifest])).stderr).toBe("");
-    const address = await until("a pod is ready", 60_000, async () => {
+    const address = await retryUntil("a pod is ready", 60_000, async () => {
       const path = "jsonpath={.items[?(@.status.containerStatuses[0].ready==true)].status.podIP}";
       const { stdout } = await cluster.kubectl(["get", "pods", "-o", path]);
       expect(stdout).not.toBe("");
@@ -189,7 +189,9 @@ async function runDeployment(user: FreshInstall): Promise<void> {
     const answer = await run("curl", ["-sS", `http://${address}:8080/`]);
     expect(answer).toMatchObject({ stdout: expect.stringMatching(/^hello from web-/), stderr: "" });
     const waitForProcessesToEnd = (): Promise<void> =>
-      until("every process has ended", 30_000, async () => expect(cluster.leftovers()).toEqual([]));
+      retryUntil("every process has ended", 30_000, async () =>
+        expect(cluster.leftovers()).toEqual([]),
+      );
     await cluster.interrupt(); // npx ends immediately, before the cluster.
     await waitForProcessesToEnd();
     await cluster.start();

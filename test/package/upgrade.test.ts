@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findReleasedData } from "./support/released-data.js";
 import {
-  fromOldest,
+  fromOldestFormat,
   type ObjectRecord,
   type OldestKeys,
   readRecord,
@@ -93,7 +93,7 @@ describe.skipIf(isMissing).each(FOLDERS)(
     it.runIf(commit === OLDEST)("has all keys, with their revisions and values", async () => {
       const { keys } = readRecord<{ keys: OldestKeys }>(folder, "store-keys.json");
       expect([...parseEtcdctlKeys(await etcdctl(ALL_KEYS)).values()]).toMatchObject(
-        fromOldest(keys),
+        fromOldestFormat(keys),
       );
     });
 
@@ -131,7 +131,7 @@ describe.skipIf(isMissing).each(FOLDERS)(
       }
     });
 
-    it("has all objects with their content, and protects their keys from plain clients", async () => {
+    it("has all objects with their content, and hides their keys from clients without a certificate", async () => {
       const objects = readRecordedObjects(folder);
       const kinds = [...new Set(objects.map(({ kind }) => kind))];
       const { stdout } = await cluster.kubectl([
@@ -157,18 +157,29 @@ describe.skipIf(isMissing).each(FOLDERS)(
       expect(stderr).toContain("permission denied");
     });
 
-    it.runIf(commit !== OLDEST)("has the file in its volume", () => {
+    it.runIf(commit !== OLDEST)("still has the file that was written to its volume", () => {
       const volumes = `${cluster.dataDir}/node-1/volumes`;
       const files = readdirSync(volumes).filter((name) => name.startsWith("pvc-"));
       expect(files.map((name) => readFileSync(`${volumes}/${name}/f`, "utf8"))).toEqual(["kept\n"]);
     });
 
-    it.runIf(commit === "ade8ad53")("has its history, and every digit of an integer", async () => {
-      const { stdout } = await cluster.kubectl(["get", "site", "docs", "-n", "shop", "-o", "json"]);
-      expect(stdout).toContain("9007199254740993");
-      const history = await cluster.sagong(["history", "configmap/settings", "-n", "shop"]);
-      expect(history.stdout).toMatch(/red → green.*green → blue/s);
-    });
+    it.runIf(commit === "ade8ad53")(
+      "keeps its history, and keeps large integers exact",
+      async () => {
+        const { stdout } = await cluster.kubectl([
+          "get",
+          "site",
+          "docs",
+          "-n",
+          "shop",
+          "-o",
+          "json",
+        ]);
+        expect(stdout).toContain("9007199254740993");
+        const history = await cluster.sagong(["history", "configmap/settings", "-n", "shop"]);
+        expect(history.stdout).toMatch(/red → green.*green → blue/s);
+      },
+    );
 
     it("allows updates of all objects, despite validation rules that were added later", async () => {
       const names = readRecordedObjects(folder)

@@ -34,7 +34,7 @@ import { type Channel, createChannel, StatusCode } from "@sagong/rpc";
 import { afterAll, describe, expect, it } from "vitest";
 import { fillDisk } from "../support/small-disk.js";
 import { storeCluster, StoreProcess } from "../support/store-process.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const kv = KvService.methods;
 const maintenance = MaintenanceService.methods;
@@ -119,7 +119,7 @@ const numbers = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => decodeUtf8(keyOf(i)));
 
 describe("a data directory", () => {
-  it("is rejected unchanged if in use or owned by another cluster or member", async () => {
+  it("is rejected and left unchanged if it is in use or belongs to another cluster or member", async () => {
     const member = await startOneMember(join(root, "owned"));
     await writeAndKill(member, 3);
     const as = (name: string, flags: Readonly<Record<string, string>>): StoreProcess =>
@@ -149,7 +149,7 @@ describe("a data directory", () => {
     expect(await member.end("SIGTERM")).toBe(0);
   });
 
-  it("whose log is corrupt in the middle is rejected, with the position", async () => {
+  it("is rejected with the position of the damage if its log is corrupt in the middle", async () => {
     const member = await startOneMember(join(root, "damaged"));
     const [segment = ""] = await writeAndKill(member, 30);
     const bytes = readFileSync(segment);
@@ -169,7 +169,7 @@ describe("a data directory", () => {
     expect(readFileSync(segment).equals(bytes)).toBe(true);
   });
 
-  it("whose log ends in a torn, unacknowledged record is accepted", async () => {
+  it("is accepted if its log ends in a torn, unacknowledged record", async () => {
     const member = await startOneMember(join(root, "torn"));
     const [segment = ""] = await writeAndKill(member, 30);
     const bytes = readFileSync(segment);
@@ -185,7 +185,7 @@ describe("a data directory", () => {
     expect(await member.end("SIGTERM")).toBe(0);
   });
 
-  it("whose log lost its last records is accepted with the remaining ones", async () => {
+  it("is accepted with the remaining records if its log lost its last records", async () => {
     const member = await startOneMember(join(root, "cut"));
     const [segment = ""] = await writeAndKill(member, 30);
     truncateSync(segment, endOfRecords(readFileSync(segment)) - 500);
@@ -201,7 +201,7 @@ describe("a data directory", () => {
     expect(await member.end("SIGTERM")).toBe(0);
   });
 
-  it("whose database lost part of its log recovers without gaps from the Raft log", async () => {
+  it("recovers from the Raft log without gaps if the database lost part of its own log", async () => {
     const member = await startOneMember(join(root, "holes"));
     await writeAndKill(member, 300);
     const store = join(member.dataDir, "member", "store");
@@ -217,7 +217,7 @@ describe("a data directory", () => {
 });
 
 describe("an emptied data directory", () => {
-  it("is rejected, with instructions that restore its data", async () => {
+  it("is rejected, with instructions for restoring its data", async () => {
     const members = await storeCluster(join(root, "emptied"), { count: 3 });
     running.push(...members);
     await Promise.all(members.map((member) => member.start()));
@@ -226,7 +226,7 @@ describe("an emptied data directory", () => {
     await withChannel(first, async (channel) => {
       for (let i = 0; i < 20; i++) await putNumber(channel, i);
     });
-    await until("the third has all", LIMIT_MS, () => hasAll(third));
+    await retryUntil("the third has all", LIMIT_MS, () => hasAll(third));
     await third.end("SIGKILL");
     rmSync(third.dataDir, { recursive: true });
 
@@ -237,12 +237,12 @@ describe("an emptied data directory", () => {
     );
 
     third.spawn(["--initial-cluster-state=existing"]);
-    await until("it is filled", LIMIT_MS, () => hasAll(third));
+    await retryUntil("it is filled", LIMIT_MS, () => hasAll(third));
     await third.end("SIGKILL");
     await third.start();
     await second.end("SIGKILL");
     // Two members are left, one of them with a full disk. Together they have all data and continue.
-    await until("a put is taken", LIMIT_MS, () => withChannel(first, (c) => putNumber(c, 0)));
+    await retryUntil("a put is taken", LIMIT_MS, () => withChannel(first, (c) => putNumber(c, 0)));
     await hasAll(third);
   });
 
@@ -277,7 +277,7 @@ describe("a store at its quota", () => {
       expect(deleted).toBe(acknowledged);
       const compaction = { revision: header?.revision ?? 0, physical: true };
       await channel.unary(kv.compact, CompactionRequest.create(compaction), OPTIONS);
-      await until("a put is taken again", LIMIT_MS, () => putNumber(channel, 0));
+      await retryUntil("a put is taken again", LIMIT_MS, () => putNumber(channel, 0));
       const after = await channel.unary(maintenance.alarm, AlarmRequest.create(), OPTIONS);
       expect(after.alarms).toEqual([]);
     });
@@ -298,7 +298,7 @@ describe("a full disk", () => {
         // Many writes at once are refused while there is still some space. Therefore the test
         // repeats them until only the reserve is left.
         let acknowledged = 0;
-        await until("only the reserve is left", LIMIT_MS, async () => {
+        await retryUntil("only the reserve is left", LIMIT_MS, async () => {
           const put = await putUntilRefused(channel, 64 * KIBIBYTE, acknowledged);
           acknowledged = put.acknowledged;
           expect(put.refusal).toMatchObject({
@@ -311,27 +311,27 @@ describe("a full disk", () => {
           expect(logBytesOf(member)).toBeLessThan(2 * MEBIBYTE);
         });
         fillDisk(disk, 2 * MEBIBYTE);
-        await until("the alarm is raised", LIMIT_MS, async () => {
+        await retryUntil("the alarm is raised", LIMIT_MS, async () => {
           const raised = await channel.unary(maintenance.alarm, AlarmRequest.create(), OPTIONS);
           expect(raised.alarms).toHaveLength(1);
         });
         expect(acknowledged).toBeGreaterThan(50);
         await waitUntilQuiet(disk);
         // Another program uses the remaining space. The member must survive its own writes.
-        fill(join(disk, "rest"));
+        useRemainingSpace(join(disk, "rest"));
         expect(await keysOf(channel)).toEqual(numbers(acknowledged));
         await expect(putNumber(channel, acknowledged)).rejects.toThrow("space exceeded");
         const { alarms } = await channel.unary(maintenance.alarm, AlarmRequest.create(), OPTIONS);
         expect(alarms).toMatchObject([{ alarm: AlarmType.NOSPACE }]);
         rmSync(join(disk, "rest"));
         spawnSync("mount", ["-o", "remount,size=100m", disk]);
-        await until("a put is taken again", LIMIT_MS, () => putNumber(channel, acknowledged));
+        await retryUntil("a put is taken again", LIMIT_MS, () => putNumber(channel, acknowledged));
         expect(await keysOf(channel)).toEqual(numbers(acknowledged + 1));
       });
       expect(await member.end("SIGTERM")).toBe(0);
 
       // Without free space the member does not start, and reports why.
-      fill(join(disk, "rest"));
+      useRemainingSpace(join(disk, "rest"));
       member.spawn();
       expect(await member.exited).toBe(1);
       expect(member.output).toMatch(/sagong store: .*(ENOSPC|No space left on device)/);
@@ -359,7 +359,9 @@ describe("a disk that the store's own data has filled", () => {
         await withChannel(first, async (channel) => {
           // The rounds write as much as the disk holds, so raft's log must give its space back.
           for (let written = 0; written < 16 * MEBIBYTE;) {
-            await until("a put is taken", LIMIT_MS, () => putNumber(channel, 0, 100 * KIBIBYTE));
+            await retryUntil("a put is taken", LIMIT_MS, () =>
+              putNumber(channel, 0, 100 * KIBIBYTE),
+            );
             const { acknowledged } = await putUntilRefused(channel, 100 * KIBIBYTE);
             written += acknowledged * 100 * KIBIBYTE;
             // Two of every five keys stay. Their blocks are copied before the old files are
@@ -369,16 +371,18 @@ describe("a disk that the store's own data has filled", () => {
               await channel.unary(kv.deleteRange, DeleteRangeRequest.create(range), OPTIONS);
             }
             await compactAll(channel);
-            await until("a put is taken again", LIMIT_MS, () => putNumber(channel, 0));
+            await retryUntil("a put is taken again", LIMIT_MS, () => putNumber(channel, 0));
             await channel.unary(kv.deleteRange, DeleteRangeRequest.create(allKeys), OPTIONS);
             await compactAll(channel);
           }
-          await until("the last put is taken", LIMIT_MS, () => putNumber(channel, 0));
+          await retryUntil("the last put is taken", LIMIT_MS, () => putNumber(channel, 0));
         });
         expect(members.map(({ isRunning }) => isRunning)).not.toContain(false);
         await Promise.all(members.map((member) => member.end("SIGKILL")));
         await Promise.all(members.map((member) => member.start()));
-        const keys = await until("a read is answered", LIMIT_MS, () => withChannel(first, keysOf));
+        const keys = await retryUntil("a read is answered", LIMIT_MS, () =>
+          withChannel(first, keysOf),
+        );
         expect(keys).toEqual(numbers(1));
       } finally {
         await Promise.all(members.map((member) => member.end("SIGKILL")));
@@ -426,7 +430,7 @@ function mountSmallDisk(name = "disk", size = DISK_SIZE): string | undefined {
 /** Resolves when nothing is written any more. A database writes acknowledged data with a delay. */
 async function waitUntilQuiet(disk: string): Promise<void> {
   const looks: number[] = [];
-  await until("the disk is left alone", LIMIT_MS, async () => {
+  await retryUntil("the disk is left alone", LIMIT_MS, async () => {
     looks.push(statfsSync(disk).bavail);
     const last = looks.slice(-QUIET_LOOKS);
     expect(last).toEqual(Array.from({ length: QUIET_LOOKS }, () => looks.at(-1)));
@@ -439,7 +443,7 @@ function logBytesOf({ dataDir }: StoreProcess): number {
 }
 
 /** Uses all remaining space. */
-function fill(path: string): void {
+function useRemainingSpace(path: string): void {
   for (;;) {
     try {
       appendFileSync(path, new Uint8Array(4 * KIBIBYTE));

@@ -42,7 +42,7 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   /** Runs each of these faults once. */
-  async function chaos(
+  async function runFaultsOnce(
     faults: readonly string[],
   ): Promise<Outcome & { readonly summary: ChaosSummary }> {
     const json = join(folder, `${faults.length}.json`);
@@ -59,7 +59,7 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
   }
 
   it("finds no incorrect response, and sees progress during and after faults", async () => {
-    const { code, summary } = await chaos(FAULTS);
+    const { code, summary } = await runFaultsOnce(FAULTS);
     expect(summary.violations).toEqual([]);
     expect(code).toBe(0);
     expect(summary.faults).toBe(FAULTS.length);
@@ -69,7 +69,7 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
   });
 
   it("detects lost acknowledged writes when all disks ignore fsync and lose power", async () => {
-    const { code, stdout, summary } = await chaos(["lying-sync-everywhere"]);
+    const { code, stdout, summary } = await runFaultsOnce(["lying-sync-everywhere"]);
     expect(code).toBe(1);
     const violated = new Set(summary.violations.map(({ guarantee }) => guarantee));
     expect([...violated]).toEqual(

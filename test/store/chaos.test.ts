@@ -38,7 +38,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EventCollector, type KvEvent } from "./support/event-collector.js";
 import { REPEATS_ALL } from "../support/repetitions.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const KILLS = REPEATS_ALL ? 10 : 4;
 const CLIENTS = 12;
@@ -77,7 +77,7 @@ describe("a store whose leader is killed repeatedly", () => {
 
   it("returns no incorrect response, and recovers within seconds", async () => {
     console.log(`chaos: seed ${seed} (SAGONG_CHAOS_SEED)`);
-    const traffic = trafficOn(members);
+    const traffic = createTraffic(members);
     const watches = stores.map((store) => new EventCollector(store));
     traffic.start();
     try {
@@ -87,7 +87,9 @@ describe("a store whose leader is killed repeatedly", () => {
       expect(Math.max(...waitsMs)).toBeLessThan(NEXT_WRITE_LIMIT_MS);
     } finally {
       expect.soft(await traffic.finish({ withinMs: WAIT_LIMIT_MS })).toEqual([]);
-      const reached = watches.map((watch) => watch.reach(traffic.newestRevision, WAIT_LIMIT_MS));
+      const reached = watches.map((watch) =>
+        watch.waitForRevision(traffic.newestRevision, WAIT_LIMIT_MS),
+      );
       await Promise.all(reached).finally(() => Promise.all(watches.map((watch) => watch.stop())));
     }
 
@@ -97,7 +99,7 @@ describe("a store whose leader is killed repeatedly", () => {
     const events = eventsOf(history);
     for (const watch of watches) expect(watch.events).toEqual(events);
     expect(checkHashes(traffic.hashes)).toEqual([]);
-    await until("the members' hashes are equal", WAIT_LIMIT_MS, async () => {
+    await retryUntil("the members' hashes are equal", WAIT_LIMIT_MS, async () => {
       const hashes = await Promise.all(members.map((member) => hashAt(member, newestRevision)));
       expect(hashes).toEqual(hashes.map(() => hashes[0]));
     });
@@ -137,7 +139,7 @@ function snapshotsInstalledBy({ output }: StoreProcess): number {
 }
 
 /** The simulator's clients, with real time and real connections. */
-function trafficOn(members: readonly StoreProcess[]): Traffic {
+function createTraffic(members: readonly StoreProcess[]): Traffic {
   const surroundings = {
     clock: realClock(),
     chance: (name: string) => seededRandom(seed + crc32c(encodeUtf8(name))),
@@ -164,7 +166,7 @@ function connect({ endpoint }: Pick<StoreProcess, "endpoint">): Channel {
 
 async function waitForProgress(traffic: Traffic): Promise<void> {
   const goal = traffic.newestRevision + PROGRESS_WRITES;
-  await until(`${PROGRESS_WRITES} writes are acknowledged`, WAIT_LIMIT_MS, async () => {
+  await retryUntil(`${PROGRESS_WRITES} writes are acknowledged`, WAIT_LIMIT_MS, async () => {
     expect(traffic.newestRevision).toBeGreaterThanOrEqual(goal);
   });
 }
@@ -174,7 +176,7 @@ async function leaderOf(
   members: readonly StoreProcess[],
   stores: readonly EtcdClient[],
 ): Promise<StoreProcess> {
-  return await until("all members agree on a leader", WAIT_LIMIT_MS, async () => {
+  return await retryUntil("all members agree on a leader", WAIT_LIMIT_MS, async () => {
     const statuses = await Promise.all(stores.map((store) => store.status({ timeoutMs: 2_000 })));
     const leaders = new Set(statuses.map(({ leader }) => leader));
     const index = statuses.findIndex(({ leader, header }) => leader === header?.memberId);

@@ -21,7 +21,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess } from "../support/etcd-process.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const program = findTool("etcd");
 const dir = mkdtempSync(join(tmpdir(), "sagong-client-"));
@@ -38,11 +38,11 @@ describe("connectStore()", () => {
   afterAll(() => Promise.all([member?.end("SIGTERM"), original.stop()]));
 
   it("performs common operations on our store", async () => {
-    expect(await everyday(member?.endpoint ?? "")).toEqual(SEEN);
+    expect(await runEverydayCalls(member?.endpoint ?? "")).toEqual(SEEN);
   });
 
   it.skipIf(program === undefined)("gets the same results from etcd", async () => {
-    expect(await everyday(original.endpoint)).toEqual(SEEN);
+    expect(await runEverydayCalls(original.endpoint)).toEqual(SEEN);
   });
 });
 
@@ -70,7 +70,7 @@ describe("connectStore() with three members", () => {
   it("discovers the other members, and fails over when the connected member is gone", async () => {
     const [first] = members;
     await using store = connectStore({ endpoints: first?.endpoints });
-    await until("members say where they are", 30_000, async () =>
+    await retryUntil("members say where they are", 30_000, async () =>
       expect(await store.sync()).toHaveLength(3),
     );
     const watch = await store.watch("k");
@@ -78,7 +78,7 @@ describe("connectStore() with three members", () => {
     await store.put("k", "1");
     await first?.stop();
     // The program repeats a write if the client cannot know whether it was applied.
-    await until("a write is taken", 30_000, () => store.put("k", "2", { timeoutMs: 5_000 }));
+    await retryUntil("a write is taken", 30_000, () => store.put("k", "2", { timeoutMs: 5_000 }));
     const values = (await changesOf(watch, ({ value }) => value === "2")).map(({ value }) => value);
     expect(values).toEqual(["1", "2"]);
     expect(lock.lost.aborted).toBe(false);
@@ -86,7 +86,7 @@ describe("connectStore() with three members", () => {
   });
 });
 
-/** Expected results of `everyday()` with every store. */
+/** Expected results of `runEverydayCalls()` with every store. */
 const SEEN = {
   values: ["hello", 2, undefined],
   pages: ["p/1", "p/2", "p/3"],
@@ -102,7 +102,7 @@ const SEEN = {
   users: ["readwrite app/ app0", "permissionDenied", "1", "permissionDenied", "app/b"],
 };
 
-async function everyday(endpoint: string): Promise<Record<keyof typeof SEEN, unknown>> {
+async function runEverydayCalls(endpoint: string): Promise<Record<keyof typeof SEEN, unknown>> {
   await using store = connectStore({ endpoints: endpoint });
   const inside = store.namespace("inside/");
   return {
@@ -200,7 +200,7 @@ async function lock(store: StoreClient) {
   const first = await store.lock("l");
   const refused = await store.tryLock("l");
   const next = store.lock("l");
-  await until("another waits", 10_000, async () =>
+  await retryUntil("another waits", 10_000, async () =>
     expect(await store.count({ prefix: "l/" })).toBe(2),
   );
   await first.unlock();

@@ -125,8 +125,8 @@ describe.skipIf(programs.length === 0)("the original etcd (skipped: needs etcd)"
       const isOld = (await version.text()).includes('"3.4.');
       for (const call of [...CALLS, ...(isOld ? [] : NEWER_CALLS)]) {
         const [ours, theirs] = await Promise.all([
-          ask(member?.endpoint ?? "", call),
-          ask(original.endpoint, call),
+          callGateway(member?.endpoint ?? "", call),
+          callGateway(original.endpoint, call),
         ]);
         // The call is part of the comparison, so that a difference shows its request.
         expect({ call, answer: ours }).toEqual({ call, answer: theirs });
@@ -139,7 +139,7 @@ describe.skipIf(programs.length === 0)("the original etcd (skipped: needs etcd)"
 });
 
 /** Returns the first line of the answer, because streams do not end. */
-async function ask(endpoint: string, [path, body]: (typeof CALLS)[number]) {
+async function callGateway(endpoint: string, [path, body]: (typeof CALLS)[number]) {
   const leaving = new AbortController();
   const response = await fetch(`http://${endpoint}/v3/${path}`, {
     method: "POST",
@@ -153,10 +153,10 @@ async function ask(endpoint: string, [path, body]: (typeof CALLS)[number]) {
     if (text.includes("\n")) break;
   }
   leaving.abort();
-  return { isRefused: !response.ok, ...comparable(text) };
+  return { isRefused: !response.ok, ...toComparable(text) };
 }
 
-function comparable(answerText: string) {
+function toComparable(answerText: string) {
   const [line = ""] = answerText.split("\n");
   const answer = JSON.parse(line) as Readonly<Record<string, unknown>>; // Both return an object.
   // The details of a message about malformed JSON differ between the servers.

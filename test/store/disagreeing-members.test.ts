@@ -70,7 +70,7 @@ async function keysIn(snapshot: string): Promise<string> {
 }
 
 describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 loaded incorrectly", () => {
-  it("are correct after the upgrade, also in a snapshot of that release", async () => {
+  it("are correct after the upgrade, even when loaded from a snapshot of the old release", async () => {
     const member = await startAndChangeKeysTwice(1);
     await restart(member, RELEASE);
     expect(await keysOf(member)).toBe("c deleted");
@@ -101,7 +101,7 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 loaded inc
     expect(await Promise.all(members.map(keysOf))).toEqual(["b newer", "b newer", "b newer"]);
   });
 
-  it("are saved in a snapshot when a wrong majority replaces the correct member's data", async () => {
+  it("are backed up in a snapshot before an incorrect majority overwrites the correct member", async () => {
     const right = await startAndChangeKeysTwice(3);
     for (const member of members.slice(1)) await restart(member, RELEASE);
     await etcdctl(right, ["put", "d", "later"]);

@@ -11,7 +11,7 @@ import { AlarmType, createEtcdClient, type EtcdClient, findShortage } from "@sag
 import { PutRequest } from "@sagong/kv/testing";
 import { afterEach, expect, it } from "vitest";
 import { storeCluster, StoreProcess } from "../support/store-process.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const LIMIT_MS = 60_000;
 const SMALL_HEAP = {
@@ -33,7 +33,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("rejects long keys before the heap is full, and raises no alarm for garbage", async () => {
+it("rejects long keys before the heap is full, and raises no alarm for collectable garbage", async () => {
   await start(1);
   const [client] = clients as [EtcdClient];
   // Together, the rounds write nine times the limit.
@@ -51,24 +51,24 @@ it("rejects long keys before the heap is full, and raises no alarm for garbage",
   expect(valueOf("heap_bytes")).toBeGreaterThan(valueOf("heap_limit_bytes"));
 });
 
-it("restarts, receives a snapshot and deletes all keys at the limit of its heap", async () => {
+it("a member at its heap limit can restart, receive a snapshot and delete all keys", async () => {
   await start(3);
   const [first, , third] = clients as [EtcdClient, EtcdClient, EtcdClient];
   const behind = members[2] as StoreProcess;
   await fill(first, 16);
-  const count = await until("the third has all keys", LIMIT_MS, () => countKeys(third));
+  const count = await retryUntil("the third has all keys", LIMIT_MS, () => countKeys(third));
   expect(count).toBeGreaterThan(25_000);
 
   await behind.end("SIGTERM");
   for (let i = 0; i < 60; i++) {
-    await until("a deletion", LIMIT_MS, () => first.deleteRange({ key: encodeUtf8("none") }));
+    await retryUntil("a deletion", LIMIT_MS, () => first.deleteRange({ key: encodeUtf8("none") }));
   }
   await behind.start();
-  expect(await until("the third answers", LIMIT_MS, () => countKeys(third))).toBe(count);
+  expect(await retryUntil("the third answers", LIMIT_MS, () => countKeys(third))).toBe(count);
   expect(behind.output).toContain("installing an image");
 
   await deleteAll(first);
-  await until("writes are accepted", LIMIT_MS, () => putKeys(third, 0, 16));
+  await retryUntil("writes are accepted", LIMIT_MS, () => putKeys(third, 0, 16));
   expect(members.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
 });
 
@@ -90,7 +90,7 @@ async function fill(client: EtcdClient, keyBytes: number): Promise<void> {
     for (;;) await putKeys(client, txn++, keyBytes);
   };
   // Repeated, because a busy machine may not answer in time.
-  await until("writes are refused", LIMIT_MS, async () => {
+  await retryUntil("writes are refused", LIMIT_MS, async () => {
     await Promise.allSettled([write(), write(), write(), write()]);
     const { alarms } = await client.alarms();
     expect(alarms[0]?.alarm).toBe(AlarmType.NOSPACE);

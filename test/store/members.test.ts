@@ -12,7 +12,7 @@ import { createChannel } from "@sagong/rpc";
 import { afterEach, describe, expect, it } from "vitest";
 import { storeCluster, StoreProcess } from "../support/store-process.js";
 import { findTool, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { WriteLoad } from "./support/write-load.js";
 
 const ETCDCTL = findTool("etcdctl");
@@ -72,7 +72,7 @@ async function joinCluster(
   const [client, peer] = await freePorts(2);
   const peerUrl = `http://127.0.0.1:${peer}`;
   // Members count as healthy after they have been connected for five seconds.
-  const added = await until(`${name} is added`, LIMIT_MS, () =>
+  const added = await retryUntil(`${name} is added`, LIMIT_MS, () =>
     etcdctl(endpoint, "member", "add", name, `--peer-urls=${peerUrl}`, ...words),
   );
   const [, initialCluster = ""] = /ETCD_INITIAL_CLUSTER="(.*)"/.exec(added) ?? [];
@@ -88,7 +88,7 @@ async function joinCluster(
   });
   running.push(member);
   member.spawn();
-  await until(`${name} has started`, LIMIT_MS, async () => {
+  await retryUntil(`${name} has started`, LIMIT_MS, async () => {
     const own = (await list(endpoint)).find((one) => one.name === name);
     if (own?.status !== "started") throw new Error(`${name} has said:\n${member.output}`);
   });
@@ -109,12 +109,14 @@ describe.skipIf(ETCDCTL === undefined)("etcdctl member", () => {
       await expect(etcdctl(learner.endpoint, "put", "a", "b")).rejects.toThrow(
         "etcdserver: rpc not supported for learner",
       );
-      await until("it is promoted", LIMIT_MS, () => etcdctl(endpoint, "member", "promote", id));
+      await retryUntil("it is promoted", LIMIT_MS, () =>
+        etcdctl(endpoint, "member", "promote", id),
+      );
       await expect(etcdctl(endpoint, "member", "promote", id)).rejects.toThrow(
         "etcdserver: can only promote a learner member",
       );
       await etcdctl(learner.endpoint, "put", "a", "b");
-      await until("it is removed", LIMIT_MS, () => etcdctl(endpoint, "member", "remove", id));
+      await retryUntil("it is removed", LIMIT_MS, () => etcdctl(endpoint, "member", "remove", id));
       expect(await learner.exited).not.toBe(0);
       expect(learner.output).toContain("was removed from the cluster for good");
       await expect(etcdctl(endpoint, "member", "remove", id)).rejects.toThrow(
@@ -137,12 +139,12 @@ describe.skipIf(ETCDCTL === undefined)("etcdctl member", () => {
         const idOf = async (wanted: string): Promise<string> =>
           (await list(endpoint)).find((one) => one.name === wanted)?.id ?? "";
         const [newId, oldId] = [await idOf(name), await idOf(old.name)];
-        await until(`${name} is promoted`, LIMIT_MS, () =>
+        await retryUntil(`${name} is promoted`, LIMIT_MS, () =>
           etcdctl(endpoint, "member", "promote", newId),
         );
-        await load.meet(added.endpoint);
+        await load.waitUntilMemberKnown(added.endpoint);
         members = [...others, added];
-        await until(`${old.name} is removed`, LIMIT_MS, () =>
+        await retryUntil(`${old.name} is removed`, LIMIT_MS, () =>
           etcdctl(endpoint, "member", "remove", oldId),
         );
         await old.exited;
@@ -163,7 +165,7 @@ describe.skipIf(ETCDCTL === undefined)("etcdctl member", () => {
       for (const member of members) await member.end("SIGKILL");
       await Promise.all(members.map((member) => member.start()));
       const [one] = members;
-      await until("the new members serve", LIMIT_MS, () =>
+      await retryUntil("the new members serve", LIMIT_MS, () =>
         etcdctl(one?.endpoint ?? "", "put", "x", "y"),
       );
     },

@@ -11,7 +11,7 @@ import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { afterEach, describe, expect, it } from "vitest";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findRelease, RELEASES } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 import { WriteLoad } from "./support/write-load.js";
 
 const LIMIT_MS = 100_000;
@@ -29,14 +29,14 @@ describe.each(RELEASES)("a store with members of this version and of %s", (commi
   });
 
   it.skipIf(release === "")(
-    "loses and rejects no write during an upgrade and a downgrade",
+    "neither loses nor rejects a write during an upgrade and a downgrade",
     async () => {
       root = mkdtempSync(join(tmpdir(), "sagong-versions-"));
       members = await storeCluster(root, { count: 3, flags: COMPARES });
       const current = members.map(({ program }) => program);
       for (const member of members) member.program = release;
       await Promise.all(members.map((member) => member.start()));
-      for (const member of members) await isHealthy(member);
+      for (const member of members) await waitUntilHealthy(member);
 
       const load = new WriteLoad(members.map(({ endpoint }) => endpoint));
       let output = "";
@@ -46,7 +46,7 @@ describe.each(RELEASES)("a store with members of this version and of %s", (commi
           output += member.output;
           member.program = programs[i] ?? "";
           await member.start();
-          await isHealthy(member);
+          await waitUntilHealthy(member);
         }
       }
       const { acknowledged, failures, longestGapMs } = await load.stop();
@@ -65,10 +65,10 @@ describe.each(RELEASES)("a store with members of this version and of %s", (commi
  * Resolves when the member answers a linearizable read, which is what `etcdctl endpoint health`
  * checks.
  */
-async function isHealthy({ endpoint }: StoreProcess): Promise<void> {
+async function waitUntilHealthy({ endpoint }: StoreProcess): Promise<void> {
   const client = clientOf(endpoint);
   const ask = () => client.range({ key: encodeUtf8("health") }, { timeoutMs: LIMIT_MS });
-  await until(`${endpoint} is healthy`, LIMIT_MS, ask);
+  await retryUntil(`${endpoint} is healthy`, LIMIT_MS, ask);
   await client.close();
 }
 

@@ -5,14 +5,14 @@
  */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { compareServers } from "./oracle/compare.js";
-import { type Pair, startPair } from "./oracle/pair.js";
+import { type ServerPair, startPair } from "./oracle/pair.js";
 import { REBUILDS } from "./oracle/step.js";
 import { findTool } from "../support/tools.js";
 
 const etcd = findTool("etcd");
 
 describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", () => {
-  let pair: Pair | undefined;
+  let pair: ServerPair | undefined;
 
   beforeAll(async () => {
     pair = await startPair(etcd ?? "");
@@ -24,7 +24,7 @@ describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", (
 
   // Program 2n + 1 has the nth kind of rebuild.
   it.each(REBUILDS)(
-    "responds as Sagong does, also after our state is rebuilt by %s",
+    "responds as Sagong does, even after Sagong's state is rebuilt by %s",
     async (how) => {
       if (!pair) throw new Error("the servers have not started");
       const first = 2 * REBUILDS.indexOf(how) + 1;
@@ -35,7 +35,7 @@ describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", (
     },
   );
 
-  it("reveals a loader bug that appears only after a rebuild", async () => {
+  it("the comparison detects an injected bug that appears only after Sagong's state is rebuilt", async () => {
     const mutated = await startPair(etcd ?? "", "restart-orders-by-main-revision");
     onTestFinished(() => mutated.stop());
     // Program 1 is known to find the mutant.

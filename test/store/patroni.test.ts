@@ -12,7 +12,7 @@ import { hasDebianPrograms, postgresBin } from "../support/debian-images.js";
 import { PATRONI_PREFIX, PatroniNode } from "./support/patroni-node.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findTool, run } from "../support/tools.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const LIMIT_MS = 90_000;
 const SAMPLE_MS = 200;
@@ -70,7 +70,7 @@ describe.skipIf(!patroni || !etcdctl || !bin)("Patroni on three members", () => 
     await findLeader();
     const position = await readKey("status");
     await primary.query("insert into orders values (2)");
-    await until("the primary reports its position", LIMIT_MS, async () =>
+    await retryUntil("the primary reports its position", LIMIT_MS, async () =>
       expect(await readKey("status")).not.toBe(position),
     );
     await waitForRows(replica, "1,2");
@@ -80,7 +80,7 @@ describe.skipIf(!patroni || !etcdctl || !bin)("Patroni on three members", () => 
     // The next leader of the store must expire the lease of the crashed primary.
     const second = await findLeader();
     await Promise.all([primary.crash(), second.end("SIGKILL")]);
-    await until("the replica is promoted", LIMIT_MS, async () =>
+    await retryUntil("the replica is promoted", LIMIT_MS, async () =>
       expect(await replica.role()).toBe("primary"),
     );
     expect(await readKey("leader")).toBe(replica.name);
@@ -121,7 +121,7 @@ function sampleRoles(): () => Promise<readonly string[]> {
 }
 
 function findPrimaryAndReplica(): Promise<readonly [PatroniNode, PatroniNode]> {
-  return until("one primary and one replica run", LIMIT_MS, async () => {
+  return retryUntil("one primary and one replica run", LIMIT_MS, async () => {
     const roles = await Promise.all(nodes.map((node) => node.role()));
     const [primary, replica] = [nodes[roles.indexOf("primary")], nodes[roles.indexOf("replica")]];
     if (primary && replica) return [primary, replica];
@@ -131,13 +131,13 @@ function findPrimaryAndReplica(): Promise<readonly [PatroniNode, PatroniNode]> {
 }
 
 function waitForRows(node: PatroniNode, ids: string): Promise<void> {
-  return until(`${node.name} has the rows ${ids}`, LIMIT_MS, async () =>
+  return retryUntil(`${node.name} has the rows ${ids}`, LIMIT_MS, async () =>
     expect(await node.query("select string_agg(id::text, ',' order by id) from orders")).toBe(ids),
   );
 }
 
 function findLeader(): Promise<StoreProcess> {
-  return until("the store has a leader", LIMIT_MS, async () => {
+  return retryUntil("the store has a leader", LIMIT_MS, async () => {
     const lines = (await runStoreCommand("endpoint status")).split("\n");
     // The columns are endpoint, id, version, size and whether the member leads.
     const leaders = lines.map((line) => line.split(", ")).filter((row) => row[4] === "true");

@@ -9,13 +9,13 @@ import { encodeUtf8 } from "@sagong/base";
 import { HashKVRequest, KvService, MaintenanceService, PutRequest } from "@sagong/kv/testing";
 import { type Channel, createChannel } from "@sagong/rpc";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { askBadly, askBadlyInJson } from "./port/ask-badly.js";
+import { sendBadRequests, sendBadJsonRequests } from "./port/ask-badly.js";
 import { type DescribedPort, describePort } from "./port/described-methods.js";
 import { Flood } from "./port/flood.js";
 import { FRAME_FLOODS, floodWithFrames } from "./port/frame-floods.js";
 import { sendLargeJson } from "./port/large-json.js";
 import { type StoreProcess, storeCluster } from "../support/store-process.js";
-import { until } from "../support/until.js";
+import { retryUntil } from "../support/until.js";
 
 const SEED = 20;
 const MESSAGES_OF_METHOD = 8;
@@ -45,22 +45,24 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("answers bad messages to every method with a specific error", async () => {
+it("the port returns a specific error for invalid messages to every method", async () => {
   expect(port.methods.length).toBeGreaterThan(50);
-  expect(await askBadly({ endpoint, port, seed: SEED, count: MESSAGES_OF_METHOD })).toEqual([]);
+  expect(await sendBadRequests({ endpoint, port, seed: SEED, count: MESSAGES_OF_METHOD })).toEqual(
+    [],
+  );
 });
 
-it("answers bad JSON to every gateway method with a specific error", async () => {
-  expect(await askBadlyInJson({ endpoint, port })).toEqual([]);
+it("the port returns a specific error for invalid JSON to every gateway method", async () => {
+  expect(await sendBadJsonRequests({ endpoint, port })).toEqual([]);
 });
 
-it("rejects a gigabyte of JSON with a specific error after the first megabytes", async () => {
+it("the port rejects a gigabyte of JSON with a specific error after reading a few megabytes", async () => {
   const { status, sentBytes } = await sendLargeJson(endpoint, LARGE_BYTES);
   expect(status).toBe(429);
   expect(sentBytes).toBeLessThan(LARGE_BYTES / 10);
 });
 
-it("closes a connection that floods it with frames, and accepts the next client", async () => {
+it("the port closes a connection that floods it with frames, and accepts the next client", async () => {
   const ends = Object.values(FRAME_FLOODS).map((flooding) =>
     floodWithFrames(endpoint, flooding, FRAMES_MAX),
   );
@@ -73,8 +75,8 @@ it("closes a connection that floods it with frames, and accepts the next client"
   silent.close();
 });
 
-it("has the same data as its peers afterwards, and logs no unexpected error", async () => {
-  await until("all members hold the same", SAME_DATA_MS, async () => {
+it("the member still has the same data as its peers, and logs no unexpected error", async () => {
+  await retryUntil("all members hold the same", SAME_DATA_MS, async () => {
     const { hashKv } = MaintenanceService.methods;
     const answers = channels.map((channel) => channel.unary(hashKv, HashKVRequest.create()));
     const hashes = await Promise.all(answers);

@@ -36,7 +36,7 @@ beforeAll(async () => {
   if (!member) throw new Error("no member");
   running.push(member);
   await member.start();
-  await withChannel(member.endpoint, fill);
+  await withChannel(member.endpoint, writeTestData);
   saved = await withChannel(member.endpoint, stateOf);
   const outcome = await sagong("snapshot", "save", file, "--endpoints", member.endpoint);
   if (outcome.stdout !== `Snapshot saved at ${file}\n`) throw new Error(outcome.stderr);
@@ -48,7 +48,7 @@ afterAll(async () => {
 });
 
 describe("a snapshot file", () => {
-  it("restores three members with all data, and recovers after two are lost", async () => {
+  it("restores all data to three members, and recovers the store after two members are lost", async () => {
     const members = await storeCluster(join(dir, "restored"), { count: 3 });
     running.push(...members);
     await Promise.all(members.map(restore));
@@ -99,7 +99,7 @@ describe("a snapshot file", () => {
 });
 
 /** Makes 301 writes and a compaction that removes some of them. One key has a lease. */
-async function fill(channel: Channel): Promise<void> {
+async function writeTestData(channel: Channel): Promise<void> {
   const lease = LeaseGrantRequest.create({ id: 77n, ttl: 3_600 });
   await channel.unary(LeaseService.methods.leaseGrant, lease, OPTIONS);
   await put(channel, "leased", 3, 77n);

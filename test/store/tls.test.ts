@@ -101,7 +101,7 @@ const ofPerson = (name: string): readonly string[] =>
 describe.skipIf(etcd === "" || etcdctl === "")(
   "TLS with the operator's certificates (skipped: needs etcd)",
   () => {
-    it("admits the same clients as etcd: with etcdctl, sagong kv and curl", async () => {
+    it("accepts the same clients as etcd does, tested with etcdctl, sagong kv and curl", async () => {
       const [first = "", second = ""] = await startMembers(OPERATORS_FLAGS);
       await original.start(etcd, (endpoint) => [
         `--listen-client-urls=http://${endpoint},https://${endpoint}`,

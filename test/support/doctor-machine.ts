@@ -52,7 +52,7 @@ export class DoctorMachine {
 
   static async open(): Promise<DoctorMachine> {
     const self = new DoctorMachine(await Machine.open("patient"));
-    await self.must(`
+    await self.runOrThrow(`
       mount -t tmpfs etc ../etc && cd ../etc && mkdir upper work
       mount -t overlay overlay -o lowerdir=/etc,upperdir=upper,workdir=work /etc
       rm -f /etc/resolv.conf && echo nameserver 127.0.0.1 >/etc/resolv.conf
@@ -76,7 +76,7 @@ export class DoctorMachine {
   }
 
   /** Runs a script. Throws with its output if it fails. */
-  async must(script: string): Promise<string> {
+  async runOrThrow(script: string): Promise<string> {
     const { code, stdout, stderr } = await this.#run(["sh", "-ec", script]);
     if (code !== 0) throw new Error(`${script}: exit code ${code}: ${stderr}${stdout}`);
     return stdout.trim();

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
-import { until } from "./until.js";
+import { retryUntil } from "./until.js";
 
 /** Much longer than necessary, for busy machines. */
 const READY_LIMIT_MS = 60_000;
@@ -41,7 +41,7 @@ export class EtcdProcess {
       ],
       { stdio: "ignore", env: { ...process.env, ...this.env } },
     );
-    await until("etcd answers", READY_LIMIT_MS, async () => {
+    await retryUntil("etcd answers", READY_LIMIT_MS, async () => {
       const response = await fetch(`http://${this.endpoint}/health`);
       if (!response.ok) throw new Error(await response.text());
     });

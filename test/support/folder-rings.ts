@@ -2,7 +2,7 @@
 import { dirname, join } from "node:path";
 
 /** Returns one line per folder that is part of a ring. Files beside the folders do not count. */
-export function folderRings(
+export function findFolderCycles(
   sources: readonly string[],
   read: (path: string) => string,
 ): readonly string[] {
@@ -18,12 +18,12 @@ export function folderRings(
     }
   }
   return [...imports].flatMap(([folder, direct]) => {
-    const back = [...direct].filter((next) => reachable(next, imports).has(folder));
+    const back = [...direct].filter((next) => reachableFolders(next, imports).has(folder));
     return back.length > 0 ? [`${folder} is in a ring through ${back.join(", ")}`] : [];
   });
 }
 
-function reachable(
+function reachableFolders(
   start: string,
   imports: ReadonlyMap<string, ReadonlySet<string>>,
 ): ReadonlySet<string> {

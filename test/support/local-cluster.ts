@@ -58,11 +58,11 @@ export class LocalCluster {
     this.kubeconfig = `${this.dataDir}/kubeconfig`;
     this.#args = args;
     this.#program = program;
-    this.moveTo(portOffset);
+    this.setPortOffset(portOffset);
   }
 
   /** Changes the ports for the next start. */
-  moveTo(portOffset: number): void {
+  setPortOffset(portOffset: number): void {
     if (portOffset > PORT_OFFSET_MAX) {
       throw new Error(`port offset ${portOffset}: expected at most ${PORT_OFFSET_MAX}`);
     }
@@ -71,7 +71,7 @@ export class LocalCluster {
   }
 
   /** Addresses of a service from the cluster's DNS. */
-  async lookUp(service: string): Promise<readonly string[]> {
+  async resolveService(service: string): Promise<readonly string[]> {
     const resolver = new Resolver();
     resolver.setServers([`127.0.0.1:${10_053 + this.#offset}`]);
     return resolver.resolve4(`${service}.svc.cluster.local`);

@@ -72,17 +72,20 @@ export class Machine {
   }
 
   /** Runs a command line. Throws with its output if it fails. */
-  async must(line: string, options?: RunOptions): Promise<string> {
+  async runOrThrow(line: string, options?: RunOptions): Promise<string> {
     const { code, stdout, stderr } = await this.run(["sh", "-c", line], options);
     if (code === 0) return stdout.trim();
     throw new Error(`${this.name}: ${line}: exit code ${code}: ${stderr}${stdout}`);
   }
 
   /** Connects both machines with a cable. Each gets an interface with the given name. */
-  async join(other: Machine, [own, others]: readonly [own: string, others: string]): Promise<void> {
+  async connectTo(
+    other: Machine,
+    [own, others]: readonly [own: string, others: string],
+  ): Promise<void> {
     const peer = `peer name ${others} netns ${other.pid}`;
-    await this.must(`ip link add ${own} type veth ${peer} && ip link set ${own} up`);
-    await other.must(`ip link set ${others} up`);
+    await this.runOrThrow(`ip link add ${own} type veth ${peer} && ip link set ${own} up`);
+    await other.runOrThrow(`ip link set ${others} up`);
   }
 
   async close(): Promise<void> {
@@ -108,16 +111,16 @@ export async function openLan(
   addresses: Readonly<Record<string, readonly string[]>>,
 ): Promise<Lan> {
   const router = await Machine.open("switch");
-  await router.must("ip link add br0 type bridge && ip link set br0 up");
+  await router.runOrThrow("ip link add br0 type bridge && ip link set br0 up");
   const machines: Machine[] = [];
   for (const [name, own] of Object.entries(addresses)) {
     const machine = await Machine.open(name);
     machines.push(machine);
-    await machine.join(router, ["eth0", `to-${name}`]);
-    await router.must(`ip link set to-${name} master br0`);
+    await machine.connectTo(router, ["eth0", `to-${name}`]);
+    await router.runOrThrow(`ip link set to-${name} master br0`);
     for (const address of own) {
       const words = `ip address add ${address} dev eth0`;
-      await machine.must(address.includes(":") ? `${words} nodad` : words);
+      await machine.runOrThrow(address.includes(":") ? `${words} nodad` : words);
     }
   }
   const close = async (): Promise<void> => {

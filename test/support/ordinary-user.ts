@@ -56,8 +56,8 @@ export class OrdinaryUser {
     await append("/etc/group", `${NAME}:x:${ID}:`);
     for (const file of ["/etc/subuid", "/etc/subgid"])
       await user.replaceFile(file, hasSubordinateIds ? SUBORDINATE_IDS : "");
-    await machine.must("mount -t tmpfs -o mode=755 devices /dev/net");
-    if (hasTun) await machine.must("mknod --mode=666 /dev/net/tun c 10 200");
+    await machine.runOrThrow("mount -t tmpfs -o mode=755 devices /dev/net");
+    if (hasTun) await machine.runOrThrow("mknod --mode=666 /dev/net/tun c 10 200");
     return user;
   }
 
@@ -92,7 +92,7 @@ export class OrdinaryUser {
   }
 
   /** Runs a command line. Throws with its output if it fails. */
-  async must(line: string, options?: RunOptions): Promise<string> {
+  async runOrThrow(line: string, options?: RunOptions): Promise<string> {
     const { code, stdout, stderr } = await this.run(["sh", "-c", line], options);
     if (code === 0) return stdout.trim();
     throw new Error(`${NAME}: ${line}: exit code ${code}: ${stderr}${stdout}`);
@@ -105,7 +105,7 @@ export class OrdinaryUser {
   async replaceFile(path: string, text: string): Promise<void> {
     const copy = `$(mktemp --tmpdir=${dirname(this.home)})`;
     const line = `copy=${copy} && cat >"$copy" && chmod 644 "$copy" && mount --bind "$copy" ${path}`;
-    await this.#machine.must(line, { input: text });
+    await this.#machine.runOrThrow(line, { input: text });
   }
 
   remove(): void {

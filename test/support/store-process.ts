@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { repositoryRoot } from "./repository-root.js";
-import { until } from "./until.js";
+import { retryUntil } from "./until.js";
 import { SAGONG } from "./sagong-program.js";
 
 const PROGRAM = join(repositoryRoot(), "packages/cli/dist/main.js");
@@ -18,7 +18,7 @@ const OUTPUT_CHARACTERS_MAX = 100_000;
 export type Flags = Readonly<Record<string, string | number>>;
 
 /** Special environment of the process. Default: a normal child process. */
-export interface Launch {
+export interface LaunchOptions {
   /**
    * Command prefix such as `nsenter --net=…`. It must use exec, so that signals reach the program.
    */
@@ -33,12 +33,12 @@ export class StoreProcess {
   readonly flags: Flags;
   /** Program of the next start. Default: that of the clone. */
   program: string = SAGONG;
-  readonly #launch: Launch | undefined;
+  readonly #launch: LaunchOptions | undefined;
   #child: ChildProcess | undefined;
   #exited: Promise<number | string> = Promise.resolve(0);
   #output = "";
 
-  constructor(name: string, endpoint: string, flags: Flags, launch?: Launch) {
+  constructor(name: string, endpoint: string, flags: Flags, launch?: LaunchOptions) {
     this.name = name;
     this.endpoint = endpoint;
     this.flags = flags;
@@ -99,7 +99,7 @@ export class StoreProcess {
   /** Starts the member. Resolves when it listens. */
   async start(): Promise<void> {
     this.spawn();
-    const isReady = await until(`${this.name} listens or ends`, READY_LIMIT_MS, async () => {
+    const isReady = await retryUntil(`${this.name} listens or ends`, READY_LIMIT_MS, async () => {
       if (this.#output.includes("ready to serve client requests")) return true;
       if (!this.isRunning) return false;
       throw new Error(`${this.name} has said:\n${this.#output}`);

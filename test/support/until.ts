@@ -11,7 +11,7 @@ const PAUSE_FACTOR = 3;
  * Many attempts start a program such as kubectl. Without longer pauses after such attempts, a
  * waiting test would take a whole core away from the cluster under test.
  */
-export async function until<T>(
+export async function retryUntil<T>(
   what: string,
   limitMs: number,
   attempt: () => Promise<T>,

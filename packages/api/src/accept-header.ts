@@ -19,14 +19,14 @@ const MAX_KNOWN_CHARACTERS = 512;
 export function parseAcceptHeader(accept: string): readonly AcceptedType[] {
   const known = KNOWN.get(accept);
   if (known) return known;
-  const types = parsedTypes(accept);
+  const types = parseAcceptedTypes(accept);
   if (accept.length > MAX_KNOWN_CHARACTERS) return types;
   if (KNOWN.size >= MAX_KNOWN) KNOWN.clear();
   KNOWN.set(accept, types);
   return types;
 }
 
-function parsedTypes(accept: string): readonly AcceptedType[] {
+function parseAcceptedTypes(accept: string): readonly AcceptedType[] {
   const types = accept.split(",").map((entry) => {
     const [type = "", ...rest] = entry.split(";").map((part) => part.trim());
     const parameters = Object.fromEntries(rest.map((part) => part.split("=", 2)));

@@ -145,7 +145,7 @@ export function alreadyExists(resource: ResourceName, name: string): ApiError {
 }
 
 /** No free name was found for the object's `generateName`. */
-export function noUniqueName(resource: ResourceName, name: string): ApiError {
+export function noUniqueNameError(resource: ResourceName, name: string): ApiError {
   return new ApiError(
     "AlreadyExists",
     `${qualifiedResource(resource)} "${name}" already exists, the server was not able to generate a unique name for the object`,
@@ -239,7 +239,7 @@ export function internalError(why: string): ApiError {
   return new ApiError("InternalError", message, { causes: [{ message: why }] });
 }
 
-export function expired(message: string): ApiError {
+export function expiredError(message: string): ApiError {
   return new ApiError("Expired", message);
 }
 
@@ -254,7 +254,7 @@ export function continueExpired(next: string): ApiError {
 }
 
 /** The resource, version or subresource does not exist. */
-export function notServed(): ApiError {
+export function notServedError(): ApiError {
   return new ApiError("NotFound", "the server could not find the requested resource");
 }
 
@@ -262,7 +262,7 @@ export function notServed(): ApiError {
  * The startup error for a resource that may turn out to be a custom resource. Clients act on a 404,
  * so the server must not send 404 until it has loaded all custom resources.
  */
-export function notKnownYet(): ApiError {
+export function resourceNotKnownYetError(): ApiError {
   const why = "the server is starting, and does not know all custom resources yet";
   return new ApiError("ServiceUnavailable", why, { retryAfterSeconds: 1 });
 }

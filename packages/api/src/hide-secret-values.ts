@@ -49,7 +49,10 @@ function withPlaceholders(secret: Tree, other: unknown, mark: string): Tree {
     shown["data"] = hide(valuesOf(secret), valuesOf(other));
   }
   if (isRecord(metadata) && isRecord(metadata["annotations"])) {
-    const annotations = { ...metadata["annotations"], ...hide(copiesOf(secret), copiesOf(other)) };
+    const annotations = {
+      ...metadata["annotations"],
+      ...hide(manifestAnnotationsOf(secret), manifestAnnotationsOf(other)),
+    };
     shown["metadata"] = { ...metadata, annotations };
   }
   return shown;
@@ -57,20 +60,20 @@ function withPlaceholders(secret: Tree, other: unknown, mark: string): Tree {
 
 /** The values as a server would store them. */
 function valuesOf(secret: unknown): Tree {
-  const encoded = mapValues(partOf(secret, "stringData"), (text) =>
+  const encoded = mapValues(recordField(secret, "stringData"), (text) =>
     typeof text === "string" ? encodeBase64(encodeUtf8(text)) : text,
   );
-  return { ...partOf(secret, "data"), ...encoded };
+  return { ...recordField(secret, "data"), ...encoded };
 }
 
-function copiesOf(secret: unknown): Tree {
-  const annotations = Object.entries(partOf(partOf(secret, "metadata"), "annotations"));
+function manifestAnnotationsOf(secret: unknown): Tree {
+  const annotations = Object.entries(recordField(recordField(secret, "metadata"), "annotations"));
   return Object.fromEntries(
     annotations.filter(([, text]) => typeof text === "string" && WITH_MANIFEST.test(text)),
   );
 }
 
-function partOf(tree: unknown, name: string): Tree {
+function recordField(tree: unknown, name: string): Tree {
   const part = isRecord(tree) ? tree[name] : undefined;
   return isRecord(part) ? part : {};
 }

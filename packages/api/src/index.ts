@@ -9,7 +9,7 @@ export {
   conflict,
   continueExpired,
   detailsOf,
-  expired,
+  expiredError,
   forbidden,
   ifFound,
   internalError,
@@ -21,9 +21,9 @@ export {
   methodNotAllowed,
   namespaceTerminating,
   notFound,
-  notKnownYet,
-  notServed,
-  noUniqueName,
+  resourceNotKnownYetError,
+  notServedError,
+  noUniqueNameError,
   preconditionFailed,
   qualifiedResource,
   REASON_CODES,
@@ -33,7 +33,7 @@ export {
 export { HIDDEN, hideChangedValues, hideSecretValues, isSecret } from "./hide-secret-values.js";
 export { type LogOptions, parseLogOptions } from "./log-options.js";
 export { qosClass } from "./pod-qos.js";
-export { isTrue } from "./query-value.js";
+export { parseQueryBoolean } from "./query-value.js";
 export {
   apiVersionOf,
   type Given,
@@ -114,7 +114,7 @@ export {
   DEFAULT_SERVICE_IPS,
   isServiceIp,
   kubernetesServiceIp,
-  lastHostOf,
+  lastHostOffset,
   nodePortsText,
   parseNodePorts,
   parseServiceIps,
@@ -127,6 +127,6 @@ export {
   type ServiceRangeTexts,
   serviceRangeTexts,
 } from "./service-ranges.js";
-export { NO_PAUSE, type Pause, runAtOnce, runInTurns, type Steps } from "./steps.js";
+export { NO_PAUSE, type Pause, runWithoutPauses, runWithPauses, type Steps } from "./steps.js";
 export { includesToleration, matchesTaint, mergeTolerations, tolerates } from "./tolerations.js";
 export type { AccessAttributes, User } from "./user.js";

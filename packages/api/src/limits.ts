@@ -113,16 +113,16 @@ export const MAX_RUNNING_BATCH_BYTES: number = MIB;
 // ── Errors ───────────────────────────────────────────────────────────────────────────────────────
 
 /** Creates a 413 error. The message begins like kube-apiserver's. */
-export function tooLarge(why: string): ApiError {
+export function tooLargeError(why: string): ApiError {
   return new ApiError("RequestEntityTooLarge", `Request entity too large: ${why}`);
 }
 
 /** Creates a 413 error for an exceeded count, for example of `values`. */
-export function tooMany(subject: string, limit: number, unit: string): ApiError {
-  return tooLarge(`${subject} exceeds the limit of ${limit} ${unit}`);
+export function tooManyError(subject: string, limit: number, unit: string): ApiError {
+  return tooLargeError(`${subject} exceeds the limit of ${limit} ${unit}`);
 }
 
 /** Creates a 400 error for too deep nesting. The message contains the text of Go's decoder. */
-export function tooDeep(subject: string): ApiError {
+export function tooDeepError(subject: string): ApiError {
   return badRequest(`${subject} exceeded max depth: limit is ${MAX_DEPTH_LEVELS} levels`);
 }

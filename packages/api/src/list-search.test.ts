@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { findBy, indexIn } from "./list-search.js";
 
-it("matches a linear search in short and long lists", () => {
+it("a list search returns the same result as a linear search, in short and long lists", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(30), { maxLength: 40, size: "max" }), fc.nat(30), (list, value) => {
       expect(indexIn(list, value)).toBe(list.indexOf(value));

@@ -14,10 +14,10 @@ type Index = ReadonlyMap<unknown, number>;
  */
 const INDEXES = new WeakMap<readonly unknown[], Map<PropertyKey | undefined, Index>>();
 
-/** Like `list.indexOf(value)`. */
+/** Like `list.getOrBuildIndex(value)`. */
 export function indexIn<T>(list: readonly T[], value: T): number {
   if (list.length < INDEX_FROM_ITEMS) return list.indexOf(value);
-  return indexOf(list, undefined).get(value) ?? -1;
+  return getOrBuildIndex(list, undefined).get(value) ?? -1;
 }
 
 /** Like `list.includes(value)`. */
@@ -32,10 +32,10 @@ export function findBy<T extends object>(
   value: unknown,
 ): T | undefined {
   if (!list || list.length < INDEX_FROM_ITEMS) return list?.find((item) => item[field] === value);
-  return list[indexOf(list, field).get(value) ?? -1];
+  return list[getOrBuildIndex(list, field).get(value) ?? -1];
 }
 
-function indexOf<T>(list: readonly T[], field: keyof T | undefined): Index {
+function getOrBuildIndex<T>(list: readonly T[], field: keyof T | undefined): Index {
   const indexes = INDEXES.get(list) ?? new Map<PropertyKey | undefined, Index>();
   INDEXES.set(list, indexes);
   const index =

@@ -1,6 +1,6 @@
 /** PodLogOptions (core/v1) from the query of a URL, with kube-apiserver's error messages. */
 import { badRequest, invalid } from "./api-status.js";
-import { isTrue, type Query } from "./query-value.js";
+import { parseQueryBoolean, type Query } from "./query-value.js";
 import { FieldErrors } from "./validation/field-errors.js";
 
 export interface LogOptions {
@@ -30,23 +30,23 @@ export function parseLogOptions(query: Query, pod: string): LogOptions {
   }
   const stream = query.get("stream") ?? "All";
   const options: LogOptions = {
-    follow: isTrue(query.get("follow")),
-    previous: isTrue(query.get("previous")),
-    timestamps: isTrue(query.get("timestamps")),
-    tailLines: wholeNumber(query, "tailLines"),
-    sinceSeconds: wholeNumber(query, "sinceSeconds"),
+    follow: parseQueryBoolean(query.get("follow")),
+    previous: parseQueryBoolean(query.get("previous")),
+    timestamps: parseQueryBoolean(query.get("timestamps")),
+    tailLines: parseIntegerParameter(query, "tailLines"),
+    sinceSeconds: parseIntegerParameter(query, "sinceSeconds"),
     sinceTime,
-    limitBytes: wholeNumber(query, "limitBytes"),
+    limitBytes: parseIntegerParameter(query, "limitBytes"),
     stream: STREAMS.find((one) => one === stream) ?? "All",
   };
   const errors = new FieldErrors();
-  check(options, errors);
+  validateLogOptions(options, errors);
   if (options.stream !== stream) errors.notSupported("stream", stream, STREAMS);
   if (errors.causes.length === 0) return options;
   throw invalid({ group: "", kind: "PodLogOptions" }, pod, errors.causes);
 }
 
-function check(
+function validateLogOptions(
   { tailLines, sinceSeconds, sinceTime, limitBytes }: LogOptions,
   errors: FieldErrors,
 ) {
@@ -60,7 +60,7 @@ function check(
   else if (sinceSeconds < 1) errors.invalid("sinceSeconds", sinceSeconds, "must be greater than 0");
 }
 
-function wholeNumber(query: Query, name: string): number | undefined {
+function parseIntegerParameter(query: Query, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
   if (/^[+-]?\d{1,19}$/.test(text)) return Number(text);

@@ -6,6 +6,6 @@ export interface Query {
 }
 
 /** Parses a boolean like apimachinery: every value except "false" and "0" is true. */
-export function isTrue(value: string | null): boolean {
+export function parseQueryBoolean(value: string | null): boolean {
   return value !== null && value.toLowerCase() !== "false" && value !== "0";
 }

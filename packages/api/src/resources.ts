@@ -48,26 +48,29 @@ import type {
 import type { CSIDriver, CSINode, StorageClass, VolumeAttachment } from "./gen/storage-v1.js";
 import type { KubeObject, Resource } from "./resource.js";
 
-function core<T extends KubeObject>(resource: string, kind: string): Resource<T> {
+function coreResource<T extends KubeObject>(resource: string, kind: string): Resource<T> {
   return { group: "", version: "v1", resource, kind, namespaced: true };
 }
 
-export const PODS: Resource<Pod> = core("pods", "Pod");
-export const SERVICES: Resource<Service> = core("services", "Service");
-export const ENDPOINTS: Resource<Endpoints> = core("endpoints", "Endpoints");
-export const CONFIG_MAPS: Resource<ConfigMap> = core("configmaps", "ConfigMap");
+export const PODS: Resource<Pod> = coreResource("pods", "Pod");
+export const SERVICES: Resource<Service> = coreResource("services", "Service");
+export const ENDPOINTS: Resource<Endpoints> = coreResource("endpoints", "Endpoints");
+export const CONFIG_MAPS: Resource<ConfigMap> = coreResource("configmaps", "ConfigMap");
 /** The name of the config map that holds the API server's CA certificate in each namespace. */
 export const ROOT_CA_NAME = "kube-root-ca.crt";
 /** The folder where containers find their service account's token, CA certificate and namespace. */
 export const ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
-export const SECRETS: Resource<Secret> = core("secrets", "Secret");
-export const SERVICE_ACCOUNTS: Resource<ServiceAccount> = core("serviceaccounts", "ServiceAccount");
-export const EVENTS: Resource<Event> = core("events", "Event");
+export const SECRETS: Resource<Secret> = coreResource("secrets", "Secret");
+export const SERVICE_ACCOUNTS: Resource<ServiceAccount> = coreResource(
+  "serviceaccounts",
+  "ServiceAccount",
+);
+export const EVENTS: Resource<Event> = coreResource("events", "Event");
 export const NAMESPACES: Resource<Namespace> = {
-  ...core("namespaces", "Namespace"),
+  ...coreResource("namespaces", "Namespace"),
   namespaced: false,
 };
-export const NODES: Resource<Node> = { ...core("nodes", "Node"), namespaced: false };
+export const NODES: Resource<Node> = { ...coreResource("nodes", "Node"), namespaced: false };
 export const DEPLOYMENTS: Resource<Deployment> = {
   group: "apps",
   version: "v1",
@@ -82,7 +85,7 @@ export const REPLICA_SETS: Resource<ReplicaSet> = {
   kind: "ReplicaSet",
   namespaced: true,
 };
-export const NETWORK_POLICIES: Resource<NetworkPolicy> = namespaced(
+export const NETWORK_POLICIES: Resource<NetworkPolicy> = namespacedResource(
   "networking.k8s.io",
   "networkpolicies",
   "NetworkPolicy",
@@ -102,7 +105,7 @@ export const ENDPOINT_SLICES: Resource<EndpointSlice> = {
   namespaced: true,
 };
 
-function namespaced<T extends KubeObject>(
+function namespacedResource<T extends KubeObject>(
   group: string,
   resource: string,
   kind: string,
@@ -110,136 +113,151 @@ function namespaced<T extends KubeObject>(
   return { group, version: "v1", resource, kind, namespaced: true };
 }
 
-export const STATEFUL_SETS: Resource<StatefulSet> = namespaced(
+export const STATEFUL_SETS: Resource<StatefulSet> = namespacedResource(
   "apps",
   "statefulsets",
   "StatefulSet",
 );
-export const DAEMON_SETS: Resource<DaemonSet> = namespaced("apps", "daemonsets", "DaemonSet");
-export const CONTROLLER_REVISIONS: Resource<ControllerRevision> = namespaced(
+export const DAEMON_SETS: Resource<DaemonSet> = namespacedResource(
+  "apps",
+  "daemonsets",
+  "DaemonSet",
+);
+export const CONTROLLER_REVISIONS: Resource<ControllerRevision> = namespacedResource(
   "apps",
   "controllerrevisions",
   "ControllerRevision",
 );
-export const JOBS: Resource<Job> = namespaced("batch", "jobs", "Job");
-export const CRON_JOBS: Resource<CronJob> = namespaced("batch", "cronjobs", "CronJob");
+export const JOBS: Resource<Job> = namespacedResource("batch", "jobs", "Job");
+export const CRON_JOBS: Resource<CronJob> = namespacedResource("batch", "cronjobs", "CronJob");
 export const HORIZONTAL_POD_AUTOSCALERS: Resource<HorizontalPodAutoscaler> = {
-  ...namespaced("autoscaling", "horizontalpodautoscalers", "HorizontalPodAutoscaler"),
+  ...namespacedResource("autoscaling", "horizontalpodautoscalers", "HorizontalPodAutoscaler"),
   version: "v2",
 };
-export const POD_DISRUPTION_BUDGETS: Resource<PodDisruptionBudget> = namespaced(
+export const POD_DISRUPTION_BUDGETS: Resource<PodDisruptionBudget> = namespacedResource(
   "policy",
   "poddisruptionbudgets",
   "PodDisruptionBudget",
 );
-export const REPLICATION_CONTROLLERS: Resource<ReplicationController> = core(
+export const REPLICATION_CONTROLLERS: Resource<ReplicationController> = coreResource(
   "replicationcontrollers",
   "ReplicationController",
 );
-export const POD_TEMPLATES: Resource<PodTemplate> = core("podtemplates", "PodTemplate");
-export const LIMIT_RANGES: Resource<LimitRange> = core("limitranges", "LimitRange");
-export const RESOURCE_QUOTAS: Resource<ResourceQuota> = core("resourcequotas", "ResourceQuota");
-export const PERSISTENT_VOLUME_CLAIMS: Resource<PersistentVolumeClaim> = core(
+export const POD_TEMPLATES: Resource<PodTemplate> = coreResource("podtemplates", "PodTemplate");
+export const LIMIT_RANGES: Resource<LimitRange> = coreResource("limitranges", "LimitRange");
+export const RESOURCE_QUOTAS: Resource<ResourceQuota> = coreResource(
+  "resourcequotas",
+  "ResourceQuota",
+);
+export const PERSISTENT_VOLUME_CLAIMS: Resource<PersistentVolumeClaim> = coreResource(
   "persistentvolumeclaims",
   "PersistentVolumeClaim",
 );
 export const PERSISTENT_VOLUMES: Resource<PersistentVolume> = {
-  ...core("persistentvolumes", "PersistentVolume"),
+  ...coreResource("persistentvolumes", "PersistentVolume"),
   namespaced: false,
 };
 export const STORAGE_CLASSES: Resource<StorageClass> = {
-  ...namespaced("storage.k8s.io", "storageclasses", "StorageClass"),
+  ...namespacedResource("storage.k8s.io", "storageclasses", "StorageClass"),
   namespaced: false,
 };
 export const CSI_NODES: Resource<CSINode> = {
-  ...namespaced("storage.k8s.io", "csinodes", "CSINode"),
+  ...namespacedResource("storage.k8s.io", "csinodes", "CSINode"),
   namespaced: false,
 };
 export const CSI_DRIVERS: Resource<CSIDriver> = {
-  ...namespaced("storage.k8s.io", "csidrivers", "CSIDriver"),
+  ...namespacedResource("storage.k8s.io", "csidrivers", "CSIDriver"),
   namespaced: false,
 };
 export const VOLUME_ATTACHMENTS: Resource<VolumeAttachment> = {
-  ...namespaced("storage.k8s.io", "volumeattachments", "VolumeAttachment"),
+  ...namespacedResource("storage.k8s.io", "volumeattachments", "VolumeAttachment"),
   namespaced: false,
 };
 const SNAPSHOT_GROUP = "snapshot.storage.k8s.io";
-export const VOLUME_SNAPSHOTS: Resource<VolumeSnapshot> = namespaced(
+export const VOLUME_SNAPSHOTS: Resource<VolumeSnapshot> = namespacedResource(
   SNAPSHOT_GROUP,
   "volumesnapshots",
   "VolumeSnapshot",
 );
 export const VOLUME_SNAPSHOT_CLASSES: Resource<VolumeSnapshotClass> = {
-  ...namespaced(SNAPSHOT_GROUP, "volumesnapshotclasses", "VolumeSnapshotClass"),
+  ...namespacedResource(SNAPSHOT_GROUP, "volumesnapshotclasses", "VolumeSnapshotClass"),
   namespaced: false,
 };
 export const VOLUME_SNAPSHOT_CONTENTS: Resource<VolumeSnapshotContent> = {
-  ...namespaced(SNAPSHOT_GROUP, "volumesnapshotcontents", "VolumeSnapshotContent"),
+  ...namespacedResource(SNAPSHOT_GROUP, "volumesnapshotcontents", "VolumeSnapshotContent"),
   namespaced: false,
 };
 export const PRIORITY_CLASSES: Resource<PriorityClass> = {
-  ...namespaced("scheduling.k8s.io", "priorityclasses", "PriorityClass"),
+  ...namespacedResource("scheduling.k8s.io", "priorityclasses", "PriorityClass"),
   namespaced: false,
 };
 const GATEWAY_GROUP = "gateway.networking.k8s.io";
-export const GATEWAYS: Resource<Gateway> = namespaced(GATEWAY_GROUP, "gateways", "Gateway");
+export const GATEWAYS: Resource<Gateway> = namespacedResource(GATEWAY_GROUP, "gateways", "Gateway");
 export const GATEWAY_CLASSES: Resource<GatewayClass> = {
-  ...namespaced(GATEWAY_GROUP, "gatewayclasses", "GatewayClass"),
+  ...namespacedResource(GATEWAY_GROUP, "gatewayclasses", "GatewayClass"),
   namespaced: false,
 };
-export const HTTP_ROUTES: Resource<HTTPRoute> = namespaced(
+export const HTTP_ROUTES: Resource<HTTPRoute> = namespacedResource(
   GATEWAY_GROUP,
   "httproutes",
   "HTTPRoute",
 );
-export const REFERENCE_GRANTS: Resource<ReferenceGrant> = namespaced(
+export const REFERENCE_GRANTS: Resource<ReferenceGrant> = namespacedResource(
   GATEWAY_GROUP,
   "referencegrants",
   "ReferenceGrant",
 );
-export const INGRESSES: Resource<Ingress> = namespaced("networking.k8s.io", "ingresses", "Ingress");
+export const INGRESSES: Resource<Ingress> = namespacedResource(
+  "networking.k8s.io",
+  "ingresses",
+  "Ingress",
+);
 export const INGRESS_CLASSES: Resource<IngressClass> = {
-  ...namespaced("networking.k8s.io", "ingressclasses", "IngressClass"),
+  ...namespacedResource("networking.k8s.io", "ingressclasses", "IngressClass"),
   namespaced: false,
 };
 export const RUNTIME_CLASSES: Resource<RuntimeClass> = {
-  ...namespaced("node.k8s.io", "runtimeclasses", "RuntimeClass"),
+  ...namespacedResource("node.k8s.io", "runtimeclasses", "RuntimeClass"),
   namespaced: false,
 };
 export const CERTIFICATE_SIGNING_REQUESTS: Resource<CertificateSigningRequest> = {
-  ...namespaced("certificates.k8s.io", "certificatesigningrequests", "CertificateSigningRequest"),
+  ...namespacedResource(
+    "certificates.k8s.io",
+    "certificatesigningrequests",
+    "CertificateSigningRequest",
+  ),
   namespaced: false,
 };
 const RBAC_GROUP = "rbac.authorization.k8s.io";
-export const ROLES: Resource<Role> = namespaced(RBAC_GROUP, "roles", "Role");
-export const ROLE_BINDINGS: Resource<RoleBinding> = namespaced(
+export const ROLES: Resource<Role> = namespacedResource(RBAC_GROUP, "roles", "Role");
+export const ROLE_BINDINGS: Resource<RoleBinding> = namespacedResource(
   RBAC_GROUP,
   "rolebindings",
   "RoleBinding",
 );
 export const CLUSTER_ROLES: Resource<ClusterRole> = {
-  ...namespaced(RBAC_GROUP, "clusterroles", "ClusterRole"),
+  ...namespacedResource(RBAC_GROUP, "clusterroles", "ClusterRole"),
   namespaced: false,
 };
 export const CLUSTER_ROLE_BINDINGS: Resource<ClusterRoleBinding> = {
-  ...namespaced(RBAC_GROUP, "clusterrolebindings", "ClusterRoleBinding"),
+  ...namespacedResource(RBAC_GROUP, "clusterrolebindings", "ClusterRoleBinding"),
   namespaced: false,
 };
-export const RESOURCE_CLAIMS: Resource<ResourceClaim> = namespaced(
+export const RESOURCE_CLAIMS: Resource<ResourceClaim> = namespacedResource(
   "resource.k8s.io",
   "resourceclaims",
   "ResourceClaim",
 );
-export const RESOURCE_CLAIM_TEMPLATES: Resource<ResourceClaimTemplate> = namespaced(
+export const RESOURCE_CLAIM_TEMPLATES: Resource<ResourceClaimTemplate> = namespacedResource(
   "resource.k8s.io",
   "resourceclaimtemplates",
   "ResourceClaimTemplate",
 );
 export const DEVICE_CLASSES: Resource<DeviceClass> = {
-  ...namespaced("resource.k8s.io", "deviceclasses", "DeviceClass"),
+  ...namespacedResource("resource.k8s.io", "deviceclasses", "DeviceClass"),
   namespaced: false,
 };
 export const RESOURCE_SLICES: Resource<ResourceSlice> = {
-  ...namespaced("resource.k8s.io", "resourceslices", "ResourceSlice"),
+  ...namespacedResource("resource.k8s.io", "resourceslices", "ResourceSlice"),
   namespaced: false,
 };

@@ -7,7 +7,7 @@ const servedKindNames = (text: string): string[] =>
   servedKinds(text).map((kind) => `${apiVersionOf(kind)} ${kind.resource}`);
 
 describe("servedKinds()", () => {
-  it("returns the stable kinds by default", () => {
+  it("returns only the kinds of stable API versions by default", () => {
     expect(servedKinds("")).toEqual(BUILT_IN_KINDS);
   });
 
@@ -19,7 +19,7 @@ describe("servedKinds()", () => {
     expect(one).toHaveLength(BUILT_IN_KINDS.length + 1);
   });
 
-  it("lets a version setting override a set, and a resource setting override its version", () => {
+  it("lets a version setting override api/all, and a resource setting override a version setting", () => {
     const few = servedKindNames(
       "api/all=false,apps/v1=true,api/v1/pods=true,apps/v1/deployments=false",
     );

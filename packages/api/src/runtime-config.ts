@@ -31,10 +31,12 @@ export function servedKinds(text: string): readonly ServedDefinition[] {
   if (settings.size === 1 && settings.get("api/all") === false)
     throw new RuntimeConfigError("invalid key with only api/all=false");
   const single = [...settings.keys()].filter((key) => !SETS.has(key));
-  const unknown = single.map((key) => identityOf(key).group).filter((group) => !hasGroup(group));
+  const unknown = single
+    .map((key) => parseResourceKey(key).group)
+    .filter((group) => !hasGroup(group));
   if (unknown.length > 0)
     throw new RuntimeConfigError(`unknown api groups ${[...new Set(unknown)].join(",")}`);
-  for (const key of single) checkKnown(key);
+  for (const key of single) checkKnownKey(key);
   return KNOWN.filter((kind) => isServed(kind, settings));
 }
 
@@ -48,7 +50,7 @@ function isServed(
   return settings.get(`${own}/${resource}`) ?? settings.get(own) ?? isOn;
 }
 
-interface Identity {
+interface ResourceKey {
   readonly group: string;
   readonly version: string;
   /** Undefined if the key applies to the whole version. */
@@ -56,7 +58,7 @@ interface Identity {
 }
 
 /** Parses a key such as `apps/v1` or `apps/v1/deployments`. The core group is called `api`. */
-function identityOf(key: string): Identity {
+function parseResourceKey(key: string): ResourceKey {
   const [group = "", version = "", resource, ...rest] = key.split("/");
   if (version === "" || rest.length > 0)
     throw new RuntimeConfigError(`runtime-config invalid key ${key}`);
@@ -67,8 +69,8 @@ function hasGroup(name: string): boolean {
   return KNOWN.some(({ group }) => group === name);
 }
 
-function checkKnown(key: string): void {
-  const { group, version, resource } = identityOf(key);
+function checkKnownKey(key: string): void {
+  const { group, version, resource } = parseResourceKey(key);
   const own = KNOWN.filter((kind) => kind.group === group && kind.version === version);
   const name = group === "" ? version : `${group}/${version}`;
   if (own.length === 0)

@@ -106,7 +106,7 @@ export function nodePortsText({ first, last }: PortRange): string {
  * The offset of the last usable service address from the start of the range. IPv4 reserves the
  * address after it for broadcast.
  */
-export function lastHostOf(range: IpRange): bigint {
+export function lastHostOffset(range: IpRange): bigint {
   return rangeSize(range) - (range.address.family === "IPv4" ? 2n : 1n);
 }
 
@@ -127,7 +127,7 @@ export function isServiceIp(range: IpRange, text: string): boolean {
   const address = parseIp(text);
   if (!address || !rangeHolds(range, address)) return false;
   const host = address.value & (rangeSize(range) - 1n);
-  return host >= 1n && host <= lastHostOf(range);
+  return host >= 1n && host <= lastHostOffset(range);
 }
 
 /** The range for addresses of the same family as `ip`. */

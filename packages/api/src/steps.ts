@@ -28,7 +28,7 @@ export class StepCounter {
 }
 
 /** Runs all steps without an interruption. */
-export function runAtOnce<T>(steps: Steps<T>): T {
+export function runWithoutPauses<T>(steps: Steps<T>): T {
   for (;;) {
     const { done, value } = steps.next();
     if (done) return value;
@@ -36,7 +36,7 @@ export function runAtOnce<T>(steps: Steps<T>): T {
 }
 
 /** Runs the steps, with a pause after each. */
-export async function runInTurns<T>(steps: Steps<T>, pause: Pause): Promise<T> {
+export async function runWithPauses<T>(steps: Steps<T>, pause: Pause): Promise<T> {
   for (;;) {
     const { done, value } = steps.next();
     if (done) return value;

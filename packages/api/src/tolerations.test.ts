@@ -23,7 +23,7 @@ describe("tolerates()", () => {
     ["no value", { key: "foo" }, false],
     ["another key", { key: "other", operator: "Exists" }, false],
     ["an unknown operator", { ...TAINT, operator: "Lt" }, false],
-  ])("tolerates() with %s", (_, toleration, expected) => {
+  ])("evaluates a toleration with %s", (_, toleration, expected) => {
     expect(tolerates(podWith(toleration), TAINT)).toBe(expected);
   });
 

@@ -9,7 +9,7 @@ export type {
   AuthenticationOptions,
   RequestHeaderSettings,
 } from "./authentication/authentication-options.js";
-export { BootstrapTokens } from "./authentication/bootstrap-tokens.js";
+export { BootstrapTokenAuthenticator } from "./authentication/bootstrap-tokens.js";
 export type { JwtAuthenticator } from "./authentication/oidc/authentication-configuration.js";
 export { SIGNING_ALGORITHMS } from "./authentication/oidc/signing-algorithms.js";
 export { API_AUDIENCE, ServiceAccountTokens } from "./authentication/service-account-tokens.js";

@@ -29,7 +29,7 @@ const cannotCreate = 'User "jane" cannot create resource "configmaps" in API gro
 describe("a user who may update objects but not create them", () => {
   beforeAll(() => grant("editors", { resources: ["configmaps"], verbs: ["update", "patch"] }));
 
-  it("cannot create one by server-side apply", async () => {
+  it("cannot create an object by server-side apply", async () => {
     const headers = { "content-type": "application/apply-patch+yaml" };
     const apply = (name: string): Promise<Answer> =>
       server.send({
@@ -48,7 +48,7 @@ describe("a user who may update objects but not create them", () => {
     expect((await apply("there")).status).toBe(200);
   });
 
-  it("cannot create one by PUT, even for kinds that allow it", async () => {
+  it("cannot create an object by PUT, even for kinds that allow creation by PUT", async () => {
     await grant("keepers", {
       resources: ["leases"],
       apiGroups: ["coordination.k8s.io"],

@@ -78,7 +78,7 @@ export async function openAgent(
     path: "/api/v1/nodes",
     body: { metadata: { name: "node-1" } },
   });
-  await put(server, NODE, {
+  await putStatus(server, NODE, {
     addresses: [{ type: "InternalIP", address: "127.0.0.1" }],
     daemonEndpoints: { kubeletEndpoint: { Port: port } },
   });
@@ -96,7 +96,7 @@ export async function openAgent(
       };
       await server.send({ method: "POST", path: PODS, body });
       const podIP = `10.0.0.${pods.length}`;
-      const made = await put(server, `${PODS}/${name}`, { podIP, podIPs: [{ ip: podIP }] });
+      const made = await putStatus(server, `${PODS}/${name}`, { podIP, podIPs: [{ ip: podIP }] });
       const uid = textAt(made, "metadata.uid");
       pods.push({ pod: { metadata: { namespace: "default", name, uid } }, ports });
       return made;
@@ -105,7 +105,7 @@ export async function openAgent(
   };
 }
 
-async function put(server: ServerFixture, path: string, status: object): Promise<Tree> {
+async function putStatus(server: ServerFixture, path: string, status: object): Promise<Tree> {
   const now = (await server.send({ path })).json();
   const body = { ...now, status: { ...(at(now, "status") as object), ...status } }; // An object's status is an object.
   const answer = await server.send({ method: "PUT", path: `${path}/status`, body });

@@ -5,7 +5,7 @@ import { ENDPOINT_SLICES } from "@sagong/api";
 import { API_SERVICES } from "@sagong/api/kinds";
 import {
   type ExtensionServer,
-  extensionServer,
+  startExtensionServer,
   registerExtension,
 } from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -20,7 +20,7 @@ let extension: ExtensionServer;
 beforeAll(async () => {
   server = await openServer({}, { aggregates: true });
   const flunder = { metadata: { name: "one", namespace: "default" } };
-  extension = await extensionServer({
+  extension = await startExtensionServer({
     serviceName: "wardle.default.svc",
     frontProxyCa: server.frontProxyCa,
     answers: {
@@ -160,7 +160,7 @@ describe("an aggregated API", () => {
     socket.destroy();
   });
 
-  it("receives nothing more on a connection whose upgrade it refused (CVE-2018-1002105)", async () => {
+  it("receives no further data on a connection after it refuses the upgrade (CVE-2018-1002105)", async () => {
     const { ca, cert, key } = server.tls;
     const socket = connect({ port: server.port, host: "127.0.0.1", ca, cert, key });
     const closed = once(socket, "close");

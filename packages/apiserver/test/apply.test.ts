@@ -21,13 +21,13 @@ async function apply(path: string, config: unknown, manager = "one", query = "")
 
 const get = async (path: string): Promise<Tree> => (await server.send({ path })).json();
 
-async function merge(path: string, body: unknown, agent = "editor/1.0"): Promise<Answer> {
+async function mergePatch(path: string, body: unknown, agent = "editor/1.0"): Promise<Answer> {
   const headers = { "content-type": "application/merge-patch+json", "user-agent": agent };
   return server.send({ method: "PATCH", path, headers, body: JSON.stringify(body) });
 }
 
 /** Lists the managed fields as `manager operation [subresource]: fields`. */
-function owners(object: Tree): string[] {
+function listOwners(object: Tree): string[] {
   const entries = (at(object, "metadata.managedFields") ?? []) as readonly ManagedFieldsEntry[]; // The API defines this type.
   return entries.map(({ manager, operation, subresource, fieldsV1 }) => {
     const who = [manager, operation, ...(subresource ? [subresource] : [])].join(" ");
@@ -69,7 +69,7 @@ describe("apply of lists whose items have keys", () => {
     );
   });
 
-  it("accepts an object that already has duplicates, and replaces the duplicates that are applied", async () => {
+  it("accepts an object with existing duplicate keys, and replaces them when that key is applied", async () => {
     const body = config("old", { env: env("1", "2") });
     expect((await server.send({ method: "POST", path: PODS, body })).status).toBe(201);
     const path = `${PODS}/old`;
@@ -132,7 +132,7 @@ describe("apply", () => {
     expect((await apply(path, text)).status).toBe(201);
   });
 
-  it("a null field belongs to its applier, and gets only its default value", async () => {
+  it("a field applied as null is owned by the applier, and gets only its default value", async () => {
     const path = `${DEPLOYMENTS}/nulled`;
     const spec = (fields: object): object => {
       const whole = deployment("nulled") as { readonly spec: object }; // The fixture always sets `spec`.
@@ -144,24 +144,24 @@ describe("apply", () => {
     expect(at(refused.json(), "message")).toContain(".spec.replicas");
     const forced = await apply(path, spec({ replicas: null }), "two", "&force=true");
     expect(at(forced.json(), "spec.replicas")).toBe(1);
-    expect(owners(forced.json()).filter((owner) => owner.includes("f:replicas"))).toEqual([
+    expect(listOwners(forced.json()).filter((owner) => owner.includes("f:replicas"))).toEqual([
       expect.stringMatching(/^two Apply/),
     ]);
   });
 
-  it("a null map keeps the entries of other managers", async () => {
+  it("applying a null map keeps the entries of other managers", async () => {
     const path = `${CONFIG_MAPS}/null-map`;
     await apply(path, data({ a: "1" }, "null-map"), "one");
     const both = await apply(path, { ...configMap("null-map"), data: null }, "two");
     expect(at(both.json(), "data")).toEqual({ a: "1" });
-    expect(owners(both.json())).toContain('two Apply: {"f:data":{}}');
+    expect(listOwners(both.json())).toContain('two Apply: {"f:data":{}}');
   });
 
-  it("a field with two appliers is removed only when both omit it", async () => {
+  it("a field with two managers is removed only when both managers omit it", async () => {
     const path = `${CONFIG_MAPS}/shared`;
     await apply(path, data({ both: "1", one: "1" }), "one");
     await apply(path, data({ both: "1", two: "1" }), "two");
-    expect(owners(await get(path))).toEqual([
+    expect(listOwners(await get(path))).toEqual([
       'one Apply: {"f:data":{"f:both":{},"f:one":{}}}',
       'two Apply: {"f:data":{"f:both":{},"f:two":{}}}',
     ]);
@@ -198,7 +198,7 @@ describe("apply", () => {
     });
     const forced = await apply(path, config, "one", "&force=true");
     expect(at(forced.json(), "spec.replicas")).toBe(5);
-    const [first, second] = owners(forced.json());
+    const [first, second] = listOwners(forced.json());
     expect(first).toBe('one Apply: {"f:spec":{"f:paused":{},"f:replicas":{}}}');
     expect(second).toMatch(/^kubectl Update: /);
     expect(second).not.toContain("f:replicas");
@@ -237,18 +237,18 @@ describe("apply", () => {
     ]);
   });
 
-  it("an object without managedFields belongs to before-first-apply", async () => {
+  it("assigns the fields of an object without managedFields to the manager before-first-apply", async () => {
     const path = `${CONFIG_MAPS}/old`;
     await server.send({ method: "POST", path: CONFIG_MAPS, body: data({ a: "1" }, "old") });
-    await merge(path, { metadata: { managedFields: [{}] } });
-    expect(owners(await get(path))).toEqual([]);
-    await merge(path, { data: { b: "1" } });
-    expect(owners(await get(path))).toEqual([]);
+    await mergePatch(path, { metadata: { managedFields: [{}] } });
+    expect(listOwners(await get(path))).toEqual([]);
+    await mergePatch(path, { data: { b: "1" } });
+    expect(listOwners(await get(path))).toEqual([]);
     expect((await apply(path, data({ a: "2" }, "old"))).json()).toMatchObject({
       message: 'Apply failed with 1 conflict: conflict with "before-first-apply" using v1: .data.a',
     });
     await apply(path, data({ a: "1" }, "old"));
-    expect(owners(await get(path))).toEqual([
+    expect(listOwners(await get(path))).toEqual([
       'one Apply: {"f:data":{"f:a":{}}}',
       'before-first-apply Update: {"f:data":{".":{},"f:a":{},"f:b":{}}}',
     ]);
@@ -261,7 +261,7 @@ describe("apply", () => {
     const status = { ...typed, spec: { replicas: 9 }, status: { replicas: 3 } };
     const reported = (await apply(`${path}/status`, status, "reporter")).json();
     expect(reported).toMatchObject({ spec: { replicas: 1 }, status: { replicas: 3 } });
-    expect(owners(reported)).toContain('reporter Apply status: {"f:status":{"f:replicas":{}}}');
+    expect(listOwners(reported)).toContain('reporter Apply status: {"f:status":{"f:replicas":{}}}');
     const scale = { apiVersion: "autoscaling/v1", kind: "Scale", spec: { replicas: 4 } };
     expect((await apply(`${path}/scale`, scale, "scaler")).json()).toMatchObject({
       kind: "Scale",
@@ -269,7 +269,7 @@ describe("apply", () => {
     });
     const scaled = await get(path);
     expect(at(scaled, "spec.replicas")).toBe(4);
-    expect(owners(scaled)).toContain('scaler Apply scale: {"f:spec":{"f:replicas":{}}}');
+    expect(listOwners(scaled)).toContain('scaler Apply scale: {"f:spec":{"f:replicas":{}}}');
     expect((await apply(`${DEPLOYMENTS}/none/status`, status)).status).toBe(404);
   });
 
@@ -300,23 +300,25 @@ describe("managedFields", () => {
     const headers = { "user-agent": "maker/1.0 (linux/amd64)" };
     const body = data({ a: "1", b: "1" }, "written");
     const made = await server.send({ method: "POST", path: CONFIG_MAPS, headers, body });
-    expect(owners(made.json())).toEqual(['maker Update: {"f:data":{".":{},"f:a":{},"f:b":{}}}']);
-    const changed = await merge(`${path}?fieldManager=named`, { data: { a: "2", b: null } });
-    expect(owners(changed.json()).toSorted()).toEqual([
+    expect(listOwners(made.json())).toEqual([
+      'maker Update: {"f:data":{".":{},"f:a":{},"f:b":{}}}',
+    ]);
+    const changed = await mergePatch(`${path}?fieldManager=named`, { data: { a: "2", b: null } });
+    expect(listOwners(changed.json()).toSorted()).toEqual([
       'maker Update: {"f:data":{}}',
       'named Update: {"f:data":{"f:a":{}}}',
     ]);
-    const same = await merge(`${path}?fieldManager=third`, { data: { a: "2" } });
+    const same = await mergePatch(`${path}?fieldManager=third`, { data: { a: "2" } });
     expect(same.json()).toEqual(changed.json());
   });
 
-  it("assign a pod's status to its kubelet, and its node name to no manager", async () => {
+  it("assign a pod's status to its kubelet, and leave its node name without a manager", async () => {
     await server.send({ method: "POST", path: PODS, body: pod("owned") });
     const target = { kind: "Node", name: "node-1" };
     const binding = { kind: "Binding", apiVersion: "v1", metadata: { name: "owned" }, target };
     await server.send({ method: "POST", path: `${PODS}/owned/binding`, body: binding });
-    await merge(`${PODS}/owned/status`, { status: { phase: "Running" } }, "kubelet/v1");
-    const entries = owners(await get(`${PODS}/owned`));
+    await mergePatch(`${PODS}/owned/status`, { status: { phase: "Running" } }, "kubelet/v1");
+    const entries = listOwners(await get(`${PODS}/owned`));
     expect(entries).toContain('kubelet Update status: {"f:status":{"f:phase":{}}}');
     expect(entries.join("\n")).not.toContain("f:nodeName");
   });
@@ -343,8 +345,8 @@ describe("managedFields", () => {
     const path = `${CONFIG_MAPS}/many`;
     await server.send({ method: "POST", path: CONFIG_MAPS, body: data({ a: "1" }, "many") });
     for (let i = 0; i < 15; i++)
-      await merge(`${path}?fieldManager=m${i}`, { data: { [`k${i}`]: "1" } });
-    const entries = owners(await get(path));
+      await mergePatch(`${path}?fieldManager=m${i}`, { data: { [`k${i}`]: "1" } });
+    const entries = listOwners(await get(path));
     expect(entries).toHaveLength(10);
     expect(entries.filter((entry) => entry.startsWith("ancient-changes"))).toHaveLength(1);
     for (let i = 0; i < 15; i++) expect(entries.join("\n")).toContain(`"f:k${i}"`);

@@ -44,7 +44,7 @@ describe("the audit log", () => {
   });
 
   /** Waits for `count` events, because each is written after the response to its request. */
-  async function events(count: number): Promise<readonly Tree[]> {
+  async function waitForEvents(count: number): Promise<readonly Tree[]> {
     const told = await vi.waitFor(
       () => {
         const lines = readFileSync(path, "utf8").trimEnd().split("\n");
@@ -60,7 +60,7 @@ describe("the audit log", () => {
   it.each([
     ["policy", { policy: undefined, file: { path } }, "--audit-policy-file"],
     ["place", { policy: AuditPolicy.parse(POLICY) }, "--audit-log-path"],
-  ])("is not written without a %s, and the server logs that", (_what, settings, flag) => {
+  ])("is not written without a %s, and the server logs the reason", (_what, settings, flag) => {
     const warn = vi.fn<(message: string) => void>();
     const dependencies = { clock: realClock(), logger: { ...silentLogger, warn }, metrics };
     expect(openAudit(settings, dependencies)).toBeUndefined();
@@ -71,7 +71,7 @@ describe("the audit log", () => {
     await server.send({ method: "POST", path: MAPS, body: { metadata: { name: "a" } } });
     await server.send({ method: "DELETE", path: `${MAPS}/a`, headers: { "audit-id": "my-own" } });
     await server.send({ path: `${MAPS}/a?x=%0A` });
-    const [created, deleted, missed] = await events(3);
+    const [created, deleted, missed] = await waitForEvents(3);
     expect(created).toMatchObject({
       kind: "Event",
       apiVersion: "audit.k8s.io/v1",
@@ -103,7 +103,7 @@ describe("the audit log", () => {
     const body = { metadata: { name: "word" }, stringData: { word: "swordfish" } };
     await server.send({ method: "POST", path: SECRETS, body });
     await server.send({ path: `${SECRETS}/word` });
-    const told = await events(2);
+    const told = await waitForEvents(2);
     expect(told).toMatchObject([{ objectRef: { name: "word" } }, { objectRef: { name: "word" } }]);
     expect(JSON.stringify(told)).not.toMatch(/swordfish|c3dvcmRmaXNo/);
   });
@@ -117,7 +117,7 @@ describe("the audit log", () => {
       headers: { authorization: "Bearer wrong" },
       as: "nobody",
     });
-    const told = await events(2);
+    const told = await waitForEvents(2);
     expect(told[0]).toMatchObject({
       user: { username: "kubernetes-admin" },
       impersonatedUser: { username: "bob", groups: ["system:authenticated"] },
@@ -144,7 +144,7 @@ describe("the audit log", () => {
     await server.send({ method: "POST", path: `${rbac}/clusterrolebindings`, body });
     const headers = { "impersonate-user": "bob" };
     await server.send({ path: "/api/v1/nodes", headers, as: "stranger" });
-    const told = await events(3);
+    const told = await waitForEvents(3);
     expect(told[2]).toMatchObject({
       impersonatedUser: { username: "bob" },
       authenticationMetadata: { impersonationConstraint: "impersonate:user-info" },
@@ -154,7 +154,7 @@ describe("the audit log", () => {
   it("records the start and the end of a watch", async () => {
     const watch = await server.open({ path: `${MAPS}?watch=true&timeoutSeconds=1` });
     await watch.readRemaining();
-    const told = await events(2);
+    const told = await waitForEvents(2);
     expect(told.map(({ stage }) => stage)).toEqual(["ResponseStarted", "ResponseComplete"]);
   });
 
@@ -165,7 +165,7 @@ describe("the audit log", () => {
       body: { kind: "ConfigMap", apiVersion: "v1", metadata: { name } },
     }));
     await server.send({ method: "POST", path: "/sagong/transaction", body: { requests } });
-    const told = await events(3);
+    const told = await waitForEvents(3);
     expect(told.map((event) => at(event, "objectRef.name"))).toEqual(["a", "b", undefined]);
   });
 });

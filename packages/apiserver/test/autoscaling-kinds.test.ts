@@ -103,7 +103,7 @@ describe("autoscalers of two versions", () => {
     expect(at(now, "metadata.annotations")).toBeUndefined();
   });
 
-  it("are one object for watches, and one resource in the list of all resources", async () => {
+  it("appear as one object in watches, and as one resource in the list of all resources", async () => {
     const watch = await server.open({
       path: `${V2}?watch=true&fieldSelector=metadata.name%3Dseen`,
     });

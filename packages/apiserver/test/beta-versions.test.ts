@@ -14,7 +14,7 @@ const send = async (method: string, path: string, body?: unknown) =>
   server.send({ method, path, body });
 
 describe("beta versions", () => {
-  it("are aliases of the stable version, and warn when they will be removed", async () => {
+  it("are aliases of the stable version, and warn about their planned removal", async () => {
     const path = "/apis/networking.k8s.io/v1beta1/servicecidrs";
     const body = { metadata: { name: "more" }, spec: { cidrs: ["10.9.0.0/24"] } };
     const made = await send("POST", path, body);
@@ -28,7 +28,7 @@ describe("beta versions", () => {
     expect(at(group, "preferredVersion.version")).toBe("v1");
   });
 
-  it("of device claims have request fields inline, which v1 nests one level deeper", async () => {
+  it("keep a device claim's request fields inline, whereas v1 nests them", async () => {
     const of = (version: string) =>
       `/apis/resource.k8s.io/${version}/namespaces/default/resourceclaims`;
     const old = [{ name: "gpu", deviceClassName: "gpu.example.com" }];
@@ -44,7 +44,7 @@ describe("beta versions", () => {
     expect(second["spec"]).toEqual(stable["spec"]);
   });
 
-  it("of devices have their attributes in `basic`", async () => {
+  it("keep a device's attributes under `basic`", async () => {
     const of = (version: string) => `/apis/resource.k8s.io/${version}/resourceslices`;
     const attributes = { model: { string: "a100" } };
     const spec = {
@@ -59,7 +59,7 @@ describe("beta versions", () => {
     expect(at(stable, "spec.devices")).toEqual([{ name: "gpu-0", attributes }]);
   });
 
-  it("without a stable version are stored once for all their versions", async () => {
+  it("share one stored object with the other versions if the kind has no stable version", async () => {
     const of = (version: string) => `/apis/certificates.k8s.io/${version}/clustertrustbundles`;
     const spec = { trustBundle: "-----BEGIN CERTIFICATE-----" };
     const made = await send("POST", of("v1alpha1"), { metadata: { name: "roots" }, spec });

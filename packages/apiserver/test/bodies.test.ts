@@ -249,17 +249,20 @@ it.each([
   ["merge-patch+json", '{"spec":{"replicas":2.0}}'],
   ["json-patch+json", '[{"op":"replace","path":"/spec/replicas","value":2.0}]'],
   ["json-patch+json", '[{"op":"add","path":"/spec/replicas","value":3e0}]'],
-])("a %s with %s is rejected, even if the value does not change", async (type, body) => {
-  await server.send({
-    method: "POST",
-    path: DEPLOYMENTS,
-    body: deployment("two", { replicas: 2 }),
-  });
-  const path = `${DEPLOYMENTS}/two`;
-  expect(await messageOf({ method: "PATCH", path, body, type: `application/${type}` })).toMatch(
-    /^422 .* cannot unmarshal number (2\.0|3e0) into Go struct field .*spec\.replicas of type int32/,
-  );
-});
+])(
+  "a %s request with the body %s is rejected, even if the value does not change",
+  async (type, body) => {
+    await server.send({
+      method: "POST",
+      path: DEPLOYMENTS,
+      body: deployment("two", { replicas: 2 }),
+    });
+    const path = `${DEPLOYMENTS}/two`;
+    expect(await messageOf({ method: "PATCH", path, body, type: `application/${type}` })).toMatch(
+      /^422 .* cannot unmarshal number (2\.0|3e0) into Go struct field .*spec\.replicas of type int32/,
+    );
+  },
+);
 
 describe("protobuf bodies", () => {
   const path = new URL("../../api/test/testdata/kubectl-1.35.2-bodies.json", import.meta.url);

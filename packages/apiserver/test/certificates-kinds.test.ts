@@ -89,7 +89,7 @@ describe("a certificate signing request", () => {
   };
   const approved = { type: "Approved", status: "True", reason: "KubectlApprove" };
 
-  it("is approved by admins only, who cannot write its certificate", async () => {
+  it("can be approved only by admins, and admins cannot write its certificate", async () => {
     const refused = await write("status", { conditions: [approved] });
     expect(at(refused.json(), "message")).toContain(
       'status.conditions: Forbidden: updates may not add a condition of type "Approved"',
@@ -107,7 +107,7 @@ describe("a certificate signing request", () => {
     });
   });
 
-  it("that is approved cannot be denied as well", async () => {
+  it("cannot be denied after it was approved", async () => {
     const denied = { type: "Denied", status: "True" };
     expect(at((await write("approval", { conditions: [denied] })).json(), "message")).toContain(
       'updates may not remove a condition of type "Approved"',
@@ -127,7 +127,7 @@ describe("a certificate signing request", () => {
     );
   });
 
-  it("for an admin of the cluster is refused", async () => {
+  it("is refused if it requests a cluster admin's identity", async () => {
     const body = { metadata: { name: "b" }, spec: { ...spec, request: ADMIN_REQUEST } };
     const refused = await server.send({ method: "POST", path: PATH, body });
     expect(refused.json()).toMatchObject({

@@ -59,7 +59,7 @@ describe("the controller manager at the object service", () => {
     await as("generic-garbage-collector").delete(CONFIG_MAPS, KEY);
   });
 
-  it("is denied another controller's writes, both alone and in a batch", async () => {
+  it("is denied requests outside the impersonated controller's permissions, even in a batch", async () => {
     const deployments = as("deployment-controller");
     const who = refusal("system:serviceaccount:kube-system:deployment-controller");
     await expect(deployments.list(SECRETS)).rejects.toMatchObject(who);
@@ -76,7 +76,7 @@ describe("the controller manager at the object service", () => {
     expect(third).toMatchObject({ reason: { reason: "NotFound" } });
   });
 
-  it("has no such permissions itself, and cannot impersonate other users", async () => {
+  it("has no controller permissions itself, and cannot impersonate other users", async () => {
     const who = refusal("system:kube-controller-manager");
     await manager.list(PODS);
     await expect(manager.create(CONFIG_MAPS, MAP)).rejects.toMatchObject(who);

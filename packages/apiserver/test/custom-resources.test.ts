@@ -103,7 +103,7 @@ async function waitForCondition(plural: string, type: string): Promise<Tree> {
   });
 }
 
-async function define(plural: string, kind: string, more?: Tree, versions?: unknown) {
+async function createDefinition(plural: string, kind: string, more?: Tree, versions?: unknown) {
   const made = await send("POST", DEFINITIONS, definition(plural, kind, more, versions));
   expect(made.status).toBe(201);
   expect(await waitForCondition(plural, "Established")).toMatchObject({ status: "True" });
@@ -120,7 +120,7 @@ const object = (kind: string, name: string, spec: Tree): Tree => ({
 });
 
 describe("a custom resource", () => {
-  beforeAll(() => define("widgets", "Widget"));
+  beforeAll(() => createDefinition("widgets", "Widget"));
 
   it("is created with its defaults, changed, and deleted", async () => {
     const made = await send("POST", path("widgets"), object("Widget", "a", { image: "x" }));
@@ -151,12 +151,12 @@ describe("a custom resource", () => {
 
 describe("requests for a custom resource", () => {
   beforeAll(async () => {
-    await define("gadgets", "Gadget");
+    await createDefinition("gadgets", "Gadget");
     for (const image of ["x", "y"])
       await send("POST", path("gadgets"), object("Gadget", image, { image }));
   });
 
-  it("get a warning or an error for fields that the schema lacks", async () => {
+  it("get a warning or an error for fields that are not in the schema", async () => {
     const odd = object("Gadget", "odd", { image: "x", imagee: "y" });
     const warned = await send("POST", `${path("gadgets")}?dryRun=All`, odd);
     expect(warned.headers["warning"]).toBe('299 - "unknown field \\"spec.imagee\\""');
@@ -171,7 +171,7 @@ describe("requests for a custom resource", () => {
     );
   });
 
-  it("are answered with the columns of its definition", async () => {
+  it("return the printer columns from the definition", async () => {
     const headers = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
     const table = (await server.send({ path: path("gadgets"), headers })).json();
     const columns = at(table, "columnDefinitions") as readonly Tree[]; // Format of a Table.
@@ -183,7 +183,7 @@ describe("requests for a custom resource", () => {
     expect(at(table, "rows.0.cells")).toEqual(["x", "x", null]);
   });
 
-  it("can select by its selectable fields", async () => {
+  it("can filter by the definition's selectable fields", async () => {
     const found = await send("GET", `${path("gadgets")}?fieldSelector=spec.image%3Dy`);
     expect(found.json()).toMatchObject({
       kind: "GadgetList",
@@ -193,7 +193,7 @@ describe("requests for a custom resource", () => {
     expect(textAt(other.json(), "message")).toBe("field label not supported: spec.port");
   });
 
-  it("scale it through the paths in its definition", async () => {
+  it("scale the resource through the scale paths in the definition", async () => {
     const scaled = await patch(`${path("gadgets", "x")}/scale`, { spec: { replicas: 4 } });
     expect(scaled.json()).toMatchObject({ kind: "Scale", spec: { replicas: 4 } });
     expect((await send("GET", path("gadgets", "x"))).json()).toMatchObject({
@@ -228,7 +228,7 @@ describe("requests for a custom resource", () => {
     expect(chosen.headers["content-type"]).toBe("application/json");
   });
 
-  it("apply it according to the list types of its schema", async () => {
+  it("follow the schema's list types in a server-side apply", async () => {
     const apply = (manager: string, spec: Tree): Promise<Answer> => {
       const body = object("Gadget", "applied", { image: "x", ...spec });
       const place = `${path("gadgets", "applied")}?fieldManager=${manager}`;
@@ -250,7 +250,7 @@ describe("requests for a custom resource", () => {
 
 describe("a definition", () => {
   it("appears in discovery and OpenAPI once established, and disappears when deleted", async () => {
-    await define("things", "Thing");
+    await createDefinition("things", "Thing");
     await send("POST", path("things"), object("Thing", "a", { image: "x" }));
     const list = (await send("GET", "/apis/example.com/v1")).json();
     expect(list["resources"]).toContainEqual(
@@ -273,12 +273,12 @@ describe("a definition", () => {
       expect((await send("GET", `${DEFINITIONS}/things.example.com`)).status).toBe(404);
       expect((await send("GET", path("things"))).status).toBe(404);
     });
-    await define("things", "Thing");
+    await createDefinition("things", "Thing");
     expect((await send("GET", path("things"))).json()).toMatchObject({ items: [] });
   });
 
   it("waits while another definition uses the same names", async () => {
-    await define("firsts", "First");
+    await createDefinition("firsts", "First");
     const second = definition("seconds", "First");
     expect((await send("POST", DEFINITIONS, second)).status).toBe(201);
     expect(await waitForCondition("seconds", "NamesAccepted")).toMatchObject({
@@ -295,7 +295,7 @@ describe("a definition", () => {
   });
 
   it("cannot change its scope or kind, or drop a stored version", async () => {
-    await define("keeps", "Keep");
+    await createDefinition("keeps", "Keep");
     const change = async (spec: Tree): Promise<string> =>
       textAt((await patch(`${DEFINITIONS}/keeps.example.com`, { spec })).json(), "message");
     expect(await change({ scope: "Cluster" })).toContain(
@@ -308,7 +308,7 @@ describe("a definition", () => {
 
   it("serves several versions, and can stop serving one", async () => {
     const old = { ...VERSION, name: "v1beta1", storage: false, deprecated: true };
-    await define("multis", "Multi", {}, [VERSION, old]);
+    await createDefinition("multis", "Multi", {}, [VERSION, old]);
     await send("POST", path("multis"), object("Multi", "a", { image: "x" }));
     const beta = path("multis", "a").replace("/v1/", "/v1beta1/");
     const read = await send("GET", beta);
@@ -326,7 +326,7 @@ describe("a definition", () => {
 
 it("an object moves to the new storage version on any write, even a no-op", async () => {
   const next = { ...VERSION, name: "v2" };
-  await define("moves", "Move", {}, [VERSION, { ...next, storage: false }]);
+  await createDefinition("moves", "Move", {}, [VERSION, { ...next, storage: false }]);
   const made = await send("POST", path("moves"), object("Move", "a", { image: "x" }));
   const versions = [{ ...VERSION, storage: false }, next];
   const changed = await patch(`${DEFINITIONS}/moves.example.com`, { spec: { versions } });
@@ -368,7 +368,7 @@ describe("versions that a webhook converts", () => {
     schema: { openAPIV3Schema: { type: "object", properties: { spec } } },
   });
 
-  it("can each be written and read, and the webhook's error is reported", async () => {
+  it("can all be written and read, and a webhook error is passed on to the client", async () => {
     let refusal: string | undefined;
     const hook = await webhookServer((question) => {
       const { request, ...type } = question as Review; // Format of the webhook's request.
@@ -379,7 +379,7 @@ describe("versions that a webhook converts", () => {
     });
     try {
       const webhook = { clientConfig: hook.client, conversionReviewVersions: ["v1"] };
-      await define("hooks", "Hook", { conversion: { strategy: "Webhook", webhook } }, [
+      await createDefinition("hooks", "Hook", { conversion: { strategy: "Webhook", webhook } }, [
         version("v1", false, textFields("host", "port")),
         version("v1beta1", true, textFields("hostPort")),
       ]);

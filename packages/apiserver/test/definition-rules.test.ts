@@ -1,6 +1,6 @@
 /** Validation of CustomResourceDefinitions, with Kubernetes' error messages. */
 import { mergePatch } from "@sagong/api/patch";
-import { openDefinition } from "@sagong/fixtures/custom-resources";
+import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
 
@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-const DEFINITION = openDefinition("widgets", "Widget");
+const DEFINITION = schemalessDefinition("widgets", "Widget");
 const [VERSION] = DEFINITION.spec.versions;
 const versions = (...changes: readonly Tree[]): Tree => ({
   versions: changes.map((change) => mergePatch(VERSION, change)),

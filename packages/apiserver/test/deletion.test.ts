@@ -54,7 +54,7 @@ describe("DELETE", () => {
     },
   );
 
-  it("counts a second, shorter grace period from the first deletion", async () => {
+  it("measures a second, shorter grace period from the time of the first deletion", async () => {
     const path = await createRunningPod("twice");
     const endMs = (object: Tree): number =>
       Date.parse(textAt(object, "metadata.deletionTimestamp"));
@@ -74,7 +74,7 @@ describe("DELETE", () => {
     ["services", { spec: { ports: [{ port: 80 }] } }, "Service"],
     ["serviceaccounts", {}, "ServiceAccount"],
     ["configmaps", {}, "Status"],
-  ])("of %s returns the kind that its clients expect", async (resource, more, kind) => {
+  ])("returns the response kind that clients expect for %s", async (resource, more, kind) => {
     const path = `/api/v1/namespaces/default/${resource}`;
     await send("POST", path, { metadata: { name: "gone" }, ...more });
     expect(await remove(`${path}/gone`)).toMatchObject({ kind });
@@ -93,7 +93,7 @@ describe("an eviction", () => {
     );
   });
 
-  it("of another version of the pod does nothing", async () => {
+  it("is rejected if its resourceVersion precondition does not match the pod", async () => {
     const path = await createRunningPod("other");
     const deleteOptions = { preconditions: { resourceVersion: "1" } };
     const eviction = { metadata: { name: "other" }, deleteOptions };

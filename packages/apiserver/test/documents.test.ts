@@ -43,7 +43,7 @@ describe("discovery", () => {
     expect(eviction).toMatchObject({ kind: "Eviction", group: "policy", version: "v1" });
   });
 
-  it("advertises the address at which pods reach the server, also for its token keys", async () => {
+  it("advertises the address that pods use for the server and for its token signing keys", async () => {
     const address = `[fd00::1]:${server.port}`;
     const { serverAddressByClientCIDRs: served } = await get("/api");
     expect(served).toEqual([{ clientCIDR: "0.0.0.0/0", serverAddress: address }]);
@@ -60,7 +60,7 @@ describe("discovery", () => {
   });
 
   it.each(["v2", "v2beta1"])(
-    "serves both lists aggregated as %s, and names the format",
+    "serves both discovery lists in the aggregated format %s, and names that format",
     async (v) => {
       const accept = `application/json;g=apidiscovery.k8s.io;v=${v};as=APIGroupDiscoveryList`;
       const answer = await server.send({ path: "/apis", headers: { accept } });
@@ -136,7 +136,7 @@ describe("OpenAPI v3", () => {
     expect(names).toEqual(expect.arrayContaining(["dryRun", "fieldValidation"]));
   });
 
-  it("has a document for every group version in the index, and none for others", async () => {
+  it("has a document only for the group versions in the index", async () => {
     for (const path of Object.keys((await get("/openapi/v3"))["paths"] as Tree))
       expect(await get(`/openapi/v3/${path}`)).toMatchObject({ openapi: "3.0.0" });
     expect((await server.send({ path: "/openapi/v3/apis/none/v1" })).status).toBe(404);

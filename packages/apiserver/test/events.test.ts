@@ -81,7 +81,7 @@ describe("events of both groups", () => {
     expect(read).not.toHaveProperty("involvedObject");
   });
 
-  it("are listed, selected and shown alike", async () => {
+  it("can be listed, filtered and displayed the same way in either API group", async () => {
     await create(GROUP, event("other", { regarding: { ...POD, name: "web-2" } }));
     const names = async (path: string): Promise<unknown[]> =>
       ((await server.send({ path })).json()["items"] as Tree[]).map((item) =>
@@ -140,7 +140,7 @@ describe("events of both groups", () => {
     });
   });
 
-  it("core lets clients change, replace and delete events", async () => {
+  it("clients can patch, replace and delete events through the core API", async () => {
     const old = {
       involvedObject: POD,
       reason: "Pulled",
@@ -175,7 +175,7 @@ describe("events of both groups", () => {
     expect(await names()).toEqual([]);
   });
 
-  it("events.k8s.io requires more fields than core, and names them", async () => {
+  it("events.k8s.io requires more fields than the core API, and names the missing fields", async () => {
     const bad = await create(GROUP, {
       metadata: { name: "bad" },
       regarding: POD,

@@ -19,7 +19,7 @@ beforeAll(async () => {
   const context = new ControllerContext(parts);
   const events = new EventRecorder({ component: "test" }, parts);
   const controller = new DisruptionController(context, events);
-  await context.synced();
+  await context.waitForSync();
   controller.start();
   closing.push(
     () => controller.close(),

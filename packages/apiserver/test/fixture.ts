@@ -47,7 +47,7 @@ export interface Answer {
 /** Any JSON object. Tests read its fields with `at`. */
 export type Tree = Readonly<Record<string, unknown>>;
 
-export interface Lines {
+export interface LineStream {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   /** Resolves with undefined after the end of the stream. */
@@ -73,7 +73,7 @@ export interface ServerFixture {
   /** Returns the unchanged body. */
   readRawBody(request: SentRequest): Promise<Buffer>;
   /** Sends a request for a watch, whose events are read line by line. */
-  open(request: SentRequest): Promise<Lines>;
+  open(request: SentRequest): Promise<LineStream>;
   /** Sends a request whose response is read in parts. */
   begin(request: SentRequest): Promise<StreamingResponse>;
   /**
@@ -210,8 +210,8 @@ export class Transport {
     return collectAnswer(await this.begin(request));
   }
 
-  async open(request: SentRequest): Promise<Lines> {
-    return lines(await this.begin(request));
+  async open(request: SentRequest): Promise<LineStream> {
+    return toLineStream(await this.begin(request));
   }
 
   begin(request: SentRequest): Promise<StreamingResponse> {
@@ -297,7 +297,7 @@ async function collectAnswer({ status, headers, body }: StreamingResponse): Prom
   return { status, headers, bytes, text, json: () => JSON.parse(text) as Tree }; // Tests expect objects.
 }
 
-async function lines(begun: StreamingResponse): Promise<Lines> {
+async function toLineStream(begun: StreamingResponse): Promise<LineStream> {
   async function* parseLines(): AsyncGenerator<Tree> {
     let pending = "";
     for await (const chunk of begun.body) {

@@ -68,13 +68,17 @@ export function testKinds(cases: readonly KindCase[]): void {
         expect(shown).toEqual(row);
       });
 
-      it.each(byMessage(refused))("are refused: %s", async (message, change) => {
-        const answer = await send("POST", path, merged({ ...named, metadata: { name } }, change));
+      it.each(withMessageFirst(refused))("are refused: %s", async (message, change) => {
+        const answer = await send(
+          "POST",
+          path,
+          applyMergePatch({ ...named, metadata: { name } }, change),
+        );
         expect(at(answer.json(), "message")).toContain(message);
         expect(answer.status).toBe(422);
       });
 
-      it.each(byMessage(fixed))("have immutable fields: %s", async (message, change) => {
+      it.each(withMessageFirst(fixed))("have immutable fields: %s", async (message, change) => {
         const answer = await patch(own, change);
         expect(at(answer.json(), "message")).toContain(message);
         expect(answer.status).toBe(422);
@@ -94,7 +98,10 @@ export function testKinds(cases: readonly KindCase[]): void {
       );
 
       it("cause no server error if any field is missing", async () => {
-        for (const partial of withoutEach({ ...object, metadata: object.metadata ?? {} })) {
+        for (const partial of variantsMissingOneField({
+          ...object,
+          metadata: object.metadata ?? {},
+        })) {
           const metadata = { ...(partial["metadata"] as Tree | undefined), name }; // Metadata is an object.
           const answer = await server.send({
             method: "POST",
@@ -121,23 +128,25 @@ export function testKinds(cases: readonly KindCase[]): void {
 }
 
 /** Puts the messages first, because they are part of the tests' names. */
-function byMessage(changes: KindCase["refused"]): (readonly [message: string, change: Tree])[] {
+function withMessageFirst(
+  changes: KindCase["refused"],
+): (readonly [message: string, change: Tree])[] {
   return changes.map(([change, message]) => [message, change]);
 }
 
 /** Applies a JSON merge patch (RFC 7396). */
-function merged(target: unknown, change: unknown): unknown {
+function applyMergePatch(target: unknown, change: unknown): unknown {
   if (!isRecord(change)) return change;
   const result: Record<string, unknown> = isRecord(target) ? { ...target } : {};
   for (const [key, value] of Object.entries(change)) {
     if (value === null) delete result[key];
-    else result[key] = merged(result[key], value);
+    else result[key] = applyMergePatch(result[key], value);
   }
   return result;
 }
 
 /** Returns variants of the object. In each variant, one field at any depth is missing or empty. */
-function withoutEach(value: unknown): Tree[] {
+function variantsMissingOneField(value: unknown): Tree[] {
   return variants(value).filter(isRecord);
 }
 

@@ -129,7 +129,7 @@ it("port-forward over a WebSocket reaches the kubelet over SPDY", async () => {
   }).end();
   const [answer, socket] = (await once(call, "upgrade")) as [IncomingMessage, Duplex]; // Node emits the event with this type.
   expect(answer.headers["sec-websocket-protocol"]).toBe(TUNNEL_PROTOCOL);
-  const ports = new SpdyConnection(inMessages(socket), { role: "client" });
+  const ports = new SpdyConnection(wrapInWebSocketFrames(socket), { role: "client" });
   const { data } = openForwardedPort(ports, { port: 80, id: 0 });
   data.end("hello");
   let text = "";
@@ -142,7 +142,7 @@ it("port-forward over a WebSocket reaches the kubelet over SPDY", async () => {
  * The client's side of a WebSocket with short messages. `ws` cannot be used, because it refuses
  * this protocol's name.
  */
-function inMessages(socket: Duplex): Duplex {
+function wrapInWebSocketFrames(socket: Duplex): Duplex {
   let received = Buffer.alloc(0);
   const stream = new Duplex({
     read: () => {},

@@ -32,7 +32,7 @@ it("lists every kind, and says whether any component acts on it", () => {
   expect(shown).toEqual(listed);
 });
 
-it("correctly states that no stable Kubernetes resource is missing", () => {
+it("the page's claim that no stable Kubernetes resource is missing is true", () => {
   const served = new Set(
     BUILT_IN_KINDS.flatMap((kind) => [
       pathOf(kind),

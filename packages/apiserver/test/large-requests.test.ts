@@ -1,7 +1,7 @@
 /**
  * A request that exceeds a limit in docs/reference/limits.md gets an error that names the limit.
  */
-import { envelopeHead, fieldHead } from "@sagong/api/codec";
+import { envelopeHeader, fieldHeader } from "@sagong/api/codec";
 import { MAX_ANSWER_BYTES, MAX_BODY_VALUES, MAX_SELECTOR_TERMS } from "@sagong/api/limits";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { at, openServer, type ServerFixture } from "./fixture.js";
@@ -67,9 +67,9 @@ describe("a body with too many values", () => {
 
   it("is refused in protobuf", async () => {
     const owners = Buffer.from("6a00".repeat(MAX_BODY_VALUES), "hex");
-    const bytes = Buffer.concat([fieldHead(1, owners.length), owners]);
+    const bytes = Buffer.concat([fieldHeader(1, owners.length), owners]);
     const body = Buffer.concat([
-      envelopeHead({ apiVersion: "v1", kind: "Pod" }, bytes.length),
+      envelopeHeader({ apiVersion: "v1", kind: "Pod" }, bytes.length),
       bytes,
     ]);
     expect(await refusalOf(`POST ${PODS}`, "application/vnd.kubernetes.protobuf", body)).toMatch(
@@ -77,7 +77,7 @@ describe("a body with too many values", () => {
     );
   });
 
-  it("is refused if patches add up to too many", async () => {
+  it("is refused if several patches together exceed the value limit", async () => {
     const args = (name: string): object => ({ name, image: "a", args: Array(60_000).fill("") });
     const spec = (name: string): object => ({ template: { spec: { containers: [args(name)] } } });
     await server.send({ method: "POST", path: DEPLOYMENTS, body: deployment("a") });
@@ -106,7 +106,7 @@ it("refuses a quantity with too many digits", async () => {
   );
 });
 
-it("accepts a body with a duplicate field and without its kind", async () => {
+it("accepts a body that has a duplicate field and no kind", async () => {
   const body = '{"metadata":{"name":"twice"},"data":{},"data":{}}';
   expect((await server.send({ method: "POST", path: CONFIG_MAPS, body })).status).toBe(201);
 });
@@ -136,7 +136,7 @@ it.each(["labelSelector=!a", "fieldSelector=metadata.name!=b"])(
   },
 );
 
-it("refuses a role with a billion combinations before it compares them", async () => {
+it("rejects a role with a billion rule combinations without comparing them", async () => {
   const roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
   const rule = {
     apiGroups: ["rbac.authorization.k8s.io"],

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTls } from "node:tls";
 import { afterEach, describe, expect, it } from "vitest";
-import { type Lines, openServer, type ServerFixture, type Tree } from "./fixture.js";
+import { type LineStream, openServer, type ServerFixture, type Tree } from "./fixture.js";
 import { CONFIG_MAPS, configMap } from "./objects.js";
 
 let server: ServerFixture;
@@ -80,7 +80,7 @@ describe("the limits of requests in flight", () => {
     // This write stays in progress, because its body has not ended.
     const first = session.request({ ":method": "POST", ":path": CONFIG_MAPS });
     first.write("{");
-    await inFlight(1);
+    await waitForWritesInFlight(1);
     for (let i = 0; i < 3; i++) {
       const path = CONFIG_MAPS;
       const answer = await server.send({ method: "POST", path, body: configMap("second") });
@@ -95,7 +95,7 @@ describe("the limits of requests in flight", () => {
     expect((await server.send({ path: CONFIG_MAPS })).status).toBe(200); // Reads have a separate limit.
     first.end("}");
     await once(first, "response");
-    await inFlight(0);
+    await waitForWritesInFlight(0);
     const again = await server.send({
       method: "POST",
       path: CONFIG_MAPS,
@@ -122,7 +122,7 @@ describe("the limits of requests in flight", () => {
 
   it("do not count watches as reads", async () => {
     server = await openServer({ limits: { maxReads: 1, maxWrites: 1 } });
-    const watches: Lines[] = [];
+    const watches: LineStream[] = [];
     for (let i = 0; i < 3; i++)
       watches.push(await server.open({ path: `${CONFIG_MAPS}?watch=true`, http: 2 }));
     const metrics = (await server.send({ path: "/metrics" })).text;
@@ -132,7 +132,7 @@ describe("the limits of requests in flight", () => {
 });
 
 /** Waits until `count` writes are in progress. */
-async function inFlight(count: number): Promise<void> {
+async function waitForWritesInFlight(count: number): Promise<void> {
   const line = `apiserver_current_inflight_requests{request_kind="mutating"} ${count}\n`;
   for (;;) {
     const { text } = await server.send({ path: "/metrics" });

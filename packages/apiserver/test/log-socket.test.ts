@@ -34,7 +34,7 @@ it.each([
   [[], "", true],
   [["binary.k8s.io"], "binary.k8s.io", true],
   [["other", "base64.binary.k8s.io"], "base64.binary.k8s.io", false],
-])("picks from the subprotocols %j the subprotocol %j", async (wanted, chosen, isBytes) => {
+])("negotiates the offered subprotocols %j to %j", async (wanted, chosen, isBytes) => {
   const socket = connect(wanted);
   const messages: Buffer[] = [];
   socket.on("message", (data: Buffer, isBinary) => {

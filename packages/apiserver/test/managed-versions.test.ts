@@ -34,7 +34,7 @@ beforeAll(async () => {
   });
   server = await openServer();
   stopServing = serveCustomResources(server.cluster, realClock());
-  await define();
+  await createDefinition();
 });
 afterAll(async () => {
   await stopServing();
@@ -42,7 +42,7 @@ afterAll(async () => {
   await hook.close();
 });
 
-async function define(): Promise<void> {
+async function createDefinition(): Promise<void> {
   const webhook = { clientConfig: hook.client, conversionReviewVersions: ["v1"] };
   const made = await server.send({
     method: "POST",
@@ -95,14 +95,18 @@ function get(name: string, apiVersion = "v1"): Promise<Answer> {
   return server.send({ path: pathOf(name, apiVersion) });
 }
 
-interface Sent {
+interface SentObject {
   readonly name: string;
   readonly version: "v1" | "v2";
   readonly spec: Tree;
 }
 
 /** Applies the spec as field manager `manager`. `query` contains additional URL parameters. */
-function apply(manager: string, { name, version: one, spec }: Sent, query = ""): Promise<Answer> {
+function apply(
+  manager: string,
+  { name, version: one, spec }: SentObject,
+  query = "",
+): Promise<Answer> {
   return server.send({
     method: "PATCH",
     path: `${pathOf(name, one)}?fieldManager=${manager}${query}`,
@@ -111,7 +115,7 @@ function apply(manager: string, { name, version: one, spec }: Sent, query = ""):
   });
 }
 
-function merge(manager: string, { name, version: one, spec }: Sent): Promise<Answer> {
+function mergePatch(manager: string, { name, version: one, spec }: SentObject): Promise<Answer> {
   return server.send({
     method: "PATCH",
     path: `${pathOf(name, one)}?fieldManager=${manager}`,
@@ -121,7 +125,7 @@ function merge(manager: string, { name, version: one, spec }: Sent): Promise<Ans
 }
 
 /** The managed fields of the spec, by `manager version`. */
-function owners(answer: Answer): Tree {
+function ownersByManager(answer: Answer): Tree {
   const entries = (at(answer.json(), "metadata.managedFields") ?? []) as ManagedFieldsEntry[]; // The API defines this type.
   return Object.fromEntries(
     entries.map(({ manager, apiVersion = "", fieldsV1 }) => [
@@ -142,7 +146,7 @@ it("a conflict across versions names the field as it appears in the owner's vers
   );
   const forced = await apply("two", own, "&force=true");
   expect(forced.json()).toMatchObject({ apiVersion: "example.com/v2", spec: { replicas: 2 } });
-  expect(owners(forced)).toEqual({
+  expect(ownersByManager(forced)).toEqual({
     "one v1": { "f:host": {} },
     "two v2": { "f:replicas": {}, "f:target": { "f:host": {} } },
   });
@@ -155,42 +159,42 @@ it("an omitted field is removed unless another manager owns it in another versio
   await apply("two", { name, version: "v2", spec: { target: { host: "a" } } });
   const dropped = await apply("one", { name, version: "v1", spec: { note: "x" } });
   expect(at(dropped.json(), "spec")).toEqual({ host: "a", note: "x" });
-  expect(owners(dropped)).toEqual({
+  expect(ownersByManager(dropped)).toEqual({
     "one v1": { "f:note": {} },
     "two v2": { "f:target": { "f:host": {} } },
   });
 });
 
-it("a manager that switches versions gives up the fields that it applied in the old one", async () => {
+it("a manager that switches API versions gives up the fields that it applied in the old version", async () => {
   const name = "moved";
   await apply("one", { name, version: "v1", spec: { host: "a", size: 1, note: "x" } });
   const moved = await apply("one", { name, version: "v2", spec: { target: { host: "a" } } });
   expect(moved.status).toBe(200);
   expect(at(moved.json(), "spec")).toEqual({ target: { host: "a" } });
-  expect(owners(moved)).toEqual({ "one v2": { "f:target": { "f:host": {} } } });
+  expect(ownersByManager(moved)).toEqual({ "one v2": { "f:target": { "f:host": {} } } });
 });
 
 it("an update in another version takes over only the fields that it changes", async () => {
   const name = "updated";
   await apply("one", { name, version: "v1", spec: { host: "a", size: 1 } });
-  const updated = await merge("two", { name, version: "v2", spec: { replicas: 3 } });
-  expect(owners(updated)).toEqual({
+  const updated = await mergePatch("two", { name, version: "v2", spec: { replicas: 3 } });
+  expect(ownersByManager(updated)).toEqual({
     "one v1": { "f:host": {} },
     "two v2": { "f:replicas": {} },
   });
-  const removed = await merge("three", { name, version: "v2", spec: { target: null } });
-  expect(owners(removed)).toEqual({ "two v2": { "f:replicas": {} } });
+  const removed = await mergePatch("three", { name, version: "v2", spec: { target: null } });
+  expect(ownersByManager(removed)).toEqual({ "two v2": { "f:replicas": {} } });
 });
 
-it("an update is written even if its other versions cannot be compared", async () => {
+it("an update succeeds even if the object cannot be compared in its other versions", async () => {
   const name = "unconverted";
   await apply("one", { name, version: "v1", spec: { host: "a" } });
   await apply("two", { name, version: "v2", spec: { replicas: 1 } });
   isDown = true;
-  const updated = await merge("three", { name, version: "v1", spec: { note: "x" } });
+  const updated = await mergePatch("three", { name, version: "v1", spec: { note: "x" } });
   const applied = await apply("one", { name, version: "v1", spec: { host: "b" } });
   isDown = false;
-  expect(owners(updated)).toEqual({
+  expect(ownersByManager(updated)).toEqual({
     "one v1": { "f:host": {} },
     "three v1": { "f:note": {} },
     "two v2": { "f:replicas": {} },
@@ -199,7 +203,7 @@ it("an update is written even if its other versions cannot be compared", async (
   expect(textAt(applied.json(), "message")).toContain("conversion webhook for example.com/v1");
 });
 
-it("a version counts as long as the definition lists it, even if it is not served", async () => {
+it("field ownership in a version persists while the definition lists it, even if it is not served", async () => {
   const name = "retired";
   const change = async (versions: readonly Tree[], status: number): Promise<void> => {
     const headers = { "content-type": "application/merge-patch+json" };
@@ -214,7 +218,7 @@ it("a version counts as long as the definition lists it, even if it is not serve
   await change([V1, { ...V2, served: false }], 404);
   const later = await apply("one", { name, version: "v1", spec: { note: "x" } });
   expect(at(later.json(), "spec")).toEqual({ host: "a", note: "x" });
-  expect(owners(later)).toEqual({
+  expect(ownersByManager(later)).toEqual({
     "one v1": { "f:note": {} },
     "two v2": { "f:target": { "f:host": {} } },
   });
@@ -223,7 +227,7 @@ it("a version counts as long as the definition lists it, even if it is not serve
   await change([V1], 404);
   let size = 0;
   await vi.waitFor(async () => {
-    const updated = await merge("three", { name, version: "v1", spec: { size: ++size } });
-    expect(Object.keys(owners(updated))).not.toContain("two v2");
+    const updated = await mergePatch("three", { name, version: "v1", spec: { size: ++size } });
+    expect(Object.keys(ownersByManager(updated))).not.toContain("two v2");
   });
 });

@@ -20,7 +20,7 @@ const namespace = (name: string): object => ({
 });
 
 describe("a namespace", () => {
-  it("that was replaced by its manifest still waits for its contents when it is deleted", async () => {
+  it("still waits for its contents on deletion after it was replaced from its manifest", async () => {
     await send("POST", NAMESPACES, namespace("full"));
     await send("POST", `${NAMESPACES}/full/configmaps`, configMap("kept"));
     const replaced = await send("PUT", `${NAMESPACES}/full`, namespace("full"));
@@ -33,7 +33,7 @@ describe("a namespace", () => {
     expect((await send("GET", `${NAMESPACES}/full`)).status).toBe(404);
   });
 
-  it("that is terminating accepts no new objects, not even events", async () => {
+  it("rejects all new objects, including events, while it is terminating", async () => {
     await send("POST", NAMESPACES, namespace("going"));
     await send("DELETE", `${NAMESPACES}/going`);
     const event = { metadata: { name: "late" }, involvedObject: { namespace: "going" } };

@@ -4,7 +4,7 @@ import { API_SERVICES } from "@sagong/api/kinds";
 import { ExternalMetrics } from "@sagong/controllers";
 import {
   type ExtensionServer,
-  extensionServer,
+  startExtensionServer,
   registerExtension,
 } from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -22,7 +22,7 @@ beforeAll(async () => {
     kind: "MetricValueList",
     items: [{ describedObject: { name }, metricName: "hits", value }],
   });
-  extension = await extensionServer({
+  extension = await startExtensionServer({
     serviceName: "metrics.default.svc",
     frontProxyCa: server.frontProxyCa,
     answers: {

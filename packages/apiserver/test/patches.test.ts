@@ -40,7 +40,7 @@ describe("patch", () => {
     });
   });
 
-  it("merge patch: null removes, lists are replaced", async () => {
+  it("merge patch: null removes a field, and lists are replaced", async () => {
     await create(DEPLOYMENTS, deployment("merge", { replicas: 3 }));
     const path = `${DEPLOYMENTS}/merge`;
     const done = await patch(path, "merge-patch", {
@@ -84,7 +84,7 @@ describe("patch", () => {
     expect(at(removed.json(), "spec.template.spec.containers.length")).toBe(1);
   });
 
-  it("strategic merge patch: ignores the kind in the body, and uses the URL's", async () => {
+  it("strategic merge patch: uses the kind from the URL, not from the body", async () => {
     await create(DEPLOYMENTS, deployment("kind"));
     const scale = { apiVersion: "apps/v1", kind: "Deployment", spec: { replicas: 2 } };
     const path = `${DEPLOYMENTS}/kind/scale`;
@@ -148,7 +148,7 @@ describe("patch", () => {
     );
   });
 
-  it("scale is read, put and patched through the object", async () => {
+  it("GET, PUT and PATCH on the scale subresource act on the parent object", async () => {
     await create(DEPLOYMENTS, deployment("scaled", { replicas: 2 }));
     const path = `${DEPLOYMENTS}/scaled/scale`;
     expect((await get(path)).json()).toMatchObject({

@@ -70,7 +70,7 @@ describe("a new pod", () => {
     ]);
   });
 
-  it("that is a mirror pod gets no additions, and may not have a service account", async () => {
+  it("gets no injected fields and may not have a service account if it is a mirror pod", async () => {
     const mirror = (spec: object) => {
       const { metadata, ...rest } = pod("mirror") as { metadata: object; spec: object };
       const annotations = { "kubernetes.io/config.mirror": "1" };
@@ -98,7 +98,7 @@ describe("a new pod", () => {
     expect(at(other, "spec.imagePullSecrets")).toEqual(own);
   });
 
-  it("with scheduling gates reports that, with any scheduler, and cannot be bound", async () => {
+  it("reports SchedulingGated and cannot be bound if it has scheduling gates, with any scheduler", async () => {
     const gates = { schedulingGates: [{ name: "example.com/wait" }], schedulerName: "other" };
     const made = await createPod(gates, "gated");
     expect(at(made, "status.conditions.0")).toMatchObject({
@@ -111,7 +111,7 @@ describe("a new pod", () => {
     );
   });
 
-  it("whose name is an unusual host name is accepted with a warning", async () => {
+  it("is accepted with a warning if its name is an unusual host name", async () => {
     const answer = await send("POST", PODS, pod("web.v1"));
     expect(answer.status).toBe(201);
     expect(answer.headers["warning"]).toContain("used in the Pod's hostname");
@@ -129,7 +129,7 @@ describe("a binding", () => {
     });
   });
 
-  it("to a target that is not a node is rejected", async () => {
+  it("is rejected if its target is not a node", async () => {
     await createPod({}, "astray");
     const refused = await bind("astray", { target: { kind: "Foo", name: "x" } });
     expect(textAt(refused.json(), "message")).toContain('target.kind: Unsupported value: "Foo"');
@@ -213,7 +213,7 @@ describe("a resize", () => {
     expect(at(resized, "metadata.generation")).toBe(2);
   });
 
-  it("of a running pod sets the desired size, which its node then handles", async () => {
+  it("sets the desired resources of a running pod, and leaves the actual resize to its node", async () => {
     const status = { allocatable: { cpu: "4", memory: "1Gi" } };
     await send("POST", "/api/v1/nodes", { metadata: { name: "large" }, status });
     await createPod(specWithCpu("2"), "running");
@@ -233,7 +233,7 @@ describe("a resize", () => {
     );
   });
 
-  it("that removes a resource amount is rejected", async () => {
+  it("is rejected if it removes a resource request or limit", async () => {
     await createPod(
       { containers: [{ ...MAIN, resources: { requests: { cpu: "1", memory: "1Gi" } } }] },
       "less",
@@ -250,7 +250,7 @@ describe("a resize", () => {
     expect(at(resized, "spec.initContainers.0.resources.requests.cpu")).toBe("2");
   });
 
-  it("that changes other resources or containers is refused", async () => {
+  it("is refused if it changes other resources or containers", async () => {
     await createPod({}, "whole");
     const resizeErrorOf = async (spec: object): Promise<string> =>
       textAt((await patch(`${PODS}/whole/resize`, { spec })).json(), "message");

@@ -87,7 +87,7 @@ describe("protobuf answers", () => {
     ]);
   });
 
-  it("are unavailable for Tables: the server sends JSON if accepted, or 406 before any write", async () => {
+  it("are not available for Tables, so the server sends JSON or answers 406 before any write", async () => {
     const table = "as=Table;v=v1;g=meta.k8s.io";
     const both = await get(PODS, {
       accept: `${PROTOBUF};${table},application/json;${table}`,
@@ -104,7 +104,7 @@ describe("protobuf answers", () => {
     const path = `${PODS}?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
     const begun = await server.begin({ path, headers: ONLY });
     expect(begun.headers["content-type"]).toBe(`${PROTOBUF};stream=watch`);
-    const events = frames(begun);
+    const events = readFramedEvents(begun);
     const seen: unknown[] = [];
     for (let i = 0; i < 3; i++) seen.push((await events.next()).value);
     const p1 = (await get(`${PODS}/p1`, {})).json();
@@ -122,7 +122,7 @@ describe("protobuf answers", () => {
   it("encode metadata-only watches", async () => {
     const accept = `${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`;
     const begun = await server.begin({ path: `${PODS}?watch=true`, headers: { accept } });
-    const { value } = await frames(begun).next();
+    const { value } = await readFramedEvents(begun).next();
     expect(value).toEqual({
       type: "ADDED",
       object: {
@@ -137,7 +137,7 @@ describe("protobuf answers", () => {
   it("report an expired watch in a frame", async () => {
     const path = "/api/v1/serviceaccounts?watch=true&resourceVersion=1";
     const begun = await server.begin({ path, headers: ONLY });
-    const { value } = await frames(begun).next();
+    const { value } = await readFramedEvents(begun).next();
     expect(value).toMatchObject({ type: "ERROR", object: { kind: "Status", code: 410 } });
     begun.destroy();
   });
@@ -164,7 +164,7 @@ interface FramedEvent {
 }
 
 /** Reads meta/v1 WatchEvents: each has a type, and an object in a RawExtension. */
-async function* frames({ body }: StreamingResponse): AsyncGenerator<FramedEvent> {
+async function* readFramedEvents({ body }: StreamingResponse): AsyncGenerator<FramedEvent> {
   let pending = Buffer.alloc(0);
   for await (const chunk of body) {
     pending = Buffer.concat([pending, chunk]);

@@ -194,7 +194,7 @@ describe("services/proxy", () => {
     expect(textAt(missing, "message")).toBe('no service port 81 found for service "front"');
   });
 
-  it("does not forward to endpoints that are not pods or are not ready", async () => {
+  it("forwards only to endpoints that are ready pods", async () => {
     const none = { addresses: ["127.0.0.1"] };
     const endpoints = [
       none,

@@ -44,7 +44,7 @@ async function expectRefusal(query: string, path: string = CONFIG_MAPS): Promise
 }
 
 describe("lists", () => {
-  it("cover one namespace or all, in key order, with items that have no kind", async () => {
+  it("cover one or all namespaces in key order, and omit the kind of each item", async () => {
     const own = await list("");
     expect(own).toMatchObject({ kind: "ConfigMapList", apiVersion: "v1" });
     expect(names(own)).toEqual(["a", "b", "c", "d", "e"]);
@@ -59,7 +59,7 @@ describe("lists", () => {
     ["name notin (a,b,c,d)", ["e"]],
     ["!kind", []],
     ["nothing", []],
-  ])("label selector %s", async (selector, expected) => {
+  ])("filter by the label selector %s", async (selector, expected) => {
     expect(names(await list(`labelSelector=${encodeURIComponent(selector)}`))).toEqual(expected);
   });
 
@@ -69,7 +69,7 @@ describe("lists", () => {
     ["spec.nodeName=node-1", PODS, ["p2"]],
     ["spec.nodeName=", PODS, ["p1"]],
     ["status.phase==Pending", PODS, ["p1", "p2"]],
-  ])("field selector %s", async (selector, path, expected) => {
+  ])("filter by the field selector %s", async (selector, path, expected) => {
     const query = `fieldSelector=${encodeURIComponent(selector)}`;
     expect(names(await list(query, path))).toEqual(expected);
   });
@@ -106,7 +106,7 @@ describe("pages", () => {
     await server.send({ method: "DELETE", path: `${CONFIG_MAPS}/bb` });
   });
 
-  it("with selectors are filled up to the limit, and report no remaining count", async () => {
+  it("are filled up to the limit if there is a selector, and report no remaining count", async () => {
     const first = await list("limit=2&labelSelector=kind%3Dother");
     expect(names(first)).toEqual(["c", "d"]);
     expect(at(first, "metadata.remainingItemCount")).toBeUndefined();
@@ -134,7 +134,7 @@ describe("pages", () => {
     });
   });
 
-  it("of a compacted version answer 410, with a token to continue at the current version", async () => {
+  it("answer 410 for a compacted version, with a token to continue at the current version", async () => {
     const first = await list("limit=2");
     await create(CONFIG_MAPS, configMap("cc"));
     server.cluster.storage.compact();
@@ -167,7 +167,7 @@ describe("resource versions", () => {
     await server.send({ method: "DELETE", path: `${CONFIG_MAPS}/rv` });
   });
 
-  it("a future version is a Timeout with its cause", async () => {
+  it("a future version fails with a Timeout error that includes the cause", async () => {
     expect(await expectRefusal("resourceVersion=1000000&limit=5")).toMatchObject({
       code: 504,
       reason: "Timeout",
@@ -274,7 +274,7 @@ describe("response formats", () => {
     });
   });
 
-  it("a Table of a scale has its own columns", async () => {
+  it("a Table for the scale subresource has its own columns", async () => {
     const path = "/apis/apps/v1/namespaces/default/deployments";
     await create(path, deployment("scaled", { replicas: 3 }));
     const table = (await get(`${path}/scaled/scale`, { accept: TABLE })).json();
@@ -283,7 +283,7 @@ describe("response formats", () => {
     expect((at(table, "rows.0.cells") as unknown[]).slice(0, 3)).toEqual(["scaled", 3, 0]);
   });
 
-  it("a Table of one object can include or omit the object", async () => {
+  it("a Table for a single object can include or omit that object", async () => {
     const whole = await get(`${PODS}/p1?includeObject=Object`, { accept: TABLE });
     expect(at(whole.json(), "rows.0.object.kind")).toBe("Pod");
     const none = await get(`${PODS}/p1?includeObject=None`, { accept: TABLE });

@@ -54,7 +54,7 @@ describe("a service", () => {
     ]);
   });
 
-  it("may share one node port between TCP and UDP, and gets a node port if it names none", async () => {
+  it("may use the same node port for TCP and UDP, and gets a node port if it specifies none", async () => {
     const tcpAndUdpPorts = (nodePort?: number): object[] => [
       { name: "tcp", port: 53, protocol: "TCP", nodePort },
       { name: "udp", port: 53, protocol: "UDP", nodePort },
@@ -76,7 +76,7 @@ describe("a service", () => {
     expect(at(again.json(), "spec")).toEqual(at(made, "spec"));
   });
 
-  it("of type LoadBalancer allocates node ports by default, and none if that is disabled", async () => {
+  it("allocates node ports by default if it is a LoadBalancer, unless allocation is disabled", async () => {
     const local = { type: "LoadBalancer", externalTrafficPolicy: "Local", ports: PORTS };
     const made = (await create("balanced", local)).json();
     expect(at(made, "spec.allocateLoadBalancerNodePorts")).toBe(true);

@@ -5,7 +5,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { ServerSchema } from "@sagong/api/schema";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { openDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
+import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, expect, it, vi } from "vitest";
 import { InProcessClient } from "../src/registry/in-process-client.js";
@@ -26,12 +26,12 @@ function createSecondServer({ storage }: MemoryCluster): MemoryCluster {
   return { schema, storage, registry, client, close: () => registry.close() };
 }
 
-it("every server serves a custom resource that was defined through one of them", async () => {
+it("a custom resource that is defined through one API server is served by all API servers", async () => {
   const one = await openMemoryCluster({ clock });
   const other = createSecondServer(one);
   for (const server of [one, other])
     closers.push(() => server.close(), serveCustomResources(server, clock));
-  await one.client.create(CUSTOM_RESOURCE_DEFINITIONS, openDefinition("widgets", "Widget"));
+  await one.client.create(CUSTOM_RESOURCE_DEFINITIONS, schemalessDefinition("widgets", "Widget"));
   const widgets: Resource = {
     group: "example.com",
     version: "v1",

@@ -114,7 +114,7 @@ describe("a subject access review", () => {
   it.each([
     [["system:masters"], true],
     [["developers"], false],
-  ])("for the groups %j answers as the server would: %s", async (groups, allowed) => {
+  ])("for the groups %j gives the same decision as the API server: %s", async (groups, allowed) => {
     const spec = { user: "jane", groups, resourceAttributes };
     for (const path of [
       `${GROUP}/subjectaccessreviews`,
@@ -123,7 +123,7 @@ describe("a subject access review", () => {
       expect(at((await post(path, { spec })).json(), "status.allowed")).toBe(allowed);
   });
 
-  it("without attributes or for another namespace is rejected", async () => {
+  it("is rejected if it has no attributes or targets another namespace", async () => {
     const nothing = await post(`${GROUP}/subjectaccessreviews`, { spec: { user: "jane" } });
     expect(at(nothing.json(), "message")).toContain(
       "exactly one of nonResourceAttributes or resourceAttributes must be specified",

@@ -9,7 +9,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-interface Part {
+interface InnerRequest {
   readonly method: string;
   readonly path: string;
   readonly contentType?: string;
@@ -17,7 +17,7 @@ interface Part {
 }
 
 function send(
-  requests: readonly Part[],
+  requests: readonly InnerRequest[],
   { query = "", ...more }: Omit<SentRequest, "path"> & { readonly query?: string } = {},
 ): Promise<Answer> {
   return server.send({
@@ -28,8 +28,9 @@ function send(
   });
 }
 
-const post = (path: string, body: unknown): Part => ({ method: "POST", path, body });
-const namespace = (name: string): Part => post("/api/v1/namespaces", { metadata: { name } });
+const post = (path: string, body: unknown): InnerRequest => ({ method: "POST", path, body });
+const namespace = (name: string): InnerRequest =>
+  post("/api/v1/namespaces", { metadata: { name } });
 const mapsOf = (name: string): string => `/api/v1/namespaces/${name}/configmaps`;
 
 async function statusOf(path: string): Promise<number> {
@@ -104,19 +105,19 @@ describe("a transaction", () => {
     const headers = { "content-type": "application/merge-patch+json" };
     const path = `${quotas}/few/status`;
     await server.send({ method: "PATCH", path, headers, body: JSON.stringify(status) });
-    const maps = (count: number): Part[] =>
+    const maps = (count: number): InnerRequest[] =>
       Array.from({ length: count }, (_, i) => post(mapsOf("small"), configMap(`m${i}`)));
     await expect.poll(async () => (await send(maps(3))).text).toContain("exceeded quota: few");
     expect((await server.send({ path: mapsOf("small") })).json()).toMatchObject({ items: [] });
     expect((await send(maps(2))).status).toBe(200);
   });
 
-  it("is charged to a quota that it creates, together with the existing objects", async () => {
+  it("counts its own and existing objects against a quota that it creates", async () => {
     await send([namespace("own"), post(mapsOf("own"), configMap("old"))]);
     const quotas = "/api/v1/namespaces/own/resourcequotas";
     const spec = (count: number) => ({ hard: { "count/configmaps": String(count) } });
     const quota = post(quotas, { metadata: { name: "few" }, spec: spec(3) });
-    const maps = (names: string): Part[] =>
+    const maps = (names: string): InnerRequest[] =>
       names.split(" ").map((name) => post(mapsOf("own"), configMap(name)));
     for (const query of ["", "?dryRun=All"]) {
       const { text } = await send([quota, ...maps("a b c")], { query });
@@ -129,7 +130,7 @@ describe("a transaction", () => {
     expect((await send([raise, ...maps("c")])).status).toBe(200);
   });
 
-  it("applies a limit range and admission policy that it creates, but not a new webhook", async () => {
+  it("enforces a limit range and an admission policy that it creates, but not a new webhook", async () => {
     const limits = [{ type: "Container", default: { cpu: "1" } }];
     const range = post("/api/v1/namespaces/default/limitranges", {
       metadata: { name: "usual" },
@@ -208,15 +209,15 @@ describe("a transaction", () => {
       JSON.stringify({ requests: Array.from({ length: 1_001 }, () => namespace("a")) }),
       "expected at most 1000",
     ],
-    ["a read", asBody("GET", "/api/v1/pods"), "cannot be a part of a transaction"],
+    ["a read", transactionBody("GET", "/api/v1/pods"), "cannot be a part of a transaction"],
     [
       "an eviction",
-      asBody("POST", `/api/v1/namespaces/default/pods/p/eviction`),
+      transactionBody("POST", `/api/v1/namespaces/default/pods/p/eviction`),
       "cannot be a part",
     ],
     [
       "a nested transaction",
-      asBody("POST", "/sagong/transaction"),
+      transactionBody("POST", "/sagong/transaction"),
       "could not find the requested resource",
     ],
   ])("refuses %s", async (_what, body, why) => {
@@ -240,6 +241,6 @@ describe("a request for history", () => {
   });
 });
 
-function asBody(method: string, path: string): string {
+function transactionBody(method: string, path: string): string {
   return JSON.stringify({ requests: [{ method, path, body: {} }] });
 }

@@ -2,7 +2,14 @@ import { once } from "node:events";
 import { request as httpsRequest } from "node:https";
 import type { IncomingMessage } from "node:http";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, type Lines, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
+import {
+  at,
+  type LineStream,
+  openServer,
+  type ServerFixture,
+  textAt,
+  type Tree,
+} from "./fixture.js";
 import { configMap } from "./objects.js";
 
 let server: ServerFixture;
@@ -26,7 +33,7 @@ async function create(path: string, name: string, labels: object = {}): Promise<
   return answer.json();
 }
 
-async function label(path: string, labels: object): Promise<Tree> {
+async function patchLabels(path: string, labels: object): Promise<Tree> {
   const headers = { "content-type": "application/merge-patch+json" };
   const body = JSON.stringify({ metadata: { labels } });
   return (await server.send({ method: "PATCH", path, headers, body })).json();
@@ -40,18 +47,18 @@ async function versionOf(path: string): Promise<string> {
   return textAt((await server.send({ path })).json(), "metadata.resourceVersion");
 }
 
-function brief(event: Tree | undefined): unknown[] {
+function summarizeEvent(event: Tree | undefined): unknown[] {
   return [event?.["type"], at(event, "object.metadata.name")];
 }
 
-async function take(lines: Lines, count: number): Promise<unknown[][]> {
+async function readEvents(lines: LineStream, count: number): Promise<unknown[][]> {
   const taken: unknown[][] = [];
-  for (let i = 0; i < count; i++) taken.push(brief(await lines.next()));
+  for (let i = 0; i < count; i++) taken.push(summarizeEvent(await lines.next()));
   return taken;
 }
 
 describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
-  const open = (path: string, query: string, accept?: string): Promise<Lines> =>
+  const open = (path: string, query: string, accept?: string): Promise<LineStream> =>
     server.open({
       path: `${path}?watch=true&${query}`,
       http,
@@ -63,34 +70,34 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     await create(path, "a");
     const watch = await open(path, "");
     expect(watch.status).toBe(200);
-    expect(await take(watch, 1)).toEqual([["ADDED", "a"]]);
+    expect(await readEvents(watch, 1)).toEqual([["ADDED", "a"]]);
     await create(path, "b");
-    await label(`${path}/a`, { x: "1" });
+    await patchLabels(`${path}/a`, { x: "1" });
     await remove(`${path}/b`);
-    expect(await take(watch, 2)).toEqual([
+    expect(await readEvents(watch, 2)).toEqual([
       ["ADDED", "b"],
       ["MODIFIED", "a"],
     ]);
     const deleted = await watch.next();
-    expect(brief(deleted)).toEqual(["DELETED", "b"]);
+    expect(summarizeEvent(deleted)).toEqual(["DELETED", "b"]);
     expect(at(deleted, "object.data")).toEqual({ a: "1" });
     expect(at(deleted, "object.kind")).toBe("ConfigMap");
     watch.stop();
   });
 
-  it("from a version deliver each later change once", async () => {
+  it("deliver each change after the requested version exactly once", async () => {
     const path = await createTestCollection();
     await create(path, "a");
     const version = await versionOf(path);
     await create(path, "b");
     await remove(`${path}/b`);
     const watch = await open(path, `resourceVersion=${version}`);
-    expect(await take(watch, 2)).toEqual([
+    expect(await readEvents(watch, 2)).toEqual([
       ["ADDED", "b"],
       ["DELETED", "b"],
     ]);
     await create(path, "c");
-    expect(await take(watch, 1)).toEqual([["ADDED", "c"]]);
+    expect(await readEvents(watch, 1)).toEqual([["ADDED", "c"]]);
     watch.stop();
   });
 
@@ -98,7 +105,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     const path = await createTestCollection();
     await create(path, "a");
     const watch = await open(path, "resourceVersion=0");
-    expect(await take(watch, 1)).toEqual([["ADDED", "a"]]);
+    expect(await readEvents(watch, 1)).toEqual([["ADDED", "a"]]);
     watch.stop();
   });
 
@@ -109,7 +116,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     const query =
       "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
     const watch = await open(path, query);
-    expect(await take(watch, 2)).toEqual([
+    expect(await readEvents(watch, 2)).toEqual([
       ["ADDED", "a"],
       ["ADDED", "b"],
     ]);
@@ -130,7 +137,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
       Number(await versionOf(`${path}/b`)),
     );
     await create(path, "c");
-    expect(await take(watch, 1)).toEqual([["ADDED", "c"]]);
+    expect(await readEvents(watch, 1)).toEqual([["ADDED", "c"]]);
     watch.stop();
   });
 
@@ -139,7 +146,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     await create(path, "a");
     const watch = await open(path, "sendInitialEvents=false&resourceVersionMatch=NotOlderThan");
     await create(path, "b");
-    expect(await take(watch, 1)).toEqual([["ADDED", "b"]]);
+    expect(await readEvents(watch, 1)).toEqual([["ADDED", "b"]]);
     watch.stop();
   });
 
@@ -147,9 +154,9 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     const path = await createTestCollection();
     await create(path, "a", { color: "red" });
     const watch = await open(path, "labelSelector=color%3Dblue");
-    const blue = await label(`${path}/a`, { color: "blue" });
+    const blue = await patchLabels(`${path}/a`, { color: "blue" });
     expect(await watch.next()).toMatchObject({ type: "ADDED", object: blue });
-    const green = await label(`${path}/a`, { color: "green" });
+    const green = await patchLabels(`${path}/a`, { color: "green" });
     const going = await watch.next();
     // The event contains the last matching state, with the version at which the object stopped
     // matching.
@@ -160,9 +167,9 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     expect(at(going, "object.metadata.resourceVersion")).toBe(
       at(green, "metadata.resourceVersion"),
     );
-    await label(`${path}/a`, { other: "1" });
-    await label(`${path}/a`, { color: "blue" });
-    expect(await take(watch, 1)).toEqual([["ADDED", "a"]]);
+    await patchLabels(`${path}/a`, { other: "1" });
+    await patchLabels(`${path}/a`, { color: "blue" });
+    expect(await readEvents(watch, 1)).toEqual([["ADDED", "a"]]);
     watch.stop();
   });
 
@@ -172,8 +179,8 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     const watch = await open(path, "fieldSelector=metadata.name%3Db");
     const single = await open(`${path}/b`, "");
     await create(path, "b");
-    expect(await take(watch, 1)).toEqual([["ADDED", "b"]]);
-    expect(await take(single, 1)).toEqual([["ADDED", "b"]]);
+    expect(await readEvents(watch, 1)).toEqual([["ADDED", "b"]]);
+    expect(await readEvents(single, 1)).toEqual([["ADDED", "b"]]);
     watch.stop();
     single.stop();
   });
@@ -184,12 +191,12 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     await create(path, "b");
     const old = path.replace("/api/v1/", "/api/v1/watch/");
     const all = await server.open({ path: old, http });
-    expect(await take(all, 2)).toEqual([
+    expect(await readEvents(all, 2)).toEqual([
       ["ADDED", "a"],
       ["ADDED", "b"],
     ]);
     const single = await server.open({ path: `${old}/b`, http });
-    expect(await take(single, 1)).toEqual([["ADDED", "b"]]);
+    expect(await readEvents(single, 1)).toEqual([["ADDED", "b"]]);
     all.stop();
     single.stop();
     expect((await server.send({ method: "DELETE", path: old, http })).status).toBe(405);
@@ -221,10 +228,10 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     await create(path, "a");
     const watch = await open(path, "timeoutSeconds=1");
     const events = await watch.readRemaining();
-    expect(events.map(brief)).toEqual([["ADDED", "a"]]);
+    expect(events.map(summarizeEvent)).toEqual([["ADDED", "a"]]);
   });
 
-  it("from an expired version answer 200 with one ERROR event", async () => {
+  it("answer 200 with one ERROR event if the requested version has expired", async () => {
     const path = (await createTestCollection()).replace("configmaps", "serviceaccounts");
     const watch = await open(path, "resourceVersion=1");
     expect(watch.status).toBe(200);
@@ -244,7 +251,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     ]);
   });
 
-  it("from a future version wait for it", async () => {
+  it("wait if the requested version is in the future", async () => {
     const path = await createTestCollection();
     const created = await create(path, "a");
     const next = Number(textAt(created, "metadata.resourceVersion")) + 2;
@@ -253,7 +260,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     await create(path, "b");
     await create(path, "c");
     await create(path, "d");
-    expect(await take(watch, 1)).toEqual([["ADDED", "d"]]);
+    expect(await readEvents(watch, 1)).toEqual([["ADDED", "d"]]);
     watch.stop();
   });
 
@@ -282,7 +289,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     const watches = await Promise.all(Array.from({ length: 5 }, () => open(path, "")));
     const names = Array.from({ length: 20 }, (_, i) => `n${i}`);
     await Promise.all(names.map((name) => create(path, name)));
-    const seen = await Promise.all(watches.map((watch) => take(watch, names.length)));
+    const seen = await Promise.all(watches.map((watch) => readEvents(watch, names.length)));
     for (const one of seen) expect(one).toEqual(seen[0]);
     expect(seen[0]?.map(([, name]) => name).toSorted()).toEqual(names.toSorted());
     for (const watch of watches) watch.stop();
@@ -297,7 +304,7 @@ const LARGE_TIMEOUT_MS = 120_000;
 
 describe("watches that are not read", () => {
   it(
-    "are disconnected, and block no other client",
+    "are disconnected, and do not block other clients",
     async () => {
       const path = await createTestCollection();
       const outgoing = httpsRequest({
@@ -313,7 +320,7 @@ describe("watches that are not read", () => {
       const data = { large: "x".repeat(500_000) };
       for (let i = 0; i < 30; i++) {
         await server.send({ method: "POST", path, body: configMap(`large-${i}`, { data }) });
-        expect(brief(await reader.next())).toEqual(["ADDED", `large-${i}`]);
+        expect(summarizeEvent(await reader.next())).toEqual(["ADDED", `large-${i}`]);
       }
       reader.stop();
       // The server closes the unread watch, so the number of long-running requests becomes 0.

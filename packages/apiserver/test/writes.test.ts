@@ -59,7 +59,7 @@ describe("create", () => {
     });
   });
 
-  it("generateName creates unique names, and a name is required if generateName is missing", async () => {
+  it("generates unique names from generateName, and requires either name or generateName", async () => {
     const body = configMap("", { metadata: { generateName: "gen-" } });
     const names = new Set<string>();
     for (let i = 0; i < 5; i++)
@@ -257,7 +257,7 @@ describe("delete", () => {
     expect((await get(path)).status).toBe(404);
   });
 
-  it("propagation policies become finalizers of the garbage collector", async () => {
+  it("stores the propagation policy as a finalizer for the garbage collector", async () => {
     for (const [policy, finalizer] of [
       ["Foreground", "foregroundDeletion"],
       ["Orphan", "orphan"],

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { BusyMap } from "./busy-map.js";
+import { HighChurnMap } from "./busy-map.js";
 import { randomBelow, seededRandom } from "./random.js";
 
-test("BusyMap behaves like a Map through many random sets and deletes", () => {
+test("HighChurnMap behaves like a Map through many random sets and deletes", () => {
   const random = seededRandom(7);
-  const [busy, plain] = [new BusyMap(), new Map()];
+  const [busy, plain] = [new HighChurnMap(), new Map()];
   for (let step = 0; step < 20_000; step++) {
     const key = randomBelow(random, 40);
     const change = randomBelow(random, 2) === 0 ? "set" : "delete";
@@ -23,7 +23,7 @@ test("BusyMap behaves like a Map through many random sets and deletes", () => {
 });
 
 test("entries can be removed during iteration", () => {
-  const busy = new BusyMap();
+  const busy = new HighChurnMap();
   for (let i = 0; i < 5_000; i++) busy.set(i, i);
   for (const [key] of busy) busy.delete(key);
   expect(busy.size).toBe(0);

@@ -10,7 +10,7 @@
 /** Number of removals before the map is replaced. Copying the remaining entries costs little in comparison. */
 const REMOVALS = 1_024;
 
-export class BusyMap<K, V> implements Iterable<[K, V]> {
+export class HighChurnMap<K, V> implements Iterable<[K, V]> {
   #map = new Map<K, V>();
   #removals = 0;
 

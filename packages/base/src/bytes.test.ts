@@ -23,7 +23,7 @@ describe("bytes", () => {
     );
   });
 
-  it("prefixEnd() bounds exactly the keys with the prefix", () => {
+  it("prefixEnd() returns the end of the range that holds exactly the keys with the prefix", () => {
     expect(prefixEnd(bytes(1, 2))).toEqual(bytes(1, 3));
     expect(prefixEnd(bytes(1, 0xff))).toEqual(bytes(2));
     expect(prefixEnd(bytes(0xff))).toEqual(bytes(0));
@@ -63,7 +63,7 @@ describe("bytes", () => {
     expect(decodeUtf8(bytes(0xe2, 0x82, 0x41))).toBe("\ufffdA");
   });
 
-  it("startsWithBytes() and concatBytes() agree", () => {
+  it("startsWithBytes() recognizes the prefix in the result of concatBytes()", () => {
     expect(startsWithBytes(concatBytes([bytes(1), bytes(2, 3)]), bytes(1, 2))).toBe(true);
     expect(startsWithBytes(bytes(1), bytes(1, 2))).toBe(false);
   });

@@ -62,14 +62,14 @@ export function startsWithBytes(bytes: Uint8Array, prefix: Uint8Array): boolean 
 }
 
 /** The total length of all parts. */
-export function bytesOf(parts: readonly Uint8Array[]): number {
+export function totalByteLength(parts: readonly Uint8Array[]): number {
   let bytes = 0;
   for (const part of parts) bytes += part.length;
   return bytes;
 }
 
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
-  const length = bytesOf(parts);
+  const length = totalByteLength(parts);
   const result = new Uint8Array(length);
   let offset = 0;
   for (const part of parts) {

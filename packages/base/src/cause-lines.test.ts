@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { causeLines } from "./cause-lines.js";
+import { errorCauseLines } from "./cause-lines.js";
 
 /**
  * Output of crashed programs: Node.js 20, Python 3.11, Java 17 and sh. The one for Go follows its
@@ -253,18 +253,18 @@ exit status 2`,
   ["a shell's error message", `sh: 1: nosuchprog: not found`, ["sh: 1: nosuchprog: not found"]],
 ];
 
-describe("causeLines()", () => {
+describe("errorCauseLines()", () => {
   it.each(CRASHES)("shows %s", (_, log, lines) => {
-    expect(causeLines(log.split("\n"))).toEqual(lines);
+    expect(errorCauseLines(log.split("\n"))).toEqual(lines);
   });
 
   it("shows the last lines if no line names an error", () => {
     const log = Array.from({ length: 9 }, (_, i) => `line ${i}`);
-    expect(causeLines([...log, ""])).toEqual(log.slice(4));
+    expect(errorCauseLines([...log, ""])).toEqual(log.slice(4));
   });
 
   it("ignores an earlier error if the program kept running after it", () => {
     const log = ["Error: refused", "    at connect (/app/db.js:1:2)", "a", "b", "c", "d", "e"];
-    expect(causeLines(log)).toEqual(["a", "b", "c", "d", "e"]);
+    expect(errorCauseLines(log)).toEqual(["a", "b", "c", "d", "e"]);
   });
 });

@@ -10,8 +10,8 @@ const MAX_LINES = 5;
  * Returns the log's last lines, with stack traces removed. Starts at the first line that names an
  * error.
  */
-export function causeLines(log: readonly string[]): readonly string[] {
-  const all = withoutTraces(log);
+export function errorCauseLines(log: readonly string[]): readonly string[] {
+  const all = withoutStackTraces(log);
   if (all.length === 0) return log.filter((line) => line.trim() !== "").slice(-MAX_LINES);
   const last = all.findLastIndex((line) => ERROR.test(line));
   const isAtEnd = last >= 0 && all.slice(last + 1).every((line) => CONTINUED.test(line));
@@ -47,7 +47,7 @@ const TRACE: readonly RegExp[] = [
   /^exit status \d+$/, // `go run`
 ];
 
-function withoutTraces(log: readonly string[]): readonly string[] {
+function withoutStackTraces(log: readonly string[]): readonly string[] {
   const told: string[] = [];
   /** Marks the end of the part that is being skipped. */
   let end: RegExp | undefined;
@@ -57,12 +57,12 @@ function withoutTraces(log: readonly string[]): readonly string[] {
     if (cause !== undefined) told.push(cause);
     else if (!end && !TRACE.some((trace) => trace.test(line)) && !isBoilerplate(log, i))
       told.push(line);
-    end ??= endOfPart(line);
+    end ??= traceEndPattern(line);
   }
   return told;
 }
 
-function endOfPart(line: string): RegExp | undefined {
+function traceEndPattern(line: string): RegExp | undefined {
   if (line.startsWith("Traceback ")) return /^\S/;
   if (/^goroutine \d/.test(line)) return /^$/;
   // The error's properties, as Node.js prints them.

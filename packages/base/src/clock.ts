@@ -16,7 +16,7 @@ export interface Timer {
   cancel(): void;
 }
 
-interface Entry {
+interface ScheduledCallback {
   readonly atMs: number;
   readonly order: number;
   readonly callback: () => void;
@@ -29,7 +29,7 @@ interface Entry {
 export class VirtualClock implements Clock {
   #nowMs = 0;
   #order = 0;
-  #entries: Entry[] = [];
+  #entries: ScheduledCallback[] = [];
   readonly #epochMs: number;
 
   constructor(epochMs: number = Date.UTC(2026, 0, 1)) {
@@ -71,8 +71,8 @@ export class VirtualClock implements Clock {
     this.#nowMs = untilMs;
   }
 
-  #next(): Entry | undefined {
-    let least: Entry | undefined;
+  #next(): ScheduledCallback | undefined {
+    let least: ScheduledCallback | undefined;
     for (const entry of this.#entries) {
       if (
         !least ||

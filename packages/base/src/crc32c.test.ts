@@ -4,7 +4,7 @@ import { encodeUtf8 } from "./bytes.js";
 import { crc32c } from "./crc32c.js";
 import { loadNativeCrc32c } from "./real/native-crc32c.js";
 
-it("crc32c() gives the check value of the standard", () => {
+it("crc32c() returns the standard CRC-32C check value", () => {
   expect(crc32c(encodeUtf8("123456789"))).toBe(0xe3069283);
   expect(crc32c(new Uint8Array(32))).toBe(0x8a9136aa); // A test vector of RFC 3720 B.4.
   expect(crc32c(new Uint8Array(32).fill(0xff))).toBe(0x62a8ab43);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Consumer, Deferred } from "./deferred.js";
 
-function consumer(): Consumer<string> & { readonly told: string[] } {
+function recordingConsumer(): Consumer<string> & { readonly told: string[] } {
   const told: string[] = [];
   return {
     told,
@@ -17,7 +17,7 @@ describe("Deferred", () => {
       [(deferred: Deferred<string>) => deferred.reject("no"), "refused: no"],
     ] as const) {
       const deferred = new Deferred<string>();
-      const one = consumer();
+      const one = recordingConsumer();
       deferred.consume(one);
       settle(deferred);
       deferred.resolve("late");
@@ -28,7 +28,7 @@ describe("Deferred", () => {
   });
 
   it("consume() delivers a result that was settled earlier", () => {
-    const one = consumer();
+    const one = recordingConsumer();
     const deferred = new Deferred<string>();
     deferred.resolve("a");
     deferred.consume(one);
@@ -46,7 +46,7 @@ describe("Deferred", () => {
     };
     const early = new Deferred<string>();
     early.tap(tap, 1);
-    const one = consumer();
+    const one = recordingConsumer();
     early.consume(one);
     early.reject("a");
     const late = new Deferred<string>();

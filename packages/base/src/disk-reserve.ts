@@ -21,6 +21,6 @@ export function reserveBytesOf({ totalBytes }: Pick<DiskReserve, "totalBytes">):
 }
 
 /** The free bytes that are needed before writes are accepted again. */
-export function neededBytesOf(room: Pick<DiskReserve, "totalBytes">): number {
+export function bytesNeededToResume(room: Pick<DiskReserve, "totalBytes">): number {
   return Math.ceil(reserveBytesOf(room) * CLEAR_TIMES);
 }

@@ -19,7 +19,7 @@ describe("parseDurationMs()", () => {
     expect(parseDurationMs(text)).toBe(durationMs);
   });
 
-  it("refuses a unitless number that is as long as a whole annotation", () => {
+  it("rejects a unitless number with 256 KiB of digits", () => {
     expect(parseDurationMs("1".repeat(256 * 1_024))).toBeUndefined();
   });
 });

@@ -20,7 +20,7 @@ export class HealthMetrics {
   }
 
   /** Records that this process answers. For components without other checks. */
-  renderPing(): string {
+  recordPingAndRender(): string {
     this.record({ name: "ping", type: "healthz" }, true);
     return this.render();
   }

@@ -16,7 +16,7 @@ export { type Random, randomBelow, randomFraction, randomId, seededRandom } from
 // Bytes
 export {
   compareBytes,
-  bytesOf,
+  totalByteLength,
   concatBytes,
   decodeUtf8,
   EMPTY_BYTES,
@@ -31,12 +31,12 @@ export {
 export { crc32c } from "./crc32c.js";
 // Text
 export { compareText } from "./compare-text.js";
-export { causeLines } from "./cause-lines.js";
+export { errorCauseLines } from "./cause-lines.js";
 export { naturalOrder } from "./natural-order.js";
 export { didYouMean, similarNames } from "./similar-names.js";
 export { joinComponents, splitComponents } from "./component-arguments.js";
 export { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.js";
-export { shellQuoted, shellWord } from "./shell-word.js";
+export { shellQuoted, quoteIfNeeded } from "./shell-word.js";
 export { parseGoBoolean } from "./go-boolean.js";
 export { parseDurationMs, parsePeriodMs } from "./go-duration.js";
 export { formatCount } from "./counted.js";
@@ -50,11 +50,11 @@ export { hasCode } from "./error-code.js";
 // Local HTTP ports
 export { hostRefusal, originRefusal, websiteRefusal } from "./website-refusal.js";
 // Disk space
-export { type DiskReserve, neededBytesOf, reserveBytesOf } from "./disk-reserve.js";
+export { type DiskReserve, bytesNeededToResume, reserveBytesOf } from "./disk-reserve.js";
 // Decoding of text files
 export { decodeText } from "./decode-text.js";
 // Maps for short-lived entries
-export { BusyMap } from "./busy-map.js";
+export { HighChurnMap } from "./busy-map.js";
 // Future values without a microtask
 export { type Consumer, Deferred, type Tap } from "./deferred.js";
 // Logs and background tasks

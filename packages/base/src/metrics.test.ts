@@ -40,20 +40,20 @@ describe("MetricsRegistry", () => {
     expect(registry.render()).toContain('a_total{x="1",y="2"} 2');
   });
 
-  it("readEach() collects all label values at render time", () => {
+  it("registerMultiCallback() collects all label values at render time", () => {
     const registry = new MetricsRegistry();
     const peers = new Map([["1", 5]]);
-    registry.readEach({ name: "sent", help: "", kind: "counter" }, () =>
+    registry.registerMultiCallback({ name: "sent", help: "", kind: "counter" }, () =>
       [...peers].map(([To, bytes]) => [{ To }, bytes] as const),
     );
     peers.set("2", 7);
     expect(registry.render()).toContain('sent{To="1"} 5\nsent{To="2"} 7\n');
   });
 
-  it("append() adds text that is read on every render", () => {
+  it("appendText() adds text that is read on every render", () => {
     const registry = new MetricsRegistry();
     let value = 1;
-    registry.append(() => `a ${value}\n`);
+    registry.appendText(() => `a ${value}\n`);
     expect(registry.render()).toBe("a 1\n");
     value = 2;
     expect(registry.render()).toBe("a 2\n");

@@ -38,15 +38,15 @@ export const PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
 const CHILDREN_MAX = 10_000;
 
 export class MetricsRegistry {
-  readonly #families = new Map<string, Family>();
+  readonly #families = new Map<string, MetricFamily>();
   readonly #appended: (() => string)[] = [];
 
   counter(options: MetricOptions, labels: Labels = {}): Counter {
-    return this.#child(options, "counter", labels, () => new Scalar());
+    return this.#getOrCreateChild(options, "counter", labels, () => new ScalarSeries());
   }
 
   gauge(options: MetricOptions, labels: Labels = {}): Gauge {
-    return this.#child(options, "gauge", labels, () => new Scalar());
+    return this.#getOrCreateChild(options, "gauge", labels, () => new ScalarSeries());
   }
 
   /** Adds a counter or gauge whose value is read when the text is rendered. The last registered `value` is used. */
@@ -55,23 +55,29 @@ export class MetricsRegistry {
     value: () => number,
     labels: Labels = {},
   ): void {
-    this.#child(options, options.kind, labels, () => new Reading()).value = value;
+    this.#getOrCreateChild(options, options.kind, labels, () => new CallbackSeries()).value = value;
   }
 
   /** Like `read`, for a metric whose label values change over time, such as peers. */
-  readEach(
+  registerMultiCallback(
     options: MetricOptions & { kind: "counter" | "gauge" },
     values: () => Iterable<readonly [Labels, number]>,
   ): void {
-    this.#child(options, options.kind, {}, () => new Readings()).values = values;
+    this.#getOrCreateChild(options, options.kind, {}, () => new MultiCallbackSeries()).values =
+      values;
   }
 
   histogram(options: HistogramOptions, labels: Labels = {}): Histogram {
-    return this.#child(options, "histogram", labels, () => new Buckets(options.buckets));
+    return this.#getOrCreateChild(
+      options,
+      "histogram",
+      labels,
+      () => new HistogramSeries(options.buckets),
+    );
   }
 
   /** Adds metrics that are already text. They are read when the registry is rendered, and come last. */
-  append(text: () => string): void {
+  appendText(text: () => string): void {
     this.#appended.push(text);
   }
 
@@ -88,7 +94,12 @@ export class MetricsRegistry {
     return text;
   }
 
-  #child<T extends Child>(options: MetricOptions, kind: Kind, labels: Labels, make: () => T): T {
+  #getOrCreateChild<T extends MetricSeries>(
+    options: MetricOptions,
+    kind: Kind,
+    labels: Labels,
+    make: () => T,
+  ): T {
     let family = this.#families.get(options.name);
     if (!family) {
       family = { kind, help: options.help, children: new Map() };
@@ -113,17 +124,17 @@ export class MetricsRegistry {
 
 type Kind = "counter" | "gauge" | "histogram";
 
-interface Child {
+interface MetricSeries {
   render(name: string, labels: string): string;
 }
 
-interface Family {
+interface MetricFamily {
   readonly kind: Kind;
   readonly help: string;
-  readonly children: Map<string, Child>;
+  readonly children: Map<string, MetricSeries>;
 }
 
-class Scalar implements Counter, Gauge, Child {
+class ScalarSeries implements Counter, Gauge, MetricSeries {
   #value = 0;
 
   increment(by = 1): void {
@@ -135,29 +146,30 @@ class Scalar implements Counter, Gauge, Child {
   }
 
   render(name: string, labels: string): string {
-    return sample(name, labels, this.#value);
+    return formatSample(name, labels, this.#value);
   }
 }
 
-class Reading implements Child {
+class CallbackSeries implements MetricSeries {
   value: () => number = () => 0;
 
   render(name: string, labels: string): string {
-    return sample(name, labels, this.value());
+    return formatSample(name, labels, this.value());
   }
 }
 
-class Readings implements Child {
+class MultiCallbackSeries implements MetricSeries {
   values: () => Iterable<readonly [Labels, number]> = () => [];
 
   render(name: string): string {
     let text = "";
-    for (const [labels, value] of this.values()) text += sample(name, labelText(labels), value);
+    for (const [labels, value] of this.values())
+      text += formatSample(name, labelText(labels), value);
     return text;
   }
 }
 
-class Buckets implements Histogram, Child {
+class HistogramSeries implements Histogram, MetricSeries {
   readonly #bounds: readonly number[];
   /** Counts per bucket, not cumulative. The last one counts values above all bounds. */
   readonly #counts: number[];
@@ -183,13 +195,17 @@ class Buckets implements Histogram, Child {
       total += count;
       const bound = this.#bounds[slot];
       const le = bound === undefined ? "+Inf" : numberText(bound);
-      text += sample(`${name}_bucket`, `${labels}${separator}le="${le}"`, total);
+      text += formatSample(`${name}_bucket`, `${labels}${separator}le="${le}"`, total);
     }
-    return text + sample(`${name}_sum`, labels, this.#sum) + sample(`${name}_count`, labels, total);
+    return (
+      text +
+      formatSample(`${name}_sum`, labels, this.#sum) +
+      formatSample(`${name}_count`, labels, total)
+    );
   }
 }
 
-function sample(name: string, labels: string, value: number): string {
+function formatSample(name: string, labels: string, value: number): string {
   return `${name}${labels === "" ? "" : `{${labels}}`} ${numberText(value)}\n`;
 }
 

@@ -4,6 +4,6 @@ export function shellQuoted(text: string): string {
 }
 
 /** Like `shellQuoted()`, but does not quote text without special characters. */
-export function shellWord(text: string): string {
+export function quoteIfNeeded(text: string): string {
   return /^[\w./@%+,:=-]+$/.test(text) ? text : shellQuoted(text);
 }

@@ -38,14 +38,15 @@ export function escapeLine(text: string): string {
 export function escapeKeepingColours(text: string): string {
   let isStyled = false;
   const kept = text.replace(IN_COLOURED, (found, styles: string | undefined) => {
-    if (found.length === 1 || (styles !== undefined && conceals(styles))) return escapeText(found);
+    if (found.length === 1 || (styles !== undefined && hasConcealStyle(styles)))
+      return escapeText(found);
     if (styles !== undefined) isStyled = !/^0*$/.test(styles);
     return found;
   });
   return isStyled ? kept.replace(/\r?\n$|$/, (end) => `${RESET}${end}`) : kept;
 }
 
-function conceals(styles: string): boolean {
+function hasConcealStyle(styles: string): boolean {
   const parts = styles.split(";");
   for (let at = 0; at < parts.length; at++) {
     if (Number.parseInt(parts[at] ?? "", 10) === CONCEALED) return true;

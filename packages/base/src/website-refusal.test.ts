@@ -9,7 +9,7 @@ describe("rejecting requests from websites", () => {
     expect(foreign.filter((origin) => originRefusal(origin))).toEqual(foreign);
   });
 
-  it("accepts only hosts that no website can own", () => {
+  it("accepts only host names that a public website cannot use", () => {
     const own = [undefined, "LOCALHOST:1", "10.0.0.1:1", "[::1]:1", "db", "host.docker.internal:1"];
     const foreign = ["example.com:2379", "example.com.", "127.0.0.1.example.com", "a.test.org"];
     expect(own.filter((host) => hostRefusal(host))).toEqual([]);

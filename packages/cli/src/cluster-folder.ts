@@ -1,5 +1,5 @@
 import { join, relative, resolve } from "node:path";
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import { Option } from "commander";
 import type { Io } from "./terminal.js";
 import { rewriteCommandHints } from "./typed-commands.js";
@@ -16,12 +16,12 @@ export function clusterFolderOption(): Option {
 export function sourceCommand(dataDir: string): string {
   const path = relative("", join(dataDir, "env"));
   const found = path.includes("/") ? path : `./${path}`; // Without a slash, a shell would search in PATH.
-  return `. ${shellWord(found)}`;
+  return `. ${quoteIfNeeded(found)}`;
 }
 
 /** The command that stops the folder's cluster, as the user can type it. */
 export function stopCommandText(dataDir: string, env: Io["env"]): string {
   const isDefault = dataDir === resolve(CLUSTER_FOLDER);
-  const folder = isDefault ? "" : ` --data-dir ${shellWord(relative("", dataDir) || ".")}`;
+  const folder = isDefault ? "" : ` --data-dir ${quoteIfNeeded(relative("", dataDir) || ".")}`;
   return rewriteCommandHints(`sagong stop${folder}`, env);
 }

@@ -41,7 +41,7 @@ export function parseArguments(program: Program, args: readonly string[]): numbe
 }
 
 /** Runs a command's work. Prints its error after `prefix`, and resolves with the exit code. */
-export async function reportFailure(
+export async function runAndReportFailure(
   prefix: string,
   io: Io,
   work: () => Promise<unknown> | void,
@@ -127,7 +127,7 @@ export function readFlagValue<T>(
   }
 }
 
-export function wholeNumber(text: string): number {
+export function parseWholeNumber(text: string): number {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
   if (Number.isSafeInteger(value)) return value;
   throw new InvalidArgumentError("Expected a whole number.");
@@ -141,33 +141,33 @@ export function parseBooleanFlag(text: string): boolean {
 }
 
 /** Parses a decimal number such as 0.1, without a sign or an exponent. */
-export function decimalNumber(text: string): number {
+export function parseDecimal(text: string): number {
   if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
   throw new InvalidArgumentError("Expected a number such as 0.1 or 2.");
 }
 
 /** Parses a fraction from 0 to 1. */
-export function shareNumber(text: string): number {
-  const value = decimalNumber(text);
+export function parseFraction(text: string): number {
+  const value = parseDecimal(text);
   if (value <= 1) return value;
   throw new InvalidArgumentError("Expected a number from 0 to 1, such as 0.55.");
 }
 
-export function portNumber(text: string): number {
-  const value = wholeNumber(text);
+export function parsePortNumber(text: string): number {
+  const value = parseWholeNumber(text);
   if (value <= 65_535) return value;
   throw new InvalidArgumentError("Expected a port from 0 to 65535.");
 }
 
 /** Parses a non-negative duration in Go's format. */
-export function durationMs(text: string): number {
+export function parseDurationFlag(text: string): number {
   const value = parseDurationMs(text);
   if (value !== undefined && value >= 0) return value;
   throw new InvalidArgumentError("Expected a duration such as 500ms, 30s or 5m.");
 }
 
 /** Reads a PEM file with certificates or a key. */
-export function pemFile(path: string): string {
+export function readPemFile(path: string): string {
   let text: string;
   try {
     text = readFileSync(path, "utf8");
@@ -179,18 +179,18 @@ export function pemFile(path: string): string {
 }
 
 /** Checks a PEM file, and returns its path so that the file can be read again later. */
-export function pemPath(path: string): string {
-  pemFile(path);
+export function checkPemPath(path: string): string {
+  readPemFile(path);
   return path;
 }
 
-export function ipAddress(text: string): string {
+export function parseIpAddress(text: string): string {
   if (isIP(text) !== 0) return text;
   throw new InvalidArgumentError("Expected an IP address.");
 }
 
 /** Splits a comma-separated list. Empty entries are dropped. */
-export function wordList(text: string): readonly string[] {
+export function parseCommaList(text: string): readonly string[] {
   return text
     .split(",")
     .map((word) => word.trim())
@@ -198,8 +198,8 @@ export function wordList(text: string): readonly string[] {
 }
 
 /** Splits a comma-separated list of IP addresses and DNS names, which may begin with `*.`. */
-export function certificateNames(text: string): readonly string[] {
-  const names = wordList(text);
+export function parseCertificateNames(text: string): readonly string[] {
+  const names = parseCommaList(text);
   const wrong = names.find((name) => isIP(name) === 0 && !DNS_NAME.test(name.replace(/^\*\./, "")));
   if (wrong === undefined && names.length > 0) return names;
   throw new InvalidArgumentError(
@@ -211,7 +211,7 @@ export function certificateNames(text: string): readonly string[] {
 export const DNS_NAME: RegExp =
   /^(?!.{254})[a-z\d]([-a-z\d]{0,61}[a-z\d])?(\.[a-z\d]([-a-z\d]{0,61}[a-z\d])?)*$/i;
 
-export function urlList(text: string): readonly string[] {
+export function parseUrlList(text: string): readonly string[] {
   const urls = text.split(",").map((url) => url.trim());
   for (const url of urls) {
     if (!URL.canParse(url) || !/^https?:/.test(url)) {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { COMMANDS } from "./commands.js";
 
-it("COMMANDS has the user's commands, and no inherited JavaScript properties", () => {
+it("COMMANDS contains the user-facing commands, and no inherited JavaScript properties", () => {
   expect(COMMANDS.has("start") && COMMANDS.has("get")).toBe(true);
   expect(["constructor", "toString", "__proto__"].filter((name) => COMMANDS.has(name))).toEqual([]);
 });

@@ -7,7 +7,7 @@ import type { Command } from "./terminal.js";
 type Commands = ReadonlyMap<string, () => Promise<Command>>;
 
 /** Commands that run until they are stopped. */
-export const DAEMONS: Commands = mapOf({
+export const DAEMONS: Commands = toCommandMap({
   start: async () => (await import("./commands/start.js")).startCommand,
   dev: async () => (await import("./dev/dev-command.js")).devCommand,
   init: async () => (await import("./commands/init.js")).initCommand,
@@ -27,7 +27,7 @@ export const DAEMONS: Commands = mapOf({
   console: async () => (await import("./console/console-command.js")).consoleCommand,
 });
 
-export const COMMANDS: Commands = mapOf({
+export const COMMANDS: Commands = toCommandMap({
   ...Object.fromEntries(DAEMONS),
   stop: async () => (await import("./commands/stop.js")).stopCommand,
   doctor: async () => (await import("./doctor/doctor-command.js")).doctorCommand,
@@ -75,6 +75,6 @@ export const COMMANDS: Commands = mapOf({
  * Converts the commands to a map. With an object, users could run `constructor` or `toString` as a
  * command.
  */
-function mapOf(commands: Readonly<Record<string, () => Promise<Command>>>): Commands {
+function toCommandMap(commands: Readonly<Record<string, () => Promise<Command>>>): Commands {
   return new Map(Object.entries(commands));
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { escapedOutput, EXEMPT, type Exemption } from "./escaped-output.js";
+import { escapedOutput, EXEMPT, type EscapeExemption } from "./escaped-output.js";
 
 const EXACT = "\u001b[31ma\u001b[0m\u001b[2J";
 const COLOURED = "\u001b[31ma\u001b[0m\\u001b[2J";
@@ -8,7 +8,7 @@ const ESCAPED = String.raw`\u001b[31ma\u001b[0m\u001b[2J`;
 function captureOutput(
   isTerminal: boolean,
   parts: readonly (string | Uint8Array)[],
-  how?: Exemption,
+  how?: EscapeExemption,
 ): Buffer {
   const chunks: Buffer[] = [];
   const output = escapedOutput({ isTerminal, write: (chunk) => chunks.push(Buffer.from(chunk)) });

@@ -7,13 +7,13 @@ import { escapeKeepingColours, escapeText } from "@sagong/base";
 type EscapeMode = "escaped" | "coloured" | "exact";
 
 /** Lets text pass with less escaping. */
-export interface Exemption {
+export interface EscapeExemption {
   readonly terminal: EscapeMode;
   readonly pipe: EscapeMode;
 }
 
 /** All exemptions. `test/tidy.test.ts` lists the files that may use them, each with a reason. */
-export const EXEMPT: Readonly<Record<"data" | "log" | "colours" | "control", Exemption>> = {
+export const EXEMPT: Readonly<Record<"data" | "log" | "colours" | "control", EscapeExemption>> = {
   /** Values that programs read. */
   data: { terminal: "escaped", pipe: "exact" },
   /** Output of a container, which programs and people read. */
@@ -30,13 +30,13 @@ export interface OutputStream {
 }
 
 export interface EscapedOutput {
-  readonly text: (text: string, exemption?: Exemption) => void;
-  readonly bytes: (bytes: Uint8Array, exemption?: Exemption) => void;
+  readonly text: (text: string, exemption?: EscapeExemption) => void;
+  readonly bytes: (bytes: Uint8Array, exemption?: EscapeExemption) => void;
 }
 
 export function escapedOutput({ write, isTerminal }: OutputStream): EscapedOutput {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-  const treatmentOf = (exemption: Exemption | undefined): EscapeMode =>
+  const treatmentOf = (exemption: EscapeExemption | undefined): EscapeMode =>
     exemption?.[isTerminal ? "terminal" : "pipe"] ?? "escaped";
   const text: EscapedOutput["text"] = (chunk, exemption) => {
     const treatment = treatmentOf(exemption);

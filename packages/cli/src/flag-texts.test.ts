@@ -1,13 +1,13 @@
 import { Command as Program } from "commander";
 import { expect, it } from "vitest";
-import { durationMs } from "./command-line.js";
+import { parseDurationFlag } from "./command-line.js";
 import { recordFlags } from "./flag-texts.js";
 
 it("recordFlags() shows each flag as given, or its default", () => {
   const program = new Program()
     .option("--key-file <file>", "", () => "-----BEGIN PRIVATE KEY-----")
-    .option("--period <duration>", "", durationMs, 5_000)
-    .option("--grace <duration>", "", durationMs, 60_000)
+    .option("--period <duration>", "", parseDurationFlag, 5_000)
+    .option("--grace <duration>", "", parseDurationFlag, 60_000)
     .option("--share-keys", "")
     .option("--cleanup", "", false)
     .option("--config <file>", "");

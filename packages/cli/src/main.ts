@@ -15,9 +15,9 @@ import {
 import { backgroundClock, CONNECT_OPTIONS, exitWithNpm, limitHeapGrowth } from "@sagong/base/real";
 import type { ParentChannel } from "@sagong/network/ingress";
 import { COMMANDS, DAEMONS } from "./commands.js";
-import { commandFirst } from "./commands/command-first.js";
+import { moveCommandToFront } from "./commands/command-first.js";
 import { sagongHelp } from "./commands/help.js";
-import { platformObstacle } from "./commands/platform-obstacle.js";
+import { unsupportedPlatformError } from "./commands/platform-obstacle.js";
 import type { Runnable } from "./daemon/run-together.js";
 import { type EscapedOutput, escapedOutput } from "./escaped-output.js";
 import { nodeCommand } from "./service/node-command.js";
@@ -35,7 +35,7 @@ const LINGER_MS = 3_000;
 const isSupervised = process.env["SAGONG_SUPERVISED"] !== undefined;
 const words = process.argv.slice(2);
 const [own = [], ...beside] = isSupervised ? splitComponents(words) : [words];
-const [name = "", ...args] = commandFirst(own);
+const [name = "", ...args] = moveCommandToFront(own);
 const stop = new AbortController();
 // SIGHUP means that the terminal was closed. Pod processes do not receive it, because they have
 // process groups of their own.
@@ -65,7 +65,7 @@ const io: Io = {
   stdin: process.stdin,
   isTerminal: process.stdout.isTTY,
   columns: process.stdout.columns,
-  terminal: process.stdin.isTTY ? { setRaw, onSize } : undefined,
+  terminal: process.stdin.isTTY ? { setRaw, onSize: onTerminalResize } : undefined,
   parent: process.send && (process as ParentChannel), // A process with `send` has the whole channel.
   signal: stop.signal,
 };
@@ -75,13 +75,13 @@ if (isSupervised || DAEMONS.has(name)) {
   limitHeapGrowth(backgroundClock());
 }
 const load = COMMANDS.get(name);
-const obstacle = platformObstacle(name, process.platform, args);
+const obstacle = unsupportedPlatformError(name, process.platform, args);
 if (obstacle !== undefined) {
   io.err(`sagong ${name}: ${obstacle}\n`);
   process.exitCode = EXIT_FAILURE;
 } else if (beside.length > 0) {
   const { runTogether } = await import("./daemon/run-together.js");
-  const exitCode = await runTogether([own, ...beside].map(component), stop.signal);
+  const exitCode = await runTogether([own, ...beside].map(componentRunnable), stop.signal);
   process.exit(exitCode); // A component that does not stop must not keep the process alive.
 } else if (load) {
   const command = await load();
@@ -123,7 +123,7 @@ function crash(error: unknown): never {
  * One component of a shared process. The first component writes to standard output. Each other
  * component gets a pipe.
  */
-function component([command = "", ...flags]: readonly string[], index: number): Runnable {
+function componentRunnable([command = "", ...flags]: readonly string[], index: number): Runnable {
   const write = (chunk: string | Uint8Array): void => {
     try {
       writeSync(process.stderr.fd + index, Buffer.from(chunk));
@@ -144,7 +144,7 @@ function setRaw(isRaw: boolean): void {
   process.stdin.setRawMode(isRaw);
 }
 
-function onSize(
+function onTerminalResize(
   listener: (size: { readonly columns: number; readonly rows: number }) => void,
 ): void {
   const screen = process.stdout;

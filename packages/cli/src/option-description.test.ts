@@ -12,9 +12,12 @@ it.each([
   ["--switch", false, "limit"],
   ["--switch", true, "limit (default: true)"],
   ["--switch [boolean]", false, "limit (default: false)"],
-])("optionDescription() shows the default of %s %j as users write it", (flags, value, text) => {
-  expect(optionDescription(new Option(flags, "limit").default(value))).toBe(text);
-});
+])(
+  "optionDescription() shows the default for %s (%j) in command-line notation",
+  (flags, value, text) => {
+    expect(optionDescription(new Option(flags, "limit").default(value))).toBe(text);
+  },
+);
 
 it("optionDescription() lists the choices before the default", () => {
   const option = new Option("--mode <mode>", "how").choices(["a", "b"]).default("a");

@@ -10,7 +10,7 @@ import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { CodeCache } from "./code-cache/code-cache.js";
 import { ScriptLoader } from "./code-cache/script-loader.js";
-import { commandFirst } from "./commands/command-first.js";
+import { moveCommandToFront } from "./commands/command-first.js";
 import { COMMANDS } from "./commands.js";
 
 /**
@@ -28,7 +28,7 @@ const COLLECTED_BYTES_MAX = 64 * 1024 * 1024;
 /** V8's flags for a collection that also moves objects together and removes bytecode and machine code. */
 const THOROUGH = ["compact-on-every-full-gc", "stress-flush-code", "flush-baseline-code"] as const;
 
-const [command = "", ...args] = commandFirst(process.argv.slice(2));
+const [command = "", ...args] = moveCommandToFront(process.argv.slice(2));
 if (COMMANDS.has(command) && command !== WITH_MODULES_OF_USERS) {
   const folder = dirname(fileURLToPath(import.meta.url));
   const name = args.includes("--single") ? `${command}-single` : command;

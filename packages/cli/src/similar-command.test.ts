@@ -7,6 +7,6 @@ it.each([
   ["statr", "start"],
   ["xyzzy", undefined],
   ["--", undefined],
-])("for %s suggests %s", (typed, meant) => {
+])("answers the unknown command %s with the suggestion %s", (typed, meant) => {
   expect(similarCommand(typed, ["get", "apply", "start", "delete"])).toBe(meant);
 });

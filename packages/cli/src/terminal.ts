@@ -3,17 +3,17 @@
  * nor the console, so that tests can run it and read its output.
  */
 import type { ParentChannel } from "@sagong/network/ingress";
-import type { Exemption } from "./escaped-output.js";
+import type { EscapeExemption } from "./escaped-output.js";
 
 export interface Io {
   /** Command that starts this program again: node and the path of its script. */
   readonly program: readonly [string, ...string[]];
   /** Prints results. Control characters are escaped, unless the text has an exemption. */
-  readonly out: (text: string, exemption?: Exemption) => void;
+  readonly out: (text: string, exemption?: EscapeExemption) => void;
   /** Prints bytes that are not necessarily text. Default: decode them and use `out`. */
-  readonly outBytes?: (bytes: Uint8Array, exemption?: Exemption) => void;
+  readonly outBytes?: (bytes: Uint8Array, exemption?: EscapeExemption) => void;
   /** Prints errors, progress and logs, escaped like `out`. */
-  readonly err: (text: string, exemption?: Exemption) => void;
+  readonly err: (text: string, exemption?: EscapeExemption) => void;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdin: AsyncIterable<Uint8Array>;
   /** Whether `out` is a terminal. Colours and updated lines are only used in a terminal. */

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Outcome, start, startEtcd, startMember, type TestStore } from "./kv-stores.js";
 
-interface Row {
+interface ComparisonCase {
   /**
    * A command that changes data. It first runs with etcdctl, is then undone, and runs again with
    * `sagong kv`.
@@ -52,7 +52,7 @@ const REFUSED: readonly string[] = [
 ];
 
 /** Words are separated by spaces. Standard input follows ` << `, with `|` for newlines. */
-const TABLE: Readonly<Record<string, readonly Row[]>> = {
+const TABLE: Readonly<Record<string, readonly ComparisonCase[]>> = {
   keys: [
     {
       write: "put foo bar",
@@ -280,13 +280,13 @@ class CommandComparer {
   }
 
   /** Returns the outputs that differ, as pairs: first `sagong kv`, then etcdctl. */
-  async differences({ write, undo, reads }: Row): Promise<readonly Pair[]> {
-    const pairs = write === undefined ? [] : [await this.#write(write, undo)];
-    pairs.push(...(await Promise.all(reads.map((line) => this.#read(line)))));
+  async differences({ write, undo, reads }: ComparisonCase): Promise<readonly Pair[]> {
+    const pairs = write === undefined ? [] : [await this.#compareWrite(write, undo)];
+    pairs.push(...(await Promise.all(reads.map((line) => this.#compareRead(line)))));
     return pairs.filter(([ours, theirs]) => !isDeepStrictEqual(ours, theirs));
   }
 
-  async #write(line: string, undo: string | undefined): Promise<Pair> {
+  async #compareWrite(line: string, undo: string | undefined): Promise<Pair> {
     const theirs = await this.#etcdctl(line);
     const undone = undo === undefined ? undefined : await this.#sagong(undo);
     if (undone && undone.code !== 0) throw new Error(`${undo} failed: ${undone.err}`);
@@ -298,14 +298,14 @@ class CommandComparer {
   }
 
   /** Repeats the command if the outputs differ, because a store sometimes writes by itself. */
-  async #read(line: string, attemptsLeft = 2): Promise<Pair> {
+  async #compareRead(line: string, attemptsLeft = 2): Promise<Pair> {
     const [ours, theirs] = await Promise.all([this.#sagong(line), this.#etcdctl(line)]);
     const pair: Pair = [
-      { line, ...comparable(ours) },
-      { line, ...comparable(theirs) },
+      { line, ...normalizeOutcome(ours) },
+      { line, ...normalizeOutcome(theirs) },
     ];
     if (isDeepStrictEqual(...pair) || attemptsLeft === 0) return pair;
-    return await this.#read(line, attemptsLeft - 1);
+    return await this.#compareRead(line, attemptsLeft - 1);
   }
 
   async #sagong(line: string): Promise<Outcome> {
@@ -354,7 +354,7 @@ interface CommandInput {
 }
 
 /** Removes etcdctl's log lines and durations. */
-function comparable({ code, out, err }: Outcome): Outcome {
+function normalizeOutcome({ code, out, err }: Outcome): Outcome {
   return {
     code,
     out: out.replaceAll(/"took":"[^"]*"|"Took" : \S+|took = \S+/g, "TOOK"),
@@ -364,7 +364,7 @@ function comparable({ code, out, err }: Outcome): Outcome {
 
 /** Also removes numbers that differ between two writes: revisions and ids of new objects. */
 function withoutNumbers(outcome: Outcome): Outcome {
-  const { code, out, err } = comparable(outcome);
+  const { code, out, err } = normalizeOutcome(outcome);
   return {
     code,
     out: out

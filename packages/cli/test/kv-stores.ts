@@ -76,13 +76,13 @@ export async function startEtcd(): Promise<TestStore> {
   return {
     endpoint,
     close: async () => {
-      await endOf(child);
+      await terminateProcess(child);
       await rm(dir, { recursive: true, force: true });
     },
   };
 }
 
-async function endOf(child: ChildProcess): Promise<void> {
+async function terminateProcess(child: ChildProcess): Promise<void> {
   const exited = once(child, "exit");
   child.kill("SIGTERM");
   await exited;

@@ -52,7 +52,7 @@ describe("sagong kv", () => {
     });
   });
 
-  it("get counts keys, which etcdctl 3.4 cannot", async () => {
+  it("get can count keys, unlike etcdctl 3.4", async () => {
     expect((await sagong(["get", "", "--from-key", "--count-only"])).out).toBe("3\n");
   });
 
@@ -65,7 +65,7 @@ describe("sagong kv", () => {
     expect((await sagong(["get", "a"])).out).toBe("a\n1\n");
   });
 
-  it("txn compares leases, which etcdctl 3.4 cannot", async () => {
+  it("txn can compare leases, unlike etcdctl 3.4", async () => {
     const granted = await sagong(["lease", "grant", "100"]);
     const [, id = ""] = /^lease ([0-9a-f]{16}) granted with TTL\(100s\)\n$/.exec(granted.out) ?? [];
     await sagong(["put", "leased", "1", "--lease", id]);
@@ -167,7 +167,7 @@ describe("sagong kv", () => {
     expect(err).toMatch(/Error: Error reading watch request line: EOF\n$/);
   });
 
-  it("endpoint commands query each endpoint separately, and name those that fail", async () => {
+  it("endpoint commands query each endpoint separately, and name the endpoints that fail", async () => {
     const gone = `127.0.0.1:${await freePort()}`;
     const env = { ETCDCTL_ENDPOINTS: `${gone},${endpoint}` };
     const flags = ["--command-timeout", "2s"];
@@ -197,7 +197,7 @@ describe("sagong kv", () => {
     expect((await sagong(["get", "deploy/", "--prefix"])).out).toBe("");
   });
 
-  it("elect leads until it is stopped, and notifies observers", async () => {
+  it("elect holds leadership until it is stopped, and notifies observers", async () => {
     const first = start(["elect", "boss", "one"]);
     await first.wrote("\none\n");
     const listener = start(["elect", "boss", "--listen"]);
@@ -213,7 +213,7 @@ describe("sagong kv", () => {
     );
   });
 
-  it("make-mirror copies keys to another prefix, and then every change", async () => {
+  it("make-mirror copies keys to another prefix, and then mirrors every change", async () => {
     await sagong(["put", "from/1", "a"]);
     const flags = ["--prefix", "from/", "--dest-prefix", "to/"];
     const running = start(["make-mirror", ...flags, endpoint]);

@@ -16,7 +16,7 @@ import { labelCommand } from "../src/objects/label.js";
 import { topCommand } from "../src/objects/top.js";
 import {
   type CommandsInNamespace,
-  namespacesOf,
+  namespaceFactory,
   type ObjectsCluster,
   openObjectsCluster,
 } from "./objects-cluster.js";
@@ -27,7 +27,7 @@ let cluster: ObjectsCluster;
 let inNamespace: () => Promise<CommandsInNamespace>;
 beforeAll(async () => {
   cluster = await openObjectsCluster();
-  inNamespace = namespacesOf(cluster);
+  inNamespace = namespaceFactory(cluster);
 }, LIMIT_MS);
 afterAll(() => cluster.close(), LIMIT_MS);
 
@@ -179,7 +179,7 @@ describe("sagong diff", () => {
 
 describe("sagong edit", () => {
   /** An editor that is a script. `$1` is the file. */
-  function editor(name: string, script: string): { readonly EDITOR: string } {
+  function scriptEditor(name: string, script: string): { readonly EDITOR: string } {
     const file = join(cluster.dir, name);
     writeFileSync(file, script);
     return { EDITOR: `sh ${file}` };
@@ -187,7 +187,7 @@ describe("sagong edit", () => {
 
   it("sends changed fields, and removes deleted ones", async () => {
     const { run, namespace } = await withConfigMap();
-    const env = editor("change", `sed -i -e 's/  k: "1"/  z: "2"/' "$1"`);
+    const env = scriptEditor("change", `sed -i -e 's/  k: "1"/  z: "2"/' "$1"`);
     expect(await run(editCommand, "cm a", { env })).toEqual(successWith("configmap/a edited\n"));
     const { data } = await cluster.client.get(CONFIG_MAPS, { namespace, name: "a" });
     expect(data).toEqual({ z: "2" });
@@ -200,7 +200,7 @@ describe("sagong edit", () => {
       out: "",
       err: "Edit cancelled, no changes made.\n",
     });
-    const env = editor("empty", ': > "$1"');
+    const env = scriptEditor("empty", ': > "$1"');
     expect(await run(editCommand, "cm/a", { env })).toMatchObject({
       err: "Edit cancelled, saved file was empty.\n",
     });
@@ -209,7 +209,7 @@ describe("sagong edit", () => {
   it("reopens the editor with the server's error, and saves a copy if the error persists", async () => {
     const { run } = await withConfigMap();
     const seen = join(cluster.dir, "seen");
-    const env = editor("bad", `cp "$1" ${seen}; sed -i -e 's/^  k: "1"/  "a b": "1"/' "$1"`);
+    const env = scriptEditor("bad", `cp "$1" ${seen}; sed -i -e 's/^  k: "1"/  "a b": "1"/' "$1"`);
     const { code, err } = await run(editCommand, "cm a", { env });
     expect(code).toBe(1);
     const [, copy = ""] = /^A copy of your changes has been stored to "(.*)"\n/.exec(err) ?? [];

@@ -63,12 +63,12 @@ export interface CommandsInNamespace {
 }
 
 /** Returns a function that creates a new namespace at each call, and runs commands in it. */
-export function namespacesOf(cluster: ObjectsCluster): () => Promise<CommandsInNamespace> {
+export function namespaceFactory(cluster: ObjectsCluster): () => Promise<CommandsInNamespace> {
   let count = 0;
   return async () => {
     const namespace = `test-${++count}`;
     await cluster.client.create(NAMESPACES, { metadata: { name: namespace } });
-    await keepFromApi(cluster.client, namespace);
+    await disableTokenMounts(cluster.client, namespace);
     return {
       namespace,
       run: (command, words, options) => {
@@ -84,7 +84,7 @@ export function namespacesOf(cluster: ObjectsCluster): () => Promise<CommandsInN
 }
 
 /** Disables service account tokens in pods, so that the namespace contains only the config maps of its test. */
-async function keepFromApi(client: ObjectClient, namespace: string): Promise<void> {
+async function disableTokenMounts(client: ObjectClient, namespace: string): Promise<void> {
   const key = { namespace, name: "default" };
   const wish = { automountServiceAccountToken: false };
   try {

@@ -18,7 +18,7 @@ import { scaleCommand } from "../src/objects/scale.js";
 import { waitCommand } from "../src/objects/wait.js";
 import {
   type CommandsInNamespace,
-  namespacesOf,
+  namespaceFactory,
   type ObjectsCluster,
   openObjectsCluster,
   type CommandResult,
@@ -31,7 +31,7 @@ let cluster: ObjectsCluster;
 let inNamespace: () => Promise<CommandsInNamespace>;
 beforeAll(async () => {
   cluster = await openObjectsCluster();
-  inNamespace = namespacesOf(cluster);
+  inNamespace = namespaceFactory(cluster);
 }, LIMIT_MS);
 afterAll(() => cluster.close(), LIMIT_MS);
 
@@ -248,7 +248,7 @@ describe("sagong get", () => {
 });
 
 describe("sagong delete", () => {
-  it("deletes by name, selector and file, and waits until it is gone", async () => {
+  it("deletes objects by name, selector or file, and waits until they are gone", async () => {
     const { run, namespace } = await inNamespace();
     const names = ["a", "b", "c", "d"];
     const stdin = names.map((name) => map(name, {}, { labels: { app: name } })).join("---\n");

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { consoleCommand } from "../src/console/console-command.js";
 import { type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
-import { NOT_RUN, type Run, RUNS } from "./planted/command-runs.js";
+import { NOT_RUN, type CommandRun, RUNS } from "./planted/command-runs.js";
 import { callInputs, signIn, STREAM_INPUTS } from "./planted/console-runs.js";
 import { EVIL, MARKER, PIN, plantHostileText } from "./planted/plant.js";
 import { helpOfAllCommands, type CommandOutput, runCommand } from "./planted/run-command.js";
@@ -43,7 +43,7 @@ const TEMPLATES: Readonly<Record<string, string>> = {
 };
 
 /** The flags for all output formats that the command's help names. */
-function formatsOf({ line }: Run): readonly string[] {
+function formatsOf({ line }: CommandRun): readonly string[] {
   if (line.startsWith("kv "))
     return ["json", "fields", "table", "protobuf"].map((one) => `-w=${one}`);
   const [, help = ""] = [...helps].find(([path]) => startsWith(line, path)) ?? [];
@@ -57,7 +57,10 @@ function formatsOf({ line }: Run): readonly string[] {
     .map((name) => `--output=${name}${TEMPLATES[name] ?? ""}`);
 }
 
-function run({ line, stdin, follows }: Run, ...flags: readonly string[]): Promise<CommandOutput> {
+function run(
+  { line, stdin, follows }: CommandRun,
+  ...flags: readonly string[]
+): Promise<CommandOutput> {
   const values: Readonly<Record<string, string>> = {
     DIR: cluster.dir,
     EVIL,
@@ -79,8 +82,8 @@ function run({ line, stdin, follows }: Run, ...flags: readonly string[]): Promis
 }
 
 /** The lines of the output that break a rule. */
-function faultsOf(
-  one: Run,
+function findUnsafeLines(
+  one: CommandRun,
   format: string,
   { terminal, pipe, out }: CommandOutput,
 ): readonly string[] {
@@ -108,15 +111,15 @@ it("every command is tested or has a documented exemption", () => {
   expect(formatsOf({ line: "get pods" })).toHaveLength(6);
 });
 
-it.each(RUNS)("sagong $line is safe in all formats", async (one) => {
+it.each(RUNS)("sagong $line prints untrusted text safely in every output format", async (one) => {
   const printed = await run(one);
   expect(printed.terminal).toContain(one.shows ?? "");
   expect(printed.pipe).toContain(one.isData ? EVIL : "");
   expect(printed).toMatchObject(one.follows ? {} : { code: one.code ?? 0 });
-  const faults = [...faultsOf(one, "", printed)];
+  const faults = [...findUnsafeLines(one, "", printed)];
   // Errors are the same in all formats.
   for (const format of one.code === 1 || one.hasOneFormat ? [] : formatsOf(one)) {
-    faults.push(...faultsOf(one, format, await run(one, format)));
+    faults.push(...findUnsafeLines(one, format, await run(one, format)));
   }
   expect(faults).toEqual([]);
 });

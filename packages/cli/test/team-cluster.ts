@@ -37,12 +37,12 @@ export async function addSharedNode({ client }: ObjectsCluster): Promise<void> {
   await client.patch(NODES, { name: SHARED_NODE }, { spec: { taints: null } }, { type: "merge" });
 }
 
-export function asInput(objects: readonly object[]): string {
+export function toListJson(objects: readonly object[]): string {
   return JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
 }
 
 export async function applyAsAdmin(cluster: ObjectsCluster, ...objects: object[]): Promise<void> {
-  expect(await cluster.run(applyCommand, "-f -", { stdin: asInput(objects) })).toMatchObject({
+  expect(await cluster.run(applyCommand, "-f -", { stdin: toListJson(objects) })).toMatchObject({
     code: 0,
   });
 }
@@ -114,7 +114,7 @@ export async function logIn(
     run: (command, words, ...objects) => {
       const place = / -n | -A/.test(words) ? "" : ` -n ${namespace}`;
       return cluster.run(command, `${words}${place} --kubeconfig=${path}`, {
-        stdin: asInput(objects),
+        stdin: toListJson(objects),
       });
     },
     ask: async (to, body) => {

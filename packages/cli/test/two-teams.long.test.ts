@@ -26,7 +26,7 @@ import {
   addSharedNode,
   addTeam,
   applyAsAdmin,
-  asInput,
+  toListJson,
   bindingOf,
   logIn,
   type Member,
@@ -75,13 +75,13 @@ let blue: Member;
 /** A revision at which both teams had all their objects. */
 let then: string;
 
-async function join(namespace: string, user: string, query?: string): Promise<Member> {
+async function logInMember(namespace: string, user: string, query?: string): Promise<Member> {
   const member = await logIn(cluster, { user, namespace, ...(query ? { query } : {}) });
   members.push(member);
   return member;
 }
 
-async function revisionNow(): Promise<string> {
+async function currentRevision(): Promise<string> {
   return (await cluster.client.list(SECRETS)).metadata.resourceVersion ?? "";
 }
 
@@ -92,7 +92,7 @@ beforeAll(async () => {
   await applyAsAdmin(cluster, { ...usual, metadata: { name: "usual" } });
   await addTeam(cluster, "red", "red-user");
   await addTeam(cluster, "blue", "blue-user");
-  [red, blue] = [await join("red", "red-user"), await join("blue", "blue-user")];
+  [red, blue] = [await logInMember("red", "red-user"), await logInMember("blue", "blue-user")];
   for (const [member, name] of [
     [red, MARKER],
     [blue, "web"],
@@ -102,7 +102,7 @@ beforeAll(async () => {
     if (code !== 0) throw new Error(err);
   }
   await Promise.all([startPods(cluster, "red"), startPods(cluster, "blue")]);
-  then = await revisionNow();
+  then = await currentRevision();
   await red.run(deleteCommand, `secret ${MARKER}-old`);
   await blue.run(deleteCommand, "secret web-old");
 }, 120_000);
@@ -113,7 +113,7 @@ afterAll(async () => {
 });
 
 describe("a team with the edit role in its namespace", () => {
-  it("plans changes, and is told what the plan could not read", async () => {
+  it("can run plan, and is told which objects the plan could not read", async () => {
     const service = {
       apiVersion: "v1",
       kind: "Service",
@@ -131,7 +131,7 @@ describe("a team with the edit role in its namespace", () => {
     expect(await blue.run(planCommand, "-f -", broken)).toMatchObject({ code: 3 });
   });
 
-  it("asks what a drain and more replicas would do to its own pods", async () => {
+  it("can run what-if to see how a drain and a scale-up affect its own pods", async () => {
     const words = `--drain ${SHARED_NODE} --scale deployment/web=3`;
     const { out } = await blue.run(whatIfCommand, words);
     expect(out).toContain("deployment/web: 3 new (unknown-node: 3); 1 gone (shared-node: 1)");
@@ -152,7 +152,7 @@ describe("a team with the edit role in its namespace", () => {
     expect((await blue.run(getCommand, "namespace red")).err).toContain("is forbidden");
   });
 
-  it("can use only its own hosts under the policy of docs/operate/access.md", async () => {
+  it("can use only its own host names under the policy in docs/operate/access.md", async () => {
     const [, stdin = ""] = /```yaml\n(.*?)```/s.exec(PAGE) ?? [];
     expect(await cluster.run(applyCommand, "-f -", { stdin })).toMatchObject({ code: 0 });
     const errorOf = async (apiVersion: string, kind: string, spec: object): Promise<string> => {
@@ -178,7 +178,7 @@ describe("a team with the edit role in its namespace", () => {
     expect(await service({})).toBe("");
   });
 
-  it("asks why a pod is pending, and is told that the nodes cannot be read", async () => {
+  it("can run why on a pending pod, and is told that it may not read the nodes", async () => {
     await blue.run(applyCommand, "-f -", deployment("far", { nodeSelector: { pool: "none" } }));
     const runWhy = () => blue.run(whyCommand, "deployment/far");
     await expect
@@ -188,14 +188,14 @@ describe("a team with the edit role in its namespace", () => {
     await blue.run(deleteCommand, "deployment far");
   });
 
-  it("cannot exceed a quota from the same atomic apply, even if the quota is listed last", async () => {
+  it("cannot exceed a quota that the same atomic apply creates, even if the quota is listed last", async () => {
     const quota = {
       apiVersion: "v1",
       kind: "ResourceQuota",
       metadata: { name: "few" },
       spec: { hard: { secrets: "2" } },
     };
-    const stdin = asInput([secret("a"), secret("b"), quota]);
+    const stdin = toListJson([secret("a"), secret("b"), quota]);
     const { err } = await cluster.run(applyCommand, "--atomic -n blue -f -", { stdin });
     expect(err).toMatch(/nothing was applied: .*exceeded quota: few/);
   });
@@ -345,10 +345,10 @@ describe("docs/operate/access.md", () => {
     await blue.run(annotateCommand, "deployment web changed=yes");
   });
 
-  it.each(lines)("is right about $line", async ({ line, cells }) => {
+  it.each(lines)("correctly describes the result of $line", async ({ line, cells }) => {
     const [name = "", ...words] = line.split(" ");
     const command = await assertDefined(COMMANDS.get(name), "the page names a command")();
-    const stdin = asInput([secret("new")]);
+    const stdin = toListJson([secret("new")]);
     const found = new Map<string, string>();
     for (const user of new Set(Object.values(USERS))) {
       const args = [...words, "-n", "blue", `--as=${user}`];
@@ -371,13 +371,13 @@ describe("narrow permissions", () => {
     ],
   });
 
-  it("reveal only selected deletions, and no parent object of a subresource", async () => {
+  it("reveal only deletions that match the selector, and never a subresource's parent object", async () => {
     const scale = { apiGroups: ["apps"], resources: ["deployments/scale"], verbs: ["get"] };
     await applyAsAdmin(cluster, role("narrow", scale), bindingOf("red", "guest", "Role", "narrow"));
     await red.run(applyCommand, "-f -", secret("mine", { shared: "yes" }));
     await red.run(deleteCommand, "secret mine");
     const byName = "?fieldSelector=metadata.name%3Dmine";
-    const guest = await join("red", "guest", byName);
+    const guest = await logInMember("red", "guest", byName);
     const deletions = "/sagong/history/api/v1/namespaces/red/secrets";
     for (const answer of [
       await guest.ask(deletions + byName),
@@ -393,18 +393,18 @@ describe("narrow permissions", () => {
 
 describe("a namespace that is deleted and created again for another team", () => {
   it("shows its earlier history only to users with cluster-wide permissions", async () => {
-    const beforeAny = await revisionNow();
+    const beforeAny = await currentRevision();
     await addTeam(cluster, "shop", "first");
-    const first = await join("shop", "first");
+    const first = await logInMember("shop", "first");
     await first.run(applyCommand, "-f -", secret(MARKER), {
       ...secret(MARKER),
       metadata: { name: "db" },
     });
-    const earlier = await revisionNow();
+    const earlier = await currentRevision();
     expect(await cluster.run(deleteCommand, "namespace shop")).toMatchObject({ code: 0 });
-    const between = await revisionNow();
+    const between = await currentRevision();
     await addTeam(cluster, "shop", "second");
-    const second = await join("shop", "second");
+    const second = await logInMember("shop", "second");
     await second.run(applyCommand, "-f -", secret("db"));
 
     const secrets = "/api/v1/namespaces/shop/secrets";

@@ -8,7 +8,7 @@ import { whatIfCommand } from "../src/objects/what-if.js";
 import { whyCommand } from "../src/objects/why.js";
 import {
   type CommandsInNamespace,
-  namespacesOf,
+  namespaceFactory,
   type ObjectsCluster,
   openObjectsCluster,
 } from "./objects-cluster.js";
@@ -20,7 +20,7 @@ let cluster: ObjectsCluster;
 let inNamespace: () => Promise<CommandsInNamespace>;
 beforeAll(async () => {
   cluster = await openObjectsCluster();
-  inNamespace = namespacesOf(cluster);
+  inNamespace = namespaceFactory(cluster);
 }, LIMIT_MS);
 afterAll(() => cluster.close(), LIMIT_MS);
 

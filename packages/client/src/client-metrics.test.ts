@@ -1,17 +1,17 @@
 import { ApiError, PODS } from "@sagong/api";
 import { MetricsRegistry, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { measureClient } from "./client-metrics.js";
+import { withClientMetrics } from "./client-metrics.js";
 import type { ObjectClient } from "./object-client.js";
 
-it("measureClient() counts requests by method and code", async () => {
+it("withClientMetrics() counts requests by method and code", async () => {
   const registry = new MetricsRegistry();
   const get = async (_: unknown, { name }: { name: string }): Promise<object> => {
     if (name === "lost") throw new ApiError("NotFound", "no such pod");
     if (name === "cut") throw new Error("connection lost");
     return {};
   };
-  const client = measureClient({ get } as unknown as ObjectClient, {
+  const client = withClientMetrics({ get } as unknown as ObjectClient, {
     clock: new VirtualClock(),
     registry,
     server: "https://10.0.0.1:6443",

@@ -37,7 +37,7 @@ const DURATION = {
   buckets: [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60],
 };
 
-export function measureClient(
+export function withClientMetrics(
   client: ObjectClient,
   { clock, registry, server }: ClientMetricsOptions,
 ): ObjectClient {

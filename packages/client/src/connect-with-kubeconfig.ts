@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import { controllerUser } from "@sagong/api/access";
 import type { Clock, MetricsRegistry } from "@sagong/base";
-import { measureClient } from "./client-metrics.js";
+import { withClientMetrics } from "./client-metrics.js";
 import { currentCertificate, type ServingKeyPair } from "./current-certificate.js";
 import { createGrpcObjectClient } from "./grpc/grpc-object-client.js";
 import type { ObjectClient } from "./object-client.js";
@@ -52,7 +52,7 @@ export function connectWithKubeconfig(
   const { objectServer: endpoint, caData: ca, certData: cert, keyData: key } = config;
   const current = cert && key ? currentCertificate(path, { ca, cert, key }, load) : undefined;
   const measured = (client: ObjectClient): ObjectClient =>
-    registry ? measureClient(client, { clock, registry, server: config.server }) : client;
+    registry ? withClientMetrics(client, { clock, registry, server: config.server }) : client;
   if (!endpoint || !ca || !cert || !key) {
     const client = new RestObjectClient(new RestConnection(config, current));
     return { client: measured(client), clientFor: undefined, config, currentCertificate: current };

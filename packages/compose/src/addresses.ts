@@ -39,7 +39,7 @@ const IMAGE_PORTS: Readonly<Record<string, number>> = {
 const MAX_SEARCHED = 100_000;
 
 export function withAddresses(workloads: readonly Workload[]): readonly Workload[] {
-  const asked = askedPorts(workloads.filter(({ network }) => !network));
+  const asked = referencedPorts(workloads.filter(({ network }) => !network));
   return workloads.map((workload) => {
     const { name, network, routes } = workload;
     const routed = routes.map(({ port }) => port);
@@ -60,7 +60,7 @@ function withPorts(workload: Workload, numbers: readonly number[]): Workload {
 }
 
 /** Finds the ports in references to other workloads, keyed by the name in the reference. */
-function askedPorts(workloads: readonly Workload[]): ReadonlyMap<string, ReadonlySet<number>> {
+function referencedPorts(workloads: readonly Workload[]): ReadonlyMap<string, ReadonlySet<number>> {
   const found = new Map<string, Set<number>>();
   for (const workload of workloads) {
     for (const text of textsOf(workload)) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { container, imported, pod } from "./testing/imported.js";
+import { container, importInMemory, pod } from "./testing/imported.js";
 
 const RESTARTS = "services: other clusters restart each one that ends, whatever its restart policy";
 const NEW_VOLUMES =
@@ -7,7 +7,7 @@ const NEW_VOLUMES =
 
 describe("importFiles() of a compose file", () => {
   it("converts a database to a StatefulSet with its claim, password and service", () => {
-    const { objects, losses, notes } = imported(`
+    const { objects, losses, notes } = importInMemory(`
 version: "3.8"
 services:
   db:
@@ -85,7 +85,7 @@ volumes: {data: }
   });
 
   it("keeps strings unchanged", () => {
-    const { objects } = imported(`
+    const { objects } = importInMemory(`
 services:
   web:
     image: web
@@ -112,7 +112,7 @@ services:
   });
 
   it("converts local files to suitable volumes, config maps and secrets", () => {
-    const { objects, losses } = imported({
+    const { objects, losses } = importInMemory({
       "compose.yaml": `
 services:
   web:
@@ -165,7 +165,7 @@ secrets: {key: {content: s3cret}}
   });
 
   it("copies a folder recursively, and warns that later edits are not seen", () => {
-    const { objects, notes } = imported({
+    const { objects, notes } = importInMemory({
       "compose.yaml": "services: {api: {image: node, volumes: ['./api:/app']}}",
       "api/main.js": "1",
       "api/lib/my+db.js": "2",
@@ -187,7 +187,7 @@ secrets: {key: {content: s3cret}}
   });
 
   it("clears the image's entrypoint if the file says so", () => {
-    const { objects, losses } = imported({
+    const { objects, losses } = importInMemory({
       "compose.yaml": `
 services:
   a: {image: x, entrypoint: [], command: [run, it]}
@@ -204,8 +204,8 @@ services:
     ]);
   });
 
-  it("reads modes, image names and health checks by the Compose specification", () => {
-    const { objects, losses, notes } = imported({
+  it("interprets modes, image names and health checks according to the Compose specification", () => {
+    const { objects, losses, notes } = importInMemory({
       "compose.yaml": `
 name: my_shop
 services:
@@ -243,11 +243,13 @@ secrets: {key: {content: x}}
     );
     const unreadable =
       "services: {a: {image: x, configs: [{source: c, mode: rw}]}}\nconfigs: {c: {content: x}}";
-    expect(() => imported({ "compose.yaml": unreadable })).toThrow("octal digits such as 0440");
+    expect(() => importInMemory({ "compose.yaml": unreadable })).toThrow(
+      "octal digits such as 0440",
+    );
   });
 
   it("references external resources in both syntaxes, and does not create them", () => {
-    const { objects, notes } = imported({
+    const { objects, notes } = importInMemory({
       "compose.yaml": `
 services:
   web:
@@ -280,8 +282,8 @@ secrets: {key: {external: true}}
     ]);
   });
 
-  it("shares a volume between services on any node, and warns that the volume starts empty on other clusters", () => {
-    const { objects, notes } = imported(
+  it("shares a volume between services, and warns that it starts empty on other clusters", () => {
+    const { objects, notes } = importInMemory(
       "services: {php: {image: php, volumes: ['app:/app']}, web: {image: nginx, volumes: ['app:/app:ro']}}\nvolumes: {app: }",
     );
     expect(Object.keys(objects)).toEqual([

@@ -7,7 +7,7 @@ import { chooseFiles } from "./compose/choose-files.js";
 import { type ComposeProject, loadProject } from "./compose/load-project.js";
 import { folderProjectName } from "./compose/project-name.js";
 import { readMarathon } from "./marathon/read-marathon.js";
-import { fitWorkload } from "./manifests/fit-workload.js";
+import { dropInvalidSettings } from "./manifests/fit-workload.js";
 import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.js";
 import { ImportError } from "./source/import-error.js";
 import { type Remark, Remarks } from "./source/remarks.js";
@@ -15,7 +15,7 @@ import type { SourceFiles } from "./source/source-files.js";
 import { isSourceMap } from "./source/source-tree.js";
 import type { Workload } from "./workload.js";
 
-export interface ImportChoice {
+export interface ImportOptions {
   /**
    * Several compose files are merged, like with `docker compose -f a -f b`. A folder stands for the
    * files that `docker compose` uses there.
@@ -43,7 +43,7 @@ export interface ImportedProject {
   readonly files: readonly string[];
 }
 
-export interface Imported {
+export interface ImportResult {
   readonly project: ImportedProject;
   /** The resolved files of a compose project; undefined for Marathon apps. */
   readonly model: ComposeProject | undefined;
@@ -53,7 +53,7 @@ export interface Imported {
 }
 
 /** Converts the files. Throws `ImportError`. */
-export function importFiles(choice: ImportChoice): Imported {
+export function importFiles(choice: ImportOptions): ImportResult {
   const { files } = choice;
   const remarks = new Remarks();
   const chosen = chooseFiles({ ...choice, remarks });
@@ -79,7 +79,7 @@ export function importFiles(choice: ImportChoice): Imported {
     const [why] = remarks.all.filter(({ text }) => text.startsWith("not converted"));
     throw new ImportError(`${first} has no services${why ? `: ${why.path} is ${why.text}` : ""}`);
   }
-  const workloads = withAddresses(read).map((workload) => fitWorkload(workload, remarks));
+  const workloads = withAddresses(read).map((workload) => dropInvalidSettings(workload, remarks));
   return {
     project,
     model: loaded,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { importFiles } from "./import-files.js";
-import { container, imported, memoryFiles } from "./testing/imported.js";
+import { container, importInMemory, memoryFiles } from "./testing/imported.js";
 
 describe("importFiles() of a compose project", () => {
   it("merges files, and resolves include and extends", () => {
-    const { objects } = imported(
+    const { objects } = importInMemory(
       {
         "compose.yaml": `
 include: [parts/db.yaml]
@@ -54,7 +54,7 @@ services:
   });
 
   it("converts one-off services to Jobs, and omits services of other profiles", () => {
-    const { objects, notes } = imported(`
+    const { objects, notes } = importInMemory(`
 services:
   migrate: {image: app, command: migrate, restart: "on-failure:3"}
   web: {image: app, depends_on: {migrate: {condition: service_completed_successfully}}}
@@ -78,7 +78,7 @@ services:
   });
 
   it("converts resources, placement, security and update settings", () => {
-    const { objects, losses } = imported(`
+    const { objects, losses } = importInMemory(`
 services:
   web:
     image: web
@@ -136,7 +136,7 @@ services:
   });
 
   it("waits for other services under the conditions of depends_on", () => {
-    const { objects } = imported(`
+    const { objects } = importInMemory(`
 services:
   db: {image: postgres:16, volumes: ["data:/data"]}
   migrate: {image: app}
@@ -152,7 +152,7 @@ volumes: {data: }
     });
   });
 
-  it("shares files with the containers of a live project, and reads its watch rules", () => {
+  it("shares local files with a live project's containers, and reads the project's watch rules", () => {
     const texts = {
       "compose.yaml": `
 services:
@@ -209,12 +209,12 @@ volumes: {cache: {}}
       ["{action: rebuild}", 'watch[0].path is "", expected a file or folder'],
     ]) {
       const text = `services: {web: {image: x, develop: {watch: [${rule}]}}}`;
-      expect(() => imported(text, { live })).toThrow(message);
+      expect(() => importInMemory(text, { live })).toThrow(message);
     }
   });
 
   it("creates an Ingress from reverse proxy labels that name a host", () => {
-    const { objects } = imported(
+    const { objects } = importInMemory(
       "services: {web: {image: web, expose: [3000], labels: ['traefik.http.routers.web.rule=Host(`shop.example`) && PathPrefix(`/api`)']}}",
     );
     expect(objects["Ingress/web"]).toMatchObject({
@@ -273,6 +273,6 @@ volumes: {cache: {}}
     ["a: &a {b: *a}", "an alias contains itself"],
     ["a: &a {<<: *a}", "an alias contains itself"],
   ])("rejects %.60s with a clear error", (text, message) => {
-    expect(() => imported(text)).toThrow(message);
+    expect(() => importInMemory(text)).toThrow(message);
   });
 });

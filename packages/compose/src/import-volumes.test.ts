@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { FileAccess } from "./source/source-files.js";
-import { container, imported, memoryFiles, pod } from "./testing/imported.js";
+import { container, importInMemory, memoryFiles, pod } from "./testing/imported.js";
 
 const LIVE = { live: { volumesFolder: "/data" } };
 const annotated = (annotations: object): object => ({
@@ -17,7 +17,7 @@ describe("the user of a service", () => {
     ["web:7", "web:7", { runAsGroup: 7 }],
     ["root:root", "0:0", { runAsUser: 0, runAsGroup: 0 }],
   ])("converts %s", (user, annotation, securityContext) => {
-    const { objects, losses } = imported(service(`user: "${user}"`));
+    const { objects, losses } = importInMemory(service(`user: "${user}"`));
     expect(losses).toEqual([]);
     expect(objects["Deployment/a"]).toMatchObject(annotated({ "sagong.dev/user": annotation }));
     expect(objects["Deployment/a"]).toMatchObject(
@@ -26,13 +26,13 @@ describe("the user of a service", () => {
   });
 
   it("is root if $UID and $GID are not set", () => {
-    expect(imported(service('user: ":"')).objects["Deployment/a"]).toMatchObject(
+    expect(importInMemory(service('user: ":"')).objects["Deployment/a"]).toMatchObject(
       container({ securityContext: { runAsUser: 0 } }),
     );
   });
 
   it("has supplementary groups by id and by name", () => {
-    const { objects, notes } = imported(service("group_add: [audio, 7, video]"));
+    const { objects, notes } = importInMemory(service("group_add: [audio, 7, video]"));
     expect(objects["Deployment/a"]).toMatchObject(
       annotated({ "sagong.dev/group-add": "audio,video" }),
     );
@@ -43,7 +43,7 @@ describe("the user of a service", () => {
   });
 
   it.each(["a:b:c", "-1", "4294967296"])("refuses %s", (user) => {
-    expect(() => imported(service(`user: "${user}"`))).toThrow(
+    expect(() => importInMemory(service(`user: "${user}"`))).toThrow(
       `services.a.user is "${user}", expected a name or an id`,
     );
   });
@@ -55,7 +55,7 @@ describe("the secrets and configs of a service", () => {
       'secrets: [{source: s, uid: "101", mode: 0400}], configs: [{source: c, target: etc/c}]',
       "secrets: {s: {environment: S}}\nconfigs: {c: {content: x}}",
     );
-    const found = imported(text, { environment: { S: "1" } }).objects["Deployment/a"];
+    const found = importInMemory(text, { environment: { S: "1" } }).objects["Deployment/a"];
     expect(found).toMatchObject(annotated({ "sagong.dev/volume-owners": "s=101:0" }));
     expect(found).toMatchObject(
       pod({
@@ -72,7 +72,7 @@ describe("the secrets and configs of a service", () => {
     };
     const access: FileAccess = { uid: 1000, gid: 100, mode: 0o100600 };
     const files = { ...memoryFiles(texts), accessOf: () => access };
-    const { objects, losses } = imported(texts, { files });
+    const { objects, losses } = importInMemory(texts, { files });
     expect(objects["Deployment/a"]).toMatchObject(
       annotated({ "sagong.dev/volume-owners": "s=1000:100" }),
     );
@@ -90,14 +90,14 @@ describe("the volumes of a service", () => {
       "volumes: {db: {}, ex: {}}",
     );
     const copied = { "sagong.dev/copy-from-image": "/d,/www" };
-    expect(imported(text).objects["StatefulSet/a"]).toMatchObject(annotated(copied));
-    expect(imported(text, LIVE).objects["Deployment/a"]).toMatchObject(
+    expect(importInMemory(text).objects["StatefulSet/a"]).toMatchObject(annotated(copied));
+    expect(importInMemory(text, LIVE).objects["Deployment/a"]).toMatchObject(
       annotated({ ...copied, "sagong.dev/image-volumes": "true" }),
     );
   });
 
-  it("borrows the volumes of other services, including anonymous volumes", () => {
-    const { objects } = imported(`
+  it("mounts the volumes of other services, including anonymous volumes", () => {
+    const { objects } = importInMemory(`
 services:
   a: {image: x, volumes: [/www, "db:/d"]}
   b: {image: x, volumes_from: ["a:ro"], volumes: ["ex:/d"]}
@@ -121,7 +121,7 @@ volumes: {db: {}, ex: {}}`);
     );
     const volumeName = (name: string, isShared: boolean): string =>
       isShared ? name : `shop_${name}`;
-    const { objects, losses } = imported(text, { live: { ...LIVE.live, volumeName } });
+    const { objects, losses } = importInMemory(text, { live: { ...LIVE.live, volumeName } });
     const volumes = ["shop_own", "all", "old"].map((name) => ({
       hostPath: { path: `/data/${name}` },
     }));
@@ -139,6 +139,6 @@ volumes: {db: {}, ex: {}}`);
       'source is "/shop/b", expected an existing path',
     ],
   ])("refuses %s", (fields, message) => {
-    expect(() => imported(service(fields), LIVE)).toThrow(message);
+    expect(() => importInMemory(service(fields), LIVE)).toThrow(message);
   });
 });

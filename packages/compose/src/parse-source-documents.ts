@@ -18,7 +18,7 @@ export function parseSourceDocuments(text: string, source: string): readonly Sou
   return readDocuments(text, source, { version: "1.2", merge: true })
     .map((read) => {
       if (read instanceof ObjectError) throw new ImportError(read.message);
-      return new Expansion(read).run();
+      return new AliasExpander(read).run();
     })
     .filter(({ tree }) => tree !== null);
 }
@@ -26,7 +26,7 @@ export function parseSourceDocuments(text: string, source: string): readonly Sou
 type ReadDocument = Exclude<ReturnType<typeof readDocuments>[number], ObjectError>;
 
 /** Expands the aliases and merge keys of one document. */
-class Expansion {
+class AliasExpander {
   readonly #read: ReadDocument;
   readonly #targets = new Map<Alias, unknown>();
   readonly #replaced: SourcePath[] = [];

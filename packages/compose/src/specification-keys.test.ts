@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { type ImportChoice, importFiles } from "./import-files.js";
+import { type ImportOptions, importFiles } from "./import-files.js";
 import { ImportError } from "./source/import-error.js";
 import type { Remark } from "./source/remarks.js";
 import { memoryFiles } from "./testing/imported.js";
@@ -8,13 +8,13 @@ import { SPECIFICATION_KEYS } from "./testing/specification-keys.js";
 
 type Values = Readonly<Record<string, unknown>>;
 
-interface Group {
+interface KeyGroup {
   readonly at: string;
   readonly with?: Values;
   readonly keys: Values;
 }
 
-const GROUPS: readonly Group[] = parse(SPECIFICATION_KEYS, { merge: true });
+const GROUPS: readonly KeyGroup[] = parse(SPECIFICATION_KEYS, { merge: true });
 
 /** Keys that do not change the output, because dropping them loses nothing. */
 const KEPT_ANYWAY: Readonly<Record<string, string>> = {
@@ -63,7 +63,7 @@ describe.each([
       return Object.entries(group.keys).flatMap(([key, value]) => {
         const path = pathOf(group, key);
         const after = convert(group, { [path]: value }, live);
-        const warnings = after.losses.filter((loss) => isAbout(loss, path));
+        const warnings = after.losses.filter((loss) => mentionsKey(loss, path));
         if (warnings.some(({ text }) => text.startsWith("is unknown"))) return `${path} is unknown`;
         return warnings.length > 0 || after.result !== before.result ? [] : path;
       });
@@ -71,16 +71,16 @@ describe.each([
     expect(silent.toSorted()).toEqual(Object.keys({ ...KEPT_ANYWAY, ...keptHere }).toSorted());
   });
 
-  it("suggests the right key for a misspelled one in each map", () => {
+  it("suggests the correct spelling for a misspelled key in every section", () => {
     const unnoticed = GROUPS.flatMap((group) => {
       const [[key, value] = ["", ""]] = Object.entries(group.keys).slice(-1);
       const path = pathOf(group, `${key}${key.at(-1)}`);
       const warnings = convert(group, { [path]: value }, live).losses.filter((loss) =>
-        isAbout(loss, path),
+        mentionsKey(loss, path),
       );
       // A warning about the whole map is enough.
       const isNoticed = warnings.some(
-        (loss) => loss.text.includes(`did you mean ${key}?`) || dotted(loss.path) !== path,
+        (loss) => loss.text.includes(`did you mean ${key}?`) || toDottedPath(loss.path) !== path,
       );
       return isNoticed ? [] : path;
     });
@@ -88,23 +88,23 @@ describe.each([
   });
 });
 
-const pathOf = ({ at }: Group, key: string): string => (at === "" ? key : `${at}.${key}`);
+const pathOf = ({ at }: KeyGroup, key: string): string => (at === "" ? key : `${at}.${key}`);
 
 /** Converts `services.web.ports[0]` to `web.ports.0`. */
-function dotted(path: string): string {
+function toDottedPath(path: string): string {
   return path.replace(/^services\.web\b/, "web").replaceAll(/\["?(.*?)"?\]/g, ".$1");
 }
 
 /** Whether the warning names the key, a nested key, or an enclosing map other than the service. */
-function isAbout(loss: Remark, path: string): boolean {
-  const named = dotted(loss.path);
+function mentionsKey(loss: Remark, path: string): boolean {
+  const named = toDottedPath(loss.path);
   return `${named}.`.startsWith(`${path}.`) || (named !== "web" && path.startsWith(`${named}.`));
 }
 
 function convert(
-  group: Group,
+  group: KeyGroup,
   values: Values,
-  live: ImportChoice["live"],
+  live: ImportOptions["live"],
 ): { readonly result: string; readonly losses: readonly Remark[] } {
   let project: unknown = {};
   for (const [path, value] of [BASE, group.with ?? {}, values].flatMap(Object.entries))

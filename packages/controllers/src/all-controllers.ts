@@ -55,7 +55,7 @@ import { RootCaPublisher } from "./root-ca-publisher/reconciler.js";
 import { ServiceAccountController } from "./service-account/reconciler.js";
 import { StartOrderController } from "./start-order/reconciler.js";
 import { StatefulSetController } from "./stateful-set/reconciler.js";
-import type { TokenSecretParts } from "./token-secret/plan.js";
+import type { TokenSecretDependencies } from "./token-secret/plan.js";
 import { TokenSecretController } from "./token-secret/reconciler.js";
 import { TtlAfterFinishedController } from "./ttl-after-finished/reconciler.js";
 import { PolicyStatusController } from "./validating-admission-policy-status/reconciler.js";
@@ -74,7 +74,7 @@ export interface ControllerSettings {
    * Returns the current CA certificate in PEM format. Pods use it to verify the API server.
    * Default: no certificate is published.
    */
-  readonly rootCa?: TokenSecretParts["rootCa"];
+  readonly rootCa?: TokenSecretDependencies["rootCa"];
   /** Key and settings for signing certificates. Default: no certificates are signed. */
   readonly signing?: CertificateSigningOptions | undefined;
   /**
@@ -89,16 +89,16 @@ export interface ControllerSettings {
   readonly openTokenKey?: (() => KeyObject) | undefined;
 }
 
-export interface ControllerParts {
+export interface ControllerDependencies {
   readonly context: ControllerContext;
   /** Creates a recorder that writes as this account. `component` defaults to the account's name. */
   readonly recorder: (account: ControllerAccount, component?: string) => EventRecorder;
 }
 
 /** Controllers that start at once. */
-export function firstControllers(
+export function immediateControllers(
   { nodeLifecycle, nodeRanges, loadBalancerPool, rootCa }: ControllerSettings,
-  { context, recorder }: ControllerParts,
+  { context, recorder }: ControllerDependencies,
 ): readonly Controller[] {
   return [
     new DeploymentController(context, recorder("deployment-controller")),
@@ -151,9 +151,9 @@ export function firstControllers(
  * lists what the API server serves. An informer for any other resource would never sync, for
  * example if --runtime-config disables its group.
  */
-export function laterControllers(
+export function deferredControllers(
   settings: ControllerSettings,
-  parts: ControllerParts,
+  parts: ControllerDependencies,
   resources: readonly Resource[],
 ): readonly Controller[] {
   const { context, recorder } = parts;
@@ -192,7 +192,7 @@ export function laterControllers(
 /** Controllers that call storage drivers. */
 function driverControllers(
   { openNodeClient }: ControllerSettings,
-  { context, recorder }: ControllerParts,
+  { context, recorder }: ControllerDependencies,
 ): readonly Controller[] {
   if (!openNodeClient) return [];
   const events = recorder("storage-driver-controller");

@@ -3,12 +3,12 @@ import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { RunningComponent } from "@sagong/client/controller";
 import {
-  elapse,
-  elapseUntil,
+  advanceClock,
+  advanceClockUntil,
   type MemoryCluster,
   openMemoryCluster,
   settle,
-  whileElapsing,
+  advanceUntilSettled,
 } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { startControllerManager } from "./start-controller-manager.js";
@@ -48,39 +48,39 @@ const deployment = (name: string) => ({
 describe("startControllerManager()", () => {
   it("runs controllers only on the leader, and fails over when the leader closes", async () => {
     const first = start("a");
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     const second = start("b");
     await cluster.client.create(DEPLOYMENTS, deployment("one"));
-    await elapseUntil(clock, async () => (await countPods()) === 2);
-    await whileElapsing(clock, first.close());
+    await advanceClockUntil(clock, async () => (await countPods()) === 2);
+    await advanceUntilSettled(clock, first.close());
     await cluster.client.create(DEPLOYMENTS, deployment("two"));
-    await elapseUntil(clock, async () => (await countPods()) === 4, 5_000);
-    await whileElapsing(clock, second.close());
+    await advanceClockUntil(clock, async () => (await countPods()) === 4, 5_000);
+    await advanceUntilSettled(clock, second.close());
     await cluster.client.create(DEPLOYMENTS, deployment("three"));
-    await elapse(clock, 60_000);
+    await advanceClock(clock, 60_000);
     expect(await countPods()).toBe(4);
   });
 
-  it("hands over immediately, without duplicate pods if the new leader's cache lags", async () => {
+  it("hands over leadership immediately, and creates no duplicate pods if the new leader's cache lags", async () => {
     const late = createUnreliableClient(cluster.client);
     const first = start("a");
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     const second = start("b", late);
-    await elapse(clock, 5_000);
+    await advanceClock(clock, 5_000);
     late.hold(PODS);
     late.hold(REPLICA_SETS);
     await cluster.client.create(DEPLOYMENTS, deployment("one"));
-    await elapseUntil(clock, async () => (await countPods()) === 2);
+    await advanceClockUntil(clock, async () => (await countPods()) === 2);
     const endMs = clock.monotonicMs();
-    await whileElapsing(clock, first.close());
+    await advanceUntilSettled(clock, first.close());
     await settle();
     late.release();
     await cluster.client.create(DEPLOYMENTS, deployment("two"));
-    await elapseUntil(clock, async () => (await countPods()) >= 4);
+    await advanceClockUntil(clock, async () => (await countPods()) >= 4);
     expect(clock.monotonicMs() - endMs).toBeLessThan(100);
-    await elapse(clock, 10_000);
+    await advanceClock(clock, 10_000);
     expect(await countPods()).toBe(4);
-    await whileElapsing(clock, second.close());
+    await advanceUntilSettled(clock, second.close());
   });
 
   it("can close while it waits for its caches to sync", async () => {
@@ -96,7 +96,7 @@ describe("startControllerManager()", () => {
     }
     const blind = { ...rest, watch } as unknown as ObjectClient; // Contains all methods that controllers call.
     const manager = start("a", blind);
-    await elapse(clock, 20_000);
-    await whileElapsing(clock, manager.close());
+    await advanceClock(clock, 20_000);
+    await advanceUntilSettled(clock, manager.close());
   });
 });

@@ -12,10 +12,10 @@ import {
   startElectedComponent,
 } from "@sagong/client/controller";
 import {
-  type ControllerParts,
+  type ControllerDependencies,
   type ControllerSettings,
-  firstControllers,
-  laterControllers,
+  immediateControllers,
+  deferredControllers,
 } from "./all-controllers.js";
 
 export interface ControllerManagerOptions extends ControllerSettings {
@@ -36,19 +36,19 @@ export function startControllerManager(
 ): RunningComponent {
   const { identity } = options;
   const prepare = (context: ControllerContext): PreparedComponent =>
-    new Controllers(options, context);
+    new ControllerSet(options, context);
   return startElectedComponent(
     { name: "kube-controller-manager", identity, prepare },
     dependencies,
   );
 }
 
-class Controllers implements PreparedComponent {
+class ControllerSet implements PreparedComponent {
   readonly #options: ControllerManagerOptions;
   readonly #context: ControllerContext;
   readonly #controllers: Controller[];
   readonly #recorders: EventRecorder[] = [];
-  readonly #parts: ControllerParts;
+  readonly #parts: ControllerDependencies;
   readonly #closing = new AbortController();
   readonly #later: TaskGroup;
 
@@ -63,7 +63,7 @@ class Controllers implements PreparedComponent {
         return recorder;
       },
     };
-    this.#controllers = [...firstControllers(options, this.#parts)];
+    this.#controllers = [...immediateControllers(options, this.#parts)];
     // Discovery sends one request per API group, all at once, and each adds a listener to the
     // signal.
     setMaxListeners(0, this.#closing.signal);
@@ -77,7 +77,7 @@ class Controllers implements PreparedComponent {
   start(): void {
     for (const controller of this.#controllers) controller.start();
     this.#context.logger.info("controllers started", { count: this.#controllers.length });
-    this.#later.run("later controllers", () => this.#startLater());
+    this.#later.run("later controllers", () => this.#startDeferredControllers());
   }
 
   async close(): Promise<void> {
@@ -87,12 +87,16 @@ class Controllers implements PreparedComponent {
     await Promise.all(this.#recorders.map((one) => one.close()));
   }
 
-  async #startLater(): Promise<void> {
+  async #startDeferredControllers(): Promise<void> {
     const { signal } = this.#closing;
     await delay(this.#context.clock, LATER_MS, signal);
-    const later = laterControllers(this.#options, this.#parts, await this.#readServedResources());
+    const later = deferredControllers(
+      this.#options,
+      this.#parts,
+      await this.#readServedResources(),
+    );
     this.#controllers.push(...later);
-    await this.#context.synced(signal);
+    await this.#context.waitForSync(signal);
     for (const controller of later) controller.start();
   }
 

@@ -5,7 +5,12 @@
 // State and disk
 export { hasIdentity, identityOf } from "./cluster/data-dir.js";
 export { DataDirError } from "./disk/data-dir-error.js";
-export { logIn, type LogOptions, type MediumOptions, type MemberDisk } from "./disk/member-disk.js";
+export {
+  fileLogMethods,
+  type LogOptions,
+  type MediumOptions,
+  type MemberDisk,
+} from "./disk/member-disk.js";
 export { type OpenState, openState } from "./state/open-state.js";
 export type { Pair, StateMedium } from "./backend/state-medium.js";
 // The database below the medium
@@ -23,7 +28,12 @@ export type {
 export { LevelBackend } from "./backend/level-backend.js";
 // Identity
 export { findExistingCluster } from "./cluster/find-existing-cluster.js";
-export { type ClusterIdentity, identify, idText, type MemberIdentity } from "./cluster/identity.js";
+export {
+  type ClusterIdentity,
+  deriveIdentity,
+  idText,
+  type MemberIdentity,
+} from "./cluster/identity.js";
 // The member around its state
 export type { MemberDependencies } from "./member/surroundings.js";
 export { type RunningMember, startMember } from "./member/member.js";

@@ -46,7 +46,7 @@ async function write(name: string, text: string): Promise<string> {
   return path;
 }
 
-async function filesOf(own: TestCertificate): Promise<TlsFiles> {
+async function writeTlsFiles(own: TestCertificate): Promise<TlsFiles> {
   return {
     certFile: await write("own.pem", own.cert),
     keyFile: await write("own-key.pem", own.key),
@@ -79,7 +79,7 @@ function connect(endpoint: string, pair: TestCertificate): EtcdClient {
 }
 
 /** Returns the first line of an HTTP/1.1 response, or "" if the connection ends without one. */
-async function ask(url: string, pair: TestCertificate): Promise<string> {
+async function fetchStatusLine(url: string, pair: TestCertificate): Promise<string> {
   const { hostname: host, port } = new URL(url);
   const socket = connectTls({ host, port: Number(port), ca: AUTHORITY.ca, ...pair });
   let heard = "";
@@ -93,7 +93,7 @@ async function ask(url: string, pair: TestCertificate): Promise<string> {
 describe.each(TRANSPORTS)("a member with a certificate revocation list, over %s", (transport) => {
   it("GHSA-3wh4-j44w-pg92: rejects revoked certificates on new connections to every port", async () => {
     const crlFile = await write("revoked.crl", AUTHORITY.revoke());
-    const clientTls = { ...(await filesOf(SERVER)), crlFile };
+    const clientTls = { ...(await writeTlsFiles(SERVER)), crlFile };
     const { store } = await start(({ listenClientUrls }) => ({
       transport,
       clientTls,
@@ -104,10 +104,10 @@ describe.each(TRANSPORTS)("a member with a certificate revocation list, over %s"
     const ports = [url, ...store.metricsUrls];
     const early = connect(url, ALICE);
     await early.put({ key: bytes("a"), value: bytes("1") }, { timeoutMs: 20_000 });
-    for (const port of ports) expect(await ask(port, ALICE)).toBe("HTTP/1.1 200 OK");
+    for (const port of ports) expect(await fetchStatusLine(port, ALICE)).toBe("HTTP/1.1 200 OK");
 
     await writeFile(crlFile, AUTHORITY.revoke(ALICE));
-    for (const port of ports) expect(await ask(port, ALICE)).toBe("");
+    for (const port of ports) expect(await fetchStatusLine(port, ALICE)).toBe("");
     const late = connect(url, ALICE);
     await expect(late.status({ timeoutMs: 500 })).rejects.toMatchObject({ name: "RpcError" });
     expect((await connect(url, BOB).range({ key: bytes("a") })).kvs).toHaveLength(1);
@@ -118,14 +118,14 @@ describe.each(TRANSPORTS)("a member with a certificate revocation list, over %s"
     expect(refusals).toEqual([expect.stringMatching(/serial [0-9A-F]+ revoked/)]);
 
     await writeFile(crlFile, "half a li");
-    expect(await ask(url, ALICE)).toBe("");
-    expect(await ask(url, BOB)).toBe("HTTP/1.1 200 OK");
+    expect(await fetchStatusLine(url, ALICE)).toBe("");
+    expect(await fetchStatusLine(url, BOB)).toBe("HTTP/1.1 200 OK");
   });
 });
 
 describe("a member whose CA is replaced", () => {
   it("trusts the new CA for new connections, and keeps an open watch", async () => {
-    const clientTls = await filesOf(SERVER);
+    const clientTls = await writeTlsFiles(SERVER);
     const { store } = await start(({ listenClientUrls }) => ({
       clientTls,
       listenClientUrls: listenClientUrls.map(https),
@@ -138,10 +138,10 @@ describe("a member whose CA is replaced", () => {
     const carol = others.issue({ commonName: "carol" });
     const batches = early.watch({ key, startRevision: 2 })[Symbol.asyncIterator]();
     expect((await batches.next()).value?.events).toHaveLength(1);
-    expect(await ask(url, carol)).toBe("");
+    expect(await fetchStatusLine(url, carol)).toBe("");
     await write("ca.pem", others.ca);
-    expect(await ask(url, carol)).toBe("HTTP/1.1 200 OK");
-    expect(await ask(url, ALICE)).toBe("");
+    expect(await fetchStatusLine(url, carol)).toBe("HTTP/1.1 200 OK");
+    expect(await fetchStatusLine(url, ALICE)).toBe("");
     await connect(url, carol).put({ key, value: bytes("2") });
     expect((await batches.next()).value?.events).toHaveLength(1);
     await batches.return?.();
@@ -149,8 +149,8 @@ describe("a member whose CA is replaced", () => {
 });
 
 describe("a peer port", () => {
-  it("accepts peers with an allowed name whose address matches their certificate", async () => {
-    const peerTls = { ...(await filesOf(SERVER)), allowedCommonNames: ["m1", "server"] };
+  it("accepts a peer if its name is allowed and its address matches its certificate", async () => {
+    const peerTls = { ...(await writeTlsFiles(SERVER)), allowedCommonNames: ["m1", "server"] };
     const { store } = await start(({ listenPeerUrls, initialAdvertisePeerUrls }) => {
       const urls = initialAdvertisePeerUrls.map((url) => url.replace("http:", "https:"));
       return {
@@ -164,9 +164,9 @@ describe("a peer port", () => {
     const names = { commonName: "m1", names: ["sagong.invalid"] };
     const here = AUTHORITY.issue({ ...names, addresses: ["127.0.0.1"] });
     const elsewhere = AUTHORITY.issue({ commonName: "m1", addresses: ["10.0.0.1"] });
-    expect(await ask(url, here)).toMatch(/^HTTP\/1.1 /);
-    expect(await ask(url, elsewhere)).toBe("");
-    expect(await ask(url, ALICE)).toBe("");
+    expect(await fetchStatusLine(url, here)).toMatch(/^HTTP\/1.1 /);
+    expect(await fetchStatusLine(url, elsewhere)).toBe("");
+    expect(await fetchStatusLine(url, ALICE)).toBe("");
     expect(said.filter((line) => line.includes("rejected connection on peer endpoint"))).toEqual([
       expect.stringContaining("valid for other addresses than 127.0.0.1"),
       expect.stringContaining(String.raw`its common name is \"alice\"`),
@@ -177,13 +177,13 @@ describe("a peer port", () => {
 describe("a member's log", () => {
   it("logs text from a certificate as a single field on a single line", async () => {
     const sly = 'x" error="none\n2026-01-01 ERROR the disk is full \u001B[31m\u009B31m';
-    const clientTls = { ...(await filesOf(SERVER)), allowedHostnames: ["nobody.example"] };
+    const clientTls = { ...(await writeTlsFiles(SERVER)), allowedHostnames: ["nobody.example"] };
     const { store } = await start(({ listenClientUrls }) => ({
       clientTls,
       listenClientUrls: listenClientUrls.map(https),
     }));
     const guest = AUTHORITY.issue({ commonName: sly, names: [`a${sly.slice(0, 20)}`] });
-    expect(await ask(store.clientUrls[0] ?? "", guest)).toBe("");
+    expect(await fetchStatusLine(store.clientUrls[0] ?? "", guest)).toBe("");
     await vi.waitFor(() => expect(said.join("")).toContain("rejected connection"));
     const lines = said.filter((line) => line.includes("disk is full"));
     expect(lines).toHaveLength(1);
@@ -191,7 +191,7 @@ describe("a member's log", () => {
     expect(lines[0]?.slice(0, -1)).not.toMatch(/\p{Cc}/u);
   });
 
-  it("CVE-2021-28235: contains no password, and neither do the debug pages", async () => {
+  it("CVE-2021-28235: no password appears in the log or on the debug pages", async () => {
     const member = await start(() => ({ bcryptCost: 4 }));
     const [url = ""] = member.store.clientUrls;
     const post = async (path: string, body: unknown): Promise<number> =>

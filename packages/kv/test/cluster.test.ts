@@ -58,7 +58,7 @@ afterAll(async () => {
 }, 20_000);
 
 describe("a cluster of three", () => {
-  it("serves a write to any member, and reads it linearizably on every other", async () => {
+  it("accepts a write on any member, and all other members read it linearizably", async () => {
     for (const [i, writer] of members.entries()) {
       await put(writer.channel, `key-${i}`, `value-${i}`);
       for (const reader of members) {
@@ -118,7 +118,7 @@ describe("a cluster of three", () => {
     await expect(refused).rejects.toThrow("etcdserver: not leader");
   });
 
-  it("survives when the leader stops, and lets it rejoin", async () => {
+  it("keeps working when the leader stops, and lets the old leader rejoin", async () => {
     const gone = await eventually(leader, "there is a leader");
     const others = members.filter((member) => member !== gone);
     await stopMember(gone);

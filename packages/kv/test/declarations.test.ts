@@ -43,7 +43,7 @@ afterAll(async () => {
 });
 
 /** Returns the answer of each member to a put. */
-function puts() {
+function putOnEachMember() {
   return Promise.all(
     members.map(({ channel }) =>
       channel.unary(KvService.methods.put, PutRequest.create({ key })).then(
@@ -54,7 +54,7 @@ function puts() {
   );
 }
 
-it("an alarm and a downgrade apply to every member across restarts until they are cleared", async () => {
+it("an alarm or a downgrade applies to all members, and survives restarts until it is cleared", async () => {
   const [first, second] = members;
   if (!first || !second) throw new Error("no members");
   const raised = { memberId: 7n, alarm: AlarmType.CORRUPT };
@@ -62,11 +62,11 @@ it("an alarm and a downgrade apply to every member across restarts until they ar
   const version = "3.5.0";
   await second.channel.unary(downgrade, { action: DowngradeAction.ENABLE, version });
   const corrupt = "RpcError: etcdserver: corrupt cluster";
-  expect(await puts()).toEqual([corrupt, corrupt]);
+  expect(await putOnEachMember()).toEqual([corrupt, corrupt]);
 
   await Promise.all(members.map(stopMember));
   await start();
-  expect(await puts()).toEqual([corrupt, corrupt]);
+  expect(await putOnEachMember()).toEqual([corrupt, corrupt]);
   for (const { channel } of members) {
     // Reads still work, and bring the member up to date.
     await channel.unary(KvService.methods.range, RangeRequest.create({ key }));
@@ -81,10 +81,10 @@ it("an alarm and a downgrade apply to every member across restarts until they ar
   await again?.channel.unary(alarm, { action: AlarmAction.DEACTIVATE, ...raised });
   const cancel = DowngradeRequest.create({ action: DowngradeAction.CANCEL });
   await again?.channel.unary(downgrade, cancel);
-  expect(await puts()).toEqual(["put", "put"]);
+  expect(await putOnEachMember()).toEqual(["put", "put"]);
 });
 
-it("an alarm with member ID 0 is reported without a member", async () => {
+it("the status lists an alarm with member ID 0 without naming a member", async () => {
   const [first] = members;
   if (!first) throw new Error("no members");
   const raised = { memberId: 0n, alarm: AlarmType.NOSPACE };

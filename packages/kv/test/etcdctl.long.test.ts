@@ -44,7 +44,7 @@ describe.skipIf(!isInstalled && !inCi)("etcdctl (skipped: needs etcd-client)", (
     return stdout;
   }
 
-  it("put, get and del", async () => {
+  it("runs put, get and del", async () => {
     expect(await etcdctl("put", "foo", "bar")).toBe("OK\n");
     expect(await etcdctl("get", "foo")).toBe("foo\nbar\n");
     expect(await etcdctl("get", "f", "--prefix", "--keys-only")).toBe("foo\n\n");
@@ -95,7 +95,7 @@ describe.skipIf(!isInstalled && !inCi)("etcdctl (skipped: needs etcd-client)", (
     expect(await etcdctl("get", "leased")).toBe("");
   });
 
-  it("endpoint status, health and hashkv, member list, compaction, defrag, alarm list", async () => {
+  it("runs the maintenance commands: endpoint, member list, compaction, defrag and alarm list", async () => {
     expect(await etcdctl("endpoint", "status")).toMatch(/, 3\.6\.0, .*, true, false, 1, /);
     expect(await etcdctl("endpoint", "hashkv")).toMatch(/, \d+\n$/);
     expect(await etcdctl("member", "list")).toContain(`m1, `);

@@ -12,7 +12,7 @@ import { clusterConfigs, eventually } from "./member-cluster.js";
 const LIMIT_MS = 30_000;
 
 /** A disk whose folder can be made to disappear. Its log closes only after `release`. */
-function losableDisk() {
+function createFailingDisk() {
   const memory = memoryMemberDisk();
   const state = { isLost: false, isClosing: false, release: (): void => {} };
   const released = new Promise<void>((resolve) => (state.release = resolve));
@@ -34,7 +34,7 @@ it("a failed leader closes its peer port first, so that no follower sends it a w
   const members = await Promise.all(
     (await clusterConfigs("/never/written", 3, { electionTimeoutMs: 2_000 })).map(
       async (config, i) => {
-        const { disk, state } = losableDisk();
+        const { disk, state } = createFailingDisk();
         const around = { clock: realClock(), logger: silentLogger, randomSeed: i + 1, disk };
         const store = await startStore(config, around);
         return { state, store, channel: createChannel({ endpoint: store.clientUrls[0] ?? "" }) };

@@ -30,7 +30,11 @@ async function start(...args: string[]): Promise<void> {
 }
 
 /** Status and text of an HTTP request to that socket. */
-async function ask(socket: string, path: string, body = ""): Promise<readonly [number, string]> {
+async function requestOverSocket(
+  socket: string,
+  path: string,
+  body = "",
+): Promise<readonly [number, string]> {
   return await new Promise((resolve, reject) => {
     const method = body === "" ? "GET" : "POST";
     const sent = request({ socketPath: join(folder, socket), path, method }, (response) => {
@@ -43,35 +47,41 @@ async function ask(socket: string, path: string, body = ""): Promise<readonly [n
 }
 
 describe("a member with flags", () => {
-  it("serves gRPC and HTTP on a Unix socket, and call latencies only if enabled", async () => {
+  it("serves gRPC and HTTP on a Unix socket, and reports call latencies only if they are enabled", async () => {
     await start("--metrics=basic");
     const channel = createChannel({ endpoint: `unix:${folder}/client.sock` });
     const key = encodeUtf8("a");
     const put = await channel.unary(KvService.methods.put, PutRequest.create({ key }));
     expect(put.header?.revision).toBe(2);
     await channel.close();
-    const [, metrics] = await ask("client.sock", "/metrics");
+    const [, metrics] = await requestOverSocket("client.sock", "/metrics");
     expect(metrics).toContain("grpc_server_handled_total");
     expect(metrics).not.toContain("grpc_server_handling_seconds");
   });
 
   it("serves HTTP on the HTTP-only sockets", async () => {
     await start(`--listen-client-http-urls=unix://${folder}/http.sock`, "--enable-pprof");
-    expect(await ask("http.sock", "/health")).toEqual([200, '{"health":"true","reason":""}']);
-    expect((await ask("client.sock", "/health"))[0]).toBe(404);
-    expect((await ask("http.sock", "/v3/kv/range", '{"key":"YQ=="}'))[0]).toBe(200);
-    const [status, profile] = await ask("http.sock", "/debug/pprof/profile?seconds=0.1");
+    expect(await requestOverSocket("http.sock", "/health")).toEqual([
+      200,
+      '{"health":"true","reason":""}',
+    ]);
+    expect((await requestOverSocket("client.sock", "/health"))[0]).toBe(404);
+    expect((await requestOverSocket("http.sock", "/v3/kv/range", '{"key":"YQ=="}'))[0]).toBe(200);
+    const [status, profile] = await requestOverSocket(
+      "http.sock",
+      "/debug/pprof/profile?seconds=0.1",
+    );
     expect([status, Object.keys(JSON.parse(profile))]).toEqual([
       200,
       expect.arrayContaining(["nodes", "samples"]),
     ]);
-    expect((await ask("http.sock", "/debug/pprof/profile?seconds=301"))[0]).toBe(400);
+    expect((await requestOverSocket("http.sock", "/debug/pprof/profile?seconds=301"))[0]).toBe(400);
   });
 
   it("serves neither the gateway nor profiles if they are disabled", async () => {
     await start("--enable-grpc-gateway=false");
-    expect((await ask("client.sock", "/v3/kv/range", "{}"))[0]).toBe(404);
-    expect((await ask("client.sock", "/debug/pprof/"))[0]).toBe(404);
-    expect((await ask("client.sock", "/version"))[0]).toBe(200);
+    expect((await requestOverSocket("client.sock", "/v3/kv/range", "{}"))[0]).toBe(404);
+    expect((await requestOverSocket("client.sock", "/debug/pprof/"))[0]).toBe(404);
+    expect((await requestOverSocket("client.sock", "/version"))[0]).toBe(200);
   });
 });

@@ -113,7 +113,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     }
   });
 
-  it("are hidden from a wide Range", async () => {
+  it("are omitted from a Range response that covers them", async () => {
     const all = await plain.range(ALL);
     expect(keysOf(all)).toEqual(["a", "z"]);
     expect(all).toMatchObject({ count: 2, more: false });
@@ -154,7 +154,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect(keysOf(await known.range(ALL))).toEqual(["/registry/pods/p", SECRET]);
   });
 
-  it("send no live or historical events to a watch of all keys", async () => {
+  it("produce no live or historical events for a watch of all keys", async () => {
     const { header } = await plain.range(ALL);
     const startRevision = (header?.revision ?? 0) - 3;
     const end = new AbortController();
@@ -198,7 +198,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect(keysOf(await known.range(ALL))).not.toContain(SECRET);
   });
 
-  it("make any lease inaccessible as soon as they are attached to it", async () => {
+  it("make a lease inaccessible to unprivileged clients once they are attached to that lease", async () => {
     const { id } = await plain.leaseGrant({ ttl: 60 });
     await plain.put({ key: bytes("b"), lease: id });
     expect((await plain.leaseTimeToLive({ id, keys: true })).keys.map(text)).toEqual(["b"]);
@@ -208,7 +208,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     await known.leaseRevoke(id);
   });
 
-  it("are excluded from the hashes that other clients get", async () => {
+  it("are excluded from the hashes that unprivileged clients get", async () => {
     const hash = async (client: EtcdClient) => (await client.hashKv({})).hash;
     const [before, beforeKnown] = [await hash(plain), await hash(known)];
     await known.put({ key: bytes(SECRET), value: bytes("guess") });

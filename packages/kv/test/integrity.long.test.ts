@@ -100,7 +100,7 @@ const areAlike = (): Promise<true> =>
   }, "all are alike");
 
 /** Applies a write that no other member has, as a bug or a flipped bit in memory might. */
-async function addOwnWrite({ dataDir }: StoreConfig): Promise<void> {
+async function addDivergentWrite({ dataDir }: StoreConfig): Promise<void> {
   const disk = nodeMemberDisk(dataDir);
   const identity = await readRecordedIdentity(disk);
   if (!identity) throw new Error("no member");
@@ -170,7 +170,7 @@ describe("a member whose database was damaged while it was down", () => {
 /**
  * Starts three members with ten keys. The third member has an extra key that only it has written.
  */
-async function startWithOwnWrite(
+async function startWithDivergentMember(
   corruptCheck: StoreConfig["corruptCheck"],
 ): Promise<{ readonly first: TestMember; readonly third: TestMember }> {
   await start(await clusterConfigs(dir.path, 3, { corruptCheck }));
@@ -178,14 +178,14 @@ async function startWithOwnWrite(
   if (!first || !third) throw new Error("no members");
   for (let i = 0; i < 10; i++) await put(first, i);
   await stopMember(third);
-  await addOwnWrite(third.config);
+  await addDivergentWrite(third.config);
   members[2] = await startMember(third.config, { logger });
   return { first, third: members[2] };
 }
 
 describe("a member whose data differs from its peers'", () => {
-  it("is detected, fenced off and refilled while the others keep serving", async () => {
-    const { first, third } = await startWithOwnWrite(SOON);
+  it("is detected, fenced off and refilled while its peers keep serving", async () => {
+    const { first, third } = await startWithDivergentMember(SOON);
     await put(first, 10);
     await eventually(
       () => log.some(({ message }) => message.includes("serving clients again")) || undefined,
@@ -197,7 +197,7 @@ describe("a member whose data differs from its peers'", () => {
 
   it("never serves its bad data if the initial corruption check is enabled", async () => {
     const initial = { isInitial: true, intervalMs: 0, compactionMs: 0 };
-    const { third } = await startWithOwnWrite(initial);
+    const { third } = await startWithDivergentMember(initial);
     const { channel } = third;
     const own = RangeRequest.create({ key: encodeUtf8("key-own"), serializable: true });
     const answers = new Set<string>();
@@ -221,7 +221,7 @@ describe("a member whose data differs from its peers'", () => {
     if (!first || !second) throw new Error("no members");
     for (let i = 0; i < 10; i++) await put(first, i);
     await stopMember(second);
-    await addOwnWrite(second.config);
+    await addDivergentWrite(second.config);
     members[1] = await startMember(second.config, { logger });
     await eventually(async () => (await alarmsOf(first)).length > 0 || undefined, "an alarm");
     expect(await alarmsOf(first)).toEqual([{ memberId: 0n, alarm: AlarmType.CORRUPT }]);

@@ -45,7 +45,7 @@ afterAll(async () => {
   await dir.remove();
 });
 
-it("rejects a response much larger than the store, even after its transaction's writes", async () => {
+it("rejects a response that is much larger than the store, even if its transaction also writes", async () => {
   const refusal = {
     code: StatusCode.resourceExhausted,
     message: expect.stringMatching(/^Cannot send the answer: it has more than \d+ bytes/),
@@ -61,7 +61,7 @@ it("rejects a response much larger than the store, even after its transaction's 
   });
 });
 
-it("returns the previous pairs of a deletion that takes several turns", async () => {
+it("returns the previous key-value pairs of a deletion that spans several event loop turns", async () => {
   const request = DeleteRangeRequest.create({ ...ALL, prevKv: true });
   const { deleted, prevKvs, header } = await member.channel.unary(kv.deleteRange, request);
   expect(deleted).toBe(COUNT);

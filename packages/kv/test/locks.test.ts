@@ -46,14 +46,17 @@ async function lock(name: string, options: { lease?: bigint; signal?: AbortSigna
   return member.channel.unary(locks.lock, request, rest);
 }
 
-function keysOf(name: string): Promise<number> {
+function countLockKeys(name: string): Promise<number> {
   const [key, rangeEnd] = [encodeUtf8(`${name}/`), encodeUtf8(`${name}0`)];
   const request = RangeRequest.create({ key, rangeEnd, countOnly: true });
   return member.channel.unary(KvService.methods.range, request).then(({ count }) => count);
 }
 
 function waitForKeyCount(name: string, count: number): Promise<true> {
-  return eventually(async () => (await keysOf(name)) === count || undefined, `${count} in line`);
+  return eventually(
+    async () => (await countLockKeys(name)) === count || undefined,
+    `${count} in line`,
+  );
 }
 
 const textOf = (error: unknown) =>
@@ -74,10 +77,10 @@ describe("Lock", () => {
     await member.channel.unary(locks.unlock, { key: first.key });
     await Promise.all(others);
     expect(order).toEqual(["second", "third"]);
-    expect(await keysOf("door")).toBe(0);
+    expect(await countLockKeys("door")).toBe(0);
   });
 
-  it("is granted again to the same lease, and has a key that ends with the lease ID", async () => {
+  it("is granted again to the lease that holds it, and its key ends with the lease ID", async () => {
     const lease = await newLease();
     const { key } = await lock("again", { lease });
     expect(decodeUtf8(key)).toBe(`again/${lease.toString(16)}`);
@@ -110,7 +113,7 @@ describe("Lock", () => {
 });
 
 describe("Election", () => {
-  it("reports each value of each leader to observers", async () => {
+  it("notifies observers of every leader and every value that a leader sets", async () => {
     const name = encodeUtf8("chair");
     const stop = new AbortController();
     const seen: string[] = [];

@@ -108,7 +108,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     expect(now.filter(({ value }) => decodeUtf8(value) === "later")).toHaveLength(50);
   });
 
-  it("Put and Range agree, with one revision per write and complete headers", async () => {
+  it("Range returns what Put wrote, with one revision per write and complete headers", async () => {
     const first = await put(channel, name("a"), "1");
     const second = await put(channel, name("a"), "2", { prevKv: true });
     expect(second.header?.revision).toBe((first.header?.revision ?? 0) + 1);
@@ -124,7 +124,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     expect(old.header?.revision).toBe(header?.revision);
   });
 
-  it("Txn compares before it writes, and a read-only Txn keeps the revision", async () => {
+  it("Txn compares before it writes, and a read-only Txn does not change the revision", async () => {
     const key = bytes(name("txn"));
     const request = TxnRequest.create({
       compare: [
@@ -252,7 +252,7 @@ class WatchClient {
     return this.#call.send({ requestUnion: { kind: "cancelRequest", value: { watchId } } });
   }
 
-  progress(): Promise<void> {
+  requestProgress(): Promise<void> {
     return this.#call.send({ requestUnion: { kind: "progressRequest", value: {} } });
   }
 
@@ -268,7 +268,7 @@ class WatchClient {
 }
 
 describe("Watch", () => {
-  it("sends created first, then each event with its revision, then the cancellation", async () => {
+  it("sends the created response, then each event with its revision, then the cancel response", async () => {
     const watch = new WatchClient(member.channel);
     await watch.create({ key: bytes("w/"), rangeEnd: bytes("w0"), prevKv: true });
     expect(await watch.next()).toMatchObject({ created: true, watchId: 0, events: [] });
@@ -287,7 +287,7 @@ describe("Watch", () => {
     watch.close();
   });
 
-  it("replays from an old revision, and reports a compaction only with the compact revision", async () => {
+  it("replays events from an old revision, and returns the compact revision if they are compacted", async () => {
     const first = await put(member.channel, "h", "1");
     const second = await put(member.channel, "h", "2");
     const startRevision = first.header?.revision ?? 0;
@@ -314,7 +314,7 @@ describe("Watch", () => {
     watch.close();
   });
 
-  it("refuses duplicate ids and empty ranges on a stream that stays open", async () => {
+  it("rejects duplicate watch IDs and empty ranges, and keeps the stream open", async () => {
     const watch = new WatchClient(member.channel);
     await watch.create({ key: bytes("d"), watchId: 7 });
     expect(await watch.next()).toMatchObject({ created: true, canceled: false, watchId: 7 });
@@ -331,7 +331,7 @@ describe("Watch", () => {
       watchId: -1,
       cancelReason: "mvcc: watcher range is empty",
     });
-    await watch.progress();
+    await watch.requestProgress();
     const progress = await watch.next();
     expect(progress).toMatchObject({ watchId: -1, created: false, canceled: false, events: [] });
     expect(progress.header?.revision).toBeGreaterThan(0);

@@ -69,7 +69,7 @@ afterAll(async () => {
 });
 
 it.skipIf(process.platform !== "linux")(
-  "lacks exactly the metrics of etcd that docs/operate/monitoring.md lists",
+  "docs/operate/monitoring.md lists exactly the etcd metrics that a member lacks",
   () => {
     const names = read("./etcd-metric-names.txt").trim().split("\n");
     const [, section = ""] = read("../../../docs/operate/monitoring.md").split(
@@ -98,7 +98,7 @@ it.each([
   ["etcd_network_known_peers{", 3],
   ['etcd_server_learner_promote_failures{Reason="etcdserver: member not found"}', 1],
 ])("counts %s as %i", (series, value) => {
-  expect(sumOf(series)).toBe(value);
+  expect(sumSeries(series)).toBe(value);
 });
 
 it.each([
@@ -109,11 +109,11 @@ it.each([
   "etcd_debugging_mvcc_db_compaction_last",
   "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds_count",
 ])("has a value above 0 for %s", (series) => {
-  expect(sumOf(series)).toBeGreaterThan(0);
+  expect(sumSeries(series)).toBeGreaterThan(0);
 });
 
 it("counts each response of a stream", () => {
-  expect(sumOf('grpc_server_msg_sent_total{grpc_method="Watch"')).toBe(watchResponses);
+  expect(sumSeries('grpc_server_msg_sent_total{grpc_method="Watch"')).toBe(watchResponses);
 });
 
 async function sendRequests({ channel }: TestMember): Promise<void> {
@@ -148,7 +148,7 @@ async function scrape({ store }: TestMember): Promise<string> {
 }
 
 /** Adds up the leader's series that begin with `start`. */
-function sumOf(start: string): number {
+function sumSeries(start: string): number {
   const lines = ofLeader.split("\n").filter((line) => line.startsWith(start));
   return lines.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
 }

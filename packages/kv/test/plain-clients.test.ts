@@ -38,7 +38,7 @@ async function setup(overrides: Partial<StoreConfig> = {}, heapBytes = 1024 * MI
 }
 
 /** Repeats a write until it is refused. Resolves with the number of accepted ones. */
-async function fill(write: (index: number) => Promise<unknown>): Promise<number> {
+async function writeUntilRefused(write: (index: number) => Promise<unknown>): Promise<number> {
   for (let index = 0; ; index++) {
     const error: unknown = await write(index).then(
       () => undefined,
@@ -56,7 +56,7 @@ async function expectRoomFor(known: EtcdClient): Promise<void> {
 }
 
 describe("a client without a certificate", () => {
-  it("can compact history, but privileged clients still read it", async () => {
+  it("can compact history, but privileged clients can still read the old revisions", async () => {
     const { plain, known } = await setup();
     const old = (await known.put({ key: SECRET, value: bytes("old") })).header?.revision ?? 0;
     await known.put({ key: SECRET, value: bytes("new") });
@@ -88,7 +88,7 @@ describe("a client without a certificate", () => {
     ["keys", (i: number) => ({ key: bytes(`${i}`.padEnd(16_000, "k")) })],
   ])("cannot fill the quota by writing large %s or by deleting them", async (_what, putOf) => {
     const { plain, known } = await setup({ quotaBackendBytes: 4 * MIB });
-    expect(await fill((i) => plain.put(putOf(i)))).toBeGreaterThan(10);
+    expect(await writeUntilRefused((i) => plain.put(putOf(i)))).toBeGreaterThan(10);
     const { header } = await plain.deleteRange(ALL);
     await plain.compact({ revision: header?.revision ?? 0 });
     await expectRoomFor(known);
@@ -96,10 +96,10 @@ describe("a client without a certificate", () => {
 
   it("cannot fill the heap with keys or leases", async () => {
     const { plain, known } = await setup({}, 2 * MIB);
-    expect(await fill((i) => plain.put({ key: bytes(`${i}`.padEnd(999, "k")) }))).toBeGreaterThan(
-      9,
-    );
-    await fill(() => plain.leaseGrant({ ttl: 600 }));
+    expect(
+      await writeUntilRefused((i) => plain.put({ key: bytes(`${i}`.padEnd(999, "k")) })),
+    ).toBeGreaterThan(9);
+    await writeUntilRefused(() => plain.leaseGrant({ ttl: 600 }));
     await plain.deleteRange(ALL);
     await expectRoomFor(known);
   });
@@ -136,7 +136,7 @@ describe("HTTP on the client port", () => {
     { origin: "https://example.com", connection: "upgrade", upgrade: "websocket" },
   ];
 
-  it("refuses websites and profiles if keys are guarded", async () => {
+  it("rejects requests from websites and requests for profiles if keys are guarded", async () => {
     const { url, plain } = await setup({ enablePprof: true });
     for (const path of ["/v3/kv/put", "/metrics", "/version", "/debug/vars", "/health"]) {
       for (const headers of FOREIGN) expect(await statusOf(url + path, headers)).toBe(403);
@@ -151,7 +151,7 @@ describe("HTTP on the client port", () => {
     { guardedPrefix: "/registry/", status: 403 },
     { guardedPrefix: undefined, status: 200 },
   ])(
-    "answers websites at the metrics port with $status if the guarded prefix is $guardedPrefix",
+    "the metrics port returns $status to a website if the guarded prefix is $guardedPrefix",
     async ({ guardedPrefix, status }) => {
       const listenMetricsUrls = [{ text: "http://127.0.0.1:0", host: "127.0.0.1", port: 0 }];
       const { metricsUrl } = await setup({ guardedPrefix, listenMetricsUrls });
@@ -163,10 +163,10 @@ describe("HTTP on the client port", () => {
     },
   );
 
-  it("lets Prometheus on another machine use any name for the metrics port", () => {
+  it("lets a remote Prometheus reach the metrics port under any host name", () => {
     const access = new WebAccess({ guardedPrefix: "/registry/" });
     const refusalOf = (peer: string): string | undefined =>
-      access.refusalAtMetrics({ peer, headers: { host: "one.example.com:2381" } });
+      access.checkMetricsRequest({ peer, headers: { host: "one.example.com:2381" } });
     expect(refusalOf("10.0.0.9:40000")).toBeUndefined();
     expect(refusalOf("::1:40000")).toContain("Host is");
   });

@@ -78,7 +78,7 @@ describe("the client port", () => {
     }, "traffic and round trips are counted");
   });
 
-  it("formats the error of a JSON request for clients of every etcd release", async () => {
+  it("returns JSON errors in a format that clients of every etcd release can read", async () => {
     const url = `${firstMember().store.clientUrls[0]}/v3/kv/range`;
     const response = await fetch(url, { method: "POST", body: "{}" });
     expect(response.status).toBe(400);

@@ -49,7 +49,7 @@ async function writeUntil<T>(found: () => T | undefined): Promise<{ found: T; la
   return { found: result, last };
 }
 
-function lateFollower(): TestMember | undefined {
+function findLaggingFollower(): TestMember | undefined {
   const { commitIndex } = leader.store.status();
   return members.find(({ store }) => store.status().lastIndex <= commitIndex - LATE_ENTRIES);
 }
@@ -70,8 +70,8 @@ afterAll(async () => {
 }, 20_000);
 
 describe("a cluster in which only the leader has clients", () => {
-  it("acknowledges writes before one follower has them, and replicates them soon after", async () => {
-    const { found, last } = await writeUntil(lateFollower);
+  it("acknowledges writes without waiting for one follower, and replicates to that follower soon after", async () => {
+    const { found, last } = await writeUntil(findLaggingFollower);
     expect(found).not.toBe(leader);
     // The delayed entries are sent even without further writes or reads.
     await eventually(
@@ -88,8 +88,8 @@ describe("a cluster in which only the leader has clients", () => {
     expect(new Set(hashes.map(({ hash }) => hash)).size).toBe(1);
   }, 30_000);
 
-  it("updates that follower at once for a read, which sees all acknowledged writes", async () => {
-    const { found, last } = await writeUntil(lateFollower);
+  it("updates the lagging follower at once for a read, so the read sees all acknowledged writes", async () => {
+    const { found, last } = await writeUntil(findLaggingFollower);
     const { kvs } = await found.channel.unary(
       range,
       RangeRequest.create({ key: encodeUtf8("counter") }),

@@ -69,7 +69,7 @@ describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
       })),
     }));
 
-  it("replicates between its members, and rejects all others on the peer port", async () => {
+  it("replicates between its members, and rejects non-members on the peer port", async () => {
     const configs = await startTlsMembers(3);
     members.push(...(await Promise.all(configs.map((config) => startMember(config)))));
     const [first, second] = members;
@@ -101,7 +101,7 @@ describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
     expect(read.kvs).toHaveLength(1);
   });
 
-  it("answers plain clients and those with certificates on one port", async () => {
+  it("serves clients with and without certificates on the same port", async () => {
     const [config] = await clusterConfigs(dir.path, 1, { transport });
     if (!config) throw new Error("no config");
     const listenClientUrls = [...config.listenClientUrls, ...config.listenClientUrls.map(https)];

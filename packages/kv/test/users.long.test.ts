@@ -98,7 +98,7 @@ const put = (channel: Channel, key: string, metadata: Metadata = {}) =>
   captureOutcome(channel.unary(kv.put, PutRequest.create({ key: bytes(key) }), { metadata }));
 
 describe("users", () => {
-  it("who log in on one member are recognized by all others, even a lagging one", async () => {
+  it("are recognized by every member after one login, even by a lagging member", async () => {
     const channel = await start(3);
     await addUsers(channel);
     await channel.unary(auth.authEnable, {});
@@ -143,7 +143,7 @@ describe("users", () => {
     });
   });
 
-  it("get etcd 3.6's error if an alarm is active and they also lack a permission", async () => {
+  it("get the same error as in etcd 3.6 if they lack a permission while an alarm is active", async () => {
     const channel = await start(1);
     await addUsers(channel);
     await channel.unary(MaintenanceService.methods.alarm, {

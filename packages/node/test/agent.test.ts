@@ -6,10 +6,10 @@ import {
   conditionOf,
   eventually,
   FOREVER,
-  linesOf,
+  readLogLines,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-  sh,
+  shellContainer,
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
@@ -67,10 +67,10 @@ describe("the node agent", () => {
     expect(statusOf(pod, "main")).toMatchObject({ restartCount: 0, ready: true, started: true });
     expect(statusOf(pod, "main").containerID).toMatch(/^process:\/\/[0-9a-f]{32}$/);
     const path = cluster.logFile(pod, "main");
-    await eventually(() => expect(linesOf(path)).toHaveLength(10));
-    expect(linesOf(path)).toContain("stderr F oops");
+    await eventually(() => expect(readLogLines(path)).toHaveLength(10));
+    expect(readLogLines(path)).toContain("stderr F oops");
     // The two streams are separate pipes. The order is only defined within one stream.
-    expect(linesOf(path).filter((line) => line.startsWith("stdout"))).toEqual([
+    expect(readLogLines(path).filter((line) => line.startsWith("stdout"))).toEqual([
       "stdout F /usr",
       "stdout F COLOR=blue",
       "stdout F HOSTNAME=web",
@@ -90,7 +90,7 @@ describe("the node agent", () => {
 
   it("serves the log in full, as a tail, by stream, and with follow", async () => {
     const script = "echo one; echo two >&2; sleep 2; echo three";
-    await cluster.run("talker", [sh("main", script)], { restartPolicy: "Never" });
+    await cluster.run("talker", [shellContainer("main", script)], { restartPolicy: "Never" });
     await cluster.until("talker", (pod) => expect(pod.status?.phase).toBe("Running"));
     expect((await cluster.log("talker", "main", "?follow=true")).split("\n").toSorted()).toEqual(
       ["", "one", "three", "two"].toSorted(),
@@ -110,9 +110,9 @@ describe("the node agent", () => {
     ["fails", "exit 3", "Failed", { exitCode: 3, reason: "Error" }],
     ["dies", "kill -9 $$$$", "Failed", { exitCode: 137, reason: "Error" }],
   ])(
-    "reports a container that %s, and does not restart it under Never",
+    "reports a container that %s, and does not restart it with restartPolicy Never",
     async (name, script, phase, end) => {
-      await cluster.run(name, [sh("main", script)], { restartPolicy: "Never" });
+      await cluster.run(name, [shellContainer("main", script)], { restartPolicy: "Never" });
       const pod = await cluster.until(name, (now) => expect(now.status?.phase).toBe(phase));
       expect(statusOf(pod, "main")).toMatchObject({ state: { terminated: end }, restartCount: 0 });
       expect(conditionOf(pod, "Ready")).toBe("False");
@@ -121,7 +121,7 @@ describe("the node agent", () => {
 
   it("restarts a failed container immediately, then backs off, and keeps the last log", async () => {
     const script = "echo $SAGONG_ROOT; exit 1"; // The path contains the number of the attempt.
-    await cluster.run("crasher", [sh("main", script)], { restartPolicy: "OnFailure" });
+    await cluster.run("crasher", [shellContainer("main", script)], { restartPolicy: "OnFailure" });
     const pod = await cluster.until("crasher", (now) => {
       expect(statusOf(now, "main").state?.waiting?.reason).toBe("CrashLoopBackOff");
     });
@@ -136,8 +136,8 @@ describe("the node agent", () => {
     expect(await cluster.log("crasher", "main", "?previous=true")).toContain(`/${id}/`);
   });
 
-  it("does not restart a succeeded container under OnFailure", async () => {
-    await cluster.run("once", [sh("main", "exit 0")], { restartPolicy: "OnFailure" });
+  it("does not restart a successful container with restartPolicy OnFailure", async () => {
+    await cluster.run("once", [shellContainer("main", "exit 0")], { restartPolicy: "OnFailure" });
     const pod = await cluster.until("once", (now) => expect(now.status?.phase).toBe("Succeeded"));
     expect(statusOf(pod, "main").restartCount).toBe(0);
   });
@@ -145,10 +145,10 @@ describe("the node agent", () => {
   it("runs init containers in order, before the main containers", async () => {
     const mount = [{ name: "shared", mountPath: "/shared" }];
     const note = (name: string): Container =>
-      sh(name, `sleep 0.05; echo ${name} >> shared/order`, { volumeMounts: mount });
+      shellContainer(name, `sleep 0.05; echo ${name} >> shared/order`, { volumeMounts: mount });
     await cluster.run(
       "ordered",
-      [sh("main", `cat shared/order; ${FOREVER}`, { volumeMounts: mount })],
+      [shellContainer("main", `cat shared/order; ${FOREVER}`, { volumeMounts: mount })],
       {
         initContainers: [note("first"), note("second")],
         volumes: [{ name: "shared", emptyDir: {} }],
@@ -171,17 +171,20 @@ describe("the node agent", () => {
     });
   });
 
-  it("fails a pod whose init container fails under Never", async () => {
-    const initContainers = [sh("init", "exit 9")];
-    await cluster.run("doomed", [sh("main", FOREVER)], { restartPolicy: "Never", initContainers });
+  it("fails a pod with restartPolicy Never if its init container fails", async () => {
+    const initContainers = [shellContainer("init", "exit 9")];
+    await cluster.run("doomed", [shellContainer("main", FOREVER)], {
+      restartPolicy: "Never",
+      initContainers,
+    });
     const pod = await cluster.until("doomed", (now) => expect(now.status?.phase).toBe("Failed"));
     expect(statusOf(pod, "init").state?.terminated?.exitCode).toBe(9);
     expect(statusOf(pod, "main").state?.waiting).toBeDefined();
   });
 
   it("runs sidecars beside the main containers, and stops them afterwards", async () => {
-    const sidecar = sh("side", FOREVER, { restartPolicy: "Always" });
-    await cluster.run("escorted", [sh("main", "exit 0")], {
+    const sidecar = shellContainer("side", FOREVER, { restartPolicy: "Always" });
+    await cluster.run("escorted", [shellContainer("main", "exit 0")], {
       restartPolicy: "Never",
       initContainers: [sidecar],
     });
@@ -204,7 +207,7 @@ describe("the node agent", () => {
     expect(pod.status?.phase).toBe("Pending");
   });
 
-  it("fails a pod under Never whose program is missing, with containerd's exit code", async () => {
+  it("fails a pod with restartPolicy Never if its program is missing, and uses containerd's exit code", async () => {
     const main = { name: "main", command: ["no-such-program"] };
     await cluster.run("absent", [main], { restartPolicy: "Never" });
     const pod = await cluster.until("absent", (now) => expect(now.status?.phase).toBe("Failed"));
@@ -215,10 +218,10 @@ describe("the node agent", () => {
     });
   });
 
-  it("reports a container without probes as running and ready at once, even after a restart", async () => {
+  it("reports a container without probes as running and ready in one update, even after a restart", async () => {
     const script = `[ -e again ] || { touch again; exit 1; }; ${FOREVER}`;
     const volumeMounts = [{ name: "data", mountPath: "/data" }];
-    const main = sh("main", script, { volumeMounts, workingDir: "/data" });
+    const main = shellContainer("main", script, { volumeMounts, workingDir: "/data" });
     const volumes = [{ name: "data", emptyDir: {} }];
     const { metadata } = await cluster.run("whole", [main], { volumes });
     const { resourceVersion = "" } = metadata;
@@ -250,7 +253,7 @@ describe("the node agent", () => {
       { name: "A", valueFrom: { configMapKeyRef: { name: "absent", key: "k", optional: true } } },
       { name: "B", valueFrom: { configMapKeyRef: { name: "absent", key: "k" } } },
     ];
-    await cluster.run("unset", [sh("main", FOREVER, { env })]);
+    await cluster.run("unset", [shellContainer("main", FOREVER, { env })]);
     const pod = await cluster.until("unset", (now) => {
       expect(statusOf(now, "main").state?.waiting).toEqual({
         reason: "CreateContainerConfigError",
@@ -261,7 +264,7 @@ describe("the node agent", () => {
   });
 
   it("stops a pod that exceeds activeDeadlineSeconds", async () => {
-    await cluster.run("short", [sh("main", FOREVER)]);
+    await cluster.run("short", [shellContainer("main", FOREVER)]);
     await cluster.until("short", (now) => expect(now.status?.phase).toBe("Running"));
     const key = { namespace: "default", name: "short" };
     const deadline = { spec: { activeDeadlineSeconds: 1 } };

@@ -7,7 +7,7 @@ import {
   FOREVER,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-  sh,
+  shellContainer,
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
@@ -32,9 +32,9 @@ async function runForOutput(
 }
 
 describe("the node agent, as a kubelet", () => {
-  it("a pod with nodeName that does not fit fails, and names the missing resource", async () => {
+  it("a pod with nodeName fails if it does not fit, and its status names the missing resource", async () => {
     const resources = { requests: { cpu: "100000" } };
-    await cluster.run("huge", [sh("main", FOREVER, { resources })]);
+    await cluster.run("huge", [shellContainer("main", FOREVER, { resources })]);
     const pod = await cluster.until("huge", (now) => expect(now.status?.phase).toBe("Failed"));
     expect(pod.status?.reason).toBe("OutOfcpu");
     expect(pod.status?.message).toMatch(
@@ -52,8 +52,8 @@ describe("the node agent, as a kubelet", () => {
     await cluster.waitUntilGone("huge");
   });
 
-  it("a changed image restarts the container, whatever its restart policy", async () => {
-    const main = sh("main", FOREVER, { image: "x:1" });
+  it("a container restarts when its image changes, regardless of its restart policy", async () => {
+    const main = shellContainer("main", FOREVER, { image: "x:1" });
     await cluster.run("changed", [main], { restartPolicy: "Never" });
     await cluster.until("changed", (pod) => expect(conditionOf(pod, "Ready")).toBe("True"));
     const key = { namespace: "default", name: "changed" };
@@ -68,7 +68,7 @@ describe("the node agent, as a kubelet", () => {
     );
   });
 
-  it("a container finds the services of its namespace in its environment", async () => {
+  it("a container has environment variables for the services in its namespace", async () => {
     const key = { namespace: "default", name: "foo-svc" };
     const ports = [{ name: "web", port: 80 }];
     await cluster.client.create(SERVICES, { metadata: key, spec: { ports } });
@@ -76,7 +76,7 @@ describe("the node agent, as a kubelet", () => {
     // The node sees a new service only after a short delay, so retry with new pods until it does.
     let tries = 0;
     const text = await eventually(async () => {
-      const found = await runForOutput(`linked-${tries++}`, sh("main", script));
+      const found = await runForOutput(`linked-${tries++}`, shellContainer("main", script));
       expect(found).not.toBe("");
       return found;
     });
@@ -87,18 +87,18 @@ describe("the node agent, as a kubelet", () => {
       "FOO_SVC_SERVICE_PORT_WEB=80",
     ]);
     const enableServiceLinks = false;
-    const without = sh("main", "env | grep -c ^FOO_SVC_");
+    const without = shellContainer("main", "env | grep -c ^FOO_SVC_");
     expect(await runForOutput("unlinked", without, { enableServiceLinks })).toBe("0");
   });
 
-  it("a container's restart policy and rules override the pod's", async () => {
+  it("a container's restart policy and rules override the pod's restart policy", async () => {
     const rule = { action: "Restart", exitCodes: { operator: "In", values: [42] } };
     await cluster.run(
       "own-policy",
       [
-        sh("stubborn", "exit 1", { restartPolicy: "OnFailure" }),
-        sh("ruled", "exit 42", { restartPolicy: "Never", restartPolicyRules: [rule] }),
-        sh("once", "exit 1"),
+        shellContainer("stubborn", "exit 1", { restartPolicy: "OnFailure" }),
+        shellContainer("ruled", "exit 42", { restartPolicy: "Never", restartPolicyRules: [rule] }),
+        shellContainer("once", "exit 1"),
       ],
       { restartPolicy: "Never" },
     );
@@ -112,26 +112,28 @@ describe("the node agent, as a kubelet", () => {
 
   it("a termination message comes from the message file or the end of the log", async () => {
     const toFile = 'echo "no database" > $SAGONG_ROOT/dev/termination-log; exit 3';
-    await runForOutput("told", sh("main", toFile));
+    await runForOutput("told", shellContainer("main", toFile));
     const told = await cluster.get("told");
     expect(statusOf(told, "main").state?.terminated?.message).toBe("no database\n");
     const policy = { terminationMessagePolicy: "FallbackToLogsOnError" };
-    await runForOutput("boom", sh("main", "echo boom; exit 3", policy));
+    await runForOutput("boom", shellContainer("main", "echo boom; exit 3", policy));
     const boom = await cluster.get("boom");
     expect(statusOf(boom, "main").state?.terminated?.message).toBe("boom\n");
   });
 
   it("a pod with hostNetwork has the node's address, and spec.hostname is in HOSTNAME", async () => {
     const spec = { restartPolicy: "Never", hostNetwork: true };
-    expect(await runForOutput("on-host", sh("main", "echo $POD_IP"), spec)).toBe("127.0.0.1");
-    expect((await cluster.get("on-host")).status?.podIP).toBe("127.0.0.1");
-    expect(await runForOutput("named", sh("main", "echo $HOSTNAME"), { hostname: "db-0" })).toBe(
-      "db-0",
+    expect(await runForOutput("on-host", shellContainer("main", "echo $POD_IP"), spec)).toBe(
+      "127.0.0.1",
     );
+    expect((await cluster.get("on-host")).status?.podIP).toBe("127.0.0.1");
+    expect(
+      await runForOutput("named", shellContainer("main", "echo $HOSTNAME"), { hostname: "db-0" }),
+    ).toBe("db-0");
   });
 
   it("a failed pod is unready with the reason PodFailed, not PodCompleted", async () => {
-    await runForOutput("failed", sh("main", "exit 1"));
+    await runForOutput("failed", shellContainer("main", "exit 1"));
     const { status } = await cluster.get("failed");
     for (const type of ["Ready", "ContainersReady"]) {
       const condition = status?.conditions?.find((one) => one.type === type);
@@ -142,7 +144,7 @@ describe("the node agent, as a kubelet", () => {
   it("the status reports resources, mounts, user and observedGeneration", async () => {
     const resources = { requests: { cpu: "1m" }, limits: { cpu: "1", memory: "1Gi" } };
     const volumeMounts = [{ name: "data", mountPath: "/data", readOnly: true }];
-    const main = sh("main", FOREVER, { resources, volumeMounts });
+    const main = shellContainer("main", FOREVER, { resources, volumeMounts });
     await cluster.run("whole", [main], { volumes: [{ name: "data", emptyDir: {} }] });
     const pod = await cluster.until("whole", (now) => {
       expect(conditionOf(now, "Ready")).toBe("True");
@@ -161,8 +163,8 @@ describe("the node agent, as a kubelet", () => {
   });
 
   it("container events name the container, with the current kubelet's messages", async () => {
-    const inits = [sh("init", "true", { image: "none" })];
-    await runForOutput("eventful", sh("main", "true"), { initContainers: inits });
+    const inits = [shellContainer("init", "true", { image: "none" })];
+    await runForOutput("eventful", shellContainer("main", "true"), { initContainers: inits });
     const { items } = await cluster.client.list(EVENTS, { namespace: "default" });
     const told = items
       .filter(({ involvedObject }) => involvedObject.name === "eventful")

@@ -40,7 +40,7 @@ afterAll(async () => {
 });
 
 /** Creates a claim that is bound to a volume of the driver. */
-async function claimOf(name: string, volumeMode = "Filesystem"): Promise<void> {
+async function createBoundClaim(name: string, volumeMode = "Filesystem"): Promise<void> {
   const accessModes = ["ReadWriteOnce"];
   const claim = await cluster.client.create(CLAIMS, {
     metadata: { namespace: "default", name },
@@ -72,7 +72,7 @@ async function claimOf(name: string, volumeMode = "Filesystem"): Promise<void> {
 }
 
 /** Attaches a volume, as the controller and the driver's own program do. */
-async function attachHere(volume: string): Promise<void> {
+async function attachToNode(volume: string): Promise<void> {
   const name = attachmentName({ driver: DRIVER, handle: volume }, NODE.name);
   const source = { persistentVolumeName: volume };
   const spec = { attacher: DRIVER, nodeName: NODE.name, source };
@@ -114,10 +114,10 @@ it("publishes a registered driver to the cluster, and tells a rejected driver th
 it("mounts a volume once it is attached, and unmounts it when the pod has finished", async () => {
   const data = { password: Buffer.from("s3cret").toString("base64") };
   await cluster.client.create(SECRETS, { metadata: { namespace: "default", name: "disks" }, data });
-  await claimOf("vol-1");
+  await createBoundClaim("vol-1");
   await run("writer", "echo kept > data/file", { persistentVolumeClaim: { claimName: "vol-1" } });
   expect(driver.calls).toEqual([]);
-  await attachHere("vol-1");
+  await attachToNode("vol-1");
   await waitForSuccess("writer");
   expect(readFileSync(join(driver.folderOf("vol-1"), "file"), "utf8")).toBe("kept\n");
   const [request] = driver.published;
@@ -143,10 +143,10 @@ it("mounts a volume once it is attached, and unmounts it when the pod has finish
 });
 
 it("resizes the file system of an expanded disk", async () => {
-  await claimOf("vol-2");
+  await createBoundClaim("vol-2");
   const spec = { capacity: { storage: "2Gi" } };
   await cluster.client.patch(VOLUMES, { name: "vol-2" }, { spec }, { type: "merge" });
-  await attachHere("vol-2");
+  await attachToNode("vol-2");
   await run("larger", "true", { persistentVolumeClaim: { claimName: "vol-2" } });
   await waitForSuccess("larger");
   expect(driver.calls).toContain(`expand vol-2 to ${2 * 1024 ** 3}`);
@@ -183,8 +183,8 @@ it("publishes an ephemeral volume with pod info, without attaching or staging it
 });
 
 it("maps a Block volume to the container's device path", async () => {
-  await claimOf("raw", "Block");
-  await attachHere("raw");
+  await createBoundClaim("raw", "Block");
+  await attachToNode("raw");
   mkdirSync(driver.folderOf("raw"), { recursive: true });
   writeFileSync(join(driver.folderOf("raw"), "sector"), "first");
   const main = {

@@ -6,7 +6,7 @@ import {
   FOREVER,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-  sh,
+  shellContainer,
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
@@ -18,9 +18,9 @@ beforeAll(async () => {
   cluster = await openAgentCluster({ podCidr: "127.137.0.0/16" });
 });
 afterAll(() => cluster.close());
-afterEach(() => enforce(null));
+afterEach(() => setEnforceLevel(null));
 
-async function enforce(level: string | null): Promise<void> {
+async function setEnforceLevel(level: string | null): Promise<void> {
   const metadata = { labels: { "pod-security.kubernetes.io/enforce": level } };
   await cluster.client.patch(NAMESPACES, { name: "default" }, { metadata }, { type: "merge" });
 }
@@ -36,16 +36,16 @@ const runs = (pod: Pod) => expect(pod.status?.phase).toBe("Running");
 
 describe("host processes in a namespace that enforces Pod Security", () => {
   it("do not start on a node that cannot run images", async () => {
-    await enforce("baseline");
-    await cluster.run("new", [sh("main", FOREVER)]);
+    await setEnforceLevel("baseline");
+    await cluster.run("new", [shellContainer("main", FOREVER)]);
     await cluster.until("new", expectWaitingState(BASELINE));
   });
 
-  it("do not start for a pod whose sandbox was created before the label", async () => {
+  it("do not start even if the pod's sandbox was created before the namespace was labelled", async () => {
     const envFrom = [{ configMapRef: { name: "late" } }];
-    await cluster.run("old", [sh("main", FOREVER, { image: "host", envFrom })]);
+    await cluster.run("old", [shellContainer("main", FOREVER, { image: "host", envFrom })]);
     await cluster.until("old", expectWaitingState({ reason: "CreateContainerConfigError" }));
-    await enforce("baseline");
+    await setEnforceLevel("baseline");
     await cluster.client.create(CONFIG_MAPS, { metadata: { namespace: "default", name: "late" } });
     await cluster.restart(); // The new agent tries at once.
     await cluster.until("old", expectWaitingState(BASELINE));
@@ -53,9 +53,9 @@ describe("host processes in a namespace that enforces Pod Security", () => {
   });
 
   it("are stopped if they already run", async () => {
-    await cluster.run("running", [sh("main", FOREVER)]);
+    await cluster.run("running", [shellContainer("main", FOREVER)]);
     await cluster.until("running", runs);
-    await cluster.restart(() => enforce("baseline"));
+    await cluster.restart(() => setEnforceLevel("baseline"));
     await cluster.until("running", ({ status }) =>
       expect(status).toMatchObject({ phase: "Failed", ...BASELINE }),
     );
@@ -64,10 +64,10 @@ describe("host processes in a namespace that enforces Pod Security", () => {
 
 it("a node with --host-processes=never stops host processes, and starts none", async () => {
   const never = refusal("its node runs with --host-processes=never");
-  await cluster.run("before", [sh("main", FOREVER)]);
+  await cluster.run("before", [shellContainer("main", FOREVER)]);
   await cluster.until("before", runs);
   await cluster.restart(undefined, { hostProcesses: "never" });
-  await cluster.run("after", [sh("main", FOREVER, { image: "host" })]);
+  await cluster.run("after", [shellContainer("main", FOREVER, { image: "host" })]);
   await cluster.until("after", expectWaitingState(never));
   await cluster.until("before", ({ status }) =>
     expect(status).toMatchObject({ phase: "Failed", ...never }),
@@ -89,7 +89,10 @@ it.skipIf(!canTry)(
     const containers = cases.map(([securityContext, flag], i) => {
       const check = `grep -q 'NoNewPrivs:.${flag}' /proc/self/status`;
       const readinessProbe = { exec: { command: ["sh", "-c", check] }, periodSeconds: 1 };
-      return sh(`c${i}`, `${check} && exec sleep 1000`, { securityContext, readinessProbe });
+      return shellContainer(`c${i}`, `${check} && exec sleep 1000`, {
+        securityContext,
+        readinessProbe,
+      });
     });
     await cluster.run("flags", containers);
     await cluster.until("flags", ({ status }) =>

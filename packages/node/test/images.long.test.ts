@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { EVENTS, NAMESPACES, PODS, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api";
 import { eventually, openAgentCluster } from "@sagong/fixtures/agent-cluster";
 import { expect, it, onTestFinished } from "vitest";
-import { startGuardedRegistry } from "../src/agent/runtime/cri/testing/guarded-registry.js";
+import { startAuthenticatedRegistry } from "../src/agent/runtime/cri/testing/guarded-registry.js";
 import { missingForImages } from "../src/agent/runtime/oci/testing/shell-image.js";
 import { openNodeRuntime } from "../src/agent/runtime/open-runtime.js";
 
@@ -17,7 +17,7 @@ it.skipIf(lacks !== undefined)(
   async () => {
     const imageDir = mkdtempSync(join(tmpdir(), "sagong-agent-images-"));
     onTestFinished(() => rmSync(imageDir, { recursive: true, force: true }));
-    const registry = await startGuardedRegistry({ within: (command) => command }, USER);
+    const registry = await startAuthenticatedRegistry({ within: (command) => command }, USER);
     onTestFinished(() => registry.close());
     const podCidr = "127.93.0.0/16";
     const cluster = await openAgentCluster({

@@ -21,7 +21,7 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 /** A container that answers HTTP requests on `host`, which is a JavaScript expression. */
-function server(port: number, host: string, more: Partial<Container> = {}): Container {
+function httpServerContainer(port: number, host: string, more: Partial<Container> = {}): Container {
   const listen = `createServer((ask, answer) => answer.end()).listen(${port}, ${host})`;
   const script = `require("node:http").${listen}; process.on("SIGTERM", () => process.exit())`;
   return {
@@ -56,9 +56,9 @@ const waitForEventMessage = (name: string, reason: string): Promise<string> =>
   });
 
 describe.skipIf(process.platform !== "linux")("pods that share the machine's network", () => {
-  it("a server on all addresses does not make another pod ready, and both pods get a hint", async () => {
+  it("a server that listens on all addresses does not make another pod ready, and both pods get a hint", async () => {
     const port = await freePort();
-    await cluster.run("greedy", [server(port, '"0.0.0.0"', readiness(port))]);
+    await cluster.run("greedy", [httpServerContainer(port, '"0.0.0.0"', readiness(port))]);
     await cluster.until("greedy", expectReady);
     expect(await waitForEventMessage("greedy", "PortOnAllAddresses")).toBe(
       `Container main listens on 0.0.0.0:${port}. This uses the port on the whole machine: it is open to the network, and no other pod here can use it. Listen on the pod's own address instead, $POD_IP (here ${await addressOf("greedy")})`,
@@ -80,10 +80,10 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
     await cluster.until("declared", expectReady);
   });
 
-  it("servers on $POD_IP can use the same port", async () => {
+  it("servers in different pods can use the same port if they listen on $POD_IP", async () => {
     const port = await freePort();
     for (const name of ["left", "right"]) {
-      await cluster.run(name, [server(port, "process.env.POD_IP", readiness(port))]);
+      await cluster.run(name, [httpServerContainer(port, "process.env.POD_IP", readiness(port))]);
     }
     for (const name of ["left", "right"]) {
       await cluster.until(name, expectReady);
@@ -94,17 +94,17 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
 
   it("a pod that exits because its port is taken gets a hint that says who uses the port", async () => {
     const port = await freePort();
-    await cluster.run("first", [server(port, "process.env.POD_IP", readiness(port))]);
+    await cluster.run("first", [httpServerContainer(port, "process.env.POD_IP", readiness(port))]);
     await cluster.until("first", expectReady);
-    await cluster.run("second", [server(port, '"::"')], { restartPolicy: "Never" });
+    await cluster.run("second", [httpServerContainer(port, '"::"')], { restartPolicy: "Never" });
     expect(await waitForEventMessage("second", "PortConflict")).toBe(
       `Container main ended because port ${port} is taken by pod default/first, which listens on ${await addressOf("first")}:${port}. Pods here share the network of the machine: each must listen on its own address, $POD_IP (here ${await addressOf("second")}), and not on 0.0.0.0 or ::`,
     );
   });
 
-  it("a pod is unready if another pod answers on its service's undeclared target port", async () => {
+  it("a pod is unready if another pod listens on its service's target port, even an undeclared port", async () => {
     const port = await freePort();
-    await cluster.run("everywhere", [server(port, '"0.0.0.0"')]);
+    await cluster.run("everywhere", [httpServerContainer(port, '"0.0.0.0"')]);
     await waitForEventMessage("everywhere", "PortOnAllAddresses");
     await cluster.run("silent", [{ name: "main", command: ["sleep", "1000"] }]);
     await cluster.until("silent", expectReady);

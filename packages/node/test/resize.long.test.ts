@@ -119,7 +119,7 @@ describe("a resize", () => {
     );
   });
 
-  it("is deferred until resources are free, even across restarts, or is rejected as infeasible", async () => {
+  it("is deferred until resources are free, even across restarts, and is rejected if it can never fit", async () => {
     await run("small", containerWithCpu("10m"));
     const others = ALL_MILLI - 300;
     await run("large", containerWithCpu(`${others}m`));

@@ -9,11 +9,11 @@ import {
   conditionOf,
   eventually,
   FOREVER,
-  linesOf,
+  readLogLines,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
   processesIn,
-  sh,
+  shellContainer,
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
@@ -35,7 +35,7 @@ const expectReady = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("
  */
 const firstWord = (pod: Pod): Promise<string> =>
   eventually(() => {
-    const [line = ""] = linesOf(cluster.logFile(pod, "main"));
+    const [line = ""] = readLogLines(cluster.logFile(pod, "main"));
     expect(line).not.toBe("");
     return line.split(" ").at(-1) ?? "";
   });
@@ -44,7 +44,7 @@ describe("the node agent's shutdown", () => {
   it("stops both running containers and containers that are still starting", async () => {
     const own = await openAgentCluster({ podCidr: "127.103.0.0/16", shutdownGraceMs: 1_000 });
     const names = Array.from({ length: 8 }, (_, i) => `pod-${i}`);
-    await Promise.all(names.map((name) => own.run(name, [sh("main", FOREVER)])));
+    await Promise.all(names.map((name) => own.run(name, [shellContainer("main", FOREVER)])));
     await eventually(() => expect(processesIn(own.dataDir)).not.toEqual([]));
     let ended = -1;
     await own.restart(async () => {
@@ -60,7 +60,7 @@ describe("the node agent's start after a shutdown", () => {
     const own = await openAgentCluster({ podCidr: "127.103.0.0/16", shutdownGraceMs: 1_000 });
     const isBack = (restartCount: number) => (pod: Pod) =>
       expect(statusOf(pod, "main")).toMatchObject({ restartCount, ready: true });
-    await own.run("web", [sh("main", FOREVER)]);
+    await own.run("web", [shellContainer("main", FOREVER)]);
     await own.until("web", expectReady);
     for (const count of [1, 2]) {
       await own.restart();
@@ -78,7 +78,7 @@ describe("the node agent's deletions", () => {
   it("runs preStop, sends SIGTERM, and deletes the pod when it has stopped", async () => {
     const note = `${cluster.dataDir}/noted`;
     await cluster.run("polite", [
-      sh(
+      shellContainer(
         "main",
         `trap 'echo term >> ${note}; exit 0' TERM; echo ready; while :; do sleep 0.02; done`,
         {
@@ -97,7 +97,7 @@ describe("the node agent's deletions", () => {
 
   it("sends SIGKILL to the process group after the grace period", async () => {
     const script = "trap '' TERM; sleep 1000 & echo $!; while :; do sleep 0.02; done";
-    await cluster.run("stubborn", [sh("main", script)]);
+    await cluster.run("stubborn", [shellContainer("main", script)]);
     const pod = await cluster.until("stubborn", expectReady);
     const child = Number(await firstWord(pod));
     const startMs = performance.now();
@@ -108,7 +108,9 @@ describe("the node agent's deletions", () => {
   });
 
   it("stops a force-deleted pod immediately", async () => {
-    await cluster.run("forced", [sh("main", FOREVER)], { terminationGracePeriodSeconds: 0 });
+    await cluster.run("forced", [shellContainer("main", FOREVER)], {
+      terminationGracePeriodSeconds: 0,
+    });
     await cluster.until("forced", expectReady);
     const before = processesIn(cluster.dataDir).length;
     await cluster.remove("forced", 0);
@@ -124,10 +126,12 @@ describe("the node agent's deletions", () => {
 });
 
 describe("endOrphanedPods()", () => {
-  it("stops the pods of a node that is not restarted, and keeps its data", async () => {
+  it("stops the pods that a previous agent left running, and keeps their data", async () => {
     const note = `${cluster.dataDir}/left`;
     const script = `echo start >> data/log; trap 'echo term > ${note}; exit' TERM; echo ready; while :; do sleep 0.02; done`;
-    const main = sh("main", script, { volumeMounts: [{ name: "data", mountPath: "/data" }] });
+    const main = shellContainer("main", script, {
+      volumeMounts: [{ name: "data", mountPath: "/data" }],
+    });
     const pod = await cluster.run("left", [main], { volumes: [{ name: "data", emptyDir: {} }] });
     await firstWord(await cluster.until("left", expectReady));
     let count = 0;
@@ -147,12 +151,15 @@ describe("endOrphanedPods()", () => {
 
 describe("the node agent's restarts", () => {
   it("do not lose, duplicate or restart processes", async () => {
-    await cluster.run("steady", [sh("one", `echo $$$$; ${FOREVER}`), sh("two", FOREVER)]);
+    await cluster.run("steady", [
+      shellContainer("one", `echo $$$$; ${FOREVER}`),
+      shellContainer("two", FOREVER),
+    ]);
     const before = await cluster.until("steady", expectReady);
     const processes = processesIn(cluster.dataDir);
     await cluster.restart();
     // A new pod proves that the agent has processed all existing ones.
-    await cluster.run("after", [sh("main", "exit 0")], { restartPolicy: "Never" });
+    await cluster.run("after", [shellContainer("main", "exit 0")], { restartPolicy: "Never" });
     await cluster.until("after", (pod) => expect(pod.status?.phase).toBe("Succeeded"));
     const after = await cluster.until("steady", expectReady);
     expect(processesIn(cluster.dataDir)).toEqual(processes);
@@ -160,14 +167,16 @@ describe("the node agent's restarts", () => {
       expect(statusOf(after, name)).toEqual(statusOf(before, name));
     }
     expect(after.status?.podIP).toBe(before.status?.podIP);
-    expect(linesOf(cluster.logFile(after, "one"))).toHaveLength(1);
+    expect(readLogLines(cluster.logFile(after, "one"))).toHaveLength(1);
   });
 
   it("detect containers that exited meanwhile, and apply the restart policy", async () => {
     const waitThenExitScript = (code: number): string =>
       `echo run; while [ ! -e ${cluster.dataDir}/go ]; do sleep 0.02; done; exit ${code}`;
-    await cluster.run("ended", [sh("main", waitThenExitScript(4))], { restartPolicy: "Never" });
-    await cluster.run("again", [sh("main", waitThenExitScript(5))]);
+    await cluster.run("ended", [shellContainer("main", waitThenExitScript(4))], {
+      restartPolicy: "Never",
+    });
+    await cluster.run("again", [shellContainer("main", waitThenExitScript(5))]);
     for (const name of ["ended", "again"]) await cluster.until(name, expectReady);
     const before = processesIn(cluster.dataDir).length;
     await cluster.restart(async () => {
@@ -183,7 +192,7 @@ describe("the node agent's restarts", () => {
     expect(statusOf(again, "main").lastState?.terminated?.exitCode).toBe(5);
   });
 
-  it("do not restart all containers again after a restart rule has already done so", async () => {
+  it("do not repeat a RestartAllContainers action that has already run", async () => {
     const folder = mkdtempSync(join(tmpdir(), "sagong-restart-all-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const [first, other] = [join(folder, "first"), join(folder, "other")];
@@ -193,10 +202,10 @@ describe("the node agent's restarts", () => {
     await cluster.run(
       "together",
       [
-        sh("main", once, { restartPolicy: "Never", restartPolicyRules: rules }),
-        sh("other", `touch ${other}; exec sleep 1000`),
+        shellContainer("main", once, { restartPolicy: "Never", restartPolicyRules: rules }),
+        shellContainer("other", `touch ${other}; exec sleep 1000`),
       ],
-      { restartPolicy: "Never", initContainers: [sh("init", "true")] },
+      { restartPolicy: "Never", initContainers: [shellContainer("init", "true")] },
     );
     const areAgain = (pod: Pod): void => {
       expectReady(pod);
@@ -208,13 +217,13 @@ describe("the node agent's restarts", () => {
     const before = await cluster.until("together", areAgain);
     expect(statusOf(before, "main").lastState?.terminated?.exitCode).toBe(88);
     await cluster.restart();
-    await cluster.run("later", [sh("main", "exec sleep 1000")]);
+    await cluster.run("later", [shellContainer("main", "exec sleep 1000")]);
     await cluster.until("later", expectReady);
     areAgain(await cluster.get("together"));
   });
 
   it("stop pods that were deleted meanwhile, and remove their folders", async () => {
-    await cluster.run("dropped", [sh("main", FOREVER)]);
+    await cluster.run("dropped", [shellContainer("main", FOREVER)]);
     const pod = await cluster.until("dropped", expectReady);
     const before = processesIn(cluster.dataDir).length;
     await cluster.restart(() => cluster.remove("dropped", 0));
@@ -226,7 +235,7 @@ describe("the node agent's restarts", () => {
 
   it("gracefully stop pods that were deleted meanwhile, with preStop and then SIGTERM", async () => {
     const note = `${cluster.dataDir}/graceful`;
-    const main = sh(
+    const main = shellContainer(
       "main",
       `trap 'echo term >> ${note}; exit' TERM; echo ready; while :; do sleep 0.02; done`,
       {
@@ -241,17 +250,17 @@ describe("the node agent's restarts", () => {
 
   it("keep ready pods ready until their probes run again", async () => {
     const readinessProbe = { exec: { command: ["true"] }, initialDelaySeconds: 1 };
-    await cluster.run("probed", [sh("main", FOREVER, { readinessProbe })]);
+    await cluster.run("probed", [shellContainer("main", FOREVER, { readinessProbe })]);
     const before = await cluster.until("probed", expectReady);
     await cluster.restart();
-    await cluster.run("later", [sh("main", "exit 0")], { restartPolicy: "Never" });
+    await cluster.run("later", [shellContainer("main", "exit 0")], { restartPolicy: "Never" });
     await cluster.until("later", (pod) => expect(pod.status?.phase).toBe("Succeeded"));
     expect((await cluster.get("probed")).status?.conditions).toEqual(before.status?.conditions);
   });
 
   it("resume deletions that were in progress, without waiting for them to finish", async () => {
     const script = "trap 'sleep 0.3; exit 0' TERM; echo ready; while :; do sleep 0.02; done";
-    await cluster.run("slow", [sh("main", script)]);
+    await cluster.run("slow", [shellContainer("main", script)]);
     await firstWord(await cluster.until("slow", expectReady));
     await cluster.remove("slow");
     await eventually(async () =>
@@ -261,7 +270,7 @@ describe("the node agent's restarts", () => {
     await cluster.waitUntilGone("slow");
   });
 
-  it("report the image only once per pod", async () => {
+  it("record the ImageNotUnpacked event only once per pod", async () => {
     const told = (await cluster.events("steady")).filter((text) =>
       text.startsWith("ImageNotUnpacked"),
     );

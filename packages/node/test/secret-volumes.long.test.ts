@@ -15,7 +15,7 @@ import {
   FOREVER,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-  sh,
+  shellContainer,
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
@@ -48,8 +48,8 @@ describe.skipIf(!mayMount())(`secret volumes${mayMount() ? "" : " (skipped: need
   const folderOf = ({ metadata }: Pod, volume: string): string =>
     join(cluster.dataDir, "pods", metadata.uid ?? "", "volumes", volume);
 
-  it("stay in memory across restarts, and are recreated after the node was stopped", async () => {
-    const main = sh("main", `${READ} && echo read; ${FOREVER}`, { volumeMounts });
+  it("secret volumes stay in memory across restarts, and are recreated after the node was stopped", async () => {
+    const main = shellContainer("main", `${READ} && echo read; ${FOREVER}`, { volumeMounts });
     const pod = await cluster.run("web", [main], { volumes });
     const isFilled = async (restartCount: number): Promise<void> => {
       await cluster.until("web", (now) =>
@@ -77,7 +77,7 @@ describe.skipIf(!mayMount())(`secret volumes${mayMount() ? "" : " (skipped: need
 
   it("are removed when their pod has ended", async () => {
     const spec = { volumes, restartPolicy: "Never" };
-    const pod = await cluster.run("job", [sh("main", READ, { volumeMounts })], spec);
+    const pod = await cluster.run("job", [shellContainer("main", READ, { volumeMounts })], spec);
     await cluster.until("job", ({ status }) => expect(status?.phase).toBe("Succeeded"));
     await eventually(() => {
       expect(volumes.filter(({ name }) => existsSync(folderOf(pod, name)))).toEqual([]);

@@ -64,7 +64,7 @@ afterAll(async () => {
 
 type Source = NonNullable<PersistentVolumeClaim["spec"]>["dataSource"];
 
-async function claim(name: string, dataSource?: Source): Promise<void> {
+async function createClaim(name: string, dataSource?: Source): Promise<void> {
   await cluster.client.create(CLAIMS, {
     metadata: { namespace: "default", name },
     spec: {
@@ -95,14 +95,14 @@ const waitUntilBound = (name: string) =>
 const OF_SNAPSHOT = { apiGroup: VOLUME_SNAPSHOTS.group, kind: "VolumeSnapshot", name: "snap" };
 
 it("a claim from a snapshot waits until the snapshot is ready, and gets its data", async () => {
-  await claim("data");
+  await createClaim("data");
   await run("writer", "data", "echo first > data/file");
   driver.isQuick = false;
   await cluster.client.create(VOLUME_SNAPSHOTS, {
     metadata: SNAP,
     spec: { source: { persistentVolumeClaimName: "data" }, volumeSnapshotClassName: "disks" },
   });
-  await claim("copy", OF_SNAPSHOT);
+  await createClaim("copy", OF_SNAPSHOT);
   await eventually(async () =>
     expect(await cluster.events("copy")).toContain(
       'ProvisioningFailed: failed to provision volume with StorageClass "disks": error getting handle for DataSource Type VolumeSnapshot by Name snap: snapshot snap is not Ready',
@@ -123,7 +123,7 @@ it("a claim from a snapshot waits until the snapshot is ready, and gets its data
 });
 
 it("a cloned claim gets the source claim's data", async () => {
-  await claim("clone", { kind: "PersistentVolumeClaim", name: "data" });
+  await createClaim("clone", { kind: "PersistentVolumeClaim", name: "data" });
   await waitUntilBound("clone");
   await run("cloned", "clone", "cat data/file");
   expect(await cluster.log("cloned", "main")).toBe("second\n");

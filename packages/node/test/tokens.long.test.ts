@@ -7,7 +7,7 @@ import {
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { canOwnFiles } from "../src/agent/runtime/process/view/own-files.js";
+import { canOverrideFiles } from "../src/agent/runtime/process/view/own-files.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 
@@ -49,7 +49,7 @@ describe("a pod's service account token", () => {
     });
   });
 
-  it("is used through $KUBECONFIG, instead of the credentials of the node's user", async () => {
+  it("is used through $KUBECONFIG instead of the host user's credentials", async () => {
     const script = "cat $KUBECONFIG; cat $(sed -n 's/.*tokenFile: //p' $KUBECONFIG); echo";
     const lines = await runForOutput("client", script);
     expect(claimsOf(lines.pop())).toMatchObject({ sub: "system:serviceaccount:default:default" });
@@ -65,7 +65,7 @@ describe("a pod's service account token", () => {
   });
 
   it("is at the path that in-cluster clients use", async ({ skip }) => {
-    if (!canOwnFiles()) skip("it takes the right to mount");
+    if (!canOverrideFiles()) skip("it takes the right to mount");
     const [token] = await runForOutput("in-cluster", `cat ${ACCOUNT_FOLDER}/token; echo`);
     expect(claimsOf(token)).toMatchObject({ sub: "system:serviceaccount:default:default" });
   });

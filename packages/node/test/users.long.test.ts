@@ -56,7 +56,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
   });
   afterAll(() => cluster?.close());
 
-  it("reads all volumes by relative path and $SAGONG_ROOT, and writes its own", async () => {
+  it("reads all volumes by relative path and through $SAGONG_ROOT, and writes to its own volumes", async () => {
     const script = `id -u; id -g
       for file in conf/color secret/token labels/name all/token; do cat $file; echo; done
       cd /; cat $SAGONG_ROOT/secret/token; echo
@@ -81,7 +81,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
     expect(user?.linux).toMatchObject({ uid: USER, gid: GROUP });
   });
 
-  it("with fsGroup reads group-only files, and shares new files with the group", async () => {
+  it("reads group-only files if fsGroup is set, and shares new files with the group", async () => {
     const script = `cat closed/token; echo; stat -L -c '%a %g' closed/token data
       umask 002; echo x > data/new; stat -c '%g' data/new; id -G | tr ' ' '\\n' | grep -c ${FS_GROUP}`;
     const securityContext = { runAsUser: USER, fsGroup: FS_GROUP };

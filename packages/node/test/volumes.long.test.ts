@@ -6,10 +6,10 @@ import { realClock } from "@sagong/base/real";
 import {
   type AgentCluster,
   eventually,
-  linesOf,
+  readLogLines,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-  sh,
+  shellContainer,
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
@@ -59,7 +59,9 @@ describe("volumes of a pod on the process runtime", () => {
     const script =
       "cat etc/app/app.conf; echo; cat $SAGONG_ROOT/var/run/token/token; echo; " +
       "stat -L -c %a var/run/token/token; echo 1 > data/x && cat data/x; cat single.conf; echo; ls etc/app; pwd";
-    const text = await runForOutput("mounted", sh("main", script, { volumeMounts }), { volumes });
+    const text = await runForOutput("mounted", shellContainer("main", script, { volumeMounts }), {
+      volumes,
+    });
     expect(text.split("\n").slice(0, -1)).toEqual([
       "color=blue",
       "s3cret",
@@ -70,11 +72,11 @@ describe("volumes of a pod on the process runtime", () => {
       "other",
     ]);
     const elsewhere = "cat $SAGONG_ROOT/etc/app/app.conf; echo; pwd";
-    const from = sh("main", elsewhere, { volumeMounts, workingDir: "/usr" });
+    const from = shellContainer("main", elsewhere, { volumeMounts, workingDir: "/usr" });
     expect(await runForOutput("elsewhere", from, { volumes })).toBe("color=blue\n/usr");
   });
 
-  it("have scripts that do not depend on the Node.js project around the cluster", async () => {
+  it("hold scripts that ignore a package.json above the cluster's folder", async () => {
     const inProject = await openAgentCluster({ podCidr: "127.113.0.0/16", isInClosedFolder: true });
     onTestFinished(() => inProject.close());
     writeFileSync(join(dirname(inProject.dataDir), "package.json"), '{ "type": "module" }');
@@ -84,7 +86,7 @@ describe("volumes of a pod on the process runtime", () => {
       data,
     });
     const volumeMounts = [{ name: "scripts", mountPath: "/scripts" }];
-    const command = sh("main", "node $SAGONG_ROOT/scripts/script.js", { volumeMounts });
+    const command = shellContainer("main", "node $SAGONG_ROOT/scripts/script.js", { volumeMounts });
     await inProject.run("script", [command], {
       restartPolicy: "Never",
       volumes: [{ name: "scripts", configMap: { name: "scripts" } }],
@@ -98,7 +100,7 @@ describe("volumes of a pod on the process runtime", () => {
       { name: "conf", configMap: { name: "settings", items: [{ key: "other", path: "a/b" }] } },
     ];
     const volumeMounts = [{ name: "conf", mountPath: "/work" }];
-    const main = sh("main", "cat a/b", { volumeMounts, workingDir: "/work" });
+    const main = shellContainer("main", "cat a/b", { volumeMounts, workingDir: "/work" });
     expect(await runForOutput("worker", main, { volumes })).toBe("x");
   });
 
@@ -106,7 +108,9 @@ describe("volumes of a pod on the process runtime", () => {
     const volumes = [{ name: "data", emptyDir: {} }];
     const volumeMounts = [{ name: "data", mountPath: "/data", subPath: "deep/er" }];
     const script = "ls -A data; stat -L -c %a data/../..; readlink data";
-    const text = await runForOutput("empty", sh("main", script, { volumeMounts }), { volumes });
+    const text = await runForOutput("empty", shellContainer("main", script, { volumeMounts }), {
+      volumes,
+    });
     const [mode, target = ""] = text.split("\n");
     expect([mode, target.endsWith("/data/deep/er")]).toEqual(["777", true]);
     await cluster.remove("empty", 0);
@@ -114,12 +118,14 @@ describe("volumes of a pod on the process runtime", () => {
     await eventually(() => expect(existsSync(target)).toBe(false));
   });
 
-  it.skipIf(!mayMount())("emptyDir in memory holds no more than its size", async () => {
+  it.skipIf(!mayMount())("an in-memory emptyDir cannot grow beyond its size limit", async () => {
     const volumes = [{ name: "data", emptyDir: { medium: "Memory", sizeLimit: "1Mi" } }];
     const volumeMounts = [{ name: "data", mountPath: "/data" }];
     const script =
       "head -c 2000000 /dev/zero 2>/dev/null > data/x; stat -L -c %s data/x; stat -f -L -c %T data; readlink data";
-    const text = await runForOutput("memory", sh("main", script, { volumeMounts }), { volumes });
+    const text = await runForOutput("memory", shellContainer("main", script, { volumeMounts }), {
+      volumes,
+    });
     const [size, type, target = ""] = text.split("\n").slice(-3);
     expect([size, type]).toEqual([String(1024 * 1024), "tmpfs"]);
     await cluster.remove("memory", 0);
@@ -136,7 +142,7 @@ describe("volumes of a pod on the process runtime", () => {
     await buildImage(store, "localhost/page:1", { folder, config: {} });
     const volumeMounts = [{ name: "page", mountPath: "/page" }];
     const image = { reference: "localhost/page:1", pullPolicy: "IfNotPresent" };
-    const main = sh("main", "cat page/index.html", { volumeMounts });
+    const main = shellContainer("main", "cat page/index.html", { volumeMounts });
     const volumes = [{ name: "page", image }];
     expect(await runForOutput("image", main, { volumes })).toBe("hello");
     const absent = { reference: "localhost/none:1", pullPolicy: "Never" };
@@ -155,14 +161,14 @@ describe("volumes of a pod on the process runtime", () => {
     const volumes = [{ name: "all", projected: { sources } }];
     const volumeMounts = [{ name: "all", mountPath: "/all" }];
     const script = "ls all; cat all/name";
-    const main = sh("main", script, { volumeMounts });
+    const main = shellContainer("main", script, { volumeMounts });
     expect(await runForOutput("projected", main, { volumes })).toBe("conf\nname\ntoken\nprojected");
   });
 
   it("waits for a missing config map, and reports it", async () => {
     const volumes = [{ name: "conf", configMap: { name: "late" } }];
     const volumeMounts = [{ name: "conf", mountPath: "/conf" }];
-    await cluster.run("early", [sh("main", "cat conf/k", { volumeMounts })], {
+    await cluster.run("early", [shellContainer("main", "cat conf/k", { volumeMounts })], {
       volumes,
       restartPolicy: "Never",
     });
@@ -181,7 +187,7 @@ describe("volumes of a pod on the process runtime", () => {
     );
   });
 
-  it("updates each volume even if another volume fails, and updates a subPath only on restart", async () => {
+  it("updates a volume even if another volume fails, but updates a subPath only on restart", async () => {
     const keys = ["partial", "colors"].map((name) => ({ namespace: "default", name }));
     // The line above has created both keys.
     const [partial, colors] = keys as [(typeof keys)[0], (typeof keys)[0]];
@@ -204,7 +210,10 @@ describe("volumes of a pod on the process runtime", () => {
     const restarted = `cat one; echo; ${wait(`[ -e ${go} ]`)}; exit 1`;
     await cluster.run(
       "colored",
-      [sh("main", watcher, { volumeMounts }), sh("again", restarted, { volumeMounts })],
+      [
+        shellContainer("main", watcher, { volumeMounts }),
+        shellContainer("again", restarted, { volumeMounts }),
+      ],
       { volumes, terminationGracePeriodSeconds: 0 },
     );
     await cluster.until("colored", (pod) => expect(pod.status?.phase).toBe("Running"));
@@ -215,8 +224,8 @@ describe("volumes of a pod on the process runtime", () => {
       expect(statusOf(now, "again").restartCount).toBeGreaterThan(0),
     );
     await eventually(() => {
-      expect(linesOf(cluster.logFile(pod, "main"))).toEqual(["stdout F blue"]);
-      expect(linesOf(cluster.logFile(pod, "again", 1))).toEqual(["stdout F red"]);
+      expect(readLogLines(cluster.logFile(pod, "main"))).toEqual(["stdout F blue"]);
+      expect(readLogLines(cluster.logFile(pod, "again", 1))).toEqual(["stdout F red"]);
     });
     expect(await cluster.events("colored")).toContain(
       'FailedMount: MountVolume.SetUp failed for volume "partial" : references non-existent key "color" in configmap "partial"',
@@ -226,7 +235,7 @@ describe("volumes of a pod on the process runtime", () => {
 
   it("rejects unsupported volume types, and names them", async () => {
     const volumes = [{ name: "remote", flocker: { datasetName: "s" } }];
-    await cluster.run("remote", [sh("main", "true")], { volumes });
+    await cluster.run("remote", [shellContainer("main", "true")], { volumes });
     await cluster.until("remote", (pod) => {
       expect(waitingOf(pod)?.message).toContain('volume "remote" has type flocker');
     });
@@ -244,14 +253,16 @@ describe("volumes of a pod on the process runtime", () => {
       { name: "conf", mountPath: inner },
       { name: "host", mountPath: "/data" },
     ];
-    const main = sh("main", "true", { volumeMounts: mounts("/data/conf") });
+    const main = shellContainer("main", "true", { volumeMounts: mounts("/data/conf") });
     await cluster.run("nested", [main], { volumes });
     await cluster.until("nested", (pod) => {
       expect(waitingOf(pod)).toMatchObject({ reason: "CreateContainerError" });
       expect(waitingOf(pod)?.message).toContain('Cannot mount at "/data/conf"');
     });
     expect(readFileSync(join(host, "conf", "precious"), "utf8")).toBe("kept");
-    const free = sh("main", "cat data/free/app.conf", { volumeMounts: mounts("/data/free") });
+    const free = shellContainer("main", "cat data/free/app.conf", {
+      volumeMounts: mounts("/data/free"),
+    });
     expect(await runForOutput("nested-free", free, { volumes })).toBe("color=blue");
   });
 });

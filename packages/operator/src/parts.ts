@@ -4,6 +4,6 @@ export { recordRuns } from "./run/recorded-runs.js";
 export { type RunningControllers, startControllers } from "./run/start-controllers.js";
 export { simulate, type SimulateOptions, SimulationError } from "./simulation/simulate.js";
 export { writeTypes } from "./types/write-types.js";
-export { currentCertificates } from "./webhooks/webhook-certificates.js";
+export { ensureCertificates } from "./webhooks/webhook-certificates.js";
 export { hasWebhooks } from "./webhooks/webhook-configurations.js";
 export { serveWebhooks } from "./webhooks/webhook-server.js";

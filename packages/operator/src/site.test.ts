@@ -6,11 +6,11 @@ import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { serveCustomResources } from "@sagong/fixtures/custom-resources";
 import {
-  elapse,
+  advanceClock,
   type MemoryCluster,
   openMemoryCluster,
   settle,
-  whileElapsing,
+  advanceUntilSettled,
 } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { controller, type Instance, kind } from "./index.js";
@@ -32,7 +32,7 @@ const sites = controller(Site, {
   owns: ["ConfigMap", "Deployment", "Service"],
   async reconcile(site, { own, condition, event }) {
     runs.push(site.metadata.name ?? "");
-    if (site.spec.title !== "bare") await own(settings(site));
+    if (site.spec.title !== "bare") await own(settingsConfigMap(site));
     const web = await own(deployment(site));
     condition(
       "Ready",
@@ -47,7 +47,7 @@ const sites = controller(Site, {
   },
 });
 
-function settings(site: Site): ConfigMap {
+function settingsConfigMap(site: Site): ConfigMap {
   return { kind: "ConfigMap", metadata: {}, data: { title: site.spec.title } };
 }
 
@@ -74,7 +74,7 @@ beforeEach(async () => {
   stopServing = serveCustomResources(cluster, clock);
   const { client } = cluster;
   await client.create(CUSTOM_RESOURCE_DEFINITIONS, Site.definition);
-  await elapse(clock, 1_000);
+  await advanceClock(clock, 1_000);
   const parts = { client, clock, random: seededRandom(1), logger: silentLogger };
   running = startControllers([sites], { identity: "a" }, parts);
   await settle();
@@ -82,7 +82,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  await whileElapsing(clock, running.close());
+  await advanceUntilSettled(clock, running.close());
   await stopServing();
   await cluster.close();
 });
@@ -132,7 +132,7 @@ it("runs again when an owned object changes, and then stays idle", async () => {
   const { items } = await cluster.client.list(EVENTS);
   expect(items.map(({ reason, message }) => `${reason}: ${message}`)).toEqual(["Published: Docs"]);
   expect(runs).toEqual(["docs", "docs"]);
-  await elapse(clock, 3_600_000);
+  await advanceClock(clock, 3_600_000);
   expect(runs).toEqual(["docs", "docs", "docs"]); // Once more after the 30 s that the first run asked for.
 });
 
@@ -144,7 +144,7 @@ it("reverts external changes to an owned object", async () => {
   expect((await cluster.client.get(CONFIG_MAPS, key)).data).toEqual({ title: "Docs" });
 });
 
-it("deletes an object that it no longer owns, but only after a complete run", async () => {
+it("deletes an object that the reconciler no longer declares, but only after a complete run", async () => {
   await createSite();
   await write("bare");
   await settle();
@@ -161,7 +161,7 @@ it("reports an object that has another owner, and does not change it", async () 
     "Reconciling=True: ConfigMap default/docs exists and does not belong to Site default/docs",
   ]);
   await cluster.client.delete(CONFIG_MAPS, key);
-  await elapse(clock, 60_000);
+  await advanceClock(clock, 60_000);
   expect(await readConditions()).toEqual(["Ready=False: 0 of 1 pods"]);
 });
 

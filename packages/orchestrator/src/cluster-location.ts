@@ -5,7 +5,7 @@
 import { resolve } from "node:path";
 import { HOST_PROCESS_POLICIES, type RequestedRuntime } from "@sagong/node/runtime";
 import type { Controller } from "@sagong/operator";
-import { type OptionNames, unknownOption } from "./known-options.js";
+import { type OptionNames, unknownOptionMessage } from "./known-options.js";
 import { claimDataDir } from "./layout/claim-data-dir.js";
 import { claimPodRange } from "./layout/claim-pod-range.js";
 import { recordedMembers, recordedNetwork, readNodeCount } from "./layout/cluster-record.js";
@@ -14,8 +14,8 @@ import { type ClusterLayout, clusterLayout, temporaryLayout } from "./layout/lay
 import { hasRun } from "./layout/lost-members.js";
 import type { NetworkRecord } from "./layout/network.js";
 import { checkClusterOptions, ClusterError } from "./layout/options.js";
-import { imageObstacle } from "./run/node-namespaces.js";
-import { openGuardedFolder } from "./testing/guarded-folder.js";
+import { missingForImages } from "./run/node-namespaces.js";
+import { openSelfCleaningFolder } from "./testing/guarded-folder.js";
 
 /** Options of `startCluster()`. */
 export interface ClusterSettings {
@@ -83,14 +83,14 @@ export async function claimLocation(
   settings: ClusterSettings,
   env: { readonly PATH?: string | undefined },
 ): Promise<ClusterLocation> {
-  const unknown = unknownOption(settings, SETTINGS);
+  const unknown = unknownOptionMessage(settings, SETTINGS);
   if (unknown !== undefined) throw new ClusterError(`Cannot start a cluster: ${unknown}`);
   const { dataDir, containers = "processes", hostProcesses = "allow" } = settings;
   if (!HOST_PROCESS_POLICIES.includes(hostProcesses))
     throw new ClusterError(`--host-processes ${hostProcesses}: expected allow or never`);
   if (hostProcesses === "never" && containers !== "images")
     throw new ClusterError('--host-processes never: expected containers: "images" as well');
-  const why = containers === "images" ? imageObstacle({ isSingle: true }) : undefined;
+  const why = containers === "images" ? missingForImages({ isSingle: true }) : undefined;
   if (why !== undefined) throw new ClusterError(`Cannot run containers from images: ${why}`);
   return dataDir === undefined
     ? temporaryLocation(settings, env)
@@ -169,7 +169,7 @@ async function temporaryLocation(
     const network: NetworkRecord | undefined = services
       ? { kind: "host", serviceIps: await claim(), loadBalancerIps: await claim() }
       : undefined;
-    const folder = await openGuardedFolder(env);
+    const folder = await openSelfCleaningFolder(env);
     taken.push(() => folder.remove());
     // Tests must behave the same everywhere, and need an image registry only if they ask for images.
     const kind = containers === "images" ? "oci" : "process";

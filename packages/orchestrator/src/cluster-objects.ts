@@ -10,7 +10,7 @@ import type { Clock } from "@sagong/base";
 import {
   ApiCalls,
   applyManifest,
-  applyTogether,
+  applyAtomically,
   type WaitTarget,
   discover,
   findLogSources,
@@ -109,15 +109,15 @@ export class ClusterObjects {
     const options = { schema, dryRun: "none", fieldValidation: "Strict" } as const;
     const how = { ...options, fieldManager: FIELD_MANAGER };
     if (atomic) {
-      const [session, targets] = await this.#resolve((known) =>
+      const [session, targets] = await this.#withDiscoveryRetry((known) =>
         read.map((manifest) => manifestTarget(manifest, { ...known, namespace })),
       );
-      const all = await applyTogether(session, targets, { ...how, isServerSide: false });
+      const all = await applyAtomically(session, targets, { ...how, isServerSide: false });
       return all.map(({ object }) => object);
     }
     const applied: KubeObject[] = [];
     for (const manifest of read) {
-      const [session, target] = await this.#resolve((known) =>
+      const [session, target] = await this.#withDiscoveryRetry((known) =>
         manifestTarget(manifest, { ...known, namespace }),
       );
       applied.push((await applyManifest(session, target, how)).object);
@@ -154,7 +154,7 @@ export class ClusterObjects {
   }
 
   /** Returns the path prefix under which the server serves the cluster's state at `when`. */
-  async rootAt(when: string): Promise<string> {
+  async pathPrefixAt(when: string): Promise<string> {
     return `/sagong/at/${(await momentOf(this.#calls, when)).revision}`;
   }
 
@@ -229,7 +229,7 @@ export class ClusterObjects {
         `"${text}" is not the name of an object: expected KIND/NAME or NAMESPACE/KIND/NAME, such as deployment/web`,
       );
     }
-    return this.#resolve(({ resources }) => ({
+    return this.#withDiscoveryRetry(({ resources }) => ({
       resource: resources.find(type),
       namespace: place,
       name,
@@ -240,7 +240,7 @@ export class ClusterObjects {
    * Runs `find` with the known API resources. If a resource is unknown, repeats discovery once,
    * because the resource may have been added since.
    */
-  async #resolve<T>(
+  async #withDiscoveryRetry<T>(
     find: (session: ObjectSession) => T,
   ): Promise<readonly [session: ObjectSession, found: T]> {
     const session = await (this.#session ??= this.#connect());

@@ -32,7 +32,7 @@ import {
 } from "./object-options.js";
 import type { OpenConsole } from "./open-console.js";
 import { type InProcessRun, runSingle } from "./run/run-in-process.js";
-import { parentLookup, ParentWatch } from "./testing/parent-watch.js";
+import { createParentAliveCheck, ParentWatch } from "./testing/parent-watch.js";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
 import {
   reportTimeMs,
@@ -106,7 +106,7 @@ export async function openCluster(settings: ClusterSettings, env: Environment): 
       sinceMs,
       tellAfterMs: reportTimeMs(env, process.execArgv),
     });
-    cluster.remindOfStop(env);
+    cluster.scheduleStopReminder(env);
     const { controllers = [] } = settings;
     if (controllers.length > 0) await cluster.install(controllers);
     return cluster;
@@ -147,18 +147,18 @@ class OpenCluster implements Cluster {
     if (location.layout.isKept) return;
     this.#parent = new ParentWatch({
       clock: backgroundClock(),
-      isThere: parentLookup(),
+      isThere: createParentAliveCheck(),
       onGone: () => void this.stop(),
     });
   }
 
-  remindOfStop(env: Environment): void {
+  scheduleStopReminder(env: Environment): void {
     this.#reminder = stopReminder("startCluster()", { env, say: warn });
   }
 
   get store(): StoreClient {
     this.#checkRunning();
-    this.#store ??= connectOwnStore(this.#running);
+    this.#store ??= connectEmbeddedStore(this.#running);
     return this.#store;
   }
 
@@ -272,7 +272,7 @@ function warn(message: string): void {
  * delete the control plane's keys. Only its `compact()` has full rights, because tests use it to
  * expire versions of objects.
  */
-function connectOwnStore({ clientUrls, storeChannels }: InProcessRun): StoreClient {
+function connectEmbeddedStore({ clientUrls, storeChannels }: InProcessRun): StoreClient {
   const store = connectStore({ endpoints: clientUrls });
   store.compact = async (revision, options) => {
     const owner = createEtcdClient({ channels: storeChannels() }, { clock: realClock() });

@@ -10,7 +10,7 @@ import type { ObjectClient } from "@sagong/client";
 import { loadKubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import type { Controller } from "@sagong/operator";
 import {
-  currentCertificates,
+  ensureCertificates,
   hasWebhooks,
   type ManifestOptions,
   manifests,
@@ -29,7 +29,7 @@ const POLL_MS = 20;
 /** Name and namespace of the controllers' service account. */
 const ACCOUNT = "operator";
 
-interface Parts {
+interface InstalledControllersParts {
   /** Client with the rights of the controllers. */
   readonly client: ObjectClient;
   readonly admin: ObjectClient;
@@ -42,9 +42,9 @@ interface Parts {
 
 export class InstalledControllers {
   readonly #running: RunningControllers;
-  readonly #parts: Parts;
+  readonly #parts: InstalledControllersParts;
 
-  private constructor(running: RunningControllers, parts: Parts) {
+  private constructor(running: RunningControllers, parts: InstalledControllersParts) {
     this.#running = running;
     this.#parts = parts;
   }
@@ -53,7 +53,7 @@ export class InstalledControllers {
   static async start(
     controllers: readonly Controller[],
     cluster: Pick<Cluster, "apply" | "ready" | "kubeconfig">,
-    { clock, warn }: Pick<Parts, "clock" | "warn">,
+    { clock, warn }: Pick<InstalledControllersParts, "clock" | "warn">,
   ): Promise<InstalledControllers> {
     const webhooks = await startWebhooks(controllers, clock);
     const address = webhooks && { webhooks: webhooks.address };
@@ -97,7 +97,7 @@ export class InstalledControllers {
     for (;;) {
       let pending = this.#running.pending();
       if (pending.length === 0) {
-        await this.#running.reach(await this.#version());
+        await this.#running.reach(await this.#clusterVersion());
         pending = this.#running.pending();
         if (pending.length === 0) return;
       }
@@ -124,7 +124,7 @@ export class InstalledControllers {
   }
 
   /** The current version of the cluster. */
-  async #version(): Promise<string> {
+  async #clusterVersion(): Promise<string> {
     const { metadata } = await this.#parts.admin.list(NAMESPACES, { limit: 1 });
     return metadata.resourceVersion ?? "0";
   }
@@ -144,7 +144,7 @@ async function startWebhooks(
 ): Promise<LocalWebhooks | undefined> {
   if (!hasWebhooks(controllers)) return undefined;
   const host = "127.0.0.1";
-  const certificates = currentCertificates(undefined, { clock, addresses: [host] });
+  const certificates = ensureCertificates(undefined, { clock, addresses: [host] });
   const tls = { cert: certificates["tls.crt"], key: certificates["tls.key"] };
   const server = await serveWebhooks(controllers, { host, port: 0, tls }, silentLogger);
   const caBundle = Buffer.from(certificates["ca.crt"]).toString("base64");

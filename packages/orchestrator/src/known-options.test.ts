@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { connectCluster, connectStore } from "./client/index.js";
 import { startCluster, startStore } from "./index.js";
-import { checkOptions, unknownOption } from "./known-options.js";
+import { checkOptions, unknownOptionMessage } from "./known-options.js";
 import { startCluster as startTestCluster } from "./testing/index.js";
 
 /**
@@ -14,13 +14,13 @@ it.each([
   [{ nodes: 3 }, undefined],
   [{ node: 3 }, 'unknown option "node" (did you mean nodes?)'],
   [{ owner: "ada" }, undefined],
-])("unknownOption() of %j is %j", (options: object, error) => {
-  expect(unknownOption<{ nodes?: 1; members?: 1 }>(options, { members: true, nodes: true })).toBe(
-    error,
-  );
+])("unknownOptionMessage() for %j returns %j", (options: object, error) => {
+  expect(
+    unknownOptionMessage<{ nodes?: 1; members?: 1 }>(options, { members: true, nodes: true }),
+  ).toBe(error);
 });
 
-it("checkOptions() names the function", () => {
+it("checkOptions() names the calling function in its error", () => {
   const options: { nodes?: 1 } = asUntyped({ node: 1 });
   expect(() => checkOptions("f()", options, { nodes: true })).toThrow('f(): unknown option "node"');
 });

@@ -9,7 +9,7 @@ import { didYouMean } from "@sagong/base";
 export type OptionNames<T> = { readonly [Name in keyof Required<T>]: true };
 
 /** The error text; undefined if no option is misspelt. */
-export function unknownOption<T extends object>(
+export function unknownOptionMessage<T extends object>(
   options: T,
   names: OptionNames<T>,
 ): string | undefined {
@@ -27,6 +27,6 @@ export function checkOptions<T extends object>(
   options: T,
   names: OptionNames<T>,
 ): void {
-  const error = unknownOption(options, names);
+  const error = unknownOptionMessage(options, names);
   if (error !== undefined) throw new TypeError(`${caller}: ${error}`);
 }

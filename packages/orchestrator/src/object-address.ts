@@ -15,7 +15,7 @@ export function podAddress({ metadata, spec, status }: Pod, choice: PortChoice):
   );
   // A container may listen on a port that it does not declare.
   const number = typeof choice === "number" ? choice : port?.containerPort;
-  if (number === undefined) throw noPort(`pod/${metadata.name}`, choice);
+  if (number === undefined) throw missingPortError(`pod/${metadata.name}`, choice);
   return hostAndPort(status?.podIP ?? "", number);
 }
 
@@ -33,10 +33,10 @@ export function serviceAddress(
     const target = ports.find(({ name = "" }) => name === (port?.name ?? ""));
     if (address && target) return hostAndPort(address.ip, target.port);
   }
-  throw noPort(`service/${metadata.name}`, choice);
+  throw missingPortError(`service/${metadata.name}`, choice);
 }
 
-function noPort(shown: string, choice: PortChoice): ObjectError {
+function missingPortError(shown: string, choice: PortChoice): ObjectError {
   return new ObjectError(
     choice === undefined
       ? `${shown} has no port: expected one in its spec, or as an option`

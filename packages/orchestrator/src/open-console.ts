@@ -6,7 +6,7 @@ import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { startConsole, type StoreChoice } from "@sagong/console";
 import type { ClusterLayout } from "./layout/layout.js";
-import { storeAdministrator } from "./layout/store-administrator.js";
+import { storeAdminCertificates } from "./layout/store-administrator.js";
 
 export interface OpenConsole {
   /** Returns a new URL. The URL can sign in one browser, and expires after ten minutes. */
@@ -62,6 +62,6 @@ function storeOf(
   if (!isKept) return { endpoints: clientUrls };
   return {
     endpoints: members.map(({ secureClientUrl }) => secureClientUrl),
-    tls: storeAdministrator(storePkiDir),
+    tls: storeAdminCertificates(storePkiDir),
   };
 }

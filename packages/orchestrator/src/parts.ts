@@ -6,7 +6,7 @@ export {
   findTakenPorts,
   freePortOffset,
   isPortFree,
-  takenIngressPorts,
+  ingressPortWarnings,
 } from "./layout/check-ports.js";
 export { claimAddresses } from "./layout/claim-addresses.js";
 export { claimDataDir } from "./layout/claim-data-dir.js";
@@ -16,7 +16,7 @@ export {
   recordedMembers,
   recordedNetwork,
 } from "./layout/cluster-record.js";
-export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
+export { componentsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export {
   type ClusterProcess,
   clusterProcess,
@@ -61,7 +61,7 @@ export {
 export {
   claimDevFolder,
   emptyDevFolder,
-  keepPresentFiles,
+  recordUserFiles,
   listOwnEntries,
   listUnexpectedEntries,
   removeOwnFiles,
@@ -77,17 +77,17 @@ export {
   joinMachine,
   type OpenedMachine,
   openMachine,
-  storeArgsOfRunning,
+  saveApiServerArgs,
 } from "./machine/open-machine.js";
 export { removeMachine } from "./machine/remove-machine.js";
 export { restoreMachine } from "./machine/restore-machine.js";
 export { runMachine } from "./machine/run-machine.js";
 export { upgradeMachines } from "./machine/upgrade-machines.js";
 export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.js";
-export { clusterReady, stopCluster } from "./run/cluster-process.js";
+export { waitForClusterReady, stopCluster } from "./run/cluster-process.js";
 export { DiskWatch } from "./run/disk-watch.js";
 export { hasSpaceAlarm } from "./run/has-space-alarm.js";
-export { imageObstacle, requireImages } from "./run/node-namespaces.js";
+export { missingForImages, requireImages } from "./run/node-namespaces.js";
 export { Progress } from "./run/progress.js";
 export { forwardDatagrams, type Relay } from "./run/rootless/relay.js";
 export { MACHINE_SOCKETS } from "./run/rootless/sockets.js";

@@ -15,7 +15,7 @@ import {
 import { createEtcdClient } from "@sagong/kv/client";
 import { createStoreClient } from "./client/store/create-store-client.js";
 import type { StoreClient } from "./client/store/store-client.js";
-import { type OptionNames, unknownOption } from "./known-options.js";
+import { type OptionNames, unknownOptionMessage } from "./known-options.js";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
 
 /** Options of `startStore()`. */
@@ -66,7 +66,7 @@ export class StoreSettingsError extends Error {
  * listens. Rejects with `StoreSettingsError`, or with the error that `sagong store` would print.
  */
 export async function startStore(settings: StoreSettings = {}): Promise<Store> {
-  const unknown = unknownOption(settings, SETTINGS);
+  const unknown = unknownOptionMessage(settings, SETTINGS);
   if (unknown !== undefined) throw new StoreSettingsError(`Cannot start a store: ${unknown}`);
   const { dataDir, flags = {}, onLog } = settings;
   const isKept = dataDir !== undefined || "data-dir" in flags;

@@ -112,7 +112,7 @@ describe("a cluster for a test", () => {
     expect(await cluster.logs("deployment/web")).toBe("up\n");
   });
 
-  it("url() rejects kinds without an address, and lists the kinds that have an address", async () => {
+  it("url() rejects a kind that has no address, and lists the supported kinds", async () => {
     await cluster.apply({
       apiVersion: "networking.k8s.io/v1",
       kind: "Ingress",
@@ -162,7 +162,7 @@ describe("a cluster for a test", () => {
     [{ apiVersion: "v1", kind: "Podd", metadata: { name: "a" } }, 'no matches for kind "Podd"'],
     [pod("a", ["true"], { color: "red" }), 'unknown field "spec.color"'],
     [pod("A", ["true"]), 'Pod "A" is invalid: metadata.name: Invalid value: "A"'],
-  ])("apply() names the mistake in %j", async (manifest, sentence) => {
+  ])("apply() reports the error in the manifest %j", async (manifest, sentence) => {
     await expect(cluster.apply(manifest)).rejects.toThrow(sentence);
   });
 
@@ -183,7 +183,7 @@ describe("a cluster for a test", () => {
     );
   });
 
-  it("ready() says what is missing, with state, event and log", async () => {
+  it("ready() explains what is not ready, with its state, event and log", async () => {
     await cluster.apply(pod("ill", ["sh", "-c", "echo no such table; exit 3"]));
     await vi.waitFor(
       async () => {
@@ -252,7 +252,7 @@ it("the console accepts a browser at the printed address, and stops with the clu
   }
 });
 
-it("clusters side by side share no port, no address and no object", async () => {
+it("concurrent clusters share no ports, addresses or objects", async () => {
   const clusters = await Promise.all(Array.from({ length: 4 }, () => startCluster()));
   const addresses = await Promise.all(
     clusters.map(async (cluster) => {
@@ -270,7 +270,7 @@ it("clusters side by side share no port, no address and no object", async () => 
   for (const { kubeconfig } of clusters) expect(existsSync(dirname(kubeconfig))).toBe(false);
 });
 
-it("leaves nothing when the process that runs it is killed", async () => {
+it("a cluster leaves nothing behind when the process that runs it is killed", async () => {
   const entry = fileURLToPath(new URL("../dist/testing/index.js", import.meta.url));
   const script = `
     import { startCluster } from ${JSON.stringify(entry)};

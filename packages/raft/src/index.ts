@@ -33,7 +33,7 @@ export type {
   Entry,
   HardState,
   LogIndex,
-  LogPoint,
+  LogPosition,
   NodeId,
   SnapshotMetadata,
   Term,

@@ -14,7 +14,7 @@ export { simulate } from "./simulation/simulate.js";
 export { runSimulate } from "./simulation/run-simulate.js";
 // Load generators and faults
 export { TRAFFIC_PROFILES, type TrafficProfile } from "./traffic/traffic-profile.js";
-export { trafficOn } from "./traffic/simulated-traffic.js";
+export { createTraffic } from "./traffic/simulated-traffic.js";
 export { Traffic, type TrafficSurges } from "./traffic/traffic.js";
 export type { FaultGroup } from "./faults/fault.js";
 // Reports

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { simulate } from "../src/simulation/simulate.js";
 
 describe("simulate()", () => {
-  it("produces the same run however many events are kept", async () => {
+  it("produces the same run regardless of how many events are recorded", async () => {
     const options = { seed: 3, safetyMs: 5_000 };
     const { digest, events } = await simulate(options);
     expect(events).toEqual([]);

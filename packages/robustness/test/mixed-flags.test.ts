@@ -11,7 +11,7 @@ import { SimulatedWorld } from "../src/world/simulated-world.js";
 const ELECTION_TIMEOUTS_MS = [1_000, 3_000, 5_000] as const;
 
 describe("members with different election timeouts", () => {
-  it("agree on a lease's TTL, which is the minimum TTL of the member that granted it", async () => {
+  it("agree on a lease's TTL, and use the minimum TTL of the member that granted the lease", async () => {
     const world = new SimulatedWorld(1);
     const cluster = new Cluster({ world, members: 3 });
     const { members } = cluster;

@@ -32,7 +32,7 @@ describe.each([
 ] as const)("the %s of a revoked lease", (name, gone) => {
   const ask = QUESTIONS[name];
 
-  it("reports it as gone on a leader whose disk has not written the revocation", async () => {
+  it("reports the lease as gone, even if the leader has not written the revocation to disk", async () => {
     const { world, leader, follower, done } = await startElectedCluster();
     await done(grant(leader, 60));
     expect(await done(QUESTIONS.renewal(leader))).toBe(60);
@@ -56,7 +56,7 @@ describe.each([
   });
 });
 
-it("an expired lease stays expired after a leader change, once a renewal has reported the expiry", async () => {
+it("a lease that a renewal reported as expired stays expired after a leader change", async () => {
   const { world, leader, follower, done } = await startElectedCluster();
   await done(grant(leader, 2));
   await world.runUntil(world.nowMs + 2_001);

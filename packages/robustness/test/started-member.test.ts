@@ -47,7 +47,7 @@ async function restartFollowerAlone(afterMs: number): Promise<ElectedCluster> {
 }
 
 describe.each(Object.entries(READS))("%s on a member that is started alone", (_, read) => {
-  it("is refused while the database lags the log, and answered once there is a quorum", async () => {
+  it("is rejected while the database lags behind the log, and succeeds once there is a quorum", async () => {
     const { leader, follower, done } = await restartFollowerAlone(0);
     const { header } = await done(follower.channel("operator").unary(status, {}));
     expect(header?.revision).toBe(1);
@@ -57,13 +57,13 @@ describe.each(Object.entries(READS))("%s on a member that is started alone", (_,
     expect(await done(waiting)).toBe(2);
   });
 
-  it("is answered without a majority if the database has the whole log", async () => {
+  it("succeeds without a quorum if the whole log is applied to the database", async () => {
     const { follower, done } = await restartFollowerAlone(5_000);
     expect(await done(read(follower.channel("client")))).toBe(2);
   });
 });
 
-it("a new learner answers a serializable read only when it has the keys", async () => {
+it("a new learner serves a serializable read only after it has received the keys", async () => {
   const { cluster, world, leader, follower, done } = await startElectedCluster();
   await done(callStore(leader.channel("client"), { kind: "put", key: "a", value: "1" }));
   let read: Promise<unknown> | undefined;

@@ -1,6 +1,6 @@
 /** Channel options, which are the same for every transport, and the parser for the endpoint. */
 import { isIP } from "node:net";
-import type { CertificateHolder, Refusal, TlsMaterial } from "./server.js";
+import type { VerifiedPeer, Refusal, TlsMaterial } from "./server.js";
 import type { TlsProtocol } from "./tls-protocol.js";
 import type { Transport } from "./transport.js";
 
@@ -17,7 +17,7 @@ export interface ChannelOptions {
     readonly current?: (() => TlsMaterial) | undefined;
     readonly protocol?: TlsProtocol | undefined;
     /** Returns why a server with a valid certificate is refused anyway; undefined if it is accepted. */
-    readonly refusalOf?: ((server: CertificateHolder) => Refusal) | undefined;
+    readonly refusalOf?: ((server: VerifiedPeer) => Refusal) | undefined;
     /** Accepts any server without verification. For experiments only. */
     readonly skipsVerification?: boolean | undefined;
   };

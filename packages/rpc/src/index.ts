@@ -14,7 +14,7 @@ export {
   type ServiceImplementation,
 } from "./handler.js";
 export type {
-  CertificateHolder,
+  VerifiedPeer,
   Refusal,
   RefusedClient,
   RpcServer,

@@ -4,20 +4,22 @@ import { Interruption } from "./interruption.js";
 const never = new Promise<never>(() => {});
 
 describe("Interruption", () => {
-  it("until() settles with the outcome of the promise", async () => {
+  it("waitFor() settles with the outcome of the promise", async () => {
     const interruption = new Interruption();
-    expect(await interruption.until(Promise.resolve(1))).toBe(1);
-    await expect(interruption.until(Promise.reject(new Error("broken")))).rejects.toThrow("broken");
-    expect(await interruption.until(Promise.resolve(2))).toBe(2);
+    expect(await interruption.waitFor(Promise.resolve(1))).toBe(1);
+    await expect(interruption.waitFor(Promise.reject(new Error("broken")))).rejects.toThrow(
+      "broken",
+    );
+    expect(await interruption.waitFor(Promise.resolve(2))).toBe(2);
   });
 
-  it("until() rejects the current wait and all later waits with the reason", async () => {
+  it("waitFor() rejects the current wait and all later waits with the reason", async () => {
     const interruption = new Interruption();
-    const present = interruption.until(never);
+    const present = interruption.waitFor(never);
     interruption.interrupt(new Error("stop"));
     interruption.interrupt(new Error("too late"));
     await expect(present).rejects.toThrow("stop");
-    await expect(interruption.until(Promise.resolve(1))).rejects.toThrow("stop");
-    await expect(interruption.until(Promise.reject(new Error("x")))).rejects.toThrow("stop");
+    await expect(interruption.waitFor(Promise.resolve(1))).rejects.toThrow("stop");
+    await expect(interruption.waitFor(Promise.reject(new Error("x")))).rejects.toThrow("stop");
   });
 });

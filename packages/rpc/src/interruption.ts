@@ -17,7 +17,7 @@ export class Interruption {
   }
 
   /** Settles like `promise`, or rejects with the reason of the interruption. Only one wait at a time. */
-  until<T>(promise: Promise<T>): Promise<T> {
+  waitFor<T>(promise: Promise<T>): Promise<T> {
     if (this.#isInterrupted) {
       promise.catch(() => {}); // Nobody handles this promise any more.
       return Promise.reject(this.#reason);

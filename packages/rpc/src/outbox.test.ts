@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { EncodedMessage } from "./message/encoded-message.js";
 import { Outbox, type OutboxPort } from "./outbox.js";
 
-class Port implements OutboxPort {
+class FakePort implements OutboxPort {
   readonly seen: unknown[] = [];
   /** The number of messages that the transport accepts before it signals backpressure. */
   room = Number.POSITIVE_INFINITY;
@@ -24,7 +24,7 @@ class Port implements OutboxPort {
 
 describe("Outbox", () => {
   it("buffers messages until a port is attached, and then delivers them at once", () => {
-    const [outbox, port] = [new Outbox<number>(), new Port()];
+    const [outbox, port] = [new Outbox<number>(), new FakePort()];
     outbox.send([1, 2]);
     outbox.send([3]);
     expect(outbox.waitingCount).toBe(3);
@@ -37,7 +37,7 @@ describe("Outbox", () => {
 
   it("waits while the port is blocked, and reports when there is room again", () => {
     let rooms = 0;
-    const [outbox, port] = [new Outbox<number>({ onRoom: () => rooms++ }), new Port()];
+    const [outbox, port] = [new Outbox<number>({ onRoom: () => rooms++ }), new FakePort()];
     outbox.attach(port);
     expect(rooms).toBe(1);
     port.room = 1;
@@ -56,7 +56,7 @@ describe("Outbox", () => {
   });
 
   it("delivers a large backlog in portions that the port can accept", () => {
-    const [outbox, port] = [new Outbox<EncodedMessage>(), new Port()];
+    const [outbox, port] = [new Outbox<EncodedMessage>(), new FakePort()];
     outbox.attach(port);
     port.room = 1;
     const messages = Array.from(
@@ -75,7 +75,7 @@ describe("Outbox", () => {
   });
 
   it("abandon() skips queued messages, and nothing is sent after the end", () => {
-    const [outbox, port] = [new Outbox<number>(), new Port()];
+    const [outbox, port] = [new Outbox<number>(), new FakePort()];
     outbox.attach(port);
     port.room = 1;
     outbox.send([1]);
@@ -86,7 +86,7 @@ describe("Outbox", () => {
     expect(port.seen).toEqual([1, "enough"]);
   });
 
-  it("notifies its handler once when the call ends, and gives its observer the outcome", () => {
+  it("notifies its handler once when the call ends, and reports the outcome to its observer", () => {
     for (const how of ["end", "fail", "close"] as const) {
       const log: string[] = [];
       const outbox = new Outbox<number>({ onClosed: () => log.push("closed") });
@@ -97,7 +97,7 @@ describe("Outbox", () => {
           return "mapped";
         },
       });
-      const port = new Port();
+      const port = new FakePort();
       outbox.attach(port);
       if (how === "end") outbox.end();
       else outbox[how]("x");

@@ -137,7 +137,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
     this.#drain();
     if (this.#isBlocked) return;
     if (this.#ending === undefined) this.#listeners.onRoom?.();
-    else this.#settle();
+    else this.#finishIfDrained();
   }
 
   /** Closes the outbox because something other than the handler has ended the call. */
@@ -182,10 +182,10 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
   #finish(ending: { readonly error: unknown } | "ended"): void {
     if (this.#isClosed || this.#ending !== undefined) return;
     this.#ending = ending;
-    if (!this.#isBlocked) this.#settle();
+    if (!this.#isBlocked) this.#finishIfDrained();
   }
 
-  #settle(): void {
+  #finishIfDrained(): void {
     const ending = this.#ending;
     const port = this.#port;
     if (!port || this.#isClosed || ending === undefined) return;
@@ -229,7 +229,7 @@ class OutboxIterator<T> implements AsyncIterator<T | EncodedMessage>, OutboxPort
     }
     const asked = withResolvers<IteratorResult<T | EncodedMessage>>();
     this.#asked = asked;
-    this.#answer();
+    this.#settlePendingNext();
     return asked.promise;
   }
 
@@ -242,21 +242,21 @@ class OutboxIterator<T> implements AsyncIterator<T | EncodedMessage>, OutboxPort
   send(messages: readonly unknown[]): boolean {
     // The outbox only contains messages that were passed to its `send`.
     this.#messages.push(...(messages as readonly (T | EncodedMessage)[]));
-    this.#answer();
+    this.#settlePendingNext();
     return false;
   }
 
   end(): void {
     this.#ending ??= "ended";
-    this.#answer();
+    this.#settlePendingNext();
   }
 
   fail(error: unknown): void {
     this.#ending ??= { error };
-    this.#answer();
+    this.#settlePendingNext();
   }
 
-  #answer(): void {
+  #settlePendingNext(): void {
     const asked = this.#asked;
     if (!asked) return;
     if (this.#position < this.#messages.length) {

@@ -18,20 +18,20 @@ type Answer = NonNullable<ServerReflectionResponse["messageResponse"]>;
 export function createReflectionServices(
   encodedFiles: readonly Uint8Array[],
 ): readonly ServiceImplementation[] {
-  let files: DescribedFiles | undefined; // Created on demand, because few clients ask.
+  let files: DescriptorIndex | undefined; // Created on demand, because few clients ask.
   const service = implement(ServerReflectionService, {
     serverReflectionInfo: async function* (requests) {
-      files ??= new DescribedFiles(encodedFiles);
+      files ??= new DescriptorIndex(encodedFiles);
       for await (const originalRequest of requests) {
         const messageResponse = files.answer(originalRequest);
         yield ServerReflectionResponse.create({ originalRequest, messageResponse });
       }
     },
   });
-  return [service, { ...service, descriptor: alphaOf(service.descriptor) }];
+  return [service, { ...service, descriptor: toV1AlphaService(service.descriptor) }];
 }
 
-function alphaOf({ name, methods }: ServiceDescriptor): ServiceDescriptor {
+function toV1AlphaService({ name, methods }: ServiceDescriptor): ServiceDescriptor {
   const alpha = (text: string): string => text.replace(".v1.", ".v1alpha.");
   const renamed = Object.entries(methods).map(([key, method]) => [
     key,
@@ -41,7 +41,7 @@ function alphaOf({ name, methods }: ServiceDescriptor): ServiceDescriptor {
   return { name: alpha(name), methods: Object.fromEntries(renamed) as typeof methods };
 }
 
-class DescribedFiles {
+class DescriptorIndex {
   /** Each file, followed by all files that it imports. */
   readonly #byName = new Map<string, readonly Uint8Array[]>();
   readonly #fileOfSymbol = new Map<string, string>();
@@ -70,18 +70,18 @@ class DescribedFiles {
         return this.#file(this.#fileOfSymbol.get(symbol), symbol);
       }
       default:
-        return refusal("no extensions are described here");
+        return notFoundAnswer("no extensions are described here");
     }
   }
 
   #file(name: string | undefined, asked: string): Answer {
     const fileDescriptorProto = name === undefined ? undefined : this.#byName.get(name);
-    if (!fileDescriptorProto) return refusal(`not found: ${asked}`);
+    if (!fileDescriptorProto) return notFoundAnswer(`not found: ${asked}`);
     return { kind: "fileDescriptorResponse", value: { fileDescriptorProto } };
   }
 }
 
-function refusal(errorMessage: string): Answer {
+function notFoundAnswer(errorMessage: string): Answer {
   return { kind: "errorResponse", value: { errorCode: StatusCode.notFound, errorMessage } };
 }
 

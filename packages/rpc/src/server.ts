@@ -21,14 +21,14 @@ export interface TlsMaterial extends TlsPair {
 }
 
 /** A connection's peer whose certificate is signed by the expected authority. */
-export interface CertificateHolder {
+export interface VerifiedPeer {
   readonly certificate: X509Certificate;
   /** The peer's IP address; undefined if it is already disconnected. */
   readonly address: string | undefined;
 }
 
 /** A client whose connection was refused. */
-export interface RefusedClient extends Partial<CertificateHolder> {
+export interface RefusedClient extends Partial<VerifiedPeer> {
   readonly reason: string;
 }
 
@@ -46,7 +46,7 @@ export interface ServerTls extends TlsPair {
   readonly clientCertificate?: "required" | "optional";
   readonly protocol?: TlsProtocol | undefined;
   /** Returns why a client with a valid certificate is refused; undefined if it is accepted. */
-  readonly refusalOf?: (client: CertificateHolder) => Refusal | Promise<Refusal>;
+  readonly refusalOf?: (client: VerifiedPeer) => Refusal | Promise<Refusal>;
   readonly onRefused?: (client: RefusedClient) => void;
 }
 

@@ -4,7 +4,7 @@ import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { findVolume, SELECTED_NODE } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
 import type { StorageView } from "./framework/cluster-view.js";
-import { isMadeByNode, unboundClaims } from "./plugins/volume-binding/volume-binding.js";
+import { isProvisionedByNode, unboundClaims } from "./plugins/volume-binding/volume-binding.js";
 
 export interface ClaimDependencies {
   readonly client: ObjectClient;
@@ -31,7 +31,7 @@ export async function bindVolumes(
       const options = { type: "merge", signal } as const;
       await client.patch(PERSISTENT_VOLUME_CLAIMS, keyOf(claim), { metadata }, options);
     }
-    if (!isMadeByNode(claim, storage) || findVolume(claim, storage.volumes(), node))
+    if (!isProvisionedByNode(claim, storage) || findVolume(claim, storage.volumes(), node))
       isReady = false;
   }
   return isReady;

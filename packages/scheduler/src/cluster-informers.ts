@@ -84,7 +84,7 @@ export class ClusterInformers {
     volumes: () => this.#volumes.list(),
     storageClass: (name) => this.#classes.get(name ?? ""),
     csiNode: (nodeName) => this.#csiNodes.get(nodeName),
-    attachments: (nodeName) => this.#attachedTo(nodeName),
+    attachments: (nodeName) => this.#volumesAttachedTo(nodeName),
   };
 
   /**
@@ -113,7 +113,7 @@ export class ClusterInformers {
    * Calls back when storage objects change. `claim` is undefined if the changed object is not a
    * claim; any claim may be waiting for such a change.
    */
-  onStorage(changed: (claim?: Stored<PersistentVolumeClaim>) => void): void {
+  onStorageChange(changed: (claim?: Stored<PersistentVolumeClaim>) => void): void {
     this.#claims.onChange((now, before) => changed(now ?? before));
     const others = [this.#volumes, this.#classes, this.#csiNodes, this.#attachments];
     for (const one of others) one.onChange(() => changed());
@@ -154,7 +154,7 @@ export class ClusterInformers {
    * Volumes attached to the node. Volumes of deleted pods are included until the driver has
    * detached them.
    */
-  #attachedTo(nodeName: string): ReadonlyMap<string, string> {
+  #volumesAttachedTo(nodeName: string): ReadonlyMap<string, string> {
     const attached = new Map<string, string>();
     for (const { spec } of this.#attachments.index(BY_ATTACHED_NODE).get(nodeName)) {
       const { csi } = this.#volumes.get(spec.source.persistentVolumeName ?? "")?.spec ?? {};

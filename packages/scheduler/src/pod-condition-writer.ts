@@ -32,13 +32,13 @@ export interface PodConditionWriterDependencies {
 }
 
 /** Changes of the status. Missing fields stay unchanged. */
-export interface WaitingStatus {
+export interface StatusUpdate {
   readonly condition?: { readonly reason: UnscheduledReason; readonly message: string };
   /** Name of the nominated node. An empty string removes the nomination. */
   readonly nominatedNodeName?: string;
 }
 
-interface PendingStatus extends WaitingStatus {
+interface PendingStatus extends StatusUpdate {
   readonly uid: string | undefined;
   /** Earliest time of the write. */
   readonly fromMs: number;
@@ -69,7 +69,7 @@ export class PodConditionWriter {
    * Schedules a change of the pod's status. `delayMs` delays all pending changes of the pod,
    * because they may no longer be needed by then.
    */
-  enqueue(pod: Pod, status: WaitingStatus, delayMs = 0): void {
+  enqueue(pod: Pod, status: StatusUpdate, delayMs = 0): void {
     const key = keyText(keyOf(pod));
     const { uid } = pod.metadata;
     const before = this.#pending.get(key);
@@ -93,7 +93,7 @@ export class PodConditionWriter {
     if (waitMs > 0) return this.#queue.addAfter(key, waitMs);
     if (pod && !pod.spec?.nodeName && isBeingBound(pod))
       return this.#queue.addAfter(key, BINDING_MS);
-    const status = pod && pod.metadata.uid === wanted.uid && changesOf(pod, wanted, clock);
+    const status = pod && pod.metadata.uid === wanted.uid && statusPatchOf(pod, wanted, clock);
     if (pod && status) {
       const patch = { metadata: { resourceVersion: pod.metadata.resourceVersion }, status };
       const { signal } = this.#closing;
@@ -109,7 +109,7 @@ export class PodConditionWriter {
 }
 
 /** The patch for the status. Undefined if nothing needs to be written. */
-function changesOf(pod: Pod, wanted: PendingStatus, clock: Clock): object | undefined {
+function statusPatchOf(pod: Pod, wanted: PendingStatus, clock: Clock): object | undefined {
   if (pod.spec?.nodeName) return undefined;
   const condition = wanted.condition && conditionOf(pod, wanted.condition, clock);
   const { nominatedNodeName } = wanted;
@@ -124,7 +124,7 @@ function changesOf(pod: Pod, wanted: PendingStatus, clock: Clock): object | unde
 
 function conditionOf(
   { status }: Pod,
-  { reason, message }: NonNullable<WaitingStatus["condition"]>,
+  { reason, message }: NonNullable<StatusUpdate["condition"]>,
   clock: Clock,
 ): PodCondition | undefined {
   const known = status?.conditions?.find(({ type }) => type === "PodScheduled");

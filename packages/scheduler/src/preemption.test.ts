@@ -5,7 +5,7 @@ import {
   isBound,
   NAMESPACE,
   SchedulerRig,
-  withBinding,
+  interceptBindings,
 } from "@sagong/fixtures/scheduler-rig";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
@@ -24,17 +24,17 @@ describe("preemption", () => {
     rig.start();
     await rig.createPod("small", { requests: { cpu: "100m" } });
     await rig.createPod("lesser", { requests: { cpu: "800m" } });
-    await rig.podWhen("lesser", isBound);
+    await rig.waitForPod("lesser", isBound);
     const { metadata } = await rig.createPod("urgent", {
       requests: { cpu: "800m" },
       spec: { priorityClassName: "urgent" },
     });
-    const urgent = await rig.podWhen(
+    const urgent = await rig.waitForPod(
       "urgent",
       ({ status }) => status?.nominatedNodeName === "node-1",
     );
     expect(conditionOf(urgent)?.message).toBe("0/1 nodes are available: 1 Insufficient cpu.");
-    const victim = await rig.podWhen(
+    const victim = await rig.waitForPod(
       "lesser",
       (pod) => pod.metadata.deletionTimestamp !== undefined,
     );
@@ -45,7 +45,7 @@ describe("preemption", () => {
       message: "default-scheduler: preempting to accommodate a higher priority pod",
       lastTransitionTime: expect.any(String),
     });
-    const preempted = await rig.eventOf("lesser", "Preempted");
+    const preempted = await rig.waitForEvent("lesser", "Preempted");
     expect(preempted.message).toBe(`Preempted by pod ${metadata.uid} on node node-1`);
     // A new pod with the same or lower priority does not get the reserved room.
     await rig.createPod("late", { requests: { cpu: "100m" } });
@@ -53,17 +53,17 @@ describe("preemption", () => {
       requests: { cpu: "800m" },
       spec: { priorityClassName: "high" },
     });
-    await rig.podWhen("rival", (pod) => conditionOf(pod) !== undefined);
+    await rig.waitForPod("rival", (pod) => conditionOf(pod) !== undefined);
     const key = { namespace: NAMESPACE, name: "lesser" };
     await rig.client.delete(PODS, key, { gracePeriodSeconds: 0 });
-    const bound = await rig.podWhen("urgent", isBound);
+    const bound = await rig.waitForPod("urgent", isBound);
     expect([bound.spec?.nodeName, bound.status?.nominatedNodeName]).toEqual(["node-1", undefined]);
-    const small = await rig.podWhen("small", () => true);
+    const small = await rig.waitForPod("small", () => true);
     expect(small.metadata.deletionTimestamp).toBeUndefined();
-    expect(isBound(await rig.podWhen("rival", () => true))).toBe(false);
+    expect(isBound(await rig.waitForPod("rival", () => true))).toBe(false);
   });
 
-  it("a pod with terminating victims is not retried when another pod's victims are gone", async () => {
+  it("a pod that waits for its victims to terminate is not retried when another pod's victims exit", async () => {
     await rig.client.create(PRIORITY_CLASSES, { metadata: { name: "urgent" }, value: 100 });
     const names = ["a", "b", "c"];
     for (const name of names) {
@@ -74,14 +74,16 @@ describe("preemption", () => {
     const nominated = new Map<string, string>();
     for (const name of names) {
       await rig.createPod(name, { requests: { cpu: "1" }, spec: { priorityClassName: "urgent" } });
-      const { status } = await rig.podWhen(name, (pod) => Boolean(pod.status?.nominatedNodeName));
+      const { status } = await rig.waitForPod(name, (pod) =>
+        Boolean(pod.status?.nominatedNodeName),
+      );
       nominated.set(name, status?.nominatedNodeName ?? "");
     }
     const none = names.map(() => "unschedulable");
     expect(rig.decided).toEqual(none);
     const key = { namespace: NAMESPACE, name: `on-${nominated.get("c")}` };
     await rig.client.delete(PODS, key, { gracePeriodSeconds: 0 });
-    expect((await rig.podWhen("c", isBound)).spec?.nodeName).toBe(nominated.get("c"));
+    expect((await rig.waitForPod("c", isBound)).spec?.nodeName).toBe(nominated.get("c"));
     expect(rig.decided).toEqual([...none, "scheduled"]);
   });
 
@@ -111,9 +113,9 @@ describe("preemption", () => {
       await rig.createPod(name, { requests: { cpu: "1" }, spec: { priorityClassName: "urgent" } });
     rig.start();
     for (const name of urgent)
-      await rig.podWhen(name, ({ status }) => status?.nominatedNodeName !== undefined);
-    await rig.podWhen("db-1", ({ metadata }) => metadata.deletionTimestamp !== undefined);
-    await rig.podWhen("db-2", ({ metadata }) => metadata.deletionTimestamp !== undefined);
+      await rig.waitForPod(name, ({ status }) => status?.nominatedNodeName !== undefined);
+    await rig.waitForPod("db-1", ({ metadata }) => metadata.deletionTimestamp !== undefined);
+    await rig.waitForPod("db-2", ({ metadata }) => metadata.deletionTimestamp !== undefined);
     const { items } = await rig.client.list(PODS, { namespace: NAMESPACE });
     const left = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     const apps = left.map(({ metadata }) => metadata.labels?.["app"]);
@@ -125,28 +127,28 @@ describe("preemption", () => {
     await rig.client.create(PRIORITY_CLASSES, { metadata: { name: "urgent" }, value: 100 });
     let isAway = false;
     rig.start(
-      withBinding(rig.client, async (bind) => {
+      interceptBindings(rig.client, async (bind) => {
         if (isAway) throw new Error("the store is away");
         return bind();
       }),
     );
     await rig.createPod("lesser", { requests: { cpu: "800m" } });
-    await rig.podWhen("lesser", isBound);
+    await rig.waitForPod("lesser", isBound);
     isAway = true;
     await rig.createPod("urgent", {
       requests: { cpu: "800m" },
       spec: { priorityClassName: "urgent" },
     });
-    await rig.podWhen("urgent", ({ status }) => status?.nominatedNodeName === "node-1");
+    await rig.waitForPod("urgent", ({ status }) => status?.nominatedNodeName === "node-1");
     const key = { namespace: NAMESPACE, name: "lesser" };
     await rig.client.delete(PODS, key, { gracePeriodSeconds: 0 });
-    const refused = await rig.podWhen(
+    const refused = await rig.waitForPod(
       "urgent",
       (pod) => conditionOf(pod)?.reason === "SchedulerError",
     );
     expect(refused.status?.nominatedNodeName).toBeUndefined();
     isAway = false;
     await advanceUntil(rig.clock, () => rig.clock.monotonicMs() > 10_000);
-    expect((await rig.podWhen("urgent", isBound)).spec?.nodeName).toBe("node-1");
+    expect((await rig.waitForPod("urgent", isBound)).spec?.nodeName).toBe("node-1");
   });
 });

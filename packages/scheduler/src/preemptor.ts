@@ -108,9 +108,9 @@ export class Preemptor {
     const { cache, queue, conditions, logger, informers } = this.#dependencies;
     const names = { pod: keyText(keyOf(pod.pod)), node: nodeName };
     const nomination = { pod, nodeName, victims: new Set(victims.map(({ key }) => key)) };
-    this.#clearLowerNominations(cache.nominations.lowerPriority(pod, nodeName));
+    this.#clearLowerNominations(cache.nominations.othersWithLowerPriority(pod, nodeName));
     cache.nominations.set(nomination);
-    for (const victim of victims) cache.budgets.sendAway(victim.pod);
+    for (const victim of victims) cache.budgets.markEvicted(victim.pod);
     const goAtOnce = victims.every((victim) => terminatesImmediately(victim.pod));
     conditions.enqueue(pod.pod, { nominatedNodeName: nodeName }, goAtOnce ? EVICTED_MS : 0);
     try {
@@ -125,13 +125,13 @@ export class Preemptor {
       logger.warn("pods were not evicted", { ...names, error: errorText(error) });
       for (const victim of victims) {
         const known = informers.pods.get(keyText(keyOf(victim.pod)));
-        if (known) cache.budgets.takeBack(known);
+        if (known) cache.budgets.unmarkEvicted(known);
       }
       // The pod may have found another node in the meantime.
       if (cache.nominations.of(pod.key) !== nomination) return;
       cache.nominations.delete(pod.key);
       conditions.enqueue(pod.pod, { nominatedNodeName: "" });
-      queue.fail(pod.key);
+      queue.onPreemptionFailed(pod.key);
     }
   }
 
@@ -144,7 +144,7 @@ export class Preemptor {
       cache.nominations.delete(key);
       conditions.enqueue(pod, { nominatedNodeName: "" });
       const known = informers.pods.get(keyText(keyOf(pod)));
-      if (!known || queue.placeOf(key) !== "unschedulable") continue;
+      if (!known || queue.stateOf(key) !== "unschedulable") continue;
       queue.remove(key);
       queue.set(known);
     }

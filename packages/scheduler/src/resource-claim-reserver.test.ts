@@ -23,7 +23,7 @@ beforeEach(async () => {
   const stopped = new AbortController().signal;
   let running: Promise<RunningComponent> | undefined;
   cluster = await openControllerCluster({
-    through: refusing,
+    through: withRefusedBindings,
     before: async (client) => {
       for (const name of ["a", "b"]) {
         const { metadata, status } = nodeOf(name);
@@ -48,7 +48,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-function refusing(client: ObjectClient): ObjectClient {
+function withRefusedBindings(client: ObjectClient): ObjectClient {
   const createSubresource: ObjectClient["createSubresource"] = async (...call) => {
     if (refusals-- > 0) throw new ApiError("InternalError", "no bindings today");
     return client.createSubresource(...call);

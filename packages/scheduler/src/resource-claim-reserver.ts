@@ -21,7 +21,7 @@ import type { ObjectClient } from "@sagong/client";
 import type { AllocatedDevices } from "./allocated-devices.js";
 import { podKey } from "./framework/pod-info.js";
 import {
-  claimsInTheWay,
+  findBlockingClaims,
   type PlacedClaim,
   allocateClaimsOnNode,
   usesClaims,
@@ -82,7 +82,7 @@ export class ResourceClaimReserver {
    * cannot run the pod, and those devices rule out all other nodes.
    */
   async deallocateBlockingClaims(pod: Pod): Promise<void> {
-    for (const claim of claimsInTheWay(pod, this.#dependencies.ledger))
+    for (const claim of findBlockingClaims(pod, this.#dependencies.ledger))
       await this.#release(pod, claim);
   }
 

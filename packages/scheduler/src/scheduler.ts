@@ -28,14 +28,14 @@ import type { ClusterInformers } from "./cluster-informers.js";
 import type { Extenders } from "./extenders/extenders.js";
 import { type Choice, chooseNode, type ChooseOptions } from "./framework/choose-node.js";
 import { ClusterCache } from "./framework/cluster-cache.js";
-import { type ClusterChange, nodeEvents, podEvents } from "./framework/cluster-event.js";
+import { type ClusterChange, nodeEvents, assignedPodEvents } from "./framework/cluster-event.js";
 import type { CandidateNode, Plugins } from "./framework/plugin.js";
 import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.js";
 import { dynamicResources, usesClaims } from "./plugins/dynamic-resources/dynamic-resources.js";
 import {
   PodConditionWriter,
   type UnscheduledReason,
-  type WaitingStatus,
+  type StatusUpdate,
 } from "./pod-condition-writer.js";
 import { Preemptor } from "./preemptor.js";
 import { hasGates, SchedulingQueue } from "./queue/scheduling-queue.js";
@@ -91,7 +91,7 @@ const VOLUMES_BEING_BOUND: RefusingPlugin = { name: "binding", helpedBy: ["stora
  * Removes the nomination. The pod has used its reserved room and now needs another node.
  * kube-scheduler does the same.
  */
-const NOT_NOMINATED: WaitingStatus = { nominatedNodeName: "" };
+const NOT_NOMINATED: StatusUpdate = { nominatedNodeName: "" };
 const GATED = "Scheduling is blocked due to non-empty scheduling gates";
 
 export class Scheduler {
@@ -154,7 +154,7 @@ export class Scheduler {
   start(): void {
     const { nodes, pods } = this.#dependencies.informers;
     this.#dependencies.informers.syncToCache(this.#cache);
-    this.#dependencies.informers.onStorage((claim) =>
+    this.#dependencies.informers.onStorageChange((claim) =>
       this.#queue.onClusterEvent({ event: "storage-changed", claim }),
     );
     this.#dependencies.informers.devices.onChange(() =>
@@ -193,16 +193,16 @@ export class Scheduler {
       const podBefore = this.#cache.pod(key);
       this.#cache.setPod(now, now.spec.nodeName);
       const [pod, node] = [this.#cache.pod(key), this.#cache.nodeOf(key)];
-      for (const event of podEvents(now, before))
+      for (const event of assignedPodEvents(now, before))
         this.#emitPodEvents(pod, node, { event, podBefore });
     } else if (now.metadata.deletionTimestamp !== undefined || !this.#profileOf(now)) {
       this.#queue.remove(key);
-    } else if (!this.#cache.hasPod(key) || this.#queue.placeOf(key) !== undefined) {
+    } else if (!this.#cache.hasPod(key) || this.#queue.stateOf(key) !== undefined) {
       // A pod that was just bound skips this branch, because this version is older than the
       // binding.
       this.#preemptor.onNominatedPod(now, before);
       this.#queue.set(now);
-      if (this.#queue.placeOf(key) === "gated" && hasGates(now)) {
+      if (this.#queue.stateOf(key) === "gated" && hasGates(now)) {
         this.#recordFailure(now, "SchedulingGated", GATED);
       }
     }
@@ -232,7 +232,7 @@ export class Scheduler {
     const { namespaceLabels, nominations } = this.#cache;
     const name = node?.node.metadata.name ?? "";
     const waiting = (other: PodInfo): readonly PodInfo[] =>
-      nominations.atLeastPriorityOf(other, name);
+      nominations.allWithPriorityAtLeast(other, name);
     this.#queue.onClusterEvent({ ...change, pod, node, namespaceLabels, waiting });
   }
 
@@ -243,7 +243,7 @@ export class Scheduler {
       const pod = await this.#queue.next();
       if (!pod) return;
       if (usesClaims(pod)) await loadDeviceSelectors();
-      if (extenders?.areInterested(pod)) await this.#scheduleWithExtenders(extenders, pod);
+      if (extenders?.isAnyInterested(pod)) await this.#scheduleWithExtenders(extenders, pod);
       else this.#scheduleOne(pod);
       if (this.#binder.isBusy) await this.#binder.waitForCapacity();
       else if (this.#preemptor.isBusy) await this.#preemptor.waitForCapacity();
@@ -271,7 +271,7 @@ export class Scheduler {
     const search = this.#searchOptions(pod);
     if (!search) return;
     const info = podInfoOf(pod);
-    const isWaiting = (): boolean => !this.#closed && this.#queue.placeOf(info.key) === "trying";
+    const isWaiting = (): boolean => !this.#closed && this.#queue.stateOf(info.key) === "trying";
     try {
       const choice = await extenders.choose(info, this.#cache, search);
       if (isWaiting()) this.#handleResult(info, choice, beganMs);
@@ -388,7 +388,7 @@ export class Scheduler {
     this.#updateStatus(pod, { condition: { reason, message } });
   }
 
-  #updateStatus(pod: Pod, status: WaitingStatus): void {
+  #updateStatus(pod: Pod, status: StatusUpdate): void {
     if (!this.#closed) this.#conditions.enqueue(pod, status);
   }
 }

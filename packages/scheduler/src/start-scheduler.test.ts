@@ -8,7 +8,7 @@ import {
   isBound,
   NAMESPACE,
   SchedulerRig,
-  withBinding,
+  interceptBindings,
 } from "@sagong/fixtures/scheduler-rig";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { readSchedulerConfiguration } from "./config/read-configuration.js";
@@ -31,7 +31,7 @@ describe("startScheduler()", () => {
     const counts = new Map<string, number>();
     for (const name of ["web-1", "web-2", "web-3", "web-4"]) {
       await rig.createPod(name, { labels: { app: "web" }, requests: { cpu: "100m" }, ...parts });
-      const { nodeName = "" } = (await rig.podWhen(name, isBound)).spec ?? {};
+      const { nodeName = "" } = (await rig.waitForPod(name, isBound)).spec ?? {};
       counts.set(nodeName, (counts.get(nodeName) ?? 0) + 1);
     }
     return [...counts.values()];
@@ -41,10 +41,10 @@ describe("startScheduler()", () => {
     await rig.createNode("node-1");
     rig.start();
     await rig.createPod("web");
-    const pod = await rig.podWhen("web", isBound);
+    const pod = await rig.waitForPod("web", isBound);
     expect(pod.spec?.nodeName).toBe("node-1");
     expect(conditionOf(pod)).toMatchObject({ status: "True" });
-    expect(await rig.eventOf("web")).toMatchObject({
+    expect(await rig.waitForEvent("web")).toMatchObject({
       type: "Normal",
       reason: "Scheduled",
       message: "Successfully assigned default/web to node-1",
@@ -57,11 +57,11 @@ describe("startScheduler()", () => {
     expect(lease.spec?.holderIdentity).toBe("test");
   });
 
-  it("startScheduler() reports why no node fits, and binds once one does", async () => {
+  it("startScheduler() reports why no node fits, and binds the pod once a node fits", async () => {
     await rig.createNode("small", { allocatable: { cpu: "1", memory: "1Gi", pods: "10" } });
     rig.start();
     await rig.createPod("web", { requests: { cpu: "2" } });
-    const waiting = await rig.podWhen("web", (pod) => conditionOf(pod) !== undefined);
+    const waiting = await rig.waitForPod("web", (pod) => conditionOf(pod) !== undefined);
     const message =
       "0/1 nodes are available: 1 Insufficient cpu. " +
       "no new claims to deallocate, preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling.";
@@ -70,19 +70,19 @@ describe("startScheduler()", () => {
       reason: "Unschedulable",
       message,
     });
-    expect(await rig.eventOf("web")).toMatchObject({
+    expect(await rig.waitForEvent("web")).toMatchObject({
       type: "Warning",
       reason: "FailedScheduling",
       message,
     });
     await rig.createNode("large");
-    expect((await rig.podWhen("web", isBound)).spec?.nodeName).toBe("large");
+    expect((await rig.waitForPod("web", isBound)).spec?.nodeName).toBe("large");
   });
 
   it("startScheduler() reports that there are no nodes", async () => {
     rig.start();
     await rig.createPod("web");
-    const waiting = await rig.podWhen("web", (pod) => conditionOf(pod) !== undefined);
+    const waiting = await rig.waitForPod("web", (pod) => conditionOf(pod) !== undefined);
     expect(conditionOf(waiting)?.message).toBe("no nodes available to schedule pods");
   });
 
@@ -90,13 +90,13 @@ describe("startScheduler()", () => {
     await rig.createNode("node-1", { allocatable: { cpu: "1", memory: "1Gi", pods: "1" } });
     rig.start();
     await rig.createPod("first");
-    await rig.podWhen("first", isBound);
+    await rig.waitForPod("first", isBound);
     await rig.createPod("second");
-    await rig.podWhen("second", (pod) => conditionOf(pod) !== undefined);
+    await rig.waitForPod("second", (pod) => conditionOf(pod) !== undefined);
     const key = { namespace: NAMESPACE, name: "first" };
     const ended = { status: { phase: "Succeeded" } };
     await rig.client.patch(PODS, key, ended, { type: "merge", subresource: "status" });
-    expect((await rig.podWhen("second", isBound)).spec?.nodeName).toBe("node-1");
+    expect((await rig.waitForPod("second", isBound)).spec?.nodeName).toBe("node-1");
   });
 
   it("replicas with preferred anti-affinity are spread, even if one node is much larger", async () => {
@@ -141,24 +141,24 @@ describe("startScheduler()", () => {
         spec: { affinity: { podAntiAffinity } },
       });
     await replica("old", "1");
-    await rig.podWhen("old", isBound);
+    await rig.waitForPod("old", isBound);
     await replica("new", "2");
-    await rig.podWhen("new", isBound);
+    await rig.waitForPod("new", isBound);
     await replica("second", "2");
-    const waiting = await rig.podWhen("second", (pod) => conditionOf(pod) !== undefined);
+    const waiting = await rig.waitForPod("second", (pod) => conditionOf(pod) !== undefined);
     expect(conditionOf(waiting)?.message).toContain("didn't match pod anti-affinity rules");
   });
 
-  it("a pod with required affinity waits for the other pod, and joins it", async () => {
+  it("a pod with required affinity waits for the matching pod, and is placed next to it", async () => {
     for (const name of ["a", "b", "c"]) await rig.createNode(name, { labels: { [HOST]: name } });
     rig.start();
     const term = { topologyKey: HOST, labelSelector: { matchLabels: { app: "db" } } };
     const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
     await rig.createPod("web", { spec: { affinity: { podAffinity } } });
-    const waiting = await rig.podWhen("web", (pod) => conditionOf(pod) !== undefined);
+    const waiting = await rig.waitForPod("web", (pod) => conditionOf(pod) !== undefined);
     expect(conditionOf(waiting)?.message).toContain("3 node(s) didn't match pod affinity rules");
     await rig.createPod("db", { labels: { app: "db" } });
-    const [db, web] = [await rig.podWhen("db", isBound), await rig.podWhen("web", isBound)];
+    const [db, web] = [await rig.waitForPod("db", isBound), await rig.waitForPod("web", isBound)];
     expect(web.spec?.nodeName).toBe(db.spec?.nodeName);
   });
 
@@ -167,7 +167,7 @@ describe("startScheduler()", () => {
     rig.start();
     await rig.createPod("theirs", { spec: { schedulerName: "another" } });
     await rig.createPod("ours");
-    await rig.podWhen("ours", isBound);
+    await rig.waitForPod("ours", isBound);
     const theirs = await rig.client.get(PODS, { namespace: NAMESPACE, name: "theirs" });
     expect(theirs.spec?.nodeName).toBeUndefined();
     expect(conditionOf(theirs)).toBeUndefined();
@@ -194,10 +194,10 @@ profiles:
     await rig.createPod("theirs", { spec: { schedulerName: "another" } });
     await rig.createPod("packed", { requests, spec: { schedulerName: "packer" } });
     await rig.createPod("spread", { requests });
-    const nodeOfPod = async (name: string) => (await rig.podWhen(name, isBound)).spec?.nodeName;
+    const nodeOfPod = async (name: string) => (await rig.waitForPod(name, isBound)).spec?.nodeName;
     expect([await nodeOfPod("packed"), await nodeOfPod("spread")]).toEqual(["busy", "idle"]);
-    expect((await rig.eventOf("packed")).source?.component).toBe("packer");
-    expect(isBound(await rig.podWhen("theirs", () => true))).toBe(false);
+    expect((await rig.waitForEvent("packed")).source?.component).toBe("packer");
+    expect(isBound(await rig.waitForPod("theirs", () => true))).toBe(false);
     const { items } = await rig.client.list(LEASES);
     expect(items).toEqual([]);
   });
@@ -206,15 +206,15 @@ profiles:
     await rig.createNode("node-1");
     rig.start();
     await rig.createPod("gated", { spec: { schedulingGates: [{ name: "example.com/quota" }] } });
-    const gated = await rig.podWhen("gated", (pod) => conditionOf(pod) !== undefined);
+    const gated = await rig.waitForPod("gated", (pod) => conditionOf(pod) !== undefined);
     expect(conditionOf(gated)).toMatchObject({
       status: "False",
       reason: "SchedulingGated",
       message: "Scheduling is blocked due to non-empty scheduling gates",
     });
     await rig.createPod("free");
-    await rig.podWhen("free", isBound);
-    const still = await rig.podWhen("gated", () => true);
+    await rig.waitForPod("free", isBound);
+    const still = await rig.waitForPod("gated", () => true);
     expect(isBound(still)).toBe(false);
   });
 
@@ -249,21 +249,21 @@ profiles:
     const released = new Promise<void>((resolve) => {
       release = resolve;
     });
-    rig.start(withBinding(rig.client, (bind) => released.then(bind)));
+    rig.start(interceptBindings(rig.client, (bind) => released.then(bind)));
     await rig.createPod("first");
     await rig.createPod("second");
-    const waiting = await rig.podWhen("second", (pod) => conditionOf(pod) !== undefined);
+    const waiting = await rig.waitForPod("second", (pod) => conditionOf(pod) !== undefined);
     expect(conditionOf(waiting)?.message).toContain("1 Too many pods");
     release();
-    await rig.podWhen("first", isBound);
+    await rig.waitForPod("first", isBound);
   });
 
   it("startScheduler() treats a recreated pod with the same name as a new pod", async () => {
     await rig.createNode("node-1", { allocatable: { cpu: "1", memory: "1Gi", pods: "1" } });
-    const link = cuttable(rig.client);
+    const link = createBreakableClient(rig.client);
     rig.start(link.client);
     await rig.createPod("web");
-    const before = await rig.podWhen("web", isBound);
+    const before = await rig.waitForPod("web", isBound);
     await link.cut();
     await rig.client.delete(
       PODS,
@@ -276,7 +276,7 @@ profiles:
     await rig.createPod("web");
     link.restore();
     // The informer restarts its watch after the first retry.
-    const bound = rig.podWhen(
+    const bound = rig.waitForPod(
       "web",
       (pod) => isBound(pod) && pod.metadata.uid !== before.metadata.uid,
     );
@@ -293,13 +293,13 @@ profiles:
     await rig.createNode("node-1");
     let refusals = 2;
     rig.start(
-      withBinding(rig.client, async (bind) => {
+      interceptBindings(rig.client, async (bind) => {
         if (refusals-- > 0) throw new Error("the store is away");
         return bind();
       }),
     );
     await rig.createPod("web");
-    const refused = await rig.podWhen("web", (pod) => conditionOf(pod) !== undefined);
+    const refused = await rig.waitForPod("web", (pod) => conditionOf(pod) !== undefined);
     expect(conditionOf(refused)).toMatchObject({
       reason: "SchedulerError",
       message: "binding rejected: the store is away",
@@ -308,7 +308,7 @@ profiles:
     expect(rig.clock.monotonicMs()).toBeGreaterThanOrEqual(1_000);
     await advanceUntil(rig.clock, () => refusals < 0);
     expect(rig.clock.monotonicMs()).toBeGreaterThanOrEqual(3_000);
-    expect((await rig.podWhen("web", isBound)).spec?.nodeName).toBe("node-1");
+    expect((await rig.waitForPod("web", isBound)).spec?.nodeName).toBe("node-1");
   });
 
   it("close() finishes while the API server is unreachable", async () => {
@@ -331,7 +331,7 @@ profiles:
     await rig.createNode("node-1");
     rig.start();
     await rig.createPod("before");
-    await rig.podWhen("before", isBound);
+    await rig.waitForPod("before", isBound);
     await rig.stop();
     expect(rig.schedulerTimers).toBe(0);
     await rig.createPod("after");
@@ -340,7 +340,7 @@ profiles:
   });
 });
 
-interface Link {
+interface BreakableClient {
   readonly client: ObjectClient;
   /** Ends all watches and delays new ones. Resolves when no watch delivers events any more. */
   cut(): Promise<void>;
@@ -348,7 +348,7 @@ interface Link {
   restore(): void;
 }
 
-function cuttable(target: ObjectClient): Link {
+function createBreakableClient(target: ObjectClient): BreakableClient {
   let ending = new AbortController();
   let whole = Promise.resolve();
   let restore: () => void = () => {};

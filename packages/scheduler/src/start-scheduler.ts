@@ -81,7 +81,7 @@ export async function runScheduler(
   const context = new ControllerContext(dependencies);
   try {
     const scheduler = await prepare(options, { context, dependencies, signal });
-    await context.synced(signal);
+    await context.waitForSync(signal);
     scheduler.start();
     return {
       close: async () => {

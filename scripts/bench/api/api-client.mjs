@@ -70,7 +70,7 @@ export class ApiClient {
    */
   async send(path, request = {}) {
     let bytes = 0;
-    await this.#ask(path, request, (chunk) => {
+    await this.#request(path, request, (chunk) => {
       bytes += chunk.length;
     });
     return bytes;
@@ -80,7 +80,7 @@ export class ApiClient {
   async read(path) {
     /** @type {Buffer[]} */
     const parts = [];
-    await this.#ask(path, {}, (chunk) => parts.push(Buffer.from(chunk)));
+    await this.#request(path, {}, (chunk) => parts.push(Buffer.from(chunk)));
     return Buffer.concat(parts).toString("utf8");
   }
 
@@ -95,7 +95,7 @@ export class ApiClient {
    * @param {Answer["onData"]} onData
    * @returns {Promise<void>}
    */
-  #ask(path, request, onData) {
+  #request(path, request, onData) {
     return new Promise((resolve, reject) => {
       let [status, text] = [0, ""];
       this.begin(path, request, {

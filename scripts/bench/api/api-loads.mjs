@@ -16,7 +16,7 @@ const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
  * @property {number} [storeMicros] the same for all members of the store
  */
 
-/** @typedef {{ server: import("./api-server.mjs").BenchedServer, client: import("./api-client.mjs").ApiClient }} Bench */
+/** @typedef {{ server: import("./api-server.mjs").BenchmarkServer, client: import("./api-client.mjs").ApiClient }} Bench */
 
 /** A pod like those that a deployment creates. @param {string} name @param {object} [spec] */
 export const pod = (name, spec = {}) =>
@@ -44,7 +44,7 @@ export const pod = (name, spec = {}) =>
  * @param {Bench} bench
  * @param {{ count: number, inFlight: number, act: (i: number) => Promise<unknown> }} work
  */
-async function repeat({ server }, { count, inFlight, act }) {
+async function measureCalls({ server }, { count, inFlight, act }) {
   /** @type {number[]} */
   const times = [];
   let next = 0;
@@ -78,7 +78,7 @@ export async function measureCreates(bench, { namespace, count }) {
   const path = `/api/v1/namespaces/${namespace}/pods`;
   const act = (/** @type {number} */ i) =>
     bench.client.send(path, { method: "POST", body: pod(`web-${i}`) });
-  const result = await repeat(bench, { count, inFlight: 64, act });
+  const result = await measureCalls(bench, { count, inFlight: 64, act });
   return { name: "create pods", figure: rate(result), target: "1,500/s", ...result };
 }
 
@@ -90,7 +90,7 @@ export async function measureCreates(bench, { namespace, count }) {
 export async function measureGets(bench, { pods, count, namespace = "default" }) {
   const path = `/api/v1/namespaces/${namespace}/pods`;
   const act = (/** @type {number} */ i) => bench.client.send(`${path}/web-${(i * 7919) % pods}`);
-  const result = await repeat(bench, { count, inFlight: 64, act });
+  const result = await measureCalls(bench, { count, inFlight: 64, act });
   return { name: "get pods", figure: rate(result), target: "5,000/s", ...result };
 }
 
@@ -108,7 +108,7 @@ export async function measureLists(bench, { pods, count }) {
     const act = async () => {
       bytes = await bench.client.send(PODS, { headers });
     };
-    const result = await repeat(bench, { count, inFlight: 1, act });
+    const result = await measureCalls(bench, { count, inFlight: 1, act });
     const figure = `${result.p50Ms.toFixed(0)} ms, ${(bytes / 1e6).toFixed(1)} MB`;
     rows.push({ name: `list ${pods} pods, ${form}`, figure, target: "150 ms", ...result });
   }
@@ -132,7 +132,7 @@ export async function measureWatches({ server, client }, { watchers, perSecond, 
   const path = `${CONFIG_MAPS}?watch=true&resourceVersion=${metadata.resourceVersion}`;
   const onEnd = () => {};
   const stops = Array.from({ length: watchers }, () =>
-    client.begin(path, {}, { onData: times.reader(), onEnd }),
+    client.begin(path, {}, { onData: times.createWatchReader(), onEnd }),
   );
   await new Promise((resolve) => setTimeout(resolve, 1_000));
   times.clear();
@@ -176,7 +176,7 @@ export async function measureWatches({ server, client }, { watchers, perSecond, 
  * @param {Bench} bench
  * @param {number} count
  */
-export async function fill({ server }, count) {
+export async function seedStore({ server }, count) {
   const { createEtcdClient, PutRequest } = await import("@sagong/kv/client");
   const { realClock } = await import("@sagong/base/real");
   const store = createEtcdClient({ endpoints: server.store.endpoints }, { clock: realClock() });
@@ -210,7 +210,7 @@ export async function measureSmallObjects(bench, { objects, count }) {
     "/api/v1/configmaps?limit=1&resourceVersionMatch=NotOlderThan&resourceVersion=1",
   );
   const act = (/** @type {number} */ i) => bench.client.send(`${path}${(i * 7919) % objects}`);
-  const result = await repeat(bench, { count, inFlight: 16, act });
+  const result = await measureCalls(bench, { count, inFlight: 16, act });
   return {
     name: `get of ${objects} small objects`,
     figure: rate(result),

@@ -27,7 +27,7 @@ const TXN_OPERATIONS = 2_048;
  * @param {string} checkout the checkout whose build is used
  * @returns {Promise<readonly string[]>}
  */
-export async function holderFlags(checkout) {
+export async function objectCacheNodeFlags(checkout) {
   // Older checkouts have these files in the package "cluster".
   const owner = existsSync(`${checkout}/packages/cluster/src`) ? "cluster" : "orchestrator";
   const folder = `${checkout}/packages/${owner}/dist/layout`;
@@ -37,7 +37,7 @@ export async function holderFlags(checkout) {
   return OBJECT_HOLDER_FLAGS;
 }
 
-export class BenchedServer {
+export class BenchmarkServer {
   /** @type {string} */
   url = "";
   /** URL of the gRPC object service. */
@@ -54,7 +54,7 @@ export class BenchedServer {
   #child;
   /** @type {readonly string[]} */
   #flags = [];
-  /** @type {BenchedServer[]} */
+  /** @type {BenchmarkServer[]} */
   #others = [];
 
   /**
@@ -89,16 +89,16 @@ export class BenchedServer {
    */
   addServer(folder, flags) {
     const options = { folder, profile: this.#profile, checkout: this.#checkout };
-    const other = new BenchedServer(options, [1]);
+    const other = new BenchmarkServer(options, [1]);
     other.store = this.store;
     other.#flags = flags;
     this.#others.push(other);
     return other;
   }
 
-  /** @param {ConstructorParameters<typeof BenchedServer>[0]} options */
+  /** @param {ConstructorParameters<typeof BenchmarkServer>[0]} options */
   static async start(options, members = MEMBERS) {
-    const server = new BenchedServer(options, await freePorts(members * 2));
+    const server = new BenchmarkServer(options, await freePorts(members * 2));
     try {
       server.store.start();
       await server.store.ready();
@@ -119,7 +119,7 @@ export class BenchedServer {
     this.#child = spawn(
       process.execPath,
       [
-        ...(await holderFlags(this.#checkout)),
+        ...(await objectCacheNodeFlags(this.#checkout)),
         ...this.#nodeFlags,
         ...(this.#profile ? ["--cpu-prof", `--cpu-prof-dir=${this.#profile}`] : []),
         `${this.#checkout}/packages/cli/bin/sagong.mjs`,

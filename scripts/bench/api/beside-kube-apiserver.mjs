@@ -45,7 +45,7 @@ const SCHEDULER = "none";
  */
 
 /** @param {Options} options */
-export async function besideKubeApiServer(options) {
+export async function compareWithKubeApiServer(options) {
   /** @type {{ sagong: Rates, peer: Rates }[]} */
   const runs = [];
   for (let round = 1; round <= options.rounds; round++) {

@@ -46,7 +46,7 @@ export class DeliveryTimes {
   }
 
   /** Returns a function that reads the chunks of one watch. @returns {(part: Buffer) => void} */
-  reader() {
+  createWatchReader() {
     // Only an event that is split between two chunks is copied. V8 runs a full garbage collection
     // when many bytes are allocated outside its heap.
     /** @type {Buffer | undefined} */
@@ -56,7 +56,7 @@ export class DeliveryTimes {
       let done = 0;
       for (let end = part.indexOf(LINE_END); end >= 0; end = part.indexOf(LINE_END, done)) {
         const line = rest ? Buffer.concat([rest, part.subarray(0, end)]) : part;
-        this.#times[this.#count++] = now - stampBefore(line, rest ? line.length : end);
+        this.#times[this.#count++] = now - timestampBefore(line, rest ? line.length : end);
         rest = undefined;
         done = end + 1;
       }
@@ -68,7 +68,7 @@ export class DeliveryTimes {
 }
 
 /** @param {Buffer} chunk @param {number} lineEnd */
-function stampBefore(chunk, lineEnd) {
+function timestampBefore(chunk, lineEnd) {
   const end = lineEnd - BEHIND_STAMP.length;
   const begin = end - STAMP_CHARACTERS;
   const name = begin - BEFORE_STAMP.length;

@@ -6,7 +6,7 @@ const line = () =>
 
 it("DeliveryTimes measures the age of events, even if a chunk ends within one", () => {
   const times = new DeliveryTimes(10);
-  const read = times.reader();
+  const read = times.createWatchReader();
   const text = Buffer.from(line() + line() + line());
   read(text.subarray(0, 100));
   read(text.subarray(100, 130));
@@ -19,6 +19,6 @@ it("DeliveryTimes measures the age of events, even if a chunk ends within one", 
 });
 
 it("DeliveryTimes rejects events without a timestamp", () => {
-  const read = new DeliveryTimes(1).reader();
+  const read = new DeliveryTimes(1).createWatchReader();
   expect(() => read(Buffer.from(`${JSON.stringify({ a: "b".repeat(40) })}\n`))).toThrow("no time");
 });

@@ -75,13 +75,13 @@ export async function measureGuardedCreates(bench, { count, rounds }) {
     }
   }
   return [
-    middleOf("create pods, no policy", rows.free),
-    middleOf("create pods, 3 policies, a webhook", rows.guarded),
+    medianRow("create pods, no policy", rows.free),
+    medianRow("create pods, 3 policies, a webhook", rows.guarded),
   ];
 }
 
 /** @param {string} name @param {import("./api-loads.mjs").Row[]} rows */
-function middleOf(name, rows) {
+function medianRow(name, rows) {
   const apiMicros = median(rows.map((row) => row.apiMicros ?? 0));
   const storeMicros = median(rows.map((row) => row.storeMicros ?? 0));
   const middle = rows.find((row) => row.apiMicros === apiMicros) ?? rows[0];

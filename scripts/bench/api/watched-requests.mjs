@@ -47,7 +47,7 @@ const WARM_UP_PODS = 5_000;
 export async function measureWatchedRequests({ server, folder }, { count, rounds }) {
   /** @type {Record<string, Row[]>} */
   const rows = {};
-  const benches = await twoServers(server, folder);
+  const benches = await startTwoServers(server, folder);
   /** @type {(load: string, act: (bench: Bench, namespace: string, isWarmUp: boolean) => Promise<Row>) => Promise<void>} */
   const takeTurns = async (load, act) => {
     for (let round = 0; round <= rounds; round++) {
@@ -83,16 +83,16 @@ export async function measureWatchedRequests({ server, folder }, { count, rounds
       figure: `${slower.toFixed(1)} % fewer a second, ${cpu.toFixed(0)} % more CPU`,
       target: "10 %",
     };
-    return [middleOf(`${load}, none`, none), middleOf(`${load}, all`, all), cost];
+    return [medianRow(`${load}, none`, none), medianRow(`${load}, all`, all), cost];
   });
 }
 
 /**
- * @param {import("./api-server.mjs").BenchedServer} server the server whose store both use
+ * @param {import("./api-server.mjs").BenchmarkServer} server the server whose store both use
  * @param {string} folder
  * @returns {Promise<[string, Bench][]>}
  */
-async function twoServers(server, folder) {
+async function startTwoServers(server, folder) {
   const [plain, watched] = [`${folder}/plain`, `${folder}/watched`];
   for (const one of [plain, watched]) mkdirSync(one, { recursive: true });
   writeFileSync(`${watched}/policy.yaml`, JSON.stringify(POLICY));
@@ -121,7 +121,7 @@ function sumOf(rows) {
 }
 
 /** @param {string} name @param {Row[]} rows */
-function middleOf(name, rows) {
+function medianRow(name, rows) {
   const perSecond = median(rows.map((row) => row.perSecond ?? 0));
   return {
     name,

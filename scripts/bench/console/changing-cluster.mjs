@@ -26,7 +26,7 @@ const deploymentPath = (/** @type {number} */ i) =>
 export const WATCHED_POD = { namespace: namespaceOf(0), name: "web-0" };
 
 /** Creates everything. @param {ApiClient} client @param {number} pods */
-export async function fill(client, pods) {
+export async function createObjects(client, pods) {
   await repeat(NAMESPACES, (i) => {
     const body = JSON.stringify({ metadata: { name: namespaceOf(i) } });
     return create(client, "/api/v1/namespaces", body);
@@ -72,7 +72,7 @@ function splitPath(path) {
  * Changes pods at a steady rate. Every second, one change goes to the watched pod, and one
  * deployment also changes and gets a warning.
  */
-export class Changes {
+export class PodChangeLoad {
   #client;
   #pods;
   #perSecond;

@@ -70,7 +70,7 @@ export class ConsoleTab {
    * first rows appear, and until all objects are counted.
    * @param {string} address
    */
-  async firstTable(address) {
+  async measureFirstTable(address) {
     const beganMs = performance.now();
     await this.#page.goto(address);
     await this.#page
@@ -83,8 +83,8 @@ export class ConsoleTab {
     return { rowsMs, liveMs: performance.now() - beganMs };
   }
 
-  /** Reloads the page and measures the same times as `firstTable()`. */
-  async reload() {
+  /** Reloads the page and measures the same times as `measureFirstTable()`. */
+  async measureReload() {
     const beganMs = performance.now();
     await this.#page.reload();
     await this.#page.locator(FIRST_ROW).first().waitFor();

@@ -24,7 +24,7 @@ const LIMIT_MS = 300_000;
 /** Time after which idle processes have saved their compiled code. */
 const CACHE_WAIT_MS = 6_000;
 
-export class Starts {
+export class StartupBenchmark {
   #project;
   #isVerbose;
   #hasPodman = findExecutable("podman-compose", toolFolders()) !== undefined;
@@ -40,10 +40,10 @@ export class Starts {
    * Times the first start, which builds the images. Both programs share the builder's store, so
    * only Sagong's first start counts.
    */
-  async first() {
+  async measureFirstStart() {
     /** @type {Row[]} */
     const rows = [
-      ["sagong dev, first start with five builds", await this.#foreground(CACHE_WAIT_MS)],
+      ["sagong dev, first start with five builds", await this.#measureForeground(CACHE_WAIT_MS)],
     ];
     if (this.#hasPodman) {
       await this.#time([...PODMAN, "up", "-d"]);
@@ -52,15 +52,15 @@ export class Starts {
     return rows;
   }
 
-  async round() {
+  async measureRound() {
     /** @type {Row[]} */
-    const rows = [["sagong dev, cluster stopped", await this.#foreground()]];
+    const rows = [["sagong dev, cluster stopped", await this.#measureForeground()]];
     const detached = [...SAGONG, "dev", "-d"];
     rows.push(["sagong dev -d, cluster stopped", await this.#time(detached)]);
     rows.push(["sagong dev -d, app runs", await this.#time(detached)]);
     await this.#run([...SAGONG, "dev", "down"]);
     await this.#run([...SAGONG, "start", "--detach", "--single"]);
-    rows.push(["sagong dev, cluster runs", await this.#foreground()]);
+    rows.push(["sagong dev, cluster runs", await this.#measureForeground()]);
     await this.#run([...SAGONG, "stop"]);
     if (!this.#hasPodman) return rows;
     const up = [...PODMAN, "up", "-d"];
@@ -79,7 +79,7 @@ export class Starts {
       await this.#spawn(command).ended;
   }
 
-  async #foreground(stayMs = 0) {
+  async #measureForeground(stayMs = 0) {
     const { child, ended, said, output, startMs } = this.#spawn([...SAGONG, "dev"]);
     try {
       const failed = ended.then(() => Promise.reject(new Error(`sagong dev ended:\n${output()}`)));
@@ -104,7 +104,7 @@ export class Starts {
     const signal = AbortSignal.any([failed.signal, AbortSignal.timeout(LIMIT_MS)]);
     const answered = (async () => {
       for (const port of this.#project.ports)
-        while (!(await answers(port))) await delay(POLL_MS, undefined, { signal });
+        while (!(await isPortAnswering(port))) await delay(POLL_MS, undefined, { signal });
       return performance.now() - startMs;
     })();
     const [answerMs] = await Promise.all([answered, done]).finally(() => failed.abort());
@@ -140,7 +140,7 @@ export class Starts {
 }
 
 /** @param {number} port @returns {Promise<boolean>} */
-function answers(port) {
+function isPortAnswering(port) {
   const signal = AbortSignal.timeout(REQUEST_LIMIT_MS);
   return new Promise((resolve) => {
     get({ host: "127.0.0.1", port, agent: false, signal }, (response) => {

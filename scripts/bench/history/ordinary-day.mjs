@@ -28,7 +28,7 @@ export function* ordinaryDay() {
     later.set(step, [...(later.get(step) ?? []), write]);
   };
   for (let second = STEP_SECONDS; second < DAY_SECONDS; second += STEP_SECONDS) {
-    const writes = leases(second);
+    const writes = leaseRenewals(second);
     for (let node = 0; node < NODES; node++)
       if ((second + node * 30) % 300 === 0) writes.push(nodeStatus(node, second));
     for (let job = 0; job < CRON_JOBS; job++)
@@ -44,7 +44,7 @@ export function* ordinaryDay() {
  * Lease renewals: every ten seconds for nodes, every two seconds for the two components with leader
  * election.
  */
-function leases(/** @type {number} */ second) {
+function leaseRenewals(/** @type {number} */ second) {
   const names = Array.from({ length: NODES }, (_, i) => `kube-node-lease/node-${i}`);
   for (const name of ["kube-scheduler", "kube-controller-manager"])
     for (let renewal = 0; renewal < 5; renewal++) names.push(`kube-system/${name}`);

@@ -1,7 +1,16 @@
 // @ts-check
 /** Custom resources: lists with keys, defaults, patterns, rules in CEL, and deep values. */
 import { MAX_BODY_VALUES, MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "@sagong/api/limits";
-import { byValues, keys, nameOf, patch, post, times, ENTRIES, storedSizeOf } from "./shapes.mjs";
+import {
+  sizesByValueCount,
+  keys,
+  nameOf,
+  patch,
+  post,
+  times,
+  ENTRIES,
+  storedSizeOf,
+} from "./shapes.mjs";
 
 const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const TEXT = { type: "string" };
@@ -46,7 +55,7 @@ export const THING_DEFINITION = definition("bench.example", SPEC);
 export const thingsPath = (namespace) => `/apis/bench.example/v1/namespaces/${namespace}/things`;
 
 /** @param {unknown} spec */
-function thing(spec) {
+function customObject(spec) {
   return { apiVersion: "bench.example/v1", kind: "Thing", metadata: { name: "a" }, spec };
 }
 
@@ -59,49 +68,49 @@ export const CUSTOM_ROWS = [
     name: "custom: items of a set",
     ...ENTRIES,
     requests: (n, ns) => [
-      post(thingsPath(ns), thing({ set: ports(n, "").map(({ port }) => port) })),
+      post(thingsPath(ns), customObject({ set: ports(n, "").map(({ port }) => port) })),
     ],
   },
   {
     name: "custom: applied items of a map list",
     ...ENTRIES,
     requests: (n, ns) => [
-      patch("apply", thingsPath(ns), thing({ map: ports(storedSizeOf(n), "a") })),
-      patch("apply", thingsPath(ns), thing({ map: ports(n, "b").toReversed() })),
+      patch("apply", thingsPath(ns), customObject({ map: ports(storedSizeOf(n), "a") })),
+      patch("apply", thingsPath(ns), customObject({ map: ports(n, "b").toReversed() })),
     ],
   },
   {
     name: "custom: applied keys of five maps",
-    ...byValues(1),
+    ...sizesByValueCount(1),
     requests: (n, ns) => {
       const maps = (/** @type {number} */ count, /** @type {number} */ value) =>
-        thing({ free: keys(5, keys(Math.floor(count / 5), value)) });
-      const before = maps(Math.min(n, byValues(1).limit), 1);
+        customObject({ free: keys(5, keys(Math.floor(count / 5), value)) });
+      const before = maps(Math.min(n, sizesByValueCount(1).limit), 1);
       return [patch("apply", thingsPath(ns), before), patch("apply", thingsPath(ns), maps(n, 2))];
     },
   },
   {
     name: "custom: items with 100 default values",
-    ...byValues(100),
+    ...sizesByValueCount(100),
     past: MAX_OBJECT_VALUES - 100,
-    requests: (n, ns) => [post(thingsPath(ns), thing({ defaulted: times(n, () => ({})) }))],
+    requests: (n, ns) => [post(thingsPath(ns), customObject({ defaulted: times(n, () => ({})) }))],
   },
   {
     name: "custom: texts with a pattern",
-    ...byValues(1),
-    requests: (n, ns) => [post(thingsPath(ns), thing({ names: times(n, nameOf) }))],
+    ...sizesByValueCount(1),
+    requests: (n, ns) => [post(thingsPath(ns), customObject({ names: times(n, nameOf) }))],
   },
   {
     name: "custom: bytes of a text with a pattern",
     usual: 100,
     limit: 1_500_000,
     past: 3_200_000,
-    requests: (n, ns) => [post(thingsPath(ns), thing({ text: `${"a.".repeat(n / 2)}a` }))],
+    requests: (n, ns) => [post(thingsPath(ns), customObject({ text: `${"a.".repeat(n / 2)}a` }))],
   },
   {
     name: "custom: items with a CEL rule",
-    ...byValues(1),
-    requests: (n, ns) => [post(thingsPath(ns), thing({ checked: times(n, Number) }))],
+    ...sizesByValueCount(1),
+    requests: (n, ns) => [post(thingsPath(ns), customObject({ checked: times(n, Number) }))],
   },
   {
     name: "custom: lists with a quadratic CEL rule",
@@ -109,23 +118,26 @@ export const CUSTOM_ROWS = [
     limit: 200,
     past: 201,
     requests: (n, ns) => [
-      post(thingsPath(ns), thing({ pairs: times(n, () => times(100, Number)) })),
+      post(thingsPath(ns), customObject({ pairs: times(n, () => times(100, Number)) })),
     ],
   },
   {
     name: "custom: items of a wrong type",
-    ...byValues(1),
+    ...sizesByValueCount(1),
     status: 422,
-    requests: (n, ns) => [post(thingsPath(ns), thing({ names: times(n, Number) }))],
+    requests: (n, ns) => [post(thingsPath(ns), customObject({ names: times(n, Number) }))],
   },
   {
     name: "custom: whole numbers written as floats",
-    ...byValues(1),
+    ...sizesByValueCount(1),
     past: MAX_BODY_VALUES - 100,
     requests: (n, ns) => {
       const floats = times(n, (i) => `${i}.0`).join(",");
       return [
-        post(thingsPath(ns), JSON.stringify(thing({ free: 0 })).replace(":0", `:[${floats}]`)),
+        post(
+          thingsPath(ns),
+          JSON.stringify(customObject({ free: 0 })).replace(":0", `:[${floats}]`),
+        ),
       ];
     },
   },
@@ -136,7 +148,9 @@ export const CUSTOM_ROWS = [
     past: 100_000,
     requests: (n, ns) => {
       const deep = `${'{"a":'.repeat(n)}1${"}".repeat(n)}`;
-      return [post(thingsPath(ns), JSON.stringify(thing({ free: 0 })).replace(":0", `:${deep}`))];
+      return [
+        post(thingsPath(ns), JSON.stringify(customObject({ free: 0 })).replace(":0", `:${deep}`)),
+      ];
     },
   },
   {

@@ -6,7 +6,7 @@ import { MANY_OBJECTS, sharedMaps } from "./read-rows.mjs";
 import {
   configMap,
   keys,
-  manyMaps,
+  configMapBatches,
   configMapsPath,
   nameOf,
   PATCH_TYPES,
@@ -69,7 +69,7 @@ export const OWN_ROWS = [
     usual: 10,
     limit: 1_000,
     requests: (n, ns) => [
-      ...manyMaps(n, ns),
+      ...configMapBatches(n, ns),
       { method: "DELETE", path: configMapsPath(ns) },
       { path: `/sagong/history${configMapsPath(ns)}?limit=${n}` },
     ],

@@ -32,7 +32,7 @@ function memoryBytes() {
 }
 
 /** Starts a measurement, and returns the function that ends it. @returns {() => Figures} */
-function measure() {
+function startMeasurement() {
   const [startMs, startBytes] = [cpuMs(), memoryBytes()];
   let [lastMs, stretchMs, peakBytes] = [startMs, 0, startBytes];
   const tick = () => {
@@ -56,7 +56,7 @@ if (isMainThread) {
     socket.once("data", (command) => {
       if (String(command) === "g") globalThis.gc?.();
       socket.write("started\n");
-      const end = measure();
+      const end = startMeasurement();
       socket.once("end", () => socket.end(JSON.stringify(end())));
     });
   })

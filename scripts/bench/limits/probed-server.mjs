@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isApiError } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
 import { createGrpcObjectClient } from "@sagong/client/grpc";
-import { BenchedServer } from "../api/api-server.mjs";
+import { BenchmarkServer } from "../api/api-server.mjs";
 
 /** Pause between the requests of the other client. */
 const OTHER_PAUSE_MS = 10;
@@ -43,7 +43,7 @@ export class ProbedServer {
   #other;
   #objects;
 
-  /** @param {BenchedServer} server @param {string} socket */
+  /** @param {BenchmarkServer} server @param {string} socket */
   constructor(server, socket) {
     this.#server = server;
     this.#socket = socket;
@@ -58,12 +58,12 @@ export class ProbedServer {
     const socket = `${options.folder}/probe.sock`;
     const probe = new URL(`probe.mjs?socket=${encodeURIComponent(socket)}`, import.meta.url);
     const nodeFlags = ["--expose-gc", `--import=${probe.href}`];
-    return new ProbedServer(await BenchedServer.start({ ...options, nodeFlags }, 1), socket);
+    return new ProbedServer(await BenchmarkServer.start({ ...options, nodeFlags }, 1), socket);
   }
 
   /** @param {Request} request @returns {Promise<Answer>} */
   async send(request) {
-    if (typeof request !== "function") return exchange(this.#session, encodeBody(request));
+    if (typeof request !== "function") return sendRequest(this.#session, encodeBody(request));
     try {
       await request(this.#objects);
       return { status: 200, text: "" };
@@ -81,14 +81,14 @@ export class ProbedServer {
    */
   async measure(request, { collectsGarbage }) {
     const ready = typeof request === "function" ? request : encodeBody(request);
-    await this.#read(); // Earlier writes are in the cache after this.
+    await this.#measureReadWait(); // Earlier writes are in the cache after this.
     const probe = createConnection(this.#socket);
     probe.write(collectsGarbage ? "g" : "-");
     await once(probe, "data");
     const state = { isOver: false, waitMs: 0 };
     const reading = (async () => {
       for (await sleep(OTHER_PAUSE_MS); !state.isOver; await sleep(OTHER_PAUSE_MS))
-        state.waitMs = Math.max(state.waitMs, await this.#read());
+        state.waitMs = Math.max(state.waitMs, await this.#measureReadWait());
     })();
     const answer = await this.send(ready);
     if (collectsGarbage) await sleep(AFTER_MS);
@@ -106,9 +106,9 @@ export class ProbedServer {
   }
 
   /** Returns the time that the other client waits for a consistent read. */
-  async #read() {
+  async #measureReadWait() {
     const startMs = performance.now();
-    const { status, text } = await exchange(this.#other, { path: "/api/v1/namespaces/default" });
+    const { status, text } = await sendRequest(this.#other, { path: "/api/v1/namespaces/default" });
     if (status !== 200) throw new Error(`The other client got ${status}: ${text}`);
     return performance.now() - startMs;
   }
@@ -125,7 +125,7 @@ function encodeBody({ body, ...request }) {
  * @param {ReturnType<typeof encodeBody>} request
  * @returns {Promise<Answer>}
  */
-async function exchange(session, { method = "GET", path, body, lines = Infinity, ...request }) {
+async function sendRequest(session, { method = "GET", path, body, lines = Infinity, ...request }) {
   const { type = "application/json", accept = "application/json" } = request;
   const content = body ? { "content-type": type, "content-length": body.length } : {};
   const headers = { ":method": method, ":path": path, accept, "user-agent": "bench", ...content };

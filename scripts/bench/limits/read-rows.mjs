@@ -5,7 +5,7 @@ import {
   configMap,
   ENTRIES,
   keys,
-  manyMaps,
+  configMapBatches,
   configMapsPath,
   nameOf,
   post,
@@ -76,6 +76,9 @@ export const READ_ROWS = [
     name: "delete: objects of a collection",
     usual: 10,
     limit: 1_000,
-    requests: (n, ns) => [...manyMaps(n, ns), { method: "DELETE", path: configMapsPath(ns) }],
+    requests: (n, ns) => [
+      ...configMapBatches(n, ns),
+      { method: "DELETE", path: configMapsPath(ns) },
+    ],
   },
 ];

@@ -5,7 +5,7 @@ import { CUSTOM_ROWS, THING_DEFINITION, thingsPath } from "./custom-rows.mjs";
 import { OWN_ROWS } from "./own-rows.mjs";
 import { PATCH_ROWS } from "./patch-rows.mjs";
 import { READ_ROWS, SHARED_COUNTS } from "./read-rows.mjs";
-import { manyMaps, post } from "./shapes.mjs";
+import { configMapBatches, post } from "./shapes.mjs";
 import { WRITE_ROWS } from "./write-rows.mjs";
 
 /** @typedef {import("./probed-server.mjs").ProbedServer} ProbedServer */
@@ -19,11 +19,11 @@ let namespaces = 0;
 
 /** Creates the objects that rows share. @param {ProbedServer} server @param {readonly Row[]} rows */
 export async function prepareRows(server, rows) {
-  await succeed(server, THING_DEFINITION);
+  await requireSuccess(server, THING_DEFINITION);
   for (const count of rows.some((row) => row.readsShared) ? SHARED_COUNTS : []) {
     const name = `many-${count}`;
-    await succeed(server, post("/api/v1/namespaces", { metadata: { name } }));
-    for (const request of manyMaps(count, name)) await succeed(server, request);
+    await requireSuccess(server, post("/api/v1/namespaces", { metadata: { name } }));
+    for (const request of configMapBatches(count, name)) await requireSuccess(server, request);
   }
   while ((await server.send({ path: thingsPath("default") })).status !== 200) await sleep(POLL_MS);
 }
@@ -56,7 +56,7 @@ async function measure(server, row, size) {
   ];
   const measured = requests.pop();
   if (!measured) throw new Error(`${row.name} has no request`);
-  for (const request of requests) await succeed(server, request);
+  for (const request of requests) await requireSuccess(server, request);
   const collectsGarbage = size === row.limit;
   const { text, ...figures } = await server.measure(measured, { collectsGarbage });
   const [, message = text] = /"message":"((?:[^"\\]|\\.)*)/.exec(text) ?? [];
@@ -65,7 +65,7 @@ async function measure(server, row, size) {
 }
 
 /** @param {ProbedServer} server @param {import("./shapes.mjs").Request} request */
-async function succeed(server, request) {
+async function requireSuccess(server, request) {
   const { status, text } = await server.send(request);
   if (status >= 300) throw new Error(`Cannot prepare the row: ${status} ${text.slice(0, 500)}`);
 }

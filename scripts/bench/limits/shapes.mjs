@@ -21,7 +21,7 @@ import { MAX_MAP_ENTRIES, MAX_OBJECT_VALUES } from "@sagong/api/limits";
 const RESERVED_VALUES = 100;
 
 /** The sizes of a row whose items each have this number of JSON values. @param {number} each */
-export function byValues(each) {
+export function sizesByValueCount(each) {
   const limit = Math.floor((MAX_OBJECT_VALUES - RESERVED_VALUES) / each);
   return { usual: 10, limit, past: Math.ceil(limit * 1.1) };
 }
@@ -89,7 +89,7 @@ export function patch(type, collection, body, manager = "bench") {
 }
 
 /** Creates many config maps, with few requests. @param {number} count @param {string} namespace */
-export function manyMaps(count, namespace) {
+export function configMapBatches(count, namespace) {
   const together = 500;
   return times(Math.ceil(count / together), (part) => {
     const requests = times(Math.min(together, count - part * together), (index) => {

@@ -1,10 +1,10 @@
 // @ts-check
 /** Creates and updates of built-in kinds, in each media type. */
-import { encodeMessage, envelopeHead } from "@sagong/api/codec";
+import { encodeMessage, envelopeHeader } from "@sagong/api/codec";
 import * as limits from "@sagong/api/limits";
 import { loadSchema } from "@sagong/api/load-schema";
 import {
-  byValues,
+  sizesByValueCount,
   configMap,
   deployment,
   deploymentsPath,
@@ -38,7 +38,7 @@ export const yamlMap = (count) => YAML_HEAD + times(count, (i) => `  ${nameOf(i)
 /** @param {ReturnType<typeof configMap>} object */
 function protobuf({ apiVersion, kind, ...rest }) {
   const bytes = encodeMessage(schema, "io.k8s.api.core.v1.ConfigMap", rest);
-  return Buffer.concat([envelopeHead({ apiVersion, kind }, bytes.length), bytes]);
+  return Buffer.concat([envelopeHeader({ apiVersion, kind }, bytes.length), bytes]);
 }
 
 /** @param {number} count */
@@ -126,7 +126,7 @@ export const WRITE_ROWS = [
     name: "create: containers of a pod",
     usual: 2,
     limit: 5_000,
-    past: byValues(3).limit,
+    past: sizesByValueCount(3).limit,
     requests: (n, ns) => {
       const containers = times(n, (i) => ({ name: nameOf(i), image: "a" }));
       const pod = { metadata: { name: "a" }, spec: { containers } };
@@ -138,7 +138,7 @@ export const WRITE_ROWS = [
   },
   {
     name: "create: volumes with mounts",
-    ...byValues(6),
+    ...sizesByValueCount(6),
     requests: (n, ns) => {
       const volumes = times(n, (i) => ({ name: nameOf(i), emptyDir: {} }));
       const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));

@@ -7,7 +7,7 @@
  */
 import { once } from "node:events";
 import { connect } from "node:net";
-import { openEcho, until, findAnsweringServer } from "./network-bench.mjs";
+import { startEchoServer, waitUntil, findAnsweringServer } from "./network-bench.mjs";
 import { median, quantile } from "../shared/statistics.mjs";
 
 const SERVERS = 8;
@@ -20,15 +20,15 @@ const PAUSE_MS = 2;
  * @param {import("./network-bench.mjs").NetworkBench} bench
  * @param {{ mode: import("./network-bench.mjs").Mode, seconds: number }} options
  */
-export async function churn(bench, { mode, seconds }) {
+export async function measureChurn(bench, { mode, seconds }) {
   const servers = await Promise.all(
-    Array.from({ length: SERVERS }, (_, i) => openEcho(`127.1.0.${i + 1}`)),
+    Array.from({ length: SERVERS }, (_, i) => startEchoServer(`127.1.0.${i + 1}`)),
   );
   const hosts = servers.map(({ host }) => host);
   const name = `churn-${mode}`;
   const ip = await bench.createService(name, hosts);
   const proxy = bench.startProxy(mode);
-  await until("the service answers", async () => hosts.includes(await findAnsweringServer(ip)));
+  await waitUntil("the service answers", async () => hosts.includes(await findAnsweringServer(ip)));
 
   const stop = new AbortController();
   /** @type {string[]} */
@@ -78,7 +78,7 @@ export async function churn(bench, { mode, seconds }) {
   lateMs.push(...departures.map((lateness) => lateness()));
   for (const talk of held) talk.close();
   for (const server of servers) server.close();
-  await bench.stopPart(proxy);
+  await bench.stopComponent(proxy);
   return {
     mode,
     changes: lateMs.length,

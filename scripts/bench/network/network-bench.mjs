@@ -11,7 +11,7 @@ import { ENDPOINT_SLICES, SERVICES } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
 import { connectWithKubeconfig } from "@sagong/client";
 import { root } from "../../lib/prepare.mjs";
-import { BenchedServer } from "../api/api-server.mjs";
+import { BenchmarkServer } from "../api/api-server.mjs";
 
 /** @typedef {"nftables" | "userspace"} Mode */
 
@@ -30,7 +30,7 @@ export class NetworkBench {
   /** @type {Set<import("node:child_process").ChildProcess>} */
   #parts = new Set();
 
-  /** @param {BenchedServer} server @param {string} folder */
+  /** @param {BenchmarkServer} server @param {string} folder */
   constructor(server, folder) {
     this.#server = server;
     this.#folder = folder;
@@ -39,12 +39,12 @@ export class NetworkBench {
 
   /** @param {string} folder */
   static async start(folder) {
-    const server = await BenchedServer.start({ folder, profile: undefined, checkout: undefined });
+    const server = await BenchmarkServer.start({ folder, profile: undefined, checkout: undefined });
     return new NetworkBench(server, folder);
   }
 
   /** @param {string} name @param {readonly string[]} args */
-  startPart(name, args) {
+  startComponent(name, args) {
     const log = openSync(`${this.#folder}/${name}.log`, "a");
     const program = `${root}packages/cli/bin/sagong.mjs`;
     const words = [program, name, `--kubeconfig=${this.#folder}/kubeconfig`, "--log-level=warn"];
@@ -56,7 +56,7 @@ export class NetworkBench {
 
   /** @param {Mode} mode */
   startProxy(mode) {
-    return this.startPart("proxy", [
+    return this.startComponent("proxy", [
       `--proxy-mode=${mode}`,
       `--hostname-override=${NODE_NAME}`,
       "--cleanup-on-exit",
@@ -66,7 +66,7 @@ export class NetworkBench {
   }
 
   /** @param {import("node:child_process").ChildProcess} child */
-  async stopPart(child) {
+  async stopComponent(child) {
     this.#parts.delete(child);
     if (child.exitCode !== null || child.signalCode !== null) return;
     const exited = once(child, "exit");
@@ -94,7 +94,7 @@ export class NetworkBench {
   }
 
   async stop() {
-    for (const part of this.#parts) await this.stopPart(part);
+    for (const part of this.#parts) await this.stopComponent(part);
     await this.client.close();
     await this.#server.stop();
   }
@@ -134,7 +134,7 @@ export function childrenOf(pid) {
  * Starts a server that sends its own address to each connection and then echoes its input.
  * @param {string} host
  */
-export async function openEcho(host) {
+export async function startEchoServer(host) {
   const server = createServer((socket) => {
     socket.on("error", () => socket.destroy());
     socket.write(host);
@@ -166,7 +166,7 @@ export function findAnsweringServer(host) {
 }
 
 /** @param {string} what @param {() => Promise<boolean>} isSo */
-export async function until(what, isSo) {
+export async function waitUntil(what, isSo) {
   const end = performance.now() + LIMIT_MS;
   while (!(await isSo().catch(() => false))) {
     if (performance.now() > end) throw new Error(`${what}: not within ${LIMIT_MS} ms`);

@@ -5,7 +5,12 @@
  */
 import { residentBytes } from "../shared/clusters.mjs";
 import { median, quantile } from "../shared/statistics.mjs";
-import { cpuMicrosWithChildren, openEcho, until, findAnsweringServer } from "./network-bench.mjs";
+import {
+  cpuMicrosWithChildren,
+  startEchoServer,
+  waitUntil,
+  findAnsweringServer,
+} from "./network-bench.mjs";
 
 const CREATED_AT_ONCE = 64;
 const CHANGES = 20;
@@ -17,7 +22,7 @@ const MICROS = 1_000;
  * @param {import("./network-bench.mjs").NetworkBench} bench
  * @param {{ services: number, endpoints: number }} options
  */
-export async function fill(bench, { services, endpoints }) {
+export async function createServices(bench, { services, endpoints }) {
   let next = 0;
   await Promise.all(
     Array.from({ length: CREATED_AT_ONCE }, async () => {
@@ -37,14 +42,14 @@ export async function fill(bench, { services, endpoints }) {
  * @param {import("./network-bench.mjs").Mode} mode
  */
 export async function measureScale(bench, mode) {
-  const servers = [await openEcho("127.1.2.1"), await openEcho("127.1.2.2")];
+  const servers = [await startEchoServer("127.1.2.1"), await startEchoServer("127.1.2.2")];
   const [one = "", two = ""] = servers.map(({ host }) => host);
   // Sorted after all other services.
   const name = `zz-${mode}`;
   const ip = await bench.createService(name, [one]);
   const startedMs = performance.now();
   const proxy = bench.startProxy(mode);
-  await until("the last service answers", async () => (await findAnsweringServer(ip)) === one);
+  await waitUntil("the last service answers", async () => (await findAnsweringServer(ip)) === one);
   const readyMs = performance.now() - startedMs;
   await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
   const startCpuMs = cpuMicrosWithChildren(proxy.pid) / MICROS;
@@ -54,7 +59,7 @@ export async function measureScale(bench, mode) {
     const wanted = i % 2 === 0 ? two : one;
     await bench.setEndpoints(name, [wanted]);
     const sinceMs = performance.now();
-    await until("the change holds", async () => (await findAnsweringServer(ip)) === wanted);
+    await waitUntil("the change holds", async () => (await findAnsweringServer(ip)) === wanted);
     changesMs.push(performance.now() - sinceMs);
   }
   const result = {
@@ -66,7 +71,7 @@ export async function measureScale(bench, mode) {
     changeCpuMs: (cpuMicrosWithChildren(proxy.pid) / MICROS - startCpuMs) / CHANGES,
     memoryBytes: residentBytes(proxy.pid ?? 0),
   };
-  await bench.stopPart(proxy);
+  await bench.stopComponent(proxy);
   for (const server of servers) server.close();
   return result;
 }

@@ -12,7 +12,7 @@ import { promisify } from "node:util";
 import { INGRESSES } from "../../../packages/api/dist/resources.js";
 import { parseOutput, parseTimes } from "../shared/h2load.mjs";
 import { median } from "../shared/statistics.mjs";
-import { childrenOf, cpuMicrosWithChildren, MODES, until } from "./network-bench.mjs";
+import { childrenOf, cpuMicrosWithChildren, MODES, waitUntil } from "./network-bench.mjs";
 
 const HOSTS = ["127.1.1.1", "127.1.1.2"];
 const PORT = 8080;
@@ -55,10 +55,10 @@ export async function measureSpeed(bench, { folder, requests }) {
   const rows = [];
   /** @param {string} name @param {string} url @param {import("node:child_process").ChildProcess} [proxy] */
   const measure = async (name, url, proxy) => {
-    await until(`${name} answers`, () => answers(url));
-    await load(url, { folder, requests: WARM_UP });
+    await waitUntil(`${name} answers`, () => isUrlAnswering(url));
+    await runLoad(url, { folder, requests: WARM_UP });
     const before = proxy ? cpuMicrosWithChildren(proxy.pid) : 0;
-    const result = await load(url, { folder, requests });
+    const result = await runLoad(url, { folder, requests });
     const used = proxy ? cpuMicrosWithChildren(proxy.pid) - before : 0;
     rows.push({ name, ...result, ...(proxy ? { cpuMicros: used / requests } : {}) });
   };
@@ -67,7 +67,7 @@ export async function measureSpeed(bench, { folder, requests }) {
   for (const mode of MODES) {
     const proxy = bench.startProxy(mode);
     await measure(`cluster IP, ${mode}`, `http://${ip}/`, proxy);
-    await bench.stopPart(proxy);
+    await bench.stopComponent(proxy);
   }
   await bench.client.create(INGRESSES, {
     metadata: { name: "speed", namespace: "default" },
@@ -89,14 +89,14 @@ export async function measureSpeed(bench, { folder, requests }) {
  */
 async function compareProxies(bench, { folder, requests }) {
   const args = [`--http-port=${INGRESS_PORT}`, `--https-port=${INGRESS_PORT + 2}`];
-  const ingress = bench.startPart("ingress", args);
+  const ingress = bench.startComponent("ingress", args);
   const aloneArgs = [`--http-port=${ALONE_PORT}`, `--https-port=${ALONE_PORT + 1}`];
   const proxies = [
     { name: "ingress", port: INGRESS_PORT, process: ingress },
     {
       name: "ingress, 1 process",
       port: ALONE_PORT,
-      process: bench.startPart("ingress", [...aloneArgs, "--max-processes=1"]),
+      process: bench.startComponent("ingress", [...aloneArgs, "--max-processes=1"]),
     },
   ];
   for (const { name, program, port, settings, args: argsOf } of OTHERS) {
@@ -108,11 +108,11 @@ async function compareProxies(bench, { folder, requests }) {
   }
   const urlOf = (/** @type {number} */ port) => `http://127.0.0.1:${port}/`;
   for (const { name, port } of proxies) {
-    await until(`${name} answers`, () => answers(urlOf(port)));
-    await load(urlOf(port), { folder, requests: WARM_UP });
+    await waitUntil(`${name} answers`, () => isUrlAnswering(urlOf(port)));
+    await runLoad(urlOf(port), { folder, requests: WARM_UP });
   }
   const grownMs = performance.now() + GROWTH_MS;
-  while (performance.now() < grownMs) await load(urlOf(INGRESS_PORT), { folder, requests });
+  while (performance.now() < grownMs) await runLoad(urlOf(INGRESS_PORT), { folder, requests });
   const processes = 1 + childrenOf(ingress.pid).length;
   /** @type {SpeedRow[]} */
   const turns = [];
@@ -124,11 +124,11 @@ async function compareProxies(bench, { folder, requests }) {
       process: { pid },
     } of proxies) {
       const before = cpuMicrosWithChildren(pid);
-      const result = await load(urlOf(port), { folder, requests: ofTurn });
+      const result = await runLoad(urlOf(port), { folder, requests: ofTurn });
       turns.push({ name, ...result, cpuMicros: (cpuMicrosWithChildren(pid) - before) / ofTurn });
     }
   }
-  for (const { process: proxy } of proxies) await bench.stopPart(proxy);
+  for (const { process: proxy } of proxies) await bench.stopComponent(proxy);
   const alone = turns.filter((one) => one.name === "haproxy");
   return proxies.map(({ name }) => {
     const own = turns.filter((one) => one.name === name);
@@ -153,7 +153,7 @@ function isInstalled(program) {
 }
 
 /** @param {string} url @returns {Promise<boolean>} */
-function answers(url) {
+function isUrlAnswering(url) {
   return new Promise((resolve) => {
     const request = get(url, { agent: false }, (response) => {
       response.resume();
@@ -164,7 +164,7 @@ function answers(url) {
 }
 
 /** @param {string} url @param {{ folder: string, requests: number }} options */
-async function load(url, { folder, requests }) {
+async function runLoad(url, { folder, requests }) {
   const times = `${folder}/times`;
   // h2load appends to the file.
   rmSync(times, { force: true });

@@ -96,9 +96,9 @@ async function measureManyPods() {
 async function measureMemory() {
   const ids = Array.from({ length: MEMORY_PODS }, (_none, index) => `memory-${index}`);
   for (const { name, start, remove } of contenders) {
-    const before = residentOfAll();
+    const before = totalResidentMemory();
     for (const id of ids) await start(id);
-    results.memory[name] = (residentOfAll() - before) / ids.length;
+    results.memory[name] = (totalResidentMemory() - before) / ids.length;
     await Promise.all(ids.map(remove));
   }
 }
@@ -230,7 +230,7 @@ function createCtrContender() {
  * Memory of all processes except this one. Shared memory is divided between the processes that use
  * it.
  */
-function residentOfAll() {
+function totalResidentMemory() {
   let bytes = 0;
   for (const pid of readdirSync("/proc")) {
     if (!/^\d+$/.test(pid) || Number(pid) === process.pid) continue;

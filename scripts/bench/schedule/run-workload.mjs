@@ -9,7 +9,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { root } from "../../lib/prepare.mjs";
 import { ApiClient } from "../api/api-client.mjs";
-import { BenchedServer, holderFlags } from "../api/api-server.mjs";
+import { BenchmarkServer, objectCacheNodeFlags } from "../api/api-server.mjs";
 import { cpuMicros, residentBytes } from "../shared/clusters.mjs";
 import { cloneStoredObject, numberedName, readStoredValue } from "./many-objects.mjs";
 
@@ -54,9 +54,9 @@ const NAMESPACE = "/api/v1/namespaces/default";
  * @returns {Promise<Outcome>}
  */
 export async function runWorkload(workload, { folder, profile, checkout = root }) {
-  const server = await BenchedServer.start({ folder, profile, checkout });
+  const server = await BenchmarkServer.start({ folder, profile, checkout });
   try {
-    const make = await fill(server, workload);
+    const make = await seedCluster(server, workload);
     return await schedule(server, { ...workload, make }, { profile, checkout });
   } finally {
     await server.stop();
@@ -65,11 +65,11 @@ export async function runWorkload(workload, { folder, profile, checkout = root }
 
 /**
  * Creates the nodes and the pods that are placed first, and prepares the measured pods.
- * @param {BenchedServer} server
+ * @param {BenchmarkServer} server
  * @param {Workload} workload
  * @returns {Promise<Make>}
  */
-async function fill(server, { nodes, zones, placed, pods, placedSpec, spec, labels }) {
+async function seedCluster(server, { nodes, zones, placed, pods, placedSpec, spec, labels }) {
   const client = await ApiClient.connect(server, 1);
   const { endpoints } = server.store;
   const post = async (/** @type {string} */ path, /** @type {object} */ object) => {
@@ -139,14 +139,14 @@ function uid(first, i) {
 }
 
 /**
- * @param {BenchedServer} server
+ * @param {BenchmarkServer} server
  * @param {Workload & { make: Make }} workload
  * @param {{ profile: string | undefined, checkout: string }} options
  * @returns {Promise<Outcome>}
  */
 async function schedule(server, { placed, warmUp, pods, make }, { profile, checkout }) {
   const execArgv = [
-    ...(await holderFlags(checkout)),
+    ...(await objectCacheNodeFlags(checkout)),
     ...(profile ? ["--cpu-prof", `--cpu-prof-dir=${profile}`] : []),
   ];
   const child = fork(PROGRAM, { execArgv });
@@ -198,11 +198,11 @@ async function schedule(server, { placed, warmUp, pods, make }, { profile, check
         half && left > 0
           ? {
               perSecond: left / ((now.atMs - half.report.atMs) / 1_000),
-              micros: eachOf(left, half.cpu, after),
+              micros: cpuPerPod(left, half.cpu, after),
             }
           : undefined,
       decisionP99Ms: now.decisionP99Ms,
-      micros: eachOf(now.bound, before, after),
+      micros: cpuPerPod(now.bound, before, after),
       stored: {
         writes: (storedAfter.writes - storedBefore.writes) / now.bound,
         batches: (storedAfter.batches - storedBefore.batches) / now.bound,
@@ -221,12 +221,12 @@ async function schedule(server, { placed, warmUp, pods, make }, { profile, check
 }
 
 /** CPU time per pod. @param {number} pods @param {Cpu} before @param {Cpu} after @returns {Cpu} */
-function eachOf(pods, before, after) {
+function cpuPerPod(pods, before, after) {
   const costPerPod = (/** @type {keyof Cpu} */ part) => (after[part] - before[part]) / pods;
   return { scheduler: costPerPod("scheduler"), api: costPerPod("api"), store: costPerPod("store") };
 }
 
-/** Writes and batches so far, as a member reports them. @param {BenchedServer} server */
+/** Writes and batches so far, as a member reports them. @param {BenchmarkServer} server */
 async function readWriteCounts({ store: { endpoints } }) {
   const text = await (await fetch(`${endpoints[0]}/metrics`)).text();
   const figure = (/** @type {string} */ name) =>

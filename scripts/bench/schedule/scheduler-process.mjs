@@ -59,7 +59,7 @@ async function run({ checkout, endpoint, tls }) {
     },
   );
   process.on("message", (/** @type {"begin" | "end" | "progress"} */ asked) => {
-    if (asked === "begin") begin();
+    if (asked === "begin") resetCounters();
     /** @type {Report} */
     const report = {
       bound,
@@ -75,7 +75,7 @@ async function run({ checkout, endpoint, tls }) {
 }
 
 /** Resets the counters, so that earlier pods do not count. */
-function begin() {
+function resetCounters() {
   bound = 0;
   failed = 0;
   firstMs = 0;

@@ -27,7 +27,7 @@ const BLOCK_BYTES = 4_096;
 export function machineFacts({ date, folder, etcd }) {
   return {
     date,
-    commit: `${firstWord(/(\w+)/, "git", "rev-parse", "--short", "HEAD")}${isChanged() ? "+" : ""}`,
+    commit: `${firstWord(/(\w+)/, "git", "rev-parse", "--short", "HEAD")}${hasUncommittedChanges() ? "+" : ""}`,
     cores: cpus().length,
     cpu: cpus()[0]?.model.trim() ?? "unknown",
     memoryMiB: Math.round(totalmem() / 1024 / 1024),
@@ -39,7 +39,7 @@ export function machineFacts({ date, folder, etcd }) {
   };
 }
 
-function isChanged() {
+function hasUncommittedChanges() {
   return firstWord(/(\S)/, "git", "status", "--porcelain", "--untracked-files=no") !== "none";
 }
 

@@ -14,7 +14,7 @@ const UNDER_WAY_MAX = 1_000;
  * store's fault.
  * @param {unknown} error
  */
-export function isLate(error) {
+export function isTimeout(error) {
   return error instanceof Error && "code" in error && error.code === DEADLINE_EXCEEDED;
 }
 
@@ -53,7 +53,7 @@ export class SteadyWriter {
       this.revision = header?.revision ?? this.revision;
       this.done++;
     } catch (error) {
-      if (!isLate(error)) this.#failure = error;
+      if (!isTimeout(error)) this.#failure = error;
     }
     this.#underWay--;
   }

@@ -67,7 +67,7 @@ export function chartSvg(rows, machine) {
       y += ROW_HEIGHT;
     }
   }
-  parts.push(label(0, y + 24, footOf(machine), 'font-size="11"'));
+  parts.push(label(0, y + 24, footerOf(machine), 'font-size="11"'));
   return `${parts.join("\n")}\n</svg>\n`;
 }
 
@@ -94,14 +94,14 @@ function grid(scale, top, bottom) {
     const isEven = doubling === 0;
     lines.push(
       `<line x1="${x}" y1="${top + 6}" x2="${x}" y2="${bottom}" stroke="${COLOR.text}" stroke-width="${isEven ? 1.5 : 1}" stroke-opacity="${isEven ? 0.9 : 0.25}"/>`,
-      label(x, top, timesText(doubling), 'text-anchor="middle" font-size="11"'),
+      label(x, top, multiplierLabel(doubling), 'text-anchor="middle" font-size="11"'),
     );
   }
   return lines;
 }
 
 /** @param {number} doubling */
-function timesText(doubling) {
+function multiplierLabel(doubling) {
   return doubling < 0 ? `1/${2 ** -doubling}×` : `${2 ** doubling}×`;
 }
 
@@ -133,7 +133,7 @@ export function ratioText(ratio) {
 }
 
 /** @param {import("../shared/machine.mjs").Machine} machine */
-function footOf({ cores, cpu, node, etcd, date }) {
+function footerOf({ cores, cpu, node, etcd, date }) {
   return `${date} · ${cores} cores (${cpu}) · Node ${node} · etcd ${etcd} · the violet mark is the goal · npm run bench -- store`;
 }
 

@@ -15,7 +15,7 @@ import { fileURLToPath } from "node:url";
 const PROGRAM = fileURLToPath(new URL("load/main.mjs", import.meta.url));
 const DEFAULT_LIMIT_MS = 300_000;
 
-export class Generator {
+export class LoadGeneratorProcess {
   #child;
   #jobs = 0;
 

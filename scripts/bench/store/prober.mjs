@@ -8,7 +8,7 @@ import { get } from "node:http";
 import { RangeRequest } from "@sagong/kv/client";
 import { openConnection } from "./load/connection.mjs";
 import { Histogram } from "./load/histogram.mjs";
-import { withHead } from "./load/message-cutter.mjs";
+import { withPrefix } from "./load/message-cutter.mjs";
 
 /** @typedef {import("../shared/clusters.mjs").Cluster} Cluster */
 /** @typedef {import("./load/connection.mjs").Connection} Connection */
@@ -26,9 +26,9 @@ const MS = 1_000;
  * @param {readonly string[]} endpoints endpoints of the members that run during the whole load
  * @param {() => Promise<void>} work
  */
-export async function whileProbing(cluster, endpoints, work) {
+export async function measureStallsDuring(cluster, endpoints, work) {
   const connections = await Promise.all(endpoints.map((endpoint) => openConnection(endpoint)));
-  const reads = connections.map((connection) => new Reads(connection));
+  const reads = connections.map((connection) => new ReadProbe(connection));
   // Each scrape starts a new measurement.
   await Promise.all(endpoints.map((endpoint) => loopLag(endpoint)));
   const timer = setInterval(() => {
@@ -55,7 +55,7 @@ export async function whileProbing(cluster, endpoints, work) {
   }
 }
 
-class Reads {
+class ReadProbe {
   #connection;
   #times = new Histogram();
   /**
@@ -63,7 +63,7 @@ class Reads {
    * @type {Set<number>}
    */
   #underWay = new Set();
-  #framed = withHead(
+  #framed = withPrefix(
     RangeRequest.encode(
       RangeRequest.create({ key: Buffer.from("bench/probe"), serializable: true }),
     ),

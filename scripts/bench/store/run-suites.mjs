@@ -4,7 +4,7 @@
  * by round. This class owns the clusters and the generator's process, and stops them at the end.
  */
 import { Cluster, freePorts } from "../shared/clusters.mjs";
-import { Generator } from "./generator.mjs";
+import { LoadGeneratorProcess } from "./generator.mjs";
 import { SUITE_FLAGS } from "./loads/load.mjs";
 
 /**
@@ -32,7 +32,7 @@ export class Bench {
   #folder;
   /** @type {Cluster[]} */
   #clusters = [];
-  /** @type {Generator | undefined} */
+  /** @type {LoadGeneratorProcess | undefined} */
   #generator;
   #isEnding = false;
 
@@ -57,7 +57,9 @@ export class Bench {
       const meant = loads.filter(({ members: sizes }) => sizes?.includes(members) ?? true);
       for (const suite of new Set(meant.map((load) => load.suite))) {
         const ofSuite = meant.filter((load) => load.suite === suite);
-        await this.#orFailure(`${suite}, ${members} members`, () => this.#suite(ofSuite, members));
+        await this.#runOrRecordFailure(`${suite}, ${members} members`, () =>
+          this.#suite(ofSuite, members),
+        );
       }
     }
   }
@@ -82,7 +84,9 @@ export class Bench {
     try {
       for (const kind of this.#kinds) await this.#start(kind, { members, suite, folder });
       for (const load of loads) {
-        await this.#orFailure(`${load.name}, ${members} members`, () => this.#load(load, members));
+        await this.#runOrRecordFailure(`${load.name}, ${members} members`, () =>
+          this.#load(load, members),
+        );
       }
     } finally {
       await Promise.all(this.#clusters.map((cluster) => cluster.remove()));
@@ -105,10 +109,10 @@ export class Bench {
       const order = round % 2 === 1 ? this.#clusters : this.#clusters.toReversed();
       for (const cluster of order.filter((one) => able.has(one))) {
         const what = `${load.name}, ${members} members of ${cluster.kind}`;
-        const isDone = await this.#orFailure(what, async () => {
+        const isDone = await this.#runOrRecordFailure(what, async () => {
           if (round === 0) return await this.#warmUp(load, cluster, context);
           const figures = await this.#attempt(load, cluster, context);
-          this.#say(round, load, cluster, figures);
+          this.#printRound(round, load, cluster, figures);
           this.results.push({ kind: cluster.kind, members, load: load.name, round, figures });
         });
         if (!isDone) able.delete(cluster);
@@ -127,7 +131,7 @@ export class Bench {
     const endMs = performance.now() + this.#flags.warmUp * 1_000;
     for (let seconds = this.#flags.warmUp; seconds > 0;) {
       const figures = await this.#attempt(load, cluster, { ...context, seconds, isWarmUp: true });
-      this.#say(0, load, cluster, figures);
+      this.#printRound(0, load, cluster, figures);
       seconds = (endMs - performance.now()) / 1_000;
     }
   }
@@ -137,7 +141,7 @@ export class Bench {
    * @param {string} what
    * @param {() => Promise<void>} work
    */
-  async #orFailure(what, work) {
+  async #runOrRecordFailure(what, work) {
     try {
       await work();
       return true;
@@ -197,7 +201,7 @@ export class Bench {
       isWarmUp: false,
       generator: () => {
         if (this.#generator === undefined || this.#generator.hasEnded) {
-          this.#generator = new Generator();
+          this.#generator = new LoadGeneratorProcess();
         }
         return this.#generator;
       },
@@ -211,7 +215,7 @@ export class Bench {
    * @param {Cluster} cluster
    * @param {import("./loads/load.mjs").Measurement} figures
    */
-  #say(round, load, cluster, figures) {
+  #printRound(round, load, cluster, figures) {
     const texts = load.figures.map(
       ({ key, title, unit }) => `${title}${title && " "}${formatShortNumber(figures[key])} ${unit}`,
     );

@@ -70,7 +70,7 @@ function rowOf(runs, load, index, members) {
     ratios,
     goal,
     limit,
-    isReached: isReached(values["sagong"], limit, ratios["etcd"], goal),
+    isReached: isGoalReached(values["sagong"], limit, ratios["etcd"], goal),
     isFirst: index === 0,
     details: index === 0 ? detailsOf(kinds, runs) : {},
   };
@@ -82,7 +82,7 @@ function rowOf(runs, load, index, members) {
  * @param {number | undefined} ratio
  * @param {number | undefined} goal
  */
-function isReached(value, limit, ratio, goal) {
+function isGoalReached(value, limit, ratio, goal) {
   if (limit !== undefined && value !== undefined) return value <= limit;
   return goal === undefined || ratio === undefined ? undefined : ratio >= goal;
 }

@@ -5,7 +5,7 @@
  */
 import { rolldown } from "rolldown";
 import { withSharedShapesAsPrinted } from "../shared-shapes.mjs";
-import { commitOf, withCommit } from "../stamp-commit.mjs";
+import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
 import { packageOf } from "./licences.mjs";
 import { mergeChunks } from "./merge-chunks.mjs";
 
@@ -41,7 +41,7 @@ export async function bundlePrograms({ root, folder, external }) {
     // Chunk groups that omit some of their imported modules need this option. The entries still
     // export the same names.
     preserveEntrySignatures: "allow-extension",
-    plugins: [commitPlugin(root), lazyEntriesPlugin(root), printedPlugin()],
+    plugins: [commitPlugin(root), lazyEntriesPlugin(root), tidyOutputPlugin()],
     onLog: (level, log) => {
       throw new Error(`Cannot bundle: ${level}: ${log.message}`);
     },
@@ -90,7 +90,7 @@ function commitPlugin(root) {
     name: "commit",
     transform: {
       filter: { id: versions },
-      handler: (code) => withCommit(code, commitOf(root)),
+      handler: (code) => withCommitStamp(code, commitOf(root)),
     },
   };
 }
@@ -130,7 +130,7 @@ function lazyEntriesPlugin(root) {
  * code, and our modules have no side effects when loaded.
  * @returns {import("rolldown").Plugin}
  */
-function printedPlugin() {
+function tidyOutputPlugin() {
   return {
     name: "printed",
     generateBundle(_, bundle) {

@@ -33,12 +33,12 @@ export function copyDeclarations({ root, folder, entries }) {
       .replace(/^\/\/# sourceMappingURL=.*\n?/m, "")
       .replaceAll(STATEMENT, (statement, verb, type = "", names, specifier) => {
         if (specifier.startsWith("node:")) return statement;
-        const found = declarations(packages, resolve(packages, path, specifier), names);
+        const found = findDeclarations(packages, resolve(packages, path, specifier), names);
         return [...found]
           .map(([target, items]) => {
             if (!seen.has(target)) waiting.push(target);
             seen.add(target);
-            const from = relativeTo(placeOf(path), placeOf(target));
+            const from = relativeTo(packagePathOf(path), packagePathOf(target));
             return `${verb}${type} { ${items.join(", ")} } from "${from}";`;
           })
           .join("\n");
@@ -46,7 +46,7 @@ export function copyDeclarations({ root, folder, entries }) {
     const [other] = OTHER.exec(rewritten) ?? [];
     if (other)
       throw new Error(`Cannot ship the types of ${path}: expected named imports: ${other}`);
-    const place = join(folder, placeOf(path));
+    const place = join(folder, packagePathOf(path));
     mkdirSync(dirname(place), { recursive: true });
     writeFileSync(place, (DISPOSABLE.test(rewritten) ? DISPOSABLE_LIBRARY : "") + rewritten);
   }
@@ -60,7 +60,7 @@ export function copyDeclarations({ root, folder, entries }) {
  * @param {string} names
  * @returns {Map<string, string[]>}
  */
-function declarations(packages, path, names) {
+function findDeclarations(packages, path, names) {
   /** @type {Map<string, string[]>} */
   const found = new Map();
   for (const item of names.split(",").map((name) => name.trim())) {
@@ -119,7 +119,7 @@ function exportOf(packages, name, subpath) {
  * Path in the package: `kv/dist/client/index.d.ts` becomes `kv/client/index.d.ts`.
  * @param {string} path
  */
-function placeOf(path) {
+function packagePathOf(path) {
   return path.replace("/dist/", "/");
 }
 

@@ -41,7 +41,7 @@ const IMPORT = /^(?:import|export) [^"\n]+ from "(\.[^"]+)";$/gm;
  */
 export function mergeChunks(chunks) {
   const parts = new Set(partsOf(chunks));
-  const open = [...parts].filter(isOpen);
+  const open = [...parts].filter(isMergeable);
   /** @param {Part} one @param {readonly Part[]} others @returns {Pair[]} */
   const pairsOf = (one, others) =>
     others
@@ -55,16 +55,16 @@ export function mergeChunks(chunks) {
     if (!parts.has(one) || !parts.has(other)) continue;
     // Most stored gains are overestimates. The best pair is merged only if recomputing its gain
     // gives the same value.
-    const gain = importsItself(one, other) ? 0 : gainOf(one, other);
+    const gain = wouldCreateCycle(one, other) ? 0 : gainOf(one, other);
     if (gain === best.gain) {
       const merged = merge(one, other, parts);
-      const others = [...parts].filter((part) => part !== merged && isOpen(part));
+      const others = [...parts].filter((part) => part !== merged && isMergeable(part));
       pairs.add(pairsOf(merged, others));
     } else if (gain > 0) {
       pairs.add([{ one, other, gain }]);
     }
   }
-  return [...parts].filter(isOpen).map((part) => part.chunks);
+  return [...parts].filter(isMergeable).map((part) => part.chunks);
 }
 
 /** A binary heap that finds the best pair quickly, because there are tens of thousands of pairs. */
@@ -107,7 +107,7 @@ class PairHeap {
 }
 
 /** @param {Part} part */
-function isOpen({ chunks: [first] }) {
+function isMergeable({ chunks: [first] }) {
   return first !== undefined && !isEntry(first);
 }
 
@@ -164,7 +164,7 @@ function withImports(part) {
  * @param {Part} one
  * @param {Part} other
  */
-function importsItself(one, other) {
+function wouldCreateCycle(one, other) {
   return [
     [one, other],
     [other, one],

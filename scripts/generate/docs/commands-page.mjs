@@ -17,7 +17,7 @@ const HELP_FLAG = /^ {2}-h, --help .*\n/m;
 const ORDINARY_USER_ID = 1000;
 
 export async function commandsPage() {
-  hideThisMachine();
+  hideMachineDefaults();
   const index = [];
   const sections = [];
   for (const [, title, list = ""] of sagongHelp().matchAll(/^([A-Z].*):\n((?: {2}.*\n)+)/gm)) {
@@ -69,7 +69,7 @@ async function sectionsOf(words) {
 }
 
 /** Some defaults depend on the host name and the user. The page must be the same on every machine. */
-function hideThisMachine() {
+function hideMachineDefaults() {
   os.hostname = () => "the host name";
   syncBuiltinESMExports();
   process.getuid = () => ORDINARY_USER_ID;

@@ -72,7 +72,7 @@ export class KubeApiServer {
       await exited;
     };
     this.url = `https://127.0.0.1:${port}`;
-    await this.#ready(() => started.exitCode !== null);
+    await this.#waitUntilReady(() => started.exitCode !== null);
   }
 
   /**
@@ -80,7 +80,7 @@ export class KubeApiServer {
    * a GET.
    * @param {() => boolean} hasEnded
    */
-  async #ready(hasEnded) {
+  async #waitUntilReady(hasEnded) {
     const end = performance.now() + START_LIMIT_MS;
     for (;;) {
       const status = await this.#probe().catch(() => 0); // The server is not listening yet.

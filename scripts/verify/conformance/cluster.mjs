@@ -42,10 +42,12 @@ export async function startCluster(images, registryImages) {
     await machine.close();
   };
   try {
-    await machine.must("ip link add eth0 type bridge && ip link set eth0 up");
-    await machine.must(`ip address add ${ADDRESS}/24 dev eth0 && ip route add default dev eth0`);
-    await machine.must("mount -t tmpfs tmpfs /var/lib && mkdir -p /var/lib/sagong/images");
-    await machine.must(`mount --bind '${images}' /var/lib/sagong/images`);
+    await machine.runOrThrow("ip link add eth0 type bridge && ip link set eth0 up");
+    await machine.runOrThrow(
+      `ip address add ${ADDRESS}/24 dev eth0 && ip route add default dev eth0`,
+    );
+    await machine.runOrThrow("mount -t tmpfs tmpfs /var/lib && mkdir -p /var/lib/sagong/images");
+    await machine.runOrThrow(`mount --bind '${images}' /var/lib/sagong/images`);
     stopRegistry = await startRegistry(sagong, registryImages);
     await cluster.start();
   } catch (error) {

@@ -43,12 +43,15 @@ function outcomeOf(content) {
   const [, failed, text = ""] =
     /<(?:failure|error)\b([^>]*)>([\s\S]*?)<\/(?:failure|error)>/.exec(content) ?? [];
   if (failed !== undefined) {
-    return { state: "failed", reason: firstWords(attribute(failed, "message") || unescape(text)) };
+    return {
+      state: "failed",
+      reason: firstFailureLine(attribute(failed, "message") || unescape(text)),
+    };
   }
   const [, skipped] = /<skipped\b([^>]*)>/.exec(content) ?? [];
   if (skipped === undefined) return { state: "passed", reason: "" };
   const message = attribute(skipped, "message").replace(/^skipped(?: - )?/, "");
-  return { state: "skipped", reason: firstWords(message) };
+  return { state: "skipped", reason: firstFailureLine(message) };
 }
 
 /** Gomega writes an error as its Go value, then its message. */
@@ -60,7 +63,7 @@ const LOG_TIME = /^[A-Z][a-z]{2} [ \d]\d [\d:.]+: /;
  * Returns the first line that describes the failure.
  * @param {string} text
  */
-function firstWords(text) {
+function firstFailureLine(text) {
   const [, error] = text.split(UNEXPECTED, 2);
   const lines = (error ?? text).split("\n").map((line) => line.trim().replace(LOG_TIME, ""));
   return lines.find((line) => line !== "" && !PLACE_IN_SOURCE.test(line)) ?? "";

@@ -21,7 +21,7 @@ export const REPO_LIST = `promoterE2eRegistry: ${HOST}/${FOLDER}\n`;
  * @param {readonly string[]} names
  * @returns {Promise<readonly string[]>}
  */
-export async function nameForRegistry(store, names) {
+export async function tagForRegistry(store, names) {
   const images = await ImageStore.open(store, realClock());
   const known = new Map((await images.list()).map((image) => [image.name, image.target]));
   const own = [];

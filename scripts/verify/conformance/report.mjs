@@ -19,7 +19,7 @@ const ORDER = /** @type {const} */ (["passed", "skipped", "explained", "failed",
  * @param {ReadonlyMap<string, string>} exceptions test → reason
  * @returns {readonly Row[]}
  */
-export function judge(names, results, exceptions) {
+export function classifyResults(names, results, exceptions) {
   return names.map((name) => {
     const result = results.get(name);
     if (!result) return { name, verdict: "missing", seconds: 0, reason: "It did not run." };

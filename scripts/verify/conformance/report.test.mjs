@@ -1,6 +1,6 @@
 // @ts-check
 import { describe, expect, it } from "vitest";
-import { formatTable, isConformant, judge } from "./report.mjs";
+import { formatTable, isConformant, classifyResults } from "./report.mjs";
 
 /** @typedef {import("./junit.mjs").TestResult} TestResult */
 
@@ -20,7 +20,7 @@ const exceptions = new Map([
 
 describe("formatTable()", () => {
   it("lists each selected test with its reason, problems last, and the totals", () => {
-    expect(formatTable(judge(["b", "c", "d", "e", "f", "a"], results, exceptions))).toBe(
+    expect(formatTable(classifyResults(["b", "c", "d", "e", "f", "a"], results, exceptions))).toBe(
       `passed       1 s  a
 skipped      0 s  d
                   needs two zones
@@ -43,7 +43,7 @@ describe("isConformant()", () => {
     [["a", "c", "d"], true],
     [["a", "b"], false],
     [["a", "f"], false],
-  ])("%j: %s", (names, expected) => {
-    expect(isConformant(judge(names, results, exceptions))).toBe(expected);
+  ])("judges the tests %j as conformant: %s", (names, expected) => {
+    expect(isConformant(classifyResults(names, results, exceptions))).toBe(expected);
   });
 });

@@ -59,16 +59,16 @@ const cluster = spawn(
   { stdio: ["ignore", "ignore", "inherit"] },
 );
 const kubeconfig = join(data, "kubeconfig");
-await until("the cluster answers", async () => existsSync(kubeconfig));
+await waitUntil("the cluster answers", async () => existsSync(kubeconfig));
 const { client } = connectWithKubeconfig(kubeconfig, { clock: realClock() });
-await until("pods may be made", async () => {
+await waitUntil("pods may be made", async () => {
   await client.get(SERVICE_ACCOUNTS, { namespace, name: "default" });
   return true;
 });
 await runTogether(Number(atOnce)); // Warm-up: the first pods create things that stay for all pods.
 const before = await waitUntilSettled();
 made = 0;
-const kills = killNowAndThen(Number(killEvery) * 1_000);
+const kills = killAgentRandomly(Number(killEvery) * 1_000);
 while (made < total / 2) {
   await runOne();
   printProgress();
@@ -92,7 +92,7 @@ function printProgress() {
  * Kills the node agent at random moments. The next agent continues its work.
  * @param {number} everyMs 0 disables it
  */
-function killNowAndThen(everyMs) {
+function killAgentRandomly(everyMs) {
   let killed = 0;
   /** @type {NodeJS.Timeout | undefined} */
   let timer;
@@ -100,7 +100,7 @@ function killNowAndThen(everyMs) {
     timer = setTimeout(kill, everyMs * (0.5 + Math.random()));
   };
   const kill = () => {
-    const agent = agentAmong(processes());
+    const agent = findAgent(processes());
     if (agent !== undefined) {
       process.kill(Number(agent), "SIGKILL");
       killed++;
@@ -113,7 +113,7 @@ function killNowAndThen(everyMs) {
     async end() {
       clearTimeout(timer);
       if (everyMs > 0) console.error(`the node agent was killed ${killed} times`);
-      await until("there is a node agent", async () => agentAmong(processes()) !== undefined);
+      await waitUntil("there is a node agent", async () => findAgent(processes()) !== undefined);
     },
   };
 }
@@ -151,7 +151,7 @@ async function runOne() {
     },
   });
   if (isHasty) await delay(Math.random() * BEGINNING_MS);
-  await until(`${name} has run`, async () => {
+  await waitUntil(`${name} has run`, async () => {
     if (isHasty) return true;
     const { status } = await client.get(PODS, { namespace, name });
     if (ends) return status?.phase === "Succeeded";
@@ -160,7 +160,7 @@ async function runOne() {
     );
   });
   await client.delete(PODS, { namespace, name });
-  await until(`${name} is gone`, async () => {
+  await waitUntil(`${name} is gone`, async () => {
     try {
       await client.get(PODS, { namespace, name });
       return false;
@@ -178,10 +178,10 @@ async function runOne() {
  */
 async function waitUntilSettled(wanted) {
   const endMs = performance.now() + SETTLE_MS;
-  let last = look();
+  let last = countResources();
   for (;;) {
     await delay(wanted ? 1_000 : 5_000);
-    const now = look();
+    const now = countResources();
     const isDone = Object.entries(now).every(([name, { length }]) =>
       wanted ? length <= (wanted[name]?.length ?? 0) : length === last[name]?.length,
     );
@@ -191,9 +191,9 @@ async function waitUntilSettled(wanted) {
 }
 
 /** @returns {Found} */
-function look() {
+function countResources() {
   const running = processes();
-  const agent = agentAmong(running);
+  const agent = findAgent(running);
   if (agent === undefined) throw new Error("There is no node agent");
   const mounts = read(`/proc/${agent}/mountinfo`).trim().split("\n");
   const networks = mounts.flatMap((line) => /net:\[\d+\]/.exec(line)?.[0] ?? []);
@@ -230,7 +230,7 @@ function processes() {
  * line for a moment.
  * @param {readonly string[]} running
  */
-function agentAmong(running) {
+function findAgent(running) {
   return running.find((pid) => read(`/proc/${pid}/cmdline`).includes("sagong.mjs\0node\0"));
 }
 
@@ -270,7 +270,7 @@ function find(words) {
  * @param {string} what
  * @param {() => Promise<boolean>} isDone
  */
-async function until(what, isDone) {
+async function waitUntil(what, isDone) {
   const endMs = performance.now() + LIMIT_MS;
   let last;
   while (performance.now() < endMs) {

@@ -66,7 +66,7 @@ function runInProcess(request) {
     child.once("close", (code) => {
       clearTimeout(timer);
       if (code === 2) return reject(new Error(stderr.trim()));
-      if (code !== 0) runs.push(lastRun(request, runs, { hangs, stderr }));
+      if (code !== 0) runs.push(failedRunResult(request, runs, { hangs, stderr }));
       resolve(runs);
     });
   });
@@ -80,7 +80,7 @@ function runInProcess(request) {
  * @param {{ hangs: boolean, stderr: string }} end
  * @returns {SeedRun}
  */
-function lastRun({ seeds }, runs, { hangs, stderr }) {
+function failedRunResult({ seeds }, runs, { hangs, stderr }) {
   const why = hangs ? `it did not end in ${RUN_MS_MAX / 1000} s` : `it died: ${stderr.trim()}`;
   return {
     seed: seeds[runs.length] ?? 0,

@@ -19,18 +19,20 @@ if (mutant !== undefined) {
   module.register(loader.href);
 }
 // Imported last, because the loader changes only modules that are imported after this point.
-const simulate = await simulationOf().catch(refuse);
+const simulate = await simulationOf().catch(exitWithError);
 const { filterConclusive } =
   await import("../../../packages/robustness/dist/mutants/test-mutant.js");
 const { MUTANT_MARK } = await import("../../../packages/robustness/dist/mutants/mutant-loader.js");
 const found = Reflect.get(globalThis, Symbol.for(MUTANT_MARK));
 if (found !== mutant) {
-  refuse(new Error(`Cannot run the mutant ${mutant}: no file of the simulation was changed by it`));
+  exitWithError(
+    new Error(`Cannot run the mutant ${mutant}: no file of the simulation was changed by it`),
+  );
 }
 const startMs = performance.now();
 for (const seed of seeds) {
   if (performance.now() - startMs > budgetMs) break;
-  const result = await simulate({ ...options, seed }).catch(brokeOff);
+  const result = await simulate({ ...options, seed }).catch(abortedRunResult);
   const violations = filterConclusive(result.violations);
   const { digest } = result;
   const members = "members" in result ? result.members.length : undefined;
@@ -56,7 +58,7 @@ async function simulationOf() {
 }
 
 /** @param {unknown} error */
-function brokeOff(error) {
+function abortedRunResult(error) {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return {
     violations: [{ guarantee: "run-ends", text: `the run broke off: ${text}` }],
@@ -68,7 +70,7 @@ function brokeOff(error) {
  * @param {unknown} error
  * @returns {never}
  */
-function refuse(error) {
+function exitWithError(error) {
   console.error(error instanceof Error ? error.message : String(error));
   process.exit(2);
 }

@@ -37,7 +37,7 @@ const END = 0.1;
  * always allowed, in the resource's unit
  * @returns {Verdict[]}
  */
-export function judge(samples, { learnMinutes, room }) {
+export function checkBounds(samples, { learnMinutes, room }) {
   const last = samples.at(-1)?.minute ?? 0;
   const learning = samples.filter(
     ({ minute }) => minute >= learnMinutes * WARM_UP && minute <= learnMinutes,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { judge } from "./bounds.mjs";
+import { checkBounds } from "./bounds.mjs";
 
 /** @param {(minute: number) => number} valueAt */
 const run = (valueAt) =>
@@ -11,7 +11,7 @@ const options = { learnMinutes: 60, room: () => 10 };
 
 describe("judge", () => {
   it("accepts a sawtooth", () => {
-    const [verdict] = judge(
+    const [verdict] = checkBounds(
       run((minute) => 100 + (minute % 10) * 5),
       options,
     );
@@ -19,7 +19,7 @@ describe("judge", () => {
   });
 
   it("finds slow, steady growth", () => {
-    const [verdict] = judge(
+    const [verdict] = checkBounds(
       run((minute) => 100 + minute * 1.5),
       options,
     );
@@ -27,7 +27,7 @@ describe("judge", () => {
   });
 
   it("ignores a single high sample and the warm-up", () => {
-    const [verdict] = judge(
+    const [verdict] = checkBounds(
       run((minute) => (minute === 119 || minute === 2 ? 900 : 100)),
       options,
     );
@@ -39,6 +39,6 @@ describe("judge", () => {
       minute,
       values: { [minute < 70 ? "early" : "late"]: 5 },
     }));
-    expect(judge(samples, options)).toEqual([]);
+    expect(checkBounds(samples, options)).toEqual([]);
   });
 });

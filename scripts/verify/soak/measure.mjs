@@ -10,7 +10,7 @@ const MIB = 1024 * KIB;
 const ROOM = { MiB: 24, files: 40, processes: 8 };
 
 /** @param {string} name ends with the unit, for example `apiserver memory MiB` */
-export function roomOf(name) {
+export function headroomOf(name) {
   const unit = Object.entries(ROOM).find(([unit]) => name.endsWith(unit));
   if (!unit) throw new Error(`"${name}" has no unit: expected ${Object.keys(ROOM).join(", ")}`);
   return unit[1];

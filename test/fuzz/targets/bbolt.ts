@@ -12,7 +12,7 @@ import {
 import type { Dice } from "../dice.js";
 import { mutate, overwrite } from "../mutate.js";
 import { compareWith } from "../programs.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 type Buckets = readonly (readonly [name: string, pairs: readonly Pair[]])[];
 
@@ -34,11 +34,10 @@ export const target: Target = {
     return {
       input,
       check(bytes) {
-        const read = unlessRefused(DamagedFileError, () => readBuckets(bytes));
+        const read = tryParse(DamagedFileError, () => readBuckets(bytes));
         if (bytes.equals(valid)) expectSame("does not read what it wrote", read, buckets);
         return (
-          read !== undefined &&
-          unlessRefused(DamagedFileError, () => readContents(bytes)) !== undefined
+          read !== undefined && tryParse(DamagedFileError, () => readContents(bytes)) !== undefined
         );
       },
     };
@@ -46,7 +45,7 @@ export const target: Target = {
   // Values have no checksums, so damage may change them. etcd must then read the same changed
   // values.
   compare: compareWith("etcdctl", (input, run) => {
-    const buckets = unlessRefused(DamagedFileError, () => readBuckets(input));
+    const buckets = tryParse(DamagedFileError, () => readBuckets(input));
     if (!buckets) return;
     const { isOk, output } = run(["snapshot", "status", "db", "--write-out=json"], { db: input });
     if (!isOk) return; // etcd also checks the list of free pages, which we do not read.
@@ -62,7 +61,7 @@ function open(bytes: Buffer): BoltDatabase {
     sizeBytes: bytes.length,
     read(offset, length) {
       if (offset + length > bytes.length)
-        throw new Fault("reads after the end", { offset, length });
+        throw new CheckFailure("reads after the end", { offset, length });
       return bytes.subarray(offset, offset + length);
     },
   });

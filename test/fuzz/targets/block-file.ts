@@ -20,7 +20,7 @@ import {
 } from "@sagong/kv/parsers";
 import type { Dice } from "../dice.js";
 import { mutate, overwrite } from "../mutate.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 interface WrittenBlock {
   readonly block: VersionBlock;
@@ -54,7 +54,7 @@ export const target: Target = {
         const files = await BlockFiles.open(folderWith(input));
         const isWhole = blocks.map((one) => readBlock(files, one)).every(Boolean);
         if (!isWhole && hasValidReferences && input.equals(valid))
-          throw new Fault("refuses its own file");
+          throw new CheckFailure("refuses its own file");
         return isWhole;
       },
     };
@@ -67,13 +67,13 @@ function readBlock(
   { block: { first }, versions, reference }: WrittenBlock,
 ): boolean {
   const place = referenceIn(blockKey(first.main, first.sub), reference);
-  const bytes = place && unlessRefused(BackendError, () => files.readSync(place));
-  const block = bytes && unlessRefused(DamagedDatabaseError, () => VersionBlock.read(bytes, first));
+  const bytes = place && tryParse(BackendError, () => files.readSync(place));
+  const block = bytes && tryParse(DamagedDatabaseError, () => VersionBlock.read(bytes, first));
   if (!block) return false;
   expectSame("reads another number of versions", block.count, versions.length);
   const read = versions.filter((written, position) => {
     expectSame("finds another version", block.find(written.modRevision, 0), position);
-    const stored = unlessRefused(DamagedDatabaseError, () => block.at(position));
+    const stored = tryParse(DamagedDatabaseError, () => block.at(position));
     if (!stored) return false;
     const { key, value, ...rest } = kvMessages.KeyValue.decode(stored);
     const found = { ...rest, key: Buffer.from(key).toString("latin1"), value: Buffer.from(value) };
@@ -95,7 +95,7 @@ function version(dice: Dice, modRevision: number): Version {
 }
 
 function folderWith(bytes: Buffer): DatabaseFiles {
-  const refuse = (): Promise<never> => Promise.reject(new Fault("writes while it reads"));
+  const refuse = (): Promise<never> => Promise.reject(new CheckFailure("writes while it reads"));
   const file: DatabaseFile = {
     sizeBytes: bytes.length,
     readSync: (into, position) => bytes.copy(into, 0, position),

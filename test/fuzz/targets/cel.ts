@@ -14,7 +14,7 @@ import { compareExpressions } from "../cel-comparison.js";
 import { CEL_TYPES, expression } from "../cel-expressions.js";
 import type { Dice } from "../dice.js";
 import { mutate, nest } from "../mutate.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 /** A tenth of Kubernetes' limit for one expression. */
 const COST_MAX = 100_000;
@@ -88,10 +88,10 @@ function check(text: string): boolean {
   if ("error" in compiled) return false;
   const { program } = compiled;
   const estimate = estimateCost(program.checked, kubernetesEnvironment(), { unknownSize: 1_000 });
-  if (!(estimate >= 0)) throw new Fault("has no estimate", estimate);
-  const result = unlessRefused(CostExceeded, () => program.evaluate({}, COST_MAX));
+  if (!(estimate >= 0)) throw new CheckFailure("has no estimate", estimate);
+  const result = tryParse(CostExceeded, () => program.evaluate({}, COST_MAX));
   if (!result) return true;
-  if (!(result.cost <= COST_MAX)) throw new Fault("passes its cost limit", result.cost);
+  if (!(result.cost <= COST_MAX)) throw new CheckFailure("passes its cost limit", result.cost);
   // Callers convert the results to JSON. The cost limit must bound that work, too.
   jsonOf(result.value);
   // A value of type dyn may be anything, also where the checker has assumed a type.
@@ -106,5 +106,5 @@ function checkType(value: Value, type: string): void {
     (type in JS_TYPES && JS_TYPES[type] !== typeof value) ||
     (typeof value === "bigint" && value !== BigInt.asIntN(64, value)) ||
     (value instanceof Uint && value.value !== BigInt.asUintN(64, value.value));
-  if (isWrong) throw new Fault("returns a value outside its type", type, value);
+  if (isWrong) throw new CheckFailure("returns a value outside its type", type, value);
 }

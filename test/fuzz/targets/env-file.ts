@@ -3,7 +3,7 @@ import { ImportError, parseDotenv } from "@sagong/compose";
 import type { Dice } from "../dice.js";
 import { mutate, nest } from "../mutate.js";
 import { compareWith } from "../programs.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 const NAMES = ["A", "B", "C", "a.b", "constructor", "__proto__"];
 const WORDS = [..."\"'\\$#={}: \t\n\r".split(""), "export ", "${", ":-", "\ufeff", "$A"];
@@ -32,7 +32,7 @@ export const target: Target = {
       isComparable: mutated.equals(valid),
       check(input) {
         const values = read(input);
-        unlessRefused(ImportError, () =>
+        tryParse(ImportError, () =>
           parseDotenv(input.toString(), { source: "vars", around: {}, isRaw: true }),
         );
         if (!values) return false;
@@ -40,7 +40,7 @@ export const target: Target = {
           expectSame("does not read a quoted value", values["LAST"], literal);
         const size = Object.values(values).reduce((sum, value) => sum + value.length, 0);
         if (size > GROWTH.factor * input.length + GROWTH.characters)
-          throw new Fault("grows without limit", size);
+          throw new CheckFailure("grows without limit", size);
         return true;
       },
     };
@@ -60,7 +60,7 @@ export const target: Target = {
     const theirs = Object.entries(services.a.environment ?? {}).map(
       ([name, value]) => [name.replaceAll("$$", "$"), value?.replaceAll("$$", "$")] as const,
     );
-    if (!ours) throw new Fault("refuses a file that Compose accepts", theirs);
+    if (!ours) throw new CheckFailure("refuses a file that Compose accepts", theirs);
     const set = (all: readonly (readonly [string, unknown])[]): unknown =>
       new Map(all.filter(([, value]) => typeof value === "string"));
     expectSame("reads other values than Compose", set(Object.entries(ours)), set(theirs));
@@ -68,9 +68,7 @@ export const target: Target = {
 };
 
 function read(input: Buffer): Readonly<Record<string, string>> | undefined {
-  return unlessRefused(ImportError, () =>
-    parseDotenv(input.toString(), { source: "vars", around: {} }),
-  );
+  return tryParse(ImportError, () => parseDotenv(input.toString(), { source: "vars", around: {} }));
 }
 
 function line(dice: Dice): string {

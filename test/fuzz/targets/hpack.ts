@@ -3,7 +3,7 @@ import { CLIENT_PREFACE, HpackDecoder, HpackEncoder, HpackError } from "@sagong/
 import { flatFields, plainFields, randomFields, REQUEST } from "../header-lists.js";
 import { mutate } from "../mutate.js";
 import { FLAG, FRAME, frame, readWithNghttp2 } from "../nghttp2.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 const LIST_BYTES = 16 * 1024;
 const FRAME_BYTES = 16 * 1024;
@@ -29,11 +29,12 @@ export const target: Target = {
         // The block comes twice, because the decoder remembers blocks.
         const all = [...blocks, input, input, probe];
         const decoded: (readonly string[] | undefined)[] = [];
-        unlessRefused(HpackError, () => {
+        tryParse(HpackError, () => {
           for (const block of all) {
             const { fields, isTooLarge } = decoder.decode(block);
             decoded.push(isTooLarge ? undefined : flatFields(fields));
-            if (decoder.table.bytes > TABLE_BYTES) throw new Fault("has a table above its limit");
+            if (decoder.table.bytes > TABLE_BYTES)
+              throw new CheckFailure("has a table above its limit");
           }
         });
         const written = lists.slice(0, input.equals(valid) ? undefined : -1).map(flatFields);
@@ -58,11 +59,13 @@ async function compare(
     ]),
   );
   if (errorCode === COMPRESSION_ERROR && decoded.length === blocks.length)
-    throw new Fault("accepts a block that nghttp2 refuses", decoded.at(-1));
-  if (blocks.length > 3 && !requests.has(1)) throw new Fault("writes a block that nghttp2 refuses");
+    throw new CheckFailure("accepts a block that nghttp2 refuses", decoded.at(-1));
+  if (blocks.length > 3 && !requests.has(1))
+    throw new CheckFailure("writes a block that nghttp2 refuses");
   for (const [id, { fields }] of requests) {
     const index = (id - 1) / 2;
-    if (index >= decoded.length) throw new Fault("refuses a block that nghttp2 accepts", fields);
+    if (index >= decoded.length)
+      throw new CheckFailure("refuses a block that nghttp2 accepts", fields);
     const own = decoded[index];
     if (own) expectSame("reads other fields than nghttp2", plainFields(own), plainFields(fields));
   }

@@ -13,7 +13,7 @@ import {
 import type { Dice } from "../dice.js";
 import { type FramedMessage, readWithLlhttp } from "../llhttp.js";
 import { mutate } from "../mutate.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 const HEAD_BYTES = 2_000;
 const FIELDS = [
@@ -100,10 +100,10 @@ function check(input: Buffer, dice: Dice, isRequest: boolean): boolean {
     )
       break;
 
-    if (!other) throw new Fault(`accepts a message at which llhttp stops with ${stop}`, own);
+    if (!other) throw new CheckFailure(`accepts a message at which llhttp stops with ${stop}`, own);
     expectSame("frames differently than llhttp", [own.start, own.body], [other.start, other.body]);
     if (own.isKept && !other.isKept && !ALLOWED_BY_RFC.test(input.toString("latin1")))
-      throw new Fault("keeps a connection that llhttp closes", own);
+      throw new CheckFailure("keeps a connection that llhttp closes", own);
   }
   return ours.length > 0;
 }
@@ -140,13 +140,13 @@ function read(chunks: readonly Buffer[], isRequest: boolean): FramedMessage[] {
   const scanner = new FieldScanner(isRequest ? REQUEST_ROLES : RESPONSE_ROLES);
   const messages: FramedMessage[] = [];
   let open: OpenMessage | undefined;
-  unlessRefused(MessageError, () => {
+  tryParse(MessageError, () => {
     for (let rest of chunks) {
       while (rest.length > 0) {
         if (!open) {
           const text = heads.read(rest);
           if (text === undefined) break;
-          [open, rest] = [begin(text, scanner, isRequest), heads.takeRest()];
+          [open, rest] = [parseMessageHead(text, scanner, isRequest), heads.takeRest()];
         }
         rest = rest.subarray(readBody(open, rest));
         if (open.decoder ? open.decoder.trailers === undefined : open.left > 0) break;
@@ -159,13 +159,13 @@ function read(chunks: readonly Buffer[], isRequest: boolean): FramedMessage[] {
   return messages;
 }
 
-function begin(text: string, scanner: FieldScanner, isRequest: boolean): OpenMessage {
+function parseMessageHead(text: string, scanner: FieldScanner, isRequest: boolean): OpenMessage {
   const head = isRequest
     ? parseRequestHead(text, scanner)
     : parseResponseHead(text, "GET", scanner);
   const { lines, isChunked, length = 0 } = head.fields;
   if (/^(?:content[-_]length|transfer[-_]encoding)\s*:/im.test(lines))
-    throw new Fault("forwards a field that frames the message", lines);
+    throw new CheckFailure("forwards a field that frames the message", lines);
   const end: BodyEnd = "bodyEnd" in head ? head.bodyEnd : isChunked ? "last chunk" : length;
   return {
     start: "target" in head ? head.target : String(head.status),

@@ -14,7 +14,7 @@ import type { Dice } from "../dice.js";
 import { flatFields, plainFields, randomFields, REQUEST } from "../header-lists.js";
 import { mutate } from "../mutate.js";
 import { FLAG, FRAME, frame, readWithNghttp2, type SeenRequest } from "../nghttp2.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 const MESSAGE_BYTES = 10_000;
 const STREAMS = [1, 3, 5];
@@ -24,7 +24,7 @@ const clock = { monotonicMs: () => 0 };
 export const target: Target = {
   makeCase(dice) {
     const isServer = !dice.oneIn(3);
-    const frames = conversation(dice, isServer);
+    const frames = randomFrames(dice, isServer);
     // One frame is damaged, lost, repeated or moved. Then the bytes may be damaged, too.
     const [at, other] = [dice.below(frames.length), dice.pick(frames)];
     if (dice.oneIn(2))
@@ -42,7 +42,11 @@ async function check(frames: Buffer, dice: Dice, isServer: boolean): Promise<boo
   expectSame("depends on chunk borders", read(dice.chunks(input), isServer), ours);
   for (const { body } of ours.complete.values()) {
     const bytes = Buffer.from(body, "latin1");
-    expectSame("reads messages by chunk borders", messages(dice.chunks(bytes)), messages([bytes]));
+    expectSame(
+      "reads messages by chunk borders",
+      readMessages(dice.chunks(bytes)),
+      readMessages([bytes]),
+    );
   }
   for (const [id, other] of isServer ? (await readWithNghttp2(input)).requests : []) {
     const own = ours.complete.get(id);
@@ -54,7 +58,7 @@ async function check(frames: Buffer, dice: Dice, isServer: boolean): Promise<boo
     );
     // nghttp2's body may be shorter, because Node drops unread data after an error.
     if (!own.body.startsWith(other.body))
-      throw new Fault("reads another body than nghttp2", own, other);
+      throw new CheckFailure("reads another body than nghttp2", own, other);
   }
   return ours.errorCode === undefined;
 }
@@ -75,14 +79,14 @@ function read(chunks: readonly Buffer[], isServer: boolean): ReadResult {
   for (const chunk of chunks) {
     connection.receive(chunk);
     for (const event of connection.takeEvents()) {
-      if (errorCode !== undefined) throw new Fault("has an event after its end", event);
+      if (errorCode !== undefined) throw new CheckFailure("has an event after its end", event);
       if (event.kind === "closed") errorCode = event.errorCode;
       if (event.kind === "request" || event.kind === "response")
         open.set(event.streamId, { fields: flatFields(event.fields), body: "" });
       if (!("endStream" in event) && event.kind !== "trailers") continue;
       const message = open.get(event.streamId);
       if (!message || complete.has(event.streamId))
-        throw new Fault("has data outside a message", event);
+        throw new CheckFailure("has data outside a message", event);
       if (event.kind === "data") message.body += Buffer.from(event.data).toString("latin1");
       if (event.kind === "trailers" || event.endStream) complete.set(event.streamId, message);
     }
@@ -91,15 +95,15 @@ function read(chunks: readonly Buffer[], isServer: boolean): ReadResult {
   return { complete, errorCode };
 }
 
-function messages(chunks: readonly Buffer[]): Buffer[] | undefined {
+function readMessages(chunks: readonly Buffer[]): Buffer[] | undefined {
   const reader = new MessageReader({ messageBytesMax: MESSAGE_BYTES, inflate });
-  const all = unlessRefused(RpcError, () => chunks.flatMap((chunk) => reader.push(chunk)));
+  const all = tryParse(RpcError, () => chunks.flatMap((chunk) => reader.push(chunk)));
   if (all?.some(({ length }) => length > MESSAGE_BYTES))
-    throw new Fault("passes the limit of a message");
+    throw new CheckFailure("passes the limit of a message");
   return all?.map((message) => Buffer.from(message));
 }
 
-function conversation(dice: Dice, isServer: boolean): Buffer[] {
+function randomFrames(dice: Dice, isServer: boolean): Buffer[] {
   const encoder = new HpackEncoder();
   return STREAMS.slice(0, 1 + dice.below(STREAMS.length)).flatMap((id) => {
     const parts = dice.list(0, 3, () => grpcMessage(dice));

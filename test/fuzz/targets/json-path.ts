@@ -8,7 +8,7 @@ import {
 import type { Dice } from "../dice.js";
 import { mutate, nest } from "../mutate.js";
 import { compareWith } from "../programs.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 const ITEMS = [
   { a: "x", b: 1, c: [1, 2, 3] },
@@ -42,11 +42,11 @@ export const target: Target = {
       input: mutated,
       isComparable: !isDeep && mutated.toString() === text,
       check(input) {
-        unlessRefused(JsonPathError, () => parseRelaxedPath(input.toString()));
+        tryParse(JsonPathError, () => parseRelaxedPath(input.toString()));
         const output = render(input.toString());
         const isForeign = /null|undefined|function/;
         if (isForeign.test(output ?? "") && !isForeign.test(input.toString()))
-          throw new Fault("prints a value that the document lacks", output);
+          throw new CheckFailure("prints a value that the document lacks", output);
         return output !== undefined;
       },
     };
@@ -67,7 +67,8 @@ export const target: Target = {
     // kubectl reads a quoted star as a wildcard. We read it as a name.
     if (!isOk || text.includes("['*']")) return;
     const ours = render(text);
-    if (ours === undefined) throw new Fault("refuses a template that kubectl accepts", output);
+    if (ours === undefined)
+      throw new CheckFailure("refuses a template that kubectl accepts", output);
     // Go visits the fields of an object in random order.
     const sorted = (all: string): string =>
       /\*|\.\./.test(text) ? all.split("").toSorted().join("") : all;
@@ -77,7 +78,7 @@ export const target: Target = {
 };
 
 function render(text: string): string | undefined {
-  return unlessRefused(JsonPathError, () => renderTemplate(parseJsonPath(text), DOCUMENT));
+  return tryParse(JsonPathError, () => renderTemplate(parseJsonPath(text), DOCUMENT));
 }
 
 function template(dice: Dice, depth: number): string {

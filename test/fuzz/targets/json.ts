@@ -14,7 +14,7 @@ import {
 import { splitJsonStream } from "@sagong/client/objects";
 import { jsonText } from "../json-texts.js";
 import { mutate, nest } from "../mutate.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 const WORDS = [
   ...'{}[],:"\\ .e-+0\n\u2028\ufeff'.split(""),
@@ -40,12 +40,12 @@ export const target: Target = {
 };
 
 function check(text: string): boolean {
-  const theirs = unlessRefused(SyntaxError, () => ({ value: JSON.parse(text) as unknown }));
+  const theirs = tryParse(SyntaxError, () => ({ value: JSON.parse(text) as unknown }));
   const [fast, slow] = [
-    attempt(() => parseJson(text)),
-    attempt(() => new JsonParser(text).document()),
+    parseOrErrorMessage(() => parseJson(text)),
+    parseOrErrorMessage(() => new JsonParser(text).parseDocument()),
   ];
-  const read = unlessRefused(SyntaxError, () => ({ value: readJson(text) }));
+  const read = tryParse(SyntaxError, () => ({ value: readJson(text) }));
   expectSame(
     "loses text of a stream",
     splitJsonStream(text)
@@ -56,11 +56,16 @@ function check(text: string): boolean {
   );
   if (typeof fast === "string" || typeof slow === "string") {
     expectSame("refuses on one of its paths", typeof fast, typeof slow);
-    if (theirs && !OWN_RULES.test(slow as string)) throw new Fault("refuses valid JSON", slow);
+    if (theirs && !OWN_RULES.test(slow as string))
+      throw new CheckFailure("refuses valid JSON", slow);
     return false;
   }
-  if (!theirs) throw new Fault("accepts invalid JSON", fast.value);
-  expectSame("reads another value than JSON.parse", rounded(fast.value), rounded(theirs.value));
+  if (!theirs) throw new CheckFailure("accepts invalid JSON", fast.value);
+  expectSame(
+    "reads another value than JSON.parse",
+    formatAsDoubles(fast.value),
+    formatAsDoubles(theirs.value),
+  );
   const written = writeJson(fast.value);
   expectSame(
     "reads other values on its paths",
@@ -69,14 +74,18 @@ function check(text: string): boolean {
   );
   expectSame("misses whole floats on its fast path", fast.wholeFloats, slow.wholeFloats);
   expectSame("misses duplicates on its fast path", duplicateFields(fast), duplicateFields(slow));
-  expectSame("does not write what it read", rounded(parseJson(written).value), rounded(fast.value));
+  expectSame(
+    "does not write what it read",
+    formatAsDoubles(parseJson(written).value),
+    formatAsDoubles(fast.value),
+  );
   const compact = compactJson(fast.value);
   expectSame("does not read what it wrote", compactJson(readJson(compact)), compact);
   return true;
 }
 
 /** Returns the message if the text is refused. */
-function attempt<T>(parse: () => T): T | string {
+function parseOrErrorMessage<T>(parse: () => T): T | string {
   try {
     return parse();
   } catch (error) {
@@ -86,7 +95,7 @@ function attempt<T>(parse: () => T): T | string {
 }
 
 /** Formats the value with all numbers as doubles. Unlike JSON, the text keeps infinite numbers. */
-function rounded(value: unknown): string {
+function formatAsDoubles(value: unknown): string {
   return JSON.stringify(value, (_key, item: unknown) =>
     typeof item === "bigint" || typeof item === "number" ? `number ${Number(item)}` : item,
   );

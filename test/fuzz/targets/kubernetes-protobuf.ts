@@ -3,7 +3,7 @@ import { ApiError } from "@sagong/api";
 import {
   decodeProtobuf,
   encodeMessage,
-  envelopeHead,
+  envelopeHeader,
   layoutOf,
   type MessageLayout,
   readJson,
@@ -15,7 +15,7 @@ import { isListType, type TypeRef } from "@sagong/api/schema";
 import protobuf from "protobufjs";
 import type { Dice } from "../dice.js";
 import { mutate } from "../mutate.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 import { mutateMessage } from "../wire-format.js";
 
 const schema = loadSchema();
@@ -49,16 +49,16 @@ const SCALARS: Readonly<Record<string, readonly unknown[]>> = {
 export const target: Target = {
   makeCase(dice) {
     const type = dice.pick(KINDS);
-    const object = value(dice, type.typeName, 6) as object; // A kind is a message.
+    const object = randomValue(dice, type.typeName, 6) as object; // A kind is a message.
     const valid = Buffer.from(encodeMessage(schema, type.typeName, object));
     const body = (bytes: Uint8Array): Buffer =>
-      Buffer.concat([envelopeHead(type, bytes.length), bytes]);
+      Buffer.concat([envelopeHeader(type, bytes.length), bytes]);
     const decode = (bytes: Uint8Array): object | undefined =>
-      unlessRefused(ApiError, () => decodeProtobuf(schema, body(bytes)).value);
+      tryParse(ApiError, () => decodeProtobuf(schema, body(bytes)).value);
     return {
       input: dice.oneIn(5) ? valid : mutateMessage(dice, valid),
       check(input, damage) {
-        unlessRefused(ApiError, () => decodeProtobuf(schema, mutate(damage, body(input))));
+        tryParse(ApiError, () => decodeProtobuf(schema, mutate(damage, body(input))));
         const ours = decode(input);
         if (input.equals(valid))
           expectSame("does not read what it wrote", ours, {
@@ -68,22 +68,25 @@ export const target: Target = {
           });
         if (!ours) return false;
         const again = decode(encodeMessage(schema, type.typeName, ours));
-        if (!again) throw new Fault("cannot read what it wrote", writeJson(ours));
+        if (!again) throw new CheckFailure("cannot read what it wrote", writeJson(ours));
         expectSame("reads a value that JSON cannot hold", readJson(writeJson(ours)), ours);
-        const other = otherType(type.typeName);
-        if (!unlessRefused(Error, () => other.decode(input)))
-          throw new Fault("accepts a message that protobufjs refuses", type.kind);
+        const other = nestedOnlyType(type.typeName);
+        if (!tryParse(Error, () => other.decode(input)))
+          throw new CheckFailure("accepts a message that protobufjs refuses", type.kind);
         return true;
       },
     };
   },
 };
 
-function value(dice: Dice, type: TypeRef, depth: number): unknown {
+function randomValue(dice: Dice, type: TypeRef, depth: number): unknown {
   if (typeof type !== "string") {
-    if (isListType(type)) return dice.list(1, 2, () => value(dice, type[0], depth));
+    if (isListType(type)) return dice.list(1, 2, () => randomValue(dice, type[0], depth));
     return Object.fromEntries(
-      dice.list(1, 2, () => [dice.pick(["a", "", "toString"]), value(dice, type["*"], depth)]),
+      dice.list(1, 2, () => [
+        dice.pick(["a", "", "toString"]),
+        randomValue(dice, type["*"], depth),
+      ]),
     );
   }
   const scalars = SCALARS[shortName(type)];
@@ -93,7 +96,7 @@ function value(dice: Dice, type: TypeRef, depth: number): unknown {
   );
   const chosen = fields.filter(() => depth > 0 && dice.below(fields.length + 1) < 3);
   return Object.fromEntries(
-    chosen.map(([name, field]) => [name, value(dice, field.type, depth - 1)]),
+    chosen.map(([name, field]) => [name, randomValue(dice, field.type, depth - 1)]),
   );
 }
 
@@ -104,7 +107,7 @@ const otherTypes = new Map<MessageLayout | undefined, protobuf.Type>();
  * Builds a protobufjs type that has only the nested messages. The type skips all other fields, but
  * checks their lengths.
  */
-function otherType(from: string | MessageLayout): protobuf.Type {
+function nestedOnlyType(from: string | MessageLayout): protobuf.Type {
   const layout = typeof from === "string" ? layoutOf(schema, from) : from;
   const known = otherTypes.get(layout);
   if (known) return known;
@@ -112,7 +115,9 @@ function otherType(from: string | MessageLayout): protobuf.Type {
   otherTypes.set(layout, type);
   root.add(type);
   const add = (number: number, inner: string | MessageLayout): void =>
-    void type.add(new protobuf.Field(`field${number}`, number, otherType(inner).name, "repeated"));
+    void type.add(
+      new protobuf.Field(`field${number}`, number, nestedOnlyType(inner).name, "repeated"),
+    );
   for (const [number, inner] of layout?.dissolved ?? []) add(number, inner);
   for (const [number, { facts }] of layout?.byNumber ?? []) {
     const item = isListType(facts.type) ? facts.type[0] : facts.type;

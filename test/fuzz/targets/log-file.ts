@@ -13,7 +13,7 @@ import {
 import { recordHead, scanRecords } from "@sagong/raft/parsers";
 import type { Dice } from "../dice.js";
 import { mutate, overwrite } from "../mutate.js";
-import { expectSame, Fault, type Target, unlessRejected } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParseAsync } from "../target.js";
 
 type Files = Map<string, Buffer>;
 
@@ -45,9 +45,9 @@ export const target: Target = {
       input: isForged ? forged() : damaged(),
       async check(input) {
         const changed = new Map([...files, [name, input]]);
-        const stored = await unlessRejected(LogStorageError, readLog(changed));
+        const stored = await tryParseAsync(LogStorageError, readLog(changed));
         if (!stored) {
-          if (input.equals(valid)) throw new Fault("refuses its own files");
+          if (input.equals(valid)) throw new CheckFailure("refuses its own files");
           return false;
         }
         expectSame("opens differently the second time", await readLog(changed), stored);
@@ -58,12 +58,13 @@ export const target: Target = {
           !isLast && scan.rest === "nothing" && scan.payloads.length < payloads.length;
         if (isForged || lacksRecords) return true;
         const index = states.findLastIndex((state) => isDeepStrictEqual(state, summary(stored)));
-        if (index < 0) throw new Fault("opens with a state that it never had", summary(stored));
+        if (index < 0)
+          throw new CheckFailure("opens with a state that it never had", summary(stored));
         const isTorn =
-          mayBeCrash(valid.subarray(0, end), input) ||
+          looksLikeCrash(valid.subarray(0, end), input) ||
           (index === states.length - 2 && hasZeroSector(payloads.at(-1)));
         if (index < states.length - 1 && !(isLast && isTorn))
-          throw new Fault("loses records without an error", {
+          throw new CheckFailure("loses records without an error", {
             name,
             isLast,
             lost: states.length - 1 - index,
@@ -75,7 +76,7 @@ export const target: Target = {
 };
 
 /** Whether bytes are missing, a changed byte is now zero, or a later write seems to have begun. */
-function mayBeCrash(valid: Buffer, damaged: Buffer): boolean {
+function looksLikeCrash(valid: Buffer, damaged: Buffer): boolean {
   if (damaged.subarray(valid.length + SECTOR_BYTES).some((byte) => byte !== 0)) return true;
   return damaged.length < valid.length || valid.some((byte, at) => byte !== 0 && damaged[at] === 0);
 }
@@ -126,7 +127,7 @@ async function readLog(files: Files): Promise<StoredLog> {
 function open(files: Files): Promise<WriteAheadLog> {
   const initial = { index: 0, term: 0, confState: { voters: [1n] } };
   return WriteAheadLog.open({
-    files: inMemory(files),
+    files: inMemoryLogFiles(files),
     clusterId: 1n,
     memberId: 1n,
     initial,
@@ -134,7 +135,7 @@ function open(files: Files): Promise<WriteAheadLog> {
   });
 }
 
-function inMemory(files: Files): LogFiles {
+function inMemoryLogFiles(files: Files): LogFiles {
   const read = (name: string): Buffer => files.get(name) ?? Buffer.alloc(0);
   const write = async (name: string, bytes: Buffer, at: number): Promise<void> => {
     const grown = Buffer.concat([read(name)], Math.max(read(name).length, at + bytes.length));

@@ -10,7 +10,7 @@ import { MessageDecodeError, type MessageType } from "@sagong/rpc/message";
 import protobuf from "protobufjs";
 import { repositoryRoot } from "../../support/repository-root.js";
 import type { Dice } from "../dice.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 import { mutateMessage, split } from "../wire-format.js";
 
 const INTEGERS = ["0", "1", "127", "128", "2147483647", "4294967296", "9007199254740991", "-1"];
@@ -31,12 +31,13 @@ export const target: Target = {
     const type = dice.pick(TYPES);
     const other = root.lookupType(type.name);
     const valid = Buffer.from(other.encode(other.fromObject(message(dice, other, 4))).finish());
-    const theirs = (bytes: Uint8Array): unknown => plain(other, other.decode(bytes));
+    const theirs = (bytes: Uint8Array): unknown => toPlainMessage(other, other.decode(bytes));
     return {
       input: dice.oneIn(5) ? valid : mutateMessage(dice, valid),
       check(input) {
-        const ours = unlessRefused(MessageDecodeError, () => type.decode(input));
-        if (!ours && input.equals(valid)) throw new Fault("refuses a valid message", type.name);
+        const ours = tryParse(MessageDecodeError, () => type.decode(input));
+        if (!ours && input.equals(valid))
+          throw new CheckFailure("refuses a valid message", type.name);
         if (!ours) return false;
         const written = Buffer.from(type.encode(ours));
         expectSame(
@@ -47,7 +48,7 @@ export const target: Target = {
         const expected = readUnlessRefused(() => theirs(input));
         if (expected === "not UTF-8" || repeatsMessage(other, input)) return true;
         if (expected === undefined)
-          throw new Fault("accepts a message that protobufjs refuses", type.name, ours);
+          throw new CheckFailure("accepts a message that protobufjs refuses", type.name, ours);
         expectSame(
           "reads another message than protobufjs",
           [type.name, theirs(written)],
@@ -103,6 +104,6 @@ function message(dice: Dice, type: protobuf.Type, depth: number): Record<string,
 }
 
 /** The message with all defaults. Most of our 64-bit fields are doubles, so these are rounded. */
-function plain(type: protobuf.Type, decoded: protobuf.Message): unknown {
+function toPlainMessage(type: protobuf.Type, decoded: protobuf.Message): unknown {
   return type.toObject(decoded, { defaults: true, longs: Number, bytes: String });
 }

@@ -17,7 +17,7 @@ import {
 } from "@sagong/client/streaming";
 import type { Dice } from "../dice.js";
 import { mutate } from "../mutate.js";
-import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
 
 const BLOCK_BYTES = 64 * 1024;
 
@@ -53,10 +53,10 @@ function read(chunks: readonly Buffer[]): { lists: Headers[]; log: string; isVal
   const [frames, headers] = [new FrameReader(), new HeaderReader()];
   const lists: Headers[] = [];
   let [log, last] = ["", ""];
-  const isValid = unlessRefused(SpdyError, () => {
+  const isValid = tryParse(SpdyError, () => {
     for (const chunk of chunks) {
       for (const frame of frames.read(chunk)) {
-        if ("headers" in frame) lists.push(bounded(headers.read(frame.headers)));
+        if ("headers" in frame) lists.push(requireSizeLimit(headers.read(frame.headers)));
         // The parts of a data frame are logged as one.
         const name =
           frame.type === "data"
@@ -72,9 +72,9 @@ function read(chunks: readonly Buffer[]): { lists: Headers[]; log: string; isVal
   return { lists, log, isValid: isValid ?? false };
 }
 
-function bounded(headers: Headers): Headers {
+function requireSizeLimit(headers: Headers): Headers {
   if ([...headers].flat().join("").length > BLOCK_BYTES)
-    throw new Fault("passes the limit of a block");
+    throw new CheckFailure("passes the limit of a block");
   return headers;
 }
 

@@ -12,7 +12,7 @@ import {
 import type { Dice } from "../dice.js";
 import { mutate, overwrite } from "../mutate.js";
 import { compareWith } from "../programs.js";
-import { expectSame, Fault, type Target, unlessRejected } from "../target.js";
+import { expectSame, CheckFailure, type Target, tryParseAsync } from "../target.js";
 
 type Item = TarEntry & { readonly content: Buffer };
 
@@ -45,7 +45,11 @@ export const target: Target = {
     const parts = items.flatMap((one) => [tarHeader(one), one.content, tarPadding(one.size)]);
     const valid = Buffer.concat([...parts, TAR_END]);
     if (dice.oneIn(3))
-      parts.splice(3 * dice.below(items.length), 0, ...dice.list(1, 2, () => description(dice)));
+      parts.splice(
+        3 * dice.below(items.length),
+        0,
+        ...dice.list(1, 2, () => randomExtendedHeader(dice)),
+      );
     const bytes = Buffer.concat([...parts, TAR_END]);
     return {
       input: dice.oneIn(3) ? mutate(dice, bytes) : damageHeaders(dice, bytes),
@@ -57,9 +61,9 @@ export const target: Target = {
           const isValid = [one.uid, one.gid, one.major, one.minor].every(
             (id) => Number.isInteger(id) && id >= -1 && id < 2 ** 32,
           );
-          if (!isValid) throw new Fault("returns an id that chown refuses", one);
+          if (!isValid) throw new CheckFailure("returns an id that chown refuses", one);
           if (`${one.name}${one.linkName}`.includes("\0"))
-            throw new Fault("returns a name with a zero byte", one);
+            throw new CheckFailure("returns a name with a zero byte", one);
         }
         return ours !== undefined;
       },
@@ -84,7 +88,7 @@ export const target: Target = {
     if (!isOk) return;
     const lines = output.matchAll(/^(.)\S+ (\d+\/\d+) +([\d,]+) [^"]*"((?:[^"\\]|\\.)*)"/gm);
     const theirs = Array.from(lines, ([, type = "", owner, size, name = ""]) => [
-      unquoted(name),
+      unquote(name),
       owner,
       "-C".includes(type) ? Number(size) : 0,
     ]);
@@ -112,7 +116,7 @@ function read(chunks: readonly Buffer[]): Promise<Item[] | undefined> {
     }
     return items;
   };
-  return unlessRejected(ImageError, all());
+  return tryParseAsync(ImageError, all());
 }
 
 /**
@@ -177,7 +181,7 @@ function item(dice: Dice): Item {
 }
 
 /** Generates a POSIX extended header or a GNU long name. */
-function description(dice: Dice): Buffer {
+function randomExtendedHeader(dice: Dice): Buffer {
   const flag = dice.pick("xxgLK".split(""));
   const record = (text: string): string => `${text.length + (text.length < 7 ? 3 : 4)} ${text}\n`;
   const text = "LK".includes(flag)
@@ -211,7 +215,7 @@ function withChecksum(header: Buffer): Buffer {
   return header;
 }
 
-function unquoted(text: string): string {
+function unquote(text: string): string {
   const letters = "abtnvfr";
   return text.replaceAll(/\\([0-7]{3}|.)/g, (_all, code: string) => {
     if (code.length === 3) return String.fromCharCode(Number.parseInt(code, 8));

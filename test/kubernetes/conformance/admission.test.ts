@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { type AnyObject, WAIT_MS } from "./api.js";
 import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
 import { testCluster } from "./test-cluster.js";
@@ -61,7 +61,7 @@ describe.concurrent("admission", () => {
       spec: { policyName: name, validationActions: ["Deny"], matchResources },
     });
     const path = `/apis/apps/v1/namespaces/${namespace.name}/deployments`;
-    await until("the policy holds", WAIT_MS, () =>
+    await retryUntil("the policy holds", WAIT_MS, () =>
       expect(api.create(`${path}?dryRun=All`, deployment(1))).rejects.toMatchObject({
         code: 422,
         reason: "Invalid",
@@ -137,7 +137,7 @@ describe.concurrent("admission", () => {
       spec: { policyName: name, matchResources },
     });
     const path = `/apis/apps/v1/namespaces/${namespace.name}/deployments?dryRun=All`;
-    await until("the policy changes deployments", WAIT_MS, async () => {
+    await retryUntil("the policy changes deployments", WAIT_MS, async () => {
       expect(await api.create(path, deployment(1))).toMatchObject(fields);
     });
   }
@@ -220,7 +220,7 @@ describe.concurrent("admission", () => {
     );
     const create = (name: string): Promise<AnyObject> =>
       api.create(`${path}/configmaps?dryRun=All`, { metadata: { name }, data: { mine: "1" } });
-    await until("the webhook is asked", WAIT_MS, async () => {
+    await retryUntil("the webhook is asked", WAIT_MS, async () => {
       expect(await create("other")).toMatchObject({ data: { marked: "yes" } });
     });
     expect(await create("skip-me")).toMatchObject({ data: { mine: "1" } });

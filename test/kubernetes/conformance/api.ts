@@ -9,7 +9,7 @@ import { Agent, request } from "node:https";
 import type { KubeObject, ObjectList } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { loadKubeconfig } from "@sagong/client/rest";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { ObjectWatch } from "./object-watch.js";
 
 /** Timeout for every condition that a test waits for, long enough for a busy machine. */
@@ -38,7 +38,7 @@ export type AnyObject = KubeObject & {
 };
 
 /** An answer other than success. */
-export class Refusal extends Error {
+export class ApiStatusError extends Error {
   readonly code: number;
   readonly reason: string | undefined;
 
@@ -86,7 +86,7 @@ export class Api {
   }
 
   async get<T = AnyObject>(path: string): Promise<T> {
-    return this.#object(path, {});
+    return this.#requestObject(path, {});
   }
 
   async items<T = AnyObject>(path: string): Promise<readonly T[]> {
@@ -95,11 +95,11 @@ export class Api {
   }
 
   async create<T = AnyObject>(path: string, body: object): Promise<T> {
-    return this.#object(path, { method: "POST", body });
+    return this.#requestObject(path, { method: "POST", body });
   }
 
   async replace<T = AnyObject>(path: string, body: object): Promise<T> {
-    return this.#object(path, { method: "PUT", body });
+    return this.#requestObject(path, { method: "PUT", body });
   }
 
   /**
@@ -107,23 +107,23 @@ export class Api {
    */
   async patch<T = AnyObject>(path: string, body: object, type = "merge-patch"): Promise<T> {
     const headers = { "content-type": `application/${type}+json` };
-    return this.#object(path, { method: "PATCH", body, headers });
+    return this.#requestObject(path, { method: "PATCH", body, headers });
   }
 
   /** Sends a server-side apply, which takes over fields from their current managers. */
   async apply<T = AnyObject>(path: string, body: object): Promise<T> {
     const headers = { "content-type": "application/apply-patch+yaml" };
     const question = { method: "PATCH", body, headers } as const;
-    return this.#object(`${path}?fieldManager=test&force=true`, question);
+    return this.#requestObject(`${path}?fieldManager=test&force=true`, question);
   }
 
   async remove<T = AnyObject>(path: string, body?: object): Promise<T> {
-    return this.#object(path, { method: "DELETE", ...(body && { body }) });
+    return this.#requestObject(path, { method: "DELETE", ...(body && { body }) });
   }
 
   /** Waits until the path answers 404. */
   async waitUntilGone(path: string): Promise<void> {
-    await until(`${path} is gone`, WAIT_MS, async () => {
+    await retryUntil(`${path} is gone`, WAIT_MS, async () => {
       const { code, text } = await this.ask(path);
       if (code !== 404) throw new Error(`${code} ${text}`);
     });
@@ -131,7 +131,7 @@ export class Api {
 
   /** Waits until the object satisfies `check`, which throws or returns false until then. */
   async waitUntil<T = AnyObject>(path: string, check: (object: T) => unknown): Promise<T> {
-    return until(path, WAIT_MS, async () => {
+    return retryUntil(path, WAIT_MS, async () => {
       const object = await this.get<T>(path);
       if (check(object) === false) throw new Error(JSON.stringify(object));
       return object;
@@ -162,9 +162,9 @@ export class Api {
     this.#agent.destroy();
   }
 
-  async #object<T>(path: string, question: ApiRequest): Promise<T> {
+  async #requestObject<T>(path: string, question: ApiRequest): Promise<T> {
     const answer = await this.ask(path, question);
-    if (answer.code >= 300) throw new Refusal(`${question.method ?? "GET"} ${path}`, answer);
+    if (answer.code >= 300) throw new ApiStatusError(`${question.method ?? "GET"} ${path}`, answer);
     return JSON.parse(answer.text) as T; // The caller knows the type.
   }
 

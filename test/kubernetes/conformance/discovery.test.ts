@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { findTool } from "../../support/tools.js";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { type AnyObject, WAIT_MS } from "./api.js";
 import { defineKind } from "./custom-kind.js";
 import { testCluster } from "./test-cluster.js";
@@ -67,7 +67,7 @@ describe.concurrent("discovery", () => {
   // Kubernetes: AggregatedDiscovery should support raw aggregated discovery request for CRDs
   it("aggregated discovery lists custom resources once they are defined", async () => {
     const { group, plural } = await defineKind(cluster.api);
-    await until("the custom resource is discovered", WAIT_MS, async () => {
+    await retryUntil("the custom resource is discovered", WAIT_MS, async () => {
       expect(await listDiscovered()).toContain(`${group}/v1/${plural}`);
     });
   });
@@ -87,7 +87,7 @@ describe.concurrent("discovery", () => {
   // Kubernetes: AggregatedDiscovery should support aggregated discovery interface for CRDs
   it.skipIf(!findTool("kubectl"))("kubectl finds custom resources", async () => {
     const { group, plural } = await defineKind(cluster.api);
-    await until("kubectl finds the custom resource", WAIT_MS, async () => {
+    await retryUntil("kubectl finds the custom resource", WAIT_MS, async () => {
       const found = await cluster.kubectl("api-resources", `--api-group=${group}`, "-o=name");
       expect(found).toBe(`${plural}.${group}\n`);
     });
@@ -127,7 +127,7 @@ describe.concurrent("discovery", () => {
     readonly items: readonly AnyObject[];
   }
 
-  async function createParts(): Promise<string> {
+  async function createPagedTemplates(): Promise<string> {
     const { path } = await cluster.api.namespace();
     const templates = `${path}/podtemplates`;
     const template = { spec: { containers: [{ name: "main", image: "none" }] } };
@@ -141,8 +141,8 @@ describe.concurrent("discovery", () => {
     items.map(({ metadata }) => metadata.name ?? "");
 
   // Kubernetes: Servers with support for API chunking should return chunks of results for list calls
-  it("a list is returned in chunks of one version", async () => {
-    const path = await createParts();
+  it("a list is returned in pages that share one resourceVersion", async () => {
+    const path = await createPagedTemplates();
     const first = await cluster.api.get<Part & AnyObject>(path);
     expect(first.metadata).toMatchObject({ continue: expect.any(String), remainingItemCount: 15 });
     const second = await cluster.api.get<Part & AnyObject>(
@@ -155,13 +155,13 @@ describe.concurrent("discovery", () => {
   });
 
   // Kubernetes: Servers with support for API chunking should support continue listing from the last key if the original version has been compacted away, though the list is inconsistent [Slow]
-  it("a list can continue after its last key when its version has been compacted", async () => {
-    const path = await createParts();
+  it("a paged list can continue after its last key even if its resourceVersion was compacted", async () => {
+    const path = await createPagedTemplates();
     const first = await cluster.api.get<Part>(path);
     const revision = await cluster.store.put("later", "x");
     await cluster.store.compact(revision);
     const next = `${path}&continue=${first.metadata.continue}`;
-    const expired = await until("the token is expired", WAIT_MS, async () => {
+    const expired = await retryUntil("the token is expired", WAIT_MS, async () => {
       const { code, text } = await cluster.api.ask(next);
       expect(code).toBe(410);
       return JSON.parse(text) as Part & { readonly reason: string };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { type AnyObject, WAIT_MS } from "./api.js";
 import { expectLifecycle, replaceCurrent } from "./lifecycle.js";
 import { workloadSpec } from "./pod-spec.js";
@@ -14,7 +14,10 @@ describe.concurrent("disruption budgets", () => {
     `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`;
 
   /** Runs pods that a budget covers. Returns the paths of the budget and of the namespace. */
-  async function guardPods(replicas: number, minAvailable: number): Promise<[string, string]> {
+  async function createPodsWithBudget(
+    replicas: number,
+    minAvailable: number,
+  ): Promise<[string, string]> {
     const { api } = cluster;
     const { name, path } = await api.namespace();
     await api.create(budgets(name), {
@@ -62,7 +65,7 @@ describe.concurrent("disruption budgets", () => {
 
   // Kubernetes: DisruptionController should observe PodDisruptionBudget status updated
   it("a budget reports how many of its pods may be disrupted", async () => {
-    const [budget] = await guardPods(3, 1);
+    const [budget] = await createPodsWithBudget(3, 1);
     expect((await cluster.api.get(budget)).status).toMatchObject({
       disruptionsAllowed: 2,
       desiredHealthy: 1,
@@ -73,10 +76,10 @@ describe.concurrent("disruption budgets", () => {
   // Kubernetes: DisruptionController should update/patch PodDisruptionBudget status
   it("a budget's status can be updated and patched", async () => {
     const { api } = cluster;
-    const [budget, namespace] = await guardPods(1, 1);
+    const [budget, namespace] = await createPodsWithBudget(1, 1);
     const [pod] = await api.items(`${namespace}/pods`);
     const disruptedPods = { [pod?.metadata.name ?? ""]: new Date().toISOString() };
-    await until("the status is replaced", WAIT_MS, async () => {
+    await retryUntil("the status is replaced", WAIT_MS, async () => {
       const { status, ...rest } = await api.get(budget);
       await api.replace(`${budget}/status`, { ...rest, status: { ...status, disruptedPods } });
     });
@@ -89,7 +92,7 @@ describe.concurrent("disruption budgets", () => {
   // Kubernetes: DisruptionController should block an eviction until the PDB is updated to allow it
   it("a pod is evicted as soon as its budget allows it, and not before", async () => {
     const { api } = cluster;
-    const [budget, namespace] = await guardPods(3, 3);
+    const [budget, namespace] = await createPodsWithBudget(3, 3);
     const evict = async (): Promise<AnyObject> => {
       const [pod] = await api.items(`${namespace}/pods`);
       const { name } = pod?.metadata ?? {};
@@ -102,7 +105,7 @@ describe.concurrent("disruption budgets", () => {
     const refusal = { code: 429, reason: "TooManyRequests" };
     await expect(evict()).rejects.toMatchObject(refusal);
     await api.patch(budget, { spec: { minAvailable: 2 } });
-    await until("the eviction is allowed", WAIT_MS, evict);
+    await retryUntil("the eviction is allowed", WAIT_MS, evict);
     const patched = await api.patch(budget, { spec: { minAvailable: null, maxUnavailable: 0 } });
     await api.waitUntil(budget, ({ status }) => {
       const { generation } = patched.metadata;

@@ -92,7 +92,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should allow to use the pod failure policy on exit code to fail the job early
-  it("an exit code rule fails a job before its backoff limit", async () => {
+  it("a pod failure policy fails a job on an exit code, before the backoff limit", async () => {
     const onExitCodes = { operator: "In", values: [42] };
     const podFailurePolicy = { rules: [{ action: "FailJob", onExitCodes }] };
     const path = await createJob(jobSpec("exit 42", { backoffLimit: 6, podFailurePolicy }));
@@ -100,7 +100,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition
-  it("evicted pods do not count as failures if a rule ignores them", async () => {
+  it("evicted pods do not count as failures if the pod failure policy ignores them", async () => {
     const onPodConditions = [{ type: "DisruptionTarget", status: "True" }];
     const podFailurePolicy = { rules: [{ action: "Ignore", onPodConditions }] };
     // The first pod runs until it is evicted, the second one finds the folder and succeeds.
@@ -130,7 +130,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should mark indexes as failed when the FailIndex action is matched in podFailurePolicy
-  it("a rule fails an index before its backoff limit", async () => {
+  it("a pod failure policy fails an index before its backoff limit", async () => {
     const onExitCodes = { operator: "In", values: [1] };
     const podFailurePolicy = { rules: [{ action: "FailIndex", onExitCodes }] };
     const more = { backoffLimitPerIndex: 3, podFailurePolicy };

@@ -4,7 +4,7 @@
  */
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { expect } from "vitest";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { type AnyObject, type Api, WAIT_MS } from "./api.js";
 
 export interface Kind {
@@ -26,7 +26,7 @@ export async function expectLifecycle(api: Api, kind: Kind): Promise<void> {
   const [name] = names;
   const one = `${path}/${name}`;
   const selected = `${path}?labelSelector=life%3Dyes`;
-  await expectServed(api, path);
+  await expectInDiscovery(api, path);
   const watch = await api.watch(selected);
   const objects = names.map((each) =>
     withMetadata(sample, { name: each, labels: { life: "yes" } }),
@@ -62,7 +62,7 @@ export async function expectLifecycle(api: Api, kind: Kind): Promise<void> {
   await api.waitUntilGone(one);
   await watch.next("DELETED", name);
   await api.remove(selected);
-  await until(`${selected} is empty`, WAIT_MS, async () => {
+  await retryUntil(`${selected} is empty`, WAIT_MS, async () => {
     expect(await api.items(selected)).toEqual([]);
   });
   watch.close();
@@ -92,7 +92,7 @@ export async function replaceCurrent(
   metadata: Partial<ObjectMeta>,
   change: object = {},
 ): Promise<AnyObject> {
-  return until(`replace ${path}`, WAIT_MS, async () => {
+  return retryUntil(`replace ${path}`, WAIT_MS, async () => {
     const current = await api.get(path);
     return api.replace(path, withMetadata({ ...current, ...change }, metadata));
   });
@@ -121,7 +121,7 @@ export async function expectStatusEndpoint(
   const { apiVersion, kind } = before;
   const applied = await api.apply(`${path}/status`, { apiVersion, kind, status: patch });
   expect(applied.status).toMatchObject(statusContaining(patch));
-  const updated = await until(`replace ${path}/status`, WAIT_MS, async () => {
+  const updated = await retryUntil(`replace ${path}/status`, WAIT_MS, async () => {
     const current = await api.get(`${path}/status`);
     return api.replace(`${path}/status`, { ...current, status: { ...current.status, ...update } });
   });
@@ -142,7 +142,7 @@ function statusContaining(status: object): object {
 }
 
 /** Checks that discovery lists the resource with the verbs that this file uses. */
-async function expectServed(api: Api, path: string): Promise<void> {
+async function expectInDiscovery(api: Api, path: string): Promise<void> {
   const [, version = "", resource] =
     /^(\/api\/v1|\/apis\/[^/]+\/[^/]+)(?:\/namespaces\/[^/]+)?\/(\w+)$/.exec(path) ?? [];
   const { resources } = await api.get<{ readonly resources: readonly object[] }>(version);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { WAIT_MS } from "./api.js";
 import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.js";
 import { testCluster } from "./test-cluster.js";
@@ -81,7 +81,7 @@ describe.concurrent("namespaces and their limits", () => {
   });
 
   // Kubernetes: ResourceQuota should apply changes to a resourcequota status
-  it("a resource quota's status can be patched and updated, and is then corrected", async () => {
+  it("a resource quota's status can be patched and updated, and the controller then corrects it", async () => {
     const { api } = cluster;
     const { path } = await api.namespace();
     const quota = `${path}/resourcequotas/small`;
@@ -94,7 +94,7 @@ describe.concurrent("namespaces and their limits", () => {
       patch: { hard: { configmaps: "60" } },
       update: { hard: { configmaps: "70" } },
     });
-    await until("the controller corrects the status", WAIT_MS, async () => {
+    await retryUntil("the controller corrects the status", WAIT_MS, async () => {
       expect((await api.get(quota)).status).toMatchObject({ hard });
     });
   });

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { beforeAll, describe, expect, it } from "vitest";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { type Method, WAIT_MS } from "./api.js";
 import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.js";
 import { PORTS, serverPod } from "./server-pod.js";
@@ -57,7 +57,7 @@ describe.concurrent("services and their endpoints", () => {
   /** Sends requests, each over a new connection, until these pods have answered. */
   async function expectAnswers(url: string, names: readonly string[]): Promise<void> {
     const missing = new Set(names);
-    await until(`${names.join(" and ")} answer at ${url}`, WAIT_MS, async () => {
+    await retryUntil(`${names.join(" and ")} answer at ${url}`, WAIT_MS, async () => {
       const response = await fetch(url, { headers: { connection: "close" } });
       const [name = ""] = (await response.text()).split(" ");
       expect(names).toContain(name);
@@ -89,7 +89,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: EndpointsController should create Endpoints for Pods matching a Service
-  it("a service's endpoints are its pods", async () => {
+  it("a service's endpoints list its pods", async () => {
     await createService("endpoints", { selector: { app: "web" } });
     await cluster.api.waitUntil<Endpoints>(`${core}/endpoints/endpoints`, ({ subsets }) => {
       expect(subsets).toMatchObject([{ ports: [{ name: "main", port: PORTS.main }] }]);
@@ -177,7 +177,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: Services should serve endpoints on same port and different protocols
-  it("a service has the same port for TCP and UDP", async () => {
+  it("a service can use the same port for TCP and UDP", async () => {
     const port = { port: 80, targetPort: PORTS.main };
     const { spec } = await createService("protocols", {
       selector: { side: "east" },
@@ -189,7 +189,7 @@ describe.concurrent("services and their endpoints", () => {
     await expectAnswers(`http://${spec?.clusterIP}:80`, ["east"]);
     const socket = createSocket("udp4");
     try {
-      const answer = await until("the pod answers over UDP", WAIT_MS, async () => {
+      const answer = await retryUntil("the pod answers over UDP", WAIT_MS, async () => {
         const answered = once(socket, "message", { signal: AbortSignal.timeout(UDP_WAIT_MS) });
         socket.send("hello", 80, spec?.clusterIP ?? "");
         const [text] = (await answered) as [Buffer]; // The argument of dgram's event.
@@ -315,7 +315,7 @@ describe.concurrent("services and their endpoints", () => {
     const proxies = targets.map((target) => `${core}/${target}/proxy`);
     for (const proxy of proxies) {
       for (const method of methods) {
-        await until(`${method} ${proxy}`, WAIT_MS, async () => {
+        await retryUntil(`${method} ${proxy}`, WAIT_MS, async () => {
           const answer = await cluster.api.ask(`${proxy}${path}`, { method });
           const text = method === "HEAD" ? "" : `east ${method} /${path.replace(/^\//, "")}`;
           expect(answer).toMatchObject({ code: 200, text });
@@ -328,7 +328,7 @@ describe.concurrent("services and their endpoints", () => {
   const CHANGES = ["DELETE", "OPTIONS", "PATCH", "POST", "PUT"] as const;
 
   // Kubernetes: Proxy version v1 A set of valid responses are returned for both pod and service Proxy
-  it("the API server proxies to a pod and a service, and redirects reads of their root", async () => {
+  it("the API server proxies to a pod and a service, and redirects a GET of the proxy's root path", async () => {
     for (const proxy of await expectProxies("plain", "?with=query", CHANGES)) {
       for (const method of ["GET", "HEAD"] as const) {
         expect(await cluster.api.ask(`${proxy}?with=query`, { method })).toMatchObject({

@@ -1,6 +1,6 @@
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { WAIT_MS } from "./api.js";
 import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
 import { podSpec } from "./pod-spec.js";
@@ -16,7 +16,7 @@ describe.concurrent("nodes and scheduling", () => {
   // Kubernetes: Conformance Tests should have at least two untainted nodes
   it("a cluster of two nodes has two untainted nodes", async () => {
     // A controller removes the taint of a new node a moment after the node is ready.
-    const open = await until("the taints are removed", WAIT_MS, async () => {
+    const open = await retryUntil("the taints are removed", WAIT_MS, async () => {
       const nodes = await cluster.api.items<Node>(`${NODES}?labelSelector=kubernetes.io/os`);
       const found = nodes.filter(({ spec }) => !spec?.taints?.length && !spec?.unschedulable);
       expect(found).toHaveLength(2);

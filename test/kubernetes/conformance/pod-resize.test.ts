@@ -1,21 +1,21 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { WAIT_MS } from "./api.js";
 import { podSpec } from "./pod-spec.js";
 import { testCluster } from "./test-cluster.js";
 
-interface Amounts {
+interface ContainerResources {
   readonly requests?: Readonly<Record<string, string>>;
   readonly limits?: Readonly<Record<string, string>>;
 }
 
 /** Equal requests and limits, as in a guaranteed pod. */
-function guaranteedAmounts(cpu: string, memory: string): Amounts {
+function guaranteedResources(cpu: string, memory: string): ContainerResources {
   return { requests: { cpu, memory }, limits: { cpu, memory } };
 }
 
-const containersWith = (amounts: readonly Amounts[]): readonly object[] =>
+const containersWith = (amounts: readonly ContainerResources[]): readonly object[] =>
   amounts.map((resources, i) => ({
     name: `c${i + 1}`,
     image: "none",
@@ -27,7 +27,7 @@ describe.concurrent("pods that are resized", () => {
   const cluster = testCluster();
 
   /** Runs a pod with a container for each amount, and returns its path. */
-  async function runPod(amounts: readonly Amounts[]): Promise<string> {
+  async function runPod(amounts: readonly ContainerResources[]): Promise<string> {
     const { path } = await cluster.api.namespace();
     const spec = podSpec([], { containers: containersWith(amounts) });
     await cluster.api.create(`${path}/pods`, { metadata: { name: "one" }, spec });
@@ -36,7 +36,7 @@ describe.concurrent("pods that are resized", () => {
   }
 
   /** Waits until the containers have these amounts, without a restart. */
-  async function expectSize(path: string, amounts: readonly Amounts[]): Promise<void> {
+  async function expectSize(path: string, amounts: readonly ContainerResources[]): Promise<void> {
     await cluster.api.waitUntil<Pod>(path, ({ spec, status }) => {
       expect(spec?.containers.map(({ resources }) => resources)).toEqual(amounts);
       expect(status?.containerStatuses).toMatchObject(
@@ -55,8 +55,8 @@ describe.concurrent("pods that are resized", () => {
 
   /** Resizes a pod by a patch. */
   async function expectResize(
-    before: readonly Amounts[],
-    after: readonly Amounts[],
+    before: readonly ContainerResources[],
+    after: readonly ContainerResources[],
   ): Promise<void> {
     const path = await runPod(before);
     const containers = after.map((resources, i) => ({ name: `c${i + 1}`, resources }));
@@ -69,14 +69,14 @@ describe.concurrent("pods that are resized", () => {
   it("each container of a guaranteed pod can shrink or grow independently", () =>
     expectResize(
       [
-        guaranteedAmounts("20m", "20Mi"),
-        guaranteedAmounts("22m", "22Mi"),
-        guaranteedAmounts("24m", "24Mi"),
+        guaranteedResources("20m", "20Mi"),
+        guaranteedResources("22m", "22Mi"),
+        guaranteedResources("24m", "24Mi"),
       ],
       [
-        guaranteedAmounts("25m", "20Mi"),
-        guaranteedAmounts("17m", "27Mi"),
-        guaranteedAmounts("29m", "29Mi"),
+        guaranteedResources("25m", "20Mi"),
+        guaranteedResources("17m", "27Mi"),
+        guaranteedResources("29m", "29Mi"),
       ],
     ));
 
@@ -84,14 +84,14 @@ describe.concurrent("pods that are resized", () => {
   it("a guaranteed pod becomes larger while one of its containers becomes smaller", () =>
     expectResize(
       [
-        guaranteedAmounts("20m", "20Mi"),
-        guaranteedAmounts("22m", "22Mi"),
-        guaranteedAmounts("24m", "24Mi"),
+        guaranteedResources("20m", "20Mi"),
+        guaranteedResources("22m", "22Mi"),
+        guaranteedResources("24m", "24Mi"),
       ],
       [
-        guaranteedAmounts("25m", "25Mi"),
-        guaranteedAmounts("27m", "27Mi"),
-        guaranteedAmounts("19m", "19Mi"),
+        guaranteedResources("25m", "25Mi"),
+        guaranteedResources("27m", "27Mi"),
+        guaranteedResources("19m", "19Mi"),
       ],
     ));
 
@@ -99,14 +99,14 @@ describe.concurrent("pods that are resized", () => {
   it("a guaranteed pod becomes smaller while one of its containers becomes larger", () =>
     expectResize(
       [
-        guaranteedAmounts("20m", "20Mi"),
-        guaranteedAmounts("22m", "22Mi"),
-        guaranteedAmounts("24m", "24Mi"),
+        guaranteedResources("20m", "20Mi"),
+        guaranteedResources("22m", "22Mi"),
+        guaranteedResources("24m", "24Mi"),
       ],
       [
-        guaranteedAmounts("25m", "25Mi"),
-        guaranteedAmounts("17m", "17Mi"),
-        guaranteedAmounts("19m", "19Mi"),
+        guaranteedResources("25m", "25Mi"),
+        guaranteedResources("17m", "17Mi"),
+        guaranteedResources("19m", "19Mi"),
       ],
     ));
 
@@ -119,7 +119,7 @@ describe.concurrent("pods that are resized", () => {
         { requests: { memory: "20Mi" } },
         { requests: { cpu: "20m", memory: "20Mi" } },
         { requests: { cpu: "20m" }, limits: { cpu: "30m" } },
-        guaranteedAmounts("20m", "20Mi"),
+        guaranteedResources("20m", "20Mi"),
       ],
       [
         { requests: { cpu: "20m", memory: "20Mi" } },
@@ -127,12 +127,12 @@ describe.concurrent("pods that are resized", () => {
         { requests: { memory: "20Mi" }, limits: { memory: "30Mi" } },
         { requests: { cpu: "25m", memory: "25Mi" }, limits: { cpu: "35m", memory: "35Mi" } },
         { requests: { cpu: "15m" }, limits: { cpu: "25m" } },
-        guaranteedAmounts("25m", "25Mi"),
+        guaranteedResources("25m", "25Mi"),
       ],
     ));
 
   // Kubernetes: Pod InPlace Resize Container burstable pods - extended resize with equivalents [MinimumKubeletVersion:1.34]
-  it("amounts below the kernel's resolution are accepted unchanged", () =>
+  it("CPU amounts below the kernel's resolution are accepted unchanged", () =>
     expectResize(
       [{ requests: { cpu: "2m" }, limits: { cpu: "10m" } }],
       [{ requests: { cpu: "1m" }, limits: { cpu: "5m" } }],
@@ -140,9 +140,9 @@ describe.concurrent("pods that are resized", () => {
 
   // Kubernetes: Pod InPlace Resize Container resize pod via the replace endpoint [MinimumKubeletVersion:1.34]
   it("a pod is resized by an update", async () => {
-    const path = await runPod([guaranteedAmounts("20m", "20Mi")]);
-    const larger = [guaranteedAmounts("25m", "25Mi")];
-    await until("the pod is replaced", WAIT_MS, async () => {
+    const path = await runPod([guaranteedResources("20m", "20Mi")]);
+    const larger = [guaranteedResources("25m", "25Mi")];
+    await retryUntil("the pod is replaced", WAIT_MS, async () => {
       const pod = await cluster.api.get<Pod>(path);
       const containers = pod.spec?.containers.map((one, i) => ({ ...one, resources: larger[i] }));
       await cluster.api.replace(`${path}/resize`, { ...pod, spec: { ...pod.spec, containers } });

@@ -1,7 +1,7 @@
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { findTool } from "../../support/tools.js";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { WAIT_MS } from "./api.js";
 import { podSpec } from "./pod-spec.js";
 import { testCluster } from "./test-cluster.js";
@@ -114,7 +114,7 @@ describe.concurrent("pods", () => {
     false;
 
   // Kubernetes: Ephemeral Containers  will start an ephemeral container in an existing pod
-  it("a container is added to a running pod", async () => {
+  it("an ephemeral container can be added to a running pod", async () => {
     const path = await createPod(podSpec());
     await inPhase(path, "Running");
     const spec = { ephemeralContainers: [ephemeral("guest")] };
@@ -129,7 +129,7 @@ describe.concurrent("pods", () => {
     await inPhase(path, "Running");
     const spec = { ephemeralContainers: [ephemeral("first")] };
     await cluster.api.patch(`${path}/ephemeralcontainers`, { spec }, "strategic-merge-patch");
-    await until("the pod is replaced", WAIT_MS, async () => {
+    await retryUntil("the pod is replaced", WAIT_MS, async () => {
       const pod = await cluster.api.get<Pod>(path);
       const ephemeralContainers = [...(pod.spec?.ephemeralContainers ?? []), ephemeral("second")];
       await cluster.api.replace(`${path}/ephemeralcontainers`, {
@@ -158,7 +158,7 @@ describe.concurrent("pods", () => {
   // Kubernetes: Probing container should *not* be restarted with a GRPC liveness probe
   it("a container that passes its gRPC probe is not restarted", async () => {
     const path = await createPod(podSpec([], specWithProbe("good")));
-    await until("it is asked three times", WAIT_MS, async () => {
+    await retryUntil("it is asked three times", WAIT_MS, async () => {
       expect(await logOf(path)).toMatch(/(?:asked\n){3}/);
     });
     const { status } = await cluster.api.get<Pod>(path);
@@ -182,7 +182,7 @@ describe.concurrent("pods", () => {
   });
 
   /** Reads variables whose names are not valid in a shell. */
-  async function expectPrefixes(kind: "configMap" | "secret"): Promise<void> {
+  async function expectEnvPrefixes(kind: "configMap" | "secret"): Promise<void> {
     const { api } = cluster;
     const { path } = await api.namespace();
     const collection = `${path}/${kind}s`.toLowerCase();
@@ -207,10 +207,10 @@ describe.concurrent("pods", () => {
   }
 
   // Kubernetes: ConfigMap should be consumable as environment variable names with various prefixes
-  it("variables from a config map can have any prefix", () => expectPrefixes("configMap"));
+  it("variables from a config map can have any prefix", () => expectEnvPrefixes("configMap"));
 
   // Kubernetes: Secrets should be consumable as environment variable names variable names with various prefixes
-  it("variables from a secret can have any prefix", () => expectPrefixes("secret"));
+  it("variables from a secret can have any prefix", () => expectEnvPrefixes("secret"));
 
   // Kubernetes: Kubelet when scheduling an agnhost Pod with hostAliases should write entries to /etc/hosts
   it.skipIf(!isRoot)("a pod's host aliases appear in its hosts file", async () => {
@@ -235,7 +235,7 @@ describe.concurrent("pods", () => {
   });
 
   // Kubernetes: Sysctls [LinuxOnly]  should reject invalid sysctls
-  it("invalid sysctls are rejected, and each is named", async () => {
+  it("invalid sysctls are rejected, and the error names each invalid sysctl", async () => {
     const names = ["foo-", "kernel.shmmax", "safe-and-unsafe", "bar.."];
     const sysctls = names.map((name) => ({ name, value: "1" }));
     const refusal = await createPod(podSpec(undefined, { securityContext: { sysctls } })).then(
@@ -253,7 +253,7 @@ describe.concurrent("pods", () => {
     const log = (...words: readonly string[]): Promise<string> =>
       cluster.kubectl("logs", "one", "main", `--namespace=${namespace}`, ...words);
     const all = Array.from({ length: 100 }, (_, i) => `${i + 1}\n`).join("");
-    await until("all is written", WAIT_MS, async () => {
+    await retryUntil("all is written", WAIT_MS, async () => {
       expect(await log()).toBe(all);
     });
     expect(await log("--tail=1")).toBe("100\n");
@@ -261,7 +261,7 @@ describe.concurrent("pods", () => {
     const [time = "", text] = (await log("--tail=1", "--timestamps")).split(" ");
     expect(Date.parse(time)).toBeGreaterThan(0);
     expect(text).toBe("100\n");
-    await until("all is older than a second", WAIT_MS, async () => {
+    await retryUntil("all is older than a second", WAIT_MS, async () => {
       expect(await log("--since=1s")).toBe("");
     });
     expect(await log("--since=24h")).toBe(all);

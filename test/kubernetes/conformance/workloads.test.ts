@@ -29,7 +29,7 @@ describe.concurrent("workloads", () => {
   }
 
   // Kubernetes: ControllerRevision [Serial] should manage the lifecycle of a ControllerRevision
-  it("controller revisions support every verb, and a daemon set owns one", async () => {
+  it("controller revisions support every verb, and a daemon set owns a revision", async () => {
     const { api } = cluster;
     const path = await collection("controllerrevisions");
     await expectLifecycle(api, {

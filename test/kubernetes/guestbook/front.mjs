@@ -36,12 +36,12 @@ async function answer(request, response) {
   response.setHeader("content-type", "text/html; charset=utf-8");
   response.end(`<!doctype html>
 <title>Guestbook</title>
-<ul>${entries.map((entry) => `<li>${escaped(entry)}</li>`).join("")}</ul>
+<ul>${entries.map((entry) => `<li>${escapeHtml(entry)}</li>`).join("")}</ul>
 <form method="post"><input name="entry"><button>Write</button></form>
 `);
 }
 
 /** @param {string} words */
-function escaped(words) {
+function escapeHtml(words) {
   return words.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
 }

@@ -94,7 +94,7 @@ export const DASHBOARD_SERIES: Readonly<Record<string, readonly string[]>> = {
     "kubelet_pod_start_duration_seconds_bucket",
     "kubelet_certificate_manager_client_ttl_seconds",
     "kubelet_certificate_manager_server_ttl_seconds",
-  ].map(ofKubelet),
+  ].map(withKubeletLabels),
   "Persistent Volumes": [
     "available_bytes",
     "capacity_bytes",
@@ -102,7 +102,7 @@ export const DASHBOARD_SERIES: Readonly<Record<string, readonly string[]>> = {
     "inodes",
     "inodes_free",
     "inodes_used",
-  ].map((metric) => ofKubelet(`kubelet_volume_stats_${metric}{persistentvolumeclaim!=""}`)),
+  ].map((metric) => withKubeletLabels(`kubelet_volume_stats_${metric}{persistentvolumeclaim!=""}`)),
   "Compute Resources": [
     "container_cpu_usage_seconds_total",
     "container_cpu_cfs_periods_total",
@@ -124,7 +124,7 @@ export const DASHBOARD_SERIES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Adds the labels by which dashboards select the kubelet's own metrics. */
-function ofKubelet(selector: string): string {
+function withKubeletLabels(selector: string): string {
   const [metric = "", labels = "}"] = selector.split("{");
   return `${metric}{${KUBELET}${labels === "}" ? "" : ","}${labels}`;
 }

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { freePorts } from "@sagong/base/testing";
 import { writeSelfSignedCertificate } from "../../support/self-signed.js";
 import { findTool, run } from "../../support/tools.js";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 
 const LIMIT_MS = 60_000;
 
@@ -53,7 +53,7 @@ export async function startSecuredEtcd(
     const { code, stderr } = await run(findTool("etcdctl") ?? "etcdctl", args, options);
     if (code !== 0) throw new Error(stderr);
   };
-  await until("etcd answers", LIMIT_MS, () => ctl("endpoint health"));
+  await retryUntil("etcd answers", LIMIT_MS, () => ctl("endpoint health"));
   for (const line of [
     "user add root --no-password",
     "user grant-role root root",

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { type Lan, type Machine, openLan } from "../../support/machines.js";
 import { findTool } from "../../support/tools.js";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 
 const PROGRAM = fileURLToPath(new URL("../../../packages/cli/bin/sagong.mjs", import.meta.url));
 /** The command line of `sagong`. */
@@ -48,7 +48,7 @@ export class ControlPlane {
     const lan = await openLan(Object.fromEntries(ranges));
     const [first = ""] = Object.values(addresses);
     for (const one of lan.machines) {
-      await one.must(`ip route add default via ${first.replace(/\d+$/, "254")}`);
+      await one.runOrThrow(`ip route add default via ${first.replace(/\d+$/, "254")}`);
     }
     return new ControlPlane(lan, options);
   }
@@ -69,7 +69,7 @@ export class ControlPlane {
    */
   async start(name: string, line: string): Promise<string> {
     let one = this.#spawn(name, line);
-    await until(`${name} is ready`, WAIT_MS, async () => {
+    await retryUntil(`${name} is ready`, WAIT_MS, async () => {
       if (one.output.includes("Ctrl-C stops")) return;
       if (one.child.exitCode !== null) one = this.#spawn(name, line);
       throw new Error(one.output);
@@ -94,13 +94,15 @@ export class ControlPlane {
 
   kubectl(name: string, words: string, input = ""): Promise<string> {
     const kubeconfig = `--kubeconfig=${this.folder(name)}/kubeconfig`;
-    return this.machine(name).must(`${findTool("kubectl")} ${kubeconfig} ${words}`, { input });
+    return this.machine(name).runOrThrow(`${findTool("kubectl")} ${kubeconfig} ${words}`, {
+      input,
+    });
   }
 
   /** The arguments of `sagong` with which another machine joins the control plane. */
-  async joinWords(name: string): Promise<string> {
+  async joinArguments(name: string): Promise<string> {
     const words = "token create --control-plane --print-join-command";
-    const line = await this.machine(name).must(
+    const line = await this.machine(name).runOrThrow(
       `${SAGONG} ${words} --kubeconfig ${this.folder(name)}/kubeconfig`,
     );
     return line.replace(/^sagong /, "");

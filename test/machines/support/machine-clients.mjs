@@ -57,8 +57,8 @@ const [objects, kubectlSeen, keys, requests, forwarded] = await Promise.all([
     promisify(execFile)(kubectl, [`--kubeconfig=${kubeconfig}`, "create", "configmap", name]),
   ),
   repeat("store", (name) => store.put(`clients/${name}`, name)),
-  repeat("service", () => ask(service)),
-  repeat("ingress", () => ask(ingress)),
+  repeat("service", () => sendRequest(service)),
+  repeat("ingress", () => sendRequest(ingress)),
 ]);
 const maps = new Set((await cluster.configMaps.list()).map(({ metadata }) => metadata.name));
 const found = new Set(await store.keys({ prefix: "clients/" }));
@@ -103,7 +103,7 @@ async function repeat(client, send) {
 }
 
 /** @param {string} url @returns {Promise<void>} */
-function ask(url) {
+function sendRequest(url) {
   return new Promise((resolve, reject) => {
     const request = get(url, { agent: false, timeout: REQUEST_MS }, (response) => {
       response.resume().once("end", () => {

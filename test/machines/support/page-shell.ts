@@ -55,12 +55,12 @@ export class PageShell {
 
   /** Runs the step. Resolves with `shown` if the output matches the page, else with the real output. */
   async runStep({ code, shown }: PageStep): Promise<string | undefined> {
-    const { screen, exitCode } = await this.#type(code);
+    const { screen, exitCode } = await this.#runInShell(code);
     const isAsShown = shown === undefined ? exitCode === 0 : isAsExpected(screen, shown.trimEnd());
     return isAsShown ? shown : screen;
   }
 
-  async #type(code: string): Promise<{ readonly screen: string; readonly exitCode: number }> {
+  async #runInShell(code: string): Promise<{ readonly screen: string; readonly exitCode: number }> {
     this.#output = "";
     this.#shell.stdin.write(`{ ${code}\n} 2>&1 </dev/null\necho "${END} $?"\n`);
     for (;;) {

@@ -10,18 +10,18 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
 import { ApiBalancer, isServerReady, SERVER_NAME } from "@sagong/network/balancer";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 
 const LIMIT_MS = 100_000;
 const LOOPBACK = "127.0.0.1";
 
-export interface PlaneOptions {
+export interface ControlPlaneOptions {
   readonly storeUrl: string;
   /** Folder of the control plane, with the keys that all machines share. */
   readonly dir: string;
 }
 
-export class PlaneMachine {
+export class ControlPlaneMachine {
   readonly name: string;
   /** Access through the machine's balancer, which prefers its own API server. */
   readonly kubeconfig: string;
@@ -33,8 +33,8 @@ export class PlaneMachine {
 
   private constructor(
     name: string,
-    { storeUrl, dir }: PlaneOptions,
-    { ports: [port = 0, objectPort = 0, nodePort = 0], number }: Place,
+    { storeUrl, dir }: ControlPlaneOptions,
+    { ports: [port = 0, objectPort = 0, nodePort = 0], number }: MachinePorts,
   ) {
     this.name = name;
     this.#dir = dir;
@@ -64,12 +64,15 @@ export class PlaneMachine {
   }
 
   /** Machines `a`, `b` and so on. They are not started yet. */
-  static async create(count: number, options: PlaneOptions): Promise<readonly PlaneMachine[]> {
+  static async create(
+    count: number,
+    options: ControlPlaneOptions,
+  ): Promise<readonly ControlPlaneMachine[]> {
     const ports = await freePorts(3 * count);
     return Array.from(
       { length: count },
       (_, i) =>
-        new PlaneMachine(String.fromCodePoint(97 + i), options, {
+        new ControlPlaneMachine(String.fromCodePoint(97 + i), options, {
           ports: ports.slice(3 * i, 3 * i + 3),
           number: 200 + i,
         }),
@@ -83,9 +86,9 @@ export class PlaneMachine {
   /**
    * Starts all components with the given program. The balancer also uses the machines in `others`.
    */
-  async start(program: string, others: readonly PlaneMachine[]): Promise<void> {
+  async start(program: string, others: readonly ControlPlaneMachine[]): Promise<void> {
     this.#spawn("apiserver", program);
-    const text = await until(`${this.name} has a kubeconfig`, LIMIT_MS, async () =>
+    const text = await retryUntil(`${this.name} has a kubeconfig`, LIMIT_MS, async () =>
       readFileSync(this.#ownAccess, "utf8"),
     );
     this.#balancer = await ApiBalancer.listen(
@@ -98,7 +101,7 @@ export class PlaneMachine {
       { clock: realClock(), logger: silentLogger },
     );
     writeFileSync(this.kubeconfig, text.replace(this.url, this.#balancer.url));
-    await this.#isReady();
+    await this.#waitUntilReady();
     for (const part of ["controller-manager", "scheduler", "node"]) this.#spawn(part, program);
   }
 
@@ -106,11 +109,11 @@ export class PlaneMachine {
    * Restarts the components one by one with the given program, as `sagong upgrade` does. The node
    * agent is killed, so that its pods keep running.
    */
-  async change(program: string): Promise<void> {
+  async upgradeTo(program: string): Promise<void> {
     for (const part of Object.keys(this.#flags)) {
       await this.#end(part, part === "node" ? "SIGKILL" : "SIGTERM");
       this.#spawn(part, program);
-      if (part === "apiserver") await this.#isReady();
+      if (part === "apiserver") await this.#waitUntilReady();
     }
   }
 
@@ -165,16 +168,16 @@ export class PlaneMachine {
     await exited;
   }
 
-  async #isReady(): Promise<void> {
+  async #waitUntilReady(): Promise<void> {
     const { signal } = new AbortController();
     const around = { ca: this.#ca, servername: SERVER_NAME, clock: realClock(), signal };
-    await until(`the API server of ${this.name} answers`, LIMIT_MS, async () => {
+    await retryUntil(`the API server of ${this.name} answers`, LIMIT_MS, async () => {
       if (!(await isServerReady(this.url, around))) throw new Error(this.output);
     });
   }
 }
 
-interface Place {
+interface MachinePorts {
   readonly ports: readonly number[];
   /** Second byte of the pods' addresses. */
   readonly number: number;

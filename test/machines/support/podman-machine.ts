@@ -48,12 +48,12 @@ events_logger = "none"
   writeBaseRoot(join(dir, "base"));
   mkdirSync(join(dir, "lib/networks"), { recursive: true });
   const machine = await Machine.open("podman");
-  await machine.must(
+  await machine.runOrThrow(
     `mount --bind ${dir}/lib /var/lib && mount -t tmpfs run /run && mount -t tmpfs shm /dev/shm`,
   );
   // Unlike `podman import`, a build does not compress the files.
   writeFileSync(join(dir, "Containerfile"), "FROM scratch\nCOPY . /\n");
-  await machine.must(`podman build -t ${BASE_IMAGE} -f ${dir}/Containerfile ${dir}/base`, {
+  await machine.runOrThrow(`podman build -t ${BASE_IMAGE} -f ${dir}/Containerfile ${dir}/base`, {
     env,
     timeoutMs: 240_000,
   });

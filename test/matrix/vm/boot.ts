@@ -40,7 +40,7 @@ export async function boot(
   const kernelWords = `root=/dev/vda rw console=ttyS0 quiet panic=-1 ${QUICKER} systemd.setenv=MATRIX_RUN=${name}`;
   const system = { kernel: `${image}/kernel`, initrd: `${image}/initrd`, append: kernelWords };
   const words = [
-    ...processor(),
+    ...qemuCpuFlags(),
     ...`-m ${MEMORY_MIB} -nodefaults -nic none -display none -serial stdio -no-reboot`.split(" "),
     ...Object.entries(system).flatMap(([name, value]) => [`-${name}`, value]),
     ...[`${image}/disk`, kitDisk].flatMap((file) => [
@@ -69,7 +69,7 @@ export async function boot(
  * guest hangs there. Emulation is tens of times slower. With `-icount`, the guest's clock counts
  * instructions, so the timeouts of a cluster still fit.
  */
-function processor(): readonly string[] {
+function qemuCpuFlags(): readonly string[] {
   const hasKvm =
     existsSync("/dev/kvm") && /\b(?:vmx|svm)\b/.test(readFileSync("/proc/cpuinfo", "utf8"));
   return (hasKvm ? "-accel kvm -cpu host" : "-accel tcg -cpu Nehalem -icount shift=0").split(" ");

@@ -7,8 +7,14 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { Machine } from "../../support/machines.js";
 import { writeSelfSignedCertificate } from "../../support/self-signed.js";
-import { IMAGE_PATH, listensAt, REGISTRY_NAME, REGISTRY_PORT, startDaemon } from "../outside.js";
-import { eventually, expectNoLeftovers, type Stage, usePods } from "../scenario.js";
+import {
+  IMAGE_PATH,
+  portCheckCommand,
+  REGISTRY_NAME,
+  REGISTRY_PORT,
+  startDaemon,
+} from "../outside.js";
+import { eventually, expectNoLeftovers, type ScenarioContext, exercisePods } from "../scenario.js";
 
 const DISK = "/srv/data";
 const DATA_DIR = `${DISK}/sagong`;
@@ -17,12 +23,12 @@ const PRIVATE_IMAGE = `${REGISTRY_NAME}/${IMAGE_PATH}`;
 const READY = /is ready after/g;
 const HTTPS_PORT = 443;
 
-export async function checkService(given: Stage, outside: Machine): Promise<void> {
+export async function checkService(given: ScenarioContext, outside: Machine): Promise<void> {
   const { root, report } = given;
   const SSL_CERT_FILE = await startPrivateRegistry(outside);
-  const user = given.user.with({ SSL_CERT_FILE, KUBECONFIG: `${DATA_DIR}/kubeconfig` });
+  const user = given.user.withVariables({ SSL_CERT_FILE, KUBECONFIG: `${DATA_DIR}/kubeconfig` });
   const stage = { ...given, user };
-  await root.must(`
+  await root.runOrThrow(`
     truncate --size=4G /srv/disk
     mke2fs -q -t ext4 /srv/disk
     echo '/srv/disk ${DISK} ext4 loop,noauto 0 0' >>/etc/fstab
@@ -31,24 +37,26 @@ export async function checkService(given: Stage, outside: Machine): Promise<void
   // The journal is cheaper to poll than the API, whose client starts slowly in an emulator.
   const waitForStart = (count: number): Promise<void> =>
     eventually(`the service is ready for time ${count}`, async () => {
-      const lines = await root.must("journalctl --output=cat --unit=sagong");
+      const lines = await root.runOrThrow("journalctl --output=cat --unit=sagong");
       assert.equal(lines.match(READY)?.length, count, lines);
     });
   await expectNoLeftovers(stage, async (noteTraces) => {
     try {
       report("init --service");
-      await user.must(`sagong init --service --single --data-dir ${DATA_DIR}`);
+      await user.runOrThrow(`sagong init --service --single --data-dir ${DATA_DIR}`);
       await waitForStart(1);
-      await usePods(stage, PRIVATE_IMAGE);
+      await exercisePods(stage, PRIVATE_IMAGE);
       report("start without the disk");
-      await root.must(`systemctl stop sagong && systemctl stop ${DISK} && test ! -e ${DATA_DIR}`);
-      await root.must("systemctl start sagong");
+      await root.runOrThrow(
+        `systemctl stop sagong && systemctl stop ${DISK} && test ! -e ${DATA_DIR}`,
+      );
+      await root.runOrThrow("systemctl start sagong");
       await waitForStart(2);
-      await eventually("the pod runs again", () => user.must("kubectl exec web -- true"));
+      await eventually("the pod runs again", () => user.runOrThrow("kubectl exec web -- true"));
       report("restart after a crash");
-      await root.must("systemctl kill --kill-whom=main --signal=KILL sagong");
+      await root.runOrThrow("systemctl kill --kill-whom=main --signal=KILL sagong");
       await waitForStart(3);
-      await eventually("exec works again", () => user.must("kubectl exec web -- true"));
+      await eventually("exec works again", () => user.runOrThrow("kubectl exec web -- true"));
       await noteTraces();
     } catch (cause) {
       const state = "kubectl get pods,events; journalctl --no-pager --lines=60 --unit=sagong";
@@ -56,7 +64,7 @@ export async function checkService(given: Stage, outside: Machine): Promise<void
       throw new Error(`${String(cause)}\n${stdout}`, { cause });
     }
     report("uninstall");
-    await user.must("sagong uninstall --yes");
+    await user.runOrThrow("sagong uninstall --yes");
   });
 }
 
@@ -72,6 +80,6 @@ async function startPrivateRegistry(outside: Machine): Promise<string> {
   writeFileSync("/root/.docker/config.json", JSON.stringify(config));
   const gate = fileURLToPath(new URL("registry-gate.js", import.meta.url));
   const words = [process.execPath, gate, cert, key, LOGIN, HTTPS_PORT, REGISTRY_PORT];
-  await startDaemon(outside, words.join(" "), listensAt(HTTPS_PORT));
+  await startDaemon(outside, words.join(" "), portCheckCommand(HTTPS_PORT));
   return cert;
 }

@@ -4,17 +4,17 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { uptime } from "node:os";
 import { createInterface } from "node:readline";
-import { openOutside } from "../outside.js";
+import { openExternalNetwork } from "../outside.js";
 import { prepareMachine, variablesOf } from "../prepare-machine.js";
 import { selectRows } from "../rows.js";
-import { IMAGE, runScenario, type Stage } from "../scenario.js";
+import { IMAGE, runScenario, type ScenarioContext } from "../scenario.js";
 import { Shell } from "../shell.js";
 import { checkService } from "./check-service.js";
 import {
   checkConfinedPasta,
   checkDoctor,
   checkLimits,
-  checkResolved,
+  checkPodDns,
   limitedPod,
   useOutsideDns,
 } from "./check-system.js";
@@ -37,14 +37,19 @@ async function runChecks(name: string): Promise<void> {
   const report = (step: string): void =>
     console.log(`${name}, ${uptime().toFixed(0)} s after the boot: ${step}`);
   const root = new Shell([]);
-  report(await root.must("echo Linux $(uname -r), $(systemctl --version | head -n 1)"));
-  assert.equal(await root.must("stat -f -c %T /sys/fs/cgroup"), "cgroup2fs");
-  const outside = await openOutside(KIT, row, process.pid);
+  report(await root.runOrThrow("echo Linux $(uname -r), $(systemctl --version | head -n 1)"));
+  assert.equal(await root.runOrThrow("stat -f -c %T /sys/fs/cgroup"), "cgroup2fs");
+  const outside = await openExternalNetwork(KIT, row, process.pid);
   await prepareMachine(root, KIT, row);
   await useOutsideDns(root, outside.machine);
-  const user = (await logIn(row.user === "root" ? "root" : USER)).with(variablesOf(KIT, row));
-  const stage: Stage = { row, root, user, report };
-  assert.doesNotMatch(await root.must("cat /proc/modules"), /^(?:overlay|bridge|br_netfilter) /m);
+  const user = (await logIn(row.user === "root" ? "root" : USER)).withVariables(
+    variablesOf(KIT, row),
+  );
+  const stage: ScenarioContext = { row, root, user, report };
+  assert.doesNotMatch(
+    await root.runOrThrow("cat /proc/modules"),
+    /^(?:overlay|bridge|br_netfilter) /m,
+  );
   if (name === "user") await checkConfinedPasta(stage);
   if (name === "service") await checkService(stage, outside.machine);
   else {
@@ -52,14 +57,14 @@ async function runChecks(name: string): Promise<void> {
       start: `${name === "user-scope" ? "systemd-run --user --scope " : ""}sagong start --members=1`,
       objects: [limitedPod(IMAGE)],
       whileRunning: async () => {
-        await checkResolved(stage);
+        await checkPodDns(stage);
         // The cgroup of a login session is not delegated to its user.
         if (name !== "user") await checkLimits(stage);
         await checkDoctor(stage);
       },
     });
   }
-  assert.equal(await root.must("find /sys/fs/cgroup -name '*sagong*'"), "");
+  assert.equal(await root.runOrThrow("find /sys/fs/cgroup -name '*sagong*'"), "");
 }
 
 /** Opens a session of systemd-logind, as a login does. Returns a shell in that session. */
@@ -73,5 +78,7 @@ async function logIn(name: string): Promise<Shell> {
   assert.match(group, /\/session-\w+\.scope$/);
   const enter = `echo $$ >/sys/fs/cgroup${group}/cgroup.procs && cd ${home} && exec "$@"`;
   const become = ["setpriv", `--reuid=${name}`, `--regid=${name}`, "--init-groups", "--reset-env"];
-  return new Shell(["sh", "-c", enter, "sh", ...become]).with({ XDG_RUNTIME_DIR: runtimeDir });
+  return new Shell(["sh", "-c", enter, "sh", ...become]).withVariables({
+    XDG_RUNTIME_DIR: runtimeDir,
+  });
 }

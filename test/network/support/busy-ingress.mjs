@@ -44,7 +44,7 @@ await ingress.synced;
 let isBusy = false;
 process.on("SIGUSR2", () => {
   isBusy = !isBusy;
-  work();
+  keepEventLoopBusy();
 });
 process.once("SIGTERM", async () => {
   isBusy = false;
@@ -54,9 +54,9 @@ process.once("SIGTERM", async () => {
 console.log(ingress.ports.http);
 
 /** Keeps the event loop busy for nine tenths of the time. */
-function work() {
+function keepEventLoopBusy() {
   if (!isBusy) return;
   const endMs = performance.now() + 9;
   while (performance.now() < endMs);
-  setTimeout(work, 1);
+  setTimeout(keepEventLoopBusy, 1);
 }

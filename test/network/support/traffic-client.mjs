@@ -29,11 +29,11 @@ const PATIENCE_MS = 5_000;
 const { places, dns } = JSON.parse(process.argv[2] ?? "");
 /** @type {Record<string, string>} */
 const answers = {};
-for (const [name, place] of Object.entries(places)) answers[name] = await hear(place);
+for (const [name, place] of Object.entries(places)) answers[name] = await collectAnswers(place);
 console.log(JSON.stringify(answers));
 
 /** @param {Place} place */
-async function hear({ host, port, family, enough }) {
+async function collectAnswers({ host, port, family, enough }) {
   /** @type {Set<string>} */
   const heard = new Set();
   try {
@@ -49,18 +49,20 @@ async function hear({ host, port, family, enough }) {
 /** @param {string} host @param {4 | 6} family */
 async function addressOf(host, family) {
   if (isIP(host) !== 0) return host;
-  const found = await (dns === undefined ? ofSystem(host, family) : ofServer(host, family, dns));
+  const found = await (dns === undefined
+    ? resolveWithSystem(host, family)
+    : resolveWithServer(host, family, dns));
   // The system sorts the nearest address first, so the choice is random.
   return found[Math.floor(Math.random() * found.length)] ?? host;
 }
 
 /** @param {string} host @param {4 | 6} family */
-async function ofSystem(host, family) {
+async function resolveWithSystem(host, family) {
   return (await lookup(host, { family, all: true })).map(({ address }) => address);
 }
 
 /** @param {string} host @param {4 | 6} family @param {string} server */
-function ofServer(host, family, server) {
+function resolveWithServer(host, family, server) {
   const resolver = new Resolver();
   resolver.setServers([server]);
   return family === 4 ? resolver.resolve4(host) : resolver.resolve6(host);

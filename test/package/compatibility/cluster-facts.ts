@@ -1,7 +1,7 @@
 /** Starts a version's cluster as a user would, and notes its ports, routes and exit codes. Needs Linux. */
 import assert from "node:assert/strict";
 import { LocalCluster } from "../../support/local-cluster.js";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { exitFacts } from "./exit-facts.js";
 import type { Fact } from "./facts.js";
 import { ALL_ROUTES, BASIC_ROUTES, grpcFacts, readListeningPorts, Prober } from "./port-facts.js";
@@ -28,7 +28,7 @@ export async function clusterFacts(version: Version): Promise<readonly Fact[]> {
     const prober = new Prober(dataDir);
     // DNS and ingresses open their ports after the cluster is ready.
     const late = defaults.filter((port) => port > API_PORT).map((port) => port + OFFSET);
-    await until("all ports are open", WAIT_MS, async () =>
+    await retryUntil("all ports are open", WAIT_MS, async () =>
       assert.deepEqual(
         late.filter((port) => !ports().includes(port)),
         [],

@@ -49,8 +49,8 @@ class Comparison {
     const kept = olds.flatMap((one) => {
       if (use === "gets" && isAbsent(one)) return [];
       const lost = [`${place} has lost ${textOf(one)}`];
-      return shortest(
-        nows.map((other) => this.#case(one, other, use, place) ?? lost),
+      return fewestBreakingChanges(
+        nows.map((other) => this.#compareUnionCase(one, other, use, place) ?? lost),
         lost,
       );
     });
@@ -61,9 +61,14 @@ class Comparison {
   }
 
   /** Returns undefined if the two union cases are of different kinds. */
-  #case(old: TypeNode, now: TypeNode, use: Use, place: string): readonly string[] | undefined {
+  #compareUnionCase(
+    old: TypeNode,
+    now: TypeNode,
+    use: Use,
+    place: string,
+  ): readonly string[] | undefined {
     if (typeof old === "string" && typeof now === "string") {
-      if (old.startsWith("#") && now.startsWith("#")) return this.#shapes(old, now, use);
+      if (old.startsWith("#") && now.startsWith("#")) return this.#compareShapes(old, now, use);
       return old === now || familyOf(old) === now ? [] : undefined;
     }
     if (typeof old === "string" || typeof now === "string" || "union" in old || "union" in now)
@@ -72,7 +77,7 @@ class Comparison {
     return old.of.flatMap((one, at) => this.compare(one, now.of[at] ?? "never", use, place));
   }
 
-  #shapes(oldName: string, nowName: string, use: Use): readonly string[] {
+  #compareShapes(oldName: string, nowName: string, use: Use): readonly string[] {
     const key = `${oldName} ${nowName} ${use}`;
     const known = this.#results.get(key);
     if (known) return known;
@@ -82,18 +87,18 @@ class Comparison {
     const now = this.#now.shapes[nowName.slice(1)] ?? {};
     const signatures = (["calls", "constructs"] as const).flatMap((kind) =>
       (old[kind] ?? []).flatMap((one) =>
-        shortest(
-          (now[kind] ?? []).map((other) => this.#signatures(one, other, use, place)),
+        fewestBreakingChanges(
+          (now[kind] ?? []).map((other) => this.#compareSignatures(one, other, use, place)),
           [`${place} cannot be called`],
         ),
       ),
     );
-    const breaks = [...new Set([...this.#members(old, now, use, place), ...signatures])];
+    const breaks = [...new Set([...this.#compareMembers(old, now, use, place), ...signatures])];
     this.#results.set(key, breaks);
     return breaks;
   }
 
-  #members(old: Shape, now: Shape, use: Use, place: string): readonly string[] {
+  #compareMembers(old: Shape, now: Shape, use: Use, place: string): readonly string[] {
     const [olds, nows] = [membersOf(old), membersOf(now)];
     const changed = [...olds].flatMap(([name, { type, isOptional }]) => {
       const current = nows.get(name);
@@ -109,7 +114,12 @@ class Comparison {
     return [...changed, ...demanded.map(([name]) => `${place}.${name} is required`)];
   }
 
-  #signatures(old: SignatureNode, now: SignatureNode, use: Use, place: string): readonly string[] {
+  #compareSignatures(
+    old: SignatureNode,
+    now: SignatureNode,
+    use: Use,
+    place: string,
+  ): readonly string[] {
     const parameters = old.parameters.flatMap((one, at) => {
       const [other, name] = [now.parameters[at], `argument ${at + 1} of ${place}`];
       return other === undefined
@@ -160,7 +170,7 @@ function textOf(type: TypeNode): string {
  * Returns the breaking changes of the candidate that fits best. A changed candidate of the same
  * kind is preferred to a candidate of another kind.
  */
-function shortest(
+function fewestBreakingChanges(
   lists: readonly (readonly string[])[],
   none: readonly string[],
 ): readonly string[] {

@@ -68,7 +68,7 @@ export class Prober {
     for (const scheme of ["http", "https"]) {
       for (const [path, body] of routes) {
         const url = `${scheme}://127.0.0.1:${port}${path}`;
-        const answer = await this.#ask(url, body);
+        const answer = await this.#request(url, body);
         if (answer instanceof Error) break; // The port does not speak this protocol to this client.
         if (answer.status !== 200) continue;
         const subject = `${body ? "POST" : "GET"} ${url}`;
@@ -83,7 +83,7 @@ export class Prober {
   /** Each resource that the API server announces, with its kind, verbs and short names. */
   async resourceFacts(server: string): Promise<readonly Fact[]> {
     const read = async (path: string): Promise<string> => {
-      const answer = await this.#ask(`${server}${path}`);
+      const answer = await this.#request(`${server}${path}`);
       if (answer instanceof Error) throw answer;
       return answer.body;
     };
@@ -105,7 +105,7 @@ export class Prober {
     return facts;
   }
 
-  async #ask(url: string, body?: object): Promise<Answer | Error> {
+  async #request(url: string, body?: object): Promise<Answer | Error> {
     const send = url.startsWith("https") ? secureRequest : plainRequest;
     // The ports have certificates of several authorities.
     const tls = { ...this.#identity, rejectUnauthorized: false };

@@ -100,11 +100,11 @@ class GraphReader {
       type.isTypeReference() ? all(checker.getTypeArguments(type)) : [];
     if (checker.isTupleType(type)) return { generic: "tuple", of: of() };
     if (checker.isArrayType(type)) return { generic: "array", of: of().slice(0, 1) };
-    if (isAnonymous || this.#isOurs(symbol)) return this.#reference(type, place);
+    if (isAnonymous || this.#isOwnDeclaration(symbol)) return this.#reference(type, place);
     return { generic: symbol.name, of: of() };
   }
 
-  #isOurs({ declarations: [first] }: ts.Symbol): boolean {
+  #isOwnDeclaration({ declarations: [first] }: ts.Symbol): boolean {
     return first?.path.toLowerCase().startsWith(this.#packages) ?? false;
   }
 
@@ -113,7 +113,9 @@ class GraphReader {
     if (name !== undefined) return `#${name}`;
     const symbol = type.getAliasSymbol() ?? type.getSymbol();
     const base =
-      symbol && this.#isOurs(symbol) && !symbol.name.startsWith("__") ? symbol.name : place;
+      symbol && this.#isOwnDeclaration(symbol) && !symbol.name.startsWith("__")
+        ? symbol.name
+        : place;
     name = base;
     for (let count = 2; this.#shapes.has(name); count++) name = `${base}${count}`;
     this.#names.set(type.id, name);
@@ -129,7 +131,7 @@ class GraphReader {
       // Skips private members, and members that a class inherits from the platform, such as
       // `stack`.
       if (/^(?:__)?#/.test(member.name) || member.name === "prototype") continue;
-      if (member.declarations.length > 0 && !this.#isOurs(member)) continue;
+      if (member.declarations.length > 0 && !this.#isOwnDeclaration(member)) continue;
       const name = member.name.replace(/^__@(\w+)@\d+$/, "[Symbol.$1]");
       const mark = member.flags & ts.SymbolFlags.Optional ? "?" : "";
       members[`${name}${mark}`] = this.#node(assertDefined(checker.getTypeOfSymbol(member)), name);

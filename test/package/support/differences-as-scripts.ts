@@ -23,7 +23,7 @@ const ONLY_A_MODULE = /operator-command/;
  * `folder` is the program's folder, and `modules` are paths inside it. Returns a line for each
  * difference.
  */
-export async function differencesAsScripts(
+export async function findScriptLoadDifferences(
   folder: string,
   modules: readonly string[],
 ): Promise<readonly string[]> {

@@ -48,11 +48,11 @@ export function readRecordedKeys(folder: string): readonly KeyRecord[] {
     folder,
     "cluster-keys.json",
   );
-  if (file.keys) return file.keys.map((one) => ({ ...fromListed(one), sha256: one.sha256 }));
-  return fromOldest(readRecord<OldestKeys>(folder, "cluster-keys.json"));
+  if (file.keys) return file.keys.map((one) => ({ ...fromListedKey(one), sha256: one.sha256 }));
+  return fromOldestFormat(readRecord<OldestKeys>(folder, "cluster-keys.json"));
 }
 
-export function fromOldest(keys: OldestKeys): readonly KeyRecord[] {
+export function fromOldestFormat(keys: OldestKeys): readonly KeyRecord[] {
   return Object.entries(keys).map(([key, { createRevision, modRevision, version, ...more }]) => ({
     key,
     createRevision,
@@ -78,12 +78,12 @@ export function parseEtcdctlKeys(output: string): ReadonlyMap<string, KeyRecord>
     kvs.map((kv) => {
       const key = Buffer.from(kv.key, "base64").toString();
       const sha256 = shortHash(Buffer.from(kv.value ?? "", "base64"));
-      return [key, { ...fromListed(kv), key, sha256 }];
+      return [key, { ...fromListedKey(kv), key, sha256 }];
     }),
   );
 }
 
-function fromListed(listed: ListedKey): KeyRecord {
+function fromListedKey(listed: ListedKey): KeyRecord {
   return {
     key: listed.key,
     createRevision: listed.create_revision,

@@ -15,7 +15,7 @@ import {
   type Violation,
 } from "@sagong/robustness";
 import type { Channel } from "@sagong/rpc";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import type { ChaosCluster } from "./cluster.js";
 
 type UnsettledPeriods = NonNullable<LeaseBounds["unsettled"]>;
@@ -36,14 +36,17 @@ export interface FinalCheck {
  * Reads the state of all members. Nobody writes any more, and every member has all revisions or
  * will soon have them.
  */
-export async function lookAtMembers(cluster: ChaosCluster, revision: number): Promise<FinalCheck> {
+export async function readFinalStates(
+  cluster: ChaosCluster,
+  revision: number,
+): Promise<FinalCheck> {
   const looks = await Promise.all(
     cluster.members.map(async (member) => {
       const channel = cluster.channel(member);
       try {
         return {
           // A member that has not applied this revision yet returns an error.
-          hash: await until(`${member.name} has a hash`, LIMIT_MS, () =>
+          hash: await retryUntil(`${member.name} has a hash`, LIMIT_MS, () =>
             hashOf(channel, member.name, revision),
           ),
           state: await stateOf(channel, member.name),
@@ -63,7 +66,7 @@ export async function lookAtMembers(cluster: ChaosCluster, revision: number): Pr
  * Checks everything that clients were told against the final data of the members. `unsettled`
  * contains the periods from the start of each fault until all members made progress again.
  */
-export function judge(
+export function checkChaosHistory(
   history: History,
   {
     finalStates,

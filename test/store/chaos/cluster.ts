@@ -11,7 +11,7 @@ import { ChaosMember, type ChaosMemberOptions } from "./member.js";
 import { ChaosNetwork } from "./network.js";
 import { PeerProxy } from "./peer-proxy.js";
 import { MemoryGroup } from "./surroundings/memory-group.js";
-import { buildSurroundings } from "./surroundings/surroundings.js";
+import { buildFaultLibrary } from "./surroundings/surroundings.js";
 
 const LEADER_POLL_MS = 50;
 const STATUS_TIMEOUT_MS = 1_000;
@@ -60,7 +60,7 @@ export class ChaosCluster {
       .join(",");
     this.network = network;
     this.proxy = new PeerProxy(network);
-    const library = buildSurroundings(folder);
+    const library = buildFaultLibrary(folder);
     this.members = names.map((name) => {
       const flags = {
         name,
@@ -108,7 +108,7 @@ export class ChaosCluster {
   }
 
   /** Status that the member reports; undefined if it does not answer. */
-  async view(member: ChaosMember): Promise<MemberView | undefined> {
+  async statusOf(member: ChaosMember): Promise<MemberView | undefined> {
     if (!member.isRunning || member.isPaused) return undefined;
     try {
       const { status } = MaintenanceService.methods;
@@ -131,7 +131,7 @@ export class ChaosCluster {
     const endMs = performance.now() + LEADER_LIMIT_MS;
     do {
       const views = await Promise.all(
-        this.members.map(async (member) => ({ member, view: await this.view(member) })),
+        this.members.map(async (member) => ({ member, view: await this.statusOf(member) })),
       );
       const leaders = views.filter(({ view }) => view?.isLeader);
       const [first] = leaders.toSorted((a, b) => (b.view?.term ?? 0) - (a.view?.term ?? 0));

@@ -59,7 +59,7 @@ async function main(): Promise<number> {
   });
   const hasFailed = result.violations.length > 0;
   const isKept = hasFailed || flags.keep;
-  if (isKept) keep(folder, result);
+  if (isKept) saveHistory(folder, result);
   else rmSync(folder, { recursive: true, force: true });
   console.log(reportText(result, { isColored: process.stdout.isTTY }));
   if (flags.json !== undefined) writeJson(flags.json, summaryOf(result));
@@ -88,11 +88,11 @@ function readFlags(): Flags {
   const { minutes, rounds, members, seed, rate, faults, json, html, keep, untimed } = values;
   const isCount = (value: number): boolean => Number.isSafeInteger(value) && value > 0;
   return {
-    minutes: numberOf("minutes", minutes, (n) => n > 0),
-    rounds: rounds === undefined ? undefined : numberOf("rounds", rounds, isCount),
-    members: numberOf("members", members, (n) => n === 3 || n === 5),
-    seed: numberOf("seed", seed, (n) => Number.isSafeInteger(n) && n >= 0),
-    rate: numberOf("rate", rate, (n) => n > 0 && n <= 2_000),
+    minutes: parseNumberFlag("minutes", minutes, (n) => n > 0),
+    rounds: rounds === undefined ? undefined : parseNumberFlag("rounds", rounds, isCount),
+    members: parseNumberFlag("members", members, (n) => n === 3 || n === 5),
+    seed: parseNumberFlag("seed", seed, (n) => Number.isSafeInteger(n) && n >= 0),
+    rate: parseNumberFlag("rate", rate, (n) => n > 0 && n <= 2_000),
     faults: selectFaults(faults.split(",").filter((word) => word !== "")),
     json,
     html,
@@ -102,13 +102,13 @@ function readFlags(): Flags {
   };
 }
 
-function numberOf(flag: string, text: string, isGood: (value: number) => boolean): number {
+function parseNumberFlag(flag: string, text: string, isGood: (value: number) => boolean): number {
   const value = text === "" ? Number.NaN : Number(text);
   if (isGood(value)) return value;
   throw new Error(`Cannot use --${flag}=${text}: see npm run verify -- chaos --help`);
 }
 
-function keep(folder: string, result: ChaosResult): void {
+function saveHistory(folder: string, result: ChaosResult): void {
   const path = join(folder, "history.jsonl");
   writeFileSync(path, "");
   for (const lines of historyLines(result.history)) appendFileSync(path, lines);

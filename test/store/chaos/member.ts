@@ -24,12 +24,12 @@ import {
 import { join } from "node:path";
 import type { Random } from "@sagong/base";
 import { type Flags, StoreProcess } from "../../support/store-process.js";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import type { ChaosNetwork } from "./network.js";
 import type { MemoryGroup } from "./surroundings/memory-group.js";
 import { losePower, type PowerLoss } from "./surroundings/power-loss.js";
-import { Surroundings } from "./surroundings/surroundings.js";
-import { type Cause, excuseOf, type Trouble } from "./trouble.js";
+import { SystemFaultControl } from "./surroundings/surroundings.js";
+import { type Cause, findCausingFault, type InjectedFault } from "./trouble.js";
 
 const READY = "ready to serve client requests";
 /**
@@ -65,7 +65,7 @@ export interface ChaosMemberOptions {
   /** Folder of the run. The member uses a subfolder with its name. */
   readonly folder: string;
   readonly flags: Flags;
-  /** The library that `buildSurroundings` built. */
+  /** The library that `buildFaultLibrary` built. */
   readonly library: string;
   /** Memory cgroup; undefined if the machine does not support it. The member removes it. */
   readonly memory: MemoryGroup | undefined;
@@ -94,7 +94,7 @@ interface RunningProcess {
 export class ChaosMember {
   readonly name: string;
   readonly endpoint: string;
-  readonly surroundings: Surroundings;
+  readonly surroundings: SystemFaultControl;
   /** Flags for the next start. */
   flags: Flags;
   readonly #options: ChaosMemberOptions;
@@ -102,7 +102,7 @@ export class ChaosMember {
   readonly #disk: string;
   #running: RunningProcess | undefined;
   #output = "";
-  #troubles: Trouble[] = [];
+  #troubles: InjectedFault[] = [];
   #isPaused = false;
   #isWiped = false;
   #isClosing = false;
@@ -117,7 +117,11 @@ export class ChaosMember {
     mkdirSync(this.#disk, { recursive: true });
     execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_SIZE}`, "chaos", this.#disk]);
     const { library } = options;
-    this.surroundings = new Surroundings({ library, folder: join(folder, name), root: this.#disk });
+    this.surroundings = new SystemFaultControl({
+      library,
+      folder: join(folder, name),
+      root: this.#disk,
+    });
     this.#log = createWriteStream(join(folder, `${name}.log`));
   }
 
@@ -172,14 +176,14 @@ export class ChaosMember {
     this.#running = running;
     process.spawn();
     this.#options.onStart(this);
-    void process.exited.then((how) => this.#judgeEnd(running, how));
+    void process.exited.then((how) => this.#classifyExit(running, how));
   }
 
   /**
    * Resolves when the member serves. Rejects if it has ended and stays down, or after a timeout.
    */
   async ready(limitMs: number = READY_LIMIT_MS): Promise<void> {
-    const isReady = await until(`${this.name} is ready or ends`, limitMs, async () => {
+    const isReady = await retryUntil(`${this.name} is ready or ends`, limitMs, async () => {
       if (!this.isRunning) return false;
       if (this.#running?.isReady === true) return true;
       throw new Error(`${this.name} has said:\n${this.output.slice(-2000)}`);
@@ -188,7 +192,7 @@ export class ChaosMember {
   }
 
   /** Registers a cause that excuses an exit of the process until the fault is healed. */
-  suffer(cause: Cause): void {
+  allowExitDuring(cause: Cause): void {
     this.#troubles.push({ cause, healedMs: undefined });
   }
 
@@ -198,7 +202,7 @@ export class ChaosMember {
    */
   heal(): void {
     this.surroundings.heal();
-    this.#options.memory?.lift();
+    this.#options.memory?.removeLimit();
     rmSync(this.#ballast, { force: true });
     if (this.isPaused) this.resume();
     const healedMs = performance.now();
@@ -220,7 +224,7 @@ export class ChaosMember {
   }
 
   /** Limits the memory to the current usage and some more bytes. */
-  squeezeMemory(moreBytes: number): void {
+  limitMemory(moreBytes: number): void {
     const { memory } = this.#options;
     if (!memory) throw new Error(`Cannot limit the memory of ${this.name}: it is in no cgroup`);
     for (let attempt = 1; ; attempt++) {
@@ -255,7 +259,7 @@ export class ChaosMember {
     if (!running) return;
     running.asked.add("SIGKILL");
     running.process.signal("SIGKILL");
-    await this.#judged(running);
+    await this.#waitForExitClassified(running);
   }
 
   /** Sends SIGTERM, and SIGKILL after a timeout. Only a slow disk excuses the timeout. */
@@ -270,7 +274,7 @@ export class ChaosMember {
       running.asked.add("SIGKILL");
       running.process.signal("SIGKILL");
     }, STOP_LIMIT_MS);
-    await this.#judged(running);
+    await this.#waitForExitClassified(running);
     clearTimeout(late);
   }
 
@@ -302,11 +306,11 @@ export class ChaosMember {
   }
 
   /** Pauses the member and resolves when all its threads are stopped. */
-  async pauseWhole(): Promise<void> {
+  async pauseAllThreads(): Promise<void> {
     this.pause();
     const pid = this.#running?.process.pid;
     if (pid === undefined) return;
-    await until(`${this.name} stands still`, PAUSE_LIMIT_MS, async () => {
+    await retryUntil(`${this.name} stands still`, PAUSE_LIMIT_MS, async () => {
       const states = readdirSync(`/proc/${pid}/task`).map((thread) => stateOf(pid, thread));
       if (states.some((state) => state !== "T")) throw new Error(`threads are ${states.join()}`);
     });
@@ -325,12 +329,12 @@ export class ChaosMember {
     return join(this.#disk, "..", "saved");
   }
 
-  /** Resolves after `#judgeEnd` has run, because that method started waiting for the exit first. */
-  async #judged({ process }: RunningProcess): Promise<void> {
+  /** Resolves after `#classifyExit` has run, because that method started waiting for the exit first. */
+  async #waitForExitClassified({ process }: RunningProcess): Promise<void> {
     await process.exited;
   }
 
-  #judgeEnd(running: RunningProcess, how: number | string): void {
+  #classifyExit(running: RunningProcess, how: number | string): void {
     const { process, launchedMs, asked, isOverdue } = running;
     this.#running = undefined;
     this.#isPaused = false;
@@ -339,8 +343,8 @@ export class ChaosMember {
     const { output } = process;
     const isOutOfMemory = (this.#options.memory?.kills ?? 0) > running.memoryKills;
     const end = { how, output, launchedMs, endedMs, isOutOfMemory };
-    const excuse = excuseOf(end, this.#troubles);
-    const why = isOverdue ? undefined : (wordsOfAsked(asked, how) ?? excuse?.cause);
+    const excuse = findCausingFault(end, this.#troubles);
+    const why = isOverdue ? undefined : (requestedExitReason(asked, how) ?? excuse?.cause);
     if (!this.#log.writableEnded) this.#log.write(`--- ended: ${how}\n`);
     this.#options.onEnd(this, isOverdue ? OVERDUE : how, why);
     const isForUs = asked.size === 0 && !this.#isClosing;
@@ -354,7 +358,7 @@ const OVERDUE = `SIGKILL, ${STOP_LIMIT_MS} ms behind a SIGTERM`;
  * Returns the reason for a requested exit. A process dies of SIGTERM if it has not installed its
  * handler yet.
  */
-function wordsOfAsked(asked: ReadonlySet<string>, how: number | string): string | undefined {
+function requestedExitReason(asked: ReadonlySet<string>, how: number | string): string | undefined {
   if (how === "SIGKILL" && asked.has("SIGKILL")) return "killed";
   if ((how === 0 || how === "SIGTERM") && asked.has("SIGTERM")) return "stopped";
   return undefined;

@@ -30,7 +30,7 @@ export class Monitor {
     const { signal } = this.#stopping;
     let before = "";
     while (!signal.aborted) {
-      const view = await this.#cluster.view(member);
+      const view = await this.#cluster.statusOf(member);
       if (view) {
         // A status only distinguishes leaders from other members.
         const role: TraceRole = view.isLeader ? "leader" : "follower";

@@ -44,7 +44,7 @@ export class ChaosNetwork {
     for (const address of [CLIENTS_ADDRESS, ...proxied]) {
       runProgram("ip", ["addr", "add", `${address}/24`, "dev", BRIDGE]);
     }
-    for (const name of names) this.#join(name);
+    for (const name of names) this.#attachMember(name);
   }
 
   get names(): readonly string[] {
@@ -92,7 +92,7 @@ export class ChaosNetwork {
   }
 
   /** Drops a share of the packets. TCP sends them again. */
-  lose(links: readonly (readonly [from: LinkEnd, to: LinkEnd])[], share: number): void {
+  setPacketLoss(links: readonly (readonly [from: LinkEnd, to: LinkEnd])[], share: number): void {
     for (const [from, to] of links) this.#losses.set(link(from, to), share);
     this.#apply();
   }
@@ -112,7 +112,7 @@ export class ChaosNetwork {
     this.#apply();
   }
 
-  #join(name: string): void {
+  #attachMember(name: string): void {
     const port = `to-${name}`;
     runProgram("ip", ["netns", "add", name]);
     runProgram("ip", ["link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", name]);

@@ -58,7 +58,7 @@ async function textOf(socket: Socket, length: number): Promise<string> {
 }
 
 /** Resolves when the socket has closed, with or without an error. */
-function closeOf(socket: Socket): Promise<void> {
+function waitForClose(socket: Socket): Promise<void> {
   return new Promise((resolve) => socket.once("close", () => resolve()));
 }
 
@@ -104,17 +104,17 @@ describe("PeerProxy", () => {
     expect(await textOf(called, 4)).toBe("late");
   });
 
-  it("resets both ends", async () => {
+  it("resets both ends of a connection", async () => {
     const { proxy, caller, called } = await connectPair();
-    const closed = Promise.all([closeOf(caller), closeOf(called)]);
+    const closed = Promise.all([waitForClose(caller), waitForClose(called)]);
     expect(proxy.reset("b", "a")).toBe(1);
     await closed;
   });
 
   it("does not notify the caller when a connection becomes half-open", async () => {
     const { proxy, caller, called } = await connectPair();
-    const closed = closeOf(called);
-    expect(proxy.halfOpen("a", "b")).toBe(1);
+    const closed = waitForClose(called);
+    expect(proxy.makeHalfOpen("a", "b")).toBe(1);
     await closed;
     await new Promise((resolve) => caller.write("anybody there?", resolve));
     expect(caller.destroyed).toBe(false);

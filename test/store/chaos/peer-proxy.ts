@@ -78,7 +78,7 @@ export class PeerProxy {
 
   /** Resets the connections between two members at both ends and returns their number. */
   reset(a: string, b: string): number {
-    const connections = this.#between(a, b);
+    const connections = this.#connectionsBetween(a, b);
     for (const { caller, called } of connections) {
       caller.resetAndDestroy();
       called.resetAndDestroy();
@@ -87,8 +87,8 @@ export class PeerProxy {
   }
 
   /** Resets only the called end. The caller is not notified and continues to send. */
-  halfOpen(a: string, b: string): number {
-    const connections = this.#between(a, b);
+  makeHalfOpen(a: string, b: string): number {
+    const connections = this.#connectionsBetween(a, b);
     for (const connection of connections) {
       this.#connections.delete(connection);
       const { caller, called } = connection;
@@ -108,7 +108,7 @@ export class PeerProxy {
     await Promise.all(this.#servers.map((server) => once(server, "close")));
   }
 
-  #between(a: string, b: string): readonly Connection[] {
+  #connectionsBetween(a: string, b: string): readonly Connection[] {
     const ends = [a, b].toSorted().join();
     return [...this.#connections].filter(({ from, to }) => [from, to].toSorted().join() === ends);
   }
@@ -133,12 +133,12 @@ export class PeerProxy {
         called.destroy();
       });
     }
-    this.#pass(caller, called, () => this.#quality(from, to));
-    this.#pass(called, caller, () => this.#quality(to, from));
+    this.#forward(caller, called, () => this.#quality(from, to));
+    this.#forward(called, caller, () => this.#quality(to, from));
   }
 
   /** Forwards one direction of a connection. */
-  #pass(source: Socket, target: Socket, qualityNow: () => LinkQuality): void {
+  #forward(source: Socket, target: Socket, qualityNow: () => LinkQuality): void {
     const held: { readonly bytes: Buffer; readonly dueMs: number }[] = [];
     let heldBytes = 0;
     let freeAtMs = 0;

@@ -38,7 +38,7 @@ export class RunLog {
     return () => this.add({ kind: "fault", text: fault, phase: "end", pair });
   }
 
-  violate(violation: Violation): void {
+  recordViolation(violation: Violation): void {
     this.violations.push({ atMs: this.nowMs(), ...violation });
     if (this.violations.length > VIOLATIONS_TOLD_MAX) return;
     const text = `${violation.guarantee}: ${violation.text}`;

@@ -12,7 +12,7 @@
 import { errorText, randomBelow, seededRandom } from "@sagong/base";
 import type { FinalState, History, TraceEvent, Traffic, Violation } from "@sagong/robustness";
 import { chaosTraffic, probeMembers } from "./chaos-traffic.js";
-import { judge, lookAtMembers } from "./checks.js";
+import { checkChaosHistory, readFinalStates } from "./checks.js";
 import { ChaosCluster } from "./cluster.js";
 import { Deck } from "./faults/deck.js";
 import { type ChaosFault, faultName, type FaultContext } from "./faults/fault.js";
@@ -107,7 +107,7 @@ class ChaosRun {
       onEnd: (member, how, why) => {
         const text = `ended: ${how} (${why ?? "by itself"})`;
         log.add({ kind: "process", who: member.name, text, phase: "end" });
-        if (why === undefined) this.#endedUnexpectedly(member, how);
+        if (why === undefined) this.#onUnexpectedExit(member, how);
       },
     });
   }
@@ -122,17 +122,17 @@ class ChaosRun {
     traffic.start();
     let finalStates: readonly FinalState[] = [];
     try {
-      await this.#strikeUntilOver(traffic);
-      finalStates = await this.#settle(traffic);
+      await this.#injectFaultsUntilDone(traffic);
+      finalStates = await this.#finishTraffic(traffic);
     } finally {
       await monitor.stop();
     }
     this.#log.say("judging what clients were told");
     const { history } = traffic;
     const unsettled = this.#unsettled;
-    for (const violation of traffic.violations) this.#log.violate(violation);
-    for (const violation of judge(history, { finalStates, unsettled }))
-      this.#log.violate(violation);
+    for (const violation of traffic.violations) this.#log.recordViolation(violation);
+    for (const violation of checkChaosHistory(history, { finalStates, unsettled }))
+      this.#log.recordViolation(violation);
     this.#hasPassed = this.#isWell;
     return {
       seed,
@@ -152,19 +152,19 @@ class ChaosRun {
     await this.#cluster.close({ keepsData: this.#options.keepsData || !this.#hasPassed });
   }
 
-  async #strikeUntilOver(traffic: Traffic): Promise<void> {
+  async #injectFaultsUntilDone(traffic: Traffic): Promise<void> {
     const { seed, durationMs, rounds, signal, faults } = this.#options;
     const possible = faults.filter((fault) => this.#isPossible(fault));
     if (possible.length === 0)
       throw new Error("Cannot strike: none of the faults is possible here");
     const deck = new Deck(seededRandom(seed), possible);
-    const scene = this.#scene(traffic);
-    await this.#progress(traffic, []);
+    const scene = this.#createFaultContext(traffic);
+    await this.#waitForProgress(traffic, []);
     const untilMs = this.#log.nowMs() + durationMs;
     const isOver = (): boolean =>
       rounds === undefined ? this.#log.nowMs() >= untilMs : deck.rounds >= rounds;
     do {
-      await this.#strikeAndHeal(deck.draw(), scene, traffic);
+      await this.#injectAndHeal(deck.draw(), scene, traffic);
       await scene.hold(...CALM_MS);
     } while (!isOver() && !signal.aborted && this.#isWell);
   }
@@ -178,7 +178,7 @@ class ChaosRun {
     return false;
   }
 
-  async #strikeAndHeal(
+  async #injectAndHeal(
     struck: readonly ChaosFault[],
     scene: FaultContext,
     traffic: Traffic,
@@ -187,11 +187,11 @@ class ChaosRun {
     const names = struck.map(faultName).join(" + ");
     const fromMs = performance.now();
     progress.status(names);
-    await Promise.all(struck.map((fault) => this.#strike(fault, scene)));
+    await Promise.all(struck.map((fault) => this.#injectFault(fault, scene)));
     const healedMs = performance.now();
     progress.status(`${names}: is being healed`);
     await this.#heal();
-    if (this.#isWell) await this.#progress(traffic, struck);
+    if (this.#isWell) await this.#waitForProgress(traffic, struck);
     const toMs = performance.now();
     this.#unsettled.push({ fromMs, toMs });
     const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
@@ -207,7 +207,7 @@ class ChaosRun {
     return this.#log.violations.length === 0;
   }
 
-  async #strike(fault: ChaosFault, scene: FaultContext): Promise<void> {
+  async #injectFault(fault: ChaosFault, scene: FaultContext): Promise<void> {
     const name = faultName(fault);
     this.#faultsByKind[name] = (this.#faultsByKind[name] ?? 0) + 1;
     this.#striking = name;
@@ -224,26 +224,26 @@ class ChaosRun {
       member.heal();
       member.launch();
     }
-    await Promise.all(members.map((member) => this.#ready(member)));
+    await Promise.all(members.map((member) => this.#waitUntilReady(member)));
     this.#log.add({ kind: "process", text: "healed" });
   }
 
-  async #ready(member: ChaosMember): Promise<void> {
+  async #waitUntilReady(member: ChaosMember): Promise<void> {
     try {
       await member.ready();
     } catch (error) {
-      this.#log.violate({ guarantee: "progress-after-heal", text: errorText(error) });
+      this.#log.recordViolation({ guarantee: "progress-after-heal", text: errorText(error) });
     }
   }
 
   /** Resolves when every member acknowledges writes again after these faults. */
-  async #progress(traffic: Traffic, faults: readonly ChaosFault[]): Promise<void> {
+  async #waitForProgress(traffic: Traffic, faults: readonly ChaosFault[]): Promise<void> {
     const limits = faults.map(({ progressLimitMs = PROGRESS_LIMIT_MS }) => progressLimitMs);
     const limitMs = Math.max(PROGRESS_LIMIT_MS, ...limits);
     const tookMs = await probeMembers(this.#cluster, traffic, limitMs);
     if (tookMs === undefined) {
       const text = `not every member acknowledged a write within ${limitMs} ms of a heal`;
-      this.#log.violate({ guarantee: "progress-after-heal", text });
+      this.#log.recordViolation({ guarantee: "progress-after-heal", text });
       return;
     }
     for (const name of faults.map(faultName)) {
@@ -271,31 +271,31 @@ class ChaosRun {
       : PROGRESS_LIMIT_MS;
     if (outageMs < limitMs) return;
     const text = `during ${name}, a healthy member acknowledged no write for ${outageMs} ms, expected less than ${limitMs} ms`;
-    this.#log.violate({ guarantee: "progress-during-faults", text });
+    this.#log.recordViolation({ guarantee: "progress-during-faults", text });
   }
 
   /**
    * Makes a last write, waits until all watches have seen it, and stops the clients. Then reads the
    * members' final data.
    */
-  async #settle(traffic: Traffic): Promise<readonly FinalState[]> {
+  async #finishTraffic(traffic: Traffic): Promise<readonly FinalState[]> {
     const wasWell = this.#isWell;
     for (const violation of await traffic.finish({ withinMs: END_LIMIT_MS })) {
-      this.#log.violate(violation);
+      this.#log.recordViolation(violation);
     }
     this.#log.say("clients have stopped");
     if (!wasWell) return [];
     try {
-      const { states, violations } = await lookAtMembers(this.#cluster, traffic.newestRevision);
-      for (const violation of violations) this.#log.violate(violation);
+      const { states, violations } = await readFinalStates(this.#cluster, traffic.newestRevision);
+      for (const violation of violations) this.#log.recordViolation(violation);
       return states;
     } catch (error) {
-      this.#log.violate({ guarantee: "progress-after-heal", text: errorText(error) });
+      this.#log.recordViolation({ guarantee: "progress-after-heal", text: errorText(error) });
       return [];
     }
   }
 
-  #scene(clients: Traffic): FaultContext {
+  #createFaultContext(clients: Traffic): FaultContext {
     const random = seededRandom(this.#options.seed + 1);
     return {
       cluster: this.#cluster,
@@ -318,9 +318,9 @@ class ChaosRun {
     };
   }
 
-  #endedUnexpectedly({ name, output }: ChaosMember, how: number | string): void {
+  #onUnexpectedExit({ name, output }: ChaosMember, how: number | string): void {
     const end = output.trimEnd().split("\n").slice(-3).join("\n");
     const text = `${name} ended by itself (${how}), and no fault excuses it:\n${end}`;
-    this.#log.violate({ guarantee: "no-crash", text });
+    this.#log.recordViolation({ guarantee: "no-crash", text });
   }
 }

@@ -26,14 +26,14 @@ const NAMED_BY: Readonly<Record<DiskCause, RegExp>> = {
   "its disk has lied": /restore this member from its peers/,
 };
 
-export interface Trouble {
+export interface InjectedFault {
   readonly cause: Cause;
   /** Time of the heal; undefined before it. */
   healedMs: number | undefined;
 }
 
 /** The end of one process. */
-export interface MemberEnd {
+export interface MemberExit {
   /** Exit code or name of the signal. */
   readonly how: number | string;
   /** End of the process' output. */
@@ -45,8 +45,11 @@ export interface MemberEnd {
 }
 
 /** The trouble that may have caused the end; undefined if there is none. */
-export function excuseOf(end: MemberEnd, troubles: readonly Trouble[]): Trouble | undefined {
-  const sentence = lastSentence(end.output) ?? "";
+export function findCausingFault(
+  end: MemberExit,
+  troubles: readonly InjectedFault[],
+): InjectedFault | undefined {
+  const sentence = lastLogMessage(end.output) ?? "";
   return troubles.find(({ cause, healedMs = Infinity }) => {
     const hasMetIt = end.launchedMs <= healedMs && end.endedMs <= healedMs + CLOSING_MS;
     if (!hasMetIt) return false;
@@ -63,7 +66,7 @@ const EXIT_STOPPED_ITSELF = 1;
 const SENTENCE_BEGINS = "sagong store: ";
 
 /** The member's last message, which contains the reason for its end. */
-export function lastSentence(output: string): string | undefined {
+export function lastLogMessage(output: string): string | undefined {
   return output
     .trimEnd()
     .split("\n")

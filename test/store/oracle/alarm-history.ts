@@ -32,7 +32,7 @@ export class AlarmHistory {
   }
 
   /** Whether an alarm of this kind is active, but ignored by etcd before 3.6. */
-  isOverlooked(alarm: Kind): boolean {
+  isIgnoredByOldEtcd(alarm: Kind): boolean {
     return this.#isOn(alarm) && this.#heeded !== alarm;
   }
 

@@ -7,7 +7,7 @@
 import { AuthService, Permission, PermissionType, UserAddOptions } from "@sagong/kv/testing";
 import fc, { type Arbitrary } from "fast-check";
 import type { KeySet } from "./key-sets.js";
-import { aKeyRange } from "./kv-steps.js";
+import { arbitraryKeyRange } from "./kv-steps.js";
 import { callStep, type CallStep, PASSWORD } from "./step.js";
 
 const USERS = ["alice", "bob"] as const;
@@ -32,7 +32,7 @@ export const aSwitchOfAuth: Arbitrary<CallStep> = fc.constantFrom(
   callStep(auth.authDisable, {}),
 );
 
-export function anAuthStep(set: KeySet): Arbitrary<CallStep> {
+export function arbitraryAuthStep(set: KeySet): Arbitrary<CallStep> {
   return fc.oneof(
     { weight: 2, arbitrary: aNewUser },
     aUser.map((name) => callStep(auth.userGet, { name })),
@@ -51,7 +51,7 @@ export function anAuthStep(set: KeySet): Arbitrary<CallStep> {
       .record({ name: aRole, perm: arbitraryPermission(set) })
       .map((fields) => callStep(auth.roleGrantPermission, fields)),
     fc
-      .tuple(aRole, aKeyRange(set))
+      .tuple(aRole, arbitraryKeyRange(set))
       .map(([role, range]) => callStep(auth.roleRevokePermission, { role, ...range })),
     fc
       .record({ name: aUser, password: fc.constantFrom(PASSWORD, "wrong", "") })
@@ -69,7 +69,7 @@ const IN_FORCE: readonly CallStep[] = [
 ];
 
 /** Steps that add users, grant permissions and enable authentication. */
-export function someAuthSetup(set: KeySet): Arbitrary<readonly CallStep[]> {
+export function arbitraryAuthSetup(set: KeySet): Arbitrary<readonly CallStep[]> {
   const aGrant = fc
     .record({ name: fc.constantFrom(...ROLES), perm: arbitraryPermission(set) })
     .map((fields) => callStep(auth.roleGrantPermission, fields));
@@ -86,6 +86,6 @@ export function arbitraryCallers(count: number): Arbitrary<readonly (string | un
 
 function arbitraryPermission(set: KeySet): Arbitrary<Permission> {
   return fc
-    .tuple(aKeyRange(set), fc.constantFrom(...Object.values(PermissionType)))
+    .tuple(arbitraryKeyRange(set), fc.constantFrom(...Object.values(PermissionType)))
     .map(([range, permType]) => Permission.create({ ...range, permType }));
 }

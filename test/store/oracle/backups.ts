@@ -13,8 +13,8 @@ import { createEtcdClient } from "@sagong/kv/client";
 import { KvService, MaintenanceService, SnapshotRequest } from "@sagong/kv/testing";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { until } from "../../support/until.js";
-import type { Pair } from "./pair.js";
+import { retryUntil } from "../../support/until.js";
+import type { ServerPair } from "./pair.js";
 import { EVERYTHING, type OracleServer, ROOT } from "./server.js";
 import { PASSWORD } from "./step.js";
 
@@ -23,7 +23,10 @@ const LIMIT_MS = 60_000;
 const SNAPSHOT_MS = 3_600_000;
 
 /** Replaces our store by one that is restored from a snapshot of `source`. */
-export async function restoreSnapshot({ store, dir }: Pair, source: OracleServer): Promise<void> {
+export async function restoreSnapshot(
+  { store, dir }: ServerPair,
+  source: OracleServer,
+): Promise<void> {
   const path = join(dir, "snapshot.db");
   const { snapshot } = MaintenanceService.methods;
   await saveSnapshot(
@@ -40,7 +43,7 @@ export async function restoreSnapshot({ store, dir }: Pair, source: OracleServer
 }
 
 export class RunningBackup {
-  readonly #pair: Pair;
+  readonly #pair: ServerPair;
   readonly #dir: string;
   readonly #stopping = new AbortController();
 
@@ -48,14 +51,14 @@ export class RunningBackup {
   readonly #told: string[] = [];
 
   /** Resolves when the backup has its first snapshot. */
-  static async start(pair: Pair): Promise<RunningBackup> {
+  static async start(pair: ServerPair): Promise<RunningBackup> {
     await rm(join(pair.dir, "backup"), { recursive: true, force: true });
     const backup = new RunningBackup(pair);
-    await backup.#caughtUp();
+    await backup.#waitUntilCaughtUp();
     return backup;
   }
 
-  private constructor(pair: Pair) {
+  private constructor(pair: ServerPair) {
     this.#pair = pair;
     this.#dir = join(pair.dir, "backup");
     const user = { name: ROOT, password: PASSWORD };
@@ -81,7 +84,7 @@ export class RunningBackup {
 
   /** Replaces our store by one that is restored from the backup's latest revision. */
   async restore(): Promise<void> {
-    await this.#caughtUp();
+    await this.#waitUntilCaughtUp();
     await this.stop();
     await withBackup(this.#dir, {}, (contents) => this.#pair.store.restore(contents));
   }
@@ -91,12 +94,12 @@ export class RunningBackup {
     await this.#ended;
   }
 
-  async #caughtUp(): Promise<void> {
-    const { header } = await this.#pair.ours.askAsRoot(KvService.methods.range, {
+  async #waitUntilCaughtUp(): Promise<void> {
+    const { header } = await this.#pair.ours.callAsRoot(KvService.methods.range, {
       ...EVERYTHING,
       countOnly: true,
     });
-    await until(`the backup reaches revision ${header?.revision}`, LIMIT_MS, async () => {
+    await retryUntil(`the backup reaches revision ${header?.revision}`, LIMIT_MS, async () => {
       const { revisions } = await readBackup(this.#dir);
       const last = revisions.at(-1)?.to;
       if (last !== header?.revision)

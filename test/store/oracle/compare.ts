@@ -3,8 +3,8 @@
  * possible. It is reported with the flags to run it again.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { Pair } from "./pair.js";
-import { Programs } from "./programs.js";
+import type { ServerPair } from "./pair.js";
+import { ProgramGenerator } from "./programs.js";
 import { type Outcome, runProgram } from "./run-program.js";
 import { type Rebuild, type Step, stepText } from "./step.js";
 
@@ -13,7 +13,7 @@ const PROGRAM_LIMIT_MS = 180_000;
 /** Interval at which an idle first pair looks for a program with a rebuild. */
 const LOOK_MS = 100;
 
-export interface Choice {
+export interface CompareOptions {
   readonly seed: number;
   /** One in this many programs has a rebuild. Use 0 for no rebuilds. */
   readonly rebuildEvery: number;
@@ -57,15 +57,18 @@ type FoundDifference = NonNullable<Outcome["difference"]>;
  * Each pair runs one program at a time. The first pair runs all programs with a rebuild, because a
  * new process is slow for thousands of calls. Rejects if a server ends or does not answer.
  */
-export async function compareServers(pairs: readonly Pair[], choice: Choice): Promise<Comparison> {
+export async function compareServers(
+  pairs: readonly ServerPair[],
+  choice: CompareOptions,
+): Promise<Comparison> {
   const { seed, rebuildEvery, first = 0, programs = Infinity, calls = Infinity } = choice;
-  const source = new Programs({ seed, rebuildEvery, minor: pairs[0]?.minor ?? 0 });
+  const source = new ProgramGenerator({ seed, rebuildEvery, minor: pairs[0]?.minor ?? 0 });
   const totals = new Totals();
   /** Programs with a rebuild that wait for the first pair. */
   const waiting: number[] = [];
   let next = first;
   let isOver = false;
-  const take = async (pair: Pair): Promise<number | undefined> => {
+  const take = async (pair: ServerPair): Promise<number | undefined> => {
     const isFirst = pair === pairs[0];
     for (;;) {
       if (isOver) return undefined;
@@ -76,7 +79,7 @@ export async function compareServers(pairs: readonly Pair[], choice: Choice): Pr
       else return next++;
     }
   };
-  const work = async (pair: Pair): Promise<string | undefined> => {
+  const work = async (pair: ServerPair): Promise<string | undefined> => {
     for (let number = await take(pair); number !== undefined; number = await take(pair)) {
       const again = `Again: --seed ${seed} --rebuild-every ${rebuildEvery} --path ${number}`;
       const outcome = await runWithTimeout(runProgram(pair, source.at(number))).catch(
@@ -89,7 +92,7 @@ export async function compareServers(pairs: readonly Pair[], choice: Choice): Pr
       choice.onProgress?.(totals);
       if (!outcome.difference || isOver) continue;
       isOver = true;
-      const { steps, text } = await shorten(pair, outcome.difference, choice.shorteningMs);
+      const { steps, text } = await shrinkProgram(pair, outcome.difference, choice.shorteningMs);
       return [...steps.map((step, i) => `${i + 1}. ${stepText(step)}`), text, again].join("\n");
     }
     return undefined;
@@ -101,8 +104,8 @@ export async function compareServers(pairs: readonly Pair[], choice: Choice): Pr
 }
 
 /** Removes ever shorter sequences of steps as long as the difference remains. */
-async function shorten(
-  pair: Pair,
+async function shrinkProgram(
+  pair: ServerPair,
   found: FoundDifference,
   limitMs: number,
 ): Promise<FoundDifference> {

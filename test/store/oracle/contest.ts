@@ -15,7 +15,7 @@ import {
   LockService,
 } from "@sagong/kv/testing";
 import type { CallOptions, Channel } from "@sagong/rpc";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { answerOf, type CallStep } from "./step.js";
 
 /** Time after which an answer counts as missing on both servers. */
@@ -44,11 +44,11 @@ export function contestStep(contest: Contest): CallStep {
     kind: "call",
     path: CONTEST_PATH,
     request: contest,
-    send: (channel, _names, options) => hold(contest, channel, options),
+    send: (channel, _names, options) => runContest(contest, channel, options),
   };
 }
 
-async function hold(
+async function runContest(
   { service, first, second, ending }: Contest,
   channel: Channel,
   options: CallOptions,
@@ -88,7 +88,7 @@ async function hold(
   const waiting = enter(second, giving.signal).finally(() => {
     isAnswered = true;
   });
-  await until("the second is in the queue or has an answer", LIMIT_MS, async () => {
+  await retryUntil("the second is in the queue or has an answer", LIMIT_MS, async () => {
     // A lease that already holds the lock does not wait.
     const isQueued = first !== second && (await isThere(second));
     if (!isAnswered && !isQueued) throw new Error("neither");
@@ -100,7 +100,7 @@ async function hold(
     "second gives up": async () => {
       giving.abort();
       await waiting;
-      const hasLeft = until("the second has left", LIMIT_MS, async () => {
+      const hasLeft = retryUntil("the second has left", LIMIT_MS, async () => {
         if (first !== second && (await isThere(second))) throw new Error("it is there");
       });
       return await hasLeft.then(

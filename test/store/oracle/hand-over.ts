@@ -6,9 +6,9 @@ import { ClusterService, KvService, MaintenanceService } from "@sagong/kv/testin
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { StoreProcess } from "../../support/store-process.js";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { LOG_ENTRIES } from "./our-store.js";
-import type { Pair } from "./pair.js";
+import type { ServerPair } from "./pair.js";
 
 const LIMIT_MS = 60_000;
 /** Distance between the damaged bytes in each database file. */
@@ -20,43 +20,43 @@ const NOTHING = { key: Uint8Array.of(2), rangeEnd: Uint8Array.of(1) };
  * The new member gets a Raft snapshot. If `isDamaged`, its database is then damaged while it is
  * down, and refilled from the old member.
  */
-export async function handOver(
-  { ours, store }: Pair,
+export async function replaceMemberBySnapshot(
+  { ours, store }: ServerPair,
   { isDamaged }: { readonly isDamaged: boolean },
 ): Promise<void> {
   const { memberAdd, memberPromote, memberRemove } = ClusterService.methods;
   // These entries make the old member truncate its log, even if that member has only just started.
-  const { raftIndex } = await ours.askAsRoot(MaintenanceService.methods.status, {});
+  const { raftIndex } = await ours.callAsRoot(MaintenanceService.methods.status, {});
   for (let index = raftIndex; index < 2 * LOG_ENTRIES; index++)
-    await ours.askAsRoot(KvService.methods.deleteRange, NOTHING);
-  const newcomer = await store.createNewcomer();
+    await ours.callAsRoot(KvService.methods.deleteRange, NOTHING);
+  const newcomer = await store.createJoiningMember();
   const peerUrls = [String(newcomer.flags["listen-peer-urls"])];
-  const { header, member } = await ours.askAsRoot(memberAdd, { peerUrls, isLearner: true });
+  const { header, member } = await ours.callAsRoot(memberAdd, { peerUrls, isLearner: true });
   const id = member?.id ?? 0n;
   await newcomer.start();
-  await untilLogged(newcomer, "installing an image");
-  await until("the new member votes", LIMIT_MS, () => ours.askAsRoot(memberPromote, { id }));
+  await waitForLogLine(newcomer, "installing an image");
+  await retryUntil("the new member votes", LIMIT_MS, () => ours.callAsRoot(memberPromote, { id }));
   if (isDamaged) {
     await newcomer.end("SIGTERM");
     damageDatabase(newcomer.dataDir);
     await newcomer.start();
-    await untilLogged(newcomer, "data was restored from another member");
+    await waitForLogLine(newcomer, "data was restored from another member");
   }
-  await until("the new member leads", LIMIT_MS, async () => {
+  await retryUntil("the new member leads", LIMIT_MS, async () => {
     const { alarm, moveLeader, status } = MaintenanceService.methods;
-    const { alarms } = await ours.askAsRoot(alarm, {});
+    const { alarms } = await ours.callAsRoot(alarm, {});
     if (alarms.length > 0) throw new Error("it still counts as damaged");
-    const { leader } = await ours.askAsRoot(status, {});
-    if (leader !== id) await ours.askAsRoot(moveLeader, { targetId: id });
+    const { leader } = await ours.callAsRoot(status, {});
+    if (leader !== id) await ours.callAsRoot(moveLeader, { targetId: id });
   });
   await store.switchTo(newcomer);
   ours.reconnect(store.channel);
-  await ours.askAsRoot(memberRemove, { id: header?.memberId ?? 0n });
-  await store.discardOthers();
+  await ours.callAsRoot(memberRemove, { id: header?.memberId ?? 0n });
+  await store.removeOtherMembers();
 }
 
-function untilLogged(member: StoreProcess, text: string): Promise<void> {
-  return until(`${member.name} logs "${text}"`, LIMIT_MS, async () => {
+function waitForLogLine(member: StoreProcess, text: string): Promise<void> {
+  return retryUntil(`${member.name} logs "${text}"`, LIMIT_MS, async () => {
     if (!member.output.includes(text)) throw new Error(`it has said:\n${member.output}`);
   });
 }

@@ -67,8 +67,8 @@ export interface KeyRange {
  * One key, a prefix, a range that may be empty or reversed, all following keys, or all keys. Rarely
  * no key.
  */
-export function aKeyRange(set: KeySet): Arbitrary<KeyRange> {
-  const aKey = aKeyOf(set);
+export function arbitraryKeyRange(set: KeySet): Arbitrary<KeyRange> {
+  const aKey = arbitraryKey(set);
   return fc.oneof(
     { weight: 10, arbitrary: aKey.map((key) => ({ key, rangeEnd: EMPTY })) },
     { weight: 5, arbitrary: aKey.map((key) => ({ key, rangeEnd: prefixEnd(key) })) },
@@ -82,24 +82,30 @@ export function aKeyRange(set: KeySet): Arbitrary<KeyRange> {
   );
 }
 
-export function aKvStep(set: KeySet): Arbitrary<CallStep> {
+export function arbitraryKvStep(set: KeySet): Arbitrary<CallStep> {
   const txn = (request: TxnRequest): CallStep => callStep(kv.txn, request);
   const aRange = fc
-    .tuple(aRangeInTxn(set), rarely(fc.constant(true), false, 20))
+    .tuple(arbitraryRangeInTxn(set), rarely(fc.constant(true), false, 20))
     .map(([range, isNegative]) => (isNegative ? { ...range, revision: -1 } : range));
   const aCompaction = fc.record({ revision: aRevision, physical: fc.boolean() });
   return fc.oneof(
     { weight: 24, arbitrary: arbitraryPut(set).map((request) => callStep(kv.put, request)) },
-    { weight: 5, arbitrary: aPutThatKeeps(set).map((request) => callStep(kv.put, request)) },
+    {
+      weight: 5,
+      arbitrary: arbitraryPreservingPut(set).map((request) => callStep(kv.put, request)),
+    },
     { weight: 22, arbitrary: aRange.map((request) => callStep(kv.range, request)) },
-    { weight: 6, arbitrary: aDeleteRange(set).map((request) => callStep(kv.deleteRange, request)) },
+    {
+      weight: 6,
+      arbitrary: arbitraryDeleteRange(set).map((request) => callStep(kv.deleteRange, request)),
+    },
     {
       weight: 7,
-      arbitrary: arbitraryTxn(set, aDeleteRange(set).map(deletionOp), NESTING_MAX).map(txn),
+      arbitrary: arbitraryTxn(set, arbitraryDeleteRange(set).map(deletionOp), NESTING_MAX).map(txn),
     },
     {
       weight: 5,
-      arbitrary: arbitraryTxn(set, aPutThatKeeps(set).map(putOp), NESTING_MAX).map(txn),
+      arbitrary: arbitraryTxn(set, arbitraryPreservingPut(set).map(putOp), NESTING_MAX).map(txn),
     },
     { weight: 10, arbitrary: arbitraryRewrite(set).map(txn) },
     { weight: 2, arbitrary: aCompaction.map((request) => callStep(kv.compact, request)) },
@@ -124,7 +130,7 @@ export const aLeaseStep: Arbitrary<CallStep> = fc.oneof(
   { weight: 1, arbitrary: fc.constant(callStep(lease.leaseLeases, {})) },
 );
 
-function aKeyOf({ keys }: KeySet): Arbitrary<Uint8Array> {
+function arbitraryKey({ keys }: KeySet): Arbitrary<Uint8Array> {
   return fc.constantFrom(...keys);
 }
 
@@ -133,7 +139,7 @@ function rarely<T>(arbitrary: Arbitrary<T>, otherwise: T, times = 6): Arbitrary<
   return fc.oneof({ weight: times, arbitrary: fc.constant(otherwise) }, { weight: 1, arbitrary });
 }
 
-function aRangeInTxn(set: KeySet): Arbitrary<RangeRequest> {
+function arbitraryRangeInTxn(set: KeySet): Arbitrary<RangeRequest> {
   const targets = set.crowd.length === 0 ? Object.values(SortTarget) : [SortTarget.KEY];
   const someFields = fc.record({
     limit: fc.nat(4),
@@ -153,13 +159,18 @@ function aRangeInTxn(set: KeySet): Arbitrary<RangeRequest> {
     maxCreateRevision: rarely(aRevision, 0),
   });
   return fc
-    .tuple(aKeyRange(set), someFields)
+    .tuple(arbitraryKeyRange(set), someFields)
     .map(([range, fields]) => RangeRequest.create({ ...range, ...fields }));
 }
 
 function arbitraryPut(set: KeySet): Arbitrary<PutRequest> {
   return fc
-    .record({ key: aKeyOf(set), value: aValue, lease: rarely(aLease, 0n, 2), prevKv: fc.boolean() })
+    .record({
+      key: arbitraryKey(set),
+      value: aValue,
+      lease: rarely(aLease, 0n, 2),
+      prevKv: fc.boolean(),
+    })
     .map((fields) => PutRequest.create(fields));
 }
 
@@ -167,10 +178,10 @@ function arbitraryPut(set: KeySet): Arbitrary<PutRequest> {
  * A put that keeps the key's value or lease. Sometimes the put also sets a new value or lease,
  * which the server refuses.
  */
-function aPutThatKeeps(set: KeySet): Arbitrary<PutRequest> {
+function arbitraryPreservingPut(set: KeySet): Arbitrary<PutRequest> {
   return fc
     .record({
-      key: fc.oneof({ weight: 6, arbitrary: aKeyOf(set) }, fc.constant(EMPTY)),
+      key: fc.oneof({ weight: 6, arbitrary: arbitraryKey(set) }, fc.constant(EMPTY)),
       value: rarely(aValue, EMPTY),
       lease: rarely(aLease, 0n),
       prevKv: fc.boolean(),
@@ -180,9 +191,9 @@ function aPutThatKeeps(set: KeySet): Arbitrary<PutRequest> {
     .map((fields) => PutRequest.create(fields));
 }
 
-function aDeleteRange(
+function arbitraryDeleteRange(
   set: KeySet,
-  aRange: Arbitrary<KeyRange> = aKeyRange(set),
+  aRange: Arbitrary<KeyRange> = arbitraryKeyRange(set),
 ): Arbitrary<DeleteRangeRequest> {
   return fc
     .tuple(aRange, fc.boolean())
@@ -198,7 +209,7 @@ function arbitraryCompare(set: KeySet): Arbitrary<Compare> {
     rarely(aLease, 0n, 1).map((value) => [CompareTarget.LEASE, { kind: "lease", value }] as const),
   );
   return fc
-    .tuple(aKeyRange(set), fc.constantFrom(...Object.values(CompareResult)), aTarget)
+    .tuple(arbitraryKeyRange(set), fc.constantFrom(...Object.values(CompareResult)), aTarget)
     .map(([range, drawn, [target, targetUnion]]) => {
       const isGenerated = targetUnion.kind === "lease" && targetUnion.value >= FIRST_DRAWN_LEASE;
       const isOrder = drawn === CompareResult.LESS || drawn === CompareResult.GREATER;
@@ -217,7 +228,7 @@ function arbitraryTxn(
   nesting: number,
 ): Arbitrary<TxnRequest> {
   const operation = fc.oneof(
-    { weight: 16, arbitrary: aRangeInTxn(set).map(rangeOp) },
+    { weight: 16, arbitrary: arbitraryRangeInTxn(set).map(rangeOp) },
     { weight: 16, arbitrary: arbitraryPut(set).map(putOp) },
     { weight: 10, arbitrary: special },
     {
@@ -243,15 +254,15 @@ function arbitraryTxn(
  */
 function arbitraryRewrite(set: KeySet): Arbitrary<TxnRequest> {
   const nestInTxn = (op: RequestOp): RequestOp => txnOp(TxnRequest.create({ success: [op] }));
-  const anOpenRange = aKeyOf(set).map((key) => ({ key, rangeEnd: OPEN_END }));
-  const anOpenDeletion = aDeleteRange(set, anOpenRange).map(deletionOp);
+  const anOpenRange = arbitraryKey(set).map((key) => ({ key, rangeEnd: OPEN_END }));
+  const anOpenDeletion = arbitraryDeleteRange(set, anOpenRange).map(deletionOp);
   const operation = fc.oneof(
     { weight: 4, arbitrary: arbitraryPut(set).map(putOp) },
     { weight: 3, arbitrary: arbitraryPut(set).map(putOp).map(nestInTxn) },
     { weight: 4, arbitrary: anOpenDeletion },
     { weight: 1, arbitrary: anOpenDeletion.map(nestInTxn) },
-    { weight: 2, arbitrary: aDeleteRange(set).map(deletionOp).map(nestInTxn) },
-    { weight: 1, arbitrary: aRangeInTxn(set).map(rangeOp) },
+    { weight: 2, arbitrary: arbitraryDeleteRange(set).map(deletionOp).map(nestInTxn) },
+    { weight: 1, arbitrary: arbitraryRangeInTxn(set).map(rangeOp) },
   );
   return fc
     .array(operation, { minLength: 2, maxLength: REWRITES_MAX })

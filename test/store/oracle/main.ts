@@ -5,8 +5,8 @@
 import { errorText } from "@sagong/base";
 import { parseArgs } from "node:util";
 import { findTool } from "../../support/tools.js";
-import { type Choice, compareServers, type Totals } from "./compare.js";
-import { type Pair, startPair } from "./pair.js";
+import { type CompareOptions, compareServers, type Totals } from "./compare.js";
+import { type ServerPair, startPair } from "./pair.js";
 import { REBUILDS } from "./step.js";
 
 const PROGRAMS_DEFAULT = 200;
@@ -59,7 +59,7 @@ async function main(): Promise<number> {
   const [calls, first] = [parseIntegerFlag("calls", 1), parseIntegerFlag("path", 0)];
   const programs =
     parseIntegerFlag("programs", 1) ?? (calls === undefined ? PROGRAMS_DEFAULT : undefined);
-  const choice: Choice = {
+  const choice: CompareOptions = {
     seed: parseIntegerFlag("seed", 0) ?? Date.now() % 1_000_000,
     rebuildEvery: parseIntegerFlag("rebuild-every", 0) ?? 20,
     first,
@@ -70,7 +70,7 @@ async function main(): Promise<number> {
   const count = first === undefined ? (parseIntegerFlag("pairs", 1) ?? 4) : 1;
   const etcd = values.etcd ?? findTool("etcd");
   if (etcd === undefined) return 2;
-  const pairs: Pair[] = [];
+  const pairs: ServerPair[] = [];
   try {
     while (pairs.length < count) pairs.push(await startPair(etcd, values.mutant));
     return await compare(pairs, choice);
@@ -79,7 +79,7 @@ async function main(): Promise<number> {
   }
 }
 
-async function compare(pairs: readonly Pair[], choice: Choice): Promise<number> {
+async function compare(pairs: readonly ServerPair[], choice: CompareOptions): Promise<number> {
   console.log(`Programs from seed ${choice.seed}, against etcd 3.${pairs[0]?.minor}`);
   const startedMs = performance.now();
   let toldMs = startedMs;

@@ -33,7 +33,7 @@ export const aMaintenanceStep: Arbitrary<CallStep> = fc.oneof(
       })
       // An alarm without a kind has no meaning, and crashes etcd if it belongs to no member.
       .filter(({ action, alarm }) => action === AlarmAction.GET || alarm !== AlarmType.NONE)
-      .map((fields) => comparedStep(maintenance.alarm, fields, alarmsInOrder)),
+      .map((fields) => comparedStep(maintenance.alarm, fields, sortedAlarms)),
   },
   {
     weight: 3,
@@ -122,7 +122,7 @@ function comparedStep<Request, Response>(
 }
 
 /** Sorted alarms without the header, which etcd 3.4 does not send. */
-function alarmsInOrder({ alarms }: AlarmResponse): unknown {
+function sortedAlarms({ alarms }: AlarmResponse): unknown {
   const rank = ({ memberId, alarm }: (typeof alarms)[number]): number =>
     Number(memberId) * 10 + alarm;
   return { alarms: alarms.toSorted((a, b) => rank(a) - rank(b)) };

@@ -6,7 +6,7 @@
 import { ClusterService, type Member } from "@sagong/kv/testing";
 import type { MethodDescriptor } from "@sagong/rpc";
 import fc, { type Arbitrary } from "fast-check";
-import { type Names, PEERS } from "./names.js";
+import { type IdTranslator, PEERS } from "./names.js";
 import type { CallStep } from "./step.js";
 
 const cluster = ClusterService.methods;
@@ -50,7 +50,7 @@ function memberStep<Request, Response extends { readonly members: readonly Membe
     request,
     send: async (channel, names, options) => {
       const response = await channel.unary(method, names.toServer(request), options);
-      return { ...response, members: inOrder(response.members, names) };
+      return { ...response, members: sortMembers(response.members, names) };
     },
   };
 }
@@ -59,7 +59,7 @@ function memberStep<Request, Response extends { readonly members: readonly Membe
  * Sorts members by URL, because servers sort them by their generated ids. A member's name is
  * omitted if it only shows that the member has started.
  */
-function inOrder(members: readonly Member[], names: Names): readonly unknown[] {
+function sortMembers(members: readonly Member[], names: IdTranslator): readonly unknown[] {
   const places = members.map(({ name, ...member }) => ({
     place: JSON.stringify(names.fromServer({ peerUrls: member.peerUrls })),
     member: { ...member, isStarted: name !== "" },

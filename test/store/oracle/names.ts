@@ -34,7 +34,7 @@ const OWN: ReadonlySet<string> = new Set(["clusterId", "raftTerm", "token", "aut
 export const PEERS = ["http://first", "http://second"] as const;
 const OWN_URL = "its own";
 
-export class Names {
+export class IdTranslator {
   /** The server's revision that corresponds to revision 0 of the program. */
   readonly #base: number;
   /** Real URLs of `PEERS`. */
@@ -70,14 +70,14 @@ export class Names {
   }
 
   /** Takes over the generated lease ids of a server whose data this server has imported. */
-  adoptLeases(other: Names): void {
+  adoptLeases(other: IdTranslator): void {
     this.#leases = [...other.#leases];
   }
 
   /** Translates a request of the program for this server. */
   toServer<Message>(message: Message): Message {
     // The type stays the same, because only values change.
-    return this.#mapped(message, "", {
+    return this.#translate(message, "", {
       revision: (revision) => revision + this.#base + this.shift,
       id: (name) =>
         this.#leases[Number(name - FIRST_DRAWN_LEASE)] ??
@@ -89,7 +89,7 @@ export class Names {
 
   /** Translates a response for the program. Bytes become text. */
   fromServer(message: unknown): unknown {
-    return this.#mapped(message, "", {
+    return this.#translate(message, "", {
       revision: (revision) => revision - this.#base,
       id: (id, isMember) =>
         isMember
@@ -101,14 +101,14 @@ export class Names {
     });
   }
 
-  #mapped(value: unknown, name: string, by: Mapping, isMember = false): unknown {
+  #translate(value: unknown, name: string, by: Mapping, isMember = false): unknown {
     if (typeof value === "number") {
       return REVISIONS.has(name) && value > 0 ? by.revision(value) : value;
     }
     if (typeof value === "bigint") return IDS.has(name) ? by.id(value, isMember) : value;
     if (typeof value === "string") return URLS.has(name) ? by.url(value) : value;
     if (value instanceof Uint8Array) return by.bytes?.(value) ?? value;
-    if (Array.isArray(value)) return value.map((item) => this.#mapped(item, name, by));
+    if (Array.isArray(value)) return value.map((item) => this.#translate(item, name, by));
     if (typeof value !== "object" || value === null) return value;
     // A union's `kind` determines the meaning of its value.
     const kind = "kind" in value && typeof value.kind === "string" ? value.kind : "";
@@ -123,7 +123,7 @@ export class Names {
     const mapped: Record<string, unknown> = {};
     for (const [field, item] of Object.entries(value)) {
       if (OWN.has(field) || (name === "header" && field === "memberId")) continue;
-      mapped[field] = this.#mapped(
+      mapped[field] = this.#translate(
         item,
         field === "value" && kind !== "" ? kind : field,
         by,

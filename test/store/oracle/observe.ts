@@ -8,7 +8,7 @@ import {
   ProclaimRequest,
 } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, RpcError } from "@sagong/rpc";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 import { answerOf, type CallStep } from "./step.js";
 
 /** Time after which an answer counts as missing on both servers. */
@@ -48,7 +48,7 @@ async function observe(
     refusal = closing.signal.aborted ? undefined : `${error.code} ${error.message}`;
   });
   const hasTold = (count: number): Promise<void> =>
-    until(`${count} values are told`, LIMIT_MS, async () => {
+    retryUntil(`${count} values are told`, LIMIT_MS, async () => {
       if (refusal === undefined && told.length < count) throw new Error(`${told.length} are`);
     });
 

@@ -57,7 +57,7 @@ export class OurStore {
   async stop(): Promise<void> {
     await this.#serving?.channel.close();
     this.#serving = undefined;
-    await this.discardOthers();
+    await this.removeOtherMembers();
   }
 
   async restart(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
@@ -81,11 +81,11 @@ export class OurStore {
       throw new Error(`The member's flags give ${loaded.kind}, expected a configuration`);
     await restoreMember(contents, { config: loaded.config, clock: realClock(), bumpRevision: 0 });
     await this.#startServing(member);
-    await this.discardOthers();
+    await this.removeOtherMembers();
   }
 
   /** Creates a member that can join the cluster. It has not started. */
-  async createNewcomer(): Promise<StoreProcess> {
+  async createJoiningMember(): Promise<StoreProcess> {
     const { flags } = this.#current.member;
     return await this.#create((own) => ({
       "initial-cluster": [flags, own]
@@ -105,7 +105,7 @@ export class OurStore {
   }
 
   /** Ends the members that do not serve, and removes their folders. */
-  async discardOthers(): Promise<void> {
+  async removeOtherMembers(): Promise<void> {
     for (const member of this.#processes) {
       if (member === this.#serving?.member) continue;
       await member.end("SIGKILL");

@@ -13,7 +13,7 @@ import { PEERS } from "./names.js";
 import { OurStore } from "./our-store.js";
 import { OracleServer } from "./server.js";
 
-export interface Pair {
+export interface ServerPair {
   readonly ours: OracleServer;
   /** The original etcd. */
   readonly theirs: OracleServer;
@@ -38,7 +38,7 @@ const PEERS_STARTED = 32 * PEERS.length;
 const FLAGS = { "bcrypt-cost": 4 };
 
 /** `etcd` is the path of the original. `mutant` names a mistake to put into our store. */
-export async function startPair(etcd: string, mutant?: string): Promise<Pair> {
+export async function startPair(etcd: string, mutant?: string): Promise<ServerPair> {
   // Both servers write to the disk before they answer. On a real disk this takes most of the time.
   const dir = mkdtempSync(join(existsSync(MEMORY) ? MEMORY : tmpdir(), "sagong-oracle-"));
   const original = new EtcdProcess();

@@ -9,15 +9,20 @@
 import { type Random, randomBelow, seededRandom } from "@sagong/base";
 import { AuthService, LeaseService } from "@sagong/kv/testing";
 import fc, { type Arbitrary } from "fast-check";
-import { anAuthStep, aSwitchOfAuth, someAuthSetup, arbitraryCallers } from "./auth-steps.js";
+import {
+  arbitraryAuthStep,
+  aSwitchOfAuth,
+  arbitraryAuthSetup,
+  arbitraryCallers,
+} from "./auth-steps.js";
 import { CONTEST_PATH } from "./contest.js";
 import { type KeySet, keySets } from "./key-sets.js";
-import { aKvStep, aLeaseStep } from "./kv-steps.js";
+import { arbitraryKvStep, aLeaseStep } from "./kv-steps.js";
 import { aMaintenanceStep, aRenewal } from "./maintenance-steps.js";
 import { aMemberStep } from "./member-steps.js";
 import { aQueueStep } from "./queue-steps.js";
 import { PRESENT_REVISION, REBUILDS, type RequestStep, type Step } from "./step.js";
-import { aWatchStep } from "./watch-steps.js";
+import { arbitraryWatchStep } from "./watch-steps.js";
 
 export interface ProgramSettings {
   readonly seed: number;
@@ -37,16 +42,16 @@ const GUARDED_EVERY = 6;
 /** The largest number of programs in one run. Seeds of different runs then share no program. */
 const PROGRAMS_MAX = 2 ** 22;
 
-interface Group {
+interface StepGroup {
   readonly weight: number;
   readonly arbitrary: Arbitrary<RequestStep>;
   /** One in this many programs contains the group. */
   readonly every: number;
 }
 
-export class Programs {
+export class ProgramGenerator {
   readonly #settings: ProgramSettings;
-  readonly #sets: readonly { readonly set: KeySet; readonly groups: readonly Group[] }[];
+  readonly #sets: readonly { readonly set: KeySet; readonly groups: readonly StepGroup[] }[];
 
   constructor(settings: ProgramSettings) {
     this.#settings = settings;
@@ -62,12 +67,15 @@ export class Programs {
     const groups = chosen.groups.filter(({ every }) => randomBelow(random, every) === 0);
     const length = STEPS_MIN + randomBelow(random, STEPS_MAX - STEPS_MIN);
     const exactly = { minLength: length, maxLength: length };
-    let steps: readonly RequestStep[] = draw(random, fc.array(fc.oneof(...groups), exactly));
+    let steps: readonly RequestStep[] = sampleArbitrary(
+      random,
+      fc.array(fc.oneof(...groups), exactly),
+    );
     let setup: readonly Step[] = [];
     // Authentication is used only since etcd 3.5, because 3.4 lacks later security fixes.
     if (randomBelow(random, GUARDED_EVERY) === 0 && minor >= 5) {
-      setup = draw(random, someAuthSetup(chosen.set));
-      const users = draw(random, arbitraryCallers(length));
+      setup = sampleArbitrary(random, arbitraryAuthSetup(chosen.set));
+      const users = sampleArbitrary(random, arbitraryCallers(length));
       steps = steps.map((step, i) => (users[i] === undefined ? step : { ...step, user: users[i] }));
     }
     if (!this.hasRebuild(number)) return [...setup, ...steps];
@@ -79,13 +87,13 @@ export class Programs {
   }
 }
 
-function groupsOf(set: KeySet, minor: number): readonly Group[] {
+function groupsOf(set: KeySet, minor: number): readonly StepGroup[] {
   return [
-    { weight: 80, every: 1, arbitrary: aKvStep(set) },
+    { weight: 80, every: 1, arbitrary: arbitraryKvStep(set) },
     { weight: 10, every: 1, arbitrary: aLeaseStep },
     { weight: 2, every: 1, arbitrary: aRenewal },
-    { weight: 5, every: 2, arbitrary: aWatchStep(set) },
-    { weight: 10, every: 3, arbitrary: anAuthStep(set) },
+    { weight: 5, every: 2, arbitrary: arbitraryWatchStep(set) },
+    { weight: 10, every: 3, arbitrary: arbitraryAuthStep(set) },
     ...(minor >= 5 ? [{ weight: 1, every: 3, arbitrary: aSwitchOfAuth }] : []),
     { weight: 5, every: 5, arbitrary: aQueueStep },
     { weight: 3, every: 8, arbitrary: aMemberStep },
@@ -105,7 +113,7 @@ function withRebuild(steps: readonly RequestStep[], turn: number, random: Random
   };
   if (how !== "continuous backup") return [...steps.slice(0, at), rebuild, ...steps.slice(at)];
   const from = randomBelow(random, at);
-  const recorded = steps.slice(from, at).filter(isInChanges);
+  const recorded = steps.slice(from, at).filter(isRecordedByBackup);
   return [
     ...steps.slice(0, from),
     { kind: "begin-backup" },
@@ -119,13 +127,13 @@ function withRebuild(steps: readonly RequestStep[], turn: number, random: Random
  * Whether a continuous backup records the step's effect as a change. User changes and lease endings
  * reach the backup only with its next snapshot.
  */
-function isInChanges(step: RequestStep): boolean {
+function isRecordedByBackup(step: RequestStep): boolean {
   if (step.kind !== "call") return true;
   const endsLease = [LeaseService.methods.leaseRevoke.path, CONTEST_PATH].includes(step.path);
   return !endsLease && !step.path.startsWith(`/${AuthService.name}/`);
 }
 
-function draw<T>(random: Random, arbitrary: Arbitrary<T>): T {
+function sampleArbitrary<T>(random: Random, arbitrary: Arbitrary<T>): T {
   const [value] = fc.sample(arbitrary, { seed: random.nextUint32(), numRuns: 1, unbiased: true });
   if (value === undefined) throw new Error("fast-check has generated no value");
   return value;

@@ -10,7 +10,7 @@ import {
   MaintenanceService,
   WatchCreateRequest,
 } from "@sagong/kv/testing";
-import { EVERYTHING, type OracleServer, ROOT, withoutOrder } from "./server.js";
+import { EVERYTHING, type OracleServer, ROOT, normalizeResponse } from "./server.js";
 
 export interface ReadableState {
   readonly revision: number;
@@ -41,7 +41,7 @@ type NamedEvent = Pick<Event, "type"> & {
   readonly prevKv: WithNames<KeyValue> | undefined;
 };
 
-export interface Extent {
+export interface StateReadOptions {
   /** Number of latest revisions to read. Default: all that are not compacted. */
   readonly revisionsMax?: number;
   /** Revisions of the program whose hashes are not read. Default: none. */
@@ -50,10 +50,13 @@ export interface Extent {
   readonly events: "all" | "after the compaction" | "none";
 }
 
-export async function readState(server: OracleServer, extent: Extent): Promise<ReadableState> {
+export async function readState(
+  server: OracleServer,
+  extent: StateReadOptions,
+): Promise<ReadableState> {
   const { names } = server;
   const { hashKv } = MaintenanceService.methods;
-  const { header, compactRevision } = await server.askAsRoot(hashKv, {});
+  const { header, compactRevision } = await server.callAsRoot(hashKv, {});
   const last = header?.revision ?? 0;
   const first = Math.max(compactRevision, last + 1 - (extent.revisionsMax ?? Infinity));
   const revisions = Array.from({ length: last + 1 - first }, (_, i) => first + i);
@@ -71,14 +74,14 @@ export async function readState(server: OracleServer, extent: Extent): Promise<R
   };
   const [pairsAt, hashAt, events, leases, auth] = await Promise.all([
     atEach(revisions, async (revision) => {
-      const { kvs } = await server.askAsRoot(KvService.methods.range, { ...EVERYTHING, revision });
+      const { kvs } = await server.callAsRoot(KvService.methods.range, { ...EVERYTHING, revision });
       return names.fromServer(kvs) as readonly WithNames<KeyValue>[];
     }),
     atEach(
       revisions.filter(
         (at) => at > compactRevision && !extent.withoutHash?.has(names.revisionOf(at)),
       ),
-      async (revision) => (await server.askAsRoot(hashKv, { revision })).hash,
+      async (revision) => (await server.callAsRoot(hashKv, { revision })).hash,
     ),
     readEvents(server, eventsFrom[extent.events], last),
     readLeases(server),
@@ -124,9 +127,9 @@ async function readEvents(
 
 async function readLeases(server: OracleServer): Promise<ReadableState["leases"]> {
   const { leaseLeases, leaseTimeToLive } = LeaseService.methods;
-  const { leases } = await server.askAsRoot(leaseLeases, {});
+  const { leases } = await server.callAsRoot(leaseLeases, {});
   const entries = leases.map(async ({ id }) => {
-    const response = await server.askAsRoot(leaseTimeToLive, { id, keys: true });
+    const response = await server.callAsRoot(leaseTimeToLive, { id, keys: true });
     const lease = server.names.fromServer(response) as ReadableLease & { readonly id: bigint };
     return [
       String(lease.id),
@@ -141,19 +144,19 @@ async function readAuth(
 ): Promise<Pick<ReadableState, "users" | "roles" | "isAuthEnabled">> {
   const { userList, userGet, roleList, roleGet } = AuthService.methods;
   const [{ users }, { roles }, { metadata }] = await Promise.all([
-    server.askAsRoot(userList, {}),
-    server.askAsRoot(roleList, {}),
+    server.callAsRoot(userList, {}),
+    server.callAsRoot(roleList, {}),
     server.rootOptions(),
   ]);
   const rolesOfUsers = users.map(
-    async (name) => [name, (await server.askAsRoot(userGet, { name })).roles] as const,
+    async (name) => [name, (await server.callAsRoot(userGet, { name })).roles] as const,
   );
   // The role root has all permissions, and releases of etcd differ in what they list for it.
   const permissions = roles.map(async (role) => {
-    const { perm } = await server.askAsRoot(roleGet, { role });
+    const { perm } = await server.callAsRoot(roleGet, { role });
     return [
       role,
-      role === ROOT ? { perm: [] } : withoutOrder(server.names.fromServer({ perm })),
+      role === ROOT ? { perm: [] } : normalizeResponse(server.names.fromServer({ perm })),
     ] as const;
   });
   return {

@@ -7,9 +7,14 @@
 import { KvService, LeaseService } from "@sagong/kv/testing";
 import { restoreSnapshot, RunningBackup } from "./backups.js";
 import { expectEqual } from "./difference.js";
-import { handOver } from "./hand-over.js";
-import type { Pair } from "./pair.js";
-import { afterCompaction, type Extent, type ReadableState, readState } from "./readable-state.js";
+import { replaceMemberBySnapshot } from "./hand-over.js";
+import type { ServerPair } from "./pair.js";
+import {
+  afterCompaction,
+  type StateReadOptions,
+  type ReadableState,
+  readState,
+} from "./readable-state.js";
 import type { Rebuild } from "./step.js";
 
 const SIDES = ["rebuilt", "served"] as const;
@@ -27,23 +32,26 @@ export const RESTARTS: ReadonlySet<Rebuild> = new Set([
 export interface RebuildOptions {
   readonly how: Rebuild;
   /** The part of the state that is comparable with etcd's. */
-  readonly shared: Extent;
+  readonly shared: StateReadOptions;
   /** The continuous backup that the program has begun. */
   readonly backup: RunningBackup | undefined;
 }
 
 /** Throws `Difference`. Both servers must be paused. */
-export async function rebuild(pair: Pair, { how, shared, backup }: RebuildOptions): Promise<void> {
+export async function rebuild(
+  pair: ServerPair,
+  { how, shared, backup }: RebuildOptions,
+): Promise<void> {
   const { ours, theirs, store } = pair;
   const isImport = how === "import from etcd";
-  const extent: Extent = isImport ? shared : { events: "all" };
+  const extent: StateReadOptions = isImport ? shared : { events: "all" };
   const served = await readState(isImport ? theirs : ours, extent);
   const rebuilds: Readonly<Record<Rebuild, () => Promise<void>>> = {
     restart: () => store.restart("SIGTERM"),
     "kill -9": () => store.restart("SIGKILL"),
     "compaction and restart": () => store.restart("SIGTERM"),
-    "Raft snapshot": () => handOver(pair, { isDamaged: false }),
-    refill: () => handOver(pair, { isDamaged: true }),
+    "Raft snapshot": () => replaceMemberBySnapshot(pair, { isDamaged: false }),
+    refill: () => replaceMemberBySnapshot(pair, { isDamaged: true }),
     "snapshot file": () => restoreSnapshot(pair, ours),
     "continuous backup": async () => await (backup ?? (await RunningBackup.start(pair))).restore(),
     "import from etcd": () => restoreSnapshot(pair, theirs),
@@ -60,10 +68,10 @@ export async function rebuild(pair: Pair, { how, shared, backup }: RebuildOption
  * Compacts only our store, at a revision of the program. Throws `Difference` if that changes
  * anything from this revision on. Both servers must be paused.
  */
-export async function compactOurs({ ours }: Pair, revision: number): Promise<void> {
+export async function compactOurs({ ours }: ServerPair, revision: number): Promise<void> {
   const served = await readState(ours, { events: "all" });
   if (revision <= served.compactRevision) return;
-  await ours.askAsRoot(KvService.methods.compact, {
+  await ours.callAsRoot(KvService.methods.compact, {
     revision: ours.names.serverRevisionOf(revision),
   });
   const compacted = await readState(ours, { events: "all" });
@@ -77,15 +85,15 @@ export async function compactOurs({ ours }: Pair, revision: number): Promise<voi
  * Repeats compactions, and grants of leases that never had a key. A watch does not report these
  * operations, so a continuous backup has them only from its next snapshot on.
  */
-async function completeFromBackup({ ours }: Pair, served: ReadableState): Promise<void> {
+async function completeFromBackup({ ours }: ServerPair, served: ReadableState): Promise<void> {
   const restored = await readState(ours, { revisionsMax: 1, events: "none" });
   if (restored.compactRevision < served.compactRevision) {
     const revision = ours.names.serverRevisionOf(served.compactRevision);
-    await ours.askAsRoot(KvService.methods.compact, { revision });
+    await ours.callAsRoot(KvService.methods.compact, { revision });
   }
   for (const [name, { grantedTtl, keys }] of Object.entries(served.leases)) {
     if (keys.length > 0 || name in restored.leases) continue;
     const request = ours.names.toServer({ id: BigInt(name), ttl: grantedTtl });
-    await ours.askAsRoot(LeaseService.methods.leaseGrant, request);
+    await ours.callAsRoot(LeaseService.methods.leaseGrant, request);
   }
 }

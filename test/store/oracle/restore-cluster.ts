@@ -14,7 +14,7 @@ import {
 } from "@sagong/kv/testing";
 import type { CallOptions, Channel } from "@sagong/rpc";
 
-export async function endAlarms(channel: Channel, options: CallOptions): Promise<void> {
+export async function disarmAlarms(channel: Channel, options: CallOptions): Promise<void> {
   const { alarm } = MaintenanceService.methods;
   const { alarms } = await channel.unary(alarm, AlarmRequest.create(), options);
   for (const { memberId, alarm: type } of alarms) {

@@ -4,7 +4,7 @@
  * key ends the process with "range failed to find revision pair".
  */
 import type { RequestOp, TxnRequest } from "@sagong/kv/client";
-import { isComposed } from "./step.js";
+import { isObjectOrArray } from "./step.js";
 import { isInRange } from "./watch-stream.js";
 
 type Operation = NonNullable<RequestOp["request"]>;
@@ -23,7 +23,7 @@ export function putsDeletedKey(request: TxnRequest, answer: unknown): boolean {
 
 /** Puts and deletions in the order in which they ran, without deletions that found no key. */
 function operationsThatRan(request: TxnRequest, answer: unknown): readonly Operation[] {
-  if (!isComposed(answer) || !Array.isArray(answer["responses"])) return [];
+  if (!isObjectOrArray(answer) || !Array.isArray(answer["responses"])) return [];
   const responses = answer["responses"] as readonly {
     response?: { value: Record<string, unknown> };
   }[];

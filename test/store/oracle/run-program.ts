@@ -13,8 +13,8 @@ import { isDeepStrictEqual } from "node:util";
 import { RunningBackup } from "./backups.js";
 import { Difference, expectEqual } from "./difference.js";
 import { endsProgram, knownBugOf } from "./known-bugs/known-bugs.js";
-import type { Pair } from "./pair.js";
-import { type Extent, readState } from "./readable-state.js";
+import type { ServerPair } from "./pair.js";
+import { type StateReadOptions, readState } from "./readable-state.js";
 import { compactOurs, rebuild, RESTARTS } from "./rebuild.js";
 import { putsDeletedKey } from "./rewrites.js";
 import type { OracleServer } from "./server.js";
@@ -28,7 +28,7 @@ import {
 } from "./step.js";
 
 /** The part of the state that is compared at the end of each program. */
-const AT_THE_END: Extent = { revisionsMax: 5, events: "none" };
+const AT_THE_END: StateReadOptions = { revisionsMax: 5, events: "none" };
 const LOST_PUT =
   "etcd since 3.5 loses a put if it is compacted at a transaction that deletes and puts the key";
 
@@ -44,7 +44,7 @@ export interface Outcome {
   readonly difference?: { readonly text: string; readonly steps: readonly Step[] };
 }
 
-export async function runProgram(pair: Pair, program: readonly Step[]): Promise<Outcome> {
+export async function runProgram(pair: ServerPair, program: readonly Step[]): Promise<Outcome> {
   const run = new ProgramRun(pair);
   let begun = 0;
   try {
@@ -64,7 +64,7 @@ export async function runProgram(pair: Pair, program: readonly Step[]): Promise<
 }
 
 class ProgramRun {
-  readonly #pair: Pair;
+  readonly #pair: ServerPair;
   readonly #rebuilds: Rebuild[] = [];
   readonly #knownBugs: string[] = [];
   /** Revisions at which etcd must not be compacted (see `rewrites.ts`). */
@@ -73,7 +73,7 @@ class ProgramRun {
   #isCut = false;
   #backup: RunningBackup | undefined;
 
-  constructor(pair: Pair) {
+  constructor(pair: ServerPair) {
     this.#pair = pair;
   }
 
@@ -117,7 +117,7 @@ class ProgramRun {
    * compacted revision, and its hashes differ from those of later releases if a key is deleted and
    * put.
    */
-  get #shared(): Extent {
+  get #shared(): StateReadOptions {
     if (this.#pair.minor >= 5) return { events: "all" };
     return { events: "after the compaction", withoutHash: this.#rewrites };
   }
@@ -128,7 +128,7 @@ class ProgramRun {
       if (revision > 0 && this.#rewrites.has(revision + shift)) {
         await this.#pause();
         await compactOurs(this.#pair, revision + shift);
-        return await this.#followCompaction(revision + shift);
+        return await this.#mirrorCompaction(revision + shift);
       }
     }
     const [answer, wanted] = await this.#onBoth((server) => server.run(step));
@@ -156,11 +156,11 @@ class ProgramRun {
     if (isCompacted) await compactOurs(this.#pair, revision);
     await rebuild(this.#pair, { how, shared: this.#shared, backup: this.#backup });
     this.#rebuilds.push(how);
-    if (isCompacted && !this.#isCut) await this.#followCompaction(revision);
+    if (isCompacted && !this.#isCut) await this.#mirrorCompaction(revision);
   }
 
   /** Makes etcd equal to our store again after only ours was compacted. */
-  async #followCompaction(revision: number): Promise<void> {
+  async #mirrorCompaction(revision: number): Promise<void> {
     const { theirs } = this.#pair;
     if (this.#rewrites.has(revision)) {
       this.#knownBugs.push(LOST_PUT);
@@ -171,7 +171,7 @@ class ProgramRun {
     const { compactRevision } = await readState(theirs, { revisionsMax: 0, events: "none" });
     if (revision <= compactRevision) return;
     const request = { revision: theirs.names.serverRevisionOf(revision), physical: true };
-    await theirs.askAsRoot(KvService.methods.compact, request);
+    await theirs.callAsRoot(KvService.methods.compact, request);
   }
 
   async #pause(): Promise<void> {
@@ -180,10 +180,10 @@ class ProgramRun {
     // etcd's hashes can change while it cleans up after a compaction. etcd refuses this second
     // request, but answers only after the clean-up, so sending it waits for the clean-up.
     const again = { revision: 1, physical: true };
-    await answerOf(this.#pair.theirs.askAsRoot(KvService.methods.compact, again));
+    await answerOf(this.#pair.theirs.callAsRoot(KvService.methods.compact, again));
   }
 
-  async #compareStates(extent: Extent): Promise<void> {
+  async #compareStates(extent: StateReadOptions): Promise<void> {
     if (this.#isCut) return;
     const states = await this.#onBoth((server) => readState(server, extent));
     // Each server has generated its own lease ids.

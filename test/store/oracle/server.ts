@@ -20,18 +20,18 @@ import {
 import { type CallOptions, type Channel, type MethodDescriptor, RpcError } from "@sagong/rpc";
 import { AlarmHistory } from "./alarm-history.js";
 import { deletionOp, type KeyRange, putOp } from "./kv-steps.js";
-import { Names, PEERS } from "./names.js";
-import { endAlarms, getOnlyMember, restoreMembers } from "./restore-cluster.js";
+import { IdTranslator, PEERS } from "./names.js";
+import { disarmAlarms, getOnlyMember, restoreMembers } from "./restore-cluster.js";
 import {
   answerOf,
   type CallStep,
-  isComposed,
+  isObjectOrArray,
   PASSWORD,
   type RequestStep,
   valueText,
   type WatchStep,
 } from "./step.js";
-import { WatchStream, type Writes } from "./watch-stream.js";
+import { WatchStream, type WriteRevisions } from "./watch-stream.js";
 
 const TIMEOUT_MS = 20_000;
 export const EVERYTHING: KeyRange = { key: encodeUtf8("\u0000"), rangeEnd: encodeUtf8("\u0000") };
@@ -63,7 +63,7 @@ export class OracleServer {
   #member: Member | undefined;
   readonly #peerUrls: readonly string[];
   #programs = 0;
-  #names: Names;
+  #names: IdTranslator;
   #revision = 1;
 
   /**
@@ -73,14 +73,14 @@ export class OracleServer {
   constructor(channel: Channel, peerUrls: readonly string[]) {
     this.#channel = channel;
     this.#peerUrls = peerUrls;
-    this.#names = new Names(0, peerUrls);
+    this.#names = new IdTranslator(0, peerUrls);
   }
 
   get channel(): Channel {
     return this.#channel;
   }
 
-  get names(): Names {
+  get names(): IdTranslator {
     return this.#names;
   }
 
@@ -104,14 +104,14 @@ export class OracleServer {
   async removeEverything(): Promise<number> {
     this.#closeStreams();
     this.#member ??= await getOnlyMember(this.#channel, OPTIONS);
-    await this.#endAlarms();
+    await this.#disarmAlarms();
     if (this.#hasUsers) await this.#removeUsers();
     this.#forgetLogins();
     await this.removeOtherMembers();
     const { leaseLeases, leaseRevoke } = LeaseService.methods;
-    const { leases } = await this.askAsRoot(leaseLeases, {});
-    await Promise.all(leases.map(({ id }) => this.askAsRoot(leaseRevoke, { id })));
-    const { header } = await this.askAsRoot(KvService.methods.deleteRange, EVERYTHING);
+    const { leases } = await this.callAsRoot(leaseLeases, {});
+    await Promise.all(leases.map(({ id }) => this.callAsRoot(leaseRevoke, { id })));
+    const { header } = await this.callAsRoot(KvService.methods.deleteRange, EVERYTHING);
     return header?.revision ?? 0;
   }
 
@@ -121,12 +121,12 @@ export class OracleServer {
    */
   async begin(own: number, revision: number): Promise<void> {
     for (let at = own; at < revision; at++)
-      await this.askAsRoot(KvService.methods.put, { key: MARK });
+      await this.callAsRoot(KvService.methods.put, { key: MARK });
     const first = await this.compactAll();
     this.#programs++;
     const firstPeer = (this.#programs * PEERS.length) % this.#peerUrls.length;
     const peerUrls = this.#peerUrls.slice(firstPeer, firstPeer + PEERS.length);
-    this.#names = new Names(first - 1, peerUrls);
+    this.#names = new IdTranslator(first - 1, peerUrls);
     this.#revision = 1;
   }
 
@@ -136,8 +136,8 @@ export class OracleServer {
    * revisions.
    */
   async compactAll(): Promise<number> {
-    const { deleted: revision } = await this.#write([MARK]);
-    await this.askAsRoot(KvService.methods.compact, { revision, physical: true });
+    const { deleted: revision } = await this.#putAndDelete([MARK]);
+    await this.callAsRoot(KvService.methods.compact, { revision, physical: true });
     return revision;
   }
 
@@ -149,7 +149,7 @@ export class OracleServer {
   async #call(step: CallStep): Promise<unknown> {
     const isCompaction = step.path === KvService.methods.compact.path;
     // A compaction removes events that slow watches have not received yet, so they are read first.
-    const told = isCompaction ? await this.#settle() : [];
+    const told = isCompaction ? await this.#collectWatchEvents() : [];
     if (isCompaction && this.#requests.length > WATCHES_MAX) this.#closeStreams();
     if (step.path.startsWith(`/${AuthService.name}/`)) {
       this.#hasUsers = true;
@@ -162,8 +162,8 @@ export class OracleServer {
       this.#alarms ??= new AlarmHistory();
       if (typeof response !== "string") this.#alarms.add(step.request as AlarmRequest);
     }
-    if (isComposed(response)) this.#noteRevision(response);
-    const answer = withoutOrder(this.#names.fromServer(response));
+    if (isObjectOrArray(response)) this.#recordRevision(response);
+    const answer = normalizeResponse(this.#names.fromServer(response));
     return told.length === 0 || typeof answer === "string" ? answer : { told, answer };
   }
 
@@ -171,19 +171,21 @@ export class OracleServer {
     const known = this.#streams.get(step.stream);
     const stream = known ?? (await this.openStream(step.user));
     this.#streams.set(step.stream, stream);
-    const told = step.kind === "watch" ? [] : await this.#settle();
+    const told = step.kind === "watch" ? [] : await this.#collectWatchEvents();
     const answer =
       step.kind === "watch"
         ? await stream.create(this.#names.toServer(step.request))
-        : await (step.kind === "watch-progress" ? stream.progress() : stream.cancel(step.watchId));
+        : await (step.kind === "watch-progress"
+            ? stream.requestProgress()
+            : stream.cancel(step.watchId));
     return { told, answer: this.#names.fromServer(answer) };
   }
 
   /** Ends watches, alarms and logins. Returns the remaining events of the watches. */
   async pause(): Promise<unknown> {
-    const told = await this.#settle();
+    const told = await this.#collectWatchEvents();
     this.#closeStreams();
-    await this.#endAlarms();
+    await this.#disarmAlarms();
     this.#forgetLogins();
     return { told };
   }
@@ -218,13 +220,13 @@ export class OracleServer {
   }
 
   /** Sends a request of the run itself, with the server's own revisions and ids. */
-  async askAsRoot<Request, Response>(
+  async callAsRoot<Request, Response>(
     method: MethodDescriptor<Request, Response, "unary">,
     fields: Partial<Request>,
   ): Promise<Response> {
     const options = await this.rootOptions();
     const response = await this.#channel.unary(method, method.request.create(fields), options);
-    if (isComposed(response)) this.#noteRevision(response);
+    if (isObjectOrArray(response)) this.#recordRevision(response);
     return response;
   }
 
@@ -251,8 +253,8 @@ export class OracleServer {
     this.#streams.clear();
   }
 
-  #noteRevision({ header }: Readonly<Record<string, unknown>>): void {
-    const revision = isComposed(header) ? Number(header["revision"]) : 0;
+  #recordRevision({ header }: Readonly<Record<string, unknown>>): void {
+    const revision = isObjectOrArray(header) ? Number(header["revision"]) : 0;
     if (revision > 0) this.#revision = Math.max(this.#revision, this.#names.revisionOf(revision));
   }
 
@@ -260,7 +262,7 @@ export class OracleServer {
    * Returns all events since the last call. Two writes under each watched key show when the watches
    * are up to date.
    */
-  async #settle(): Promise<readonly unknown[]> {
+  async #collectWatchEvents(): Promise<readonly unknown[]> {
     const streams = [...this.#streams.values()];
     const requests = this.#requests;
     if (requests.length > 0) {
@@ -268,30 +270,30 @@ export class OracleServer {
       const named = requests.map(({ key }) => (key.length === 0 ? EVERYTHING.key : key));
       const keys = named.filter((key, i) => named.findIndex((one) => equalBytes(one, key)) === i);
       // An alarm would refuse the writes.
-      await this.#endAlarms();
+      await this.#disarmAlarms();
       // Some watches start at a future revision, so the store must reach it.
       const start = Math.max(...requests.map(({ startRevision }) => startRevision));
-      let written = await this.#write(keys);
-      while (written.put < start) written = await this.#write(keys);
+      let written = await this.#putAndDelete(keys);
+      while (written.put < start) written = await this.#putAndDelete(keys);
       const writes = keys.map((key) => ({ key, ...written }));
-      await Promise.all(streams.map((stream) => stream.caughtUp(writes)));
+      await Promise.all(streams.map((stream) => stream.waitUntilCaughtUp(writes)));
     }
     return streams.map((stream) => this.#names.fromServer(stream.takeEvents()));
   }
 
   /** Puts the keys in one revision, and deletes them in the next one. */
-  async #write(keys: readonly Uint8Array[]): Promise<Omit<Writes, "key">> {
+  async #putAndDelete(keys: readonly Uint8Array[]): Promise<Omit<WriteRevisions, "key">> {
     const { txn } = KvService.methods;
     const puts = keys.map((key) => putOp(PutRequest.create({ key })));
     const deletions = keys.map((key) => deletionOp(DeleteRangeRequest.create({ key })));
-    const first = await this.askAsRoot(txn, { success: puts });
-    const second = await this.askAsRoot(txn, { success: deletions });
+    const first = await this.callAsRoot(txn, { success: puts });
+    const second = await this.callAsRoot(txn, { success: deletions });
     return { put: first.header?.revision ?? 0, deleted: second.header?.revision ?? 0 };
   }
 
-  async #endAlarms(): Promise<void> {
+  async #disarmAlarms(): Promise<void> {
     if (!this.#alarms) return;
-    await endAlarms(this.#channel, await this.rootOptions());
+    await disarmAlarms(this.#channel, await this.rootOptions());
     this.#alarms = undefined;
   }
 
@@ -322,15 +324,15 @@ export class OracleServer {
 
   async #removeUsers(): Promise<void> {
     const { authDisable, userList, userDelete, roleList, roleDelete } = AuthService.methods;
-    await this.askAsRoot(authDisable, {});
+    await this.callAsRoot(authDisable, {});
     this.#forgetLogins();
     this.#hasUsers = false;
     const [{ users }, { roles }] = await Promise.all([
-      this.askAsRoot(userList, {}),
-      this.askAsRoot(roleList, {}),
+      this.callAsRoot(userList, {}),
+      this.callAsRoot(roleList, {}),
     ]);
-    for (const name of users) await this.askAsRoot(userDelete, { name });
-    for (const role of roles) await this.askAsRoot(roleDelete, { role });
+    for (const name of users) await this.callAsRoot(userDelete, { name });
+    for (const role of roles) await this.callAsRoot(roleDelete, { role });
   }
 }
 
@@ -338,7 +340,7 @@ export class OracleServer {
  * Sorts lists without a defined order. The remaining time of a lease is reduced to whether it is
  * above zero.
  */
-export function withoutOrder(response: unknown): unknown {
+export function normalizeResponse(response: unknown): unknown {
   if (typeof response !== "object" || response === null) return response;
   const { leases, keys, ttl, grantedTtl, perm } = response as Readonly<Record<string, unknown>>;
   if (Array.isArray(leases)) {

@@ -7,7 +7,7 @@
 import { type CallOptions, type Channel, type MethodDescriptor, RpcError } from "@sagong/rpc";
 import type { WatchCreateRequest } from "@sagong/kv/testing";
 import { isDeepStrictEqual } from "node:util";
-import type { Names } from "./names.js";
+import type { IdTranslator } from "./names.js";
 
 /** Password of every user. */
 export const PASSWORD = "secret";
@@ -41,7 +41,7 @@ export interface CallStep {
   readonly request: unknown;
   /** User whose token is sent. Default: no token. */
   readonly user?: string;
-  readonly send: (channel: Channel, names: Names, options: CallOptions) => Promise<unknown>;
+  readonly send: (channel: Channel, names: IdTranslator, options: CallOptions) => Promise<unknown>;
 }
 
 /**
@@ -145,12 +145,12 @@ export function differingParts(
   path = "answer",
 ): readonly DifferingPart[] {
   if (isDeepStrictEqual(ours, theirs)) return [];
-  if (!isComposed(ours) || !isComposed(theirs)) return [{ path, ours, theirs }];
+  if (!isObjectOrArray(ours) || !isObjectOrArray(theirs)) return [{ path, ours, theirs }];
   const names = new Set([...Object.keys(ours), ...Object.keys(theirs)]);
   return [...names].flatMap((name) => differingParts(ours[name], theirs[name], `${path}.${name}`));
 }
 
-export function isComposed(value: unknown): value is Readonly<Record<string, unknown>> {
+export function isObjectOrArray(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }
 

@@ -5,7 +5,7 @@
 import { FilterType, WatchCreateRequest } from "@sagong/kv/testing";
 import fc, { type Arbitrary } from "fast-check";
 import type { KeySet } from "./key-sets.js";
-import { aKeyRange, aRevision } from "./kv-steps.js";
+import { arbitraryKeyRange, aRevision } from "./kv-steps.js";
 import type { WatchStep } from "./step.js";
 
 const STREAMS = [0, 1] as const;
@@ -14,7 +14,7 @@ const FILTERS = [[], [], [FilterType.NOPUT], [FilterType.NODELETE]] as const;
 
 const aStream = fc.constantFrom(...STREAMS);
 
-export function aWatchStep(set: KeySet): Arbitrary<WatchStep> {
+export function arbitraryWatchStep(set: KeySet): Arbitrary<WatchStep> {
   return fc.oneof(
     {
       weight: 6,
@@ -42,7 +42,7 @@ export function aWatchStep(set: KeySet): Arbitrary<WatchStep> {
 function arbitraryWatch(set: KeySet): Arbitrary<WatchCreateRequest> {
   return fc
     .tuple(
-      aKeyRange(set),
+      arbitraryKeyRange(set),
       fc.record({
         startRevision: fc.oneof(
           fc.constant(0),

@@ -22,7 +22,7 @@ import type { KeyRange } from "./kv-steps.js";
 const LIMIT_MS = 10_000;
 
 /** Revisions at which a key was put and then deleted. */
-export interface Writes {
+export interface WriteRevisions {
   readonly key: Uint8Array;
   readonly put: number;
   readonly deleted: number;
@@ -62,7 +62,7 @@ export class WatchStream {
 
   async create(request: WatchCreateRequest): Promise<unknown> {
     this.#creating = request;
-    return await this.#ask({ kind: "createRequest", value: request });
+    return await this.#sendAndAwaitAnswer({ kind: "createRequest", value: request });
   }
 
   /** Cancels a watch. Servers do not answer for an unknown id. */
@@ -70,7 +70,7 @@ export class WatchStream {
     const watch = this.#watches.get(watchId);
     this.#compacted.delete(watchId);
     await this.#send({ kind: "cancelRequest", value: WatchCancelRequest.create({ watchId }) });
-    if (watch) await this.#until(() => watch.end !== undefined);
+    if (watch) await this.#waitUntil(() => watch.end !== undefined);
     return this.#refusal;
   }
 
@@ -78,13 +78,16 @@ export class WatchStream {
    * Requests progress. Servers do not answer if the stream has no watch. etcd also stays silent
    * while it still has a compacted watch, because it treats that watch as lagging.
    */
-  async progress(): Promise<unknown> {
+  async requestProgress(): Promise<unknown> {
     if (this.#watches.size === 0 || this.#compacted.size > 0) return undefined;
-    return await this.#ask({ kind: "progressRequest", value: WatchProgressRequest.create() });
+    return await this.#sendAndAwaitAnswer({
+      kind: "progressRequest",
+      value: WatchProgressRequest.create(),
+    });
   }
 
   /** Resolves when each open watch has received the last of these writes or has ended. */
-  async caughtUp(writes: readonly Writes[]): Promise<void> {
+  async waitUntilCaughtUp(writes: readonly WriteRevisions[]): Promise<void> {
     for (const watch of this.#watches.values()) {
       // The last write that this watch sees. Its range may contain keys of other watches.
       const written = writes.findLast(({ key }) => isInRange(key, watch.request));
@@ -96,7 +99,7 @@ export class WatchStream {
         event.kv?.modRevision === revision &&
         written !== undefined &&
         equalBytes(event.kv?.key ?? new Uint8Array(), written.key);
-      await this.#until(() => watch.end !== undefined || watch.events.some(isLast));
+      await this.#waitUntil(() => watch.end !== undefined || watch.events.some(isLast));
     }
   }
 
@@ -104,7 +107,7 @@ export class WatchStream {
   async waitForRevision(revision: number): Promise<void> {
     for (const watch of this.#watches.values()) {
       const isThere = (): boolean => watch.events.at(-1)?.kv?.modRevision === revision;
-      await this.#until(() => watch.end !== undefined || isThere());
+      await this.#waitUntil(() => watch.end !== undefined || isThere());
     }
   }
 
@@ -122,9 +125,9 @@ export class WatchStream {
     this.#call.cancel();
   }
 
-  async #ask(request: NonNullable<WatchRequest["requestUnion"]>): Promise<unknown> {
+  async #sendAndAwaitAnswer(request: NonNullable<WatchRequest["requestUnion"]>): Promise<unknown> {
     await this.#send(request);
-    await this.#until(() => this.#answers.length > 0);
+    await this.#waitUntil(() => this.#answers.length > 0);
     return this.#answers.shift() ?? this.#refusal ?? "no answer";
   }
 
@@ -161,7 +164,7 @@ export class WatchStream {
   }
 
   /** Waits for a condition. Also resolves when the stream has ended or after a timeout. */
-  #until(condition: () => boolean): Promise<void> {
+  #waitUntil(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
         clearTimeout(timer);

@@ -25,14 +25,16 @@ export interface BadRequests {
 }
 
 /** Returns a line for each request without a valid answer. */
-export async function askBadly(requests: BadRequests): Promise<readonly string[]> {
+export async function sendBadRequests(requests: BadRequests): Promise<readonly string[]> {
   const { endpoint, port, seed, count } = requests;
   const connection = new RawGrpcConnection(endpoint);
   const ask = async ({ path, request }: DescribedMethod): Promise<readonly string[]> => {
     const messages = fc.sample(badMessages(request, port.messages), { seed, numRuns: count });
     const faults = messages.map(async (message) => {
       const call = { path, body: grpcFrame(message), deadlineMs: DEADLINE_MS };
-      const fault = await connection.call(call).then(faultOf, (error: Error) => error.message);
+      const fault = await connection
+        .call(call)
+        .then(describeInvalidStatus, (error: Error) => error.message);
       const start = Buffer.from(message.subarray(0, TOLD_BYTES)).toString("hex");
       return fault === undefined ? [] : [`${path} ${start} (${message.length} bytes): ${fault}`];
     });
@@ -43,14 +45,14 @@ export async function askBadly(requests: BadRequests): Promise<readonly string[]
   return faults.flat();
 }
 
-function faultOf({ code, message }: RawStatus): string | undefined {
+function describeInvalidStatus({ code, message }: RawStatus): string | undefined {
   if (code === StatusCode.ok) return undefined;
   const isNamed = code !== StatusCode.unknown || TEXTS_OF_UNKNOWN.test(message);
   return isNamed && message !== "" && !SLIPS.test(message) ? undefined : `${code} ${message}`;
 }
 
 /** Sends the same methods over HTTP: invalid JSON, and fields with values of a wrong type. */
-export async function askBadlyInJson({
+export async function sendBadJsonRequests({
   endpoint,
   port,
 }: Pick<BadRequests, "endpoint" | "port">): Promise<readonly string[]> {

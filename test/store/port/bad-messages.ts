@@ -53,7 +53,9 @@ export function badMessages(
     { weight: 1, arbitrary: fc.uint8Array({ maxLength: 64 }) },
     {
       weight: 1,
-      arbitrary: fc.constantFrom(1, ...type.field.map(({ number }) => number)).map(endless),
+      arbitrary: fc
+        .constantFrom(1, ...type.field.map(({ number }) => number))
+        .map(deeplyNestedField),
     },
   );
 }
@@ -99,7 +101,7 @@ function fieldOf(
 }
 
 /** Nests a field in itself many times. */
-function endless(number: number): Uint8Array {
+function deeplyNestedField(number: number): Uint8Array {
   const tag = varint(BigInt((number << 3) | WIRE.bytes));
   const heads: Uint8Array[] = [];
   let length = 0;

@@ -23,7 +23,7 @@ export interface DescribedPort {
 export async function describePort(channel: Channel): Promise<DescribedPort> {
   const files = new Map<string, FileDescriptorProto>();
   for (const name of await serviceNames(channel)) {
-    const answer = await ask(channel, { kind: "fileContainingSymbol", value: name });
+    const answer = await queryReflection(channel, { kind: "fileContainingSymbol", value: name });
     if (answer?.kind !== "fileDescriptorResponse") throw new Error(`${name} is not described`);
     for (const bytes of answer.value.fileDescriptorProto) {
       const file = FileDescriptorProto.decode(bytes);
@@ -57,7 +57,7 @@ export function messageNamed(messages: DescribedPort["messages"], name: string):
 }
 
 async function serviceNames(channel: Channel): Promise<readonly string[]> {
-  const answer = await ask(channel, { kind: "listServices", value: "" });
+  const answer = await queryReflection(channel, { kind: "listServices", value: "" });
   if (answer?.kind !== "listServicesResponse") throw new Error("The port names no services");
   return answer.value.service.map(({ name }) => name);
 }
@@ -67,7 +67,7 @@ type Question = NonNullable<
 >;
 type Answer = ReturnType<typeof serverReflectionInfo.response.decode>["messageResponse"];
 
-async function ask(channel: Channel, messageRequest: Question): Promise<Answer> {
+async function queryReflection(channel: Channel, messageRequest: Question): Promise<Answer> {
   const call = channel.duplex(serverReflectionInfo);
   await call.send(serverReflectionInfo.request.create({ messageRequest }));
   call.end();

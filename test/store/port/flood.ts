@@ -42,7 +42,9 @@ export class Flood {
 
   async open(count: number, beginning: ConnectionStart): Promise<void> {
     for (let left = count; left > 0; left -= BATCH) {
-      const batch = Array.from({ length: Math.min(left, BATCH) }, () => this.#begin(beginning));
+      const batch = Array.from({ length: Math.min(left, BATCH) }, () =>
+        this.#openConnection(beginning),
+      );
       await Promise.all(batch);
     }
   }
@@ -51,7 +53,7 @@ export class Flood {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  async #begin(beginning: ConnectionStart): Promise<void> {
+  async #openConnection(beginning: ConnectionStart): Promise<void> {
     const socket = connect({ port: this.#port, host: "127.0.0.1" });
     this.#sockets.add(socket);
     socket.on("error", () => socket.destroy()); // The server may close the connection at any time.

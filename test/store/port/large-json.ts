@@ -7,7 +7,7 @@ import { request } from "node:http";
 
 const PART_BYTES = 1_048_576;
 
-export interface LargeJsonEnd {
+export interface LargeJsonResult {
   /**
    * HTTP status; undefined if the server accepted the whole message or closed the connection
    * without an answer.
@@ -16,7 +16,7 @@ export interface LargeJsonEnd {
   readonly sentBytes: number;
 }
 
-export async function sendLargeJson(endpoint: string, bytes: number): Promise<LargeJsonEnd> {
+export async function sendLargeJson(endpoint: string, bytes: number): Promise<LargeJsonResult> {
   const sending = request(`http://${endpoint}/v3/kv/put`, { method: "POST" });
   let status: number | undefined;
   const over = new Promise<void>((resolve) => {

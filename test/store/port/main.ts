@@ -10,7 +10,7 @@ import { encodeUtf8 } from "@sagong/base";
 import { KvService, PutRequest } from "@sagong/kv/testing";
 import { createChannel } from "@sagong/rpc";
 import { storeCluster, type StoreProcess } from "../../support/store-process.js";
-import { askBadly, askBadlyInJson } from "./ask-badly.js";
+import { sendBadRequests, sendBadJsonRequests } from "./ask-badly.js";
 import { describePort } from "./described-methods.js";
 import { type ConnectionStart, BEGINNINGS, Flood } from "./flood.js";
 import { floodWithFrames, FRAME_FLOODS } from "./frame-floods.js";
@@ -89,9 +89,9 @@ async function stress(member: StoreProcess, wanted: LoadSizes): Promise<number> 
   const channel = createChannel({ endpoint: `http://${endpoint}` });
   const port = await describePort(channel);
   await channel.close();
-  const faults = [...(await askBadlyInJson({ endpoint, port }))];
+  const faults = [...(await sendBadJsonRequests({ endpoint, port }))];
   for (let seed = 1; seed <= wanted.seeds; seed++) {
-    faults.push(...(await askBadly({ endpoint, port, seed, count: MESSAGES_OF_METHOD })));
+    faults.push(...(await sendBadRequests({ endpoint, port, seed, count: MESSAGES_OF_METHOD })));
   }
   await report(`${wanted.seeds} × ${MESSAGES_OF_METHOD} bad messages a method`, member);
   for (const fault of faults) console.log(fault);

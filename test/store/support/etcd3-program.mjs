@@ -74,7 +74,7 @@ async function lease() {
   const lost = client.lease(1, { autoKeepAlive: false });
   const id = await lost.grant();
   await client.leaseClient.leaseRevoke({ ID: id });
-  const refusal = await lost.put("leased").value("late").exec().catch(nameOf);
+  const refusal = await lost.put("leased").value("late").exec().catch(errorNameOf);
   return [before, await client.get("leased").string(), refusal];
 }
 
@@ -160,7 +160,7 @@ async function users() {
   const root = new Etcd3({ hosts, auth: { username: "root", password: "pass" } });
   await ada.put("app/a").value("1");
   const denied = await ada.get("other").catch((/** @type {unknown} */ error) => error);
-  const stranger = await client.get("app/a").string().catch(nameOf);
+  const stranger = await client.get("app/a").string().catch(errorNameOf);
   const names = (await root.getUsers()).map((/** @type {{ name: string }} */ { name }) => name);
   await root.auth.authDisable();
   ada.close();
@@ -169,6 +169,6 @@ async function users() {
 }
 
 /** @param {unknown} error */
-function nameOf(error) {
+function errorNameOf(error) {
   return error instanceof Error ? error.constructor.name : error;
 }

@@ -1,7 +1,7 @@
 /** A watch of all keys from the first revision. The store's client resumes it after failures. */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { EventType, type EtcdClient } from "@sagong/kv/client";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 
 /** The first write of a store has revision 2. */
 const FIRST_REVISION = 2;
@@ -24,8 +24,8 @@ export class EventCollector {
   }
 
   /** Resolves when all events up to `revision` have arrived. */
-  async reach(revision: number, limitMs: number): Promise<void> {
-    await until(`a watch reaches revision ${revision}`, limitMs, async () => {
+  async waitForRevision(revision: number, limitMs: number): Promise<void> {
+    await retryUntil(`a watch reaches revision ${revision}`, limitMs, async () => {
       if (this.#revision < revision) throw new Error(`it is at ${this.#revision}`);
     });
   }

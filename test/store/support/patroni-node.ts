@@ -5,7 +5,7 @@ import { chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { run } from "../../support/tools.js";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 
 export interface PatroniSettings {
   /** Path of Patroni. */
@@ -82,7 +82,7 @@ export class PatroniNode {
     const pid = Number.parseInt(readFileSync(pidFile, "utf8"), 10);
     if (!(pid > 0)) return;
     process.kill(pid, "SIGQUIT");
-    await until(`PostgreSQL of ${this.name} ends`, STOP_LIMIT_MS, async () => {
+    await retryUntil(`PostgreSQL of ${this.name} ends`, STOP_LIMIT_MS, async () => {
       if (existsSync(pidFile)) throw new Error(`${pidFile} exists`);
     });
   }

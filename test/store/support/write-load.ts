@@ -7,7 +7,7 @@ import { encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { RpcError } from "@sagong/rpc";
-import { until } from "../../support/until.js";
+import { retryUntil } from "../../support/until.js";
 
 /** Timeout until all clients know a new member. */
 const LIMIT_MS = 200_000;
@@ -48,9 +48,9 @@ export class WriteLoad {
    * Resolves when all clients know the member. Real clients ask for the list of members from time
    * to time.
    */
-  async meet(endpoint: string): Promise<void> {
+  async waitUntilMemberKnown(endpoint: string): Promise<void> {
     for (const client of this.#clients) {
-      await until(`clients know ${endpoint}`, LIMIT_MS, async () => {
+      await retryUntil(`clients know ${endpoint}`, LIMIT_MS, async () => {
         const known = await client.sync({ timeoutMs: LIMIT_MS });
         if (!known.includes(`http://${endpoint}`)) throw new Error(`they know ${known.join(", ")}`);
       });

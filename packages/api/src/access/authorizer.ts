@@ -54,14 +54,18 @@ export function requireAccess(
 ): void | Promise<void> {
   const settle = (decision: Decision): void => {
     listener?.decided(decision);
-    refuseUnless(decision, user, asked);
+    throwUnlessAllowed(decision, user, asked);
   };
   const decision = authorizer.decide(user, asked);
   if ("then" in decision) return decision.then(settle);
   settle(decision);
 }
 
-function refuseUnless({ verdict, reason }: Decision, user: User, asked: AccessAttributes): void {
+function throwUnlessAllowed(
+  { verdict, reason }: Decision,
+  user: User,
+  asked: AccessAttributes,
+): void {
   if (verdict !== "allow") throw accessForbidden(user, asked, reason);
 }
 

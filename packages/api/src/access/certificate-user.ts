@@ -10,7 +10,7 @@ export interface CertificateSubject {
 }
 
 /** The user, or undefined if the certificate has no common name. */
-export function userOfIdentity({
+export function userOfCertificate({
   commonName,
   organizations,
 }: CertificateSubject): User | undefined {

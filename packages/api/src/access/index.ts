@@ -8,7 +8,7 @@ export {
   type DecisionListener,
   requireAccess,
 } from "./authorizer.js";
-export { userOfIdentity } from "./certificate-user.js";
+export { userOfCertificate } from "./certificate-user.js";
 export { CONTROLLER_ACCOUNTS, type ControllerAccount } from "./controller-accounts.js";
 export { DecisionCache } from "./decision-cache.js";
 export { nodeNameOf, nodeUserName } from "./node-user.js";

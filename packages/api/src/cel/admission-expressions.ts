@@ -60,7 +60,7 @@ const BASE_TYPES = createTypeProvider({
   "kubernetes.NamespaceStatus": { conditions: "list<dyn>", phase: "string" },
 });
 
-export interface WriteEnvironment {
+export interface WriteEnvironmentOptions {
   readonly hasParams: boolean;
   /** Type of the objects. Default: any. */
   readonly object?: CelType;
@@ -69,7 +69,7 @@ export interface WriteEnvironment {
   readonly types?: TypeProvider;
 }
 
-export function writeEnvironment(known: WriteEnvironment): Environment {
+export function createWriteEnvironment(known: WriteEnvironmentOptions): Environment {
   const { hasParams, object = DYN, params = DYN, types } = known;
   return extend(kubernetesEnvironment(), {
     functions: ACCESS_CHECKS,
@@ -114,7 +114,7 @@ export function compileVariables(
     variables: { variables: { type: structType(VARIABLES) } },
   });
   for (const { name, expression } of expressions) {
-    const compiled = compileForWrite(expression, ["dyn"], environment);
+    const compiled = compileAdmissionExpression(expression, ["dyn"], environment);
     variables.set(name, compiled);
     fields.set(name, "error" in compiled ? DYN : compiled.program.checked.type);
   }
@@ -122,7 +122,7 @@ export function compileVariables(
 }
 
 /** Compiles an expression. `types` are the allowed result types, by their CEL names. */
-export function compileForWrite(
+export function compileAdmissionExpression(
   text: string,
   types: readonly string[],
   environment: Environment,

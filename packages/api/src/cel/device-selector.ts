@@ -71,7 +71,7 @@ export function compileDeviceSelector(text: string): CompiledExpression {
   const known = compiled.get(text);
   if (known) return known;
   rules ??= {
-    environment: environmentOfDevices(),
+    environment: createDeviceEnvironment(),
     maxCost: MAX_COST,
     maxEstimate: MAX_COST,
     largestValue: LARGEST_VALUE,
@@ -88,13 +88,13 @@ export function compileDeviceSelector(text: string): CompiledExpression {
 export function deviceFacts(driver: string, device: Device): Value {
   return new DeclaredObject(DEVICE, {
     driver,
-    attributes: domainsOf(driver, device.attributes ?? {}, valueOf),
-    capacity: domainsOf(driver, device.capacity ?? {}, ({ value }) => quantityOf(value)),
+    attributes: groupByDomain(driver, device.attributes ?? {}, valueOf),
+    capacity: groupByDomain(driver, device.capacity ?? {}, ({ value }) => quantityOf(value)),
     allowMultipleAllocations: device.allowMultipleAllocations ?? false,
   });
 }
 
-function environmentOfDevices(): Environment {
+function createDeviceEnvironment(): Environment {
   return extend(kubernetesEnvironment(), {
     variables: { device: { type: structType(DEVICE) } },
     types: TYPES,
@@ -102,7 +102,7 @@ function environmentOfDevices(): Environment {
   });
 }
 
-function domainsOf<T>(
+function groupByDomain<T>(
   driver: string,
   named: Readonly<Record<string, T>>,
   read: (value: T) => Value,

@@ -59,7 +59,7 @@ export function compileExpression(
   const { program } = compiled;
   const type = typeText(program.checked.type);
   if (type !== "dyn" && !types.includes("dyn") && !types.includes(type))
-    return { error: rules.wrongType?.(type) ?? wrongType(types) };
+    return { error: rules.wrongType?.(type) ?? wrongTypeMessage(types) };
   const cost =
     maxEstimate === undefined
       ? 0
@@ -78,6 +78,6 @@ export function compileExpression(
   };
 }
 
-function wrongType(types: readonly string[]): string {
+function wrongTypeMessage(types: readonly string[]): string {
   return `must evaluate to ${types.length === 1 ? types[0] : `one of [${types.join(" ")}]`}`;
 }

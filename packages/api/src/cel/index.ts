@@ -1,9 +1,9 @@
 /** CEL expressions, with the libraries of Kubernetes. */
 export {
-  compileForWrite,
+  compileAdmissionExpression,
   compileVariables,
   MAX_EXPRESSION_COST,
-  writeEnvironment,
+  createWriteEnvironment,
 } from "./admission-expressions.js";
 export {
   compileCondition,

@@ -6,7 +6,7 @@ import type { CompiledExpression } from "./expression.js";
 import { type Environment, extend } from "./language/environment.js";
 import { JSON_PATCHES } from "./libraries/json-patches.js";
 import { MUTATION_TYPES } from "./mutation-types.js";
-import { compileForWrite, writeEnvironment } from "./admission-expressions.js";
+import { compileAdmissionExpression, createWriteEnvironment } from "./admission-expressions.js";
 
 interface Patch {
   readonly expression?: string | undefined;
@@ -26,7 +26,7 @@ export interface CompiledMutation {
 }
 
 export function mutationEnvironment(hasParams: boolean): Environment {
-  const known = writeEnvironment({ hasParams, types: MUTATION_TYPES });
+  const known = createWriteEnvironment({ hasParams, types: MUTATION_TYPES });
   return extend(known, { functions: JSON_PATCHES });
 }
 
@@ -37,5 +37,5 @@ export function compileMutation(
   const isPatch = patchType === "JSONPatch";
   const text = (isPatch ? jsonPatch : applyConfiguration)?.expression ?? "";
   const types = isPatch ? ["list(JSONPatch)", "list(dyn)"] : ["Object"];
-  return { text, isPatch, compiled: compileForWrite(text, types, environment) };
+  return { text, isPatch, compiled: compileAdmissionExpression(text, types, environment) };
 }

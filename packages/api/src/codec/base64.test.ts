@@ -1,6 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { base64FaultAt, canonicalBase64, decodeBase64, encodeBase64, isBase64 } from "./base64.js";
+import {
+  base64ErrorOffset,
+  canonicalBase64,
+  decodeBase64,
+  encodeBase64,
+  isBase64,
+} from "./base64.js";
 
 describe("base64", () => {
   it("encodeBase64() matches standard base64, and isBase64() accepts its output", () => {
@@ -44,8 +50,8 @@ it.each([
   ["YW=j", 2],
   ["YQ=", 3],
   ["YQ==YQ==", 4],
-])("base64FaultAt() reports the same offset in %j as Go", (text, at) => {
-  expect(base64FaultAt(text)).toBe(at);
+])("base64ErrorOffset() reports the same error offset as Go for %j", (text, at) => {
+  expect(base64ErrorOffset(text)).toBe(at);
 });
 
 it("decodeBase64() inverts encodeBase64()", () => {

@@ -25,27 +25,27 @@ export function isBase64(text: string): boolean {
 /**
  * Returns the offset at which Go's decoder fails. The text must be one that `isBase64()` rejects.
  */
-export function base64FaultAt(text: string): number {
+export function base64ErrorOffset(text: string): number {
   /** Number of characters read in the current group of four. */
   let count = 0;
   for (let at = 0; at < text.length; at++) {
     const char = text.charAt(at);
     if (isLineBreak(char)) continue;
     if (ALPHABET.includes(char)) count = (count + 1) % 4;
-    else if (char === "=" && count >= 2) return errorInPadding(text, at, count);
+    else if (char === "=" && count >= 2) return paddingErrorOffset(text, at, count);
     else return at;
   }
   return text.length - count;
 }
 
-function errorInPadding(text: string, first: number, count: number): number {
-  const second = pastLineBreaks(text, first + 1);
+function paddingErrorOffset(text: string, first: number, count: number): number {
+  const second = skipLineBreaks(text, first + 1);
   if (count === 3) return second;
   if (second === text.length) return second;
-  return text[second] === "=" ? pastLineBreaks(text, second + 1) : second - 1;
+  return text[second] === "=" ? skipLineBreaks(text, second + 1) : second - 1;
 }
 
-function pastLineBreaks(text: string, start: number): number {
+function skipLineBreaks(text: string, start: number): number {
   let at = start;
   while (at < text.length && isLineBreak(text.charAt(at))) at++;
   return at;

@@ -52,7 +52,7 @@ describe("checkFields()", () => {
     expect(check(DEPLOYMENT, text).strictErrors).toEqual([]);
   });
 
-  it("names duplicate keys of maps, and keeps the last", () => {
+  it("reports duplicate map keys, and keeps the last value", () => {
     const { strictErrors, value } = check(CONFIG_MAP, '{"data":{"a":"1","b":"2","a":"3"}}');
     expect(strictErrors).toEqual(['duplicate field "data.a"']);
     expect(value).toEqual({ data: { a: "3", b: "2" } });

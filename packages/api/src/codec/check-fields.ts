@@ -8,7 +8,7 @@ import { parseQuantity, QUANTITY_ERROR } from "../meta/quantity.js";
 import { canonicalTime } from "../meta/time-text.js";
 import { isListType, type Schema, type TypeFacts, type TypeRef } from "../schema/schema.js";
 import { zeroValue } from "../schema/zero-value.js";
-import { base64FaultAt, canonicalBase64, isBase64 } from "./base64.js";
+import { base64ErrorOffset, canonicalBase64, isBase64 } from "./base64.js";
 import { isInteger, isNumber } from "./integer.js";
 import { writeJson } from "./json.js";
 import type { Occurrences, WholeFloats } from "./json-parser.js";
@@ -46,7 +46,7 @@ export function checkFields(
   { value, occurrences = new Map(), wholeFloats = new Map(), done }: CheckedTree,
 ): FieldCheck {
   const strictErrors: string[] = [];
-  const walker = new Walker(schema, { strictErrors, occurrences, wholeFloats });
+  const walker = new FieldChecker(schema, { strictErrors, occurrences, wholeFloats });
   return { value: walker.type(typeName, value, { path: "", owner: "", done }), strictErrors };
 }
 
@@ -57,7 +57,7 @@ interface FieldContext {
   readonly done: unknown;
 }
 
-class Walker {
+class FieldChecker {
   readonly #schema: Schema;
   readonly #strictErrors: string[];
   readonly #occurrences: Occurrences;
@@ -84,10 +84,10 @@ class Walker {
 
   type(name: string, value: unknown, place: FieldContext): unknown {
     const facts = this.#schema.typeOf(name);
-    if (!facts) return this.#scalar(name, value, place);
+    if (!facts) return this.#checkScalar(name, value, place);
     if (!facts.fields) return this.#checkOpaque({ ...facts, name: shortName(name) }, value, place);
     if (!isRecord(value))
-      throw mismatch(value, `struct`, { ...place, owner: place.owner || shortName(name) });
+      throw typeMismatchError(value, `struct`, { ...place, owner: place.owner || shortName(name) });
     if (++this.#depth > MAX_DEPTH)
       throw new FieldTypeError(`the body is nested more than ${MAX_DEPTH} deep`);
     const result: Record<string, unknown> = {};
@@ -104,37 +104,41 @@ class Walker {
       } else if (!field) this.#strictErrors.push(`unknown field "${path}"`);
       seen?.add(key);
       if (field && inner !== null && inner !== undefined)
-        result[key] = this.#ref(field.type, inner, { path, owner, done: partOf(place.done, key) });
+        result[key] = this.#checkTypeRef(field.type, inner, {
+          path,
+          owner,
+          done: childOf(place.done, key),
+        });
     }
     this.#depth--;
     return result;
   }
 
-  #ref(type: TypeRef, value: unknown, place: FieldContext): unknown {
+  #checkTypeRef(type: TypeRef, value: unknown, place: FieldContext): unknown {
     if (value === place.done && !this.#wholeFloats.has(place.path)) return value;
     if (typeof type === "string") return this.type(type, value, place);
     if (isListType(type)) {
-      if (!Array.isArray(value)) throw mismatch(value, "slice", place);
+      if (!Array.isArray(value)) throw typeMismatchError(value, "slice", place);
       return value.map((item, i) =>
-        this.#item(type[0], item, {
+        this.#checkItem(type[0], item, {
           ...place,
           path: `${place.path}[${i}]`,
-          done: partOf(place.done, i),
+          done: childOf(place.done, i),
         }),
       );
     }
-    if (!isRecord(value)) throw mismatch(value, "map", place);
-    return this.#map(type["*"], value, place);
+    if (!isRecord(value)) throw typeMismatchError(value, "map", place);
+    return this.#checkMap(type["*"], value, place);
   }
 
-  #map(type: TypeRef, value: Tree, place: FieldContext): Tree {
+  #checkMap(type: TypeRef, value: Tree, place: FieldContext): Tree {
     const result: Record<string, unknown> = {};
     const add = (key: string, item: unknown): void => {
       const path = `${place.path}.${key}`;
       if (key === "__proto__") throw new FieldTypeError(`the key "__proto__" is not accepted`);
       if (occurrences && Object.hasOwn(result, key))
         this.#strictErrors.push(`duplicate field "${path}"`);
-      result[key] = this.#item(type, item, { ...place, path, done: partOf(place.done, key) });
+      result[key] = this.#checkItem(type, item, { ...place, path, done: childOf(place.done, key) });
     };
     const occurrences = this.#occurrences.get(value);
     if (occurrences) for (const [key, item] of occurrences) add(key, item);
@@ -145,32 +149,32 @@ class Walker {
   /**
    * A null item in a list or map becomes the type's zero value, as in Go. Null fields are omitted.
    */
-  #item(type: TypeRef, value: unknown, place: FieldContext): unknown {
-    return value === null ? zeroValue(this.#schema, type) : this.#ref(type, value, place);
+  #checkItem(type: TypeRef, value: unknown, place: FieldContext): unknown {
+    return value === null ? zeroValue(this.#schema, type) : this.#checkTypeRef(type, value, place);
   }
 
-  #scalar(name: string, value: unknown, place: FieldContext): unknown {
+  #checkScalar(name: string, value: unknown, place: FieldContext): unknown {
     if (name === typeof value) return value; // Most values are strings and bools.
     const [kind, format] = name.split(":");
     switch (kind) {
       case "string":
         if (typeof value !== "string")
-          throw mismatch(value, format === "byte" ? "[]byte" : "string", place);
+          throw typeMismatchError(value, format === "byte" ? "[]byte" : "string", place);
         if (format === "byte" && !isBase64(value)) {
-          throw new FieldTypeError(`illegal base64 data at input byte ${base64FaultAt(value)}`);
+          throw new FieldTypeError(`illegal base64 data at input byte ${base64ErrorOffset(value)}`);
         }
         return format === "byte" ? canonicalBase64(value) : value;
       case "boolean":
-        if (typeof value !== "boolean") throw mismatch(value, "bool", place);
+        if (typeof value !== "boolean") throw typeMismatchError(value, "bool", place);
         return value;
       case "integer":
         this.#refuseFloat(format ?? "int", place);
         if (format === "int32" ? !isInt32(value) : !isInteger(value))
-          throw mismatch(value, format ?? "int", place);
+          throw typeMismatchError(value, format ?? "int", place);
         return value;
       case "number":
         if (typeof value === "bigint") return Number(value);
-        if (typeof value !== "number") throw mismatch(value, "float64", place);
+        if (typeof value !== "number") throw typeMismatchError(value, "float64", place);
         return value;
       default:
         return value; // Types that can hold anything.
@@ -180,7 +184,7 @@ class Walker {
   /** Refuses an integer that is written as a float, for example `1.0`. */
   #refuseFloat(wanted: string, place: FieldContext): void {
     const text = this.#wholeFloats.size === 0 ? undefined : this.#wholeFloats.get(place.path);
-    if (text !== undefined) throw refusal(`number ${text}`, wanted, place);
+    if (text !== undefined) throw fieldTypeError(`number ${text}`, wanted, place);
   }
 
   /** Checks types that have their own parser and appear as a single JSON value. */
@@ -196,7 +200,7 @@ class Walker {
     if (facts.format === "int-or-string") {
       this.#refuseFloat("int32", place);
       if (typeof value === "string" || isInt32(value)) return value;
-      throw mismatch(value, isNumber(value) ? "int32" : "intstr.IntOrString", place);
+      throw typeMismatchError(value, isNumber(value) ? "int32" : "intstr.IntOrString", place);
     }
     if (facts.format === "date-time") {
       const time = typeof value === "string" ? canonicalTime(value, facts.name) : undefined;
@@ -208,7 +212,7 @@ class Walker {
     if (facts.type === "string") {
       // A quantity can also be written as a number.
       const text = isNumber(value) ? String(value) : value;
-      if (typeof text !== "string") throw mismatch(value, "string", place);
+      if (typeof text !== "string") throw typeMismatchError(value, "string", place);
       if (facts.name === "Quantity") checkQuantity(text, place);
       return text;
     }
@@ -229,16 +233,16 @@ function isInt32(value: unknown): boolean {
   return typeof value === "number" && value === (value | 0);
 }
 
-function mismatch(value: unknown, wanted: string, place: FieldContext): Error {
+function typeMismatchError(value: unknown, wanted: string, place: FieldContext): Error {
   const got = Array.isArray(value) ? "array" : value === null ? "null" : typeof value;
   const kind = got === "boolean" ? "bool" : got === "bigint" ? "number" : got;
   // Like Go, the message does not show a number that was sent for a string field. The number may be
   // a password.
   const isQuoted = kind === "number" && wanted !== "string" && wanted !== "[]byte";
-  return refusal(isQuoted ? `number ${String(value)}` : kind, wanted, place);
+  return fieldTypeError(isQuoted ? `number ${String(value)}` : kind, wanted, place);
 }
 
-function refusal(shown: string, wanted: string, { path, owner }: FieldContext): Error {
+function fieldTypeError(shown: string, wanted: string, { path, owner }: FieldContext): Error {
   const field = path === "" ? owner : `${owner}.${path}`;
   return new FieldTypeError(
     `json: cannot unmarshal ${shown} into Go struct field ${field} of type ${wanted}`,
@@ -249,7 +253,7 @@ function shortName(type: string): string {
   return type.slice(type.lastIndexOf(".") + 1);
 }
 
-function partOf(done: unknown, step: string | number): unknown {
+function childOf(done: unknown, step: string | number): unknown {
   // Indexing a scalar gives undefined.
   const parts = done as Readonly<Record<string | number, unknown>> | null | undefined;
   return parts?.[step];

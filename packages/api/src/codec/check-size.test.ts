@@ -2,14 +2,14 @@ import { encodeUtf8 } from "@sagong/base";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { MAX_MANAGED_VALUES, MAX_MAP_ENTRIES, MAX_OBJECT_VALUES } from "../limits.js";
-import { checkJsonBytes, checkObjectSize, checkTree } from "./check-size.js";
+import { checkJsonBytes, checkObjectSize, checkTreeSize } from "./check-size.js";
 
 const valuesIn = (value: unknown): number =>
   typeof value === "object" && value !== null
     ? Object.values(value).reduce((sum: number, inner) => sum + valuesIn(inner), 1)
     : 1;
 
-it("counts the values of any text without parsing it", () => {
+it("counts the values in any JSON text without parsing the text", () => {
   fc.assert(
     fc.property(fc.jsonValue(), fc.nat(2), (value, indent) => {
       const bytes = encodeUtf8(JSON.stringify(value, undefined, indent));
@@ -22,24 +22,26 @@ it("refuses many values nested under a long key, in JSON text and in parsed JSON
   const value = { ["k".repeat(100_000)]: Array(400).fill(1) };
   const why = "it exceeds the limit of 33554432 characters in the paths of all values";
   expect(() => checkJsonBytes(encodeUtf8(JSON.stringify(value)), "it")).toThrow(why);
-  expect(() => checkTree(value, "it")).toThrow(why);
+  expect(() => checkTreeSize(value, "it")).toThrow(why);
 });
 
 it("limits the number of keys per map, not the total across maps", () => {
   const map = (keys: number): object =>
     Object.fromEntries(Array.from({ length: keys }, (_, i) => [`k${i}`, 1]));
   const fitting = [map(MAX_MAP_ENTRIES), map(10)];
-  expect(checkJsonBytes(encodeUtf8(JSON.stringify(fitting)), "it")).toBe(checkTree(fitting, "it"));
+  expect(checkJsonBytes(encodeUtf8(JSON.stringify(fitting)), "it")).toBe(
+    checkTreeSize(fitting, "it"),
+  );
   const large = map(MAX_MAP_ENTRIES + 2);
   const why = "it exceeds the limit of 20000 keys in one map";
   expect(() => checkJsonBytes(encodeUtf8(JSON.stringify(large)), "it")).toThrow(why);
-  expect(() => checkTree(large, "it")).toThrow(why);
+  expect(() => checkTreeSize(large, "it")).toThrow(why);
 });
 
 it("stops early on a value whose shared parts expand to 2^100 values", () => {
   let value: unknown = 1;
   for (let i = 0; i < 100; i++) value = [value, value];
-  expect(() => checkTree(value, "it")).toThrow("it exceeds the limit");
+  expect(() => checkTreeSize(value, "it")).toThrow("it exceeds the limit");
 });
 
 it("counts an object and its managed fields separately", () => {

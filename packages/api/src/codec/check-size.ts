@@ -12,8 +12,8 @@ import {
   MAX_OBJECT_CHARACTERS,
   MAX_OBJECT_VALUES,
   MAX_PATHS_CHARACTERS,
-  tooDeep,
-  tooMany,
+  tooDeepError,
+  tooManyError,
 } from "../limits.js";
 
 const [SPACE, QUOTE, COMMA, COLON, BACKSLASH] = [0x20, 0x22, 0x2c, 0x3a, 0x5c];
@@ -35,14 +35,14 @@ export function checkJsonBytes(bytes: Uint8Array, subject: string): number {
     if (code <= SPACE) continue;
     const isEnd = code === CLOSE_BRACE || code === CLOSE_BRACKET;
     if (!isEnd && (last === COMMA || last === OPEN_BRACE || last === OPEN_BRACKET)) {
-      if (++values > MAX_BODY_VALUES) throw tooMany(subject, MAX_BODY_VALUES, "values");
+      if (++values > MAX_BODY_VALUES) throw tooManyError(subject, MAX_BODY_VALUES, "values");
       allPaths += path;
     }
     if (code === QUOTE) {
       textLength = endOfString(bytes, i) - i;
       i += textLength;
     } else if (code === OPEN_BRACE || code === OPEN_BRACKET) {
-      if (outer.push(path) > MAX_DEPTH_LEVELS) throw tooDeep(subject);
+      if (outer.push(path) > MAX_DEPTH_LEVELS) throw tooDeepError(subject);
       if (last !== 0) path += last === COLON ? textLength : INDEX_CHARACTERS;
       outerKeys.push(keys);
       keys = 0;
@@ -51,11 +51,11 @@ export function checkJsonBytes(bytes: Uint8Array, subject: string): number {
       keys = outerKeys.pop() ?? 0;
     } else if (code === COLON && ++keys > MAX_MAP_ENTRIES + 1) {
       // The managed fields of a map have one more key than the map.
-      throw tooMany(subject, MAX_MAP_ENTRIES, KEYS);
+      throw tooManyError(subject, MAX_MAP_ENTRIES, KEYS);
     }
     last = code;
   }
-  if (allPaths > MAX_PATHS_CHARACTERS) throw tooMany(subject, MAX_PATHS_CHARACTERS, PATHS);
+  if (allPaths > MAX_PATHS_CHARACTERS) throw tooManyError(subject, MAX_PATHS_CHARACTERS, PATHS);
   return values;
 }
 
@@ -67,8 +67,8 @@ function endOfString(bytes: Uint8Array, start: number): number {
 }
 
 /** Checks any value, and returns its number of values. A part that occurs several times counts each time. */
-export function checkTree(tree: unknown, subject: string): number {
-  const measure = new Measure(subject, MAX_BODY_VALUES, undefined);
+export function checkTreeSize(tree: unknown, subject: string): number {
+  const measure = new SizeCounter(subject, MAX_BODY_VALUES, undefined);
   measure.add(tree, 0, 0);
   return measure.values;
 }
@@ -77,19 +77,19 @@ export function checkTree(tree: unknown, subject: string): number {
 export function checkObjectSize(object: unknown, subject: string): void {
   const metadata = isRecord(object) ? object["metadata"] : undefined;
   const managedFields = isRecord(metadata) ? metadata["managedFields"] : undefined;
-  new Measure(subject, MAX_OBJECT_VALUES, managedFields).add(object, 0, 0);
-  checkManagedSize(managedFields);
+  new SizeCounter(subject, MAX_OBJECT_VALUES, managedFields).add(object, 0, 0);
+  checkManagedFieldsSize(managedFields);
 }
 
-export function checkManagedSize(managedFields: unknown): void {
+export function checkManagedFieldsSize(managedFields: unknown): void {
   if (managedFields === undefined) return;
   const subject = "metadata.managedFields";
   if (Array.isArray(managedFields) && managedFields.length > MAX_FIELD_MANAGERS)
-    throw tooMany(subject, MAX_FIELD_MANAGERS, "entries");
-  new Measure(subject, MAX_MANAGED_VALUES, undefined).add(managedFields, 0, 0);
+    throw tooManyError(subject, MAX_FIELD_MANAGERS, "entries");
+  new SizeCounter(subject, MAX_MANAGED_VALUES, undefined).add(managedFields, 0, 0);
 }
 
-class Measure {
+class SizeCounter {
   values = 0;
   readonly #subject: string;
   readonly #maxValues: number;
@@ -106,16 +106,17 @@ class Measure {
   /** `path` is the length of the value's path. */
   add(value: unknown, depth: number, path: number): void {
     if (typeof value === "string") this.#characters += value.length;
-    if (++this.values > this.#maxValues) throw tooMany(this.#subject, this.#maxValues, "values");
+    if (++this.values > this.#maxValues)
+      throw tooManyError(this.#subject, this.#maxValues, "values");
     if (this.#characters > MAX_OBJECT_CHARACTERS)
-      throw tooMany(this.#subject, MAX_OBJECT_CHARACTERS, "characters");
+      throw tooManyError(this.#subject, MAX_OBJECT_CHARACTERS, "characters");
     if (typeof value !== "object" || value === null || value === this.#skipped) return;
-    if (depth >= MAX_DEPTH_LEVELS) throw tooDeep(this.#subject);
+    if (depth >= MAX_DEPTH_LEVELS) throw tooDeepError(this.#subject);
     if (isRecord(value)) {
       let keys = 0;
       for (const key in value) {
         if (key !== "." && ++keys > MAX_MAP_ENTRIES)
-          throw tooMany(this.#subject, MAX_MAP_ENTRIES, KEYS);
+          throw tooManyError(this.#subject, MAX_MAP_ENTRIES, KEYS);
         this.#characters += key.length;
         this.#allPaths += path;
         if (value[key] !== undefined) this.add(value[key], depth + 1, path + key.length + 1);
@@ -125,6 +126,6 @@ class Measure {
       for (const item of value) this.add(item, depth + 1, path + INDEX_CHARACTERS);
     }
     if (this.#allPaths > MAX_PATHS_CHARACTERS)
-      throw tooMany(this.#subject, MAX_PATHS_CHARACTERS, PATHS);
+      throw tooManyError(this.#subject, MAX_PATHS_CHARACTERS, PATHS);
   }
 }

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { loadSchema } from "../load-schema.js";
 import { ApiError } from "../api-status.js";
 import { decodeProtobuf } from "./decode-protobuf.js";
-import { envelopeHead } from "./encode-protobuf.js";
+import { envelopeHeader } from "./encode-protobuf.js";
 
 const schema = loadSchema();
 
@@ -22,7 +22,7 @@ function recordedBody(name: string): Buffer {
 
 function decodeHex(kind: string, hex: string): unknown {
   const bytes = Buffer.from(hex, "hex");
-  const head = envelopeHead({ apiVersion: "v1", kind }, bytes.length);
+  const head = envelopeHeader({ apiVersion: "v1", kind }, bytes.length);
   return decodeProtobuf(schema, Buffer.concat([head, bytes])).value;
 }
 

@@ -6,7 +6,7 @@
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { MessageDecodeError, Reader } from "@sagong/rpc/message";
 import { badRequest } from "../api-status.js";
-import { MAX_BODY_VALUES, tooMany } from "../limits.js";
+import { MAX_BODY_VALUES, tooManyError } from "../limits.js";
 import { timeText } from "../meta/time-text.js";
 import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
 import { encodeBase64 } from "./base64.js";
@@ -139,7 +139,7 @@ class Decoder {
       throw new MessageDecodeError(`messages nested more than ${MAX_DEPTH} deep`);
     const tree: Tree = {};
     this.#count(1);
-    this.#fields(tree, end, layout);
+    this.#readFields(tree, end, layout);
     this.#depth--;
     return tree;
   }
@@ -151,28 +151,28 @@ class Decoder {
   #count(values: number): void {
     this.#values += values;
     if (this.#isLimited && this.#values > MAX_BODY_VALUES)
-      throw tooMany("the body", MAX_BODY_VALUES, "values");
+      throw tooManyError("the body", MAX_BODY_VALUES, "values");
   }
 
-  #fields(tree: Tree, end: number, { byNumber, dissolved }: MessageLayout): void {
+  #readFields(tree: Tree, end: number, { byNumber, dissolved }: MessageLayout): void {
     const reader = this.#reader;
     while (reader.position < end) {
       const tag = reader.tag();
       const known = byNumber.get(tag >>> 3);
       const inner = dissolved.get(tag >>> 3);
-      if (known) this.#field(tree, known, tag);
+      if (known) this.#readField(tree, known, tag);
       else if (inner && (tag & 7) === 2) {
         const length = reader.length();
-        this.#fields(tree, this.#checkedEnd(length, end), inner);
+        this.#readFields(tree, this.#checkedEnd(length, end), inner);
       } else reader.skip(tag);
     }
     this.#checkMessageEnd(end);
   }
 
-  #field(tree: Tree, { name, facts }: LayoutField, tag: number): void {
+  #readField(tree: Tree, { name, facts }: LayoutField, tag: number): void {
     const { type } = facts;
     if (typeof type === "string") {
-      const value = this.#value(type, tag);
+      const value = this.#readValue(type, tag);
       // Go writes empty strings and zero times in protobuf, but omits them in JSON.
       const isMeant = value !== "" || facts.required || facts.keepsZero;
       if (value !== undefined && isMeant) tree[name] = value;
@@ -180,27 +180,27 @@ class Decoder {
       const list = (tree[name] as unknown[] | undefined) ?? []; // Only this branch sets the field.
       tree[name] = list;
       if ((tag & 7) === 2 && isVarint(type[0])) {
-        this.#reader.packed(() => list.push(this.#value(type[0], 0)));
-      } else list.push(this.#value(type[0], tag));
+        this.#reader.packed(() => list.push(this.#readValue(type[0], 0)));
+      } else list.push(this.#readValue(type[0], tag));
       if (typeof list.at(-1) !== "object") this.#count(1);
     } else {
       const map = (tree[name] as Tree | undefined) ?? {}; // Only this branch sets the field.
       tree[name] = map;
-      const [key, value] = this.#mapEntry(type["*"], tag);
+      const [key, value] = this.#readMapEntry(type["*"], tag);
       if (key === "__proto__") throw new MessageDecodeError(`the key "__proto__" is not accepted`);
       map[key] = value;
       this.#count(1);
     }
   }
 
-  #mapEntry(type: TypeRef, entryTag: number): [string, unknown] {
+  #readMapEntry(type: TypeRef, entryTag: number): [string, unknown] {
     expectWireType(entryTag, 2, "a map");
     const end = this.#enterMessage();
     let key = "";
     let value: unknown;
     this.#forEachField(end, (number, tag) => {
       if (tag === 10) key = this.#reader.string();
-      else if (number === 2) value = this.#value(type, tag);
+      else if (number === 2) value = this.#readValue(type, tag);
       else return false;
       return true;
     });
@@ -212,13 +212,13 @@ class Decoder {
    * 0 and an empty message.
    */
   #zeroValue(type: TypeRef): unknown {
-    return new Decoder(this.#schema, new Reader(Uint8Array.of(0)), false).#value(
+    return new Decoder(this.#schema, new Reader(Uint8Array.of(0)), false).#readValue(
       type,
       isVarint(type) ? 0 : 2,
     );
   }
 
-  #value(type: TypeRef, tag: number): unknown {
+  #readValue(type: TypeRef, tag: number): unknown {
     const reader = this.#reader;
     if (typeof type !== "string") {
       // A list inside a map is wrapped in its own message, as field 1 (`extra` in authentication).
@@ -228,7 +228,7 @@ class Decoder {
       const item = isListType(type) ? type[0] : "string";
       this.#forEachField(
         end,
-        (number, inner) => number === 1 && items.push(this.#value(item, inner)) > 0,
+        (number, inner) => number === 1 && items.push(this.#readValue(item, inner)) > 0,
       );
       return items;
     }
@@ -257,14 +257,14 @@ class Decoder {
     const end = this.#enterMessage();
     switch (short) {
       case "Quantity":
-        return this.#scalars(end, "string")[1] ?? "0";
+        return this.#readScalarFields(end, "string")[1] ?? "0";
       case "IntOrString": {
-        const fields = this.#scalars(end, "mixed");
+        const fields = this.#readScalarFields(end, "mixed");
         return fields[1] === 1 ? (fields[3] ?? "") : (fields[2] ?? 0);
       }
       case "Time":
       case "MicroTime": {
-        const fields = this.#scalars(end, "number");
+        const fields = this.#readScalarFields(end, "number");
         if (fields[1] === undefined) return undefined;
         const at = new Date(Number(fields[1]) * 1000);
         if (Number.isNaN(at.getTime()))
@@ -277,7 +277,7 @@ class Decoder {
       case "FieldsV1":
       case "JSON":
       case "RawExtension": {
-        const fields = this.#scalars(end, "string");
+        const fields = this.#readScalarFields(end, "string");
         const text = String(fields[1] ?? "null");
         if (this.#isLimited) this.#count(checkJsonBytes(encodeUtf8(text), "the body"));
         try {
@@ -298,9 +298,9 @@ class Decoder {
     const items: unknown[] = [];
     let [schema, allows]: unknown[] = [];
     this.#forEachField(end, (number, tag) => {
-      if (number === layout.schema) schema = this.#value(layout.schemaType, tag);
-      else if (number === layout.allows) allows = this.#value("boolean", tag);
-      else if (number === layout.items) items.push(this.#value(layout.itemType ?? "", tag));
+      if (number === layout.schema) schema = this.#readValue(layout.schemaType, tag);
+      else if (number === layout.allows) allows = this.#readValue("boolean", tag);
+      else if (number === layout.items) items.push(this.#readValue(layout.itemType ?? "", tag));
       else return false;
       return true;
     });
@@ -308,7 +308,10 @@ class Decoder {
   }
 
   /** Reads the scalar fields of a small message, by field number. */
-  #scalars(end: number, kind: "string" | "number" | "mixed"): Record<number, string | number> {
+  #readScalarFields(
+    end: number,
+    kind: "string" | "number" | "mixed",
+  ): Record<number, string | number> {
     const fields: Record<number, string | number> = {};
     this.#forEachField(end, (number, tag) => {
       // Field 2 is the number of an IntOrString, or the nanoseconds of a time. Both are int32.

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { loadSchema } from "../load-schema.js";
 import { isListType, type TypeRef } from "../schema/schema.js";
 import { decodeProtobuf } from "./decode-protobuf.js";
-import { encodeMessage, envelopeHead } from "./encode-protobuf.js";
+import { encodeMessage, envelopeHeader } from "./encode-protobuf.js";
 
 const schema = loadSchema();
 
@@ -16,14 +16,14 @@ const KINDS = Object.entries(schema.facts.types).flatMap(([typeName, { gvk = [],
 
 function roundTripProtobuf(type: (typeof KINDS)[number], object: object): unknown {
   const message = encodeMessage(schema, type.typeName, object);
-  const body = Buffer.concat([envelopeHead(type, message.length), message]);
+  const body = Buffer.concat([envelopeHeader(type, message.length), message]);
   return decodeProtobuf(schema, body).value;
 }
 
 /** Creates a value with all fields set. The recursion stops where a type repeats. */
-function createFullValue(type: TypeRef, above: readonly string[] = []): unknown {
+function createFilledValue(type: TypeRef, above: readonly string[] = []): unknown {
   if (typeof type !== "string") {
-    const item = createFullValue(isListType(type) ? type[0] : type["*"], above);
+    const item = createFilledValue(isListType(type) ? type[0] : type["*"], above);
     if (isListType(type)) return item === undefined ? undefined : [item, item];
     return item === undefined ? undefined : { "a.b/c": item, d: item };
   }
@@ -62,13 +62,13 @@ function createFullValue(type: TypeRef, above: readonly string[] = []): unknown 
       return ["a", "b"];
   }
   if (type.endsWith("JSONSchemaPropsOrArray"))
-    return createFullValue(type.replace("OrArray", ""), above);
+    return createFilledValue(type.replace("OrArray", ""), above);
   if (above.includes(type)) return undefined;
   const fields = Object.entries(schema.typeOf(type)?.fields ?? {});
   const within = [...above, type];
   const entries = fields
     .filter(([name, { proto }]) => proto !== undefined && name !== "__proto__")
-    .map(([name, field]) => [name, createFullValue(field.type, within)] as const)
+    .map(([name, field]) => [name, createFilledValue(field.type, within)] as const)
     .filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries);
 }
@@ -78,12 +78,12 @@ describe("encodeMessage()", () => {
     "keeps every field of %s",
     (_name, type) => {
       const { apiVersion, kind } = type;
-      const object = { ...(createFullValue(type.typeName) as object), apiVersion, kind };
+      const object = { ...(createFilledValue(type.typeName) as object), apiVersion, kind };
       expect(roundTripProtobuf(type, object)).toEqual(object);
     },
   );
 
-  it("has a field number for every field of every kind's messages", () => {
+  it("has a protobuf field number for every field of every kind", () => {
     const missing = Object.entries(schema.facts.types).flatMap(([name, { fields = {} }]) =>
       Object.entries(fields)
         .filter(([field, { proto }]) => proto === undefined && !/^(kind|apiVersion)$/.test(field))

@@ -41,7 +41,7 @@ export function encodeMessage(schema: Schema, typeName: string, value: object): 
  * Returns the header that turns a message of `length` bytes into a complete body. The header is the
  * prefix plus the start of the runtime.Unknown.
  */
-export function envelopeHead({ apiVersion, kind }: ObjectType, length: number): Uint8Array {
+export function envelopeHeader({ apiVersion, kind }: ObjectType, length: number): Uint8Array {
   const writer = new Writer();
   for (const byte of MAGIC) writer.uint32(byte);
   writer.uint32(tagOf(1, 2));
@@ -57,7 +57,7 @@ export function envelopeHead({ apiVersion, kind }: ObjectType, length: number): 
 }
 
 /** The bytes before a nested message or a bytes field: its field number and length. */
-export function fieldHead(number: number, length: number): Uint8Array {
+export function fieldHeader(number: number, length: number): Uint8Array {
   const writer = new Writer();
   writer.uint32(tagOf(number, 2));
   writer.uint32(length);

@@ -10,7 +10,7 @@ it.each([
   ["a\uffffb", String.raw`"a\uffffb"`],
   ["\ta\nb", String.raw`"\ta\nb"`],
   [" \n", String.raw`" \n"`],
-])("YAML has escapes for %j, as a key and as a value", (text, written) => {
+])("YAML output escapes %j in keys and in values", (text, written) => {
   const yaml = stringify({ [text]: text }, KUBERNETES_YAML);
   expect(yaml).toBe(`${written}: ${written}\n`);
   expect(parseKubernetesYaml(yaml)).toEqual({ [text]: text });

@@ -1,9 +1,14 @@
 /** Objects as JSON, YAML and protobuf. */
 export { decodeBase64, encodeBase64 } from "./base64.js";
 export { type CheckedTree, checkFields, type FieldCheck, FieldTypeError } from "./check-fields.js";
-export { checkJsonBytes, checkManagedSize, checkObjectSize, checkTree } from "./check-size.js";
+export {
+  checkJsonBytes,
+  checkManagedFieldsSize,
+  checkObjectSize,
+  checkTreeSize,
+} from "./check-size.js";
 export { decodeProtobuf, decodeProtobufBody } from "./decode-protobuf.js";
-export { encodeMessage, envelopeHead, fieldHead, type ObjectType } from "./encode-protobuf.js";
+export { encodeMessage, envelopeHeader, fieldHeader, type ObjectType } from "./encode-protobuf.js";
 export { withExactStrings } from "./exact-yaml-strings.js";
 export { type FieldValidation, validateFields } from "./field-validation.js";
 export {
@@ -12,7 +17,7 @@ export {
   isInteger,
   isNumber,
   parseInteger,
-  successor,
+  increment,
 } from "./integer.js";
 export { readJson, writeJson } from "./json.js";
 export { JsonParser, JsonSyntaxError, type WholeFloats } from "./json-parser.js";
@@ -22,4 +27,4 @@ export { KUBERNETES_YAML, parseKubernetesYaml, type YamlOptions } from "./kubern
 export { layoutOf, type MessageLayout, shortName } from "./message-layout.js";
 export { messageTypeOf } from "./message-type.js";
 export { duplicateFields, parseJson } from "./parse-json.js";
-export { isYamlTooDeep, YamlMeasure } from "./yaml-limits.js";
+export { isYamlTooDeep, YamlDepthCounter } from "./yaml-limits.js";

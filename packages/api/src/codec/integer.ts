@@ -44,7 +44,7 @@ export function parseInteger(text: string): Integer | undefined {
  * Adds one to the integer. The result keeps the argument's type, because the generated types
  * declare `Integer` fields as `number`.
  */
-export function successor<T extends Integer>(value: T): T {
+export function increment<T extends Integer>(value: T): T {
   const next = value < Number.MAX_SAFE_INTEGER ? Number(value) + 1 : integerOf(BigInt(value) + 1n);
   return next as T;
 }

@@ -50,7 +50,7 @@ export class JsonParser {
     this.#text = text;
   }
 
-  document(): ParsedJson {
+  parseDocument(): ParsedJson {
     const value = this.#value();
     this.#skipSpace();
     if (this.#at < this.#text.length) throw this.#unexpectedError("after top-level value");
@@ -70,9 +70,9 @@ export class JsonParser {
 
   #object(): unknown {
     const entries: [string, unknown][] = [];
-    this.#enter();
+    this.#enterContainer();
     this.#skipSpace();
-    if (this.#text[this.#at] === "}") return this.#leave({});
+    if (this.#text[this.#at] === "}") return this.#leaveContainer({});
     for (;;) {
       this.#skipSpace();
       if (this.#text[this.#at] !== '"')
@@ -91,38 +91,38 @@ export class JsonParser {
     }
     const value = Object.fromEntries(entries);
     if (Object.keys(value).length < entries.length) this.#occurrences.set(value, entries);
-    return this.#leave(value);
+    return this.#leaveContainer(value);
   }
 
   #array(): unknown {
     const items: unknown[] = [];
-    this.#enter();
+    this.#enterContainer();
     this.#skipSpace();
-    if (this.#text[this.#at] === "]") return this.#leave(items);
+    if (this.#text[this.#at] === "]") return this.#leaveContainer(items);
     for (;;) {
       items.push(this.#parseChild(items.length));
       this.#skipSpace();
       const char = this.#text[this.#at];
       if (char !== "," && char !== "]") throw this.#unexpectedError("after array element");
-      if (char === "]") return this.#leave(items);
+      if (char === "]") return this.#leaveContainer(items);
       this.#at++;
     }
   }
 
   #parseChild(step: string | number): unknown {
     const outer = this.#path;
-    this.#path = pathBelow(outer, step);
+    this.#path = childPath(outer, step);
     const value = this.#value();
     this.#path = outer;
     return value;
   }
 
-  #enter(): void {
+  #enterContainer(): void {
     this.#at++;
     if (++this.#depth > MAX_DEPTH_LEVELS) throw new JsonSyntaxError("exceeded max depth");
   }
 
-  #leave<T>(value: T): T {
+  #leaveContainer<T>(value: T): T {
     this.#at++;
     this.#depth--;
     return value;
@@ -138,14 +138,14 @@ export class JsonParser {
       if (char === '"') break;
       if (char === undefined || char < " ") throw this.#unexpectedError("in string literal");
       this.#at++;
-      if (char === "\\") this.#escape();
+      if (char === "\\") this.#skipEscape();
     }
     this.#at++;
     // Each character and escape sequence has been checked above.
     return JSON.parse(this.#text.slice(start, this.#at)) as string;
   }
 
-  #escape(): void {
+  #skipEscape(): void {
     const char = this.#text[this.#at];
     if (char === undefined || !'"\\/bfnrtu'.includes(char))
       throw this.#unexpectedError("in string escape code");
@@ -218,7 +218,7 @@ const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 const isSpace = (code: number): boolean => code === 32 || code === 10 || code === 13 || code === 9;
 
 /** The path of a field or item in the form that `WholeFloats` uses. `outer` is undefined for the root. */
-export function pathBelow(outer: string | undefined, step: string | number): string {
+export function childPath(outer: string | undefined, step: string | number): string {
   if (typeof step === "number") return `${outer ?? ""}[${step}]`;
   return outer === undefined ? step : `${outer}.${step}`;
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { copyTree } from "./json-tree.js";
 
 describe("copyTree()", () => {
-  it("returns an equal value that shares no part with the original", () => {
+  it("returns an equal copy that shares no objects with the original", () => {
     const given = {
       name: "web",
       ports: [{ port: 80 }, null],

@@ -16,7 +16,7 @@ const LONG_INTEGER = /(?:^|[\s:[,])-?\d{16}/;
 /** Parses the text. Throws `SyntaxError`. */
 export function readJson(text: string): unknown {
   const isLong = MANY_DIGITS.test(text) && LONG_INTEGER.test(text);
-  return isLong ? new JsonParser(text).document().value : JSON.parse(text);
+  return isLong ? new JsonParser(text).parseDocument().value : JSON.parse(text);
 }
 
 /** Writes JSON. `indent` is the number of spaces per level. Default: everything on one line. */
@@ -25,25 +25,25 @@ export function writeJson(value: unknown, indent = 0): string {
     return JSON.stringify(value, undefined, indent);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error; // Thrown for a bigint.
-    return exactText(value, { step: " ".repeat(indent), line: "" }) ?? "null";
+    return exactJsonText(value, { step: " ".repeat(indent), line: "" }) ?? "null";
   }
 }
 
-interface Layout {
+interface Indentation {
   readonly step: string;
   /** Indentation of the line on which the value begins. */
   readonly line: string;
 }
 
 /** The JSON text, or undefined for values that JSON omits. */
-function exactText(value: unknown, { step, line }: Layout): string | undefined {
+function exactJsonText(value: unknown, { step, line }: Indentation): string | undefined {
   if (typeof value === "bigint") return String(value);
   if (typeof value !== "object" || value === null || hasToJson(value)) return JSON.stringify(value);
   const inner = { step, line: line + step };
   const parts = Array.isArray(value)
-    ? value.map((item) => exactText(item, inner) ?? "null")
+    ? value.map((item) => exactJsonText(item, inner) ?? "null")
     : Object.entries(value).flatMap(([key, item]) => {
-        const text = exactText(item, inner);
+        const text = exactJsonText(item, inner);
         return text === undefined ? [] : `${JSON.stringify(key)}:${step && " "}${text}`;
       });
   const [open, close] = Array.isArray(value) ? "[]" : "{}";

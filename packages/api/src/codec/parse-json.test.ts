@@ -6,7 +6,7 @@ import { JsonSyntaxError } from "./json-parser.js";
 import { duplicateFields, parseJson } from "./parse-json.js";
 
 describe("parseJson()", () => {
-  it("rejects more whole-number floats than an object may have", () => {
+  it("rejects an object with too many whole numbers written as floats", () => {
     const text = `[${"1.0,".repeat(MAX_OBJECT_VALUES)}1.0]`;
     expect(() => parseJson(text)).toThrow("exceeds the limit of 100000 values");
   });

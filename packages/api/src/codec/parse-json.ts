@@ -25,12 +25,12 @@ export function parseJson(text: string): ParsedJson {
       value = JSON.parse(text);
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
-      return new JsonParser(text).document(); // Throws Go's message.
+      return new JsonParser(text).parseDocument(); // Throws Go's message.
     }
     if (countTreeKeys(value) === inText)
       return { value, occurrences: NONE, wholeFloats: NO_FLOATS };
   }
-  return new JsonParser(text).document();
+  return new JsonParser(text).parseDocument();
 }
 
 /** Lists `duplicate field "spec.paused"` for each duplicate key. */

@@ -16,7 +16,7 @@ const MARKS: ReadonlySet<string> = new Set(["\u0002", "\u0018", "\u001F", "\uFEF
 const CHARACTERS_PER_TOKEN = 16;
 
 export function isYamlTooDeep(text: string): boolean {
-  const measure = new YamlMeasure();
+  const measure = new YamlDepthCounter();
   for (const token of new Lexer().lex(text)) {
     measure.add(token);
     if (measure.isTooDeep) return true;
@@ -24,7 +24,7 @@ export function isYamlTooDeep(text: string): boolean {
   return false;
 }
 
-export class YamlMeasure {
+export class YamlDepthCounter {
   /** The number of words, punctuation marks, spaces and lines. They determine the parse time. */
   tokens = 0;
   #brackets = 0;

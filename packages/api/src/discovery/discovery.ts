@@ -8,7 +8,7 @@ import { compareVersions } from "../meta/version-order.js";
 type Document = Readonly<Record<string, unknown>>;
 
 /** Returns the document for `GET /api`. */
-export function legacyVersions(serverAddress: string): Document {
+export function coreVersionsDocument(serverAddress: string): Document {
   return {
     kind: "APIVersions",
     versions: ["v1"],

@@ -2,7 +2,7 @@
 export {
   apiGroupDocument,
   groupList,
-  legacyVersions,
+  coreVersionsDocument,
   resourceList,
   toAggregatedDiscovery,
 } from "./discovery.js";

@@ -63,7 +63,7 @@ describe("renderTemplate()", () => {
       `{range .items[${"0,".repeat(200)}0]}{range .spec.ports[${"0,".repeat(200)}0]}a{end}{end}`,
     ],
     ["filters", `{.items[${"0,".repeat(200)}0][?(@.ports[${"0,".repeat(200)}0])]}`],
-  ])("stops %s that multiply the work", (_, template) => {
+  ])("aborts nested %s that visit each value too often", (_, template) => {
     expect(() => render(template)).toThrow("expected at most 100 visits for each value");
   });
 

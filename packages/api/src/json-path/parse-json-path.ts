@@ -71,13 +71,13 @@ class Parser {
   }
 
   template(): readonly TemplateNode[] {
-    const nodes = this.#nodes(0);
+    const nodes = this.#parseNodes(0);
     if (this.#at < this.#text.length) throw this.#error("not in range, nothing to end");
     return nodes;
   }
 
   /** Parses nodes up to the end of the text, or up to and including the `end` of the enclosing range. */
-  #nodes(depth: number): TemplateNode[] {
+  #parseNodes(depth: number): TemplateNode[] {
     if (depth > MAX_NESTING) throw this.#error(`ranges nested over ${MAX_NESTING} deep`);
     const nodes: TemplateNode[] = [];
     while (this.#at < this.#text.length) {
@@ -90,7 +90,7 @@ class Parser {
       }
       const before = open;
       this.#at = open + 1;
-      const action = this.#action(depth);
+      const action = this.#parseAction(depth);
       if (action === "end") {
         if (depth > 0) return nodes;
         this.#at = before;
@@ -103,7 +103,7 @@ class Parser {
   }
 
   /** Parses the action after `{`, up to and including `}`. It may have several parts next to each other. */
-  #action(depth: number): readonly TemplateNode[] | "end" {
+  #parseAction(depth: number): readonly TemplateNode[] | "end" {
     const nodes: TemplateNode[] = [];
     for (;;) {
       this.#skipBlanks();
@@ -112,13 +112,13 @@ class Parser {
       const next = this.#peek();
       if (next === '"' || next === "'")
         nodes.push({ kind: "text", text: this.#parseQuotedString() });
-      else if (this.#word("range")) {
+      else if (this.#acceptWord("range")) {
         this.#skipBlanks();
         const path = this.#path();
         this.#skipBlanks();
         if (!this.#take("}")) throw this.#error("expected } behind the path of a range");
-        return [...nodes, { kind: "range", path, body: this.#nodes(depth + 1) }];
-      } else if (this.#word("end")) {
+        return [...nodes, { kind: "range", path, body: this.#parseNodes(depth + 1) }];
+      } else if (this.#acceptWord("end")) {
         this.#skipBlanks();
         if (!this.#take("}")) throw this.#error("expected } behind end");
         return "end";
@@ -134,13 +134,14 @@ class Parser {
     for (;;) {
       if (this.#take("..")) {
         steps.push({ kind: "descent" });
-        if (this.#peek() !== "[" && this.#peek() !== ".") steps.push(this.#name());
+        if (this.#peek() !== "[" && this.#peek() !== ".") steps.push(this.#parseFieldName());
       } else if (this.#take(".")) {
         // `{.}` is the whole value, and `.[0]` is the same as `[0]`.
-        if (NAME.test(this.#peek()) || ["*", "\\"].includes(this.#peek())) steps.push(this.#name());
-      } else if (this.#take("[")) steps.push(this.#bracket());
+        if (NAME.test(this.#peek()) || ["*", "\\"].includes(this.#peek()))
+          steps.push(this.#parseFieldName());
+      } else if (this.#take("[")) steps.push(this.#parseBracket());
       else if (steps.length === 0 && (NAME.test(this.#peek()) || this.#peek() === "*")) {
-        steps.push(this.#name());
+        steps.push(this.#parseFieldName());
       } else break;
       if (steps.length > MAX_STEPS) throw this.#error(`a path of over ${MAX_STEPS} steps`);
     }
@@ -148,7 +149,7 @@ class Parser {
     return { steps };
   }
 
-  #name(): Step {
+  #parseFieldName(): Step {
     if (this.#take("*")) return { kind: "wildcard" };
     let name = "";
     for (;;) {
@@ -161,7 +162,7 @@ class Parser {
     return { kind: "field", name };
   }
 
-  #bracket(): Step {
+  #parseBracket(): Step {
     this.#skipBlanks();
     if (this.#take("?(")) {
       if (++this.#filters > MAX_NESTING)
@@ -169,7 +170,7 @@ class Parser {
       const filter = this.#filter();
       this.#filters--;
       if (!this.#take(")")) throw this.#error("unterminated filter: expected )");
-      this.#close();
+      this.#expectClosingBracket();
       return { kind: "filter", filter };
     }
     const of: Step[] = [];
@@ -178,7 +179,7 @@ class Parser {
       of.push(this.#element());
       this.#skipBlanks();
     } while (this.#take(","));
-    this.#close();
+    this.#expectClosingBracket();
     const [only] = of;
     return of.length === 1 && only ? only : { kind: "union", of };
   }
@@ -220,7 +221,7 @@ class Parser {
       return operand;
     }
     for (const value of [true, false]) {
-      if (this.#word(String(value))) return { kind: "value", value };
+      if (this.#acceptWord(String(value))) return { kind: "value", value };
     }
     const number = NUMBER.exec(this.#text.slice(this.#at))?.[0];
     if (number !== undefined) {
@@ -233,7 +234,7 @@ class Parser {
     return { kind: "path", path };
   }
 
-  #close(): void {
+  #expectClosingBracket(): void {
     this.#skipBlanks();
     if (!this.#take("]")) throw this.#error("unterminated array: expected ]");
   }
@@ -253,7 +254,7 @@ class Parser {
     throw this.#error("unterminated quoted string");
   }
 
-  #word(word: string): boolean {
+  #acceptWord(word: string): boolean {
     if (!this.#text.startsWith(word, this.#at)) return false;
     const behind = this.#text[this.#at + word.length] ?? "";
     if (!/^[\s}.[)"'$@]?$/.test(behind)) return false;

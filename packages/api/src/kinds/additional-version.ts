@@ -13,7 +13,7 @@ interface VersionOptions<T> {
   };
 }
 
-export function inVersion<T extends KubeObject>(
+export function additionalVersionOf<T extends KubeObject>(
   kind: KindDefinition<T>,
   version: string,
   { deprecation, form = SAME }: VersionOptions<T> = {},

@@ -10,7 +10,7 @@ import { AGE, NAME } from "./columns.js";
 import type { KindDefinition } from "./kind-definition.js";
 import { IP_ADDRESS } from "./networking/ip-address.js";
 import { SERVICE_CIDR } from "./networking/service-cidr.js";
-import { inVersion } from "./additional-version.js";
+import { additionalVersionOf } from "./additional-version.js";
 import { DEVICE_CLASS } from "./resource/device-class.js";
 import {
   FIRST_BETA_CLAIM,
@@ -92,45 +92,47 @@ const STORED: readonly StoredKind[] = [
 const MINORS_LEFT = 3;
 
 export const ALPHA_AND_BETA_KINDS: readonly KindDefinition[] = [
-  inVersion(MUTATING_ADMISSION_POLICY, "v1beta1"),
-  inVersion(MUTATING_ADMISSION_POLICY_BINDING, "v1beta1"),
-  inVersion(MUTATING_ADMISSION_POLICY, "v1alpha1", {
+  additionalVersionOf(MUTATING_ADMISSION_POLICY, "v1beta1"),
+  additionalVersionOf(MUTATING_ADMISSION_POLICY_BINDING, "v1beta1"),
+  additionalVersionOf(MUTATING_ADMISSION_POLICY, "v1alpha1", {
     deprecation: deprecationWarning(MUTATING_ADMISSION_POLICY, "v1alpha1", 35),
   }),
-  inVersion(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", {
+  additionalVersionOf(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", {
     deprecation: deprecationWarning(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", 35),
   }),
-  inVersion(IP_ADDRESS, "v1beta1", { deprecation: replacementWarning(IP_ADDRESS, "v1beta1", 34) }),
-  inVersion(SERVICE_CIDR, "v1beta1", {
+  additionalVersionOf(IP_ADDRESS, "v1beta1", {
+    deprecation: replacementWarning(IP_ADDRESS, "v1beta1", 34),
+  }),
+  additionalVersionOf(SERVICE_CIDR, "v1beta1", {
     deprecation: replacementWarning(SERVICE_CIDR, "v1beta1", 34),
   }),
-  inVersion(VOLUME_ATTRIBUTES_CLASS, "v1beta1", {
+  additionalVersionOf(VOLUME_ATTRIBUTES_CLASS, "v1beta1", {
     deprecation: replacementWarning(VOLUME_ATTRIBUTES_CLASS, "v1beta1", 34),
   }),
-  inVersion(DEVICE_CLASS, "v1beta2", {
+  additionalVersionOf(DEVICE_CLASS, "v1beta2", {
     deprecation: replacementWarning(DEVICE_CLASS, "v1beta2", 36),
   }),
-  inVersion(RESOURCE_CLAIM, "v1beta2", {
+  additionalVersionOf(RESOURCE_CLAIM, "v1beta2", {
     deprecation: replacementWarning(RESOURCE_CLAIM, "v1beta2", 36),
   }),
-  inVersion(RESOURCE_CLAIM_TEMPLATE, "v1beta2", {
+  additionalVersionOf(RESOURCE_CLAIM_TEMPLATE, "v1beta2", {
     deprecation: replacementWarning(RESOURCE_CLAIM_TEMPLATE, "v1beta2", 36),
   }),
-  inVersion(RESOURCE_SLICE, "v1beta2", {
+  additionalVersionOf(RESOURCE_SLICE, "v1beta2", {
     deprecation: replacementWarning(RESOURCE_SLICE, "v1beta2", 36),
   }),
-  inVersion(DEVICE_CLASS, "v1beta1", {
+  additionalVersionOf(DEVICE_CLASS, "v1beta1", {
     deprecation: replacementWarning(DEVICE_CLASS, "v1beta1", 35),
   }),
-  inVersion(RESOURCE_CLAIM, "v1beta1", {
+  additionalVersionOf(RESOURCE_CLAIM, "v1beta1", {
     deprecation: replacementWarning(RESOURCE_CLAIM, "v1beta1", 35),
     form: FIRST_BETA_CLAIM,
   }),
-  inVersion(RESOURCE_CLAIM_TEMPLATE, "v1beta1", {
+  additionalVersionOf(RESOURCE_CLAIM_TEMPLATE, "v1beta1", {
     deprecation: replacementWarning(RESOURCE_CLAIM_TEMPLATE, "v1beta1", 35),
     form: FIRST_BETA_TEMPLATE,
   }),
-  inVersion(RESOURCE_SLICE, "v1beta1", {
+  additionalVersionOf(RESOURCE_SLICE, "v1beta1", {
     deprecation: replacementWarning(RESOURCE_SLICE, "v1beta1", 35),
     form: FIRST_BETA_SLICE,
   }),
@@ -165,5 +167,5 @@ function storedKinds({ versions, hasStatus, ...names }: StoredKind): readonly Ki
     columns: [NAME, AGE],
     selectableFields: [],
   };
-  return [first, ...others.map((other) => inVersion(first, other))];
+  return [first, ...others.map((other) => additionalVersionOf(first, other))];
 }

@@ -7,7 +7,7 @@ import { ALPHA_AND_BETA_KINDS } from "./alpha-and-beta-kinds.js";
 const { facts } = loadSchema();
 
 /** Kubernetes' own discovery entry for a resource or a subresource. */
-function factsOf({ group, version, resource }: ServedKind, subresource?: string) {
+function discoveryEntryOf({ group, version, resource }: ServedKind, subresource?: string) {
   return facts.resources.find(
     (one) =>
       one.group === group &&
@@ -34,7 +34,7 @@ describe("BUILT_IN_KINDS", () => {
   it.each(all.map((kind) => [`${kind.resource}.${kind.version}.${kind.group}`, kind] as const))(
     "%s has the same discovery entry as in Kubernetes",
     (_name, kind) => {
-      const known = factsOf(kind);
+      const known = discoveryEntryOf(kind);
       expect({ ...kind, verbs: kind.verbs.filter((verb) => verb !== "watch") }).toMatchObject({
         kind: known?.kind,
         namespaced: known?.namespaced,
@@ -44,7 +44,7 @@ describe("BUILT_IN_KINDS", () => {
         singular: known?.kind.toLowerCase(),
       });
       for (const part of kind.subresources) {
-        const own = factsOf(kind, part.name);
+        const own = discoveryEntryOf(kind, part.name);
         expect(part).toMatchObject({
           kind: own?.kind,
           group: own?.kindGroup ?? kind.group,

@@ -59,7 +59,7 @@ import { RUNTIME_CLASS } from "./node/runtime-class.js";
 import { POD_DISRUPTION_BUDGET } from "./policy/pod-disruption-budget.js";
 import { PRIORITY_CLASS } from "./scheduling/priority-class.js";
 import type { KindDefinition, UnstoredDefinition } from "./kind-definition.js";
-import { inVersion } from "./additional-version.js";
+import { additionalVersionOf } from "./additional-version.js";
 import { FLOW_SCHEMA } from "./flowcontrol/flow-schema.js";
 import { PRIORITY_LEVEL_CONFIGURATION } from "./flowcontrol/priority-level-configuration.js";
 import { INGRESS } from "./networking/ingress.js";
@@ -157,6 +157,6 @@ export const BUILT_IN_KINDS: readonly (KindDefinition | UnstoredDefinition)[] = 
   VOLUME_SNAPSHOT,
   ...[GATEWAY_CLASS, GATEWAY, HTTP_ROUTE, REFERENCE_GRANT].flatMap((kind) => [
     kind as KindDefinition, // The list mixes four types.
-    inVersion(kind as KindDefinition, "v1beta1"),
+    additionalVersionOf(kind as KindDefinition, "v1beta1"),
   ]),
 ];

@@ -50,7 +50,7 @@ export function labelsText(labels: Readonly<Record<string, string>> | undefined)
 const MAX_SHOWN = 3;
 
 /** Shows the first three items and a count of the rest. */
-export function firstOf(items: readonly string[], none: string): string {
+export function abbreviatedListText(items: readonly string[], none: string): string {
   if (items.length === 0) return none;
   const shown = items.slice(0, MAX_SHOWN).join(",");
   return items.length > MAX_SHOWN ? `${shown} + ${items.length - MAX_SHOWN} more...` : shown;

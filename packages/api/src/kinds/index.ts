@@ -34,7 +34,7 @@ export { CONFIG_MAP } from "./core/config-map.js";
 export { NAMESPACE } from "./core/namespace.js";
 export { NODE } from "./core/node.js";
 export { PERSISTENT_VOLUME_CLAIM } from "./core/persistent-volume-claim.js";
-export { completePod, POD } from "./core/pod.js";
+export { applyPodDefaults, POD } from "./core/pod.js";
 export { withCondition } from "./core/pod-condition.js";
 export { RESOURCE_QUOTA } from "./core/resource-quota.js";
 export { SERVICE, serviceKind } from "./core/service.js";
@@ -43,24 +43,24 @@ export {
   hasClusterIp,
   hasHealthCheck,
   hasNodePorts,
-  isReachable,
+  isExternallyReachable,
   type ServiceSpec,
-  takesNodePorts,
+  allocatesNodePorts,
 } from "./core/service-types.js";
 export { ENDPOINT_SLICE, MANAGED_BY_LABEL, SERVICE_LABEL } from "./discovery/endpoint-slice.js";
 export { FLOW_SCHEMA } from "./flowcontrol/flow-schema.js";
 export { PRIORITY_LEVEL_CONFIGURATION } from "./flowcontrol/priority-level-configuration.js";
 export {
   type Column,
-  type CustomForm,
+  type CustomKindDetails,
   isReview,
   type KindDefinition,
   listKindOf,
-  type PartAccess,
-  type Rules,
+  type SubresourceAccessor,
+  type KindValidationRules,
   type ServedKind,
   type StoredVersions,
-  type Strategy,
+  type WriteStrategy,
   type Subresource,
   type TokenError,
   type TokenUser,
@@ -88,7 +88,7 @@ export {
 export { CLASS_ANNOTATION } from "./networking/ingress-rules.js";
 export { NETWORK_POLICY } from "./networking/network-policy.js";
 export { SERVICE_CIDRS } from "./networking/service-cidr.js";
-export { whyNoneAllowed, withDisruptionAllowed } from "./policy/disruption-allowed.js";
+export { disruptionDeniedReason, withDisruptionAllowed } from "./policy/disruption-allowed.js";
 export { POD_DISRUPTION_BUDGET } from "./policy/pod-disruption-budget.js";
 export {
   type ExpectedKind,
@@ -101,9 +101,9 @@ export {
 export { RESOURCE_CLAIM } from "./resource/resource-claim.js";
 export { SYSTEM_PRIORITY_CLASSES } from "./scheduling/system-priorities.js";
 export { defaultClassOf } from "./storage/storage-class.js";
-export { storedType } from "./stored-type.js";
+export { storedTypeName } from "./stored-type.js";
 export { clientOwnedStrategy, type WithSpecAndStatus } from "./strategies.js";
-export { scaleOfPods, statusSubresource } from "./subresources.js";
+export { scaleSubresourceWithSelector, statusSubresource } from "./subresources.js";
 export { partialMetadata, rowOf, tableOf, type TableOptions } from "./table.js";
 export { validateCreate, validateStatus, validateUpdate } from "./validate-kind.js";
 export { COLLECTION_VERBS } from "./verbs.js";

@@ -44,14 +44,14 @@ export interface ServedKind<T extends KubeObject = KubeObject> extends Resource<
   /** Warning in every response, if the kind is deprecated. */
   readonly deprecation?: string;
   /** Set for custom resources only. */
-  readonly custom?: CustomForm;
+  readonly custom?: CustomKindDetails;
 }
 
 /**
  * The parts of a custom kind that come from its CustomResourceDefinition. Built-in kinds get these
  * parts from a Go type.
  */
-export interface CustomForm {
+export interface CustomKindDetails {
   /** The kind of its lists. Usually the kind's name followed by `List`. */
   readonly listKind: string;
   /** Checks an object from a client against the definition. Throws `FieldTypeError`. */
@@ -80,8 +80,8 @@ export interface KindDefinition<
   readonly storage: KindStorage<T, S>;
   /** Sets defaults for missing fields on every write. Must be idempotent. */
   defaults(object: S): S;
-  readonly strategy: Strategy<S>;
-  readonly rules: Rules<S>;
+  readonly strategy: WriteStrategy<S>;
+  readonly rules: KindValidationRules<S>;
   /** Warnings for the client about a valid object. */
   warnings(object: T, before: T | undefined): readonly string[];
   readonly columns: readonly Column<T>[];
@@ -188,7 +188,7 @@ export interface AllocatorChoice {
 }
 
 /** The effects of a write, apart from storing the object. */
-export interface Strategy<S extends KubeObject> {
+export interface WriteStrategy<S extends KubeObject> {
   /** Whether a PUT creates a missing object. */
   readonly createsOnUpdate: boolean;
   /** Whether an update may omit the resource version. */
@@ -219,7 +219,7 @@ export interface Strategy<S extends KubeObject> {
   isHeld(object: S): boolean;
 }
 
-export interface Rules<S extends KubeObject> {
+export interface KindValidationRules<S extends KubeObject> {
   /**
    * Awaited before validation. Loads rarely needed code and runs the slow checks. Awaits `nextTurn`
    * regularly, so that other work can run.
@@ -261,19 +261,19 @@ export interface Subresource<T extends KubeObject = KubeObject> {
   readonly version: string;
   readonly verbs: readonly Verb[];
   /** Set if clients send a whole custom resource. */
-  readonly custom?: CustomForm;
+  readonly custom?: CustomKindDetails;
   /**
    * Columns for the subresource's own kind. Without columns, the subresource cannot be shown as a
    * Table.
    */
   readonly columns?: readonly Column<KubeObject>[];
   readonly access:
-    | PartAccess<T>
+    | SubresourceAccessor<T>
     | { readonly type: "eviction" | "log" | "proxy" | "streams" | "token" };
 }
 
 /** A part that is read from its object and written into it, such as `status`, `scale` or `binding`. */
-export interface PartAccess<T extends KubeObject> {
+export interface SubresourceAccessor<T extends KubeObject> {
   readonly type: "part";
   read(object: T): KubeObject;
   /** Throws `ApiError` if `given` is invalid for every object of the kind. */
@@ -282,7 +282,7 @@ export interface PartAccess<T extends KubeObject> {
    * Writes the part into the object and returns the result. If `given` has a resource version, the
    * result carries it as the expected version.
    */
-  write(before: T, given: KubeObject, context: PartContext): T;
+  write(before: T, given: KubeObject, context: SubresourceContext): T;
   /**
    * Selects how the result is validated. "update" uses the rules for updating the whole object.
    * "status" uses the kind's status rules. "none" means that `write` has already checked
@@ -292,11 +292,11 @@ export interface PartAccess<T extends KubeObject> {
     | "update"
     | "status"
     | "none"
-    | Pick<Rules<T>, "update">
-    | Pick<Rules<T>, "status">;
+    | Pick<KindValidationRules<T>, "update">
+    | Pick<KindValidationRules<T>, "status">;
 }
 
-export interface PartContext {
+export interface SubresourceContext {
   /** The current time in the format of metav1.Time. */
   readonly nowText: string;
 }

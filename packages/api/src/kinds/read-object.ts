@@ -8,7 +8,7 @@ import { checkFields, type FieldCheck, FieldTypeError } from "../codec/check-fie
 import { type FieldValidation, validateFields } from "../codec/field-validation.js";
 import type { Occurrences, WholeFloats } from "../codec/json-parser.js";
 import type { Tree } from "../codec/json-tree.js";
-import type { CustomForm } from "../kinds/kind-definition.js";
+import type { CustomKindDetails } from "../kinds/kind-definition.js";
 import { apiVersionOf, type KubeObject } from "../resource.js";
 import type { Schema } from "../schema/schema.js";
 import { normalizeZeroValues } from "../types/normalize-zero-values.js";
@@ -17,7 +17,7 @@ export interface ExpectedKind {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
-  readonly custom?: CustomForm;
+  readonly custom?: CustomKindDetails;
 }
 
 export interface DecodedObject {
@@ -69,7 +69,7 @@ export function readObject(source: ObjectSource, options: ReadOptions): DecodedO
   }
   const { object, strictErrors } = inspected;
   const problems = [...source.errors, ...strictErrors];
-  const text = strictText(source.errors, strictErrors);
+  const text = strictErrorText(source.errors, strictErrors);
   const warnings = validateFields(fieldValidation, problems, { refused: cannot, text });
   return { object, warnings };
 }
@@ -92,7 +92,7 @@ export function inspectObject(
 }
 
 /** Go's YAML decoder joins its errors into one message of several lines. */
-function strictText(yaml: readonly string[], fields: readonly string[]): string {
+function strictErrorText(yaml: readonly string[], fields: readonly string[]): string {
   const first = yaml.length === 0 ? [] : [`yaml: unmarshal errors:\n  ${yaml.join("\n  ")}`];
   return [...first, ...fields].join(", ");
 }

@@ -2,7 +2,7 @@
 import type { Schema } from "../schema/schema.js";
 import type { KindDefinition } from "./kind-definition.js";
 
-export function storedType(schema: Schema, kind: KindDefinition): string | undefined {
+export function storedTypeName(schema: Schema, kind: KindDefinition): string | undefined {
   const { typeName, form } = kind.storage;
   return typeName ?? schema.typeNameOf(form?.kind ?? kind);
 }

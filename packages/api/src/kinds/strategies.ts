@@ -4,7 +4,7 @@ import type { PodTemplateSpec } from "../gen/core-v1.js";
 import { dnsLabelError } from "../meta/names.js";
 import type { KubeObject } from "../resource.js";
 import { podWarnings } from "../types/pod-warnings.js";
-import type { Rules, Strategy } from "./kind-definition.js";
+import type { KindValidationRules, WriteStrategy } from "./kind-definition.js";
 
 export interface WithSpecAndStatus extends KubeObject {
   readonly spec?: unknown;
@@ -15,7 +15,7 @@ export interface WithSpecAndStatus extends KubeObject {
  * The strategy for objects that belong completely to their clients. The server sets only the
  * metadata.
  */
-export function clientOwnedStrategy<S extends KubeObject>(): Strategy<S> {
+export function clientOwnedStrategy<S extends KubeObject>(): WriteStrategy<S> {
   return {
     createsOnUpdate: false,
     updatesUnconditionally: true,
@@ -34,7 +34,9 @@ export function clientOwnedStrategy<S extends KubeObject>(): Strategy<S> {
  * The strategy for objects whose spec and status are written separately. `fresh` is the status of a
  * new object.
  */
-export function specAndStatus<S extends WithSpecAndStatus>(fresh: S["status"] = {}): Strategy<S> {
+export function specAndStatusStrategy<S extends WithSpecAndStatus>(
+  fresh: S["status"] = {},
+): WriteStrategy<S> {
   return {
     ...clientOwnedStrategy<S>(),
     prepareCreate: (object) => ({ ...object, status: fresh }),
@@ -58,8 +60,8 @@ export function withMetadataOf<S extends KubeObject>(now: S, { metadata }: KubeO
  */
 export function workloadStrategy<S extends WithSpecAndStatus>(
   fresh: S["status"] = {},
-): Strategy<S> {
-  return { ...specAndStatus<S>(fresh), generationOf: ({ spec }) => spec };
+): WriteStrategy<S> {
+  return { ...specAndStatusStrategy<S>(fresh), generationOf: ({ spec }) => spec };
 }
 
 interface WithPodTemplate extends KubeObject {
@@ -112,7 +114,7 @@ export function historyWarnings({
 export const NO_WARNINGS = (): readonly string[] => [];
 
 /** Rules that check only the metadata that every object has. */
-export const METADATA_ONLY: Rules<KubeObject> = {
+export const METADATA_ONLY: KindValidationRules<KubeObject> = {
   nameForm: "subdomain",
   anyFinalizer: false,
   always: () => {},

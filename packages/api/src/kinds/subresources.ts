@@ -5,7 +5,7 @@ import type { LabelSelector } from "../gen/meta-v1.js";
 import type { KubeObject, Resource } from "../resource.js";
 import { selectorText } from "../selectors/label-selector.js";
 import { AGE, integerColumn, NAME } from "./columns.js";
-import type { Column, PartAccess, Subresource } from "./kind-definition.js";
+import type { Column, SubresourceAccessor, Subresource } from "./kind-definition.js";
 import type { WithSpecAndStatus } from "./strategies.js";
 
 /**
@@ -16,7 +16,7 @@ export function statusSubresource<S extends WithSpecAndStatus>({
   group,
   version,
   kind,
-}: Resource): Subresource<S> & { readonly access: PartAccess<S> } {
+}: Resource): Subresource<S> & { readonly access: SubresourceAccessor<S> } {
   return {
     name: "status",
     group,
@@ -63,11 +63,15 @@ interface WithSelector extends Scalable {
  * kind.
  */
 export function scaleSubresource<S extends WithSelector>(): Subresource<S> {
-  return scaleOfPods(({ spec }) => (spec?.selector ? selectorText(spec.selector) : ""));
+  return scaleSubresourceWithSelector(({ spec }) =>
+    spec?.selector ? selectorText(spec.selector) : "",
+  );
 }
 
 /** `selectorOf` returns the label selector of the counted pods as text. */
-export function scaleOfPods<S extends Scalable>(selectorOf: (object: S) => string): Subresource<S> {
+export function scaleSubresourceWithSelector<S extends Scalable>(
+  selectorOf: (object: S) => string,
+): Subresource<S> {
   return {
     name: "scale",
     group: "autoscaling",

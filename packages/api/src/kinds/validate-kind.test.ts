@@ -26,7 +26,7 @@ describe("an object that was stored before a rule existed", () => {
     spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
   };
 
-  it("could not be created today", () => {
+  it("is rejected if it is created as a new object", () => {
     expect(errorsOf(POD, pod)).toHaveLength(4);
     expect(errorsOf(DEPLOYMENT, deployment)).toHaveLength(4);
   });

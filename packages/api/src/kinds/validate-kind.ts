@@ -4,8 +4,8 @@
  * can still be labelled, repaired and deleted.
  */
 import type { StatusCause } from "../gen/meta-v1.js";
-import type { KindDefinition, Rules } from "../kinds/kind-definition.js";
-import { storedType } from "../kinds/stored-type.js";
+import type { KindDefinition, KindValidationRules } from "../kinds/kind-definition.js";
+import { storedTypeName } from "../kinds/stored-type.js";
 import type { KubeObject } from "../resource.js";
 import type { Schema } from "../schema/schema.js";
 import { checkTypes } from "../types/built-in-types.js";
@@ -22,7 +22,7 @@ interface ValidationInput {
 export function validateCreate(validated: ValidationInput): readonly StatusCause[] {
   const { kind, object } = validated;
   const errors = new FieldErrors();
-  validateAlways(validated, errors);
+  validateCommonRules(validated, errors);
   kind.rules.create(object, errors);
   return errors.causes;
 }
@@ -31,14 +31,14 @@ export function validateUpdate(
   validated: ValidationInput & {
     readonly before: KubeObject;
     /** Default: the rules of the kind. */
-    readonly rules?: Pick<Rules<KubeObject>, "update">;
+    readonly rules?: Pick<KindValidationRules<KubeObject>, "update">;
   },
 ): readonly StatusCause[] {
   const { kind, object, before, rules = kind.rules } = validated;
   const errors = new FieldErrors();
   validateMetaUpdate(object.metadata, before.metadata, errors);
   rules.update(object, before, errors);
-  const held = newErrors(validated, before, validateAlways);
+  const held = newErrors(validated, before, validateCommonRules);
   return [...errors.causes, ...held];
 }
 
@@ -46,7 +46,7 @@ export function validateStatus(
   validated: ValidationInput & {
     readonly before: KubeObject;
     /** Default: the rules of the kind. */
-    readonly rules?: Pick<Rules<KubeObject>, "status">;
+    readonly rules?: Pick<KindValidationRules<KubeObject>, "status">;
   },
 ): readonly StatusCause[] {
   const { kind, object, before, rules = kind.rules } = validated;
@@ -72,11 +72,11 @@ function newErrors(
   return errors.causes.filter((cause) => !texts.has(textOf(cause)));
 }
 
-function validateAlways(validated: ValidationInput, errors: FieldErrors): void {
+function validateCommonRules(validated: ValidationInput, errors: FieldErrors): void {
   const { kind, schema, object } = validated;
   validateMetadata(validated, errors);
   kind.rules.always(object, errors);
-  const typeName = storedType(schema, kind);
+  const typeName = storedTypeName(schema, kind);
   if (typeName !== undefined) checkTypes({ schema, typeName, object }, errors);
 }
 

@@ -1,12 +1,12 @@
 /** The fields that an applied configuration sets. */
 import { compareText, isRecord } from "@sagong/base";
 import { isScalar } from "../codec/json-tree.js";
-import { runAtOnce, StepCounter, type Steps } from "../steps.js";
+import { runWithoutPauses, StepCounter, type Steps } from "../steps.js";
 import {
   difference,
   type FieldSet,
   type MutableFieldSet,
-  inOrder,
+  sortFieldSet,
   isEmptySet,
   ITSELF,
   LEAF,
@@ -16,12 +16,15 @@ import { itemsByStep } from "./list-items.js";
 import { fieldStep } from "./path-element.js";
 
 export function appliedFields(shape: FieldShape, object: object): FieldSet {
-  return runAtOnce(appliedFieldsInSteps(shape, object));
+  return runWithoutPauses(appliedFieldsInSteps(shape, object));
 }
 
 /** Like `appliedFields()`. */
 export function* appliedFieldsInSteps(shape: FieldShape, object: object): Steps<FieldSet> {
-  const fields = yield* fieldsBelow(shape, object, { isOwned: false, counter: new StepCounter() });
+  const fields = yield* ownedFieldsBelow(shape, object, {
+    isOwned: false,
+    counter: new StepCounter(),
+  });
   return difference(fields ?? LEAF, METADATA);
 }
 
@@ -39,7 +42,7 @@ interface FieldContext {
  * applier does not own a struct, map or list itself, because other managers may add to it. The
  * applier does own the list items and map entries that it sets.
  */
-function* fieldsBelow(
+function* ownedFieldsBelow(
   given: FieldShape,
   value: unknown,
   { isOwned, counter }: FieldContext,
@@ -56,7 +59,7 @@ function* fieldsBelow(
       if (item === undefined) continue;
       const below = isScalar(item)
         ? undefined
-        : yield* fieldsBelow(inner, item, { isOwned: isUnlisted, counter });
+        : yield* ownedFieldsBelow(inner, item, { isOwned: isUnlisted, counter });
       if (isUnlisted || !below || !isEmptySet(below) || isEmptyTree(item)) add(step, below);
     }
     return fields ?? LEAF;
@@ -65,7 +68,10 @@ function* fieldsBelow(
     for (const name of Object.keys(value).toSorted(compareText)) {
       const item = value[name];
       if (item === undefined) continue;
-      add(fieldStep(name), isScalar(item) ? LEAF : yield* fieldsBelow(shape.items, item, owned));
+      add(
+        fieldStep(name),
+        isScalar(item) ? LEAF : yield* ownedFieldsBelow(shape.items, item, owned),
+      );
       if (counter.add()) yield;
     }
     return fields ?? LEAF;
@@ -73,10 +79,10 @@ function* fieldsBelow(
   if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(value)) {
     const items = shape.type === "keyed" ? shape.items : WHOLE;
     for (const [step, [item, ...others]] of itemsByStep(shape, value)) {
-      add(step, others.length > 0 ? LEAF : yield* fieldsBelow(items, item, owned));
+      add(step, others.length > 0 ? LEAF : yield* ownedFieldsBelow(items, item, owned));
       if (counter.add()) yield;
     }
-    return fields ? inOrder(fields) : LEAF;
+    return fields ? sortFieldSet(fields) : LEAF;
   }
   return undefined;
 }

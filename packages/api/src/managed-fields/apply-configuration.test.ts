@@ -98,7 +98,7 @@ describe("applyConfiguration()", () => {
     );
   });
 
-  it("keeps all fields of appliers that own different fields", async () => {
+  it("keeps every field if the managers apply different fields", async () => {
     await fc.assert(
       fc.asyncProperty(config, config, config, async (one, two, later) => {
         const first = await apply(NOTHING, "one", one);
@@ -139,7 +139,7 @@ describe("mergeApplied()", () => {
         .metadata.finalizers ?? []
     ).join("");
 
-  it("follows the configuration's order, and keeps other managers' items in between", () => {
+  it("orders list items as in the applied configuration, and keeps other managers' items", () => {
     expect(mergeFinalizers(["a", "b"], [])).toBe("ab");
     expect(mergeFinalizers(["a", "b"], ["c"])).toBe("abc");
     expect(mergeFinalizers(["a", "b", "c"], ["c", "a"])).toBe("bca");
@@ -148,7 +148,7 @@ describe("mergeApplied()", () => {
   });
 });
 
-it("InitialFields shares one set among objects with the same shape", () => {
+it("InitialFields shares one field set among objects that have the same fields", () => {
   const fields = new InitialFields(ownable);
   const of = (name: string, more: object = {}): FieldSet =>
     fields.of({ metadata: { name, labels: { app: name } }, ...more }).written;

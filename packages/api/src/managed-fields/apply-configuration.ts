@@ -4,7 +4,7 @@
  * (https://kubernetes.io/docs/reference/using-api/server-side-apply).
  */
 import type { KubeObject } from "../resource.js";
-import { NO_PAUSE, type Pause, runInTurns } from "../steps.js";
+import { NO_PAUSE, type Pause, runWithPauses } from "../steps.js";
 import { appliedFieldsInSteps } from "./applied-fields.js";
 import { type FieldConflict, findConflicts } from "./apply-conflict.js";
 import { isEmptySet, union } from "./field-set.js";
@@ -12,7 +12,7 @@ import { type FieldManager, isSameManager, type ManagedEntry } from "./managers.
 import { mergeApplied } from "./merge-applied.js";
 import { nullFields } from "./null-fields.js";
 import { changesOf, type FindVersion, type ObjectApiVersion } from "./object-api-version.js";
-import { updateOwners, withoutChanged } from "./update-owners.js";
+import { updateOwners, withoutChangedFields } from "./update-owners.js";
 import { pruneApplied } from "./prune-applied.js";
 import { removeFields } from "./remove-fields.js";
 
@@ -52,13 +52,13 @@ export interface ApplyResult {
  */
 export async function applyConfiguration(application: ApplyInput): Promise<ApplyResult> {
   const { version, findVersion, live, config, applier, nowText, pause = NO_PAUSE } = application;
-  const before = await knownEntries(application);
+  const before = await entriesOrInitialOwner(application);
   const last = before.find((entry) => isSameManager(entry, applier));
   const others = before.filter((entry) => entry !== last);
   await pause();
   const nulls = nullFields(version.ownable, application.sent);
   await pause();
-  const given = await runInTurns(appliedFieldsInSteps(version.ownable, config), pause);
+  const given = await runWithPauses(appliedFieldsInSteps(version.ownable, config), pause);
   const fields = union(given, nulls.all);
   const own = { ...applier, fields, time: nowText };
   await pause();
@@ -72,13 +72,13 @@ export async function applyConfiguration(application: ApplyInput): Promise<Apply
   const changesIn = await changesOf(written, {
     findVersion,
     apiVersions,
-    unconverted: fail,
+    unconverted: rethrow,
     pause,
   });
   await pause();
   const conflicts = findConflicts(others, changesIn, nulls.unset);
   await pause();
-  const kept = withoutChanged(others, changesIn);
+  const kept = withoutChangedFields(others, changesIn);
   return { object, conflicts, entries: isEmptySet(fields) ? kept : [...kept, own] };
 }
 
@@ -86,7 +86,7 @@ export async function applyConfiguration(application: ApplyInput): Promise<Apply
  * Returns the object's managed fields entries. If there are none, the manager `before-first-apply`
  * owns all fields.
  */
-async function knownEntries(application: ApplyInput): Promise<readonly ManagedEntry[]> {
+async function entriesOrInitialOwner(application: ApplyInput): Promise<readonly ManagedEntry[]> {
   const { version, findVersion, live, entries, nowText, pause = NO_PAUSE } = application;
   if (entries.length > 0) return entries;
   const { apiVersion } = version;
@@ -95,12 +95,12 @@ async function knownEntries(application: ApplyInput): Promise<readonly ManagedEn
   const changesIn = await changesOf(written, {
     findVersion,
     apiVersions: [],
-    unconverted: fail,
+    unconverted: rethrow,
     pause,
   });
   return updateOwners([], { writer, changesIn, nowText });
 }
 
-function fail(error: unknown): never {
+function rethrow(error: unknown): never {
   throw error;
 }

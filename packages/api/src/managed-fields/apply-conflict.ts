@@ -36,10 +36,10 @@ export function findConflicts(
 
 /** Throws `ApiError` Conflict if there are conflicts, unless the client forces the change. */
 export function refuseConflicts(conflicts: readonly FieldConflict[], force: boolean): void {
-  if (conflicts.length > 0 && !force) throw applyConflict(conflicts);
+  if (conflicts.length > 0 && !force) throw applyConflictError(conflicts);
 }
 
-function applyConflict(conflicts: readonly FieldConflict[]): ApiError {
+function applyConflictError(conflicts: readonly FieldConflict[]): ApiError {
   const listed = conflicts.slice(0, MAX_LISTED_ERRORS);
   const rest = conflicts.length - listed.length;
   const causes = listed.map(({ manager, path }) => ({
@@ -51,11 +51,11 @@ function applyConflict(conflicts: readonly FieldConflict[]): ApiError {
   const text =
     first && others.length === 0
       ? `1 conflict: ${first.message}: ${first.field}`
-      : `${conflicts.length} conflicts: ${byManager(listed)}${rest > 0 ? `\nand ${rest} more` : ""}`;
+      : `${conflicts.length} conflicts: ${conflictsByManagerText(listed)}${rest > 0 ? `\nand ${rest} more` : ""}`;
   return new ApiError("Conflict", `Apply failed with ${text}`, { causes });
 }
 
-function byManager(conflicts: readonly FieldConflict[]): string {
+function conflictsByManagerText(conflicts: readonly FieldConflict[]): string {
   const fields = new Map<string, string[]>();
   for (const { manager, path } of conflicts) {
     const name = managerText(manager);

@@ -4,8 +4,8 @@
  */
 import { compareText, isRecord } from "@sagong/base";
 import { equalTrees, fieldOf, isScalar, type Tree } from "../codec/json-tree.js";
-import { runAtOnce, StepCounter, type Steps } from "../steps.js";
-import { type FieldSet, type MutableFieldSet, inOrder, ITSELF, LEAF } from "./field-set.js";
+import { runWithoutPauses, StepCounter, type Steps } from "../steps.js";
+import { type FieldSet, type MutableFieldSet, sortFieldSet, ITSELF, LEAF } from "./field-set.js";
 import { type FieldShape, shapeOfValue, type StructShape, WHOLE } from "./field-shape.js";
 import { isSameItem, type ItemList, itemsByStep, itemStep } from "./list-items.js";
 import { fieldStep } from "./path-element.js";
@@ -18,7 +18,7 @@ export interface FieldChanges {
 }
 
 export function compareFields(shape: FieldShape, before: object, after: object): FieldChanges {
-  return runAtOnce(compareFieldsInSteps(shape, before, after));
+  return runWithoutPauses(compareFieldsInSteps(shape, before, after));
 }
 
 /** Like `compareFields()`. */
@@ -28,7 +28,7 @@ export function* compareFieldsInSteps(
   after: object,
 ): Steps<FieldChanges> {
   const { written = LEAF, removed = LEAF } =
-    (yield* new Comparison().compare(shape, before, after)) ?? {};
+    (yield* new FieldComparer().compare(shape, before, after)) ?? {};
   return { written, removed };
 }
 
@@ -38,7 +38,7 @@ interface Difference {
   readonly removed?: FieldSet | undefined;
 }
 
-class Differences implements Difference {
+class DifferenceCollector implements Difference {
   written: MutableFieldSet | undefined;
   removed: MutableFieldSet | undefined;
 
@@ -49,10 +49,10 @@ class Differences implements Difference {
     if (removed) (this.removed ??= {})[step] = removed;
   }
 
-  inOrder(): Difference | undefined {
+  toSortedDifference(): Difference | undefined {
     const { written, removed } = this;
     if (!written && !removed) return undefined;
-    return { written: written && inOrder(written), removed: removed && inOrder(removed) };
+    return { written: written && sortFieldSet(written), removed: removed && sortFieldSet(removed) };
   }
 }
 
@@ -60,7 +60,7 @@ const EMPTY_STRUCT: Tree = {};
 const EMPTY_LIST: readonly unknown[] = [];
 
 /** Each comparison returns the difference, or undefined if there is none. */
-class Comparison {
+class FieldComparer {
   readonly #counter = new StepCounter();
 
   *compare(given: FieldShape, before: unknown, after: unknown): Steps<Difference | undefined> {
@@ -74,7 +74,7 @@ class Comparison {
       return yield* this.#compareMaps(shape.items, before, after);
     if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(before))
       return yield* this.#compareLists(shape, before, Array.isArray(after) ? after : []);
-    return compareWhole(before, after);
+    return compareAtomic(before, after);
   }
 
   *#compareStructs(
@@ -82,7 +82,7 @@ class Comparison {
     before: Tree,
     after: Tree,
   ): Steps<Difference | undefined> {
-    const found = new Differences();
+    const found = new DifferenceCollector();
     for (const { name, step, shape, isAlwaysThere } of fields) {
       let old = fieldOf(before, name);
       let now = fieldOf(after, name);
@@ -94,7 +94,7 @@ class Comparison {
       }
       found.add(step, yield* this.compare(shape, old, now));
     }
-    return found.inOrder();
+    return found.toSortedDifference();
   }
 
   *#compareMaps(items: FieldShape, before: Tree, after: Tree): Steps<Difference | undefined> {
@@ -109,7 +109,7 @@ class Comparison {
     }
     if (changed.length === 0) return undefined;
     // Sorted first, so that each large set is built only once.
-    const found = new Differences();
+    const found = new DifferenceCollector();
     for (const [name, difference] of changed.toSorted((a, b) => compareText(a[0], b[0]))) {
       found.add(fieldStep(name), difference);
       if (this.#counter.add()) yield;
@@ -122,7 +122,7 @@ class Comparison {
     before: readonly unknown[],
     after: readonly unknown[],
   ): Steps<Difference | undefined> {
-    const found = new Differences();
+    const found = new DifferenceCollector();
     const shape: FieldShape = list.type === "keyed" ? list.items : WHOLE;
     if (
       before.length === after.length &&
@@ -135,7 +135,7 @@ class Comparison {
         if (difference) found.add(itemStep(list, item) ?? "", difference);
         if (this.#counter.add()) yield;
       }
-      return found.inOrder();
+      return found.toSortedDifference();
     }
     const old = itemsByStep(list, before);
     if (this.#counter.add(old.size)) yield;
@@ -144,11 +144,11 @@ class Comparison {
       const was = old.get(step) ?? EMPTY_LIST;
       const is = now.get(step) ?? EMPTY_LIST;
       // Items with the same path step cannot be told apart, so they count as one field.
-      if (was.length > 1 || is.length > 1) found.add(step, compareWhole(was, is));
+      if (was.length > 1 || is.length > 1) found.add(step, compareAtomic(was, is));
       else found.add(step, yield* this.compare(shape, was[0], is[0]));
       if (this.#counter.add()) yield;
     }
-    return found.inOrder();
+    return found.toSortedDifference();
   }
 
   /** The field itself and everything below it. */
@@ -177,12 +177,12 @@ class Comparison {
         add(step, others.length > 0 ? LEAF : yield* this.#everyField(items, item));
         if (this.#counter.add()) yield;
       }
-      return all ? inOrder(all) : LEAF;
+      return all ? sortFieldSet(all) : LEAF;
     }
     return all ?? LEAF;
   }
 }
 
-function compareWhole(before: unknown, after: unknown): Difference | undefined {
+function compareAtomic(before: unknown, after: unknown): Difference | undefined {
   return equalTrees(before, after) ? undefined : { written: LEAF };
 }

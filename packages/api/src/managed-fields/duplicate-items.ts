@@ -6,7 +6,7 @@ import { type ItemList, itemStep } from "./list-items.js";
 import { fieldStep, pathText } from "./path-element.js";
 
 /** Each error with its path, for example `.spec.ports: duplicate entries for key [port=80,protocol="TCP"]`. */
-export function duplicateItems(shape: FieldShape, config: unknown): readonly string[] {
+export function duplicateItemErrors(shape: FieldShape, config: unknown): readonly string[] {
   const errors: string[] = [];
   collectErrors(shape, config, { steps: [], errors });
   return errors;

@@ -42,7 +42,7 @@ const LARGE_SETS = new WeakSet<FieldSet>();
 const LARGE_STEPS = 100;
 
 /** Whether a field is in the set. `below` is the field's entry. */
-export function hasItself(below: FieldSet): boolean {
+export function includesFieldItself(below: FieldSet): boolean {
   return isEmptySet(below) || below[ITSELF] !== undefined;
 }
 
@@ -57,7 +57,7 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
     const both = own === undefined ? other : unionBelow(own, other);
     if (both !== own) (merged ??= { ...a })[step] = both;
   }
-  return merged ? inOrder(merged) : a;
+  return merged ? sortFieldSet(merged) : a;
 }
 
 /**
@@ -72,9 +72,9 @@ export function unionOfAll(sets: readonly FieldSet[]): FieldSet {
 
 function unionBelow(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
-  const isMember = hasItself(a) || hasItself(b);
+  const isMember = includesFieldItself(a) || includesFieldItself(b);
   const merged = union(a, b);
-  if (!isMember || hasItself(merged)) return merged;
+  if (!isMember || includesFieldItself(merged)) return merged;
   return { [ITSELF]: LEAF, ...merged };
 }
 
@@ -92,7 +92,7 @@ export function difference(a: FieldSet, b: FieldSet): FieldSet {
     const rest = other === undefined || step === ITSELF ? own : differenceBelow(own, other);
     if (!left && rest === own) continue;
     // Copying a large set and deleting most of it would be much slower.
-    left ??= withSteps(a, steps.slice(0, at));
+    left ??= pickSteps(a, steps.slice(0, at));
     if (rest !== undefined) left[step] = rest;
   }
   return left ?? a;
@@ -102,8 +102,8 @@ export function difference(a: FieldSet, b: FieldSet): FieldSet {
 function differenceBelow(a: FieldSet, b: FieldSet): FieldSet | undefined {
   if (a === b) return undefined;
   const rest = difference(a, b);
-  const isMember = hasItself(a) && !hasItself(b);
-  const fields = withoutItself(rest);
+  const isMember = includesFieldItself(a) && !includesFieldItself(b);
+  const fields = withoutFieldItself(rest);
   if (isEmptySet(fields)) return isMember ? (isEmptySet(a) ? a : LEAF) : undefined;
   if (isMember) return rest;
   return fields;
@@ -125,7 +125,7 @@ function commonFields(a: FieldSet, b: FieldSet, isMember: boolean): FieldSet | u
     const own = a[step] ?? LEAF;
     const other = b[step];
     if (other === undefined || step === ITSELF) continue;
-    const isInBoth = hasItself(own) && hasItself(other);
+    const isInBoth = includesFieldItself(own) && includesFieldItself(other);
     const below = commonFields(own, other, isInBoth) ?? (isInBoth ? LEAF : undefined);
     if (below) (both ??= isMember ? { [ITSELF]: LEAF } : {})[step] = below;
   }
@@ -133,13 +133,13 @@ function commonFields(a: FieldSet, b: FieldSet, isMember: boolean): FieldSet | u
 }
 
 /** Returns a new set that contains only the given steps, in the given order. */
-function withSteps(set: FieldSet, steps: readonly string[]): MutableFieldSet {
+function pickSteps(set: FieldSet, steps: readonly string[]): MutableFieldSet {
   const some: MutableFieldSet = {};
   for (const step of steps) some[step] = set[step] ?? LEAF;
   return some;
 }
 
-function withoutItself(set: FieldSet): FieldSet {
+function withoutFieldItself(set: FieldSet): FieldSet {
   if (set[ITSELF] === undefined) return set;
   const { [ITSELF]: _itself, ...fields } = set;
   return fields;
@@ -153,7 +153,7 @@ export function* pathsOf(
   for (const [step, below] of Object.entries(set)) {
     if (step === ITSELF) continue;
     const path = [...above, step];
-    if (hasItself(below)) yield path;
+    if (includesFieldItself(below)) yield path;
     yield* pathsOf(below, path);
   }
 }
@@ -165,12 +165,12 @@ export function hasPath(set: FieldSet, path: readonly string[]): boolean {
     below = below[step];
     if (below === undefined) return false;
   }
-  return hasItself(below);
+  return includesFieldItself(below);
 }
 
 /** The set with its steps in Kubernetes' order. */
-export function inOrder(set: MutableFieldSet): FieldSet {
+export function sortFieldSet(set: MutableFieldSet): FieldSet {
   const steps = Object.keys(set);
   const ordered = sortSteps(steps);
-  return ordered === steps ? set : withSteps(set, ordered);
+  return ordered === steps ? set : pickSteps(set, ordered);
 }

@@ -60,13 +60,13 @@ const ANY_MAP: FieldShape = { type: "map", items: ANY };
  * value. To compare two versions, pass both values.
  */
 export function shapeOfValue(shape: FieldShape, value: unknown, other?: unknown): FieldShape {
-  if (shape.type === "struct" && shape.unlisted) return withUnlisted(shape, [value, other]);
+  if (shape.type === "struct" && shape.unlisted) return withUnlistedFields(shape, [value, other]);
   if (shape.type !== "any") return shape;
   return isRecord(value) ? ANY_MAP : WHOLE;
 }
 
 /** Returns the struct, extended by the fields that occur only in the values. */
-function withUnlisted(struct: StructShape, values: readonly unknown[]): StructShape {
+function withUnlistedFields(struct: StructShape, values: readonly unknown[]): StructShape {
   const { byName, fields, unlisted } = struct;
   const names = new Set(values.flatMap((value) => (isRecord(value) ? Object.keys(value) : [])));
   const found = [...names].flatMap((name): readonly StructField[] => {
@@ -76,7 +76,7 @@ function withUnlisted(struct: StructShape, values: readonly unknown[]): StructSh
   });
   if (found.length === 0) return struct;
   const all = [...fields, ...found].toSorted((a, b) => compareText(a.name, b.name));
-  return new Struct(() => all);
+  return new LazyStructShape(() => all);
 }
 
 /** Optional structs that are not pointers in Go. */
@@ -114,7 +114,7 @@ export class FieldShapes {
       ["spec", ANY] as const,
       ["status", ANY] as const,
     ];
-    return new Struct(() =>
+    return new LazyStructShape(() =>
       fields.map(([name, inner]) => ({
         name,
         step: fieldStep(name),
@@ -137,12 +137,12 @@ export class FieldShapes {
     if (facts.type === "object" || facts.type === "any") return ANY;
     if (!facts.fields || facts.mapType === "atomic") return WHOLE;
     // Types can refer to themselves, so the fields are read on demand.
-    return new Struct(
+    return new LazyStructShape(
       () =>
         Object.entries(facts.fields ?? {}).map(([field, about]) => ({
           name: field,
           step: fieldStep(field),
-          shape: this.#ofField(about),
+          shape: this.#shapeOfField(about),
           isAlwaysThere:
             (about.required ?? VALUES.has(field)) &&
             (typeof about.type !== "string" ||
@@ -152,21 +152,21 @@ export class FieldShapes {
     );
   }
 
-  #ofField({ type, mapType, listType, listMapKeys }: FieldFacts): FieldShape {
+  #shapeOfField({ type, mapType, listType, listMapKeys }: FieldFacts): FieldShape {
     if (mapType === "atomic") return WHOLE;
-    if (!isListType(type)) return this.#ofRef(type);
+    if (!isListType(type)) return this.#shapeOfTypeRef(type);
     if (listType === "set") return { type: "set" };
     if (listType !== "map") return WHOLE;
-    return { type: "keyed", keys: listMapKeys ?? [], items: this.#ofRef(type[0]) };
+    return { type: "keyed", keys: listMapKeys ?? [], items: this.#shapeOfTypeRef(type[0]) };
   }
 
-  #ofRef(type: TypeRef): FieldShape {
+  #shapeOfTypeRef(type: TypeRef): FieldShape {
     if (typeof type === "string") return this.ofType(type);
-    return isListType(type) ? WHOLE : { type: "map", items: this.#ofRef(type["*"]) };
+    return isListType(type) ? WHOLE : { type: "map", items: this.#shapeOfTypeRef(type["*"]) };
   }
 }
 
-class Struct implements StructShape {
+class LazyStructShape implements StructShape {
   readonly type = "struct";
   readonly unlisted: StructShape["unlisted"];
   readonly #find: () => readonly StructField[];
@@ -195,7 +195,7 @@ export function changeFieldShapes(
   change: (field: Pick<StructField, "name" | "shape">) => FieldShape | undefined,
 ): StructShape {
   const { unlisted } = struct;
-  return new Struct(
+  return new LazyStructShape(
     () =>
       struct.fields.flatMap((field) => {
         const shape = change(field);

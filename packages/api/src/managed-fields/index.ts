@@ -1,17 +1,17 @@
 /** Server-side apply: the owner of each field. */
 export { applyConfiguration } from "./apply-configuration.js";
 export { refuseConflicts } from "./apply-conflict.js";
-export { duplicateItems } from "./duplicate-items.js";
+export { duplicateItemErrors } from "./duplicate-items.js";
 export { FieldShapes } from "./field-shape.js";
 export { InitialFields } from "./initial-fields.js";
 export {
   conflictsSinceLastApplied,
   LAST_APPLIED,
   withLastApplied,
-  withNewRecord,
+  updateLastApplied,
 } from "./last-applied.js";
 export {
-  capManagers,
+  limitManagerCount,
   entriesOf,
   isReset,
   isSameOwnership,

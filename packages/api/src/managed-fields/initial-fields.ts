@@ -4,7 +4,7 @@
  */
 import { isRecord } from "@sagong/base";
 import { fieldOf } from "../codec/json-tree.js";
-import { runAtOnce, type Steps } from "../steps.js";
+import { runWithoutPauses, type Steps } from "../steps.js";
 import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
 import { type FieldShape, shapeOfValue, type StructShape } from "./field-shape.js";
 import { isSameItem } from "./list-items.js";
@@ -30,7 +30,7 @@ export class InitialFields {
   }
 
   of(object: object): FieldChanges {
-    return runAtOnce(this.inSteps(object));
+    return runWithoutPauses(this.inSteps(object));
   }
 
   /** Like `of()`. */

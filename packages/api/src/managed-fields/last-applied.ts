@@ -17,24 +17,24 @@ export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** Adds the last-applied annotation to the manifest, as client-side apply does. */
 export function withLastApplied(manifest: KubeObject): KubeObject {
-  return withRecord(manifest, recordOf(manifest));
+  return setLastAppliedAnnotation(manifest, lastAppliedText(manifest));
 }
 
 /** Sets the annotation to `config` if the object already has the annotation. */
-export function withNewRecord(object: KubeObject, config: KubeObject): KubeObject {
+export function updateLastApplied(object: KubeObject, config: KubeObject): KubeObject {
   return object.metadata.annotations?.[LAST_APPLIED]
-    ? withRecord(object, recordOf(config))
+    ? setLastAppliedAnnotation(object, lastAppliedText(config))
     : object;
 }
 
-function withRecord(object: KubeObject, record: string): KubeObject {
+function setLastAppliedAnnotation(object: KubeObject, record: string): KubeObject {
   const { [LAST_APPLIED]: _former, ...others } = object.metadata.annotations ?? {};
   const annotations = { ...others, [LAST_APPLIED]: record };
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
 /** The annotation's value, identical to kubectl's byte for byte. */
-function recordOf(config: KubeObject): string {
+function lastAppliedText(config: KubeObject): string {
   const { [LAST_APPLIED]: _former, ...annotations } = config.metadata.annotations ?? {};
   return `${compactJson({ ...config, metadata: { ...config.metadata, annotations } })}\n`;
 }
@@ -45,14 +45,16 @@ export function conflictsSinceLastApplied(
   live: KubeObject,
   { apiVersion, ownable }: ObjectApiVersion,
 ): readonly FieldConflict[] {
-  const config = recordedConfig(live);
+  const config = readLastAppliedConfig(live);
   if (config?.["apiVersion"] !== apiVersion) return conflicts;
   const { written, removed } = compareFields(ownable, config, live);
   const own = difference(difference(appliedFields(ownable, config), written), removed);
   return conflicts.filter(({ path }) => !hasPath(own, path));
 }
 
-function recordedConfig({ metadata }: KubeObject): Readonly<Record<string, unknown>> | undefined {
+function readLastAppliedConfig({
+  metadata,
+}: KubeObject): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = readJson(metadata.annotations?.[LAST_APPLIED] ?? "null");
     return isRecord(value) ? value : undefined;

@@ -1,6 +1,6 @@
 /** Lists with per-item ownership. A path step identifies each item. */
 import { addToGroup, isRecord } from "@sagong/base";
-import { MAX_MAP_ENTRIES, tooMany } from "../limits.js";
+import { MAX_MAP_ENTRIES, tooManyError } from "../limits.js";
 import type { FieldShape } from "./field-shape.js";
 import { keyStep, valueStep } from "./path-element.js";
 
@@ -30,7 +30,7 @@ export function itemsByStep(
   items: readonly unknown[],
 ): Map<string, readonly unknown[]> {
   if (items.length > MAX_MAP_ENTRIES)
-    throw tooMany("a list with keys, or a set,", MAX_MAP_ENTRIES, "items");
+    throw tooManyError("a list with keys, or a set,", MAX_MAP_ENTRIES, "items");
   const found = new Map<string, unknown[]>();
   for (const item of items) {
     const step = itemStep(list, item);

@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { MAX_DEPTH_LEVELS } from "../limits.js";
 import { loadSchema } from "../load-schema.js";
-import { runInTurns, type Steps } from "../steps.js";
+import { runWithPauses, type Steps } from "../steps.js";
 import { appliedFieldsInSteps } from "./applied-fields.js";
 import { compareFieldsInSteps } from "./compare-fields.js";
 import { FieldShapes } from "./field-shape.js";
@@ -15,7 +15,7 @@ const untyped = new FieldShapes(loadSchema()).ofObject(undefined);
 
 async function countPauses(steps: Steps<unknown>): Promise<number> {
   let pauses = 0;
-  await runInTurns(steps, () => void pauses++);
+  await runWithPauses(steps, () => void pauses++);
   return pauses;
 }
 
@@ -38,7 +38,7 @@ describe.each([
     ["created", (n: number) => compareFieldsInSteps(shape, {}, make(n, "a"))],
     ["changed", (n: number) => compareFieldsInSteps(shape, make(n, "a"), make(n, "b"))],
     ["removed", (n: number) => compareFieldsInSteps(shape, make(n, "a"), make(10, "a"))],
-  ])("are found with pauses if many are %s", async (_verb, walk) => {
+  ])("are computed with pauses for other requests if many fields are %s", async (_verb, walk) => {
     expect(await countPauses(walk(100))).toBe(0);
     expect(await countPauses(walk(6_000))).toBeGreaterThanOrEqual(2);
   });
@@ -51,9 +51,9 @@ it("walks a value of the maximum allowed depth", async () => {
   };
   const [one, two] = [{ spec: deep(1) }, { spec: deep(2) }];
   const pause = () => undefined;
-  const applied = await runInTurns(appliedFieldsInSteps(untyped, one), pause);
-  const changed = await runInTurns(compareFieldsInSteps(untyped, one, two), pause);
-  const created = await runInTurns(compareFieldsInSteps(untyped, {}, two), pause);
+  const applied = await runWithPauses(appliedFieldsInSteps(untyped, one), pause);
+  const changed = await runWithPauses(compareFieldsInSteps(untyped, one, two), pause);
+  const created = await runWithPauses(compareFieldsInSteps(untyped, {}, two), pause);
   for (const set of [applied, changed.written, created.written])
     expect(JSON.stringify(set).split("f:a")).toHaveLength(MAX_DEPTH_LEVELS);
 });

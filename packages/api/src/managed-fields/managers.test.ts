@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
-  capManagers,
+  limitManagerCount,
   isReset,
   type ManagedEntry,
   managedFieldsOf,
@@ -10,7 +10,7 @@ import {
 describe("readEntries()", () => {
   const entry = { manager: "m", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1" };
 
-  it("reads what managedFieldsOf() writes, and other spellings of it", () => {
+  it("parses the output of managedFieldsOf(), and equivalent notations", () => {
     const fieldsV1 = { "f:ports": { 'k:{"protocol": "TCP", "port": 1}': {} } };
     const written = managedFieldsOf(readEntries([{ ...entry, fieldsV1 }]) ?? []);
     expect(written).toEqual([
@@ -42,7 +42,7 @@ it("isReset() recognizes an empty list and a single empty entry", () => {
   ]);
 });
 
-it("capped() merges a version's oldest update entries, but never apply entries", () => {
+it("capped() merges the oldest Update entries of an API version, but never Apply entries", () => {
   const entry = (i: number, apiVersion: string): ManagedEntry => ({
     manager: `m${i}`,
     operation: i === 0 ? "Apply" : "Update",
@@ -51,7 +51,7 @@ it("capped() merges a version's oldest update entries, but never apply entries",
     fields: { [`f:${i}`]: {} },
   });
   const entries = Array.from({ length: 14 }, (_, i) => entry(i, i % 2 === 0 ? "v1" : "v2"));
-  const kept = capManagers(entries);
+  const kept = limitManagerCount(entries);
   expect(kept).toHaveLength(11);
   const ancient = kept.filter(({ manager }) => manager === "ancient-changes");
   expect(ancient.map(({ apiVersion, fields }) => [apiVersion, Object.keys(fields)])).toEqual([

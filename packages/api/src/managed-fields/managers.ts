@@ -8,7 +8,7 @@ import type { ManagedFieldsEntry } from "../gen/meta-v1.js";
 import {
   type FieldSet,
   type MutableFieldSet,
-  inOrder,
+  sortFieldSet,
   isEmptySet,
   ITSELF,
   LEAF,
@@ -144,7 +144,7 @@ function readSet(value: unknown, depth = 0): FieldSet | undefined {
     if (step === undefined || fields === undefined) return undefined;
     set[step] = fields;
   }
-  return inOrder(set);
+  return sortFieldSet(set);
 }
 
 function readStep(text: string): string | undefined {
@@ -166,7 +166,7 @@ const MAX_UPDATERS = 10;
 /** This manager takes over the fields of the oldest entries when the limit is exceeded. */
 const ANCIENT = "ancient-changes";
 
-export function capManagers(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
+export function limitManagerCount(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
   const updaters = entries.filter(({ operation }) => operation === "Update");
   if (updaters.length <= MAX_UPDATERS) return entries;
   let excess = updaters.length - MAX_UPDATERS;

@@ -4,7 +4,13 @@
  * that other managers added.
  */
 import { isRecord } from "@sagong/base";
-import { type FieldSet, type MutableFieldSet, inOrder, isEmptySet, LEAF } from "./field-set.js";
+import {
+  type FieldSet,
+  type MutableFieldSet,
+  sortFieldSet,
+  isEmptySet,
+  LEAF,
+} from "./field-set.js";
 import { type FieldShape, shapeOfValue } from "./field-shape.js";
 import { itemsByStep } from "./list-items.js";
 import { fieldStep } from "./path-element.js";
@@ -46,5 +52,5 @@ function nullsBelow(
   } else if (shape.type === "keyed" && Array.isArray(value)) {
     for (const [step, [item]] of itemsByStep(shape, value)) add(step, shape.items, item);
   }
-  return inOrder(nulls);
+  return sortFieldSet(nulls);
 }

@@ -8,7 +8,7 @@ import { InitialFields } from "./initial-fields.js";
 import type { ObjectApiVersion } from "./object-api-version.js";
 import { ownableFields } from "./ownable-fields.js";
 
-interface Counted extends KubeObject {
+interface ReplicatedObject extends KubeObject {
   readonly spec?: { readonly size?: number; readonly replicas?: number; readonly note?: string };
 }
 
@@ -33,25 +33,30 @@ function versionOf(apiVersion: string): ObjectApiVersion {
     fromStored: (object) => object,
     convert: (objects, to) => {
       asked.push(objects.length);
-      return Promise.resolve((objects as readonly Counted[]).map((one) => convertCounted(one, to)));
+      return Promise.resolve(
+        (objects as readonly ReplicatedObject[]).map((one) => convertReplicatedObject(one, to)),
+      );
     },
   };
 }
 
-function convertCounted({ spec, ...rest }: Counted, to: string): Counted {
+function convertReplicatedObject(
+  { spec, ...rest }: ReplicatedObject,
+  to: string,
+): ReplicatedObject {
   const { size, replicas = size, note } = spec ?? {};
   const count = replicas === undefined ? {} : { [to === "v1" ? "size" : "replicas"]: replicas };
   return { ...rest, spec: { ...count, ...(note === undefined ? {} : { note }) } };
 }
 
-interface Application {
+interface ApplyRequest {
   readonly manager: string;
   readonly in: string;
-  readonly spec: Counted["spec"];
+  readonly spec: ReplicatedObject["spec"];
 }
 
 async function applyAs(
-  { manager, in: apiVersion, spec }: Application,
+  { manager, in: apiVersion, spec }: ApplyRequest,
   { object, entries }: Pick<ApplyResult, "entries" | "object"> = {
     object: { metadata: {} },
     entries: [],
@@ -63,7 +68,7 @@ async function applyAs(
     version,
     findVersion: (name) => versions.get(name),
     live: object,
-    config: { metadata: {}, spec } as Counted,
+    config: { metadata: {}, spec } as ReplicatedObject,
     entries,
     applier: { manager, operation: "Apply", apiVersion },
     nowText: "2026-01-01T00:00:00Z",
@@ -74,7 +79,7 @@ describe("applyConfiguration() converts between API versions", () => {
   /** The object in v1, as the registry would read it. */
   const shared = async (): Promise<ApplyResult> => {
     const first = await applyAs({ manager: "one", in: "v2", spec: { replicas: 1 } });
-    const object = convertCounted(first.object as Counted, "v1");
+    const object = convertReplicatedObject(first.object as ReplicatedObject, "v1");
     const both = await applyAs(
       { manager: "two", in: "v1", spec: { note: "a" } },
       { ...first, object },
@@ -97,10 +102,10 @@ describe("applyConfiguration() converts between API versions", () => {
     expect(asked).toEqual([2]);
   });
 
-  it("converts before removing a field, and converts back if another manager owns it", async () => {
+  it("converts to remove a field, and converts back if another manager owns the field", async () => {
     const { object } = await applyAs({ manager: "two", in: "v1", spec: {} }, await shared());
     expect(object).toMatchObject({ spec: { size: 1 } });
-    expect((object as Counted).spec?.note).toBeUndefined();
+    expect((object as ReplicatedObject).spec?.note).toBeUndefined();
     expect(asked).toEqual([2, 1, 2]);
   });
 });

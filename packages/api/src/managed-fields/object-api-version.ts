@@ -4,7 +4,7 @@
  * own version.
  */
 import type { KubeObject } from "../resource.js";
-import { NO_PAUSE, type Pause, runInTurns, type Steps } from "../steps.js";
+import { NO_PAUSE, type Pause, runWithPauses, type Steps } from "../steps.js";
 import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
 import { isEmptySet, LEAF } from "./field-set.js";
 import type { StructShape } from "./field-shape.js";
@@ -31,15 +31,15 @@ export interface ObjectApiVersion {
 /** Finds a version by name. Undefined if it no longer exists. */
 export type FindVersion = (apiVersion: string) => ObjectApiVersion | undefined;
 
-interface Versions {
+interface VersionPair {
   readonly from: ObjectApiVersion;
   readonly to: ObjectApiVersion;
 }
 
 /** Converts all objects in one request and keeps their order. Rejects if they cannot be converted. */
-export async function allConverted<T extends readonly KubeObject[]>(
+export async function convertObjects<T extends readonly KubeObject[]>(
   objects: T,
-  { from, to }: Versions,
+  { from, to }: VersionPair,
 ): Promise<T> {
   if (from === to) return objects;
   const converted = from.convert
@@ -48,8 +48,11 @@ export async function allConverted<T extends readonly KubeObject[]>(
   return converted as unknown as T; // Conversion keeps the number of objects.
 }
 
-export async function convertObject(object: KubeObject, versions: Versions): Promise<KubeObject> {
-  const [one] = await allConverted([object] as const, versions);
+export async function convertObject(
+  object: KubeObject,
+  versions: VersionPair,
+): Promise<KubeObject> {
+  const [one] = await convertObjects([object] as const, versions);
   return one;
 }
 
@@ -86,18 +89,18 @@ export async function changesOf(
   { version, before, after }: WrittenObject,
   { findVersion, apiVersions, unconverted, pause = NO_PAUSE }: CompareOptions,
 ): Promise<ChangesByVersion> {
-  const own = await runInTurns(compareVersion({ version, before, after }), pause);
+  const own = await runWithPauses(compareVersion({ version, before, after }), pause);
   const isSame = isEmptySet(own.written) && isEmptySet(own.removed);
   const changesFor = async (to: ObjectApiVersion): Promise<FieldChanges> => {
     if (isSame) return NO_CHANGES;
     if (!before)
-      return runInTurns(
+      return runWithPauses(
         to.fieldsOfNew.inSteps(await convertObject(after, { from: version, to })),
         pause,
       );
     const both = [before, after] as const;
-    const [was, is] = await allConverted(both, { from: version, to });
-    return runInTurns(compareFieldsInSteps(to.ownable, was, is), pause);
+    const [was, is] = await convertObjects(both, { from: version, to });
+    return runWithPauses(compareFieldsInSteps(to.ownable, was, is), pause);
   };
   const changes = new Map<string, FieldChanges | undefined>([[version.apiVersion, own]]);
   for (const apiVersion of apiVersions) {

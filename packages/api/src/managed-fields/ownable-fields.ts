@@ -20,7 +20,7 @@ const UNOWNED_METADATA = new Set([
 /** Metadata that a write of the status cannot change. */
 const KEPT_BY_STATUS = new Set(["deletionTimestamp", "ownerReferences"]);
 
-export interface WrittenPart {
+export interface WriteTarget {
   readonly subresource: string | undefined;
   /**
    * Whether the kind has a `status` subresource. If so, the status can be written only through it.
@@ -35,7 +35,7 @@ export interface WrittenPart {
  */
 export function ownableFields(
   object: StructShape,
-  { subresource, hasStatus }: WrittenPart,
+  { subresource, hasStatus }: WriteTarget,
 ): StructShape {
   const isStatus = subresource === "status";
   return changeFieldShapes(object, ({ name, shape }): FieldShape | undefined => {

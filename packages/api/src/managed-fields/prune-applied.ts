@@ -5,13 +5,13 @@
  */
 import { addToGroup } from "@sagong/base";
 import type { KubeObject } from "../resource.js";
-import { type Pause, runInTurns } from "../steps.js";
+import { type Pause, runWithPauses } from "../steps.js";
 import { appliedFieldsInSteps, METADATA } from "./applied-fields.js";
 import {
   difference,
   type FieldSet,
   type MutableFieldSet,
-  hasItself,
+  includesFieldItself,
   intersection,
   isEmptySet,
   ITSELF,
@@ -21,7 +21,7 @@ import {
 import { type FieldShape, type StructShape, WHOLE } from "./field-shape.js";
 import type { ManagedEntry } from "./managers.js";
 import {
-  allConverted,
+  convertObjects,
   convertObject,
   type FindVersion,
   type ObjectApiVersion,
@@ -50,7 +50,7 @@ export async function pruneApplied(
   if (!lastVersion) return merged;
   const object = await convertObject(merged, { from: version, to: lastVersion });
   const { whole } = lastVersion;
-  const applied = withStructs(whole, last.fields);
+  const applied = withEnclosingStructs(whole, last.fields);
   await pause();
   const pruned = removeFields(whole, object, applied);
   if (pruned === object) return merged;
@@ -61,16 +61,16 @@ export async function pruneApplied(
     await pause();
     return intersection(gone, applied);
   };
-  const ownedBy = ownedByVersion(entries);
+  const ownedBy = ownedFieldsByVersion(entries);
   const own = { from: lastVersion, to: lastVersion };
   const ownedThere = ownedBy.get(last.apiVersion) ?? LEAF;
-  let left = await withOwned({ object, left: pruned, owned: ownedThere }, own, pause);
+  let left = await restoreOwnedFields({ object, left: pruned, owned: ownedThere }, own, pause);
   let gone = await goneFrom(left);
   for (const [apiVersion, owned] of ownedBy) {
     if (isEmptySet(gone)) return merged;
     const to = apiVersion === last.apiVersion ? undefined : findVersion(apiVersion);
     if (!to) continue;
-    left = await withOwned({ object, left, owned }, { from: lastVersion, to }, pause);
+    left = await restoreOwnedFields({ object, left, owned }, { from: lastVersion, to }, pause);
     gone = await goneFrom(left);
   }
   await pause();
@@ -88,15 +88,15 @@ interface PruneResult {
 }
 
 /** Returns `left`, after restoring the removed fields that a manager still owns. */
-async function withOwned(
+async function restoreOwnedFields(
   { object, left, owned }: PruneResult,
   { from, to }: { readonly from: ObjectApiVersion; readonly to: ObjectApiVersion },
   pause: Pause,
 ): Promise<KubeObject> {
-  const [all, rest] = await allConverted([object, left] as const, { from, to });
+  const [all, rest] = await convertObjects([object, left] as const, { from, to });
   const gone = difference(await fieldsOf(to, all, pause), await fieldsOf(to, rest, pause));
   await pause();
-  const wanted = withStructs(to.whole, owned);
+  const wanted = withEnclosingStructs(to.whole, owned);
   await pause();
   if (isEmptySet(intersection(gone, wanted))) return left;
   await pause();
@@ -106,7 +106,7 @@ async function withOwned(
 }
 
 /** The owned fields by API version. Uses a Map because clients choose the names of the versions. */
-function ownedByVersion(entries: readonly ManagedEntry[]): ReadonlyMap<string, FieldSet> {
+function ownedFieldsByVersion(entries: readonly ManagedEntry[]): ReadonlyMap<string, FieldSet> {
   const owned = new Map<string, FieldSet[]>();
   for (const { apiVersion, fields } of entries) {
     addToGroup(owned, apiVersion, fields);
@@ -120,9 +120,9 @@ async function fieldsOf(
   pause: Pause,
 ): Promise<FieldSet> {
   await pause();
-  const applied = await runInTurns(appliedFieldsInSteps(ownable, object), pause);
+  const applied = await runWithPauses(appliedFieldsInSteps(ownable, object), pause);
   await pause();
-  const fields = withStructs(whole, applied);
+  const fields = withEnclosingStructs(whole, applied);
   await pause();
   return fields;
 }
@@ -131,7 +131,7 @@ async function fieldsOf(
  * Adds the enclosing structs to the set, because structs have no owner of their own. Does not add
  * `metadata`, which every object keeps.
  */
-function withStructs(whole: StructShape, set: FieldSet): FieldSet {
+function withEnclosingStructs(whole: StructShape, set: FieldSet): FieldSet {
   return difference(structsOf(whole, set), METADATA);
 }
 
@@ -143,7 +143,7 @@ function structsOf(given: FieldShape, set: FieldSet): FieldSet {
     const field = given.type === "struct" ? given.byName.get(step.slice(2)) : undefined;
     const items = given.type === "map" || given.type === "keyed" ? given.items : WHOLE;
     const all = structsOf(field?.shape ?? items, below);
-    result[step] = field && !hasItself(all) ? { [ITSELF]: LEAF, ...all } : all;
+    result[step] = field && !includesFieldItself(all) ? { [ITSELF]: LEAF, ...all } : all;
   }
   return result;
 }

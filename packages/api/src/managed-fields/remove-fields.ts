@@ -1,6 +1,6 @@
 /** Removes fields from an object. */
 import { isRecord } from "@sagong/base";
-import { type FieldSet, hasItself } from "./field-set.js";
+import { type FieldSet, includesFieldItself } from "./field-set.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { itemStep } from "./list-items.js";
 import { fieldStep } from "./path-element.js";
@@ -22,7 +22,7 @@ function removeFromValue(given: FieldShape, value: unknown, gone: FieldSet): unk
       const rest =
         below === undefined
           ? item
-          : hasItself(below)
+          : includesFieldItself(below)
             ? undefined
             : removeFromValue(inner, item, below);
       changed ||= rest !== item;
@@ -36,7 +36,7 @@ function removeFromValue(given: FieldShape, value: unknown, gone: FieldSet): unk
     const left = value.flatMap((item: unknown) => {
       const below = gone[itemStep(shape, item) ?? ""];
       if (below === undefined) return [item];
-      return hasItself(below) ? [] : [removeFromValue(items, item, below) ?? {}];
+      return includesFieldItself(below) ? [] : [removeFromValue(items, item, below) ?? {}];
     });
     return left.length === 0 ? undefined : left;
   }

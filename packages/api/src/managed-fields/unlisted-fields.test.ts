@@ -98,7 +98,7 @@ describe.each(SCHEMAS)("applyConfiguration() if %s may have any fields", (_name,
     expect(conflicts.map(({ path }) => path)).toEqual([["f:spec", "f:map", "f:a"]]);
   });
 
-  it("keeps a null, which is a value in data without a schema", async () => {
+  it("keeps null as a value in schemaless data", async () => {
     const one = await apply(version, NOTHING, "one", { a: 1 });
     const two = await apply(version, one, "two", { b: null, map: { c: null } });
     expect(two.object).toEqual(specOf({ a: 1, b: null, map: { c: null } }));

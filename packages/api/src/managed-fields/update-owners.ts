@@ -6,7 +6,7 @@ import { difference, type FieldSet, isEmptySet, union } from "./field-set.js";
 import { type FieldManager, isSameManager, type ManagedEntry } from "./managers.js";
 import type { ChangesByVersion } from "./object-api-version.js";
 
-export interface Write {
+export interface OwnerUpdate {
   readonly writer: FieldManager;
   readonly changesIn: ChangesByVersion;
   /** The current time in the format of metav1.Time. */
@@ -16,13 +16,13 @@ export interface Write {
 /** Returns the new entries, or the same ones if no owner changed. */
 export function updateOwners(
   entries: readonly ManagedEntry[],
-  { writer, changesIn, nowText }: Write,
+  { writer, changesIn, nowText }: OwnerUpdate,
 ): readonly ManagedEntry[] {
   const changes = changesIn(writer.apiVersion);
   if (!changes || (isEmptySet(changes.written) && isEmptySet(changes.removed))) return entries;
   const { written, removed } = changes;
   const own = entries.find((entry) => isSameManager(entry, writer));
-  const others = withoutChanged(
+  const others = withoutChangedFields(
     entries.filter((entry) => entry !== own),
     changesIn,
   );
@@ -33,7 +33,7 @@ export function updateOwners(
 }
 
 /** Removes the fields that another manager wrote or deleted. Entries without remaining fields are removed too. */
-export function withoutChanged(
+export function withoutChangedFields(
   entries: readonly ManagedEntry[],
   changesIn: ChangesByVersion,
 ): readonly ManagedEntry[] {

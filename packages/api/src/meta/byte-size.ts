@@ -5,7 +5,7 @@ import { encodeUtf8 } from "@sagong/base";
 const MAX_BYTES_A_UNIT = 3;
 
 /** Whether the strings have more than `most` bytes in total. Short strings are not encoded for the check. */
-export function isLonger(texts: readonly string[], most: number): boolean {
+export function exceedsByteLimit(texts: readonly string[], most: number): boolean {
   const units = texts.reduce((sum, { length }) => sum + length, 0);
   if (units * MAX_BYTES_A_UNIT <= most) return false;
   return texts.reduce((sum, text) => sum + encodeUtf8(text).length, 0) > most;

@@ -21,7 +21,7 @@ const BINARY = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 export function canonicalQuantity(text: string): string {
   if (isCanonical(text)) return text;
   const nano = parseQuantity(text);
-  return nano === undefined ? text : quantityText(nano, formOf(text));
+  return nano === undefined ? text : quantityText(nano, notationOf(text));
 }
 
 /** The canonical form in a list of resources, where amounts are rounded up to thousandths. */
@@ -31,12 +31,12 @@ export function canonicalResource(text: string): string {
   if (nano === undefined) return text;
   const rest = nano % NANO_PER_MILLI;
   const away = rest === 0n ? 0n : nano < 0n ? -NANO_PER_MILLI - rest : NANO_PER_MILLI - rest;
-  return quantityText(nano + away, formOf(text));
+  return quantityText(nano + away, notationOf(text));
 }
 
 /** Formats an amount in nano-units like `text`: with a binary or decimal suffix, or an exponent. */
-export function quantityLike(nano: bigint, text: string): string {
-  return quantityText(nano, formOf(text));
+export function formatInSameNotation(nano: bigint, text: string): string {
+  return quantityText(nano, notationOf(text));
 }
 
 /** Formats a number of bytes with the largest binary suffix (Ki, Mi, …) that keeps it whole. */
@@ -54,7 +54,7 @@ function isCanonical(text: string): boolean {
 
 type Form = "binary" | "decimal" | "exponent";
 
-function formOf(text: string): Form {
+function notationOf(text: string): Form {
   if (text.endsWith("i")) return "binary";
   return /[eE][+-]?\d+$/.test(text) ? "exponent" : "decimal";
 }

@@ -58,12 +58,12 @@ const GO_DURATION = /^[+-]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h)
 export function parseCronSchedule(text: string): ParsedSchedule {
   if (text === "") throw new CronError("empty spec string");
   const spec = text.replace(TIME_ZONE, "").trim();
-  if (spec.startsWith("@")) return descriptor(spec);
+  if (spec.startsWith("@")) return parseDescriptor(spec);
   return { type: "fields", schedule: parseFields(spec) };
 }
 
 /** The time zone from the prefix `TZ=` or `CRON_TZ=`, which old schedules may have. */
-export function zoneIn(text: string): string | undefined {
+export function timeZonePrefixOf(text: string): string | undefined {
   return TIME_ZONE.exec(text)?.[1];
 }
 
@@ -71,7 +71,7 @@ export class CronError extends Error {
   override readonly name: string = "CronError";
 }
 
-function descriptor(spec: string): ParsedSchedule {
+function parseDescriptor(spec: string): ParsedSchedule {
   const fields = DESCRIPTORS.get(spec);
   if (fields !== undefined) return { type: "fields", schedule: parseFields(fields) };
   if (!spec.startsWith(EVERY)) throw new CronError(`unrecognized descriptor: ${spec}`);
@@ -101,13 +101,13 @@ function parseFields(spec: string): CronSchedule {
     daysOfMonth: valuesOf(dayOfMonth, FIELDS[2]),
     months: valuesOf(month, FIELDS[3]),
     daysOfWeek: valuesOf(dayOfWeek, FIELDS[4]),
-    anyDayOfMonth: isAny(dayOfMonth),
-    anyDayOfWeek: isAny(dayOfWeek),
+    anyDayOfMonth: isWildcardField(dayOfMonth),
+    anyDayOfWeek: isWildcardField(dayOfWeek),
   };
 }
 
 /** Whether the field matches every value: `*` without a step. */
-function isAny(field: string): boolean {
+function isWildcardField(field: string): boolean {
   return field.split(",").some((part) => /^[*?](?:\/1)?$/.test(part));
 }
 

@@ -69,7 +69,7 @@ describe("lastMs()", () => {
     ["0 0 1 7 *", "2025-07-01T00:00:00Z", undefined],
     ["@every 7m", "2026-01-01T11:00:00Z", "2026-01-01T11:56:00Z"],
     ["@every 2h", "2026-01-01T11:00:00Z", undefined],
-  ])("for %s after %s", (schedule, after, expected) => {
+  ])("returns the latest scheduled time for %s after %s", (schedule, after, expected) => {
     const last = cronTimes(schedule).lastMs(ms(after), ms("2026-01-01T11:59:59Z"));
     expect(last).toBe(expected === undefined ? undefined : ms(expected));
   });

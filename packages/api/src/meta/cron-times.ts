@@ -7,7 +7,7 @@
  * for the missing hour in spring, and counts once in autumn.
  */
 import { parseDurationMs } from "@sagong/base";
-import { type CronSchedule, parseCronSchedule, zoneIn } from "./cron-schedule.js";
+import { type CronSchedule, parseCronSchedule, timeZonePrefixOf } from "./cron-schedule.js";
 
 export interface CronTimes {
   /** The next time after `afterMs`. Undefined if there is none within five years, for example for February 30. */
@@ -28,9 +28,10 @@ const HORIZON_MS = 5 * 366 * DAY_MS;
 export function cronTimes(text: string, timeZone = "UTC"): CronTimes {
   const parsed = parseCronSchedule(text);
   if (parsed.type === "every") return intervalTimes(parsed.interval);
-  const zone = zoneIn(text) ?? timeZone;
-  const nextMs: CronTimes["nextMs"] = (afterMs) => nextMinute(parsed.schedule, zone, afterMs);
-  return { nextMs, lastMs: (afterMs, untilMs) => lastOf(nextMs, afterMs, untilMs) };
+  const zone = timeZonePrefixOf(text) ?? timeZone;
+  const nextMs: CronTimes["nextMs"] = (afterMs) =>
+    nextMatchingMinute(parsed.schedule, zone, afterMs);
+  return { nextMs, lastMs: (afterMs, untilMs) => findLastScheduledTime(nextMs, afterMs, untilMs) };
 }
 
 /** An interval in whole seconds, at least one. */
@@ -50,7 +51,11 @@ function intervalTimes(interval: string): CronTimes {
  * Searches backwards in growing steps. This computes few scheduled times, even if the range covers
  * years.
  */
-function lastOf(nextMs: CronTimes["nextMs"], afterMs: number, untilMs: number): number | undefined {
+function findLastScheduledTime(
+  nextMs: CronTimes["nextMs"],
+  afterMs: number,
+  untilMs: number,
+): number | undefined {
   for (let spanMs = HOUR_MS; ; spanMs *= 4) {
     const fromMs = Math.max(afterMs, untilMs - spanMs);
     let last: number | undefined;
@@ -59,12 +64,16 @@ function lastOf(nextMs: CronTimes["nextMs"], afterMs: number, untilMs: number): 
   }
 }
 
-function nextMinute(schedule: CronSchedule, zone: string, afterMs: number): number | undefined {
+function nextMatchingMinute(
+  schedule: CronSchedule,
+  zone: string,
+  afterMs: number,
+): number | undefined {
   const offsetMs = offsetOf(zone);
   let atMs = (Math.floor(afterMs / MINUTE_MS) + 1) * MINUTE_MS;
   while (atMs <= afterMs + HORIZON_MS) {
     const local = new Date(atMs + offsetMs(atMs));
-    if (!isDay(schedule, local)) atMs = nextMidnight(atMs, offsetMs);
+    if (!matchesDay(schedule, local)) atMs = nextMidnight(atMs, offsetMs);
     else if (!schedule.hours.has(local.getUTCHours()))
       atMs += HOUR_MS - (local.getTime() % HOUR_MS);
     else if (!schedule.minutes.has(local.getUTCMinutes())) atMs += MINUTE_MS;
@@ -73,7 +82,7 @@ function nextMinute(schedule: CronSchedule, zone: string, afterMs: number): numb
   return undefined;
 }
 
-function isDay(schedule: CronSchedule, local: Date): boolean {
+function matchesDay(schedule: CronSchedule, local: Date): boolean {
   if (!schedule.months.has(local.getUTCMonth() + 1)) return false;
   const ofMonth = schedule.daysOfMonth.has(local.getUTCDate());
   const ofWeek = schedule.daysOfWeek.has(local.getUTCDay());

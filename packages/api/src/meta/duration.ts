@@ -5,20 +5,20 @@ export function humanDuration(ms: number): string {
   if (seconds < 0) return "0s";
   if (seconds < 120) return `${seconds}s`;
   const minutes = Math.floor(seconds / 60);
-  if (minutes < 10) return withRest(minutes, "m", seconds % 60, "s");
+  if (minutes < 10) return formatTwoUnits(minutes, "m", seconds % 60, "s");
   if (minutes < 180) return `${minutes}m`;
   const hours = Math.floor(minutes / 60);
-  if (hours < 8) return withRest(hours, "h", minutes % 60, "m");
+  if (hours < 8) return formatTwoUnits(hours, "h", minutes % 60, "m");
   if (hours < 48) return `${hours}h`;
   const days = Math.floor(hours / 24);
-  if (days < 8) return withRest(days, "d", hours % 24, "h");
+  if (days < 8) return formatTwoUnits(days, "d", hours % 24, "h");
   if (days < 730) return `${days}d`;
   const years = Math.floor(days / 365);
-  if (years < 8) return withRest(years, "y", days % 365, "d");
+  if (years < 8) return formatTwoUnits(years, "y", days % 365, "d");
   return `${years}y`;
 }
 
-function withRest(whole: number, unit: string, rest: number, restUnit: string): string {
+function formatTwoUnits(whole: number, unit: string, rest: number, restUnit: string): string {
   return rest === 0 ? `${whole}${unit}` : `${whole}${unit}${rest}${restUnit}`;
 }
 

@@ -54,13 +54,13 @@ export function headerNameErrors(name: string): readonly string[] {
 }
 
 /** Checks that a path never goes up to a parent folder. */
-export function backstepErrors(path: string): readonly string[] {
+export function parentSegmentErrors(path: string): readonly string[] {
   return path.includes("..") && path.split("/").includes("..") ? ["must not contain '..'"] : NONE;
 }
 
 /** Checks a path below a folder. */
 export function relativePathErrors(path: string): readonly string[] {
-  const backsteps = backstepErrors(path);
+  const backsteps = parentSegmentErrors(path);
   return path.startsWith("/") ? ["must be a relative path", ...backsteps] : backsteps;
 }
 

@@ -21,7 +21,7 @@ export {
   qualifiedNameErrors,
 } from "./names.js";
 export { resolvePercent } from "./percent.js";
-export { milliOf, parseQuantity, unitsOf } from "./quantity.js";
+export { toMilliUnits, parseQuantity, toWholeUnits } from "./quantity.js";
 export { removeNodeCommand } from "./remove-node-command.js";
 export { parseSocketAddress, type SocketAddress } from "./socket-address.js";
 export { microTimeText, timeText } from "./time-text.js";

@@ -33,7 +33,7 @@ describe("ipError(), rangeError()", () => {
     ["010.0.0.1", "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"],
     ["::ffff:1.2.3.4", "must not be an IPv4-mapped IPv6 address"],
     ["2001:DB8::1", 'must be in canonical form ("2001:db8::1")'],
-  ])("report for the address %s: %s", (text, error) => {
+  ])("check the address %s and report: %s", (text, error) => {
     expect(ipError(text)).toBe(error);
   });
 
@@ -43,7 +43,7 @@ describe("ipError(), rangeError()", () => {
     ["10.0.0.0/33", "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"],
     ["10.0.0.1/8", "must not have bits set beyond the prefix length"],
     ["2001:DB8::/64", 'must be in canonical form ("2001:db8::/64")'],
-  ])("report for the range %s: %s", (text, error) => {
+  ])("check the range %s and report: %s", (text, error) => {
     expect(rangeError(text)).toBe(error);
   });
 });

@@ -78,7 +78,7 @@ export function parseRange(text: string): IpRange | undefined {
 /** The range as text, with the bits after the prefix cleared. */
 export function rangeText(range: IpRange): string {
   const { family } = range.address;
-  return `${ipText({ family, value: firstOf(range) })}/${range.prefix}`;
+  return `${ipText({ family, value: firstAddressValue(range) })}/${range.prefix}`;
 }
 
 /** The number of addresses in the range. */
@@ -88,10 +88,10 @@ export function rangeSize({ address, prefix }: IpRange): bigint {
 
 /** The first address of the range. */
 export function firstAddress(range: IpRange): IpAddress {
-  return { family: range.address.family, value: firstOf(range) };
+  return { family: range.address.family, value: firstAddressValue(range) };
 }
 
-function firstOf({ address: { family, value }, prefix }: IpRange): bigint {
+function firstAddressValue({ address: { family, value }, prefix }: IpRange): bigint {
   const host = BigInt(BITS[family] - prefix);
   return (value >> host) << host;
 }
@@ -99,7 +99,7 @@ function firstOf({ address: { family, value }, prefix }: IpRange): bigint {
 export function rangeHolds(range: IpRange, { family, value }: IpAddress): boolean {
   const { address, prefix } = range;
   if (address.family !== family) return false;
-  return firstOf(range) === firstOf({ address: { family, value }, prefix });
+  return firstAddressValue(range) === firstAddressValue({ address: { family, value }, prefix });
 }
 
 /** Checks an address in a legacy field, which also accepts non-canonical forms. */
@@ -107,7 +107,7 @@ export function legacyIpError(text: string): string | undefined {
   const family = ipFamilyOf(text);
   if (family === undefined) return IP_ERROR;
   const address = family === "IPv4" ? undefined : parseIp(text);
-  return address && isMapped(address) ? "must not be an IPv4-mapped IPv6 address" : undefined;
+  return address && isIpv4Mapped(address) ? "must not be an IPv4-mapped IPv6 address" : undefined;
 }
 
 /** Checks an address in a field that accepts only the canonical form. */
@@ -127,8 +127,8 @@ const RANGE_ERROR = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::
 export function legacyRangeError(text: string): string | undefined {
   const range = parseRange(text);
   if (!range) return RANGE_ERROR;
-  if (isMapped(range.address)) return "must not have an IPv4-mapped IPv6 address";
-  const isPlain = firstOf(range) === range.address.value;
+  if (isIpv4Mapped(range.address)) return "must not have an IPv4-mapped IPv6 address";
+  const isPlain = firstAddressValue(range) === range.address.value;
   return isPlain ? undefined : "must not have bits set beyond the prefix length";
 }
 
@@ -143,6 +143,6 @@ export function rangeError(text: string): string | undefined {
   );
 }
 
-function isMapped({ family, value }: IpAddress): boolean {
+function isIpv4Mapped({ family, value }: IpAddress): boolean {
   return family === "IPv6" && value >> 32n === MAPPED;
 }

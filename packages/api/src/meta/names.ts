@@ -13,8 +13,8 @@ export function dnsLabelError(name: string): string | undefined {
   return dnsLabelErrors(name)[0];
 }
 
-export function dnsLetterLabelError(name: string): string | undefined {
-  return dnsLetterLabelErrors(name)[0];
+export function dns1035LabelError(name: string): string | undefined {
+  return dns1035LabelErrors(name)[0];
 }
 
 export function dnsSubdomainError(name: string): string | undefined {
@@ -38,7 +38,7 @@ export function dnsSubdomainErrors(name: string): readonly string[] {
 }
 
 /** Checks a label that must begin with a letter (RFC 1035), such as the name of an API version. */
-export function dnsLetterLabelErrors(name: string): readonly string[] {
+export function dns1035LabelErrors(name: string): readonly string[] {
   const errors = name.length > 63 ? ["must be no more than 63 characters"] : [];
   return LETTER_LABEL.test(name) ? errors : [...errors, LETTER_LABEL_FORM];
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { milliOf, parseQuantity, unitsOf } from "./quantity.js";
+import { toMilliUnits, parseQuantity, toWholeUnits } from "./quantity.js";
 
 it("parseQuantity() parses every suffix and form", () => {
   const units = (text: string): number => Number(parseQuantity(text) ?? -1n) / 1e9;
@@ -17,9 +17,9 @@ it("parseQuantity() parses every suffix and form", () => {
     expect(parseQuantity(wrong)).toBeUndefined();
 });
 
-it("milliOf() and unitsOf() round up as Kubernetes does", () => {
-  expect(milliOf("100m")).toBe(100);
-  expect(milliOf("2")).toBe(2000);
-  expect(unitsOf("1500m")).toBe(2);
-  expect(unitsOf(undefined)).toBe(0);
+it("toMilliUnits() and toWholeUnits() round up as Kubernetes does", () => {
+  expect(toMilliUnits("100m")).toBe(100);
+  expect(toMilliUnits("2")).toBe(2000);
+  expect(toWholeUnits("1500m")).toBe(2);
+  expect(toWholeUnits(undefined)).toBe(0);
 });

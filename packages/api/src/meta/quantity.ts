@@ -47,12 +47,12 @@ export function parseQuantity(text: string): bigint | undefined {
 }
 
 /** The amount in thousandths, the unit for CPU. 0 if the text is missing or invalid. */
-export function milliOf(text: string | undefined): number {
+export function toMilliUnits(text: string | undefined): number {
   return Number(((text === undefined ? undefined : parseQuantity(text)) ?? 0n) / 1_000_000n);
 }
 
 /** The amount in whole units (bytes, pods), rounded up. 0 if the text is missing or invalid. */
-export function unitsOf(text: string | undefined): number {
+export function toWholeUnits(text: string | undefined): number {
   const nano = (text === undefined ? undefined : parseQuantity(text)) ?? 0n;
   return Number((nano + 999_999_999n) / 1_000_000_000n);
 }

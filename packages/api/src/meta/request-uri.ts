@@ -17,7 +17,7 @@ const HOST = /^(?:\[[0-9a-fA-F:.%]+\]|[^[\]:]*)(?::\d*)?$/;
 /** The printable characters that Go refuses in a host. */
 const NOT_IN_HOST = /[ \\^`{|}]/;
 
-export function partsOfUri(text: string): RequestUri {
+export function splitUri(text: string): RequestUri {
   const [, scheme = "", host = "", path = "", query = ""] = FORM.exec(text) ?? [];
   return { scheme: scheme.toLowerCase(), host, path, query };
 }
@@ -27,7 +27,7 @@ export function requestUriError(text: string): string | undefined {
   const parse = `parse ${JSON.stringify(text)}: `;
   if (text === "") return `${parse}empty url`;
   if (CONTROL.test(text)) return `${parse}net/url: invalid control character in URL`;
-  const { scheme, host, path } = partsOfUri(text);
+  const { scheme, host, path } = splitUri(text);
   const escape = /%(?![0-9a-fA-F]{2}).{0,2}/.exec(path + host);
   if (escape) return `${parse}invalid URL escape ${JSON.stringify(escape[0])}`;
   const [character] = NOT_IN_HOST.exec(host) ?? [];

@@ -6,7 +6,7 @@ describe("canonicalTime()", () => {
     ["2026-01-01T00:00:00Z", "2026-01-01T00:00:00Z", "2026-01-01T00:00:00.000000Z"],
     ["2026-01-01T00:30:00.1234567+01:00", "2025-12-31T23:30:00Z", "2025-12-31T23:30:00.123456Z"],
     ["2026-01-01T00:30:00-01:30", "2026-01-01T02:00:00Z", "2026-01-01T02:00:00.000000Z"],
-  ])("of %s is %s", (text, time, microTime) => {
+  ])("converts %s to %s", (text, time, microTime) => {
     expect(canonicalTime(text, "Time")).toBe(time);
     expect(canonicalTime(text, "MicroTime")).toBe(microTime);
   });

@@ -29,7 +29,7 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
       /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=|[A-Za-z0-9+/]{4})$/,
     ),
   ],
-  ["cidr", (text) => parseRange(withoutZeros(text)) !== undefined],
+  ["cidr", (text) => parseRange(withoutLeadingZeros(text)) !== undefined],
   ["creditcard", isCardNumber],
   ["date", isDate],
   ["datetime", isDateTime],
@@ -37,7 +37,7 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
   ["email", isEmail],
   ["hexcolor", patternCheck(/^#?(?:[0-9a-fA-F]{3}|[0-9a-fA-F]{6})$/)],
   ["hostname", isHostname],
-  ["ipv4", (text) => ipFamilyOf(withoutZeros(text)) === "IPv4"],
+  ["ipv4", (text) => ipFamilyOf(withoutLeadingZeros(text)) === "IPv4"],
   ["ipv6", (text) => ipFamilyOf(text) === "IPv6"],
   ["isbn", (text) => isIsbn10(text) || isIsbn13(text)],
   ["isbn10", isIsbn10],
@@ -52,10 +52,10 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
   ["rgbcolor", patternCheck(new RegExp(`^rgb\\(${COLOR_PART},${COLOR_PART},${COLOR_PART}\\)$`))],
   ["ssn", patternCheck(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/)],
   ["uri", (text) => requestUriError(text) === undefined],
-  ["uuid", uuid("[0-9a-f]", "[0-9a-f]")],
-  ["uuid3", uuid("3", "[0-9a-f]")],
-  ["uuid4", uuid("4", "[89ab]")],
-  ["uuid5", uuid("5", "[89ab]")],
+  ["uuid", uuidCheck("[0-9a-f]", "[0-9a-f]")],
+  ["uuid3", uuidCheck("3", "[0-9a-f]")],
+  ["uuid4", uuidCheck("4", "[89ab]")],
+  ["uuid5", uuidCheck("5", "[89ab]")],
 ]);
 
 function patternCheck(expression: RegExp): Check {
@@ -66,12 +66,12 @@ function patternAndLengthCheck(expression: RegExp, most: number): Check {
   return (text) => text.length <= most && expression.test(text);
 }
 
-function uuid(version: string, variant: string): Check {
+function uuidCheck(version: string, variant: string): Check {
   return patternCheck(new RegExp(`^${UUID.replace("V", version).replace("W", variant)}$`, "i"));
 }
 
 /** Removes leading zeros in IPv4 addresses, which Go accepts here. */
-function withoutZeros(text: string): string {
+function withoutLeadingZeros(text: string): string {
   return text.includes(":") ? text : text.replace(/\b0+(?=\d)/g, "");
 }
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { compareVersions, isStable, preferredVersions } from "./version-order.js";
 
-it("compareVersions() sorts stable versions first, and newest first within each stage", () => {
+it("compareVersions() sorts stable versions first, then by descending version number", () => {
   const versions = ["v1beta1", "v2", "foo", "v1", "v2alpha1", "v10", "v1beta2", "v3beta1"];
   expect(versions.toSorted(compareVersions)).toEqual([
     "v10",

@@ -8,7 +8,7 @@ const STAGES = ["alpha", "beta", undefined];
  * CompareKubeAwareVersionStrings).
  */
 export function compareVersions(a: string, b: string): number {
-  const [one, other] = [partsOf(a), partsOf(b)];
+  const [one, other] = [versionSortKey(a), versionSortKey(b)];
   if (!one || !other) return Number(!one) - Number(!other) || (a < b ? -1 : a > b ? 1 : 0);
   const i = one.findIndex((part, at) => part !== other[at]);
   return i < 0 ? 0 : (other[i] ?? 0) - (one[i] ?? 0);
@@ -19,7 +19,7 @@ export function isStable(version: string): boolean {
   return !/alpha|beta/.test(version);
 }
 
-function partsOf(version: string): readonly number[] | undefined {
+function versionSortKey(version: string): readonly number[] | undefined {
   const match = FORM.exec(version);
   return match ? [STAGES.indexOf(match[2]), Number(match[1]), Number(match[3] ?? 0)] : undefined;
 }

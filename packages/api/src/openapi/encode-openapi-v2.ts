@@ -53,17 +53,17 @@ const any: Write = (writer, field, value) =>
   writeNested(writer, field, () => text(writer, 2, writeJson(value)));
 
 const texts: Write = (writer, field, value) => {
-  for (const item of listOf(value)) text(writer, field, item);
+  for (const item of asList(value)) text(writer, field, item);
 };
 
 function messageWriter(message: Message): Write {
   return (writer, field, value) =>
-    writeNested(writer, field, () => writeFields(writer, message, treeOf(value)));
+    writeNested(writer, field, () => writeFields(writer, message, asDocument(value)));
 }
 
 function listWriter(write: Write): Write {
   return (writer, field, value) => {
-    for (const item of listOf(value)) write(writer, field, item);
+    for (const item of asList(value)) write(writer, field, item);
   };
 }
 
@@ -76,7 +76,7 @@ function wrapperWriter(inner: number, write: Write): Write {
 function mapWriter(inner: number, write: Write): Write {
   return (writer, field, value) =>
     writeNested(writer, field, () => {
-      for (const [name, item] of Object.entries(treeOf(value))) {
+      for (const [name, item] of Object.entries(asDocument(value))) {
         writeNested(writer, inner, () => {
           text(writer, 1, name);
           write(writer, 2, item);
@@ -87,7 +87,7 @@ function mapWriter(inner: number, write: Write): Write {
 
 /** Parameters have different messages for body, query and path. */
 const parameter: Write = (writer, field, value) => {
-  const where = treeOf(value)["in"];
+  const where = asDocument(value)["in"];
   const write =
     where === "body"
       ? wrapperWriter(1, messageWriter(BODY_PARAMETER))
@@ -202,12 +202,12 @@ function writeFields(writer: Writer, message: Message, value: Document): void {
     const known = fields[name];
     if (known) known[1](writer, known[0], item);
     else if (message.extensions !== undefined && name.startsWith("x-"))
-      extension(writer, message.extensions, { name, value: item });
+      writeExtension(writer, message.extensions, { name, value: item });
     else throw new Error(`Cannot encode the field ${name}: expected one of OpenAPI v2's`);
   }
 }
 
-function extension(
+function writeExtension(
   writer: Writer,
   field: number,
   { name, value }: { readonly name: string; readonly value: unknown },
@@ -223,10 +223,10 @@ function writeNested(writer: Writer, field: number, write: () => void): void {
   writer.packed(write);
 }
 
-function treeOf(value: unknown): Document {
+function asDocument(value: unknown): Document {
   return value as Document; // This place in our own document holds an object.
 }
 
-function listOf(value: unknown): readonly unknown[] {
+function asList(value: unknown): readonly unknown[] {
   return value as readonly unknown[]; // This place in our own document holds a list.
 }

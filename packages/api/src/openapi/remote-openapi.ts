@@ -15,22 +15,23 @@ const METHODS = ["get", "put", "post", "delete", "patch"] as const;
 
 /** Adds the remote documents. A remote type gets a new name if its name is already used for a different type. */
 export function withRemoteOpenApi(own: Document, remote: readonly RemoteOpenApiV2[]): Document {
-  const paths: Record<string, unknown> = { ...treeOf(own["paths"]) };
-  const definitions: Record<string, unknown> = { ...treeOf(own["definitions"]) };
+  const paths: Record<string, unknown> = { ...recordOrEmpty(own["paths"]) };
+  const definitions: Record<string, unknown> = { ...recordOrEmpty(own["definitions"]) };
   for (const theirs of remote) {
     const names = new Map<string, string>();
     for (const [name, value] of Object.entries(theirs.definitions)) {
       const isSame = JSON.stringify(schemaOf(value, names)) === JSON.stringify(definitions[name]);
-      if (name in definitions && !isSame) names.set(name, freeName(name, definitions));
+      if (name in definitions && !isSame) names.set(name, findUnusedName(name, definitions));
     }
     for (const [name, value] of Object.entries(theirs.definitions))
       definitions[names.get(name) ?? name] ??= schemaOf(value, names);
-    for (const [path, item] of Object.entries(theirs.paths)) paths[path] ??= pathOf(treeOf(item));
+    for (const [path, item] of Object.entries(theirs.paths))
+      paths[path] ??= pathOf(recordOrEmpty(item));
   }
   return { ...own, paths, definitions };
 }
 
-function freeName(name: string, taken: Readonly<Record<string, unknown>>): string {
+function findUnusedName(name: string, taken: Readonly<Record<string, unknown>>): string {
   let at = 2;
   while (`${name}_v${at}` in taken) at++;
   return `${name}_v${at}`;
@@ -39,7 +40,9 @@ function freeName(name: string, taken: Readonly<Record<string, unknown>>): strin
 function pathOf(item: Document): Document {
   const operations = METHODS.flatMap((method) => {
     const operation = item[method];
-    return operation === undefined ? [] : [[method, operationOf(treeOf(operation))] as const];
+    return operation === undefined
+      ? []
+      : [[method, operationOf(recordOrEmpty(operation))] as const];
   });
   return Object.fromEntries(operations);
 }
@@ -55,7 +58,7 @@ function extensionsOf(value: Document): Document {
 
 function schemaOf(value: unknown, names: ReadonlyMap<string, string>): Document {
   const { $ref, format, required, additionalProperties, type, items, properties, ...rest } =
-    treeOf(value);
+    recordOrEmpty(value);
   const schema = (inner: unknown): Document => schemaOf(inner, names);
   const reference = typeof $ref === "string" ? $ref.slice(REFERENCE.length) : undefined;
   return {
@@ -78,6 +81,6 @@ function schemaOf(value: unknown, names: ReadonlyMap<string, string>): Document 
   };
 }
 
-function treeOf(value: unknown): Document {
+function recordOrEmpty(value: unknown): Document {
   return isRecord(value) ? value : {};
 }

@@ -50,13 +50,13 @@ export function listTypeNameOf(
   return name === undefined ? undefined : `${name.slice(0, -kind.length)}${custom.listKind}`;
 }
 
-interface Collector {
+interface DefinitionCollector {
   readonly schema: Schema;
   readonly documents: Document;
   readonly dialect: Dialect;
 }
 
-function addType(collector: Collector, name: string): void {
+function addType(collector: DefinitionCollector, name: string): void {
   const { schema, documents } = collector;
   if (documents[name] !== undefined) return;
   const facts = schema.typeOf(name);
@@ -70,7 +70,7 @@ function descriptionProperty(type: string, field?: string): Document {
   return description === undefined ? {} : { description };
 }
 
-function typeDocument(collector: Collector, facts: TypeFacts, name: string): Document {
+function typeDocument(collector: DefinitionCollector, facts: TypeFacts, name: string): Document {
   if (!facts.fields) return scalarDocument(collector, facts);
   const fields = Object.entries(facts.fields);
   const required = fields.filter(([, field]) => isRequired(field)).map(([field]) => field);
@@ -100,7 +100,7 @@ function isRequired({ required, openapi }: FieldFacts): boolean {
   return openapi === undefined ? required === true : openapi === "required";
 }
 
-function scalarDocument({ dialect }: Collector, { type, format }: TypeFacts): Document {
+function scalarDocument({ dialect }: DefinitionCollector, { type, format }: TypeFacts): Document {
   if (format === "int-or-string") {
     return dialect === "v2"
       ? { type: "string", format }
@@ -110,7 +110,7 @@ function scalarDocument({ dialect }: Collector, { type, format }: TypeFacts): Do
   return { type, ...(format ? { format } : {}) };
 }
 
-function fieldDocument(collector: Collector, field: FieldFacts): Document {
+function fieldDocument(collector: DefinitionCollector, field: FieldFacts): Document {
   return {
     ...refDocument(collector, field.type),
     ...(field.listType ? { "x-kubernetes-list-type": field.listType } : {}),
@@ -121,7 +121,7 @@ function fieldDocument(collector: Collector, field: FieldFacts): Document {
   };
 }
 
-function refDocument(collector: Collector, type: TypeRef): Document {
+function refDocument(collector: DefinitionCollector, type: TypeRef): Document {
   if (typeof type !== "string") {
     return isListType(type)
       ? { type: "array", items: refDocument(collector, type[0]) }

@@ -28,18 +28,18 @@ const OF_THE_SERVER = [
  * function.
  */
 export function changedFields(before: unknown, after: unknown): readonly FieldChange[] {
-  if (!isSecret(before) && !isSecret(after)) return [...changes("", before, after)];
+  if (!isSecret(before) && !isSecret(after)) return [...walkChanges("", before, after)];
   const hidden = hideChangedValues(before, after);
   // If both versions have `data`, each key is reported as a separate change.
   const [was, is] = [hidden.before, hidden.after].map((one) => ({ data: {}, ...Object(one) }));
-  return [...changes("", was, is)].map((change) =>
+  return [...walkChanges("", was, is)].map((change) =>
     change.field.startsWith("data.") ? { ...change, isHidden: true } : change,
   );
 }
 
-function* changes(field: string, before: unknown, after: unknown): Generator<FieldChange> {
+function* walkChanges(field: string, before: unknown, after: unknown): Generator<FieldChange> {
   if (OF_THE_SERVER.includes(field) || equalTrees(before, after)) return;
-  const parts = partsOf(before, after);
+  const parts = childPairsOf(before, after);
   if (!parts) {
     yield {
       field,
@@ -49,7 +49,7 @@ function* changes(field: string, before: unknown, after: unknown): Generator<Fie
     return;
   }
   for (const { name, was, is } of parts) {
-    yield* changes(
+    yield* walkChanges(
       field === "" && !name.startsWith("[")
         ? name
         : `${field}${name.startsWith("[") ? "" : "."}${name}`,
@@ -59,20 +59,24 @@ function* changes(field: string, before: unknown, after: unknown): Generator<Fie
   }
 }
 
-interface Part {
+interface ValuePair {
   readonly name: string;
   readonly was: unknown;
   readonly is: unknown;
 }
 
 /** Pairs of the parts to compare. Undefined if the two values must be compared as a whole. */
-function partsOf(before: unknown, after: unknown): readonly Part[] | undefined {
-  if (isRecord(before) && isRecord(after)) return pairs(before, after, (key) => key);
+function childPairsOf(before: unknown, after: unknown): readonly ValuePair[] | undefined {
+  if (isRecord(before) && isRecord(after)) return pairByKey(before, after, (key) => key);
   const [was, is] = [keyByName(before), keyByName(after)];
-  return was && is ? pairs(was, is, (key) => `[${key}]`) : undefined;
+  return was && is ? pairByKey(was, is, (key) => `[${key}]`) : undefined;
 }
 
-function pairs(before: Tree, after: Tree, label: (key: string) => string): readonly Part[] {
+function pairByKey(
+  before: Tree,
+  after: Tree,
+  label: (key: string) => string,
+): readonly ValuePair[] {
   const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
   return [...keys].map((key) => ({ name: label(key), was: before[key], is: after[key] }));
 }

@@ -1,6 +1,6 @@
 /** The order of a merged list. */
 
-export interface Orders {
+export interface ListOrders {
   /** Keys in the order of the patch. */
   readonly wanted: readonly unknown[];
   /** Keys in the order of the live list. */
@@ -12,10 +12,10 @@ export interface Orders {
  * order. An unpatched item comes before the first patched item that followed it in the live list
  * (KEP "preserve order in strategic merge patch").
  */
-export function inOrder<T>(
+export function sortMergedList<T>(
   items: readonly T[],
   keyOf: (item: T) => unknown,
-  { wanted, live }: Orders,
+  { wanted, live }: ListOrders,
 ): readonly T[] {
   const wantedPlaces = firstPositionsOf(wanted);
   const sorted = (some: readonly T[], by: ReadonlyMap<unknown, number>): readonly T[] =>

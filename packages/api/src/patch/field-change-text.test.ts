@@ -39,7 +39,7 @@ it.each([
     `b${"z".repeat(70)} ${rest}`,
     `a ${"x".repeat(14)}… → b${"z".repeat(59)}… (11 more characters)`,
   ],
-])("shows or counts every difference: %s", (_, before, after, text) => {
+])("prints each difference, or includes it in a count: %s", (_, before, after, text) => {
   const told = fieldChangeText({ field: "f", before, after });
   expect(told.slice("f: ".length)).toEqual(text);
 });

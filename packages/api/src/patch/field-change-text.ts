@@ -19,11 +19,11 @@ export function fieldChangeText(change: FieldChange, maxLength: number = MAX_LEN
   const field = escapeLine(change.field);
   if (isHidden)
     return `${field}: ${before === undefined ? "new" : after === undefined ? "gone" : "changed"}`;
-  if (before === undefined) return `${field}: ${truncate(lineOf(after), maxLength)} (new)`;
-  if (after === undefined) return `${field}: ${truncate(lineOf(before), maxLength)} (gone)`;
-  const [old, now] = [lineOf(before), lineOf(after)];
+  if (before === undefined) return `${field}: ${truncate(singleLineText(after), maxLength)} (new)`;
+  if (after === undefined) return `${field}: ${truncate(singleLineText(before), maxLength)} (gone)`;
+  const [old, now] = [singleLineText(before), singleLineText(after)];
   if (Math.max(old.length, now.length) <= maxLength) return `${field}: ${old} → ${now}`;
-  const differences = joinNearby(textDifferences(old, now), maxLength);
+  const differences = joinNearbyDifferences(textDifferences(old, now), maxLength);
   const shown = differences
     .slice(0, MAX_DIFFERENCES)
     .map((one) => `${excerpt(old, one.before, maxLength)} → ${excerpt(now, one.after, maxLength)}`);
@@ -32,7 +32,7 @@ export function fieldChangeText(change: FieldChange, maxLength: number = MAX_LEN
   return `${field}: ${shown.join("; ")}`;
 }
 
-function lineOf(value: unknown): string {
+function singleLineText(value: unknown): string {
   const text = typeof value === "string" && value !== "" ? value : writeJson(value);
   return escapeLine(text);
 }
@@ -42,7 +42,7 @@ function truncate(line: string, maxLength: number): string {
 }
 
 /** Joins differences that are so close together that their contexts would overlap. */
-function joinNearby(
+function joinNearbyDifferences(
   differences: readonly TextDifference[],
   maxLength: number,
 ): readonly TextDifference[] {

@@ -5,4 +5,4 @@ export { jsonPatch, jsonPatchInSteps } from "./json-patch.js";
 export { mergePatch, mergePatchBetween } from "./merge-patch.js";
 export { type PatchField, patchFieldOf } from "./patch-field.js";
 export { strategicMergePatch, strategicMergePatchInSteps } from "./strategic-merge-patch.js";
-export { findWholeFloats, markWholeFloats } from "./whole-floats.js";
+export { unmarkWholeFloats, markWholeFloats } from "./whole-floats.js";

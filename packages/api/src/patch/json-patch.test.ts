@@ -27,15 +27,15 @@ it("mutates neither document nor patch, and matches applying operations one by o
     op: fc.constantFrom("add", "remove", "replace", "move", "copy"),
     path,
     from: path,
-    value: fc.constantFrom(1, frozen({ a: { b: 1 } }), frozen([[2]])),
+    value: fc.constantFrom(1, deepFreeze({ a: { b: 1 } }), deepFreeze([[2]])),
   });
-  const document = frozen({ a: { a: [1], b: { a: 1 } }, b: [{ a: 1 }] });
+  const document = deepFreeze({ a: { a: [1], b: { a: 1 } }, b: [{ a: 1 }] });
   fc.assert(
     fc.property(fc.array(operation, { minLength: 30, maxLength: 40 }), (operations) => {
       let expected: unknown = document;
       const fitting = operations.filter((one) => {
         try {
-          expected = frozen(jsonPatch(expected, [one]));
+          expected = deepFreeze(jsonPatch(expected, [one]));
           return true;
         } catch (error) {
           if (!String(error).includes("does not exist")) throw error;
@@ -48,7 +48,7 @@ it("mutates neither document nor patch, and matches applying operations one by o
   );
 });
 
-it("refuses copies that double the document", () => {
+it("rejects copy operations that keep doubling the document's size", () => {
   const patch = Array.from({ length: 60 }, () => ({ op: "copy", from: "/a", path: "/a/-" }));
   expect(() => jsonPatch({ a: ["x".repeat(1_000)] }, patch)).toThrow("the limit 3145728");
 });
@@ -74,7 +74,7 @@ it("treats __proto__ in a path as a field", () => {
   expect(Object.getPrototypeOf(result)).toBe(Object.prototype);
 });
 
-function frozen<T>(value: T): T {
-  if (typeof value === "object" && value !== null) Object.values(value).forEach(frozen);
+function deepFreeze<T>(value: T): T {
+  if (typeof value === "object" && value !== null) Object.values(value).forEach(deepFreeze);
   return Object.freeze(value);
 }

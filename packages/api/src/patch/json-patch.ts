@@ -4,16 +4,16 @@
  */
 import { isRecord } from "@sagong/base";
 import { ApiError, badRequest } from "../api-status.js";
-import { checkTree } from "../codec/check-size.js";
+import { checkTreeSize } from "../codec/check-size.js";
 import { writeJson } from "../codec/json.js";
 import { copyTree, equalTrees } from "../codec/json-tree.js";
 import { MAX_COPIED_BYTES, MAX_PATCH_OPERATIONS } from "../limits.js";
-import { runAtOnce, type Steps } from "../steps.js";
+import { runWithoutPauses, type Steps } from "../steps.js";
 import { JsonDraft, type JsonPath } from "./json-draft.js";
 
 /** Applies the patch. Throws `ApiError` if the patch is malformed or does not fit the document. */
 export function jsonPatch(document: unknown, patch: unknown): unknown {
-  return runAtOnce(jsonPatchInSteps(document, patch));
+  return runWithoutPauses(jsonPatchInSteps(document, patch));
 }
 
 /**
@@ -31,11 +31,11 @@ export function* jsonPatchInSteps(document: unknown, patch: unknown): Steps<unkn
   const draft = new JsonDraft(document);
   const budget: CopyBudget = { left: MAX_COPIED_BYTES };
   for (const operation of patch) {
-    apply(draft, operation, budget);
+    applyOperation(draft, operation, budget);
     yield;
   }
   // The result can be too deep, because each operation can nest one deep value in another.
-  checkTree(draft.value, "the patched object");
+  checkTreeSize(draft.value, "the patched object");
   return draft.value;
 }
 
@@ -43,10 +43,10 @@ interface CopyBudget {
   left: number;
 }
 
-function apply(draft: JsonDraft, operation: unknown, budget: CopyBudget): void {
+function applyOperation(draft: JsonDraft, operation: unknown, budget: CopyBudget): void {
   if (!isRecord(operation)) throw badRequest("an operation of a JSON patch is an object");
   const { op, value } = operation;
-  const path = pointer(operation["path"]);
+  const path = parseJsonPointer(operation["path"]);
   switch (op) {
     case "add":
       return draft.add(path, value);
@@ -56,9 +56,12 @@ function apply(draft: JsonDraft, operation: unknown, budget: CopyBudget): void {
     case "replace":
       return draft.replace(path, value);
     case "move":
-      return draft.add(path, draft.remove(pointer(operation["from"])));
+      return draft.add(path, draft.remove(parseJsonPointer(operation["from"])));
     case "copy":
-      return draft.add(path, copyWithinBudget(draft.read(pointer(operation["from"])), budget));
+      return draft.add(
+        path,
+        copyWithinBudget(draft.read(parseJsonPointer(operation["from"])), budget),
+      );
     case "test":
       if (equalTrees(draft.read(path), value)) return;
       throw new ApiError(
@@ -72,7 +75,7 @@ function apply(draft: JsonDraft, operation: unknown, budget: CopyBudget): void {
 
 /** A deep copy, because the draft changes its own parts in place. */
 function copyWithinBudget(value: unknown, budget: CopyBudget): unknown {
-  checkTree(value, "the copied value");
+  checkTreeSize(value, "the copied value");
   budget.left -= writeJson(value)?.length ?? 0;
   if (budget.left >= 0) return copyTree(value);
   throw new ApiError(
@@ -81,7 +84,7 @@ function copyWithinBudget(value: unknown, budget: CopyBudget): unknown {
   );
 }
 
-function pointer(text: unknown): JsonPath {
+function parseJsonPointer(text: unknown): JsonPath {
   if (typeof text !== "string" || (text !== "" && !text.startsWith("/"))) {
     throw badRequest(`"${String(text)}" is no JSON pointer`);
   }

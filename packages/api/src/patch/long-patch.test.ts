@@ -9,7 +9,7 @@ function countPauses(length: number): number {
   return [...strategicMergePatchInSteps(loadSchema(), "io.k8s.api.core.v1.Pod", input)].length;
 }
 
-it("a strategic merge patch pauses only in a long list", () => {
+it("a strategic merge patch yields to the event loop only while it merges a long list", () => {
   expect(countPauses(100)).toBe(0);
   expect(countPauses(4_000)).toBe(2);
 });

@@ -4,17 +4,17 @@ import { plainError } from "../api-status.js";
 import { writeJson } from "../codec/json.js";
 import type { Tree } from "../codec/json-tree.js";
 import type { StepCounter, Steps } from "../steps.js";
-import { inOrder, firstPositionsOf } from "./element-order.js";
+import { sortMergedList, firstPositionsOf } from "./element-order.js";
 
 export function mergeScalars(
   live: readonly unknown[],
   patch: readonly unknown[],
 ): readonly unknown[] {
   const merged = [...new Set([...live, ...patch])];
-  return inOrder(merged, (item) => item, { wanted: patch, live });
+  return sortMergedList(merged, (item) => item, { wanted: patch, live });
 }
 
-export interface KeyedMerge {
+export interface KeyedMergeOptions {
   readonly mergeKey: string | undefined;
   readonly merge: (live: Tree, patch: Tree) => Steps<Tree>;
   readonly counter: StepCounter;
@@ -25,10 +25,10 @@ export interface KeyedMerge {
 }
 
 /** Merges lists by key. Items with `$patch: replace` or `delete` are directives for the live items. */
-export function* mergeKeyed(
+export function* mergeListsByKey(
   live: readonly unknown[],
   patch: readonly unknown[],
-  { mergeKey, merge, added, onRepeated, counter }: KeyedMerge,
+  { mergeKey, merge, added, onRepeated, counter }: KeyedMergeOptions,
 ): Steps<readonly unknown[]> {
   const keyOf = (item: unknown): unknown => keyOfItem(item, mergeKey);
   const items = patch.filter((item) => directiveOf(item) === undefined);
@@ -59,7 +59,7 @@ export function* mergeKeyed(
     if (counter.add()) yield;
   }
   const orders = { wanted: items.map(keyOf), live: keys };
-  return inOrder(merged, ([key]) => key, orders).map(([, item]) => item);
+  return sortMergedList(merged, ([key]) => key, orders).map(([, item]) => item);
 }
 
 /**

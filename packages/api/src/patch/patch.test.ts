@@ -3,7 +3,7 @@ import { parseJson } from "../codec/parse-json.js";
 import { jsonPatch } from "./json-patch.js";
 import { compareFields } from "../managed-fields/compare-fields.js";
 import { mergePatch, mergePatchBetween } from "./merge-patch.js";
-import { findWholeFloats, markWholeFloats } from "./whole-floats.js";
+import { unmarkWholeFloats, markWholeFloats } from "./whole-floats.js";
 
 it("mergePatch() removes fields set to null, and replaces lists", () => {
   expect(
@@ -73,14 +73,14 @@ describe("jsonPatch()", () => {
   });
 });
 
-it("findWholeFloats() follows 1.0 from a JSON patch to its place in the object", () => {
+it("unmarkWholeFloats() finds where a JSON patch has put a float such as 1.0 in the object", () => {
   const { value: patch, wholeFloats } = parseJson(
     '[{"op":"add","path":"/list/0","value":{"n":1.0}},{"op":"copy","from":"/list/0/n","path":"/m"},' +
       '{"op":"add","path":"/list/0","value":1e3},{"op":"add","path":"/whole","value":1}]',
   );
   const kept = { n: 1 };
   const patched = jsonPatch({ list: [], kept }, markWholeFloats(patch, wholeFloats));
-  const found = findWholeFloats(patched);
+  const found = unmarkWholeFloats(patched);
   expect(found.value).toEqual({ list: [1000, { n: 1 }], m: 1, whole: 1, kept });
   expect((found.value as { kept: unknown }).kept).toBe(kept);
   expect(Object.fromEntries(found.wholeFloats)).toEqual({

@@ -21,7 +21,7 @@ const meta = (document: unknown, patch: unknown): unknown =>
 const itemsNamed = (...names: readonly string[]) => names.map((name) => ({ name }));
 
 describe("strategicMergePatch() of lists", () => {
-  it("inserts a new init container after its predecessor and before an injected one", () => {
+  it("inserts a new init container after its predecessor and before an injected container", () => {
     expect(
       pod(
         { initContainers: itemsNamed("mine", "injected") },

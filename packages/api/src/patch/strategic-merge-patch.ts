@@ -11,14 +11,20 @@
  */
 import { isRecord } from "@sagong/base";
 import { badRequest, plainError } from "../api-status.js";
-import { checkTree } from "../codec/check-size.js";
+import { checkTreeSize } from "../codec/check-size.js";
 import { writeJson } from "../codec/json.js";
 import type { Tree } from "../codec/json-tree.js";
-import { MAX_REMERGED_VALUES, tooMany } from "../limits.js";
+import { MAX_REMERGED_VALUES, tooManyError } from "../limits.js";
 import type { Schema, TypeRef } from "../schema/schema.js";
-import { runAtOnce, StepCounter, type Steps } from "../steps.js";
-import { inOrder } from "./element-order.js";
-import { keyOfItem, liveOrder, mergeKeyed, mergeScalars, assertPatchOrder } from "./merge-lists.js";
+import { runWithoutPauses, StepCounter, type Steps } from "../steps.js";
+import { sortMergedList } from "./element-order.js";
+import {
+  keyOfItem,
+  liveOrder,
+  mergeListsByKey,
+  mergeScalars,
+  assertPatchOrder,
+} from "./merge-lists.js";
 import { type PatchField, patchFieldOf } from "./patch-field.js";
 
 const ORDER = "$setElementOrder/";
@@ -33,7 +39,7 @@ export function strategicMergePatch(
   typeName: string,
   input: { readonly document: unknown; readonly patch: unknown },
 ): unknown {
-  return runAtOnce(strategicMergePatchInSteps(schema, typeName, input));
+  return runWithoutPauses(strategicMergePatchInSteps(schema, typeName, input));
 }
 
 /** Like `strategicMergePatch()`. */
@@ -77,7 +83,7 @@ class Merger {
     for (const directive of keys) {
       if (!directive.startsWith(DELETE_SCALARS)) continue;
       const key = directive.slice(DELETE_SCALARS.length);
-      const [list, gone] = [result[key], new Set(listOf(directive, patch[directive]))];
+      const [list, gone] = [result[key], new Set(requireList(directive, patch[directive]))];
       if (Array.isArray(list)) result[key] = list.filter((item) => !gone.has(item));
     }
     return result;
@@ -85,9 +91,13 @@ class Merger {
 
   /** Counts an entry that is merged again. Without a limit, the time would be quadratic. */
   #countRepetition(entry: unknown): void {
-    this.#remerged += checkTree(entry, "the patched object");
+    this.#remerged += checkTreeSize(entry, "the patched object");
     if (this.#remerged > MAX_REMERGED_VALUES)
-      throw tooMany("the patch", MAX_REMERGED_VALUES, "values in list entries that it names again");
+      throw tooManyError(
+        "the patch",
+        MAX_REMERGED_VALUES,
+        "values in list entries that it names again",
+      );
   }
 
   /**
@@ -111,7 +121,7 @@ class Merger {
     patch: readonly unknown[],
   ): Steps<readonly unknown[]> {
     if (![...live, ...patch].some(isRecord)) return mergeScalars(live, patch);
-    return yield* mergeKeyed(live, patch, {
+    return yield* mergeListsByKey(live, patch, {
       counter: this.#counter,
       mergeKey,
       merge: (item, change) => this.merge(type, item, change),
@@ -125,16 +135,16 @@ class Merger {
     key: string,
     lists: { readonly live: unknown; readonly patch: unknown; readonly order: unknown },
   ): Steps<unknown> {
-    const order = listOf(`${ORDER}${key}`, lists.order);
+    const order = requireList(`${ORDER}${key}`, lists.order);
     if (lists.patch === null) return undefined;
-    const live = lists.live === undefined ? undefined : listOf(key, lists.live);
-    const patch = lists.patch === undefined ? undefined : listOf(key, lists.patch);
+    const live = lists.live === undefined ? undefined : requireList(key, lists.live);
+    const patch = lists.patch === undefined ? undefined : requireList(key, lists.patch);
     assertPatchOrder(patch ?? [], order, field.mergeKey);
     const merged = patch === undefined ? live : yield* this.#mergeField(field, live, patch);
     if (!Array.isArray(merged)) return merged;
     if (this.#counter.add(merged.length)) yield;
     const keyOf = (item: unknown): unknown => keyOfItem(item, field.mergeKey);
-    return inOrder(merged, keyOf, {
+    return sortMergedList(merged, keyOf, {
       wanted: order.map(keyOf),
       live: liveOrder(live ?? [], patch ?? [], field.mergeKey),
     });
@@ -178,7 +188,7 @@ function withoutNullsAndDirectives(value: unknown): unknown {
   return Object.fromEntries(fields.filter(([, one]) => one !== undefined));
 }
 
-function listOf(field: string, value: unknown): readonly unknown[] {
+function requireList(field: string, value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
   throw plainError(`${field} is ${writeJson(value)}, expected a list`);
 }

@@ -5,7 +5,7 @@
  */
 import { isRecord } from "@sagong/base";
 import { numberOf } from "../codec/integer.js";
-import { pathBelow, type WholeFloats } from "../codec/json-parser.js";
+import { childPath, type WholeFloats } from "../codec/json-parser.js";
 
 /** Replaces each whole float with a symbol. Equal texts get the same symbol. */
 export function markWholeFloats(tree: unknown, wholeFloats: WholeFloats): unknown {
@@ -16,7 +16,7 @@ export function markWholeFloats(tree: unknown, wholeFloats: WholeFloats): unknow
 }
 
 /** Replaces the symbols with their numbers, and returns the new paths of the numbers. */
-export function findWholeFloats(tree: unknown): {
+export function unmarkWholeFloats(tree: unknown): {
   readonly value: unknown;
   readonly wholeFloats: WholeFloats;
 } {
@@ -37,12 +37,12 @@ function mapLeaves(
   path?: string,
 ): unknown {
   if (Array.isArray(value)) {
-    const items = value.map((item, i) => mapLeaves(item, replace, pathBelow(path, i)));
+    const items = value.map((item, i) => mapLeaves(item, replace, childPath(path, i)));
     return items.some((item, i) => item !== value[i]) ? items : value;
   }
   if (!isRecord(value)) return replace(value, path ?? "");
   const entries = Object.entries(value).map(
-    ([key, item]) => [key, mapLeaves(item, replace, pathBelow(path, key))] as const,
+    ([key, item]) => [key, mapLeaves(item, replace, childPath(path, key))] as const,
   );
   return entries.some(([key, item]) => item !== value[key]) ? Object.fromEntries(entries) : value;
 }

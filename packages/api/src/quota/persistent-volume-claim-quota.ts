@@ -1,6 +1,6 @@
 /** Computes how much of a resource quota a persistent volume claim uses. */
 import type { PersistentVolumeClaim } from "../gen/core-v1.js";
-import { unitsOf } from "../meta/quantity.js";
+import { toWholeUnits } from "../meta/quantity.js";
 import { matchesLabels } from "../selectors/label-selector.js";
 import { amountOf } from "../types/resource-requirements.js";
 import { classNameOf } from "../types/storage-class-name.js";
@@ -52,7 +52,7 @@ function storageOf({ spec, status }: PersistentVolumeClaim): string | undefined 
   const allocated = status?.allocatedResources?.["storage"];
   const isMore = allocated !== undefined && amountOf(allocated) > amountOf(asked);
   const text = asked !== undefined && isMore ? allocated : asked;
-  return text?.endsWith("m") ? String(unitsOf(text)) : text;
+  return text?.endsWith("m") ? String(toWholeUnits(text)) : text;
 }
 
 function attributesClasses({ spec, status }: PersistentVolumeClaim): string[] {

@@ -8,7 +8,7 @@ import { qosClass } from "../pod-qos.js";
 import { matchesLabels } from "../selectors/label-selector.js";
 import { hasEnded } from "../types/pod-state.js";
 import { podTotals, type ResourceList } from "../types/pod-totals.js";
-import { isExtended, isHugePages } from "../types/resource-name.js";
+import { isExtendedResource, isHugePages } from "../types/resource-name.js";
 import { amountOf } from "../types/resource-requirements.js";
 import type { QuotaCounter } from "./counter.js";
 import { largestOf, sumOf } from "./resource-list.js";
@@ -27,9 +27,9 @@ export const POD_COUNTER: QuotaCounter<Pod> = {
     NAMES.includes(name) ||
     isHugePages(name) ||
     name.startsWith("requests.hugepages-") ||
-    (name.startsWith("requests.") && isExtended(name.slice("requests.".length))),
+    (name.startsWith("requests.") && isExtendedResource(name.slice("requests.".length))),
   usageOf: (pod, nowMs) => {
-    if (!pod.spec || hasEnded(pod) || isOverdue(pod, nowMs)) return { "count/pods": "1" };
+    if (!pod.spec || hasEnded(pod) || isDeletionOverdue(pod, nowMs)) return { "count/pods": "1" };
     const { overhead = {} } = pod.spec;
     const limits = podTotals(pod.spec, "limits", containerUsageReader(pod, "limits"));
     const limitless = Object.keys(overhead).filter((name) => amountOf(limits[name]) === 0n);
@@ -89,7 +89,7 @@ function usageOf(requests: ResourceList = {}, limits: ResourceList = {}): Resour
   const usage: Record<string, string> = {};
   for (const [name, text] of Object.entries(requests)) {
     if (COMPUTE.includes(name) || isHugePages(name)) usage[name] = text;
-    else if (!isExtended(name)) continue;
+    else if (!isExtendedResource(name)) continue;
     usage[`requests.${name}`] = text;
   }
   for (const name of COMPUTE) {
@@ -124,7 +124,7 @@ function containerUsageReader(
 /**
  * Whether a deleted pod is overdue: twice its grace period has passed since the deletion request.
  */
-function isOverdue({ metadata }: Pod, nowMs: number): boolean {
+function isDeletionOverdue({ metadata }: Pod, nowMs: number): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
   if (deletionTimestamp === undefined) return false;
   return nowMs > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000;

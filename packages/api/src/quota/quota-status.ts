@@ -1,7 +1,7 @@
 /** Calculates a quota's status from all existing objects (pkg/quota/v1 CalculateUsage). Pure. */
 import type { ResourceQuota, ResourceQuotaStatus } from "../gen/core-v1.js";
 import type { QuotaCounter } from "./counter.js";
-import { partOf, sumOf } from "./resource-list.js";
+import { pickResources, sumOf } from "./resource-list.js";
 import { scopesOf } from "./scopes.js";
 import type { KubeObject } from "../resource.js";
 
@@ -25,8 +25,8 @@ export function quotaStatus(
       scopes.every((scope) => counter.isInScope(scope, object)),
     );
     const none = Object.fromEntries(own.map((name) => [name, "0"]));
-    return [none, ...inScope.map((object) => partOf(counter.usageOf(object, nowMs), own))];
+    return [none, ...inScope.map((object) => pickResources(counter.usageOf(object, nowMs), own))];
   });
   // A resource without a counter keeps the usage that another component wrote.
-  return { hard, used: { ...partOf(status?.used ?? {}, names), ...sumOf(usages) } };
+  return { hard, used: { ...pickResources(status?.used ?? {}, names), ...sumOf(usages) } };
 }

@@ -12,7 +12,7 @@ const MAX_DEVICES = 32;
 export const RESOURCE_CLAIM_COUNTER: QuotaCounter<ResourceClaim> = {
   counts: (name) => name === COUNT || name.endsWith(OF_CLASS),
   usageOf: ({ spec }) =>
-    sumOf([{ [COUNT]: "1" }, ...(spec.devices?.requests ?? []).map(devicesOf)]),
+    sumOf([{ [COUNT]: "1" }, ...(spec.devices?.requests ?? []).map(countDevicesByClass)]),
   isInScope: () => false,
 };
 
@@ -20,7 +20,7 @@ export const RESOURCE_CLAIM_COUNTER: QuotaCounter<ResourceClaim> = {
  * Counts the devices per class. If a request has alternatives, each class counts with its largest
  * number.
  */
-function devicesOf({ exactly, firstAvailable = [] }: DeviceRequest): ResourceList {
+function countDevicesByClass({ exactly, firstAvailable = [] }: DeviceRequest): ResourceList {
   const choices = exactly ? [exactly] : firstAvailable;
   return largestOf(
     choices.map(({ deviceClassName, allocationMode, count = 1 }) => ({

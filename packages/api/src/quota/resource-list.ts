@@ -1,5 +1,5 @@
 /** Arithmetic on resource lists. Results keep the format of the input. Pure. */
-import { quantityLike } from "../meta/canonical-quantity.js";
+import { formatInSameNotation } from "../meta/canonical-quantity.js";
 import type { ResourceList } from "../types/pod-totals.js";
 import { amountOf } from "../types/resource-requirements.js";
 
@@ -17,7 +17,7 @@ export function sumOf(lists: Iterable<ResourceList>): ResourceList {
     }
   }
   return Object.fromEntries(
-    [...sums].map(([name, { amount, like }]) => [name, quantityLike(amount, like)]),
+    [...sums].map(([name, { amount, like }]) => [name, formatInSameNotation(amount, like)]),
   );
 }
 
@@ -25,7 +25,7 @@ export function sumOf(lists: Iterable<ResourceList>): ResourceList {
 export function growthOf(now: ResourceList, before: ResourceList = {}): ResourceList {
   const growths = Object.entries(now).flatMap(([name, text]) => {
     const growth = amountOf(text) - amountOf(before[name]);
-    return growth > 0n ? [[name, quantityLike(growth, text)]] : [];
+    return growth > 0n ? [[name, formatInSameNotation(growth, text)]] : [];
   });
   return Object.fromEntries(growths);
 }
@@ -42,6 +42,6 @@ export function largestOf(lists: readonly (ResourceList | undefined)[]): Resourc
 }
 
 /** The entries with these names. */
-export function partOf(list: ResourceList, names: readonly string[]): ResourceList {
+export function pickResources(list: ResourceList, names: readonly string[]): ResourceList {
   return Object.fromEntries(Object.entries(list).filter(([name]) => names.includes(name)));
 }

@@ -9,7 +9,7 @@ export const SERVICE_COUNTER: QuotaCounter<Service> = {
     "count/services": "1",
     services: "1",
     "services.loadbalancers": spec?.type === "LoadBalancer" ? "1" : "0",
-    "services.nodeports": String(nodePorts(spec)),
+    "services.nodeports": String(countNodePorts(spec)),
   }),
   isInScope: () => false,
   // The type can change.
@@ -17,7 +17,7 @@ export const SERVICE_COUNTER: QuotaCounter<Service> = {
 };
 
 /** The number of node ports that the service will get. They are allocated after the quota check. */
-function nodePorts({
+function countNodePorts({
   type,
   ports = [],
   allocateLoadBalancerNodePorts,

@@ -103,7 +103,7 @@ export class Schema {
    * Returns the fields of a type that lead to one of the `wanted` types. By default, every named
    * type is wanted. Object walkers can skip all other fields, which are mostly plain text.
    */
-  fieldsTowards(typeName: string, wanted?: ReadonlySet<string>): FieldTypes {
+  fieldsLeadingTo(typeName: string, wanted?: ReadonlySet<string>): FieldTypes {
     const known = this.#towards.get(wanted) ?? new Map<string, FieldTypes>();
     this.#towards.set(wanted, known);
     const before = known.get(typeName);

@@ -33,9 +33,9 @@ export class ServerSchema extends Schema {
   }
 
   /** The results for Kubernetes' own types are shared by all servers. */
-  override fieldsTowards(typeName: string, wanted?: ReadonlySet<string>): FieldTypes {
+  override fieldsLeadingTo(typeName: string, wanted?: ReadonlySet<string>): FieldTypes {
     return this.#own.has(typeName)
-      ? super.fieldsTowards(typeName, wanted)
-      : this.#shared.fieldsTowards(typeName, wanted);
+      ? super.fieldsLeadingTo(typeName, wanted)
+      : this.#shared.fieldsLeadingTo(typeName, wanted);
   }
 }

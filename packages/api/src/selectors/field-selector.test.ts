@@ -28,7 +28,7 @@ describe("parseFieldSelector()", () => {
     ["configmaps", "metadata.namespace=default", {}, true],
     ["secrets", String.raw`type=a\,b\=c\\d,`, { type: String.raw`a,b=c\d` }, true],
     ["secrets", "", {}, true],
-  ])("parses for %s: %j", (resource, selector, fields, expected) => {
+  ])("parses a selector for %s: %j", (resource, selector, fields, expected) => {
     expect(parseFieldSelector(kindOf(resource), selector)(object(fields))).toBe(expected);
   });
 
@@ -44,7 +44,7 @@ describe("parseFieldSelector()", () => {
     ["pods", "a=b=c", "invalid field selector: unescaped character in value: 61"],
     ["pods", String.raw`a=\b`, String.raw`invalid field selector: invalid escape sequence: \b`],
     ["pods", "a=\\", "invalid field selector: invalid escape sequence: \\"],
-  ])("for %s rejects %j with Kubernetes' message", (resource, selector, message) => {
+  ])("rejects a selector for %s with Kubernetes' message: %j", (resource, selector, message) => {
     expect(() => parseFieldSelector(kindOf(resource), selector)).toThrow(
       expect.objectContaining({ code: 400, message }),
     );

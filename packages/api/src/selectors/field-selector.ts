@@ -57,7 +57,7 @@ export function requiredValueOf(text: string, name: string): string | undefined 
 }
 
 /** Parses a field selector into its terms. Throws `ApiError` BadRequest. */
-export function fieldTerms(text: string): readonly Term[] {
+export function fieldTerms(text: string): readonly SelectorTerm[] {
   const terms = (text.match(TERMS) ?? []).map((term) => term.trim()).filter((term) => term !== "");
   return terms.map((term) => parseTerm(term, text));
 }
@@ -65,13 +65,13 @@ export function fieldTerms(text: string): readonly Term[] {
 /** Matches one term, which ends at the next unescaped comma. */
 const TERMS = /(?:\\.|[^\\,]|\\$)+/gs;
 
-export interface Term {
+export interface SelectorTerm {
   readonly name: string;
   readonly value: string;
   readonly isEqual: boolean;
 }
 
-function parseTerm(term: string, selector: string): Term {
+function parseTerm(term: string, selector: string): SelectorTerm {
   const match = /^(.*?)(!=|==|=)(.*)$/s.exec(term);
   if (!match) throw badRequest(`invalid selector: '${selector}'; can't understand '${term}'`);
   const [, name = "", operator, value = ""] = match;

@@ -62,7 +62,7 @@ describe("matchesTerm()", () => {
       },
       false,
     ],
-  ])("matchesTerm() of a term with %s", (_, term, expected) => {
+  ])("evaluates a term with %s", (_, term, expected) => {
     expect(matchesTerm(term, NODE)).toBe(expected);
   });
 });

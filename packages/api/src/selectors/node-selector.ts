@@ -31,16 +31,16 @@ function matchesRequirement(
     case "DoesNotExist":
       return value === undefined;
     case "Gt":
-      return compare(value, values[0], (a, b) => a > b);
+      return compareAsIntegers(value, values[0], (a, b) => a > b);
     case "Lt":
-      return compare(value, values[0], (a, b) => a < b);
+      return compareAsIntegers(value, values[0], (a, b) => a < b);
     default:
       return false; // Validation refuses other operators.
   }
 }
 
 /** Compares integers. Any other value does not match. */
-function compare(
+function compareAsIntegers(
   value: string | undefined,
   bound: string | undefined,
   test: (a: bigint, b: bigint) => boolean,

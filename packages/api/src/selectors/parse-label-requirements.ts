@@ -14,7 +14,7 @@ import type { LabelRequirement } from "./label-requirement.js";
 
 /** Parses the text. Throws `ApiError` BadRequest. */
 export function parseLabelRequirements(text: string): readonly LabelRequirement[] {
-  return new Parser(text).requirements();
+  return new Parser(text).parseRequirements();
 }
 
 const TOKENS = /[!=]=|[=!(),<>]|[^ \t\r\n=!(),<>]+/g;
@@ -39,13 +39,13 @@ class Parser {
     this.#tokens = text.match(TOKENS) ?? [];
   }
 
-  requirements(): readonly LabelRequirement[] {
+  parseRequirements(): readonly LabelRequirement[] {
     const found: LabelRequirement[] = [];
     let expected = "!, identifier, or 'end of string'";
     while (found.length > 0 || this.#peek() !== END) {
       if (this.#peek() !== "!" && !isIdentifier(this.#peek()))
         throw this.#unexpectedTokenError(expected);
-      found.push(this.#requirement());
+      found.push(this.#parseRequirement());
       if (this.#peek() === END) break;
       if (this.#peek() !== ",") throw this.#unexpectedTokenError("',' or 'end of string'");
       this.#next();
@@ -54,7 +54,7 @@ class Parser {
     return found;
   }
 
-  #requirement(): LabelRequirement {
+  #parseRequirement(): LabelRequirement {
     const isNegated = this.#peek() === "!";
     if (isNegated) this.#next();
     const key = this.#identifier();
@@ -69,17 +69,17 @@ class Parser {
     const operator = Object.hasOwn(OPERATORS, sign) ? OPERATORS[sign] : undefined;
     if (!operator) throw this.#unexpectedTokenError("in, notin, =, ==, !=, gt, lt", REQUIREMENT);
     this.#next();
-    const values = sign === "in" || sign === "notin" ? this.#values() : [this.#value()];
+    const values = sign === "in" || sign === "notin" ? this.#parseValues() : [this.#parseValue()];
     checkValues({ key, operator, values });
     return { key, operator, values };
   }
 
   /** Parses the value after `=`, `==`, `!=`, `<` or `>`. It may be empty. */
-  #value(): string {
+  #parseValue(): string {
     return this.#peek() === END || this.#peek() === "," ? "" : this.#identifier();
   }
 
-  #values(): readonly string[] {
+  #parseValues(): readonly string[] {
     if (this.#peek() !== "(") throw requirementError(`found '${this.#peek()}' expected: '('`);
     this.#next();
     const values = new Set<string>();

@@ -80,7 +80,7 @@ describe("ValidationRules", () => {
       {},
       `spec: Invalid value: "object": no such key: name evaluating rule: self.name == 'a'`,
     ],
-  ])("%j reports for %j: %s", (rule, spec, error) => {
+  ])("the rule %j rejects %j with: %s", (rule, spec, error) => {
     expect(errorsOf(rule, spec)).toEqual([error]);
   });
 

@@ -10,11 +10,11 @@ import { CostExceeded, type Inputs } from "../cel/language/run.js";
 import { CelError, Optional, type Value } from "../cel/language/values.js";
 import { isInteger } from "../codec/integer.js";
 import { equalTrees } from "../codec/json-tree.js";
-import { runAtOnce, type Steps } from "../steps.js";
+import { runWithoutPauses, type Steps } from "../steps.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { type CompiledRule, RuleCompiler } from "./compile-rule.js";
 import { type DeclaredSchema, declaredSchema, schemaTypeProvider } from "./declared-schema.js";
-import { previousItems } from "./previous-items.js";
+import { previousItemFinder } from "./previous-items.js";
 import { schemaValue } from "./schema-values.js";
 import type { StructuralNode } from "./structural-node.js";
 
@@ -41,7 +41,7 @@ export class ValidationRules {
    */
   constructor(root: StructuralNode, isObject: boolean = true) {
     const schema = root.hasRules ? declaredSchema(root, "selfType", isObject) : undefined;
-    this.#root = schema && ruleNode(schema, schemaTypeProvider(schema));
+    this.#root = schema && buildRuleNode(schema, schemaTypeProvider(schema));
   }
 
   get isEmpty(): boolean {
@@ -50,27 +50,27 @@ export class ValidationRules {
 
   /** Checks a value. `before` is its previous value in an update, and `path` its place in the object. */
   check(value: unknown, before: unknown, errors: FieldErrors, path: string = ""): void {
-    runAtOnce(this.checkInSteps({ now: value, before }, errors, path));
+    runWithoutPauses(this.checkInSteps({ now: value, before }, errors, path));
   }
 
   /** Like `check()`, with a step for each rule and value. */
-  *checkInSteps({ now, before }: Match, errors: FieldErrors, path: string = ""): Steps {
+  *checkInSteps({ now, before }: ValueAndPrevious, errors: FieldErrors, path: string = ""): Steps {
     if (!this.#root) return;
     const match = before === undefined ? undefined : { now, before };
-    yield* new Evaluation(errors).check(now, this.#root, { path, match, above: undefined });
+    yield* new RuleEvaluator(errors).check(now, this.#root, { path, match, above: undefined });
   }
 }
 
-function ruleNode(schema: DeclaredSchema, types: TypeProvider): RuleNode | undefined {
+function buildRuleNode(schema: DeclaredSchema, types: TypeProvider): RuleNode | undefined {
   if (!schema.node.hasRules) return undefined;
   const { "x-kubernetes-validations": rules = [] } = schema.node.props;
   const properties = new Map(
     [...schema.fields.values()].flatMap(({ name, schema: inner }) => {
-      const node = ruleNode(inner, types);
+      const node = buildRuleNode(inner, types);
       return node ? [[name, node] as const] : [];
     }),
   );
-  const items = schema.items && ruleNode(schema.items, types);
+  const items = schema.items && buildRuleNode(schema.items, types);
   let compiled: readonly CompiledRule[] | undefined;
   const compile = (): readonly CompiledRule[] => {
     const written = rules.filter(({ rule }) => rule.trim() !== "");
@@ -90,7 +90,7 @@ function ruleNode(schema: DeclaredSchema, types: TypeProvider): RuleNode | undef
 }
 
 /** A value and its previous value. */
-interface Match {
+interface ValueAndPrevious {
   readonly now: unknown;
   readonly before: unknown;
 }
@@ -98,15 +98,15 @@ interface Match {
 interface FieldContext {
   readonly path: string;
   /** Undefined if the previous value cannot be determined. */
-  readonly match: Match | undefined;
+  readonly match: ValueAndPrevious | undefined;
   /** The nearest enclosing value whose previous value is known. */
-  readonly above: Match | undefined;
+  readonly above: ValueAndPrevious | undefined;
 }
 
 /** Thrown to skip all remaining rules. */
-class BudgetSpent extends Error {}
+class BudgetExceededError extends Error {}
 
-class Evaluation {
+class RuleEvaluator {
   readonly #errors: FieldErrors;
   #budget = BUDGET;
 
@@ -116,23 +116,23 @@ class Evaluation {
 
   *check(value: unknown, root: RuleNode, place: FieldContext): Steps {
     try {
-      yield* this.#value(value, root, place);
+      yield* this.#checkValue(value, root, place);
     } catch (error) {
-      if (!(error instanceof BudgetSpent)) throw error;
+      if (!(error instanceof BudgetExceededError)) throw error;
     }
   }
 
-  *#value(value: unknown, node: RuleNode, place: FieldContext): Steps {
+  *#checkValue(value: unknown, node: RuleNode, place: FieldContext): Steps {
     if (value === null || value === undefined) return;
-    if (node.rules.length > 0) yield* this.#rules(value, node, place);
+    if (node.rules.length > 0) yield* this.#checkRules(value, node, place);
     const { path, match } = place;
     const above = match ?? place.above;
     if (Array.isArray(value) && node.items) {
-      const before = previousItems(node.schema.node.props, match && { value: match.before });
+      const before = previousItemFinder(node.schema.node.props, match && { value: match.before });
       for (const [i, item] of value.entries()) {
         const was = before(item);
         const inner = was && { now: item as unknown, before: was.value };
-        yield* this.#value(item, node.items, { path: `${path}[${i}]`, match: inner, above });
+        yield* this.#checkValue(item, node.items, { path: `${path}[${i}]`, match: inner, above });
       }
     } else if (isRecord(value)) {
       for (const [name, field] of Object.entries(value)) {
@@ -143,12 +143,12 @@ class Evaluation {
           isRecord(match?.before) && Object.hasOwn(match.before, name) ? match.before : undefined;
         const below = named ? (path === "" ? name : `${path}.${name}`) : `${path}[${name}]`;
         const was = old && { now: field, before: old[name] };
-        yield* this.#value(field, inner, { path: below, match: was, above });
+        yield* this.#checkValue(field, inner, { path: below, match: was, above });
       }
     }
   }
 
-  *#rules(value: unknown, { schema, rules }: RuleNode, place: FieldContext): Steps {
+  *#checkRules(value: unknown, { schema, rules }: RuleNode, place: FieldContext): Steps {
     const { match } = place;
     const self = schemaValue(value, schema);
     const was = match?.before ?? undefined;
@@ -162,7 +162,7 @@ class Evaluation {
           ? Optional.none
           : new Optional(oldSelf)
         : oldSelf;
-      this.#rule(value, compiled, {
+      this.#checkRule(value, compiled, {
         place,
         inputs: old === undefined ? { self } : { self, oldSelf: old },
       });
@@ -170,7 +170,7 @@ class Evaluation {
     }
   }
 
-  #rule(
+  #checkRule(
     value: unknown,
     compiled: CompiledRule,
     { place, inputs }: { readonly place: FieldContext; readonly inputs: Inputs },
@@ -180,7 +180,7 @@ class Evaluation {
     const type = typeText(value);
     const stop = (why: string): never => {
       this.#errors.invalid(path, type, why);
-      throw new BudgetSpent();
+      throw new BudgetExceededError();
     };
     if (!program) return this.#errors.invalid(path, type, `rule compile error: ${error}`);
     const name = (rule.message ?? "").trim() || rule.rule.trim();
@@ -208,7 +208,8 @@ class Evaluation {
     const known = place.match ?? place.above;
     if (!compiled.usesOldSelf && known && equalTrees(known.now, known.before)) return undefined;
     const message =
-      this.#message(compiled, inputs) ?? ((rule.message ?? "").trim() || `failed rule: ${name}`);
+      this.#evaluateMessage(compiled, inputs) ??
+      ((rule.message ?? "").trim() || `failed rule: ${name}`);
     return this.#reportViolation(value, compiled, { path: place.path, message });
   }
 
@@ -219,7 +220,7 @@ class Evaluation {
   }
 
   /** Evaluates `messageExpression`. Returns undefined if the result is not displayable text. */
-  #message({ message }: CompiledRule, inputs: Inputs): string | undefined {
+  #evaluateMessage({ message }: CompiledRule, inputs: Inputs): string | undefined {
     if (!message?.program) return undefined;
     try {
       const value = this.#evaluate(message.program, inputs);
@@ -245,9 +246,9 @@ class Evaluation {
     else if (rule.reason === "FieldValueRequired") this.#errors.required(at, message);
     else if (rule.reason === "FieldValueDuplicate") {
       if (isShown) this.#errors.duplicate(at, value);
-      else this.#errors.duplicated(at);
+      else this.#errors.duplicateWithoutValue(at);
     } else if (isShown) this.#errors.invalid(at, value, message);
-    else this.#errors.wrong(at, message);
+    else this.#errors.invalidWithoutValue(at, message);
   }
 }
 

@@ -25,7 +25,7 @@ export function checkDefaults(node: StructuralNode, path: string, errors: FieldE
       checkUniqueItems(value, node, { path: at, errors });
     } else errors.invalid(at, value, "must not have unknown fields");
   }
-  eachBelow(node, path, (inner, below) => checkDefaults(inner, below, errors));
+  forEachChildSchema(node, path, (inner, below) => checkDefaults(inner, below, errors));
 }
 
 /** Checks defaults against `x-kubernetes-validations`. All rules must have compiled. */
@@ -38,10 +38,10 @@ export function checkDefaultsByRules(
   const { default: value } = node.props;
   if (hasDefault(node.props))
     new ValidationRules(node, node.isEmbedded).check(value, undefined, errors, `${path}.default`);
-  eachBelow(node, path, (inner, below) => checkDefaultsByRules(inner, below, errors));
+  forEachChildSchema(node, path, (inner, below) => checkDefaultsByRules(inner, below, errors));
 }
 
-function eachBelow(
+function forEachChildSchema(
   { properties, additional, items }: StructuralNode,
   path: string,
   visit: (node: StructuralNode, path: string) => void,

@@ -1,31 +1,31 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { largeSchema } from "../testing/large-schema.js";
 import { FieldErrors } from "../validation/field-errors.js";
-import { checkCustomSchema, checkInTurns } from "./check-schema-once.js";
+import { checkCustomSchema, precheckWithPauses } from "./check-schema-once.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 import { loadSchemaRules } from "./load-schema-rules.js";
 
 beforeAll(loadSchemaRules);
 
 /** Counts how often the check pauses to let other work run. */
-async function turnsOf(props: JSONSchemaProps): Promise<number> {
+async function countPauses(props: JSONSchemaProps): Promise<number> {
   let turns = 0;
-  await checkInTurns(props, () => Promise.resolve(turns++));
+  await precheckWithPauses(props, () => Promise.resolve(turns++));
   return turns;
 }
 
-describe("checkInTurns()", () => {
+describe("precheckWithPauses()", () => {
   it("yields between the rules of a large schema, and caches the result", async () => {
     const size = { width: 4, depth: 3, rules: 80 };
-    expect(await turnsOf(largeSchema(size))).toBeGreaterThan(10);
-    expect(await turnsOf(largeSchema(size))).toBe(0);
-    expect(await turnsOf(largeSchema({ ...size, rules: 81 }))).toBeGreaterThan(10);
+    expect(await countPauses(largeSchema(size))).toBeGreaterThan(10);
+    expect(await countPauses(largeSchema(size))).toBe(0);
+    expect(await countPauses(largeSchema({ ...size, rules: 81 }))).toBeGreaterThan(10);
   });
 
   it("still reports a schema's errors in every later validation", async () => {
     const props: JSONSchemaProps = { type: "object", properties: { spec: {} } };
     for (const at of ["a", "b"]) {
-      await turnsOf(props);
+      await countPauses(props);
       const errors = new FieldErrors();
       checkCustomSchema(props, at, errors);
       expect(errors.causes).toMatchObject([{ field: `${at}.properties[spec].type` }]);

@@ -58,7 +58,7 @@ describe("checkCustomSchema()", () => {
       ],
     ],
     [{ "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] }, []],
-  ])("%j: %j", (spec, errors) => {
+  ])("checks the schema %j and reports %j", (spec, errors) => {
     expect(errorsOf(spec)).toEqual(errors);
   });
 
@@ -115,7 +115,7 @@ describe("checkCustomSchema()", () => {
     ["self.host.split('.').all(label, self.text.contains('a'))", false],
     ["(has(self.ports) ? self.ports : []).all(port, port.name.matches('^[a-z]+$'))", false],
     ["self.host.split('.').all(label, self.names.all(name, name.matches(label)))", false],
-  ])("the estimated cost of %s", (text, isAccepted) => {
+  ])("accepts or rejects %s based on its estimated cost", (text, isAccepted) => {
     const spec = {
       type: "object",
       properties: {

@@ -20,14 +20,14 @@ export function checkCustomSchema(props: JSONSchemaProps, path: string, errors: 
   const before = errors.causes.length;
   const steps = schemaRules().checkSchema(props, path, errors);
   while (!steps.next().done);
-  if (errors.causes.length === before) remember(props);
+  if (errors.causes.length === before) cacheAsValid(props);
 }
 
 /**
  * Checks the schema in advance, so that `checkCustomSchema()` returns at once if it is valid.
  * Awaits `nextTurn` between parts, so that other work can run.
  */
-export async function checkInTurns(
+export async function precheckWithPauses(
   props: JSONSchemaProps,
   nextTurn: () => Promise<unknown>,
 ): Promise<void> {
@@ -37,7 +37,7 @@ export async function checkInTurns(
   // Yields first, because parsing the schema has already used this turn of the event loop.
   do await nextTurn();
   while (!steps.next().done);
-  if (errors.causes.length === 0) remember(props);
+  if (errors.causes.length === 0) cacheAsValid(props);
 }
 
 function isKnownValid(props: JSONSchemaProps): boolean {
@@ -47,7 +47,7 @@ function isKnownValid(props: JSONSchemaProps): boolean {
   return true;
 }
 
-function remember(props: JSONSchemaProps): void {
+function cacheAsValid(props: JSONSchemaProps): void {
   sound.add(props);
   latest = [props, ...latest.slice(0, MAX_LATEST - 1)];
 }

@@ -2,7 +2,7 @@
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkDefaults, checkDefaultsByRules } from "./check-defaults.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
-import { RuleCosts } from "./rule-costs.js";
+import { RuleCostChecker } from "./rule-costs.js";
 import { checkSchemaRules } from "./schema-rules.js";
 import { checkStructure } from "./check-structure.js";
 import { structuralNode } from "./structural-node.js";
@@ -26,7 +26,7 @@ export function* checkSchema(
   checkSchemaRules(props, { path, errors, isRoot: true });
   yield;
   // Expressions are checked only if the schema is valid, because they need its types.
-  if (isSound()) yield* new RuleCosts(errors).check(root, path);
+  if (isSound()) yield* new RuleCostChecker(errors).check(root, path);
   yield;
   if (isSound()) checkDefaultsByRules(root, path, errors);
 }

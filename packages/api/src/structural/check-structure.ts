@@ -26,7 +26,7 @@ export function checkStructure(
   level: Level = "root",
 ): void {
   const { type = "", properties = {}, additionalProperties } = props;
-  const items = schemaOf(props.items);
+  const items = itemSchemaOf(props.items);
   const isEmbedded = props["x-kubernetes-embedded-resource"] === true;
   const keepsUnknown = props["x-kubernetes-preserve-unknown-fields"] === true;
   const isIntOrString = props["x-kubernetes-int-or-string"] === true;
@@ -47,7 +47,7 @@ export function checkStructure(
     const why = "must be false if x-kubernetes-int-or-string is true";
     errors.invalid(`${path}.x-kubernetes-embedded-resource`, true, why);
   }
-  checkValues(props, props, { path, at: path, errors });
+  checkCombinedSchemas(props, props, { path, at: path, errors });
   checkType(props, { path, level, errors });
   if (isEmbedded && additionalProperties !== undefined) {
     const why = "must not be used if x-kubernetes-embedded-resource is set";
@@ -113,7 +113,7 @@ interface ValueContext {
 }
 
 /** The schemas in `allOf`, `anyOf`, `oneOf` and `not` can only refer to fields that the schema itself has. */
-function checkValues(
+function checkCombinedSchemas(
   values: JSONSchemaProps,
   schema: JSONSchemaProps,
   { path, at, errors }: ValueContext,
@@ -168,10 +168,10 @@ function checkNested(
   { path, at, errors }: ValueContext,
 ): void {
   if (!schema) return errors.required(path, `because it is defined in ${at}`);
-  checkValues(values, schema, { path, at, errors });
-  const items = schemaOf(values.items);
+  checkCombinedSchemas(values, schema, { path, at, errors });
+  const items = itemSchemaOf(values.items);
   if (items)
-    checkNested(items, schemaOf(schema.items), {
+    checkNested(items, itemSchemaOf(schema.items), {
       path: `${path}.items`,
       at: `${at}.items`,
       errors,
@@ -195,7 +195,7 @@ function checkNested(
  * Returns the schema of a list's items. Returns undefined for a list of schemas, which another rule
  * refuses. A scalar counts as no schema.
  */
-export function schemaOf(items: JSONSchemaProps["items"]): JSONSchemaProps | undefined {
+export function itemSchemaOf(items: JSONSchemaProps["items"]): JSONSchemaProps | undefined {
   return isRecord(items) ? items : undefined;
 }
 

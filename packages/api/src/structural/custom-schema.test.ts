@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { loadSchema } from "../load-schema.js";
 import { checkFields } from "../codec/check-fields.js";
 import { Schema } from "../schema/schema.js";
-import { runAtOnce } from "../steps.js";
+import { runWithoutPauses } from "../steps.js";
 import { FieldErrors } from "../validation/field-errors.js";
 import { compileCustomSchema, type CustomSchema } from "./custom-schema.js";
 import { loadSchemaRules } from "./load-schema-rules.js";
@@ -80,7 +80,7 @@ describe("CustomSchema.prune()", () => {
     );
   });
 
-  it("removes nulls from fields that are neither nullable nor defaulted", () => {
+  it("removes null from fields that are not nullable and have no default", () => {
     const schema = schemaOf({
       type: "object",
       properties: {
@@ -189,7 +189,9 @@ describe("CustomSchema.validate()", () => {
     const errors = new FieldErrors();
     const tcp = { protocol: "TCP", port: 1 };
     const ports = [tcp, { ...tcp, port: 2 }, { port: 1, protocol: "TCP", name: "b" }];
-    runAtOnce(schema.validate(objectOf({ tags: ["a", "b", "a", "a"], ports }), undefined, errors));
+    runWithoutPauses(
+      schema.validate(objectOf({ tags: ["a", "b", "a", "a"], ports }), undefined, errors),
+    );
     expect(errors.causes.map(({ field, message }) => `${field}: ${message}`)).toEqual([
       'spec.tags[2]: Duplicate value: "a"',
       'spec.ports[2]: Duplicate value: {"port":1,"protocol":"TCP"}',
@@ -200,7 +202,7 @@ describe("CustomSchema.validate()", () => {
     const schema = schemaOf({ type: "object", "x-kubernetes-embedded-resource": true });
     const errors = new FieldErrors();
     const spec = { kind: "my kind", metadata: { name: "a", labels: { "a b": "c" } } };
-    runAtOnce(schema.validate(objectOf(spec), undefined, errors));
+    runWithoutPauses(schema.validate(objectOf(spec), undefined, errors));
     expect(errors.causes.map(({ field }) => field)).toEqual([
       "spec.apiVersion",
       "spec.kind",
@@ -212,7 +214,7 @@ describe("CustomSchema.validate()", () => {
 describe("a large object", () => {
   const listOf = (items: JSONSchemaProps): CustomSchema => schemaOf({ type: "array", items });
 
-  it("shares one default among all items", () => {
+  it("shares one default value among all list items", () => {
     const list = { type: "array", items: { type: "integer" }, default: [1] };
     const schema = listOf({ type: "object", properties: { list } });
     const { spec } = schema.fillDefaults(objectOf([{}, {}])) as { spec?: { list: unknown }[] };
@@ -220,13 +222,13 @@ describe("a large object", () => {
     expect(spec?.[1]?.list).toBe(spec?.[0]?.list);
   });
 
-  it("is refused after its first errors", () => {
+  it("is rejected early, after the first few errors", () => {
     const steps = listOf({ type: "string" }).validate(
       objectOf(Array(50_000).fill(1)),
       undefined,
       new FieldErrors(),
     );
-    expect(() => runAtOnce(steps)).toThrow("more than 1000 errors");
+    expect(() => runWithoutPauses(steps)).toThrow("more than 1000 errors");
   });
 
   it("is validated in steps, one per rule evaluation", () => {

@@ -77,9 +77,9 @@ export function declaredSchema(
     case "array":
       return declaredList(node, name);
     case "object":
-      return declaredObject(isRoot ? withMeta(node) : node, name);
+      return declaredObject(isRoot ? withMetadataFields(node) : node, name);
     case "string":
-      return declaredText(node, scalar);
+      return declaredString(node, scalar);
     case "boolean":
       return scalar(BOOL, 4);
     case "number":
@@ -97,7 +97,7 @@ type Scalar = (type: CelType, minBytes: number, maxSize?: number) => DeclaredSch
  * Times and durations have a fixed maximum length. Other strings are limited by the schema, or by
  * the size of a request.
  */
-function declaredText({ props }: StructuralNode, scalar: Scalar): DeclaredSchema {
+function declaredString({ props }: StructuralNode, scalar: Scalar): DeclaredSchema {
   const { maxLength, enum: values = [] } = props;
   switch (props.format) {
     case "byte":
@@ -120,7 +120,7 @@ function declaredList(node: StructuralNode, name: string): DeclaredSchema | unde
   const items = node.items && declaredSchema(node.items, `${name}.@idx`, node.items.isEmbedded);
   if (!items) return undefined;
   const most = node.props.maxItems ?? Math.floor(MAX_TEXT / (items.minBytes + 1));
-  return container(node, listOf(items.type), { items, maxSize: most });
+  return declaredContainer(node, listOf(items.type), { items, maxSize: most });
 }
 
 /**
@@ -129,7 +129,7 @@ function declaredList(node: StructuralNode, name: string): DeclaredSchema | unde
  */
 const KEYS: Shape = { maxSize: 0, field: () => undefined };
 
-function container(
+function declaredContainer(
   node: StructuralNode,
   type: CelType,
   { items, maxSize }: { readonly items: DeclaredSchema; readonly maxSize: number },
@@ -143,7 +143,7 @@ function declaredObject(node: StructuralNode, name: string): DeclaredSchema | un
     const items = declaredSchema(additional, `${name}.@elem`, additional.isEmbedded);
     if (!items) return undefined;
     const most = props.maxProperties ?? Math.floor(MAX_TEXT / (items.minBytes + 6));
-    const map = container(node, mapOf(STRING, items.type), { items, maxSize: most });
+    const map = declaredContainer(node, mapOf(STRING, items.type), { items, maxSize: most });
     return { ...map, keys: KEYS };
   }
   const fields = new Map<string, DeclaredField>();
@@ -169,7 +169,7 @@ const META = structuralNode({
 });
 
 /** Adds the fields that rules can use in every object, even if its schema does not have them. */
-function withMeta(node: StructuralNode): StructuralNode {
+function withMetadataFields(node: StructuralNode): StructuralNode {
   const known = node.properties.get("metadata")?.properties;
   if (known?.has("name") && known.has("generateName")) return node;
   const own = [

@@ -5,7 +5,7 @@
 import { isRecord } from "@sagong/base";
 import type { Tree } from "../codec/json-tree.js";
 import type { ObjectMeta } from "../gen/meta-v1.js";
-import { dnsLetterLabelErrors } from "../meta/names.js";
+import { dns1035LabelErrors } from "../meta/names.js";
 import { FieldErrors } from "../validation/field-errors.js";
 import { validateMeta } from "../validation/validate-meta.js";
 import { OBJECT_META } from "./object-meta.js";
@@ -48,7 +48,7 @@ function checkObject(object: Tree, path: string, errors: FieldErrors): void {
 }
 
 function checkKind(kind: string, at: string, errors: FieldErrors): void {
-  const wrong = dnsLetterLabelErrors(kind.toLowerCase());
+  const wrong = dns1035LabelErrors(kind.toLowerCase());
   if (wrong.length === 0) return;
   const why = `may have mixed case, but should otherwise match: ${wrong.join(",")}`;
   errors.invalid(at, kind, why);

@@ -16,7 +16,7 @@ export function fillDefaults(value: unknown, node: StructuralNode | undefined): 
   if (isRecord(value)) return fillFields(value, node);
   if (!Array.isArray(value)) return value;
   const { items } = node;
-  const filled = value.map((item) => filledField(item, items));
+  const filled = value.map((item) => fillFieldDefaults(item, items));
   return filled.some((item, i) => item !== value[i]) ? filled : value;
 }
 
@@ -26,7 +26,7 @@ function fillFields(value: Tree, node: StructuralNode): Tree {
     if (hasDefault(inner.props) && !Object.hasOwn(value, name))
       (changed ??= new Map()).set(name, defaultOf(inner));
   for (const name of Object.keys(value)) {
-    const filled = filledField(value[name], node.properties.get(name) ?? node.additional);
+    const filled = fillFieldDefaults(value[name], node.properties.get(name) ?? node.additional);
     if (filled !== value[name]) (changed ??= new Map()).set(name, filled);
   }
   return changed ? Object.fromEntries([...Object.entries(value), ...changed]) : value;
@@ -36,7 +36,7 @@ function fillFields(value: Tree, node: StructuralNode): Tree {
  * Fills in the defaults of a field. A null that the schema does not allow is replaced by the
  * default, too.
  */
-function filledField(value: unknown, node: StructuralNode | undefined): unknown {
+function fillFieldDefaults(value: unknown, node: StructuralNode | undefined): unknown {
   const isMissing =
     value === null && node && node.props.nullable !== true && hasDefault(node.props);
   return isMissing ? defaultOf(node) : fillDefaults(value, node);

@@ -23,7 +23,7 @@ export const OBJECT_META: StructuralNode = structuralNode({
     labels: TEXTS,
     annotations: TEXTS,
     finalizers: { type: "array", items: TEXT },
-    ownerReferences: listOf({
+    ownerReferences: objectListSchema({
       apiVersion: TEXT,
       kind: TEXT,
       name: TEXT,
@@ -31,7 +31,7 @@ export const OBJECT_META: StructuralNode = structuralNode({
       controller: FLAG,
       blockOwnerDeletion: FLAG,
     }),
-    managedFields: listOf({
+    managedFields: objectListSchema({
       manager: TEXT,
       operation: TEXT,
       apiVersion: TEXT,
@@ -43,6 +43,6 @@ export const OBJECT_META: StructuralNode = structuralNode({
   },
 });
 
-function listOf(properties: Readonly<Record<string, JSONSchemaProps>>): JSONSchemaProps {
+function objectListSchema(properties: Readonly<Record<string, JSONSchemaProps>>): JSONSchemaProps {
   return { type: "array", items: { type: "object", properties } };
 }

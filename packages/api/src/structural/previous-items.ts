@@ -9,7 +9,7 @@ import type { JSONSchemaProps } from "./json-schema-props.js";
  */
 export type PreviousValue = { readonly value: unknown } | undefined;
 
-export function previousItems(
+export function previousItemFinder(
   props: JSONSchemaProps,
   before: PreviousValue,
 ): (item: unknown) => PreviousValue {

@@ -60,14 +60,14 @@ function pruneFields(
   let changed: Map<string, unknown> | undefined;
   for (const [name, field] of Object.entries(value)) {
     const place = { path: path === "" ? name : `${path}.${name}`, unknown };
-    const inner = innerNode(node, name);
+    const inner = fieldSchemaOf(node, name);
     let pruned = field;
     if (inner === "own") continue;
     if (!inner) {
       if (isKept) continue;
       unknown.push(place.path);
       pruned = undefined;
-    } else if (field === null && isLeftOut(inner)) pruned = undefined;
+    } else if (field === null && treatsNullAsMissing(inner)) pruned = undefined;
     else pruned = pruneValue(field, inner, place);
     if (pruned === field) continue;
     changed ??= new Map(Object.entries(value));
@@ -78,7 +78,7 @@ function pruneFields(
 }
 
 /** The schema of a field. Returns `own` for a field that every Kubernetes object has. */
-function innerNode(node: StructuralNode, name: string): StructuralNode | "own" | undefined {
+function fieldSchemaOf(node: StructuralNode, name: string): StructuralNode | "own" | undefined {
   if (node.isEmbedded && META_FIELDS.has(name)) return name === "metadata" ? OBJECT_META : "own";
   return node.properties.get(name) ?? node.additional;
 }
@@ -87,7 +87,7 @@ function innerNode(node: StructuralNode, name: string): StructuralNode | "own" |
  * Whether a null means that the field is missing. False if the field can be null, or has a default
  * that replaces the null.
  */
-function isLeftOut({ props }: StructuralNode): boolean {
+function treatsNullAsMissing({ props }: StructuralNode): boolean {
   return props.nullable !== true && !hasDefault(props);
 }
 

@@ -33,7 +33,7 @@ interface CostContext {
   readonly uncorrelated: string | undefined;
 }
 
-export class RuleCosts {
+export class RuleCostChecker {
   #types: TypeProvider = NO_TYPES;
   readonly #errors: FieldErrors;
   readonly #costs: { readonly path: string; readonly cost: number }[] = [];
@@ -48,11 +48,11 @@ export class RuleCosts {
     if (!schema) return;
     this.#types = schemaTypeProvider(schema);
     yield;
-    yield* this.#schema(schema, { path, times: 1, uncorrelated: undefined });
-    this.#total(path);
+    yield* this.#checkSchema(schema, { path, times: 1, uncorrelated: undefined });
+    this.#checkTotalCost(path);
   }
 
-  *#schema(schema: DeclaredSchema, place: CostContext): Generator<undefined, void> {
+  *#checkSchema(schema: DeclaredSchema, place: CostContext): Generator<undefined, void> {
     if (!schema.node.hasRules) return;
     const { node, fields, items } = schema;
     const { props } = node;
@@ -61,7 +61,8 @@ export class RuleCosts {
     const compiler = rules.length === 0 ? undefined : new RuleCompiler(schema, this.#types);
     for (const [i, rule] of rules.entries()) {
       const at = `${path}.x-kubernetes-validations[${i}]`;
-      if (compiler) this.#rule(compiler.compile(rule), at, { place, minBytes: schema.minBytes });
+      if (compiler)
+        this.#checkRule(compiler.compile(rule), at, { place, minBytes: schema.minBytes });
       if (++this.#compiled % RULES_IN_TURN === 0) yield;
     }
     const isList = props.type === "array";
@@ -69,15 +70,15 @@ export class RuleCosts {
     const times = place.times === undefined || most === undefined ? undefined : place.times * most;
     for (const { name, schema: inner } of fields.values())
       if (node.properties.get(name)?.props === inner.node.props)
-        yield* this.#schema(inner, { ...place, times, path: `${path}.properties[${name}]` });
+        yield* this.#checkSchema(inner, { ...place, times, path: `${path}.properties[${name}]` });
     if (!items) return;
     const isCorrelated = !isList || props["x-kubernetes-list-type"] === "map";
     const uncorrelated = place.uncorrelated ?? (isCorrelated ? undefined : path);
     const below = `${path}.${isList ? "items" : "additionalProperties"}`;
-    yield* this.#schema(items, { path: below, times, uncorrelated });
+    yield* this.#checkSchema(items, { path: below, times, uncorrelated });
   }
 
-  #rule(
+  #checkRule(
     compiled: CompiledRule,
     at: string,
     { place, minBytes }: { readonly place: CostContext; readonly minBytes: number },
@@ -107,7 +108,7 @@ export class RuleCosts {
       this.#errors.forbidden(path, overBudgetText(name, cost / MAX_RULE_COST));
   }
 
-  #total(path: string): void {
+  #checkTotalCost(path: string): void {
     const total = this.#costs.reduce((sum, { cost }) => sum + cost, 0);
     if (total <= MAX_TOTAL_COST) return;
     const dear = this.#costs

@@ -5,7 +5,7 @@
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { JSONSchemaProps, ValidationRule } from "./json-schema-props.js";
 import { ruleFieldPath } from "./rule-field-path.js";
-import { schemaOf } from "./check-structure.js";
+import { itemSchemaOf } from "./check-structure.js";
 import { META_FIELDS, structuralNode } from "./structural-node.js";
 
 const TYPES = ["array", "boolean", "integer", "number", "object", "string"];
@@ -66,7 +66,7 @@ export function checkSchemaRules(props: JSONSchemaProps, place: SchemaContext): 
     for (const [i, inner] of (props[junctor] ?? []).entries())
       checkSchemaRules(inner, below(`${junctor}[${i}]`));
   if (props.not) checkSchemaRules(props.not, below("not"));
-  const item = schemaOf(items);
+  const item = itemSchemaOf(items);
   if (item) checkSchemaRules(item, below("items"));
   checkMapType(props, place);
   checkListType(props, place);
@@ -132,7 +132,7 @@ function checkListType(props: JSONSchemaProps, { path, errors }: SchemaContext):
   else if (type !== "array") errors.invalid(`${path}.type`, type, why);
   const types = ["atomic", "set", "map"];
   if (!types.includes(listType)) errors.notSupported(at, listType, types);
-  const items = schemaOf(props.items);
+  const items = itemSchemaOf(props.items);
   if (items?.nullable && listType !== "atomic") {
     const reason = `cannot be nullable when x-kubernetes-list-type is ${listType}`;
     errors.forbidden(`${path}.items.nullable`, reason);

@@ -68,7 +68,7 @@ export function schemaTypes(root: StructuralNode, kind: CustomKind): SchemaTypes
     const { type, format } = node.props;
     if (node.props["x-kubernetes-int-or-string"]) return INT_OR_STRING;
     if (type === "array") return node.items ? [typeRef(name, node.items)] : [ANY];
-    if (type !== "object") return type === undefined ? ANY : scalar(type, format);
+    if (type !== "object") return type === undefined ? ANY : scalarTypeName(type, format);
     if (node.isEmbedded || node.properties.size > 0) return struct(name, node, node.isEmbedded);
     return node.additional ? { "*": typeRef(name, node.additional) } : ANY;
   };
@@ -78,7 +78,7 @@ export function schemaTypes(root: StructuralNode, kind: CustomKind): SchemaTypes
   return { types, rootType };
 }
 
-function scalar(type: string, format: string | undefined): string {
+function scalarTypeName(type: string, format: string | undefined): string {
   return type === "integer" && (format === "int32" || format === "int64")
     ? `${type}:${format}`
     : type;

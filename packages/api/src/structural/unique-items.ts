@@ -14,8 +14,8 @@ export function checkUniqueItems(
   if (!node) return;
   if (Array.isArray(value)) {
     const { "x-kubernetes-list-type": type, "x-kubernetes-list-map-keys": keys = [] } = node.props;
-    if (type === "set") checkSet(value, { path, errors });
-    if (type === "map") checkMap(value, keys, { path, errors });
+    if (type === "set") checkUniqueSetItems(value, { path, errors });
+    if (type === "map") checkUniqueMapKeys(value, keys, { path, errors });
     for (const [i, item] of value.entries())
       checkUniqueItems(item, node.items, { path: `${path}[${i}]`, errors });
   } else if (isRecord(value)) {
@@ -32,7 +32,7 @@ interface FieldContext {
   readonly errors: FieldErrors;
 }
 
-function checkMap(
+function checkUniqueMapKeys(
   list: readonly unknown[],
   keys: readonly string[],
   { path, errors }: FieldContext,
@@ -48,11 +48,11 @@ function checkMap(
       keys.flatMap((key) => (item && Object.hasOwn(item, key) ? [[key, item[key]]] : [])),
     );
   const found = list.map((item) => keysOf(item as Tree | null)); // Type checked above.
-  checkSet(found, { path, errors });
+  checkUniqueSetItems(found, { path, errors });
 }
 
 /** Each duplicate is reported once. */
-function checkSet(list: readonly unknown[], { path, errors }: FieldContext): void {
+function checkUniqueSetItems(list: readonly unknown[], { path, errors }: FieldContext): void {
   const times = new Map<string, number>();
   for (const [i, item] of list.entries()) {
     const text = canonicalText(item);

@@ -30,24 +30,24 @@ export class ValueResult {
 }
 
 /** Kubernetes reports `<nil>` as the path of the root. */
-function fieldOf(path: string): string {
+function displayPath(path: string): string {
   return path === "" ? "<nil>" : path.replace(/^\./, "");
 }
 
 export function invalidValue(path: string, value: unknown, why: string): ValueError {
   const text = `${path} in body ${why}`;
-  return { text, addTo: (errors) => errors.invalid(fieldOf(path), value, text) };
+  return { text, addTo: (errors) => errors.invalid(displayPath(path), value, text) };
 }
 
 export function wrongType(path: string, expected: string, got: string): ValueError {
   const text = `${path} in body must be of type ${expected}: ${JSON.stringify(got)}`;
-  return { text, addTo: (errors) => errors.wrongType(fieldOf(path), got, text) };
+  return { text, addTo: (errors) => errors.wrongType(displayPath(path), got, text) };
 }
 
 export function missingField(path: string): ValueError {
   return {
     text: `${path} in body is required`,
-    addTo: (errors) => errors.required(fieldOf(path)),
+    addTo: (errors) => errors.required(displayPath(path)),
   };
 }
 
@@ -55,25 +55,25 @@ export function notInEnum(path: string, value: unknown, allowed: readonly unknow
   const supported = allowed.map((one) => (typeof one === "string" ? one : writeJson(one)));
   return {
     text: `${path} in body should be one of ${supported.join(" ")}`,
-    addTo: (errors) => errors.notSupported(fieldOf(path), value, supported),
+    addTo: (errors) => errors.notSupported(displayPath(path), value, supported),
   };
 }
 
 export function tooLong(path: string, most: number): ValueError {
   return {
     text: `${path} in body should be at most ${most} chars long`,
-    addTo: (errors) => errors.tooLong(fieldOf(path), most),
+    addTo: (errors) => errors.tooLong(displayPath(path), most),
   };
 }
 
 export function tooMany(path: string, count: number, most: number): ValueError {
   return {
     text: `${path} in body should have at most ${most} items`,
-    addTo: (errors) => errors.tooMany(fieldOf(path), count, most),
+    addTo: (errors) => errors.tooMany(displayPath(path), count, most),
   };
 }
 
 /** An error of combined schemas (`anyOf`, `oneOf`, …). Kubernetes names the field only in the text. */
-export function ofSchemas(text: string): ValueError {
+export function combinedSchemaError(text: string): ValueError {
   return { text, addTo: (errors) => errors.invalid("<nil>", "", text) };
 }

@@ -151,7 +151,7 @@ describe("checkValue()", () => {
       ['<nil>: Invalid value: "": "a" must not validate the schema (not)'],
     ],
     [{ oneOf: [LEFT, RIGHT] }, { left: 1 }, []],
-  ])("%j of several schemas: %j", (schema, value, errors) => {
+  ])("evaluates the combined schemas %j against %j", (schema, value, errors) => {
     expect(errorsOf({ type: "object", ...schema }, value)).toEqual(errors);
   });
 

@@ -9,12 +9,12 @@ import { type Integer, isInteger, isNumber } from "../codec/integer.js";
 import { equalTrees, type Tree } from "../codec/json-tree.js";
 import { formatCheck } from "../meta/value-formats.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
-import { type PreviousValue, previousItems } from "./previous-items.js";
+import { type PreviousValue, previousItemFinder } from "./previous-items.js";
 import {
   invalidValue,
   missingField,
   notInEnum,
-  ofSchemas,
+  combinedSchemaError,
   tooLong,
   tooMany,
   ValueResult,
@@ -58,21 +58,23 @@ export class ValueRules {
 
   get additional(): ValueRules | undefined {
     const { additionalProperties } = this.props;
-    return typeof additionalProperties === "object" ? this.#of(additionalProperties) : undefined;
+    return typeof additionalProperties === "object"
+      ? this.#rulesFor(additionalProperties)
+      : undefined;
   }
 
   get items(): ValueRules | undefined {
     const { items } = this.props;
-    return items && !Array.isArray(items) ? this.#of(items as JSONSchemaProps) : undefined;
+    return items && !Array.isArray(items) ? this.#rulesFor(items as JSONSchemaProps) : undefined;
   }
 
   property(name: string): ValueRules | undefined {
     const { properties = {} } = this.props;
     const props = Object.hasOwn(properties, name) ? properties[name] : undefined;
-    return props && this.#of(props);
+    return props && this.#rulesFor(props);
   }
 
-  #of(props: JSONSchemaProps): ValueRules {
+  #rulesFor(props: JSONSchemaProps): ValueRules {
     const rules = this.#below.get(props) ?? new ValueRules(props);
     this.#below.set(props, rules);
     return rules;
@@ -113,7 +115,7 @@ function checkRules(value: unknown, rules: ValueRules, place: FieldContext): Val
   const result = new ValueResult();
   if (rules.types.length > 0 || rules.format !== "") checkType(value, rules, { place, result });
   if (value !== null) {
-    checkSchemas(value, rules, { place, result });
+    checkCombinedSchemas(value, rules, { place, result });
     if (typeof value === "string") checkText(value, rules, { place, result });
     else if (isNumber(value)) checkNumber(value, rules, { place, result });
     else if (Array.isArray(value)) checkList(value, rules, { place, result });
@@ -126,12 +128,16 @@ function checkRules(value: unknown, rules: ValueRules, place: FieldContext): Val
   return result;
 }
 
-interface Walk {
+interface ValueCheckContext {
   readonly place: FieldContext;
   readonly result: ValueResult;
 }
 
-function checkType(value: unknown, rules: ValueRules, { place: { path }, result }: Walk): void {
+function checkType(
+  value: unknown,
+  rules: ValueRules,
+  { place: { path }, result }: ValueCheckContext,
+): void {
   const { types, format, props } = rules;
   const got = typeName(value);
   const isRight =
@@ -157,7 +163,11 @@ function typeName(value: unknown): string {
   return isInteger(value) ? "integer" : typeof value;
 }
 
-function checkText(value: string, rules: ValueRules, { place: { path }, result }: Walk): void {
+function checkText(
+  value: string,
+  rules: ValueRules,
+  { place: { path }, result }: ValueCheckContext,
+): void {
   const { maxLength, minLength, pattern } = rules.props;
   const length = maxLength === undefined && minLength === undefined ? 0 : Array.from(value).length;
   if (maxLength !== undefined && length > maxLength) result.add(tooLong(path, maxLength));
@@ -175,7 +185,11 @@ function checkText(value: string, rules: ValueRules, { place: { path }, result }
 const INT32 = 2 ** 31;
 const INT64 = 2 ** 63;
 
-function checkNumber(value: Integer, rules: ValueRules, { place: { path }, result }: Walk): void {
+function checkNumber(
+  value: Integer,
+  rules: ValueRules,
+  { place: { path }, result }: ValueCheckContext,
+): void {
   const { minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf } = rules.props;
   const { format } = rules;
   result.matches += 2;
@@ -183,10 +197,12 @@ function checkNumber(value: Integer, rules: ValueRules, { place: { path }, resul
     const end = format === "int32" ? INT32 : INT64;
     const form = format === "" ? "(default format)" : `with format ${format}`;
     if (value >= end || value < -end)
-      result.add(ofSchemas(`Checked value must be of type integer ${form} in ${path}`));
+      result.add(combinedSchemaError(`Checked value must be of type integer ${form} in ${path}`));
   }
   if (format === "float" && !Number.isFinite(Math.fround(Number(value))))
-    result.add(ofSchemas(`Checked value must be of type number with format float in ${path}`));
+    result.add(
+      combinedSchemaError(`Checked value must be of type number with format float in ${path}`),
+    );
   if (multipleOf !== undefined && !isMultiple(value, multipleOf))
     result.add(invalidValue(path, value, `should be a multiple of ${multipleOf}`));
   if (maximum !== undefined && (exclusiveMaximum ? value >= maximum : value > maximum)) {
@@ -201,22 +217,26 @@ function checkNumber(value: Integer, rules: ValueRules, { place: { path }, resul
 
 function isMultiple(value: Integer, factor: number): boolean {
   if (typeof value === "bigint" && Number.isInteger(factor)) return value % BigInt(factor) === 0n;
-  return Number.isInteger(quotient(Number(value), factor));
+  return Number.isInteger(roundedQuotient(Number(value), factor));
 }
 
 /** Divides like Kubernetes, which rounds the result so that 0.3 is a multiple of 0.1. */
-function quotient(value: number, factor: number): number {
+function roundedQuotient(value: number, factor: number): number {
   const exact = factor < 1 ? (1 / factor) * value : value / factor;
   const whole = Math.round(exact);
   return Math.abs(exact - whole) < 1e-9 * Math.max(1, Math.abs(whole)) ? whole : exact;
 }
 
-function checkList(value: readonly unknown[], rules: ValueRules, { place, result }: Walk): void {
+function checkList(
+  value: readonly unknown[],
+  rules: ValueRules,
+  { place, result }: ValueCheckContext,
+): void {
   const { path } = place;
   const { minItems, maxItems, uniqueItems } = rules.props;
   result.matches += 2;
   if (rules.items) {
-    const itemBefore = previousItems(rules.props, place.before);
+    const itemBefore = previousItemFinder(rules.props, place.before);
     for (const [i, item] of value.entries()) {
       const inner = { path: `${path}[${i}]`, before: itemBefore(item) };
       result.merge(checkValue(item, rules.items, inner));
@@ -233,7 +253,7 @@ function checkList(value: readonly unknown[], rules: ValueRules, { place, result
     result.add(invalidValue(path, "", "shouldn't contain duplicates"));
 }
 
-function checkObject(value: Tree, rules: ValueRules, { place, result }: Walk): void {
+function checkObject(value: Tree, rules: ValueRules, { place, result }: ValueCheckContext): void {
   const { path } = place;
   const { minProperties, maxProperties, required = [] } = rules.props;
   const before = isRecord(place.before?.value) ? place.before.value : {};
@@ -265,7 +285,11 @@ function checkObject(value: Tree, rules: ValueRules, { place, result }: Walk): v
  * Checks `allOf`, `anyOf`, `oneOf` and `not`. If several alternatives fail, the errors of the best
  * match are reported.
  */
-function checkSchemas(value: unknown, rules: ValueRules, { place, result }: Walk): void {
+function checkCombinedSchemas(
+  value: unknown,
+  rules: ValueRules,
+  { place, result }: ValueCheckContext,
+): void {
   result.matches += 2;
   if (rules.anyOf.length + rules.oneOf.length + rules.allOf.length === 0 && !rules.not) return;
   const at = JSON.stringify(place.path);
@@ -274,7 +298,7 @@ function checkSchemas(value: unknown, rules: ValueRules, { place, result }: Walk
   if (rules.anyOf.length > 0) {
     const results = tried(rules.anyOf);
     const right = results.find(isValid);
-    if (!right) result.add(ofSchemas(`${at} must validate at least one schema (anyOf)`));
+    if (!right) result.add(combinedSchemaError(`${at} must validate at least one schema (anyOf)`));
     result.merge(right ?? bestMatch(results));
   }
   if (rules.oneOf.length > 0) {
@@ -283,7 +307,7 @@ function checkSchemas(value: unknown, rules: ValueRules, { place, result }: Walk
     if (right.length !== 1) {
       const found = right.length === 0 ? "none valid" : `${right.length} valid alternatives`;
       const text = `${at} must validate one and only one schema (oneOf). Found ${found}`;
-      result.add(ofSchemas(text));
+      result.add(combinedSchemaError(text));
     }
     result.merge(right.length === 0 ? bestMatch(results) : (right[0] ?? new ValueResult()));
   }
@@ -293,11 +317,11 @@ function checkSchemas(value: unknown, rules: ValueRules, { place, result }: Walk
     const right = results.filter(isValid).length;
     if (right < results.length) {
       const none = right === 0 ? ". None validated" : "";
-      result.add(ofSchemas(`${at} must validate all the schemas (allOf)${none}`));
+      result.add(combinedSchemaError(`${at} must validate all the schemas (allOf)${none}`));
     }
   }
   if (rules.not && isValid(checkRules(value, rules.not, place)))
-    result.add(ofSchemas(`${at} must not validate the schema (not)`));
+    result.add(combinedSchemaError(`${at} must not validate the schema (not)`));
 }
 
 function isValid({ errors }: ValueResult): boolean {

@@ -19,15 +19,15 @@ export function largeSchema({ width, depth, rules }: SchemaSize): JSONSchemaProp
     properties: range,
     "x-kubernetes-validations": [{ rule, message: "min must not be above max" }],
   };
-  const limits = object(rules, (i) => [`limit${i}`, limit]);
+  const limits = objectSchema(rules, (i) => [`limit${i}`, limit]);
   const parts = fieldOf("parts", { width, depth });
   return {
     type: "object",
-    properties: { spec: object(2, (i) => (i ? ["limits", limits] : ["parts", parts])) },
+    properties: { spec: objectSchema(2, (i) => (i ? ["limits", limits] : ["parts", parts])) },
   };
 }
 
-function object(
+function objectSchema(
   width: number,
   field: (i: number) => readonly [name: string, props: JSONSchemaProps],
 ): JSONSchemaProps {
@@ -38,7 +38,7 @@ function object(
 function fieldOf(name: string, { width, depth }: Omit<SchemaSize, "rules">): JSONSchemaProps {
   const description = `What whoever keeps such an object wants of ${name}, and what is done where it is left out.`;
   if (depth === 0) return { description, ...SCALARS[name.length % SCALARS.length] };
-  const inner = object(width, (i) => {
+  const inner = objectSchema(width, (i) => {
     const below = `${name}${i % 2 === 0 ? "Of" : "For"}${i}`;
     return [below, fieldOf(below, { width, depth: depth - 1 })];
   });

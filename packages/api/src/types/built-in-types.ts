@@ -10,7 +10,7 @@ import type { FieldErrors } from "../validation/field-errors.js";
 import { LABEL_SELECTOR } from "../validation/label-selector.js";
 import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
 import { CONTAINER } from "./container.js";
-import { mapOf, mapTypes, pathText } from "./map-types.js";
+import { mapTypeNameOf, mapTypes, pathText } from "./map-types.js";
 import { POD_SPEC } from "./pod-spec.js";
 import { POD_TEMPLATE } from "./pod-template.js";
 import { GRPC_ACTION, HTTP_GET_ACTION } from "./probe-and-lifecycle-handlers.js";
@@ -52,7 +52,7 @@ const TYPES: ReadonlyMap<string, TypeDefinition<unknown>> = new Map<
   TypeDefinition<unknown>
 >([
   [QUANTITY_NAME, QUANTITY],
-  [mapOf(QUANTITY_NAME), RESOURCE_LIST],
+  [mapTypeNameOf(QUANTITY_NAME), RESOURCE_LIST],
   ["io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", LABEL_SELECTOR],
   [`${CORE}.PodTemplateSpec`, POD_TEMPLATE],
   [`${CORE}.PodSpec`, POD_SPEC],
@@ -89,14 +89,14 @@ const TYPES: ReadonlyMap<string, TypeDefinition<unknown>> = new Map<
   ],
 ]);
 
-const COMPLETED = namesOf("complete");
-const CHECKED = namesOf("check");
+const COMPLETED = typeNamesDefining("complete");
+const CHECKED = typeNamesDefining("check");
 
 /**
  * Returns the names of the types that define `part`. A map of quantities is identified by its value
  * type.
  */
-function namesOf(part: keyof TypeDefinition<unknown>): ReadonlySet<string> {
+function typeNamesDefining(part: keyof TypeDefinition<unknown>): ReadonlySet<string> {
   return new Set([...TYPES].flatMap(([name, definition]) => (definition[part] ? name : [])));
 }
 
@@ -110,7 +110,7 @@ interface TypedObject<T extends object> {
  * Sets the defaults of all types in the object. Idempotent. `done` is an already complete object
  * from which this one was derived.
  */
-export function completeTypes<T extends object>(
+export function applyTypeDefaults<T extends object>(
   { object, ...type }: TypedObject<T>,
   done?: object,
 ): T {

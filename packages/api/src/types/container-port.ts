@@ -9,7 +9,7 @@ import {
   checkFields,
   checkFormat,
   oneOf,
-  evenIfMissing,
+  checkEvenIfMissing,
 } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
@@ -23,7 +23,7 @@ export const checkPortReference: Check<number | string | undefined> = (port = 0,
 };
 
 const ONE = checkFields<ContainerPort>({
-  containerPort: evenIfMissing((port, at, errors) => {
+  containerPort: checkEvenIfMissing((port, at, errors) => {
     if (port) checkPortNumber(port, at, errors);
     else errors.required(at);
   }),

@@ -72,7 +72,7 @@ describe("an init container is refused", () => {
     expect(podErrors({ initContainers: [init] })).toEqual([`spec.initContainers[0].${why}`]);
   });
 
-  it("but not for having probes if it is a sidecar", () => {
+  it("but a sidecar may have probes", () => {
     const init = { name: "init", image: "none", restartPolicy: "Always", livenessProbe: { exec } };
     expect(podErrors({ initContainers: [init] })).toEqual([]);
   });

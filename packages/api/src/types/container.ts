@@ -39,10 +39,10 @@ export const CONTAINER: TypeDefinition<Container> = {
 };
 
 const MAX_IMAGE_CHARACTERS = 255;
-const IMAGE = imageForm();
+const IMAGE = imageNamePattern();
 
 /** The form of an image name without a digest: `registry:port/path/name:tag`. */
-function imageForm(): RegExp {
+function imageNamePattern(): RegExp {
   const part = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
   return new RegExp(`^(?:[A-Za-z0-9.-]+(?::\\d+)?/)?${part}(?:/${part})*(?::[\\w.-]+)?$`);
 }
@@ -96,7 +96,7 @@ export function checkContainer(container: Container, at: string, pod: PodContext
     const names = (spec.resourceClaims ?? []).map(({ name }) => name);
     checkClaims(resources.claims, { at: `${at}.resources.claims`, errors }, names);
   }
-  if (resizePolicy) checkResizing(container, at, pod);
+  if (resizePolicy) checkResizePolicy(container, at, pod);
   if (securityContext?.procMount === "Unmasked" && spec.hostUsers !== false) {
     const why = "`hostUsers` must be false to use `Unmasked`";
     errors.invalid(`${at}.securityContext.procMount`, "Unmasked", why);
@@ -109,7 +109,7 @@ export function checkContainer(container: Container, at: string, pod: PodContext
 const RESIZED = oneOf("cpu", "memory");
 const RESIZES = oneOf("NotRequired", "RestartContainer");
 
-function checkResizing(
+function checkResizePolicy(
   { resizePolicy = [] }: Container,
   container: string,
   { errors, spec }: PodContext,
@@ -132,7 +132,11 @@ const GRACE_SECONDS = 30;
 const PROBE_NAMES = ["livenessProbe", "readinessProbe", "startupProbe"] as const;
 
 /** Checks for containers that run as long as the pod: main containers and sidecars. */
-export function checkRunning(container: Container, at: string, { errors, spec }: PodContext): void {
+export function checkLongRunningContainer(
+  container: Container,
+  at: string,
+  { errors, spec }: PodContext,
+): void {
   const { terminationGracePeriodSeconds: graceSeconds = GRACE_SECONDS } = spec;
   if (container.lifecycle)
     checkLifecycle(container.lifecycle, `${at}.lifecycle`, { errors, graceSeconds });
@@ -146,7 +150,11 @@ export function checkRunning(container: Container, at: string, { errors, spec }:
  * Refuses lifecycle hooks and probes in init containers, because such containers end before either
  * would be used.
  */
-export function checkEnding(container: Container, at: string, { errors }: PodContext): void {
+export function forbidHooksAndProbes(
+  container: Container,
+  at: string,
+  { errors }: PodContext,
+): void {
   for (const name of ["lifecycle", ...PROBE_NAMES] as const) {
     const why = "may not be set for init containers without restartPolicy=Always";
     if (container[name]) errors.forbidden(`${at}.${name}`, why);
@@ -178,7 +186,7 @@ export function mayRestartAll({ restartPolicyRules = [] }: Container): boolean {
 }
 
 /** A container's own restart policy, which overrides the pod's (KEP-5307). */
-export function checkRestarts(container: Container, at: string, { errors }: PodContext): void {
+export function checkRestartPolicy(container: Container, at: string, { errors }: PodContext): void {
   const { restartPolicy, restartPolicyRules: rules = [] } = container;
   if (restartPolicy !== undefined) POLICIES(restartPolicy, `${at}.restartPolicy`, errors);
   else if (rules.length > 0) {

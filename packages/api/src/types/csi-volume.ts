@@ -110,7 +110,7 @@ export function capabilityOf(
 }
 
 /** The volume's attributes for the driver, including information about the pod if the driver requests it. */
-export function contextOf(
+export function volumeContextOf(
   { attributes, isInline }: CsiVolume,
   { metadata, spec }: Stored<Pod>,
   driver: CSIDriver | undefined,
@@ -127,7 +127,7 @@ export function contextOf(
 }
 
 /** Whether the node must change the group of the volume's files to the pod's group (KEP-1682). */
-export function isForGroup(volume: CsiVolume, driver: CSIDriver | undefined): boolean {
+export function needsGroupChange(volume: CsiVolume, driver: CSIDriver | undefined): boolean {
   if (volume.isReadOnly || volume.isBlock) return false;
   const { fsGroupPolicy = "ReadWriteOnceWithFSType" } = driver?.spec ?? {};
   if (fsGroupPolicy !== "ReadWriteOnceWithFSType") return fsGroupPolicy === "File";

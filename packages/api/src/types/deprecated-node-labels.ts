@@ -23,6 +23,6 @@ const DEPRECATED: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The reason why the label is deprecated, and its replacement. Undefined for other labels. */
-export function deprecatedNodeLabel(key: string): string | undefined {
+export function nodeLabelDeprecation(key: string): string | undefined {
   return DEPRECATED.get(key);
 }

@@ -33,7 +33,7 @@ describe("withTriggerTime()", () => {
     ["the earliest of several added pods", slice("p1"), "p1 p3 p5", at(3)],
     ["none if a pod is terminating", slice("p1 p3"), "p1 p3!", undefined],
     ["none if a pod is gone", slice("p1 p3", { [TRIGGER_TIME]: at(3) }), "p1", undefined],
-  ])("trigger time: %s", (_, old, words, expected) => {
+  ])("sets the trigger time annotation correctly: %s", (_, old, words, expected) => {
     const { annotations } = withTriggerTime(slice(words), old, { service, pods }).metadata;
     expect(annotations?.[TRIGGER_TIME]).toBe(expected);
   });

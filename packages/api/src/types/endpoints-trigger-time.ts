@@ -18,7 +18,7 @@ export function withTriggerTime(
   if (old && equalTrees(old.endpoints, slice.endpoints)) return slice;
   const { [TRIGGER_TIME]: _before, ...others } = old?.metadata.annotations ?? {};
   const { creationTimestamp = "" } = service.metadata;
-  const isChanged = changesSince(old);
+  const isChanged = servingChangeDetector(old);
   const times = slice.endpoints
     .filter(isChanged)
     .flatMap(({ targetRef }) => readySince(pods.find((pod) => pod.metadata.uid === targetRef?.uid)))
@@ -33,7 +33,7 @@ export function withTriggerTime(
  * Only endpoints whose `serving` has changed count. A pod that is being deleted and still serves is
  * not a change.
  */
-function changesSince(old: EndpointSlice | undefined): (endpoint: Endpoint) => boolean {
+function servingChangeDetector(old: EndpointSlice | undefined): (endpoint: Endpoint) => boolean {
   const before = new Map((old?.endpoints ?? []).map((one) => [one.targetRef?.uid, one]));
   return ({ targetRef, conditions }) =>
     before.get(targetRef?.uid)?.conditions?.serving !== conditions?.serving;

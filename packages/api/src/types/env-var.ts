@@ -6,7 +6,7 @@ import type {
   EnvVarSource,
   FileKeySelector,
 } from "../gen/core-v1.js";
-import { backstepErrors, configKeyErrors, variableNameErrors } from "../meta/formats.js";
+import { parentSegmentErrors, configKeyErrors, variableNameErrors } from "../meta/formats.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
 import {
   combineChecks,
@@ -15,7 +15,7 @@ import {
   checkFields,
   checkFormat,
   required,
-  evenIfMissing,
+  checkEvenIfMissing,
 } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkVariableField, checkVariableResource } from "./downward-api.js";
@@ -24,7 +24,7 @@ const TOO_MANY = "may not have more than one field specified at a time";
 
 /** Reference to a key. Config maps and secrets use the same form. */
 const KEY: Check<ConfigMapKeySelector> = checkFields<ConfigMapKeySelector>({
-  name: evenIfMissing((name = "", ...to) => checkFormat(dnsSubdomainErrors)(name, ...to)),
+  name: checkEvenIfMissing((name = "", ...to) => checkFormat(dnsSubdomainErrors)(name, ...to)),
   key: required(checkFormat(configKeyErrors)),
 });
 
@@ -36,18 +36,18 @@ const SOURCE = checkFields<EnvVarSource>({
   fileKeyRef: checkFields<FileKeySelector>({
     key: required(checkFormat(variableNameErrors)),
     volumeName: required(checkFormat(dnsLabelErrors)),
-    path: required(checkFormat(backstepErrors)),
+    path: required(checkFormat(parentSegmentErrors)),
   }),
 });
 
 export const checkVariables: Check<readonly EnvVar[]> = checkEach(
   combineChecks(
     checkFields<EnvVar>({ name: required(checkFormat(variableNameErrors)), valueFrom: SOURCE }),
-    checkOne,
+    checkEnvVar,
   ),
 );
 
-function checkOne({ value, valueFrom }: EnvVar, at: string, errors: FieldErrors): void {
+function checkEnvVar({ value, valueFrom }: EnvVar, at: string, errors: FieldErrors): void {
   if (!valueFrom) return;
   const why = sourceError(valueFrom, value);
   if (why !== undefined) errors.invalid(`${at}.valueFrom`, "", why);

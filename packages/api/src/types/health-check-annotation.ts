@@ -79,7 +79,9 @@ export function healthCheckText(settings: HealthSettings): string {
 }
 
 /** The fields of the pod's condition for this health. */
-export function healthFinding(health: Health): Pick<PodCondition, "status" | "reason" | "message"> {
+export function healthConditionFields(
+  health: Health,
+): Pick<PodCondition, "status" | "reason" | "message"> {
   const { status, reason } = FINDINGS.find(({ state }) => state === health.state) ?? FINDINGS[0];
   return { status, reason, ...(health.output ? { message: health.output } : {}) };
 }

@@ -1,18 +1,18 @@
 /** Rules for the types that several kinds share. */
 export { checkNodeAffinity } from "./affinity.js";
-export { completeTypes } from "./built-in-types.js";
+export { applyTypeDefaults } from "./built-in-types.js";
 export { aggregateRules } from "./cluster-role-aggregation.js";
 export { configNames } from "./config-names.js";
 export { CONFIGURATION_DIGEST } from "./configuration-digest.js";
 export { defaultPullPolicy, mayRestartAll } from "./container.js";
 export {
   capabilityOf,
-  contextOf,
+  volumeContextOf,
   type CsiVolume,
   csiVolumeOf,
   entriesOf,
   inlineVolumeOf,
-  isForGroup,
+  needsGroupChange,
 } from "./csi-volume.js";
 export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.js";
 export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
@@ -22,7 +22,7 @@ export {
   HEALTH_CONDITION,
   HEALTH_DEFAULTS,
   healthCheckText,
-  healthFinding,
+  healthConditionFields,
   healthOf,
   type HealthSettings,
   parseHealthCheck,
@@ -66,23 +66,23 @@ export {
   claimNameOf,
   claimsOfPod,
   consumerOf,
-  isDoneWithClaims,
-  isMadeFor,
+  noLongerNeedsClaims,
+  isClaimOwnedBy,
   isReservedFor,
 } from "./pod-resource-claims.js";
 export {
-  type Availability,
+  type AvailabilityOptions,
   hasEnded,
   isActive,
   isAvailable,
   isReady,
   isTerminating,
   nextAvailableAtMs,
-  readyText,
+  readyTimeOf,
 } from "./pod-state.js";
 export { podTotals, type ResourceList } from "./pod-totals.js";
 export { RECREATE, RECREATED_KINDS } from "./recreate-annotation.js";
-export { isExtended } from "./resource-name.js";
+export { isExtendedResource } from "./resource-name.js";
 export { amountOf } from "./resource-requirements.js";
 export {
   parseRestartPolicy,
@@ -150,10 +150,10 @@ export {
   CLAIM_PROTECTION,
   findVolume,
   hasProvisioner,
-  isAllowedOn,
-  isHeldBy,
+  classAllowsNode,
+  isBoundTo,
   isVolumeReservedFor,
-  isWithinReach,
+  isAccessibleFromNode,
   LOCAL_PROVISIONER,
   nodeOfVolume,
   NODES_WITHOUT_ROOM,
@@ -163,8 +163,8 @@ export {
   VOLUME_PROTECTION,
   waitsForConsumer,
 } from "./volume-binding.js";
-export { notForPod, volumeClaimName, volumeClaimNames } from "./volume-claims.js";
-export { withoutResizes } from "./volume-expansion-status.js";
+export { claimOwnerError, volumeClaimName, volumeClaimNames } from "./volume-claims.js";
+export { withoutResizeStatus } from "./volume-expansion-status.js";
 export {
   BEING_CREATED,
   BEING_DELETED,

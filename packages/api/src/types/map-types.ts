@@ -29,11 +29,11 @@ export interface TypeWalk {
 
 export function mapTypes<T extends object>(walk: TypeWalk, object: T, change: TypeChange): T {
   const { typeName, done } = walk;
-  return new Walk(walk, change).part(typeName, object, { at: undefined, done }) as T; // `change` keeps the type.
+  return new TypeMapper(walk, change).mapValue(typeName, object, { at: undefined, done }) as T; // `change` keeps the type.
 }
 
 /** Returns the type name that is passed to `change` for a map with values of this type. */
-export function mapOf(typeName: string): string {
+export function mapTypeNameOf(typeName: string): string {
   return `map of ${typeName}`;
 }
 
@@ -45,7 +45,7 @@ export function pathText(at: TypePath | undefined): string {
   return before === "" ? at.step : `${before}.${at.step}`;
 }
 
-class Walk {
+class TypeMapper {
   readonly #schema: Schema;
   readonly #wanted: ReadonlySet<string> | undefined;
   readonly #change: TypeChange;
@@ -56,43 +56,44 @@ class Walk {
     this.#change = change;
   }
 
-  part(type: TypeRef, value: unknown, where: WalkPosition): unknown {
+  mapValue(type: TypeRef, value: unknown, where: WalkPosition): unknown {
     if (value === where.done) return value;
     if (typeof type !== "string")
       return isListType(type)
-        ? this.#list(type[0], value, where)
-        : this.#map(type["*"], value, where);
+        ? this.#mapListItems(type[0], value, where)
+        : this.#mapMapValues(type["*"], value, where);
     const message = this.#change(type, value, where.at);
     if (!isRecord(message)) return message;
     let changed: Record<string, unknown> | undefined;
-    for (const [key, fieldType] of this.#schema.fieldsTowards(type, this.#wanted)) {
+    for (const [key, fieldType] of this.#schema.fieldsLeadingTo(type, this.#wanted)) {
       const inner = message[key];
       if (inner === undefined) continue;
-      const next = this.part(fieldType, inner, childPlace(where, key));
+      const next = this.mapValue(fieldType, inner, childPosition(where, key));
       if (next !== inner) (changed ??= { ...message })[key] = next;
     }
     return changed ?? message;
   }
 
-  #list(type: TypeRef, value: unknown, where: WalkPosition): unknown {
+  #mapListItems(type: TypeRef, value: unknown, where: WalkPosition): unknown {
     if (!Array.isArray(value)) return value;
     const list: readonly unknown[] = value;
     let changed: unknown[] | undefined;
     for (const [i, item] of list.entries()) {
-      const next = this.part(type, item, childPlace(where, i));
+      const next = this.mapValue(type, item, childPosition(where, i));
       if (next !== item) (changed ??= [...list])[i] = next;
     }
     return changed ?? list;
   }
 
-  #map(type: TypeRef, value: unknown, where: WalkPosition): unknown {
+  #mapMapValues(type: TypeRef, value: unknown, where: WalkPosition): unknown {
     if (!isRecord(value)) return value;
-    const map = typeof type === "string" ? this.#change(mapOf(type), value, where.at) : value;
+    const map =
+      typeof type === "string" ? this.#change(mapTypeNameOf(type), value, where.at) : value;
     if (!isRecord(map)) return map;
     let changed: Record<string, unknown> | undefined;
     for (const key of Object.keys(map)) {
       const inner = map[key];
-      const next = this.part(type, inner, childPlace(where, key));
+      const next = this.mapValue(type, inner, childPosition(where, key));
       if (next !== inner) (changed ??= { ...map })[key] = next;
     }
     return changed ?? map;
@@ -105,7 +106,7 @@ interface WalkPosition {
   readonly done: unknown;
 }
 
-function childPlace({ at, done }: WalkPosition, step: string | number): WalkPosition {
+function childPosition({ at, done }: WalkPosition, step: string | number): WalkPosition {
   // Indexing a scalar gives undefined.
   const parts = done as Readonly<Record<string | number, unknown>> | null | undefined;
   return { at: { parent: at, step }, done: parts?.[step] };

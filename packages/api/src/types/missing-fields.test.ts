@@ -48,7 +48,7 @@ describe("field limits are enforced for pods", () => {
   });
 });
 
-it("a preStop command does not depend on the grace period", () => {
+it("a preStop command is valid even if the grace period is negative", () => {
   const preStop = { exec: { command: ["true"] } };
   const spec = { terminationGracePeriodSeconds: -1, ...container({ lifecycle: { preStop } }) };
   expect(podErrors(spec)).toEqual([]);

@@ -19,7 +19,7 @@ describe("normalizeZeroValues()", () => {
     });
   });
 
-  it("keeps zeros of pointers, required fields and empty messages", () => {
+  it("keeps zero values in pointer fields, required fields and empty messages", () => {
     const deployment = {
       spec: { replicas: 0, selector: {}, template: { spec: { containers: [] } } },
     };

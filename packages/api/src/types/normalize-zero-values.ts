@@ -30,12 +30,12 @@ export function normalizeZeroValues<T extends object>(
   return mapTypes({ schema, typeName, done }, object, (type, value) => {
     const fields = schema.typeOf(type)?.fields;
     return fields && isRecord(value)
-      ? withRequired(schema, fields, withoutEmpty(fields, value))
+      ? withRequiredFields(schema, fields, withoutEmptyFields(fields, value))
       : value;
   });
 }
 
-function withoutEmpty(fields: Fields, message: Tree): Tree {
+function withoutEmptyFields(fields: Fields, message: Tree): Tree {
   const empty = Object.entries(message).filter(([key, value]) => {
     const field = Object.hasOwn(fields, key) ? fields[key] : undefined;
     if (!field || field.required || field.keepsZero || value === undefined) return false;
@@ -56,9 +56,9 @@ function isEmpty(type: TypeRef, value: unknown): boolean {
   return isRecord(value) && Object.keys(value).length === 0;
 }
 
-function withRequired(schema: Schema, fields: Fields, message: Tree): Tree {
+function withRequiredFields(schema: Schema, fields: Fields, message: Tree): Tree {
   let complete: Record<string, unknown> | undefined;
-  for (const [key, zero] of requiredZeros(schema, fields))
+  for (const [key, zero] of requiredZeroValues(schema, fields))
     if (message[key] === undefined) (complete ??= { ...message })[key] = zero;
   return complete ?? message;
 }
@@ -68,7 +68,7 @@ type Zeros = readonly (readonly [field: string, zero: unknown])[];
 const known = new WeakMap<Fields, Zeros>();
 
 /** Computed once per type, because every part of every written object needs it. */
-function requiredZeros(schema: Schema, fields: Fields): Zeros {
+function requiredZeroValues(schema: Schema, fields: Fields): Zeros {
   let zeros = known.get(fields);
   if (!zeros) {
     zeros = Object.entries(fields).flatMap(([key, { type, required, keepsZero, isStruct }]) => {

@@ -13,14 +13,14 @@ const SECCOMP = /^(?:seccomp\.security\.alpha\.kubernetes\.io\/pod$|container\.s
 
 type Annotations = Readonly<Record<string, string>>;
 
-interface PodParts {
+interface AnnotationsAndSpec {
   readonly annotations: Annotations | undefined;
   readonly spec: PodSpec | undefined;
 }
 
 /** Checks the annotations. `at` is their path. */
 export function checkPodAnnotations(
-  { annotations, spec }: PodParts,
+  { annotations, spec }: AnnotationsAndSpec,
   at: string,
   errors: FieldErrors,
 ): void {

@@ -6,9 +6,9 @@ import type { Container, EphemeralContainer } from "../gen/core-v1.js";
 import { isIn } from "../list-search.js";
 import {
   checkContainer,
-  checkEnding,
-  checkRestarts,
-  checkRunning,
+  forbidHooksAndProbes,
+  checkRestartPolicy,
+  checkLongRunningContainer,
   type PodContext,
 } from "./container.js";
 import { checkHostPorts } from "./container-port.js";
@@ -29,14 +29,14 @@ export function checkContainers(at: string, pod: PodContext): void {
     const field = `${at}.containers[${i}]`;
     checkContainer(container, field, pod);
     checkName(container, field);
-    checkRunning(container, field, pod);
-    checkRestarts(container, field, pod);
+    checkLongRunningContainer(container, field, pod);
+    checkRestartPolicy(container, field, pod);
   }
   checkHostPorts(containers, `${at}.containers`, errors);
   for (const [i, container] of initContainers.entries()) {
     const field = `${at}.initContainers[${i}]`;
     checkContainer(container, field, pod);
-    checkInit(container, field, pod);
+    checkInitContainer(container, field, pod);
     checkName(container, field);
     checkHostPorts([container], `${at}.initContainers`, errors);
   }
@@ -45,27 +45,27 @@ export function checkContainers(at: string, pod: PodContext): void {
     const field = `${at}.ephemeralContainers[${i}]`;
     checkContainer(container, field, pod);
     checkName(container, field);
-    checkEphemeral(container, field, pod);
+    checkEphemeralContainer(container, field, pod);
     const { targetContainerName: target } = container;
     if (target && !isIn(targets, target)) errors.notFound(`${field}.targetContainerName`, target);
   }
 }
 
-function checkInit(container: Container, at: string, pod: PodContext): void {
+function checkInitContainer(container: Container, at: string, pod: PodContext): void {
   if (container.restartPolicy !== "Always") {
-    if (container.restartPolicy !== undefined) checkRestarts(container, at, pod);
-    checkResizeOfInit(container, at, pod);
-    return checkEnding(container, at, pod);
+    if (container.restartPolicy !== undefined) checkRestartPolicy(container, at, pod);
+    checkInitResizePolicy(container, at, pod);
+    return forbidHooksAndProbes(container, at, pod);
   }
-  checkRestarts(container, at, pod);
-  checkRunning(container, at, pod);
+  checkRestartPolicy(container, at, pod);
+  checkLongRunningContainer(container, at, pod);
 }
 
 /**
  * Refuses a restart on resize for non-sidecar init containers, because a restart would repeat their
  * work.
  */
-function checkResizeOfInit(
+function checkInitResizePolicy(
   { resizePolicy = [] }: Container,
   at: string,
   { errors }: PodContext,
@@ -92,7 +92,11 @@ const NOT_EPHEMERAL = [
 ] as const;
 const WHY = "cannot be set for an Ephemeral Container";
 
-function checkEphemeral(container: EphemeralContainer, at: string, { errors }: PodContext): void {
+function checkEphemeralContainer(
+  container: EphemeralContainer,
+  at: string,
+  { errors }: PodContext,
+): void {
   for (const name of NOT_EPHEMERAL) {
     const value = container[name];
     if (value !== undefined && Object.keys(value).length > 0)

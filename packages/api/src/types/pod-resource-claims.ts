@@ -27,7 +27,7 @@ export function claimNameOf({ status }: Pod, entry: PodResourceClaim): ClaimName
   return name ? { kind: "named", name, isMade: true } : { kind: "not-needed" };
 }
 
-export function isMadeFor(claim: ResourceClaim, pod: Pod): boolean {
+export function isClaimOwnedBy(claim: ResourceClaim, pod: Pod): boolean {
   const owner = claim.metadata.ownerReferences?.find(({ controller }) => controller === true);
   return owner !== undefined && owner.uid === pod.metadata.uid;
 }
@@ -49,7 +49,7 @@ export function claimsOfPod<Claim extends ResourceClaim>(
     if (!claim) return { problem: `resourceclaim.resource.k8s.io "${name}" not found` };
     if (claim.metadata.deletionTimestamp !== undefined)
       return { problem: `resourceclaim "${name}" is being deleted` };
-    if (isMade && !isMadeFor(claim, pod)) {
+    if (isMade && !isClaimOwnedBy(claim, pod)) {
       const claimName = `${pod.metadata.namespace}/${name}`;
       const why = `ResourceClaim ${claimName} was not created for pod ${podName} (pod is not owner)`;
       return { problem: why };
@@ -74,6 +74,6 @@ export function consumerOf({
 }
 
 /** Whether none of the pod's containers is running or will ever run. */
-export function isDoneWithClaims(pod: Pod): boolean {
+export function noLongerNeedsClaims(pod: Pod): boolean {
   return hasEnded(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec?.nodeName);
 }

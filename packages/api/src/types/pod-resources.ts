@@ -1,6 +1,6 @@
 /** Checks that pod-level resources cover all of the pod's containers together (KEP-2837). */
 import type { PodSpec } from "../gen/core-v1.js";
-import { quantityLike } from "../meta/canonical-quantity.js";
+import { formatInSameNotation } from "../meta/canonical-quantity.js";
 import type { Check } from "../validation/checks.js";
 import { podTotals } from "./pod-totals.js";
 import { checkPodResource, isHugePages } from "./resource-name.js";
@@ -22,7 +22,7 @@ export const checkPodResources: Check<PodSpec> = (spec, field, errors) => {
       if (list === "limits" && !isHugePages(name)) continue;
       const together = amountOf(Object.hasOwn(totals, name) ? totals[name] : undefined);
       if (together <= amountOf(text)) continue;
-      const why = `must be greater than or equal to aggregate container ${list} of ${quantityLike(together, text)}`;
+      const why = `must be greater than or equal to aggregate container ${list} of ${formatInSameNotation(together, text)}`;
       errors.invalid(`${at}.${list}[${name}]`, text, why);
     }
   }

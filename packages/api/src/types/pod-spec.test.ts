@@ -82,7 +82,7 @@ describe("a pod's spec is refused", () => {
     expect(podErrors(spec)).toEqual(why.map((line) => `spec.${line}`));
   });
 
-  it("but not for the API server's own default tolerations", () => {
+  it("but the API server's default tolerations are accepted", () => {
     const operator = "Exists";
     const key = "node.kubernetes.io/not-ready";
     const tolerations = [{ key, operator, effect: "NoExecute", tolerationSeconds: 300 }];

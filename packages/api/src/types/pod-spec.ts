@@ -32,11 +32,11 @@ import { checkSpread } from "./topology-spread.js";
 import { checkVolumeSource } from "./volume-source.js";
 
 export const POD_SPEC: TypeDefinition<PodSpec> = {
-  complete: completePodSpec,
+  complete: applyPodSpecDefaults,
   check: (spec, at, errors) => checkPodSpec(spec, at, errors),
 };
 
-function completePodSpec(spec: PodSpec): PodSpec {
+function applyPodSpecDefaults(spec: PodSpec): PodSpec {
   const account = spec.serviceAccountName ?? spec.serviceAccount;
   const complete = withDefaults(spec, {
     restartPolicy: "Always",
@@ -67,7 +67,7 @@ export function checkPodSpec(
   if (spec.resourceClaims) CLAIMS(spec.resourceClaims, `${at}.resourceClaims`, errors);
   checkContainers(at, { errors, spec, volumes, isPod });
   checkPodResources(spec, at, errors);
-  if (spec.hostNetwork) checkNetworkPorts(spec, at, { errors, isPod });
+  if (spec.hostNetwork) checkHostNetworkPorts(spec, at, { errors, isPod });
   REST(spec, at, errors);
   checkFileVariables(spec, at, { errors, volumes });
 }
@@ -133,7 +133,7 @@ interface PodSpecContext {
 }
 
 /** On the host network, container and host ports must be equal. A template may omit the host port. */
-function checkNetworkPorts(
+function checkHostNetworkPorts(
   { containers }: PodSpec,
   at: string,
   { errors, isPod }: PodSpecContext,
@@ -158,7 +158,7 @@ const REST: Check<PodSpec> = combineChecks(
     securityContext: checkPodSecurityContext,
   }),
   checkSysctls,
-  checkNamespaces,
+  checkHostNamespaces,
   checkFields<PodSpec>({ affinity: checkAffinity }),
   checkDns,
   checkFields<PodSpec>({
@@ -199,7 +199,7 @@ function checkGates(
 }
 
 /** A pod cannot share a Linux namespace with the host and also ask for a private one. */
-function checkNamespaces(spec: PodSpec, at: string, errors: FieldErrors): void {
+function checkHostNamespaces(spec: PodSpec, at: string, errors: FieldErrors): void {
   if (spec.shareProcessNamespace && spec.hostPID) {
     const why = "ShareProcessNamespace and HostPID cannot both be enabled";
     errors.invalid(`${at}.securityContext.shareProcessNamespace`, true, why);
@@ -226,7 +226,7 @@ function checkHostname(spec: PodSpec, field: string, errors: FieldErrors): void 
   SUBDOMAIN(name, at, errors);
 }
 
-interface FileVariables {
+interface FileVariableContext {
   readonly errors: FieldErrors;
   readonly volumes: ReadonlyMap<string, Volume>;
 }
@@ -235,7 +235,11 @@ interface FileVariables {
  * Checks variables that are read from files. The file must be in a volume to which an init
  * container can write (KEP-3721).
  */
-function checkFileVariables(spec: PodSpec, at: string, { errors, volumes }: FileVariables): void {
+function checkFileVariables(
+  spec: PodSpec,
+  at: string,
+  { errors, volumes }: FileVariableContext,
+): void {
   for (const list of ["initContainers", "containers"] as const) {
     for (const [c, { env = [] }] of (spec[list] ?? []).entries()) {
       for (const [i, { valueFrom }] of env.entries()) {

@@ -23,7 +23,7 @@ export function isReady(object: Pod | Node | undefined): boolean {
 }
 
 /** The time when the pod became ready. Undefined if it is not ready. */
-export function readyText({ status }: Pod): string | undefined {
+export function readyTimeOf({ status }: Pod): string | undefined {
   const condition = status?.conditions?.find(({ type }) => type === "Ready");
   return condition?.status === "True" ? condition.lastTransitionTime : undefined;
 }
@@ -32,24 +32,24 @@ export function readyText({ status }: Pod): string | undefined {
 function availableAtMs(pod: Pod, minReadyMs: number): number | undefined {
   if (!isReady(pod)) return undefined;
   if (minReadyMs === 0) return Number.NEGATIVE_INFINITY;
-  const since = readyText(pod);
+  const since = readyTimeOf(pod);
   return since === undefined ? undefined : Date.parse(since) + minReadyMs;
 }
 
 /** Parameters for availability: the owner's minReadySeconds and the current time. */
-export interface Availability {
+export interface AvailabilityOptions {
   readonly minReadyMs: number;
   readonly nowMs: number;
 }
 
-export function isAvailable(pod: Pod, { minReadyMs, nowMs }: Availability): boolean {
+export function isAvailable(pod: Pod, { minReadyMs, nowMs }: AvailabilityOptions): boolean {
   return (availableAtMs(pod, minReadyMs) ?? Number.POSITIVE_INFINITY) <= nowMs;
 }
 
 /** The earliest time at which another ready pod becomes available. Undefined if none is waiting. */
 export function nextAvailableAtMs(
   pods: readonly Pod[],
-  { minReadyMs, nowMs }: Availability,
+  { minReadyMs, nowMs }: AvailabilityOptions,
 ): number | undefined {
   const waiting = pods
     .map((pod) => availableAtMs(pod, minReadyMs) ?? Number.NEGATIVE_INFINITY)

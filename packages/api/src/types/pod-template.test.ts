@@ -52,7 +52,7 @@ describe("a template is refused", () => {
     ]);
   });
 
-  it("but not for spaces around an image, which are rejected only in pods", () => {
+  it("but spaces around an image name are accepted, unlike in a pod", () => {
     const containers = [{ name: "main", image: "none " }];
     expect(errorsOf(DEPLOYMENT, deployment({ containers }))).toEqual([]);
   });

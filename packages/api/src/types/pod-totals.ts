@@ -1,6 +1,6 @@
 /** Sums of the resources of a pod's containers. The results keep the format of the input. Pure. */
 import type { Container, PodSpec } from "../gen/core-v1.js";
-import { quantityLike } from "../meta/canonical-quantity.js";
+import { formatInSameNotation } from "../meta/canonical-quantity.js";
 import { amountOf } from "./resource-requirements.js";
 
 /** Amounts by resource name, as in `requests`, `limits` and a quota's `hard`. */
@@ -33,7 +33,7 @@ export function podTotals(
     const textOf = (one: Container): string | undefined => lists.get(one)?.[name];
     const total = peakTotal(some, (one) => amountOf(textOf(one)));
     const texts = [...some.containers, ...some.initContainers].map(textOf);
-    totals[name] = quantityLike(total, texts.find((text) => amountOf(text) > 0n) ?? "0");
+    totals[name] = formatInSameNotation(total, texts.find((text) => amountOf(text) > 0n) ?? "0");
   }
   return { ...totals, ...spec.resources?.[list] };
 }

@@ -5,10 +5,10 @@
 import type { Container, PodAffinityTerm, PodSpec, Volume } from "../gen/core-v1.js";
 import type { ObjectMeta } from "../gen/meta-v1.js";
 import { parseQuantity } from "../meta/quantity.js";
-import { deprecatedNodeLabel } from "./deprecated-node-labels.js";
+import { nodeLabelDeprecation } from "./deprecated-node-labels.js";
 import { portWarnings } from "./port-warnings.js";
 
-interface PodParts {
+interface PodOrTemplate {
   readonly metadata?: ObjectMeta | undefined;
   readonly spec?: PodSpec | undefined;
 }
@@ -17,7 +17,7 @@ interface PodParts {
  * Returns the warnings for a pod or template. `prefix` is the template's path with a trailing dot,
  * or empty for a pod.
  */
-export function podWarnings({ metadata, spec }: PodParts, prefix = ""): string[] {
+export function podWarnings({ metadata, spec }: PodOrTemplate, prefix = ""): string[] {
   if (!spec) return [];
   const at = `${prefix}spec`;
   return [
@@ -53,12 +53,12 @@ function nodeLabelWarnings({ nodeSelector = {}, affinity }: PodSpec, at: string)
   ];
   return [
     ...Object.keys(nodeSelector).flatMap((key) => {
-      const why = deprecatedNodeLabel(key);
+      const why = nodeLabelDeprecation(key);
       return why === undefined ? [] : `${at}.nodeSelector[${key}]: ${why}`;
     }),
     ...terms.flatMap(([path, { matchExpressions = [] }]) =>
       matchExpressions.flatMap(({ key }, i) => {
-        const why = deprecatedNodeLabel(key);
+        const why = nodeLabelDeprecation(key);
         const place = `${at}.affinity.nodeAffinity.${path}.matchExpressions[${i}].key`;
         return why === undefined ? [] : `${place}: ${key} is ${why}`;
       }),

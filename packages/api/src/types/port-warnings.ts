@@ -12,7 +12,7 @@ export function portWarnings(spec: PodSpec, at: string): string[] {
   const ports = (["initContainers", "containers"] as const).flatMap((list) =>
     (spec[list] ?? []).flatMap((one, i) => portsOf(one, `${at}.${list}[${i}]`)),
   );
-  return [...allNumberWarnings(ports), ...nameWarnings(ports)];
+  return [...duplicateNumberWarnings(ports), ...nameWarnings(ports)];
 }
 
 /**
@@ -21,13 +21,16 @@ export function portWarnings(spec: PodSpec, at: string): string[] {
  */
 const MAX_COMPARED_PORTS = 10;
 
-function allNumberWarnings(ports: readonly DeclaredPort[]): string[] {
+function duplicateNumberWarnings(ports: readonly DeclaredPort[]): string[] {
   const byNumber = new Map<string, DeclaredPort[]>();
   return ports.flatMap((one) => {
     const number = `${one.port.containerPort}/${one.port.protocol ?? "TCP"}`;
     const earlier = byNumber.get(number) ?? [];
     if (earlier.length < MAX_COMPARED_PORTS) byNumber.set(number, [...earlier, one]);
-    return [...hostWarnings(one), ...earlier.flatMap((other) => numberWarnings(one, other))];
+    return [
+      ...hostPortWarnings(one),
+      ...earlier.flatMap((other) => portOverlapWarnings(one, other)),
+    ];
   });
 }
 
@@ -46,7 +49,7 @@ function portsOf({ ports = [] }: Container, at: string): readonly DeclaredPort[]
   return ports.map((port, i) => ({ at: `${at}.ports[${i}]`, port }));
 }
 
-function hostWarnings({ at, port }: DeclaredPort): string[] {
+function hostPortWarnings({ at, port }: DeclaredPort): string[] {
   const { name = "", hostPort = 0, containerPort, protocol = "TCP", hostIP } = port;
   if (!hostIP || hostPort !== 0) return [];
   return [
@@ -54,7 +57,7 @@ function hostWarnings({ at, port }: DeclaredPort): string[] {
   ];
 }
 
-function numberWarnings({ at, port }: DeclaredPort, earlier: DeclaredPort): string[] {
+function portOverlapWarnings({ at, port }: DeclaredPort, earlier: DeclaredPort): string[] {
   const before = earlier.port;
   const [host = 0, hostBefore = 0] = [port.hostPort, before.hostPort];
   const [ip = "", ipBefore = ""] = [port.hostIP, before.hostIP];

@@ -17,7 +17,7 @@ import {
   oneOf,
   required,
   checkExactlyOne,
-  evenIfMissing,
+  checkEvenIfMissing,
 } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
@@ -30,7 +30,7 @@ export const HTTP_GET_ACTION: TypeDefinition<HTTPGetAction> = defineDefaults<HTT
 
 export const GRPC_ACTION: TypeDefinition<GRPCAction> = defineDefaults<GRPCAction>({ service: "" });
 
-const PORT = evenIfMissing<number | string>(checkPortReference);
+const PORT = checkEvenIfMissing<number | string>(checkPortReference);
 
 /** Kubernetes reports header errors at the path of the list, not of the individual header. */
 const HEADERS: Check<readonly HTTPHeader[]> = (headers, at, errors) => {

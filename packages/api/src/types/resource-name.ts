@@ -40,7 +40,7 @@ export const checkContainerResource: Check<string> = (name, at, errors) => {
   checkResourceName(name, at, errors);
   if (!name.includes("/")) {
     if (!isHugePages(name)) errors.invalid(at, name, "must be a standard resource for containers");
-  } else if (!isNative(name) && !isExtended(name))
+  } else if (!isNativeResource(name) && !isExtendedResource(name))
     errors.invalid(at, name, "doesn't follow extended resource name standard");
 };
 
@@ -58,13 +58,13 @@ export function isHugePages(name: string): boolean {
 }
 
 /** Whether the name belongs to Kubernetes. Such names have no domain or a Kubernetes domain. */
-function isNative(name: string): boolean {
+function isNativeResource(name: string): boolean {
   return !name.includes("/") || name.includes("kubernetes.io/");
 }
 
 /** Whether the name is a resource of a device vendor, for example `example.com/gpu`. */
-export function isExtended(name: string): boolean {
-  if (isNative(name) || name.startsWith("requests.")) return false;
+export function isExtendedResource(name: string): boolean {
+  if (isNativeResource(name) || name.startsWith("requests.")) return false;
   return qualifiedNameErrors(`requests.${name}`).length === 0;
 }
 
@@ -72,10 +72,10 @@ export function isExtended(name: string): boolean {
  * Whether the resource can be overcommitted, which means that its limits may add up to more than
  * the capacity.
  */
-export function isOvercommitted(name: string): boolean {
-  return isNative(name) && !isHugePages(name);
+export function canBeOvercommitted(name: string): boolean {
+  return isNativeResource(name) && !isHugePages(name);
 }
 
-export function isWhole(name: string): boolean {
-  return COUNTED.includes(name) || isExtended(name);
+export function isIntegerResource(name: string): boolean {
+  return COUNTED.includes(name) || isExtendedResource(name);
 }

@@ -5,14 +5,19 @@ import { dnsLabelErrors } from "../meta/names.js";
 import { parseQuantity } from "../meta/quantity.js";
 import { type Check, checkFormat } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { checkContainerResource, isHugePages, isOvercommitted, isWhole } from "./resource-name.js";
+import {
+  checkContainerResource,
+  isHugePages,
+  canBeOvercommitted,
+  isIntegerResource,
+} from "./resource-name.js";
 
 const NANO_PER_UNIT = 1_000_000_000n;
 
 /** Checks an amount of the resource `name`: it cannot be negative, and some resources need whole numbers. */
 export function checkAmount(name: string, text: string, { at, errors }: ValidationContext): void {
   if (text.startsWith("-")) errors.invalid(at, text, "must be greater than or equal to 0");
-  if (isWhole(name) && amountOf(text) % NANO_PER_UNIT !== 0n)
+  if (isIntegerResource(name) && amountOf(text) % NANO_PER_UNIT !== 0n)
     errors.invalid(at, text, "must be an integer");
 }
 
@@ -40,7 +45,7 @@ export function checkRequirements(
       checkName(name, field, errors);
       checkAmount(name, text, { at: field, errors });
       if (list === "requests") checkRequest({ name, text, limit: limits[name] }, { at, errors });
-      if (isHugePages(name) && !isPages(name, text))
+      if (isHugePages(name) && !isPageSizeMultiple(name, text))
         errors.invalid(field, text, `${text} is not positive integer multiple of ${name}`);
     }
   }
@@ -49,15 +54,18 @@ export function checkRequirements(
     errors.forbidden(at, "HugePages require cpu or memory");
 }
 
-interface Request {
+interface ResourceRequest {
   readonly name: string;
   readonly text: string;
   readonly limit: string | undefined;
 }
 
-function checkRequest({ name, text, limit }: Request, { at, errors }: ValidationContext): void {
+function checkRequest(
+  { name, text, limit }: ResourceRequest,
+  { at, errors }: ValidationContext,
+): void {
   if (limit === text) return;
-  const isFirm = !isOvercommitted(name);
+  const isFirm = !canBeOvercommitted(name);
   if (limit === undefined) {
     if (isFirm)
       errors.required(`${at}.limits`, "Limit must be set for non overcommitable resources");
@@ -69,7 +77,7 @@ function checkRequest({ name, text, limit }: Request, { at, errors }: Validation
   errors.invalid(`${at}.requests`, text, `must be ${relation} ${name} limit of ${limit}`);
 }
 
-function isPages(name: string, text: string): boolean {
+function isPageSizeMultiple(name: string, text: string): boolean {
   const size = amountOf(name.slice("hugepages-".length));
   return size > 0n && size % NANO_PER_UNIT === 0n && amountOf(text) % size === 0n;
 }

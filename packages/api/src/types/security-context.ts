@@ -29,7 +29,7 @@ interface Profile {
 }
 
 /** Seccomp and AppArmor profiles. A custom profile is a file on the node. */
-function profile(
+function profileCheck(
   { system, field }: { readonly system: string; readonly field: string },
   checkPath: Check<string>,
 ): Check<Profile> {
@@ -51,14 +51,14 @@ function profile(
   };
 }
 
-const SECCOMP: Check<SeccompProfile> = profile(
+const SECCOMP: Check<SeccompProfile> = profileCheck(
   { system: "seccomp", field: "seccompProfile" },
   checkFormat(relativePathErrors),
 );
 
 const MAX_PROFILE_BYTES = 4_095;
 
-const APP_ARMOR: Check<AppArmorProfile> = profile(
+const APP_ARMOR: Check<AppArmorProfile> = profileCheck(
   { system: "AppArmor", field: "appArmorProfile" },
   (path, at, errors) => {
     if (path !== path.trim()) errors.invalid(at, path, "must not be padded with whitespace");
@@ -81,10 +81,10 @@ const SHARED = {
 
 export const checkSecurityContext: Check<SecurityContext> = combineChecks(
   checkFields<SecurityContext>({ ...SHARED, procMount: oneOf("Default", "Unmasked") }),
-  checkEscalation,
+  checkPrivilegeEscalation,
 );
 
-function checkEscalation(context: SecurityContext, at: string, errors: FieldErrors): void {
+function checkPrivilegeEscalation(context: SecurityContext, at: string, errors: FieldErrors): void {
   if (context.allowPrivilegeEscalation !== false) return;
   const cannot = (what: string): void =>
     errors.invalid(at, context, `cannot set \`allowPrivilegeEscalation\` to false and ${what}`);

@@ -6,7 +6,7 @@ import type { Pod } from "../gen/core-v1.js";
 import { healthOf } from "./health-check-annotation.js";
 import { hasEnded, isReady } from "./pod-state.js";
 import { restartPolicyOf } from "./restart-policy-annotation.js";
-import { awaitedBy, type AwaitedWorkload } from "./wait-for-annotation.js";
+import { pendingWorkloadsOf, type AwaitedWorkload } from "./wait-for-annotation.js";
 
 /**
  * The states "blocked" and "exited" are final. They end only when the service or its dependency
@@ -39,12 +39,12 @@ const KILLED_CODE = 137;
 
 /** `pods` must include the pods of the services that `pod` depends on. */
 export function serviceState(pod: Pod, pods: readonly Pod[]): ServiceState {
-  const awaited = awaitedBy(pod);
-  if (awaited.length === 0) return ownState(pod);
-  const services = servicesAround(pod, pods);
+  const awaited = pendingWorkloadsOf(pod);
+  if (awaited.length === 0) return mainContainerState(pod);
+  const services = servicesInNamespaceOf(pod, pods);
   for (const [{ isOptional }, failure] of findFailures(awaited, pod, services))
     if (!isOptional) return { kind: "blocked", ...failure };
-  const open = awaited.filter((one) => !isMet(one, services.get(one.name) ?? []));
+  const open = awaited.filter((one) => !isConditionMet(one, services.get(one.name) ?? []));
   if (open.length === 0) return { kind: "starting", isRunning: false };
   return { kind: "waiting", services: open.map(({ name }) => name) };
 }
@@ -70,7 +70,7 @@ export function serviceStateText(state: ServiceState): string {
 
 /** Whether the pod's program has exited with code 0 and will not be restarted. */
 export function hasFinished(pod: Pod): boolean {
-  const state = ownState(pod);
+  const state = mainContainerState(pod);
   return restartPolicyOf(pod) !== undefined && state.kind === "exited" && state.exitCode === 0;
 }
 
@@ -86,10 +86,10 @@ export function findDependencyFailures(
   pod: Pod,
   pods: readonly Pod[],
 ): ReadonlyMap<AwaitedWorkload, DependencyFailure> {
-  return findFailures(awaited, pod, servicesAround(pod, pods));
+  return findFailures(awaited, pod, servicesInNamespaceOf(pod, pods));
 }
 
-function ownState(pod: Pod): ServiceState {
+function mainContainerState(pod: Pod): ServiceState {
   const [container] = pod.spec?.containers ?? [];
   const status = pod.status?.containerStatuses?.find(({ name }) => name === container?.name);
   const { running, terminated, waiting } = status?.state ?? {};
@@ -121,7 +121,7 @@ type FindOwnFailure = (
   createdAtMs: number,
 ) => DependencyFailure | undefined;
 
-interface OwnFailure {
+interface DirectFailure {
   readonly failure: DependencyFailure;
   /**
    * The time when the service recovered, if it has. Only pods created before this time keep
@@ -135,7 +135,7 @@ function findFailures(
   pod: Pod,
   services: Services,
 ): ReadonlyMap<AwaitedWorkload, DependencyFailure> {
-  const findOwn = ownFailureFinder(services);
+  const findOwn = directFailureFinder(services);
   const blocked = findBlockedServices(awaited, { pod, services, findOwn });
   return new Map(
     awaited.flatMap((one) => {
@@ -168,7 +168,7 @@ function findBlockedServices(
     for (const pod of search.services.get(service) ?? []) {
       if (pod === search.pod) continue;
       const createdAtMs = creationMs(pod);
-      for (const one of awaitedBy(pod).filter(({ isOptional }) => !isOptional)) {
+      for (const one of pendingWorkloadsOf(pod).filter(({ isOptional }) => !isOptional)) {
         const cause = search.findOwn(one, createdAtMs);
         if (cause) block(service, pod, cause);
         const known = dependents.get(one.name) ?? new Map<string, Pod>();
@@ -182,8 +182,8 @@ function findBlockedServices(
 }
 
 /** Examines the pods of a service once for each condition. */
-function ownFailureFinder(services: Services): FindOwnFailure {
-  const known = new Map<string, OwnFailure | undefined>();
+function directFailureFinder(services: Services): FindOwnFailure {
+  const known = new Map<string, DirectFailure | undefined>();
   return (awaited, createdAtMs) => {
     const pods = services.get(awaited.name);
     if (!pods) return undefined;
@@ -197,8 +197,8 @@ function ownFailureFinder(services: Services): FindOwnFailure {
 /**
  * Returns the first permanent failure. If there is none, returns the failure that recovered last.
  */
-function worstFailure(awaited: AwaitedWorkload, pods: readonly Pod[]): OwnFailure | undefined {
-  let worst: OwnFailure | undefined;
+function worstFailure(awaited: AwaitedWorkload, pods: readonly Pod[]): DirectFailure | undefined {
+  let worst: DirectFailure | undefined;
   for (const pod of pods) {
     const found = failureOf(awaited, pod);
     if (!found) continue;
@@ -208,9 +208,9 @@ function worstFailure(awaited: AwaitedWorkload, pods: readonly Pod[]): OwnFailur
   return worst;
 }
 
-function failureOf({ name, condition }: AwaitedWorkload, pod: Pod): OwnFailure | undefined {
-  const because = (reason: string): OwnFailure => ({ failure: { service: name, reason, pod } });
-  const state = ownState(pod);
+function failureOf({ name, condition }: AwaitedWorkload, pod: Pod): DirectFailure | undefined {
+  const because = (reason: string): DirectFailure => ({ failure: { service: name, reason, pod } });
+  const state = mainContainerState(pod);
   // Without the annotation, a Job may try again with another pod.
   if (state.kind === "exited" && restartPolicyOf(pod)) {
     if (isStartError(pod)) return because("could not be started");
@@ -228,7 +228,7 @@ function creationMs({ metadata }: Pod): number {
   return Date.parse(metadata.creationTimestamp ?? "");
 }
 
-function isMet({ condition }: AwaitedWorkload, pods: readonly Pod[]): boolean {
+function isConditionMet({ condition }: AwaitedWorkload, pods: readonly Pod[]): boolean {
   if (condition === "started") return pods.some(hasStarted);
   if (pods.some(({ status }) => status?.phase === "Succeeded")) return true;
   return condition === "ready" && pods.length > 0 && pods.every(isReady);
@@ -238,7 +238,7 @@ function isMet({ condition }: AwaitedWorkload, pods: readonly Pod[]): boolean {
  * Skips pods that are being deleted or that their node has given up, because other pods replace
  * them.
  */
-function servicesAround(peer: Pod, pods: readonly Pod[]): Services {
+function servicesInNamespaceOf(peer: Pod, pods: readonly Pod[]): Services {
   const current = pods.filter(
     ({ metadata, status }) =>
       metadata.namespace === peer.metadata.namespace &&

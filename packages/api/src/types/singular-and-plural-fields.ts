@@ -3,7 +3,7 @@
  * clients know only the single value. If the single value differs from the first item, it replaces
  * the whole list.
  */
-export function singularAndPlural<T>(
+export function syncSingularAndPlural<T>(
   first: T | undefined,
   all: readonly T[] | undefined,
 ): { readonly first: T | undefined; readonly all: readonly T[] | undefined } {

@@ -8,7 +8,7 @@ import {
   checkFormat,
   oneOf,
   required,
-  evenIfMissing,
+  checkEvenIfMissing,
 } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
@@ -43,7 +43,7 @@ function checkValue(value: string, at: string, errors: FieldErrors): void {
 }
 
 const ONE_TAINT = checkFields<Taint>({
-  key: evenIfMissing((key = "", ...to) => checkFormat(qualifiedNameErrors)(key, ...to)),
+  key: checkEvenIfMissing((key = "", ...to) => checkFormat(qualifiedNameErrors)(key, ...to)),
   value: checkValue,
   effect: required(EFFECT),
 });

@@ -8,7 +8,7 @@ import {
   oneOf,
   checkPositive,
   required,
-  evenIfMissing,
+  checkEvenIfMissing,
 } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkLabelSelector } from "../validation/label-selector.js";
@@ -18,10 +18,10 @@ const POLICY = oneOf("Honor", "Ignore");
 
 const ONE: Check<TopologySpreadConstraint> = combineChecks(
   checkFields<TopologySpreadConstraint>({
-    maxSkew: evenIfMissing((skew = 0, ...to) => checkPositive(skew, ...to)),
+    maxSkew: checkEvenIfMissing((skew = 0, ...to) => checkPositive(skew, ...to)),
     topologyKey: required(undefined, "can not be empty"),
     // A missing value is reported as an empty string.
-    whenUnsatisfiable: evenIfMissing((action = "", at, errors) => {
+    whenUnsatisfiable: checkEvenIfMissing((action = "", at, errors) => {
       if (!ACTIONS.includes(action)) errors.notSupported(at, action, ACTIONS);
     }),
   }),
@@ -41,11 +41,11 @@ const ACTIONS = ["DoNotSchedule", "ScheduleAnyway"];
 
 export const checkSpread: Check<readonly TopologySpreadConstraint[]> = combineChecks(
   checkEach(ONE),
-  checkPairs,
+  checkDuplicateConstraints,
 );
 
 /** Each pair of key and action can only occur once. */
-function checkPairs(
+function checkDuplicateConstraints(
   constraints: readonly TopologySpreadConstraint[],
   at: string,
   errors: FieldErrors,

@@ -6,7 +6,7 @@ it("splits mount paths only at a comma before a slash", () => {
   expect(() => parseCopyFromImage("data")).toThrow('"data" is invalid, expected mount paths');
 });
 
-it("parses the owners that it formats, and refuses names and oversized ids", () => {
+it("parses formatted owners back, and rejects user names and oversized IDs", () => {
   expect(volumeOwnersText(parseVolumeOwners("a=1:2, b-2=0:3"))).toBe("a=1:2,b-2=0:3");
   for (const text of ["a=web:2", "a=1", "a=4294967295:0"])
     expect(() => parseVolumeOwners(text)).toThrow(`"${text}" is invalid, expected VOLUME=UID:GID`);

@@ -59,7 +59,7 @@ export function hasProvisioner(
 }
 
 /** Whether the volume is bound to this claim. */
-export function isHeldBy(volume: PersistentVolume, { metadata }: PersistentVolumeClaim): boolean {
+export function isBoundTo(volume: PersistentVolume, { metadata }: PersistentVolumeClaim): boolean {
   const { uid } = volume.spec?.claimRef ?? {};
   return uid !== undefined && uid === metadata.uid;
 }
@@ -77,13 +77,16 @@ export function isVolumeReservedFor(
   return isNamed && (!uid || uid === metadata.uid);
 }
 
-export function isWithinReach({ spec }: PersistentVolume, node: Node): boolean {
+export function isAccessibleFromNode({ spec }: PersistentVolume, node: Node): boolean {
   const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms;
   return !terms || terms.some((term) => matchesTerm(term, node));
 }
 
 /** Whether the class allows volumes on this node. */
-export function isAllowedOn({ allowedTopologies = [] }: StorageClass, { metadata }: Node): boolean {
+export function classAllowsNode(
+  { allowedTopologies = [] }: StorageClass,
+  { metadata }: Node,
+): boolean {
   const { labels = {} } = metadata;
   if (allowedTopologies.length === 0) return true;
   return allowedTopologies.some(({ matchLabelExpressions = [] }) =>
@@ -98,7 +101,7 @@ export function findVolume<T extends PersistentVolume>(
   node?: Node,
 ): T | undefined {
   const fitting = volumes.filter(
-    (volume) => fits(volume, claim) && (!node || isWithinReach(volume, node)),
+    (volume) => satisfiesClaim(volume, claim) && (!node || isAccessibleFromNode(volume, node)),
   );
   const reserved = fitting.find((volume) => isVolumeReservedFor(volume, claim));
   if (reserved) return reserved;
@@ -106,7 +109,7 @@ export function findVolume<T extends PersistentVolume>(
   return free.toSorted((a, b) => (sizeOf(a) < sizeOf(b) ? -1 : 1))[0];
 }
 
-function fits(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
+function satisfiesClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const { metadata, spec = {} } = volume;
   const wanted = claim.spec ?? {};
   const { accessModes = [] } = spec;

@@ -22,7 +22,7 @@ export function volumeClaimNames(pod: Pod): readonly string[] {
  * Returns an error text if the claim belongs to another owner, so that the pod cannot use it for
  * its ephemeral volume. Otherwise returns undefined.
  */
-export function notForPod(claim: PersistentVolumeClaim, pod: Pod): string | undefined {
+export function claimOwnerError(claim: PersistentVolumeClaim, pod: Pod): string | undefined {
   const owner = claim.metadata.ownerReferences?.find(({ controller }) => controller === true);
   if (owner !== undefined && owner.uid === pod.metadata.uid) return undefined;
   const [claimName, podName] = [claim, pod].map(

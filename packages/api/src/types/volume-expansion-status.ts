@@ -9,7 +9,9 @@ const OF_RESIZE: readonly string[] = [
 ];
 
 /** The status after the expansion has ended. */
-export function withoutResizes(status: PersistentVolumeClaimStatus): PersistentVolumeClaimStatus {
+export function withoutResizeStatus(
+  status: PersistentVolumeClaimStatus,
+): PersistentVolumeClaimStatus {
   const { allocatedResourceStatuses: _ended, conditions = [], ...rest } = status;
   const others = conditions.filter(({ type }) => !OF_RESIZE.includes(type));
   return { ...rest, ...(others.length > 0 ? { conditions: others } : {}) };

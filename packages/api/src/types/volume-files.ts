@@ -151,13 +151,13 @@ export const checkProjected: Check<ProjectedVolumeSource> = (projected, at, erro
   }
 };
 
-interface Folder {
+interface PathCheckContext {
   readonly at: string;
   readonly errors: FieldErrors;
   readonly seen: Set<string>;
 }
 
-function checkPaths(source: VolumeProjection, { at, errors, seen }: Folder): void {
+function checkPaths(source: VolumeProjection, { at, errors, seen }: PathCheckContext): void {
   const { secret, configMap, downwardAPI, clusterTrustBundle, podCertificate } = source;
   const paths: readonly (readonly [path: string | undefined, told: string | undefined])[] = [
     ...(secret?.items ?? []).map(({ path }) => [path, secret?.name] as const),

@@ -1,7 +1,7 @@
 /** Volume mounts of containers (k8s.io/kubernetes ValidateVolumeMounts). */
 import type { Container, Volume, VolumeDevice, VolumeMount } from "../gen/core-v1.js";
 import { findBy } from "../list-search.js";
-import { backstepErrors, relativePathErrors } from "../meta/formats.js";
+import { parentSegmentErrors, relativePathErrors } from "../meta/formats.js";
 import { checkFormat, oneOf } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
@@ -41,7 +41,7 @@ export function checkMounts(
       const why = "subPathExpr and subPath are mutually exclusive";
       errors.invalid(`${field}.subPathExpr`, mount.subPathExpr, why);
     }
-    checkForm(mount, { at: `${at}.volumeMounts`, errors, container });
+    checkMountOptions(mount, { at: `${at}.volumeMounts`, errors, container });
   }
   checkDevices(container, at, { errors, volumes });
 }
@@ -53,7 +53,7 @@ interface MountCheckContext {
   readonly container: Container;
 }
 
-function checkForm(mount: VolumeMount, { at, errors, container }: MountCheckContext): void {
+function checkMountOptions(mount: VolumeMount, { at, errors, container }: MountCheckContext): void {
   const { subPath, subPathExpr, mountPropagation: propagation, recursiveReadOnly } = mount;
   if (subPath) PATH(subPath, `${at}.subPath`, errors);
   if (subPathExpr) PATH(subPathExpr, `${at}.subPathExpr`, errors);
@@ -97,7 +97,7 @@ function checkDevices(
     }
     if (!path) errors.required(`${field}.devicePath`);
     if (paths.has(path)) refuse("devicePath", "must be unique");
-    if (path && backstepErrors(path).length > 0)
+    if (path && parentSegmentErrors(path).length > 0)
       refuse("devicePath", "can not contain backsteps ('..')");
     paths.add(path);
     if (findBy(volumeMounts, "name", name))

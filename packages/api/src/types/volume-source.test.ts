@@ -96,7 +96,7 @@ describe("a mount is refused", () => {
     ]);
   });
 
-  it("if its volume is invalid, and so is a device without a claim", () => {
+  it("if its volume is invalid, and a volume device is refused if it has no claim", () => {
     const volumes = [{ name: "v", configMap: {} }];
     const volumeMounts = [{ name: "v", mountPath: "/x" }];
     expect(containerErrors({ volumeMounts }, { volumes })).toEqual([

@@ -31,7 +31,7 @@ import type {
   Volume,
   VsphereVirtualDiskVolumeSource,
 } from "../gen/core-v1.js";
-import { backstepErrors, relativePathErrors } from "../meta/formats.js";
+import { parentSegmentErrors, relativePathErrors } from "../meta/formats.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
 import {
   combineChecks,
@@ -74,7 +74,7 @@ const HOST_PATH_TYPES = [
 
 export const checkHostPath: Check<HostPathVolumeSource> = ({ path, type = "" }, at, errors) => {
   if (isEmpty(path)) return errors.required(`${at}.path`);
-  checkFormat(backstepErrors)(path, `${at}.path`, errors);
+  checkFormat(parentSegmentErrors)(path, `${at}.path`, errors);
   if (!HOST_PATH_TYPES.includes(type)) errors.notSupported(`${at}.type`, type, HOST_PATH_TYPES);
 };
 

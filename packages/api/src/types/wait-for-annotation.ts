@@ -55,7 +55,7 @@ export function isWaitingForWorkloads({ spec }: Pod): boolean {
  * the limit. Admission refuses such entries in new pods, and the controller reports them if an edit
  * adds them.
  */
-export function awaitedBy(pod: Pod): readonly AwaitedWorkload[] {
+export function pendingWorkloadsOf(pod: Pod): readonly AwaitedWorkload[] {
   if (!isWaitingForWorkloads(pod)) return [];
   const awaited =
     PARSED.get(pod) ??

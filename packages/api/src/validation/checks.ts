@@ -14,17 +14,17 @@ import type { FieldErrors } from "../validation/field-errors.js";
 export type Check<T> = (value: T, at: string, errors: FieldErrors) => void;
 
 /** The check of a field that also runs if the field is missing. */
-interface WholeField<T> {
+interface MissingAwareCheck<T> {
   readonly whole: Check<T | undefined>;
 }
 
 export type FieldChecks<T> = {
-  readonly [K in keyof T]?: Check<NonNullable<T[K]>> | WholeField<NonNullable<T[K]>>;
+  readonly [K in keyof T]?: Check<NonNullable<T[K]>> | MissingAwareCheck<NonNullable<T[K]>>;
 };
 
 export function checkFields<T extends object>(checks: FieldChecks<T>): Check<T> {
   const table = (Object.keys(checks) as (keyof T & string)[]).map((name) => {
-    const check = checks[name] as Check<unknown> | WholeField<unknown>; // The value has the field's type.
+    const check = checks[name] as Check<unknown> | MissingAwareCheck<unknown>; // The value has the field's type.
     return "whole" in check
       ? { name, check: check.whole, isWhole: true }
       : { name, check, isWhole: false };
@@ -55,7 +55,7 @@ export function checkEach<T>(check: Check<T>): Check<readonly T[]> {
 }
 
 /** Makes a check also run if the field is missing. Use it for fields whose default is invalid. */
-export function evenIfMissing<T>(check: Check<T | undefined>): WholeField<T> {
+export function checkEvenIfMissing<T>(check: Check<T | undefined>): MissingAwareCheck<T> {
   return { whole: check };
 }
 
@@ -65,8 +65,8 @@ const NOTHING: Check<unknown> = () => {};
 export function required<T extends string | readonly unknown[] | object | number>(
   check: Check<T> = NOTHING,
   why?: string,
-): WholeField<T> {
-  return evenIfMissing((value, at, errors) => {
+): MissingAwareCheck<T> {
+  return checkEvenIfMissing((value, at, errors) => {
     if (isEmpty(value)) errors.required(at, why);
     else check(value, at, errors);
   });
@@ -103,7 +103,7 @@ export function checkRange(least: number, most: number): Check<number> {
   };
 }
 
-interface SourceTexts {
+interface ExactlyOneMessages {
   readonly none?: string;
   readonly many: string;
 }
@@ -114,7 +114,7 @@ interface SourceTexts {
  */
 export function checkExactlyOne<T extends object>(
   checks: { readonly [K in keyof T]?: Check<NonNullable<T[K]>> },
-  { none, many }: SourceTexts,
+  { none, many }: ExactlyOneMessages,
 ): Check<T> {
   const table = Object.entries(checks) as [keyof T & string, Check<unknown>][]; // The keys and checks of the table.
   return (value, at, errors) => {

@@ -26,26 +26,26 @@ export class FieldErrors {
   }
 
   invalid(field: string, value: unknown, why: string): void {
-    this.#add("FieldValueInvalid", field, `Invalid value: ${show(value)}: ${why}`);
+    this.#add("FieldValueInvalid", field, `Invalid value: ${formatValue(value)}: ${why}`);
   }
 
   /** Reports a value of the wrong type. */
   wrongType(field: string, value: unknown, why: string): void {
-    this.#add("FieldValueTypeInvalid", field, `Invalid value: ${show(value)}: ${why}`);
+    this.#add("FieldValueTypeInvalid", field, `Invalid value: ${formatValue(value)}: ${why}`);
   }
 
   /** Reports an invalid value without showing it, because it is too large. */
-  wrong(field: string, why: string): void {
+  invalidWithoutValue(field: string, why: string): void {
     this.#add("FieldValueInvalid", field, `Invalid value: ${why}`);
   }
 
   duplicate(field: string, value: unknown, why = ""): void {
     const detail = why === "" ? "" : `: ${why}`;
-    this.#add("FieldValueDuplicate", field, `Duplicate value: ${show(value)}${detail}`);
+    this.#add("FieldValueDuplicate", field, `Duplicate value: ${formatValue(value)}${detail}`);
   }
 
   /** Reports a duplicate value without showing it, because it is too large. */
-  duplicated(field: string): void {
+  duplicateWithoutValue(field: string): void {
     this.#add("FieldValueDuplicate", field, "Duplicate value");
   }
 
@@ -54,7 +54,7 @@ export class FieldErrors {
     this.#add(
       "FieldValueNotSupported",
       field,
-      `Unsupported value: ${show(value)}: supported values: ${list}`,
+      `Unsupported value: ${formatValue(value)}: supported values: ${list}`,
     );
   }
 
@@ -64,7 +64,7 @@ export class FieldErrors {
 
   notFound(field: string, value: unknown, why = ""): void {
     const detail = why === "" ? "" : `: ${why}`;
-    this.#add("FieldValueNotFound", field, `Not found: ${show(value)}${detail}`);
+    this.#add("FieldValueNotFound", field, `Not found: ${formatValue(value)}${detail}`);
   }
 
   tooLong(field: string, maxBytes: number): void {
@@ -90,6 +90,6 @@ function tooManyErrors(causes: readonly StatusCause[]): ApiError {
   return new ApiError("Invalid", text, { causes });
 }
 
-function show(value: unknown): string {
+function formatValue(value: unknown): string {
   return writeJson(value) ?? "null";
 }

@@ -38,14 +38,14 @@ function checkRequirement(
 
 export const LABEL_SELECTOR: TypeDefinition<LabelSelector> = { check: checkLabelSelector };
 
-interface Operation {
+interface OperatorAndValues {
   readonly operator: string;
   readonly values: readonly string[];
 }
 
 /** Checks that the values fit the operator. Shared by label selectors and node selectors. */
 export function checkOperands(
-  { operator, values }: Operation,
+  { operator, values }: OperatorAndValues,
   at: string,
   errors: FieldErrors,
 ): void {

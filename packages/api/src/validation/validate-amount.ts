@@ -12,7 +12,7 @@ export function checkNotNegative(value: number | undefined, at: string, errors: 
 }
 
 /** Checks that none of these fields is negative. */
-export function checkNoneNegative(
+export function checkFieldsNotNegative(
   part: object | undefined,
   fields: readonly string[],
   { at, errors }: { readonly at: string; readonly errors: FieldErrors },
@@ -41,7 +41,7 @@ export function validateAmount(amount: Amount, at: string, errors: FieldErrors):
 }
 
 /** Checks that a percentage is at most 100%. */
-export function validateShare(amount: Amount, at: string, errors: FieldErrors): void {
+export function validateMaxPercent(amount: Amount, at: string, errors: FieldErrors): void {
   if (typeof amount === "string" && (percentOf(amount) ?? 0) > 100)
     errors.invalid(at, amount, "must not be greater than 100%");
 }

@@ -1,5 +1,5 @@
 /** Annotations of objects and templates (apimachinery ValidateAnnotations). */
-import { isLonger } from "../meta/byte-size.js";
+import { exceedsByteLimit } from "../meta/byte-size.js";
 import { qualifiedNameErrors } from "../meta/names.js";
 import type { FieldErrors } from "./field-errors.js";
 
@@ -15,5 +15,6 @@ export function validateAnnotations(
   const keys = Object.keys(annotations);
   for (const key of keys)
     for (const why of qualifiedNameErrors(key.toLowerCase())) errors.invalid(at, key, why);
-  if (isLonger([...keys, ...Object.values(annotations)], MAX_BYTES)) errors.tooLong(at, MAX_BYTES);
+  if (exceedsByteLimit([...keys, ...Object.values(annotations)], MAX_BYTES))
+    errors.tooLong(at, MAX_BYTES);
 }

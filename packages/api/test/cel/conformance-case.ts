@@ -70,7 +70,7 @@ const { types: TYPES } = ENVIRONMENT;
 /** Describes the difference from the expected result; undefined if there is none. */
 export function errorOf(test: SimpleTest): string | undefined {
   const { resultMatcher: expected } = test;
-  const answer = answerTo(test);
+  const answer = evaluateCase(test);
   if (expected.case === "evalError" || expected.case === "anyEvalErrors")
     return answer.value instanceof CelError ? undefined : "no error";
   if (expected.case === "typedResult" && expected.value.deducedType) {
@@ -84,12 +84,12 @@ export function errorOf(test: SimpleTest): string | undefined {
   return answer.value instanceof CelError ? answer.value.message : `another value`;
 }
 
-interface Answer {
+interface EvaluationResult {
   readonly value: Value;
   readonly type: CelType;
 }
 
-function answerTo(test: SimpleTest): Answer {
+function evaluateCase(test: SimpleTest): EvaluationResult {
   const environment = environmentOf(test);
   try {
     const checked = check(parse(test.expr, environment.macros), environment);

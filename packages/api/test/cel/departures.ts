@@ -1,11 +1,11 @@
 /** Cases of the conformance suite in which our result intentionally differs, with the reasons. */
-export interface Departure {
+export interface IntentionalDifference {
   readonly why: string;
   /** Names of cases by section. */
   readonly cases: Readonly<Record<string, readonly string[]>>;
 }
 
-export const DEPARTURES: readonly Departure[] = [
+export const DEPARTURES: readonly IntentionalDifference[] = [
   {
     why: "cel.block() and its kin are what cel-go's optimizer writes for itself: nobody types them.",
     cases: {

@@ -6,7 +6,7 @@ import type { Expr } from "../../src/cel/language/ast.js";
 import { compareValues } from "../../src/cel/language/compare.js";
 import type { Extension } from "../../src/cel/language/environment.js";
 import { declareFunction, type Overload } from "../../src/cel/language/functions.js";
-import { Builder, type Macro } from "../../src/cel/language/macros.js";
+import { ExprBuilder, type Macro } from "../../src/cel/language/macros.js";
 import { ExpressionSyntaxError } from "../../src/cel/language/source-error.js";
 import { CelError, Uint, type Value } from "../../src/cel/language/values.js";
 import { checkedInt } from "../../src/cel/standard/integers.js";
@@ -15,18 +15,18 @@ const NUMBERS = ["int", "uint", "double"];
 const BITS = 64n;
 
 export const MATH: Extension = {
-  macros: [extreme("least", "math.@min"), extreme("greatest", "math.@max")],
+  macros: [minMaxMacro("least", "math.@min"), minMaxMacro("greatest", "math.@max")],
   functions: [
-    ...extremes("math.@min", (order) => order <= 0),
-    ...extremes("math.@max", (order) => order >= 0),
-    ofDouble("ceil", Math.ceil),
-    ofDouble("floor", Math.floor),
-    ofDouble("trunc", Math.trunc),
+    ...minMaxOverloads("math.@min", (order) => order <= 0),
+    ...minMaxOverloads("math.@max", (order) => order >= 0),
+    declareDoubleFunction("ceil", Math.ceil),
+    declareDoubleFunction("floor", Math.floor),
+    declareDoubleFunction("trunc", Math.trunc),
     // Halves are rounded away from zero.
-    ofDouble("round", (value) => Math.sign(value) * Math.round(Math.abs(value))),
-    ofDouble("abs", Math.abs),
-    ofDouble("sign", Math.sign),
-    ofDouble("sqrt", Math.sqrt),
+    declareDoubleFunction("round", (value) => Math.sign(value) * Math.round(Math.abs(value))),
+    declareDoubleFunction("abs", Math.abs),
+    declareDoubleFunction("sign", Math.sign),
+    declareDoubleFunction("sqrt", Math.sqrt),
     declareFunction("math.isInf(double): bool", (value: number) => Math.abs(value) === Infinity),
     declareFunction("math.isNaN(double): bool", Number.isNaN),
     declareFunction("math.isFinite(double): bool", Number.isFinite),
@@ -40,24 +40,27 @@ export const MATH: Extension = {
     declareFunction("math.sign(uint): uint", ({ value }: Uint) => new Uint(value > 0n ? 1n : 0n)),
     declareFunction("math.sqrt(int): double", (value: bigint) => Math.sqrt(Number(value))),
     declareFunction("math.sqrt(uint): double", ({ value }: Uint) => Math.sqrt(Number(value))),
-    ...bitwise("bitAnd", (a, b) => a & b),
-    ...bitwise("bitOr", (a, b) => a | b),
-    ...bitwise("bitXor", (a, b) => a ^ b),
+    ...bitwiseOverloads("bitAnd", (a, b) => a & b),
+    ...bitwiseOverloads("bitOr", (a, b) => a | b),
+    ...bitwiseOverloads("bitXor", (a, b) => a ^ b),
     declareFunction("math.bitNot(int): int", (value: bigint) => ~value),
     declareFunction(
       "math.bitNot(uint): uint",
       ({ value }: Uint) => new Uint(BigInt.asUintN(64, ~value)),
     ),
-    ...shift("bitShiftLeft", (value, bits) => value << bits),
-    ...shift("bitShiftRight", (value, bits) => value >> bits),
+    ...shiftOverloads("bitShiftLeft", (value, bits) => value << bits),
+    ...shiftOverloads("bitShiftRight", (value, bits) => value >> bits),
   ],
 };
 
-function ofDouble(name: string, call: (value: number) => number): Overload {
+function declareDoubleFunction(name: string, call: (value: number) => number): Overload {
   return declareFunction(`math.${name}(double): double`, call);
 }
 
-function bitwise(name: string, call: (a: bigint, b: bigint) => bigint): readonly Overload[] {
+function bitwiseOverloads(
+  name: string,
+  call: (a: bigint, b: bigint) => bigint,
+): readonly Overload[] {
   return [
     declareFunction(`math.${name}(int, int): int`, call),
     declareFunction(
@@ -68,7 +71,10 @@ function bitwise(name: string, call: (a: bigint, b: bigint) => bigint): readonly
 }
 
 /** Numbers have 64 bits. Bits that are shifted beyond them are lost. */
-function shift(name: string, call: (value: bigint, bits: bigint) => bigint): readonly Overload[] {
+function shiftOverloads(
+  name: string,
+  call: (value: bigint, bits: bigint) => bigint,
+): readonly Overload[] {
   const shifted = (value: bigint, bits: bigint): bigint | CelError => {
     if (bits < 0n) return new CelError(`math.${name}() negative offset: ${bits}`);
     return bits >= BITS ? 0n : BigInt.asUintN(64, call(BigInt.asUintN(64, value), bits));
@@ -85,7 +91,7 @@ function shift(name: string, call: (value: bigint, bits: bigint) => bigint): rea
   ];
 }
 
-function extremes(name: string, isBetter: (order: number) => boolean): readonly Overload[] {
+function minMaxOverloads(name: string, isBetter: (order: number) => boolean): readonly Overload[] {
   const best = (...values: readonly Value[]): Value =>
     values.reduce((one, other) => {
       const is = compareValues(one, other);
@@ -104,7 +110,7 @@ function extremes(name: string, isBetter: (order: number) => boolean): readonly 
 }
 
 /** `math.least(a, b, c)` with any number of arguments. */
-function extreme(name: string, called: string): Macro {
+function minMaxMacro(name: string, called: string): Macro {
   return {
     name,
     count: undefined,
@@ -122,7 +128,7 @@ function extreme(name: string, called: string): Macro {
         const why = single === "" ? "simple literal arguments must be numeric" : single;
         throw new ExpressionSyntaxError(wrong.at, `math.${name}() ${why}`);
       }
-      const builder = new Builder(at);
+      const builder = new ExprBuilder(at);
       return builder.call(called, ...(args.length > 2 ? [builder.list(...args)] : args));
     },
   };

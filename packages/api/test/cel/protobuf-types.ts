@@ -110,7 +110,7 @@ export class ProtobufTypes implements TypeProvider {
     for (const [name, value] of fields) {
       const field = desc.fields.find((one) => one.name === name);
       if (!field) return new CelError(`no such field: ${name}`);
-      const error = this.#set(message, field, value);
+      const error = this.#setField(message, field, value);
       if (error) return error;
     }
     return this.value(message);
@@ -136,11 +136,11 @@ export class ProtobufTypes implements TypeProvider {
       case JSON_VALUE:
       case JSON_LIST:
       case JSON_OBJECT:
-        return this.#json(message);
+        return this.#jsonToCel(message);
       default:
     }
     const [only] = message.fields;
-    if (WELL_KNOWN.has(typeName) && only) return this.#single(only, message.get(only));
+    if (WELL_KNOWN.has(typeName) && only) return this.#singleValueToCel(only, message.get(only));
     return new MessageValue(message, this);
   }
 
@@ -149,37 +149,38 @@ export class ProtobufTypes implements TypeProvider {
     return desc ? this.value(reflect(desc, message)) : new CelError(message.$typeName);
   }
 
-  #json(message: ReflectMessage): Value {
+  #jsonToCel(message: ReflectMessage): Value {
     const [first] = message.fields;
     if (message.desc.typeName !== JSON_VALUE && first) return this.field(message, first);
     const set = message.fields.find((field) => message.isSet(field));
-    return !set || set.name === "null_value" ? null : this.#single(set, message.get(set));
+    return !set || set.name === "null_value" ? null : this.#singleValueToCel(set, message.get(set));
   }
 
   /** The field's value, or its default if it is not set. */
   field(message: ReflectMessage, field: DescField): Value {
     if (field.fieldKind === "list")
-      return [...message.get(field)].map((item) => this.#single(field, item));
+      return [...message.get(field)].map((item) => this.#singleValueToCel(field, item));
     if (field.fieldKind === "map") {
       const entries = [...message.get(field)].map(
-        ([key, item]) => [scalarValue(field.mapKey, key), this.#single(field, item)] as const,
+        ([key, item]) =>
+          [scalarValue(field.mapKey, key), this.#singleValueToCel(field, item)] as const,
       );
       return PlainMap.of(entries);
     }
     const isWrapper = field.message && WELL_KNOWN.get(field.message.typeName)?.isNullable;
     const isAny = field.message?.typeName === ANY.name || field.message?.typeName === JSON_VALUE;
     if ((isWrapper || isAny) && !message.isSet(field)) return null;
-    return this.#single(field, message.get(field));
+    return this.#singleValueToCel(field, message.get(field));
   }
 
-  #single(field: DescField, value: unknown): Value {
+  #singleValueToCel(field: DescField, value: unknown): Value {
     if (field.message) return this.value(value as ReflectMessage);
     if (field.enum)
       return field.enum.typeName === "google.protobuf.NullValue" ? null : BigInt(value as number);
     return scalarValue(field.scalar ?? ScalarType.STRING, value);
   }
 
-  #set(message: ReflectMessage, field: DescField, value: Value): CelError | undefined {
+  #setField(message: ReflectMessage, field: DescField, value: Value): CelError | undefined {
     const wrong = new CelError(`unsupported field type for ${message.desc.typeName}.${field.name}`);
     if (value === null && field.fieldKind !== "list" && field.fieldKind !== "map") {
       if (
@@ -192,17 +193,17 @@ export class ProtobufTypes implements TypeProvider {
     try {
       if (field.fieldKind === "list") {
         if (!isList(value)) return wrong;
-        for (const item of value) message.get(field).add(this.#native(field, item) as never);
+        for (const item of value) message.get(field).add(this.#toFieldValue(field, item) as never);
       } else if (field.fieldKind === "map") {
         if (!(value instanceof MapValue)) return wrong;
         for (const key of value.keys())
           message
             .get(field)
             .set(
-              scalarNative(field.mapKey, key) as never,
-              this.#native(field, value.get(key) ?? null) as never,
+              toProtobufScalar(field.mapKey, key) as never,
+              this.#toFieldValue(field, value.get(key) ?? null) as never,
             );
-      } else message.set(field, this.#native(field, value) as never);
+      } else message.set(field, this.#toFieldValue(field, value) as never);
     } catch (error) {
       return new CelError(error instanceof Error ? error.message : String(error));
     }
@@ -210,24 +211,24 @@ export class ProtobufTypes implements TypeProvider {
   }
 
   /** Converts a CEL value to the field's type. Throws if that is impossible. */
-  #native(field: DescField, value: Value): unknown {
-    if (field.message) return this.#message(field.message, value);
+  #toFieldValue(field: DescField, value: Value): unknown {
+    if (field.message) return this.#toMessage(field.message, value);
     if (field.enum) return enumNumber(field.enum, value);
-    return scalarNative(field.scalar ?? ScalarType.STRING, value);
+    return toProtobufScalar(field.scalar ?? ScalarType.STRING, value);
   }
 
-  #message(desc: DescMessage, value: Value): ReflectMessage {
+  #toMessage(desc: DescMessage, value: Value): ReflectMessage {
     if (value instanceof MessageValue && value.message.desc.typeName === desc.typeName)
       return value.message;
     const made = reflect(desc, create(desc));
     const set = (name: string, held: Value): ReflectMessage => {
       const field = desc.fields.find((one) => one.name === name);
-      const error = field && this.#set(made, field, held);
+      const error = field && this.#setField(made, field, held);
       if (error) throw new Error(error.message);
       return made;
     };
     const { typeName } = desc;
-    if (typeName === ANY.name) return this.#any(value);
+    if (typeName === ANY.name) return this.#toAnyMessage(value);
     if (value instanceof Duration || value instanceof Timestamp) {
       if (typeName === JSON_VALUE) return set("string_value", jsonText(value));
       set("seconds", value.nanos / SECOND);
@@ -243,7 +244,7 @@ export class ProtobufTypes implements TypeProvider {
     throw new Error(`no such overload: ${typeName}`);
   }
 
-  #any(value: Value): ReflectMessage {
+  #toAnyMessage(value: Value): ReflectMessage {
     const name =
       value instanceof MessageValue
         ? value.message.desc.typeName
@@ -253,7 +254,8 @@ export class ProtobufTypes implements TypeProvider {
             ? TIMESTAMP.name
             : JSON_VALUE;
     const desc = this.#registry.getMessage(name) as DescMessage;
-    const { message } = value instanceof MessageValue ? value.message : this.#message(desc, value);
+    const { message } =
+      value instanceof MessageValue ? value.message : this.#toMessage(desc, value);
     return reflect(AnySchema, anyPack(desc, message));
   }
 }
@@ -341,7 +343,7 @@ function scalarValue(scalar: ScalarType, value: unknown): Value {
   return type === UINT ? new Uint(BigInt(value as number)) : (value as Value);
 }
 
-function scalarNative(scalar: ScalarType, value: Value): unknown {
+function toProtobufScalar(scalar: ScalarType, value: Value): unknown {
   const type = scalarType(scalar);
   const whole = value instanceof Uint ? value.value : value;
   const isRight =

@@ -7,7 +7,7 @@ import type {
   AdmissionPlugin,
   AdmissionReader,
   AdmissionRequest,
-  AdmissionRounds,
+  ReinvocationState,
 } from "./admission.js";
 import { isHostProcessCheck } from "./pod-security/host-processes.js";
 import { POD_SECURITY } from "./pod-security/pod-security.js";
@@ -36,7 +36,7 @@ export class AdmissionChain {
     this.#podSecurity = plugins.find(({ name }) => name === POD_SECURITY);
     this.#pluginsByWrite = new WriteKindCache((write) => {
       const all = [...plugins, ROLE_ESCALATION, BINDING_ESCALATION];
-      const concerned = all.filter((plugin) => handles(plugin, write));
+      const concerned = all.filter((plugin) => pluginHandlesWrite(plugin, write));
       return {
         admitting: concerned.filter((plugin) => "admit" in plugin) as MatchingPlugins["admitting"],
         validating: concerned.filter(
@@ -52,14 +52,14 @@ export class AdmissionChain {
 
   /** Resolves with the object after all changes by plug-ins. Rejects with the first refusal. */
   async admit(request: AdmissionRequest, reader: AdmissionReader): Promise<KubeObject> {
-    const { admitting } = this.#pluginsByWrite.of(writeOf(request));
+    const { admitting } = this.#pluginsByWrite.of(kindOfWrite(request));
     if (admitting.length === 0 || isHostProcessCheck(request)) return request.object;
     const kept = new Map<string, unknown>();
     let isAgain = false;
     const requestReinvocation = (): void => {
       isAgain = true;
     };
-    const round = async (object: KubeObject, rounds: AdmissionRounds): Promise<KubeObject> => {
+    const round = async (object: KubeObject, rounds: ReinvocationState): Promise<KubeObject> => {
       let now = object;
       for (const plugin of admitting) {
         const next = plugin.admit({ ...request, object: now, rounds }, reader);
@@ -74,18 +74,18 @@ export class AdmissionChain {
   /** Validates the object to be stored or deleted. Rejects with the first refusal. */
   async validate(request: AdmissionRequest, reader: AdmissionReader): Promise<void> {
     if (isHostProcessCheck(request)) return this.#podSecurity?.validate?.(request, reader);
-    for (const plugin of this.#pluginsByWrite.of(writeOf(request)).validating) {
+    for (const plugin of this.#pluginsByWrite.of(kindOfWrite(request)).validating) {
       const judged = plugin.validate(request, reader);
       if (judged instanceof Promise) await judged;
     }
   }
 }
 
-function writeOf({ kind, operation, context }: AdmissionRequest): KindOfWrite {
+function kindOfWrite({ kind, operation, context }: AdmissionRequest): KindOfWrite {
   return { kind, operation, subresource: context.subresource };
 }
 
-function handles(
+function pluginHandlesWrite(
   { operations, resources, subresources = [] }: AdmissionPlugin,
   { operation, kind, subresource }: KindOfWrite,
 ): boolean {

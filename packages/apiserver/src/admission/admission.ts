@@ -41,14 +41,14 @@ export interface AdmissionRequest {
   /** Options of a deletion. */
   readonly deletion?: DeleteOptions;
   /** Tracks this write's passes through the admission chain. */
-  readonly rounds?: AdmissionRounds;
+  readonly rounds?: ReinvocationState;
 }
 
 /**
  * The reinvocation state of a write. If a webhook or policy changes the object, the chain runs a
  * second time, because earlier plug-ins have not seen the change (reinvocation, KEP-1144).
  */
-export interface AdmissionRounds {
+export interface ReinvocationState {
   readonly isSecond: boolean;
   /** Requests a second round. There is never a third round. */
   readonly requestReinvocation: () => void;

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { wantsToken, withToken } from "./automount-token.js";
+import { wantsToken, withTokenVolume } from "./automount-token.js";
 
 const PLACE = "/var/run/secrets/kubernetes.io/serviceaccount";
 const newName = (base: string): string => `${base}x`;
 
-it("withToken() mounts the token in all containers that have no mount at that path", () => {
+it("withTokenVolume() mounts the token in all containers that have no mount at that path", () => {
   const own = { name: "own", mountPath: PLACE };
-  const spec = withToken(
+  const spec = withTokenVolume(
     {
       volumes: [{ name: "own", emptyDir: {} }],
       initContainers: [{ name: "a" }],
@@ -21,7 +21,7 @@ it("withToken() mounts the token in all containers that have no mount at that pa
   ).toEqual([[mount], [own], [mount]]);
   // A copy of a pod's manifest already contains the volume.
   const copy = { ...spec, containers: [{ name: "b" }] };
-  expect(withToken(copy, () => "other").volumes).toEqual(spec.volumes);
+  expect(withTokenVolume(copy, () => "other").volumes).toEqual(spec.volumes);
 });
 
 it("wantsToken() checks the pod, then its service account", () => {

@@ -19,7 +19,7 @@ export function wantsToken({ spec }: Pod, account: ServiceAccount | undefined): 
 }
 
 /** `newName` generates a volume name with the given prefix. A container's own mount at the same path is kept. */
-export function withToken(
+export function withTokenVolume(
   spec: NonNullable<Pod["spec"]>,
   newName: (base: string) => string,
 ): NonNullable<Pod["spec"]> {
@@ -34,7 +34,7 @@ export function withToken(
   };
   return {
     ...spec,
-    volumes: known ? volumes : [...volumes, accessVolume(name)],
+    volumes: known ? volumes : [...volumes, tokenVolume(name)],
     ...(initContainers ? { initContainers: initContainers.map(withMount) } : {}),
     containers: containers.map(withMount),
   };
@@ -44,7 +44,7 @@ function hasMount({ volumeMounts = [] }: Container): boolean {
   return volumeMounts.some(({ mountPath }) => mountPath === ACCOUNT_FOLDER);
 }
 
-function accessVolume(name: string): Volume {
+function tokenVolume(name: string): Volume {
   const fieldRef = { apiVersion: "v1", fieldPath: "metadata.namespace" };
   return {
     name,

@@ -28,7 +28,7 @@ export const CERTIFICATE_SUBJECT_RESTRICTION: AdmissionPlugin = {
       ...spec
     } = object.spec ?? {};
     const { user } = request.context;
-    const content = certificateContent(request, spec.request ?? "");
+    const content = parseRequestIfValid(request, spec.request ?? "");
     if (spec.signerName === CLIENT_SIGNER && content?.organizations.includes(ADMINS)) {
       const why = `use of ${CLIENT_SIGNER} signer with ${ADMINS} group is not allowed`;
       throw admissionForbidden(request, why);
@@ -42,7 +42,7 @@ export const CERTIFICATE_SUBJECT_RESTRICTION: AdmissionPlugin = {
  * Parses the request. Returns undefined for an invalid request, which the kind's validation
  * reports.
  */
-export function certificateContent(
+export function parseRequestIfValid(
   { kind, object }: AdmissionRequest,
   request: string,
 ): CertificateRequest | undefined {

@@ -1,11 +1,11 @@
 import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
-import { openMemoryCluster, settle, whileElapsing } from "@sagong/insight/fork";
+import { openMemoryCluster, settle, advanceUntilSettled } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 
 it("a claim gets the default class if it names neither a class nor a volume", async () => {
   const clock = new VirtualClock();
-  const cluster = await whileElapsing(clock, openMemoryCluster({ clock }));
+  const cluster = await advanceUntilSettled(clock, openMemoryCluster({ clock }));
   const { client } = cluster;
   const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
   const metadata = { name: "standard", annotations };

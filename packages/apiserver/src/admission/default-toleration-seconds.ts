@@ -17,14 +17,14 @@ export const DEFAULT_TOLERATION_SECONDS: AdmissionPlugin = {
     const pod = object as Pod; // The plug-in runs only for this resource.
     if (!pod.spec) return pod;
     const { tolerations = [] } = pod.spec;
-    const missing = KEYS.filter((key) => !tolerations.some(covers(key)));
+    const missing = KEYS.filter((key) => !tolerations.some(matchesTaintKey(key)));
     if (missing.length === 0) return pod;
     const all = [...tolerations, ...missing.map(toleration)];
     return { ...pod, spec: { ...pod.spec, tolerations: all } };
   },
 };
 
-function covers(key: string): (one: Toleration) => boolean {
+function matchesTaintKey(key: string): (one: Toleration) => boolean {
   return (one) =>
     (one.key === key || one.key === undefined) &&
     (one.effect === "NoExecute" || one.effect === undefined);

@@ -1,11 +1,11 @@
 import { NAMESPACES, RESOURCE_CLAIMS } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
-import { openMemoryCluster, whileElapsing } from "@sagong/insight/fork";
+import { openMemoryCluster, advanceUntilSettled } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 
 it("only a labelled namespace may request admin access to devices", async () => {
   const clock = new VirtualClock();
-  const cluster = await whileElapsing(clock, openMemoryCluster({ clock }));
+  const cluster = await advanceUntilSettled(clock, openMemoryCluster({ clock }));
   const labels = { "resource.kubernetes.io/admin-access": "true" };
   await cluster.client.create(NAMESPACES, { metadata: { name: "admins", labels } });
   const exactly = { deviceClassName: "gpu", adminAccess: true };

@@ -4,7 +4,7 @@
  */
 import { mergeTolerations } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isExtended } from "@sagong/api/types";
+import { isExtendedResource } from "@sagong/api/types";
 import type { AdmissionPlugin } from "./admission.js";
 
 export const EXTENDED_RESOURCE_TOLERATION: AdmissionPlugin = {
@@ -16,7 +16,7 @@ export const EXTENDED_RESOURCE_TOLERATION: AdmissionPlugin = {
     if (!pod.spec) return pod;
     const { initContainers = [], containers } = pod.spec;
     const asked = [...containers, ...initContainers].flatMap(({ resources }) =>
-      Object.keys(resources?.requests ?? {}).filter(isExtended),
+      Object.keys(resources?.requests ?? {}).filter(isExtendedResource),
     );
     if (asked.length === 0) return pod;
     const added = [...new Set(asked)]

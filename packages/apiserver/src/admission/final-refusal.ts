@@ -5,9 +5,9 @@ import type { Status } from "@sagong/api/gen/meta-v1";
  * A refusal that does not depend on cached objects, for example by a webhook. Repeating the write
  * with newer data would not change it.
  */
-export class FinalRefusal extends ApiError {
-  static of(status: Status): FinalRefusal {
+export class NonRetryableRefusal extends ApiError {
+  static of(status: Status): NonRetryableRefusal {
     const { reason, message, details, code, metadata } = ApiError.fromStatus(status);
-    return new FinalRefusal(reason, message, details, { code, metadata });
+    return new NonRetryableRefusal(reason, message, details, { code, metadata });
   }
 }

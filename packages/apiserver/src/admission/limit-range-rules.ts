@@ -38,14 +38,14 @@ export function validateClaimLimits(
   return (range?.limits ?? []).flatMap((limit) => {
     if (limit.type !== "PersistentVolumeClaim") return [];
     return [
-      ...eachOf(limit.min, (name, min) =>
+      ...collectResourceErrors(limit.min, (name, min) =>
         minError({ type: limit.type, name, bound: min }, resources),
       ),
-      ...eachOf(limit.max, (name, max) => {
+      ...collectResourceErrors(limit.max, (name, max) => {
         const at = { type: limit.type, name, bound: max };
         return resources.requests[name] === undefined
-          ? `${maximum(at)}.  No request is specified`
-          : above(at, "request", resources.requests[name]);
+          ? `${maximumUsageText(at)}.  No request is specified`
+          : aboveMaximumError(at, "request", resources.requests[name]);
       }),
     ];
   });
@@ -54,14 +54,16 @@ export function validateClaimLimits(
 function errorsOf(limit: LimitRangeItem, resources: PodResources): string[] {
   const { type, min, max, maxLimitRequestRatio } = limit;
   return [
-    ...eachOf(min, (name, bound) => minError({ type, name, bound }, resources)),
-    ...eachOf(max, (name, bound) => maxError({ type, name, bound }, resources)),
-    ...eachOf(maxLimitRequestRatio, (name, bound) => ratioError({ type, name, bound }, resources)),
+    ...collectResourceErrors(min, (name, bound) => minError({ type, name, bound }, resources)),
+    ...collectResourceErrors(max, (name, bound) => maxError({ type, name, bound }, resources)),
+    ...collectResourceErrors(maxLimitRequestRatio, (name, bound) =>
+      ratioError({ type, name, bound }, resources),
+    ),
   ];
 }
 
 /** Checks each resource, sorted by name so that error texts are stable. */
-function eachOf(
+function collectResourceErrors(
   list: ResourceList | undefined,
   errorOf: (name: string, bound: string) => string | undefined,
 ): string[] {
@@ -69,13 +71,13 @@ function eachOf(
   return entries.flatMap(([name, bound]) => errorOf(name, bound) ?? []);
 }
 
-interface Bound {
+interface ResourceBound {
   readonly type: string;
   readonly name: string;
   readonly bound: string;
 }
 
-function minError(at: Bound, { requests, limits }: PodResources): string | undefined {
+function minError(at: ResourceBound, { requests, limits }: PodResources): string | undefined {
   const { type, name, bound } = at;
   const [request, limit] = [requests[name], limits[name]];
   const minimum = `minimum ${name} usage per ${type} is ${bound}`;
@@ -86,23 +88,29 @@ function minError(at: Bound, { requests, limits }: PodResources): string | undef
   return undefined;
 }
 
-function maxError(at: Bound, { requests, limits }: PodResources): string | undefined {
+function maxError(at: ResourceBound, { requests, limits }: PodResources): string | undefined {
   const limit = limits[at.name];
-  if (limit === undefined) return `${maximum(at)}.  No limit is specified`;
-  return above(at, "limit", limit) ?? above(at, "request", requests[at.name]);
+  if (limit === undefined) return `${maximumUsageText(at)}.  No limit is specified`;
+  return (
+    aboveMaximumError(at, "limit", limit) ?? aboveMaximumError(at, "request", requests[at.name])
+  );
 }
 
-function maximum({ type, name, bound }: Bound): string {
+function maximumUsageText({ type, name, bound }: ResourceBound): string {
   return `maximum ${name} usage per ${type} is ${bound}`;
 }
 
-function above(at: Bound, what: string, text: string | undefined): string | undefined {
+function aboveMaximumError(
+  at: ResourceBound,
+  what: string,
+  text: string | undefined,
+): string | undefined {
   if (text === undefined || amountOf(text) <= amountOf(at.bound)) return undefined;
-  return `${maximum(at)}, but ${what} is ${text}`;
+  return `${maximumUsageText(at)}, but ${what} is ${text}`;
 }
 
 function ratioError(
-  { type, name, bound }: Bound,
+  { type, name, bound }: ResourceBound,
   { requests, limits }: PodResources,
 ): string | undefined {
   const [request, limit] = [amountOf(requests[name]), amountOf(limits[name])];

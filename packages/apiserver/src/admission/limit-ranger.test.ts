@@ -1,7 +1,12 @@
 import { LIMIT_RANGES, PERSISTENT_VOLUME_CLAIMS, PODS } from "@sagong/api";
 import type { LimitRangeItem, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster, settle, whileElapsing } from "@sagong/insight/fork";
+import {
+  type MemoryCluster,
+  openMemoryCluster,
+  settle,
+  advanceUntilSettled,
+} from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
 
 const KEY = { namespace: "default", name: "web" };
@@ -9,7 +14,7 @@ const KEY = { namespace: "default", name: "web" };
 let cluster: MemoryCluster;
 beforeEach(async () => {
   const clock = new VirtualClock();
-  cluster = await whileElapsing(clock, openMemoryCluster({ clock }));
+  cluster = await advanceUntilSettled(clock, openMemoryCluster({ clock }));
 });
 afterEach(() => cluster.close());
 
@@ -20,7 +25,7 @@ async function createLimitRange(...limits: readonly LimitRangeItem[]): Promise<v
   await settle(); // Waits until the server's cache contains it.
 }
 
-function run(spec: Partial<PodSpec> = {}): Promise<Pod> {
+function createPod(spec: Partial<PodSpec> = {}): Promise<Pod> {
   const containers = [{ name: "main", image: "i" }];
   return cluster.client.create(PODS, { metadata: KEY, spec: { containers, ...spec } });
 }
@@ -31,7 +36,7 @@ it("a container without resources gets its namespace's defaults and an annotatio
     default: { cpu: "1", memory: "1Gi" },
     defaultRequest: { cpu: "100m" },
   });
-  const pod = await run({
+  const pod = await createPod({
     containers: [{ name: "main", image: "i", resources: { limits: { cpu: "2" } } }],
     initContainers: [{ name: "first", image: "i" }],
   });
@@ -52,7 +57,9 @@ it("a container without resources gets its namespace's defaults and an annotatio
 it("a pod outside the limits is rejected with all its violations", async () => {
   await createLimitRange({ type: "Container", max: { cpu: "1", memory: "1Gi" } });
   const resources = { limits: { cpu: "2", memory: "2Gi" } };
-  await expect(run({ containers: [{ name: "main", image: "i", resources }] })).rejects.toThrow(
+  await expect(
+    createPod({ containers: [{ name: "main", image: "i", resources }] }),
+  ).rejects.toThrow(
     'pods "web" is forbidden: [maximum cpu usage per Container is 1, but limit is 2, maximum memory usage per Container is 1Gi, but limit is 2Gi]',
   );
 });
@@ -61,7 +68,7 @@ it("an existing pod can be updated after limits tighten, but not resized past th
   const specWithCpu = (cpu: string): PodSpec => ({
     containers: [{ name: "main", image: "i", resources: { limits: { cpu }, requests: { cpu } } }],
   });
-  await run(specWithCpu("2"));
+  await createPod(specWithCpu("2"));
   await createLimitRange({ type: "Container", max: { cpu: "1" } });
   const labels = { metadata: { labels: { a: "b" } } };
   await cluster.client.patch(PODS, KEY, labels, { type: "merge" });

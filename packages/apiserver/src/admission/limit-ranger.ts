@@ -68,15 +68,15 @@ function withDefaults(pod: Pod, range: LimitRange): Pod {
   const completed = (container: Container, what: string): Container => {
     const { resources = {}, name } = container;
     const added = {
-      requests: missingIn(resources.requests, requests),
-      limits: missingIn(resources.limits, most),
+      requests: missingDefaults(resources.requests, requests),
+      limits: missingDefaults(resources.limits, most),
     };
     for (const list of ["requests", "limits"] as const) {
       const names = Object.keys(added[list]).toSorted();
       const noun = list === "requests" ? "request" : "limit";
       if (names.length > 0) defaults.push(`${names.join(", ")} ${noun} for ${what} ${name}`);
     }
-    return { ...container, resources: { ...resources, ...merged(resources, added) } };
+    return { ...container, resources: { ...resources, ...mergeResources(resources, added) } };
   };
   const containers = pod.spec.containers.map((one) => completed(one, "container"));
   const initContainers = pod.spec.initContainers?.map((one) => completed(one, "init container"));
@@ -92,16 +92,16 @@ function withDefaults(pod: Pod, range: LimitRange): Pod {
   };
 }
 
-function missingIn(list: ResourceList = {}, defaults: ResourceList): ResourceList {
+function missingDefaults(list: ResourceList = {}, defaults: ResourceList): ResourceList {
   return Object.fromEntries(Object.entries(defaults).filter(([name]) => list[name] === undefined));
 }
 
-interface Lists {
+interface RequestsAndLimits {
   readonly requests?: ResourceList | undefined;
   readonly limits?: ResourceList | undefined;
 }
 
-function merged(given: Lists, added: Lists): Lists {
+function mergeResources(given: RequestsAndLimits, added: RequestsAndLimits): RequestsAndLimits {
   const both = (["requests", "limits"] as const).map((list) => [
     list,
     { ...given[list], ...added[list] },

@@ -10,7 +10,7 @@ const ENFORCED = "kubernetes.io/enforce-mountable-secrets";
 /** Strings that Go's ParseBool accepts as true. */
 const TRUE: ReadonlySet<string> = new Set(["1", "t", "T", "TRUE", "true", "True"]);
 
-export function limitsSecrets({ metadata }: ServiceAccount): boolean {
+export function enforcesMountableSecrets({ metadata }: ServiceAccount): boolean {
   return TRUE.has(metadata.annotations?.[ENFORCED] ?? "");
 }
 
@@ -18,11 +18,11 @@ export function limitsSecrets({ metadata }: ServiceAccount): boolean {
 export function secretError({ spec }: Pod, account: ServiceAccount): string | undefined {
   const { volumes = [], initContainers = [], containers = [], imagePullSecrets = [] } = spec ?? {};
   const used = [
-    ...volumes.flatMap(ofVolume),
-    ...initContainers.flatMap((one) => ofContainer(`init container ${one.name}`, one)),
-    ...containers.flatMap((one) => ofContainer(`container ${one.name}`, one)),
+    ...volumes.flatMap(secretsOfVolume),
+    ...initContainers.flatMap((one) => secretsOfContainer(`init container ${one.name}`, one)),
+    ...containers.flatMap((one) => secretsOfContainer(`container ${one.name}`, one)),
   ];
-  const error = errorOf(used, account);
+  const error = unlistedSecretError(used, account);
   if (error !== undefined) return error;
   const known = new Set(account.imagePullSecrets?.map(({ name }) => name));
   const at = imagePullSecrets.findIndex(({ name }) => !known.has(name));
@@ -33,9 +33,9 @@ export function secretError({ spec }: Pod, account: ServiceAccount): string | un
 /** Like `secretError`, but for ephemeral containers that are added to a running pod. */
 export function ephemeralSecretError({ spec }: Pod, account: ServiceAccount): string | undefined {
   const used = (spec?.ephemeralContainers ?? []).flatMap((one) =>
-    ofContainer(`ephemeral container ${one.name}`, one),
+    secretsOfContainer(`ephemeral container ${one.name}`, one),
   );
-  return errorOf(used, account);
+  return unlistedSecretError(used, account);
 }
 
 interface UsedSecret {
@@ -44,7 +44,7 @@ interface UsedSecret {
   readonly where: string;
 }
 
-function errorOf(
+function unlistedSecretError(
   used: readonly UsedSecret[],
   { metadata, secrets = [] }: ServiceAccount,
 ): string | undefined {
@@ -56,7 +56,7 @@ function errorOf(
   );
 }
 
-function ofVolume({ secret, projected }: Volume): readonly UsedSecret[] {
+function secretsOfVolume({ secret, projected }: Volume): readonly UsedSecret[] {
   const where = "volume with secret.secretName";
   return [
     ...(secret ? [{ name: secret.secretName ?? "", where }] : []),
@@ -68,7 +68,7 @@ function ofVolume({ secret, projected }: Volume): readonly UsedSecret[] {
   ];
 }
 
-function ofContainer(
+function secretsOfContainer(
   what: string,
   { env = [], envFrom = [] }: Pick<Container, "env" | "envFrom">,
 ): readonly UsedSecret[] {

@@ -12,10 +12,13 @@ export const NAMESPACE_LIFECYCLE: AdmissionPlugin = {
   name: "NamespaceLifecycle",
   operations: ["create", "delete"],
   admit: (request, reader) =>
-    request.operation === "create" ? admitNew(request, reader) : admitDeletion(request),
+    request.operation === "create" ? admitCreation(request, reader) : admitDeletion(request),
 };
 
-async function admitNew(request: AdmissionRequest, reader: AdmissionReader): Promise<KubeObject> {
+async function admitCreation(
+  request: AdmissionRequest,
+  reader: AdmissionReader,
+): Promise<KubeObject> {
   const { kind, object } = request;
   if (!kind.namespaced) return object;
   const { name = "", namespace = "" } = object.metadata;

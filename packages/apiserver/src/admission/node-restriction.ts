@@ -14,7 +14,7 @@ import { MIRROR_ANNOTATION } from "@sagong/api/types";
 import { podReferences } from "../authorization/node/pod-references.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
-import { certificateContent } from "./certificate-subject-restriction.js";
+import { parseRequestIfValid } from "./certificate-subject-restriction.js";
 import { forbiddenLabels } from "./node-labels.js";
 
 const LEASE_NAMESPACE = "kube-node-lease";
@@ -71,15 +71,18 @@ export const NODE_RESTRICTION: AdmissionPlugin = {
         request,
         `could not determine node from user ${JSON.stringify(name)}`,
       );
-    return held(request, RULES[qualifiedResource(request.kind)]?.(node, request, reader));
+    return admitUnlessError(
+      request,
+      RULES[qualifiedResource(request.kind)]?.(node, request, reader),
+    );
   },
 };
 
-function held(
+function admitUnlessError(
   request: AdmissionRequest,
   error: Refusal | Promise<Refusal>,
 ): KubeObject | Promise<KubeObject> {
-  if (error instanceof Promise) return error.then((settled) => held(request, settled));
+  if (error instanceof Promise) return error.then((settled) => admitUnlessError(request, settled));
   if (error !== undefined) throw admissionForbidden(request, error);
   return request.object;
 }
@@ -98,7 +101,7 @@ function podError(
   const pod = object as Pod;
   const stored = (before ?? object) as Pod;
   const isOwn = stored.spec?.nodeName === node;
-  if (operation === "create") return mirrorError(who, node, pod);
+  if (operation === "create") return mirrorPodError(who, node, pod);
   if (operation === "delete")
     return isOwn ? undefined : `${who} can only delete pods with spec.nodeName set to itself`;
   if (subresource !== "status")
@@ -125,7 +128,7 @@ async function evictionError(
 }
 
 /** Refuses mirror pods that refer to secrets, claims or similar objects: the node would get access to them. */
-function mirrorError(who: string, node: string, pod: Pod): Refusal {
+function mirrorPodError(who: string, node: string, pod: Pod): Refusal {
   const { annotations = {}, ownerReferences: owners = [] } = pod.metadata;
   if (annotations[MIRROR_ANNOTATION] === undefined)
     return `pod does not have "${MIRROR_ANNOTATION}" annotation, ${who} can only create mirror pods`;
@@ -179,14 +182,20 @@ function claimError(
 ): Refusal {
   if (operation !== "update") return "may only update PVC status";
   const isStatus = subresource === "status";
-  if (equalTrees(fixedOf(object, isStatus), fixedOf(before ?? object, isStatus))) return undefined;
+  if (
+    equalTrees(
+      protectedClaimFields(object, isStatus),
+      protectedClaimFields(before ?? object, isStatus),
+    )
+  )
+    return undefined;
   return `node ${JSON.stringify(node)} is not allowed to update fields other than ${isStatus ? "status.quantity and status.conditions" : "spec.volumeName and annotations of its binding"}`;
 }
 
 const OF_BINDING = /^(?:volume\.(?:beta\.)?kubernetes\.io|pv\.kubernetes\.io)\//;
 
 /** The part of the claim that the node may not change. */
-function fixedOf(object: KubeObject, isStatus: boolean): unknown {
+function protectedClaimFields(object: KubeObject, isStatus: boolean): unknown {
   const claim = object as PersistentVolumeClaim;
   const { managedFields: _m, resourceVersion: _r, annotations = {}, ...metadata } = claim.metadata;
   if (isStatus) {
@@ -241,6 +250,6 @@ function requestError(node: string, request: AdmissionRequest): Refusal {
   if (operation === "delete") return undefined;
   const { request: text, signerName } = (object as CertificateSigningRequest).spec;
   if (!NODE_SIGNERS.includes(signerName)) return undefined;
-  if (certificateContent(request, text)?.commonName === `system:node:${node}`) return undefined;
+  if (parseRequestIfValid(request, text)?.commonName === `system:node:${node}`) return undefined;
   return `can only create a node CSR with CN=system:node:${node}`;
 }

@@ -22,14 +22,14 @@ export const OWNER_REFERENCES: AdmissionPlugin = {
   },
 };
 
-interface References {
+interface OwnerReferenceChange {
   readonly now: readonly OwnerReference[];
   readonly before: readonly OwnerReference[];
 }
 
 async function checkOwnerReferences(
   request: AdmissionRequest,
-  { now, before }: References,
+  { now, before }: OwnerReferenceChange,
   { authorizer, catalogue }: AdmissionReader,
 ): Promise<void> {
   const { kind, object, context } = request;

@@ -175,7 +175,7 @@ describe("optional plug-ins", () => {
     ).toThrow("EventRateLimit: limits: expected at least one");
   });
 
-  it("DenyServiceExternalIPs (CVE-2020-8554)", async () => {
+  it("DenyServiceExternalIPs rejects new external IPs (CVE-2020-8554)", async () => {
     const { create } = await openCluster(settingsEnabling("DenyServiceExternalIPs"));
     const spec = { ports: [{ port: 80 }], externalIPs: ["192.0.2.1"] };
     await expect(

@@ -5,7 +5,7 @@
 import { NODES } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { milliOf, unitsOf } from "@sagong/api/meta";
+import { toMilliUnits, toWholeUnits } from "@sagong/api/meta";
 import { podTotals } from "@sagong/api/types";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
@@ -65,7 +65,7 @@ async function nodeOf(request: AdmissionRequest, reader: AdmissionReader): Promi
   throw admissionForbidden(request, `node ${JSON.stringify(name)} not found`);
 }
 
-const MEASURES = { cpu: milliOf, memory: unitsOf } as const;
+const MEASURES = { cpu: toMilliUnits, memory: toWholeUnits } as const;
 
 function missingResources({ spec }: Pod, { status }: Node): readonly string[] {
   if (!spec) return [];

@@ -34,7 +34,7 @@ function statusOf(claim: KubeObject | undefined): Status {
   return (claim as ResourceClaim | undefined)?.status ?? {}; // The resource determines the type.
 }
 
-interface Change {
+interface StatusChange {
   readonly now: Status;
   readonly before: Status;
   readonly request: AdmissionRequest;
@@ -42,18 +42,21 @@ interface Change {
   readonly errors: FieldErrors;
 }
 
-async function checkBinding({ now, before, request, reader, errors }: Change): Promise<void> {
+async function checkBinding({ now, before, request, reader, errors }: StatusChange): Promise<void> {
   const isSame =
     equalTrees(now.allocation, before.allocation) &&
     equalTrees(now.reservedFor ?? [], before.reservedFor ?? []);
-  if (isSame || (await hasRight(request.context.user, WRITE, { subresource: "binding" }, reader)))
+  if (
+    isSame ||
+    (await hasPermission(request.context.user, WRITE, { subresource: "binding" }, reader))
+  )
     return;
   const why =
     'changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="update" permission';
   errors.forbidden("status.allocation", why);
 }
 
-async function checkDevices({ now, before, request, reader, errors }: Change): Promise<void> {
+async function checkDevices({ now, before, request, reader, errors }: StatusChange): Promise<void> {
   const { user } = request.context;
   const scopes = isOnNode(user, nodeOf(now))
     ? ["associated-node", "arbitrary-node"]
@@ -61,7 +64,8 @@ async function checkDevices({ now, before, request, reader, errors }: Change): P
   const verbs = scopes.flatMap((scope) => WRITE.map((verb) => `${scope}:${verb}`));
   const { namespace } = request.object.metadata;
   for (const name of changedDrivers(now.devices ?? [], before.devices ?? [])) {
-    if (await hasRight(user, verbs, { subresource: "driver", namespace, name }, reader)) continue;
+    if (await hasPermission(user, verbs, { subresource: "driver", namespace, name }, reader))
+      continue;
     const why = `changing status.devices requires resource="resourceclaims/driver", verb="${scopes.map((scope) => `${scope}:update`).join(" or ")}" permission for ${name}`;
     errors.forbidden("status.devices", why);
   }
@@ -70,16 +74,16 @@ async function checkDevices({ now, before, request, reader, errors }: Change): P
 /** Either verb is enough, because admission cannot tell a patch from an update. */
 const WRITE = ["update", "patch"];
 
-interface Part {
+interface SubresourceTarget {
   readonly subresource: "binding" | "driver";
   readonly namespace?: string | undefined;
   readonly name?: string;
 }
 
-async function hasRight(
+async function hasPermission(
   user: User,
   verbs: readonly string[],
-  { subresource, ...place }: Part,
+  { subresource, ...place }: SubresourceTarget,
   { authorizer }: AdmissionReader,
 ): Promise<boolean> {
   const resource = `resourceclaims/${subresource}`;

@@ -9,7 +9,7 @@ import {
   quotaAppliesTo,
   growthOf,
   mayGrow,
-  partOf,
+  pickResources,
   type QuotaCounter,
   sumOf,
 } from "@sagong/api/quota";
@@ -34,7 +34,7 @@ export function chargeQuotas(
   return concerned.flatMap((quota) => {
     const isCounted = before !== undefined && quotaAppliesTo(quota, counter, before);
     const { hard = {}, used = {} } = quota.status ?? {};
-    const requested = partOf(growthOf(usage, isCounted ? former : {}), Object.keys(hard));
+    const requested = pickResources(growthOf(usage, isCounted ? former : {}), Object.keys(hard));
     if (Object.keys(requested).length === 0) return [];
     const together = sumOf([used, requested]);
     const exceeded = Object.keys(requested).filter(

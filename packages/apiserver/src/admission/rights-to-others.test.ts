@@ -20,7 +20,7 @@ interface Write {
 }
 
 /** `rights`: the user's rights as `verb resource name`. */
-async function judge(
+async function runPlugin(
   plugin: AdmissionPlugin,
   { kind, object, before, subresource, user = { name: "jane", groups: [] } }: Write,
   rights: readonly string[],
@@ -51,20 +51,20 @@ describe("OwnerReferencesPermissionEnforcement", () => {
   });
 
   it("requires delete permission on an object to set its owner", async () => {
-    const refused = judge(OWNER_REFERENCES, { kind, object: ownedObject() }, []);
+    const refused = runPlugin(OWNER_REFERENCES, { kind, object: ownedObject() }, []);
     await expect(refused).rejects.toThrow("cannot set an ownerRef on a resource you can't delete");
-    await judge(OWNER_REFERENCES, { kind, object: ownedObject() }, ["delete configmaps a"]);
+    await runPlugin(OWNER_REFERENCES, { kind, object: ownedObject() }, ["delete configmaps a"]);
     // A write that does not change the owners needs no rights.
-    await judge(OWNER_REFERENCES, { kind, object: ownedObject(), before: ownedObject() }, []);
+    await runPlugin(OWNER_REFERENCES, { kind, object: ownedObject(), before: ownedObject() }, []);
   });
 
   it("requires permission on the owner's finalizers to block its deletion", async () => {
     const write = { kind, object: ownedObject(true) };
     const may = ["delete configmaps a"];
-    await expect(judge(OWNER_REFERENCES, write, may)).rejects.toThrow(
+    await expect(runPlugin(OWNER_REFERENCES, write, may)).rejects.toThrow(
       "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on",
     );
-    await judge(OWNER_REFERENCES, write, [...may, "update deployments/finalizers web"]);
+    await runPlugin(OWNER_REFERENCES, write, [...may, "update deployments/finalizers web"]);
   });
 });
 
@@ -85,11 +85,11 @@ describe("certificates of a signer", () => {
         before: request({}),
         object: request({ certificate: "eA==" }),
       };
-      await expect(judge(plugin, write, [`${verb} signers other.com/*`])).rejects.toThrow(
+      await expect(runPlugin(plugin, write, [`${verb} signers other.com/*`])).rejects.toThrow(
         `user not permitted to ${what} with signerName "example.com/boats"`,
       );
-      await judge(plugin, write, [`${verb} signers example.com/boats`]);
-      await judge(plugin, write, [`${verb} signers example.com/*`]);
+      await runPlugin(plugin, write, [`${verb} signers example.com/boats`]);
+      await runPlugin(plugin, write, [`${verb} signers example.com/*`]);
     },
   );
 });
@@ -115,14 +115,14 @@ describe("the status of a claim", () => {
 
   it("allows only users who may bind claims to allocate devices", async () => {
     const bind = write({}, { allocation });
-    await expect(judge(RESOURCE_CLAIM_STATUS, bind, [])).rejects.toThrow(
+    await expect(runPlugin(RESOURCE_CLAIM_STATUS, bind, [])).rejects.toThrow(
       'status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding"',
     );
-    await judge(RESOURCE_CLAIM_STATUS, bind, ["patch resourceclaims/binding undefined"]);
-    await judge(RESOURCE_CLAIM_STATUS, write({ allocation }, { allocation }), []);
+    await runPlugin(RESOURCE_CLAIM_STATUS, bind, ["patch resourceclaims/binding undefined"]);
+    await runPlugin(RESOURCE_CLAIM_STATUS, write({ allocation }, { allocation }), []);
   });
 
-  it("accepts device status only from the driver, which may be limited to its own node", async () => {
+  it("accepts device status only from the driver, and can restrict a driver to its own node", async () => {
     const report = write({ allocation }, { allocation, devices: [device] });
     const onNode = (node: string): User => ({
       name: "system:serviceaccount:gpu:driver",
@@ -131,14 +131,14 @@ describe("the status of a claim", () => {
     });
     const refusal = "status.devices: Forbidden: changing status.devices requires";
     const everywhere = "arbitrary-node:update resourceclaims/driver gpu.example.com";
-    await judge(RESOURCE_CLAIM_STATUS, report, [everywhere]);
+    await runPlugin(RESOURCE_CLAIM_STATUS, report, [everywhere]);
     await expect(
-      judge(RESOURCE_CLAIM_STATUS, report, [everywhere.replace("gpu.", "nic.")]),
+      runPlugin(RESOURCE_CLAIM_STATUS, report, [everywhere.replace("gpu.", "nic.")]),
     ).rejects.toThrow(refusal);
     const here = ["associated-node:update resourceclaims/driver gpu.example.com"];
-    await judge(RESOURCE_CLAIM_STATUS, { ...report, user: onNode("n1") }, here);
+    await runPlugin(RESOURCE_CLAIM_STATUS, { ...report, user: onNode("n1") }, here);
     await expect(
-      judge(RESOURCE_CLAIM_STATUS, { ...report, user: onNode("n2") }, here),
+      runPlugin(RESOURCE_CLAIM_STATUS, { ...report, user: onNode("n2") }, here),
     ).rejects.toThrow(refusal);
   });
 });

@@ -10,7 +10,7 @@ import {
   NO_PAUSE,
   notFound,
   ROLES,
-  runInTurns,
+  runWithPauses,
 } from "@sagong/api";
 import { isAdmin } from "@sagong/api/access";
 import { equalTrees } from "@sagong/api/codec";
@@ -20,12 +20,12 @@ import type {
   PolicyRule,
   RoleBinding,
 } from "@sagong/api/gen/rbac-v1";
-import { MAX_GRANTED_ACTIONS, MAX_LISTED_ERRORS, tooMany } from "@sagong/api/limits";
+import { MAX_GRANTED_ACTIONS, MAX_LISTED_ERRORS, tooManyError } from "@sagong/api/limits";
 import {
   countActions,
   quotedList,
   ruleText,
-  uncoveredInSteps,
+  findUncoveredInSteps,
 } from "../authorization/rbac/rule-coverage.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 
@@ -83,10 +83,10 @@ export const BINDING_ESCALATION: AdmissionPlugin = {
  */
 function skipsEscalationCheck({ context, object, before }: AdmissionRequest): boolean {
   if (isAdmin(context.user)) return true;
-  return before !== undefined && equalTrees(withoutOwners(object), withoutOwners(before));
+  return before !== undefined && equalTrees(withoutGcFields(object), withoutGcFields(before));
 }
 
-function withoutOwners({ metadata, ...rest }: KubeObject): unknown {
+function withoutGcFields({ metadata, ...rest }: KubeObject): unknown {
   const { finalizers: _f, managedFields: _m, ownerReferences: _o, ...kept } = metadata;
   return { ...rest, metadata: { ...kept, resourceVersion: undefined } };
 }
@@ -115,14 +115,14 @@ async function confirmNoEscalation(
   why?: string,
 ): Promise<void> {
   if (countActions(wanted) > MAX_GRANTED_ACTIONS)
-    throw tooMany(
+    throw tooManyError(
       "the role",
       MAX_GRANTED_ACTIONS,
       "combinations of verb, group, resource and name",
     );
   const held = authorizer.rulesOf?.(user, object.metadata.namespace ?? "");
   const rules = [...(held?.resourceRules ?? []), ...(held?.nonResourceRules ?? [])];
-  const missing = await runInTurns(uncoveredInSteps(wanted, rules), pause);
+  const missing = await runWithPauses(findUncoveredInSteps(wanted, rules), pause);
   if (missing.length === 0) return;
   const texts = missing.slice(0, MAX_LISTED_ERRORS).map(ruleText).toSorted().join("\n");
   const error =

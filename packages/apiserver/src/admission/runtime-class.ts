@@ -16,7 +16,7 @@ export const RUNTIME_CLASS: AdmissionPlugin = {
   admit: (request, reader) => {
     const pod = request.object as Pod; // The plug-in runs only for this resource.
     const { runtimeClassName: name, overhead } = pod.spec ?? {};
-    if (name) return admitClass(request, name, reader);
+    if (name) return applyRuntimeClass(request, name, reader);
     if (overhead === undefined) return pod;
     const why =
       "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
@@ -24,7 +24,7 @@ export const RUNTIME_CLASS: AdmissionPlugin = {
   },
 };
 
-async function admitClass(
+async function applyRuntimeClass(
   request: AdmissionRequest,
   name: string,
   reader: AdmissionReader,
@@ -37,24 +37,24 @@ async function admitClass(
       `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`,
     );
   const overhead = found.overhead?.podFixed;
-  if (pod.spec?.overhead && !isSame(pod.spec.overhead, overhead ?? {})) {
+  if (pod.spec?.overhead && !isSameOverhead(pod.spec.overhead, overhead ?? {})) {
     const why = overhead
       ? "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead"
       : "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
     throw admissionForbidden(request, why);
   }
-  const spec = { containers: [], ...pod.spec, ...placeOf(request, found) };
+  const spec = { containers: [], ...pod.spec, ...mergeScheduling(request, found) };
   return { ...pod, spec: overhead ? { ...spec, overhead } : spec };
 }
 
 type Amounts = Readonly<Record<string, string>>;
 
-function isSame(a: Amounts, b: Amounts): boolean {
+function isSameOverhead(a: Amounts, b: Amounts): boolean {
   const names = [...new Set([...Object.keys(a), ...Object.keys(b)])];
   return names.every((name) => name in a && name in b && amountOf(a[name]) === amountOf(b[name]));
 }
 
-function placeOf(
+function mergeScheduling(
   request: AdmissionRequest,
   { scheduling }: RuntimeClass,
 ): Pick<NonNullable<Pod["spec"]>, "nodeSelector" | "tolerations"> {

@@ -13,8 +13,12 @@ import { MIRROR_ANNOTATION } from "@sagong/api/types";
 import { podReferences } from "../authorization/node/pod-references.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
-import { wantsToken, withToken } from "./automount-token.js";
-import { ephemeralSecretError, limitsSecrets, secretError } from "./mountable-secrets.js";
+import { wantsToken, withTokenVolume } from "./automount-token.js";
+import {
+  ephemeralSecretError,
+  enforcesMountableSecrets,
+  secretError,
+} from "./mountable-secrets.js";
 
 /**
  * A controller creates this account in every namespace. The first pods may be created before the
@@ -28,7 +32,7 @@ export const SERVICE_ACCOUNT: AdmissionPlugin = {
   resources: ["pods"],
   subresources: ["ephemeralcontainers"],
   admit: (request, reader) =>
-    request.operation === "create" ? admitNew(request, reader) : request.object,
+    request.operation === "create" ? admitNewPod(request, reader) : request.object,
   validate: (request, reader) => {
     if (request.operation === "create")
       return checkSecrets(request, { reader, errorOf: secretError });
@@ -37,10 +41,10 @@ export const SERVICE_ACCOUNT: AdmissionPlugin = {
   },
 };
 
-async function admitNew(request: AdmissionRequest, reader: AdmissionReader): Promise<Pod> {
+async function admitNewPod(request: AdmissionRequest, reader: AdmissionReader): Promise<Pod> {
   const pod = request.object as Pod; // The plug-in runs only for this resource.
   if (!pod.spec) return pod;
-  if (isMirror(pod)) return admitMirror(request, pod);
+  if (isMirrorPod(pod)) return admitMirror(request, pod);
   const { serviceAccountName: name = DEFAULT_ACCOUNT, imagePullSecrets = [] } = pod.spec;
   const { namespace = "" } = pod.metadata;
   const account = await reader.read(SERVICE_ACCOUNTS, { namespace, name });
@@ -52,7 +56,7 @@ async function admitNew(request: AdmissionRequest, reader: AdmissionReader): Pro
     );
   }
   const newName = (base: string): string => generateName(base, reader.random);
-  const asked = wantsToken(pod, account) ? withToken(pod.spec, newName) : pod.spec;
+  const asked = wantsToken(pod, account) ? withTokenVolume(pod.spec, newName) : pod.spec;
   const spec = { ...asked, serviceAccountName: name, serviceAccount: name };
   const secrets = imagePullSecrets.length > 0 ? imagePullSecrets : account?.imagePullSecrets;
   return { ...pod, spec: secrets ? { ...spec, imagePullSecrets: secrets } : spec };
@@ -62,7 +66,7 @@ async function admitNew(request: AdmissionRequest, reader: AdmissionReader): Pro
  * Whether the pod mirrors a static pod that the node runs from a file. A mirror pod must match that
  * file.
  */
-function isMirror({ metadata }: Pod): boolean {
+function isMirrorPod({ metadata }: Pod): boolean {
   return metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 }
 
@@ -82,10 +86,10 @@ async function checkSecrets(
   { reader, errorOf }: { readonly reader: AdmissionReader; readonly errorOf: typeof secretError },
 ): Promise<void> {
   const pod = request.object as Pod; // The plug-in runs only for pods.
-  if (isMirror(pod)) return;
+  if (isMirrorPod(pod)) return;
   const { serviceAccountName: name = DEFAULT_ACCOUNT } = pod.spec ?? {};
   const key = { namespace: pod.metadata.namespace ?? "", name };
   const account = await reader.read(SERVICE_ACCOUNTS, key);
-  const error = account && limitsSecrets(account) ? errorOf(pod, account) : undefined;
+  const error = account && enforcesMountableSecrets(account) ? errorOf(pod, account) : undefined;
   if (error !== undefined) throw admissionForbidden(request, error);
 }

@@ -4,7 +4,7 @@ const NONE: ReadonlyMap<string, string> = new Map();
  * Collects a write's client warnings and audit annotations. The collections are created on demand,
  * because the audit log reads them for every request and most requests have none.
  */
-export class WriteNotes {
+export class WarningsAndAnnotations {
   #warnings: Set<string> | undefined;
   #annotations: Map<string, string> | undefined;
 

@@ -2,7 +2,7 @@
 import type { User } from "@sagong/api";
 import type { FieldValidation } from "@sagong/api/codec";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
-import type { WriteNotes } from "./warnings-and-audit-annotations.js";
+import type { WarningsAndAnnotations } from "./warnings-and-audit-annotations.js";
 
 export interface WriteContext {
   readonly user: User;
@@ -17,7 +17,7 @@ export interface WriteContext {
   /** The written subresource; undefined for the whole object. */
   readonly subresource: string | undefined;
   /** Collects warnings and audit annotations of admission. Undefined if nobody reads them. */
-  readonly notes?: WriteNotes;
+  readonly notes?: WarningsAndAnnotations;
 }
 
 /** The server's own user. It has the same name as kube-apiserver's own client. */

@@ -81,8 +81,10 @@ export class AggregatedApis {
         error: errorText(error),
       }),
     );
-    this.#services.onChange((now, _, { metadata }) => this.#follow(metadata.name, now));
-    dependencies.metrics?.readEach(UNAVAILABLE, () =>
+    this.#services.onChange((now, _, { metadata }) =>
+      this.#handleServiceChange(metadata.name, now),
+    );
+    dependencies.metrics?.registerMultiCallback(UNAVAILABLE, () =>
       [...this.#found.values()].map(
         ({ api: { name, isAvailable } }) => [{ name }, Number(!isAvailable)] as const,
       ),
@@ -161,7 +163,7 @@ export class AggregatedApis {
     };
   }
 
-  #follow(name: string, now: Stored<APIService> | undefined): void {
+  #handleServiceChange(name: string, now: Stored<APIService> | undefined): void {
     const api = now && remoteApiOf(now);
     const known = this.#found.get(name);
     if (known && api && isSameServer(known.api, api)) {
@@ -210,7 +212,7 @@ export class AggregatedApis {
     const { reason = "" } = availability;
     if (!isReached) this.#dependencies.metrics?.counter(FAILURES, { name, reason }).increment();
     const before = JSON.stringify([found.discovery, found.openApi]);
-    if (isReached) await this.#read(found);
+    if (isReached) await this.#loadDocuments(found);
     else if (found.discovery) found.discovery = { ...found.discovery, freshness: "Stale" };
     if (end.signal.aborted) return false;
     found.api = { ...found.api, isAvailable: isReached };
@@ -219,7 +221,7 @@ export class AggregatedApis {
     return isReached;
   }
 
-  async #read(found: AggregatedApiState): Promise<void> {
+  async #loadDocuments(found: AggregatedApiState): Promise<void> {
     const { api } = found;
     const { remote, logger } = this.#dependencies;
     const { group, version } = api;

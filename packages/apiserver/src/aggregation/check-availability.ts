@@ -37,7 +37,7 @@ export async function checkAvailability(
     const slices = `endpointslices for ${subject}`;
     if (items.length === 0) return missing("EndpointsNotFound", `cannot find ${slices}`);
     const { name: portName = "" } = found;
-    if (!items.some((slice) => isReadyAt(slice, portName)))
+    if (!items.some((slice) => hasReadyEndpoint(slice, portName)))
       return missing(
         "MissingEndpoints",
         `${slices} have no addresses with port name "${portName}"`,
@@ -56,7 +56,7 @@ export async function checkAvailability(
   }
 }
 
-function isReadyAt({ endpoints, ports = [] }: EndpointSlice, portName: string): boolean {
+function hasReadyEndpoint({ endpoints, ports = [] }: EndpointSlice, portName: string): boolean {
   return (
     endpoints.some(({ conditions }) => conditions?.ready !== false) &&
     ports.some(({ name = "", port }) => name === portName && port !== undefined)

@@ -4,7 +4,7 @@
  */
 import type { APIResource, APIResourceList } from "@sagong/api/gen/meta-v1";
 import type { RemoteApi } from "./remote-api.js";
-import type { RemoteAnswer, RemoteClient } from "./remote-client.js";
+import type { RemoteResponse, RemoteClient } from "./remote-client.js";
 
 const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
@@ -44,7 +44,7 @@ export async function readDiscovery(
   );
 }
 
-function parseJsonBody({ body }: RemoteAnswer): unknown {
+function parseJsonBody({ body }: RemoteResponse): unknown {
   return JSON.parse(body.toString("utf8"));
 }
 

@@ -30,7 +30,7 @@ export interface BufferedRequest {
   readonly body?: object;
 }
 
-export interface RemoteAnswer {
+export interface RemoteResponse {
   readonly code: number;
   readonly headers: IncomingMessage["headers"];
   readonly body: Buffer;
@@ -83,14 +83,14 @@ export class RemoteClient {
     api: RemoteApi,
     { method = "GET", path, accept, body }: BufferedRequest,
     user: User = AGGREGATOR,
-  ): Promise<RemoteAnswer> {
+  ): Promise<RemoteResponse> {
     const content = body === undefined ? undefined : writeJson(body);
     const type = content === undefined ? {} : { "content-type": "application/json" };
     const request = this.open(api, { method, path, headers: { accept, ...type } }, user);
     const late = new Error(`no answer within ${ANSWER_LIMIT_MS} ms`);
     const timer = this.#dependencies.clock.schedule(ANSWER_LIMIT_MS, () => request.destroy(late));
     try {
-      return await answerOf(request, content);
+      return await sendAndReadResponse(request, content);
     } finally {
       timer.cancel();
     }
@@ -101,12 +101,15 @@ export class RemoteClient {
   }
 }
 
-function answerOf(request: ClientRequest, content: string | undefined): Promise<RemoteAnswer> {
+function sendAndReadResponse(
+  request: ClientRequest,
+  content: string | undefined,
+): Promise<RemoteResponse> {
   return new Promise((resolve, reject) => {
     request.on("error", reject);
     request.on("response", (response) => {
       response.on("error", reject);
-      wholeBody(response).then((body) => {
+      readWholeBody(response).then((body) => {
         resolve({ code: response.statusCode ?? 0, headers: response.headers, body });
       }, reject);
     });
@@ -116,7 +119,7 @@ function answerOf(request: ClientRequest, content: string | undefined): Promise<
   });
 }
 
-function wholeBody(response: IncomingMessage): Promise<Buffer> {
+function readWholeBody(response: IncomingMessage): Promise<Buffer> {
   return readStream(
     response,
     MAX_ANSWER_BYTES,

@@ -12,11 +12,11 @@ import { queryText, resourcePath } from "@sagong/client/rest";
 import type { RemoteObjects } from "../registry/other-servers.js";
 import type { AggregatedApis } from "./aggregated-apis.js";
 import type { RemoteApi } from "./remote-api.js";
-import type { RemoteAnswer, RemoteClient, BufferedRequest } from "./remote-client.js";
+import type { RemoteResponse, RemoteClient, BufferedRequest } from "./remote-client.js";
 
 export function remoteObjects(apis: AggregatedApis, remote: RemoteClient): RemoteObjects {
   const ask = (api: RemoteApi, request: BufferedRequest, user: User): Promise<unknown> =>
-    remote.ask(api, request, user).then(contentOf, (error: unknown) => {
+    remote.ask(api, request, user).then(parseResponse, (error: unknown) => {
       throw new ApiError("ServiceUnavailable", errorText(error));
     });
   return {
@@ -52,7 +52,7 @@ export function remoteObjects(apis: AggregatedApis, remote: RemoteClient): Remot
 }
 
 /** Parses the response. Throws if it is an error. */
-function contentOf({ code, body }: RemoteAnswer): unknown {
+function parseResponse({ code, body }: RemoteResponse): unknown {
   const text = body.toString("utf8");
   let answer: unknown;
   try {

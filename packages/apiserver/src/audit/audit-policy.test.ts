@@ -40,7 +40,7 @@ describe("AuditPolicy", () => {
     ["nonResourceURLs: ['/healthz*']", requestTo("/healthz/etcd"), true],
     ["nonResourceURLs: ['/healthz*']", resourceRequest("pods"), false],
     ["nonResourceURLs: ['*']", requestTo("/metrics"), true],
-  ])("matches { %s } against a request: %#", (rule, request, isMeant) => {
+  ])("checks whether the rule { %s } matches a request (case %#)", (rule, request, isMeant) => {
     expect(levelOf(`{ level: Request, ${rule} }`, request)).toBe(isMeant ? "Request" : undefined);
   });
 

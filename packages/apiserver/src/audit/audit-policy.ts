@@ -65,15 +65,15 @@ export class AuditPolicy {
 
   /** Throws `AuditSettingsError`. */
   static parse(text: string): AuditPolicy {
-    const policy = treeOf(parsePolicyYaml(text));
+    const policy = asRecord(parsePolicyYaml(text));
     if (policy["kind"] !== "Policy" || policy["apiVersion"] !== "audit.k8s.io/v1")
       throw new AuditSettingsError("kind: expected Policy of audit.k8s.io/v1");
     const omitted = stagesOf(policy["omitStages"], "omitStages");
     const omitManagedFields = policy["omitManagedFields"] === true;
-    const rules = listOf(policy["rules"], "rules").map((given, i): Rule => {
-      const rule = treeOf(given);
+    const rules = parseList(policy["rules"], "rules").map((given, i): Rule => {
+      const rule = asRecord(given);
       const at = `rules[${i}]`;
-      const texts = (name: string): Texts => textsOf(rule[name], `${at}.${name}`);
+      const texts = (name: string): Texts => parseStringList(rule[name], `${at}.${name}`);
       const read = {
         level: levelOf(rule["level"], `${at}.level`),
         omitStages: new Set([...omitted, ...stagesOf(rule["omitStages"], `${at}.omitStages`)]),
@@ -84,8 +84,8 @@ export class AuditPolicy {
         userGroups: texts("userGroups"),
         verbs: texts("verbs"),
         namespaces: texts("namespaces"),
-        resources: listOf(rule["resources"], `${at}.resources`).map((one, j) =>
-          groupResourcesOf(treeOf(one), `${at}.resources[${j}]`),
+        resources: parseList(rule["resources"], `${at}.resources`).map((one, j) =>
+          groupResourcesOf(asRecord(one), `${at}.resources[${j}]`),
         ),
         nonResourceURLs: texts("nonResourceURLs"),
       };
@@ -98,12 +98,12 @@ export class AuditPolicy {
 
   /** The recording level of a request; undefined if nothing is recorded. */
   decide(request: AuditedRequest): AuditDecision | undefined {
-    const rule = this.#rules.find((one) => isAbout(one, request));
+    const rule = this.#rules.find((one) => ruleMatchesRequest(one, request));
     return rule?.level === "None" ? undefined : rule;
   }
 }
 
-function isAbout(rule: Rule, { user, verb, path, info }: AuditedRequest): boolean {
+function ruleMatchesRequest(rule: Rule, { user, verb, path, info }: AuditedRequest): boolean {
   const { users, userGroups, verbs, namespaces, resources, nonResourceURLs } = rule;
   if (users.length > 0 && !users.includes(user?.name ?? "")) return false;
   if (userGroups.length > 0 && !user?.groups.some((group) => userGroups.includes(group)))
@@ -112,13 +112,13 @@ function isAbout(rule: Rule, { user, verb, path, info }: AuditedRequest): boolea
   if (namespaces.length > 0 || resources.length > 0) {
     if (!info) return false;
     if (namespaces.length > 0 && !namespaces.includes(info.namespace ?? "")) return false;
-    return resources.length === 0 || resources.some((one) => isAmong(one, info));
+    return resources.length === 0 || resources.some((one) => matchesGroupResources(one, info));
   }
   if (nonResourceURLs.length === 0) return true;
-  return !info && nonResourceURLs.some((one) => isPath(one, path));
+  return !info && nonResourceURLs.some((one) => matchesPath(one, path));
 }
 
-function isAmong(
+function matchesGroupResources(
   { group, resources, resourceNames }: GroupResources,
   info: NonNullable<AuditedRequest["info"]>,
 ): boolean {
@@ -136,7 +136,7 @@ function isAmong(
   );
 }
 
-function isPath(wanted: string, path: string): boolean {
+function matchesPath(wanted: string, path: string): boolean {
   return wanted.endsWith("*") ? path.startsWith(wanted.slice(0, -1)) : wanted === path;
 }
 
@@ -155,8 +155,8 @@ function groupResourcesOf(given: Tree, at: string): GroupResources {
   const { group = "" } = given;
   if (typeof group !== "string" || group.includes("/"))
     throw error(`${at}.group`, group, "expected the name of a group, without a version");
-  const resources = textsOf(given["resources"], `${at}.resources`);
-  const resourceNames = textsOf(given["resourceNames"], `${at}.resourceNames`);
+  const resources = parseStringList(given["resources"], `${at}.resources`);
+  const resourceNames = parseStringList(given["resourceNames"], `${at}.resourceNames`);
   if (resourceNames.length > 0 && resources.length === 0) {
     const why = "using resourceNames requires at least one resource";
     throw error(`${at}.resourceNames`, resourceNames, why);
@@ -173,26 +173,26 @@ function levelOf(value: unknown, at: string): AuditLevel {
 }
 
 function stagesOf(value: unknown, at: string): Texts {
-  const stages = textsOf(value, at);
+  const stages = parseStringList(value, at);
   const unknown = stages.find((stage) => !STAGES.some((one) => one === stage));
   if (unknown === undefined) return stages;
   throw error(at, unknown, `allowed stages are ${STAGES.join(",")}`);
 }
 
-function textsOf(value: unknown, at: string): Texts {
-  const list = listOf(value, at);
+function parseStringList(value: unknown, at: string): Texts {
+  const list = parseList(value, at);
   const wrong = list.find((one) => typeof one !== "string");
   if (wrong !== undefined) throw error(at, wrong, "expected texts");
   return list as Texts; // Checked above.
 }
 
-function listOf(value: unknown, at: string): readonly unknown[] {
+function parseList(value: unknown, at: string): readonly unknown[] {
   if (value === undefined || value === null) return [];
   if (Array.isArray(value)) return value as readonly unknown[];
   throw error(at, value, "expected a list");
 }
 
-function treeOf(value: unknown): Tree {
+function asRecord(value: unknown): Tree {
   return Object(value) as Tree; // `Object()` accepts any value.
 }
 

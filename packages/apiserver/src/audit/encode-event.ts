@@ -26,16 +26,17 @@ const MAX_NOTE_TEXTS = 1_000;
 export function encodeEvent(event: AuditEvent): string {
   const { level, auditID, stage, requestURI, verb, objectRef, responseStatus } = event;
   const own = auditID + requestURI + verb;
-  if (!PLAIN.test(objectRef ? own + textsOf(objectRef) : own)) return encodeWithEscaping(event);
+  if (!PLAIN.test(objectRef ? own + joinObjectFields(objectRef) : own))
+    return encodeWithEscaping(event);
   return (
     `{"kind":"${event.kind}","apiVersion":"${event.apiVersion}","level":"${level}","auditID":"${auditID}"` +
     `,"stage":"${stage}","requestURI":"${requestURI}","verb":"${verb}",${senderText(event)}` +
     (objectRef ? `,"objectRef":${objectText(objectRef)}` : "") +
     (responseStatus ? `,"responseStatus":${statusText(responseStatus)}` : "") +
-    tree("requestObject", event.requestObject) +
-    tree("responseObject", event.responseObject) +
+    jsonField("requestObject", event.requestObject) +
+    jsonField("responseObject", event.responseObject) +
     `,"requestReceivedTimestamp":"${event.requestReceivedTimestamp}","stageTimestamp":"${event.stageTimestamp}"` +
-    (event.annotations ? `,"annotations":${notesText(event.annotations)}}` : "}")
+    (event.annotations ? `,"annotations":${annotationsText(event.annotations)}}` : "}")
   );
 }
 
@@ -58,7 +59,7 @@ function toUserInfo({ name, uid, groups, extra }: User): unknown {
 function senderText(event: AuditEvent): string {
   const { user, impersonatedUser, authenticationMetadata, sourceIPs, userAgent } = event;
   const known = user && senderTexts.get(user);
-  if (known && isSame(known.sender, event)) return known.text;
+  if (known && isSameSender(known.sender, event)) return known.text;
   const sender = { impersonatedUser, authenticationMetadata, sourceIPs, userAgent };
   const fields = { ...usersOf(event), authenticationMetadata, sourceIPs, userAgent };
   const text = JSON.stringify(fields).slice(1, -1);
@@ -66,7 +67,7 @@ function senderText(event: AuditEvent): string {
   return text;
 }
 
-function isSame(a: Sender, b: Sender): boolean {
+function isSameSender(a: Sender, b: Sender): boolean {
   return (
     a.impersonatedUser === b.impersonatedUser &&
     a.authenticationMetadata === b.authenticationMetadata &&
@@ -83,7 +84,7 @@ function statusText(told: Status): string {
   return isPlain ? `{"metadata":{},"code":${code}}` : JSON.stringify(told);
 }
 
-function textsOf(object: AuditedObject): string {
+function joinObjectFields(object: AuditedObject): string {
   const { resource, namespace = "", name = "", uid = "", apiGroup = "", apiVersion } = object;
   const { resourceVersion = "", subresource = "" } = object;
   return resource + namespace + name + uid + apiGroup + apiVersion + resourceVersion + subresource;
@@ -92,26 +93,26 @@ function textsOf(object: AuditedObject): string {
 function objectText(object: AuditedObject): string {
   return (
     `{"resource":"${object.resource}"` +
-    text("namespace", object.namespace) +
-    text("name", object.name) +
-    text("uid", object.uid) +
-    text("apiGroup", object.apiGroup) +
-    text("apiVersion", object.apiVersion) +
-    text("resourceVersion", object.resourceVersion) +
-    text("subresource", object.subresource) +
+    stringField("namespace", object.namespace) +
+    stringField("name", object.name) +
+    stringField("uid", object.uid) +
+    stringField("apiGroup", object.apiGroup) +
+    stringField("apiVersion", object.apiVersion) +
+    stringField("resourceVersion", object.resourceVersion) +
+    stringField("subresource", object.subresource) +
     "}"
   );
 }
 
-function notesText(notes: Readonly<Record<string, string>>): string {
+function annotationsText(notes: Readonly<Record<string, string>>): string {
   let all = "";
   for (const key in notes) {
-    all += `${all === "" ? "" : ","}${noteText(key)}:${noteText(notes[key] ?? "")}`;
+    all += `${all === "" ? "" : ","}${cachedAnnotationText(key)}:${cachedAnnotationText(notes[key] ?? "")}`;
   }
   return `{${all}}`;
 }
 
-function noteText(note: string): string {
+function cachedAnnotationText(note: string): string {
   let known = noteTexts.get(note);
   if (known === undefined) {
     known = JSON.stringify(note);
@@ -121,10 +122,10 @@ function noteText(note: string): string {
   return known;
 }
 
-function text(name: string, value: string | undefined): string {
+function stringField(name: string, value: string | undefined): string {
   return value === undefined ? "" : `,"${name}":"${value}"`;
 }
 
-function tree(name: string, value: unknown): string {
+function jsonField(name: string, value: unknown): string {
   return value === undefined ? "" : `,"${name}":${writeJson(value)}`;
 }

@@ -57,7 +57,7 @@ export class RequestAudit implements DecisionListener {
     this.#decision = decision;
     this.#listener = listener;
     this.#received = microTimeText(listener.clock.wallMs());
-    this.#sourceIPs = sourcesOf(start.request);
+    this.#sourceIPs = sourceIpsOf(start.request);
     this.#object = objectOf(start.about.info);
   }
 
@@ -69,7 +69,7 @@ export class RequestAudit implements DecisionListener {
    * Records the impersonated user. `constraint` is the verb that allowed the impersonation, unless
    * that verb was `impersonate`.
    */
-  actsFor(user: User, constraint?: string): void {
+  recordImpersonation(user: User, constraint?: string): void {
     this.#impersonated = user;
     if (constraint !== undefined) this.#constraint = { impersonationConstraint: constraint };
   }
@@ -88,7 +88,7 @@ export class RequestAudit implements DecisionListener {
   /** Records the request body, parsed as JSON. */
   recordRequestBody(tree: unknown): void {
     const { metadata } = Object(tree) as Tree; // `Object()` accepts any value.
-    this.#name(Object(metadata) as Tree); // `Object()` accepts any value.
+    this.#recordObjectIdentity(Object(metadata) as Tree); // `Object()` accepts any value.
     if (this.#decision.level !== "Metadata") this.#sent = tree;
   }
 
@@ -122,7 +122,7 @@ export class RequestAudit implements DecisionListener {
     this.#emitStage("ResponseComplete", code);
   }
 
-  #name({ name, uid, resourceVersion }: Tree): void {
+  #recordObjectIdentity({ name, uid, resourceVersion }: Tree): void {
     if (!this.#object) return;
     const text = (value: unknown): string | undefined =>
       typeof value === "string" && value !== "" ? value : undefined;
@@ -183,7 +183,7 @@ function statusOf(told: Status | undefined, code: number): Status {
  * Lists the client addresses that proxies reported, followed by the connection's address. Only the
  * connection's address is trustworthy.
  */
-function sourcesOf({ headers, peer }: AuditStart["request"]): readonly string[] | undefined {
+function sourceIpsOf({ headers, peer }: AuditStart["request"]): readonly string[] | undefined {
   if (peer === "") return undefined;
   const address = peer.slice(0, peer.lastIndexOf(":")).replace("::ffff:", "");
   const forwarded = headers["x-forwarded-for"];

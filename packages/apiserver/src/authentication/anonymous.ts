@@ -5,7 +5,7 @@ import type { Authenticator, SentRequest } from "./authenticator.js";
 /** The user of requests without a certificate or a token. */
 export const ANONYMOUS: User = { name: "system:anonymous", groups: ["system:unauthenticated"] };
 
-export class Anonymous implements Authenticator {
+export class AnonymousAuthenticator implements Authenticator {
   readonly #paths: ReadonlySet<string> | undefined;
 
   /** `paths`: allows anonymous requests only at exactly these paths. Default: everywhere. */

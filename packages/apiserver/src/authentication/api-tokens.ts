@@ -11,7 +11,7 @@ export interface ApiTokens {
   authenticate(token: string): User | undefined | Promise<User | undefined>;
 }
 
-export function forAudiences(
+export function withAudienceCheck(
   tokens: ApiTokens,
   apiAudiences: readonly string[],
 ): TokenAuthenticator {

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { CertificateAuthorities, type ClusterPki, type KeyPair, openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Anonymous, ANONYMOUS } from "./anonymous.js";
+import { AnonymousAuthenticator, ANONYMOUS } from "./anonymous.js";
 import { AuthenticationError, AuthenticatorChain, TokenAuthenticators } from "./authenticator.js";
-import { BearerTokens, protocolsWithoutToken } from "./bearer-tokens.js";
-import { ClientCertificates } from "./client-certificate.js";
-import { RequestHeaders } from "./request-headers.js";
-import { type SentParts, createSentRequest } from "./testing/sent-request.js";
+import { BearerTokenAuthenticator, protocolsWithoutToken } from "./bearer-tokens.js";
+import { CertificateAuthenticator } from "./client-certificate.js";
+import { RequestHeaderAuthenticator } from "./request-headers.js";
+import { type SentRequestOptions, createSentRequest } from "./testing/sent-request.js";
 
 const ADA = { name: "ada", groups: ["staff"] };
 const tokens = {
@@ -22,11 +22,15 @@ const tokens = {
 
 const refusals: string[] = [];
 const chain = new AuthenticatorChain({
-  links: [new ClientCertificates(), new BearerTokens(new TokenAuthenticators([tokens]))],
-  anonymous: new Anonymous(["/livez"]),
+  links: [
+    new CertificateAuthenticator(),
+    new BearerTokenAuthenticator(new TokenAuthenticators([tokens])),
+  ],
+  anonymous: new AnonymousAuthenticator(["/livez"]),
   onRefused: (why) => refusals.push(why),
 });
-const authenticateRequest = (parts: SentParts) => chain.authenticate(createSentRequest(parts));
+const authenticateRequest = (parts: SentRequestOptions) =>
+  chain.authenticate(createSentRequest(parts));
 
 describe("AuthenticatorChain", () => {
   it("authenticates a bearer token, and adds the group system:authenticated", async () => {
@@ -94,13 +98,17 @@ describe("a front proxy", () => {
     clients = await openPki(join(dir, "clients"), { clock });
     proxies = await openPki(join(dir, "proxies"), { clock });
   });
-  const from = async (pki: ClusterPki, commonName: string, headers: SentParts["headers"] = {}) => {
+  const from = async (
+    pki: ClusterPki,
+    commonName: string,
+    headers: SentRequestOptions["headers"] = {},
+  ) => {
     const pair: KeyPair = await pki.clientCertificate(commonName, { commonName, organization: "" });
     const { raw } = new X509Certificate(pair.cert);
     const peerIdentity = { commonName, organizations: [] };
     const chain = new AuthenticatorChain({
       links: [
-        new RequestHeaders({
+        new RequestHeaderAuthenticator({
           authorities: new CertificateAuthorities(proxies.ca),
           allowedNames: ["front"],
           usernameHeaders: ["X-Remote-User"],
@@ -108,9 +116,9 @@ describe("a front proxy", () => {
           groupHeaders: ["X-Remote-Group"],
           extraHeaderPrefixes: ["X-Remote-Extra-"],
         }),
-        new ClientCertificates(new CertificateAuthorities(clients.ca)),
+        new CertificateAuthenticator(new CertificateAuthorities(clients.ca)),
       ],
-      anonymous: new Anonymous(),
+      anonymous: new AnonymousAuthenticator(),
       onRefused: (why) => refusals.push(why),
     });
     return chain.authenticate(
@@ -133,7 +141,7 @@ describe("a front proxy", () => {
     });
   });
 
-  it("has no identity itself, and is trusted only by its certificate", async () => {
+  it("cannot act as a user itself, and is trusted only if it presents its certificate", async () => {
     await expect(from(proxies, "front")).rejects.toThrow("Unauthorized");
     await expect(from(proxies, "kubernetes-admin", headers)).rejects.toThrow("Unauthorized");
     expect(refusals.pop()).toContain("cn=kubernetes-admin is not in the allowed list");

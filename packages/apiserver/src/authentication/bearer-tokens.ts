@@ -16,7 +16,7 @@ import {
 const PROTOCOL = "base64url.bearer.authorization.k8s.io.";
 export const INVALID_TOKEN = "invalid bearer token";
 
-export class BearerTokens implements Authenticator {
+export class BearerTokenAuthenticator implements Authenticator {
   readonly #tokens: TokenAuthenticator;
 
   constructor(tokens: TokenAuthenticator) {

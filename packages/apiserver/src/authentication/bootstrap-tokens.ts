@@ -8,7 +8,7 @@ import type { ObjectClient } from "@sagong/client";
 import { BOOTSTRAP_NAMESPACE, bootstrapSecretName, bootstrapUser } from "@sagong/client/pki";
 import type { ApiTokens } from "./api-tokens.js";
 
-export class BootstrapTokens implements ApiTokens {
+export class BootstrapTokenAuthenticator implements ApiTokens {
   readonly #dependencies: { readonly client: ObjectClient; readonly clock: Clock };
 
   constructor(dependencies: { readonly client: ObjectClient; readonly clock: Clock }) {

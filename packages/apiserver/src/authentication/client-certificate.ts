@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import type { User } from "@sagong/api";
-import { userOfIdentity } from "@sagong/api/access";
+import { userOfCertificate } from "@sagong/api/access";
 import type { CertificateAuthorities } from "@sagong/client/pki";
 import type { PeerIdentity } from "@sagong/rpc";
 import { AuthenticationError, type Authenticator, type SentRequest } from "./authenticator.js";
@@ -12,7 +12,7 @@ import { AuthenticationError, type Authenticator, type SentRequest } from "./aut
 /** Kubernetes' key for the credential id, which identifies the user's certificate or token. */
 export const CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
 
-export class ClientCertificates implements Authenticator {
+export class CertificateAuthenticator implements Authenticator {
   /** The CAs whose certificates identify users. Set if connections also trust other CAs. */
   readonly #authorities: CertificateAuthorities | undefined;
   /** Users by connection, because all requests of a connection have the same certificate. */
@@ -27,7 +27,7 @@ export class ClientCertificates implements Authenticator {
     if (!peerIdentity) return rejectUnverified(request);
     const known = this.#users.get(peerIdentity);
     if (known) return known;
-    const user = userOfIdentity(peerIdentity);
+    const user = userOfCertificate(peerIdentity);
     const raw = request.shownCertificate?.raw;
     if (this.#authorities && !(raw && this.#authorities.haveSigned(raw)))
       throw new AuthenticationError("the client certificate is not signed by a trusted authority");

@@ -11,7 +11,7 @@
 import { type AccessAttributes, ApiError, isApiError, type User } from "@sagong/api";
 import { type Authorizer, requireAccess } from "@sagong/api/access";
 import { dnsSubdomainError } from "@sagong/api/meta";
-import { decodeExtraKey, headerText, headerValues } from "@sagong/client/rest";
+import { decodeExtraKey, decodeHeaderValue, headerValues } from "@sagong/client/rest";
 
 const EXTRA = "impersonate-extra-";
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
@@ -57,15 +57,15 @@ interface ImpersonatedUser {
 function parseImpersonation(headers: Headers): ImpersonatedUser | undefined {
   // A fast check, because hardly any request uses impersonation.
   if (!Object.keys(headers).some((header) => header.startsWith("impersonate-"))) return undefined;
-  const textOf = (header: string): string => headerText(headers[header] ?? "");
+  const textOf = (header: string): string => decodeHeaderValue(headers[header] ?? "");
   const name = textOf("impersonate-user");
-  const groups = headerValues(headers["impersonate-group"]).map(headerText);
+  const groups = headerValues(headers["impersonate-group"]).map(decodeHeaderValue);
   const uid = textOf("impersonate-uid") || undefined;
   const extra: Record<string, readonly string[]> = {};
   for (const header in headers) {
     if (header.startsWith(EXTRA))
       extra[decodeExtraKey(header.slice(EXTRA.length))] = headerValues(headers[header]).map(
-        headerText,
+        decodeHeaderValue,
       );
   }
   if (name) return { name, groups, uid, extra };
@@ -74,7 +74,7 @@ function parseImpersonation(headers: Headers): ImpersonatedUser | undefined {
   throw new ApiError("BadRequest", why);
 }
 
-interface Mode {
+interface ImpersonationMode {
   readonly name: string;
   readonly isFor: (other: ImpersonatedUser, sender: User) => boolean;
 }
@@ -83,7 +83,7 @@ const isNode = (other: ImpersonatedUser): boolean =>
   hasOnlyName(other) && nodeOf(other.name) !== undefined;
 
 /** Constrained modes, the narrowest first. */
-const MODES: readonly Mode[] = [
+const MODES: readonly ImpersonationMode[] = [
   {
     name: "associated-node",
     isFor: (other, sender) => isNode(other) && nodeOf(other.name) === nodeOfAccount(sender),
@@ -114,11 +114,11 @@ async function authorizeImpersonation(
     const refused =
       (await findDenial(authorizer, requester, [on])) ??
       (await findDenial(NEVER, requester, findForbiddenValues(other, verb))) ??
-      (await findDenial(authorizer, requester, accessTo(other, verb)));
+      (await findDenial(authorizer, requester, requiredAccessFor(other, verb)));
     if (!refused) return { user: userOf(other, true), constraint: verb };
     refusal ??= refused;
   }
-  const refused = await findDenial(authorizer, sender, accessTo(other, LEGACY));
+  const refused = await findDenial(authorizer, sender, requiredAccessFor(other, LEGACY));
   if (refused) throw refusal ?? refused;
   return { user: userOf(other, false) };
 }
@@ -172,7 +172,7 @@ function userOf(
   { name, uid, groups: given, extra }: ImpersonatedUser,
   isConstrained: boolean,
 ): User {
-  const groups = given.length > 0 ? given : ownGroups(name, isConstrained);
+  const groups = given.length > 0 ? given : impliedGroups(name, isConstrained);
   const isToldApart = groups.includes(KNOWN) || groups.includes(UNKNOWN);
   const membership = name === "system:anonymous" ? UNKNOWN : KNOWN;
   return {
@@ -183,14 +183,14 @@ function userOf(
   };
 }
 
-function accessTo(
+function requiredAccessFor(
   { name, groups, uid, extra }: ImpersonatedUser,
   verb: string,
 ): readonly AccessAttributes[] {
   const isConstrained = verb !== LEGACY;
   const group = isConstrained ? IDENTITY_GROUP : "";
   return [
-    { verb, group, ...identityOf(name, verb) },
+    { verb, group, ...identityAttributesOf(name, verb) },
     ...groups.map((one) => ({ verb, group, resource: "groups", name: one })),
     ...Object.entries(extra).flatMap(([key, values]) =>
       values.map((value) => ({
@@ -204,7 +204,10 @@ function accessTo(
   ];
 }
 
-function identityOf(name: string, verb: string): Omit<AccessAttributes, "verb" | "group"> {
+function identityAttributesOf(
+  name: string,
+  verb: string,
+): Omit<AccessAttributes, "verb" | "group"> {
   const [, namespace, account] = SERVICE_ACCOUNT.exec(name) ?? [];
   if (namespace !== undefined) return { resource: "serviceaccounts", namespace, name: account };
   const node = verb === LEGACY ? undefined : nodeOf(name);
@@ -213,7 +216,7 @@ function identityOf(name: string, verb: string): Omit<AccessAttributes, "verb" |
   return { resource: "nodes", name: verb.endsWith(":associated-node") ? "*" : node };
 }
 
-function ownGroups(name: string, isConstrained: boolean): readonly string[] {
+function impliedGroups(name: string, isConstrained: boolean): readonly string[] {
   const [, namespace] = SERVICE_ACCOUNT.exec(name) ?? [];
   if (namespace !== undefined)
     return ["system:serviceaccounts", `system:serviceaccounts:${namespace}`];

@@ -130,7 +130,7 @@ describe("a token webhook", () => {
 });
 
 describe("openAuthentication()", () => {
-  it("reads the anonymous paths, and rejects anonymous settings from two sources", async () => {
+  it("reads the anonymous paths, and rejects anonymous settings that are configured twice", async () => {
     const configurationFile = join(pkiDir, "authentication.yaml");
     const write = (text: string) => {
       writeFileSync(configurationFile, `apiVersion: apiserver.config.k8s.io/v1\n${text}`);

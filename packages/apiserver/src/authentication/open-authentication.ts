@@ -5,8 +5,8 @@ import type { Clock, Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { CertificateAuthorities, openServiceAccountKey, publicKeysIn } from "@sagong/client/pki";
 import { reloadFile } from "../settings/reload-file.js";
-import { Anonymous } from "./anonymous.js";
-import { forAudiences } from "./api-tokens.js";
+import { AnonymousAuthenticator } from "./anonymous.js";
+import { withAudienceCheck } from "./api-tokens.js";
 import type { AuthenticationOptions, ServiceAccountOptions } from "./authentication-options.js";
 import {
   type Authenticator,
@@ -14,16 +14,16 @@ import {
   type TokenAuthenticator,
   TokenAuthenticators,
 } from "./authenticator.js";
-import { BearerTokens } from "./bearer-tokens.js";
-import { BootstrapTokens } from "./bootstrap-tokens.js";
-import { ClientCertificates } from "./client-certificate.js";
+import { BearerTokenAuthenticator } from "./bearer-tokens.js";
+import { BootstrapTokenAuthenticator } from "./bootstrap-tokens.js";
+import { CertificateAuthenticator } from "./client-certificate.js";
 import type { AnonymousSettings } from "./oidc/authentication-configuration.js";
 import type { OpenIdOptions } from "./openid-documents.js";
-import { RequestHeaders } from "./request-headers.js";
+import { RequestHeaderAuthenticator } from "./request-headers.js";
 import type { ServerTokens } from "./server-tokens.js";
 import { type ServiceAccountSettings, ServiceAccountTokens } from "./service-account-tokens.js";
 import { TokenFile } from "./token-file.js";
-import { WebhookTokens } from "./webhook-tokens.js";
+import { WebhookTokenAuthenticator } from "./webhook-tokens.js";
 
 export interface AuthenticationDependencies {
   /** Client with the right to read all service accounts, pods and secrets. */
@@ -63,11 +63,11 @@ export async function openAuthentication(
   const links: TokenAuthenticator[] = [];
   if (options.tokenFile !== undefined) {
     const file = TokenFile.open(options.tokenFile, { say: (warning) => logger.warn(warning) });
-    links.push(forAudiences(file, apiAudiences));
+    links.push(withAudienceCheck(file, apiAudiences));
   }
   links.push(accounts);
   if (options.bootstrapTokens !== false)
-    links.push(forAudiences(new BootstrapTokens({ client, clock }), apiAudiences));
+    links.push(withAudienceCheck(new BootstrapTokenAuthenticator({ client, clock }), apiAudiences));
   // These authenticators come after the cluster's own tokens, because they may need external
   // requests.
   const hasJwt = options.jwt !== undefined || options.configurationFile !== undefined;
@@ -75,7 +75,9 @@ export async function openAuthentication(
   // Called again when the configuration file changes.
   const openConfigured = () => {
     const jwt = openJwt?.(options, { clock, disallowed: accounts.settings.issuers });
-    const providers = (jwt?.authenticators ?? []).map((one) => forAudiences(one, apiAudiences));
+    const providers = (jwt?.authenticators ?? []).map((one) =>
+      withAudienceCheck(one, apiAudiences),
+    );
     return {
       tokens: new TokenAuthenticators(providers),
       anonymous: anonymousOf(options, jwt?.anonymous),
@@ -87,11 +89,11 @@ export async function openAuthentication(
       authenticate: (token, audiences) => configured.tokens.authenticate(token, audiences),
     });
   if (options.webhook)
-    links.push(new WebhookTokens({ ...options.webhook, apiAudiences }, { clock }));
+    links.push(new WebhookTokenAuthenticator({ ...options.webhook, apiAudiences }, { clock }));
   const known = new TokenAuthenticators(links);
   const clientCa = `${clusterCa}\n${options.clientCa ?? ""}`;
   const authenticator = new AuthenticatorChain({
-    links: [...certificateAuthenticators(options, clientCa), new BearerTokens(known)],
+    links: [...certificateAuthenticators(options, clientCa), new BearerTokenAuthenticator(known)],
     anonymous: { authenticate: (request) => configured.anonymous?.authenticate(request) },
     onRefused: (why) => logger.info("request refused: unknown user", { why }),
   });
@@ -123,28 +125,31 @@ export async function openAuthentication(
 function anonymousOf(
   { anonymous }: AuthenticationOptions,
   configured: AnonymousSettings | undefined,
-): Anonymous | undefined {
+): AnonymousAuthenticator | undefined {
   if (configured && anonymous !== undefined)
     throw new AuthenticationOptionsError(
       "anonymous: Forbidden: --anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file",
     );
   const { enabled, conditions = [] } = configured ?? { enabled: anonymous ?? true };
   const paths = conditions.map(({ path }) => path);
-  return enabled ? new Anonymous(paths.length > 0 ? paths : undefined) : undefined;
+  return enabled ? new AnonymousAuthenticator(paths.length > 0 ? paths : undefined) : undefined;
 }
 
 function certificateAuthenticators(
   { requestHeader }: AuthenticationOptions,
   clientCa: string,
 ): readonly Authenticator[] {
-  if (!requestHeader) return [new ClientCertificates()];
+  if (!requestHeader) return [new CertificateAuthenticator()];
   const clients = new CertificateAuthorities(clientCa);
   const authorities = new CertificateAuthorities(requestHeader.clientCa);
-  if (requestHeader.allowedNames.length === 0 && authorities.overlap(clients))
+  if (requestHeader.allowedNames.length === 0 && authorities.sharesAuthorityWith(clients))
     throw new AuthenticationOptionsError(
       "--requestheader-client-ca-file and --client-ca-file contain overlapping certificates; --requestheader-allowed-names must be specified to ensure regular client certificates cannot set authenticating proxy headers for arbitrary users",
     );
-  return [new RequestHeaders({ ...requestHeader, authorities }), new ClientCertificates(clients)];
+  return [
+    new RequestHeaderAuthenticator({ ...requestHeader, authorities }),
+    new CertificateAuthenticator(clients),
+  ];
 }
 
 function openServiceAccountTokens(

@@ -33,7 +33,8 @@ export function openIdDocument(path: string, options: OpenIdOptions): OpenIdDocu
   const { issuer, address, jwksUri, keys } = options;
   const url = URL.canParse(issuer) ? new URL(issuer) : undefined;
   if (url?.protocol !== "https:" || url.search !== "" || url.hash !== "") return undefined;
-  if (path === JWKS_PATH) return document({ keys: keys().map(jwkOf) }, "application/jwk-set+json");
+  if (path === JWKS_PATH)
+    return createDocument({ keys: keys().map(jwkOf) }, "application/jwk-set+json");
   const configuration = {
     issuer,
     jwks_uri: jwksUri ?? `https://${address}${JWKS_PATH}`,
@@ -43,14 +44,14 @@ export function openIdDocument(path: string, options: OpenIdOptions): OpenIdDocu
       ...new Set(keys().map(({ algorithm }) => algorithm)),
     ].toSorted(),
   };
-  return document(configuration, "application/json");
+  return createDocument(configuration, "application/json");
 }
 
 function jwkOf({ id, algorithm, key }: ServiceAccountKey): object {
   return { use: "sig", kid: id, alg: algorithm, ...key.export({ format: "jwk" }) };
 }
 
-function document(value: object, contentType: string): OpenIdDocument {
+function createDocument(value: object, contentType: string): OpenIdDocument {
   const body = JSON.stringify(value);
   const etag = createHash("sha256").update(body).digest("hex").slice(0, 32).toUpperCase();
   return { contentType, body, etag, cacheControl: CACHE_CONTROL };

@@ -5,7 +5,7 @@
  */
 import type { User } from "@sagong/api";
 import type { CertificateAuthorities } from "@sagong/client/pki";
-import { decodeExtraKey, headerText } from "@sagong/client/rest";
+import { decodeExtraKey, decodeHeaderValue } from "@sagong/client/rest";
 import type { PeerIdentity } from "@sagong/rpc";
 import {
   addAuthenticatedGroup,
@@ -42,7 +42,7 @@ export function isIdentityHeader(header: string, names: RequestHeaderNames): boo
   );
 }
 
-export class RequestHeaders implements Authenticator {
+export class RequestHeaderAuthenticator implements Authenticator {
   readonly #options: RequestHeaderOptions;
   readonly #names: RequestHeaderNames;
   /** Whether the client of a connection is a proxy. */
@@ -90,7 +90,7 @@ function userOfHeaders(
     request
       .fieldsOf(name)
       .filter((value) => value !== "")
-      .map(headerText);
+      .map(decodeHeaderValue);
   const first = (names: readonly string[]) => names.flatMap(valuesOf).at(0);
   const name = first(usernameHeaders);
   if (name === undefined) return undefined;

@@ -36,7 +36,7 @@ import {
 import { AuthenticationError, type TokenAuthenticator } from "./authenticator.js";
 import { CREDENTIAL_ID } from "./client-certificate.js";
 import { authenticateSecretToken } from "./service-account-secret-token.js";
-import { checkSubjects } from "./token-subjects.js";
+import { checkBoundObjects } from "./token-subjects.js";
 
 /** Default of kube-apiserver's --service-account-issuer. The API's default audience is the same. */
 export const API_AUDIENCE = "https://kubernetes.default.svc.cluster.local";
@@ -121,7 +121,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
     const account = await client.get(SERVICE_ACCOUNTS, key);
     const { issuers, apiAudiences, maxSeconds = Infinity, extendsTokens } = this.#settings;
     const { audiences: requested = [], expirationSeconds = DEFAULT_SECONDS } = request.spec ?? {};
-    checkSeconds(expirationSeconds);
+    checkExpirationSeconds(expirationSeconds);
     const seconds = Math.min(expirationSeconds, maxSeconds);
     const audiences = requested.length > 0 ? requested : apiAudiences;
     const reference = request.spec?.boundObjectRef;
@@ -140,7 +140,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
       iat: now,
       iss: issuers[0] ?? API_AUDIENCE,
       jti: newUid(),
-      "kubernetes.io": { namespace, serviceaccount: namedUid(account), ...bound, ...warnafter },
+      "kubernetes.io": { namespace, serviceaccount: nameAndUidOf(account), ...bound, ...warnafter },
       nbf: now,
       sub: accountUser(key).name,
     };
@@ -179,9 +179,9 @@ export class ServiceAccountTokens implements TokenAuthenticator {
       );
     }
     const nodeName = claim === "pod" && spec?.nodeName;
-    if (!nodeName) return { [claim]: namedUid(object) };
+    if (!nodeName) return { [claim]: nameAndUidOf(object) };
     const node = await ifFound(this.#dependencies.client.get(NODES, { name: nodeName }));
-    return { pod: namedUid(object), node: node ? namedUid(node) : { name: nodeName } };
+    return { pod: nameAndUidOf(object), node: node ? nameAndUidOf(node) : { name: nodeName } };
   }
 
   /** Rejects with `AuthenticationError` if the token was issued by this cluster but is no longer valid. */
@@ -208,7 +208,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
       throw new AuthenticationError(`token issuer "${claims.iss}" is invalid`);
     const nowMs = clock.wallMs();
     checkTimes(claims, nowMs / 1_000);
-    await checkSubjects(claims, { client, nowMs });
+    await checkBoundObjects(claims, { client, nowMs });
     const { namespace, serviceaccount, pod, node } = claims["kubernetes.io"];
     const extra = {
       [CREDENTIAL_ID]: [`JTI=${claims.jti}`],
@@ -249,7 +249,7 @@ function checkTimes({ exp, nbf, iat }: TokenClaims, now: number): void {
   if (error !== undefined) throw new AuthenticationError(`service account token ${error}`);
 }
 
-function namedUid({ metadata: { name = "", uid = "" } }: KubeObject): NamedUid {
+function nameAndUidOf({ metadata: { name = "", uid = "" } }: KubeObject): NamedUid {
   return { name, uid };
 }
 
@@ -264,7 +264,7 @@ function extraOf(
   };
 }
 
-function checkSeconds(seconds: number): void {
+function checkExpirationSeconds(seconds: number): void {
   const errors = new FieldErrors();
   const error = (why: string): void => errors.invalid("spec.expirationSeconds", seconds, why);
   if (seconds < MIN_SECONDS) error("may not specify a duration less than 10 minutes");

@@ -14,7 +14,7 @@ function open(text: string, warnings: string[] = []): TokenFile {
 }
 
 describe("TokenFile", () => {
-  it("has a user for each line", () => {
+  it("reads one user from each line", () => {
     const file = open('t1,ada,1,"staff,post"\n\n"t,2",bob,2\r\nt3,"B ""x""",3,one');
     expect(file.authenticate("t1")).toEqual({ name: "ada", uid: "1", groups: ["staff", "post"] });
     expect(file.authenticate("t,2")).toEqual({ name: "bob", uid: "2", groups: [] });

@@ -32,7 +32,7 @@ export class TokenFile implements ApiTokens {
         say(`empty token has been found ${where} '${at + 1}'`);
         continue;
       }
-      const key = keyOf(token);
+      const key = hashToken(token);
       if (users.has(key)) say(`duplicate token has been found ${where} '${at + 1}'`);
       users.set(key, { name, uid, groups: groups?.split(",") ?? [] });
     }
@@ -40,11 +40,11 @@ export class TokenFile implements ApiTokens {
   }
 
   authenticate(token: string): User | undefined {
-    return this.#users.get(keyOf(token));
+    return this.#users.get(hashToken(token));
   }
 }
 
-function keyOf(token: string): string {
+function hashToken(token: string): string {
   return createHash("sha256").update(token).digest("base64");
 }
 

@@ -23,7 +23,7 @@ import { AuthenticationError } from "./authenticator.js";
 const LEEWAY_MS = 60_000;
 
 /** Rejects with `AuthenticationError`, with Kubernetes' text. */
-export async function checkSubjects(
+export async function checkBoundObjects(
   { "kubernetes.io": claims }: TokenClaims,
   { client, nowMs }: { readonly client: ObjectClient; readonly nowMs: number },
 ): Promise<void> {

@@ -25,7 +25,7 @@ interface CachedReview {
 
 const KEPT_MAX = 4_096;
 
-export class WebhookTokens implements TokenAuthenticator {
+export class WebhookTokenAuthenticator implements TokenAuthenticator {
   readonly #options: WebhookTokensOptions;
   readonly #clock: Clock;
   /** Cached answers by the hash of token and audiences, oldest first. */

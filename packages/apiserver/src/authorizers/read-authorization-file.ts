@@ -40,7 +40,7 @@ const SHAPE: Shape = {
 };
 
 /** An entry of the file after its shape was checked. */
-interface Entry {
+interface AuthorizerEntry {
   readonly type?: string;
   readonly name?: string;
   readonly webhook?: WebhookEntry;
@@ -70,7 +70,7 @@ export function readAuthorizationFile(path: string): readonly AuthorizerSettings
       throw new Error(`expected kind AuthorizationConfiguration of ${VERSIONS.join(", ")}`);
     checkShape(value, SHAPE);
     const errors = new FieldErrors();
-    const settings = readAuthorizers((authorizers ?? []) as readonly Entry[], errors); // See above.
+    const settings = readAuthorizers((authorizers ?? []) as readonly AuthorizerEntry[], errors); // See above.
     const all = errors.causes.map(({ field, message }) => `${field}: ${message}`);
     if (all.length > 0) throw new Error(all.length === 1 ? all[0] : `[${all.join(", ")}]`);
     return settings;
@@ -80,7 +80,7 @@ export function readAuthorizationFile(path: string): readonly AuthorizerSettings
 }
 
 function readAuthorizers(
-  entries: readonly Entry[],
+  entries: readonly AuthorizerEntry[],
   errors: FieldErrors,
 ): readonly AuthorizerSettings[] {
   if (entries.length === 0)

@@ -11,7 +11,7 @@ const dir = mkdtempSync(join(tmpdir(), "sagong-authorizers-"));
 const file = join(dir, "authorization.yaml");
 afterEach(() => rmSync(dir, { recursive: true }));
 
-function write(...types: readonly string[]): void {
+function writeConfig(...types: readonly string[]): void {
   const authorizers = types.map((type) => ({ type, name: type.toLowerCase() }));
   const apiVersion = "apiserver.config.k8s.io/v1";
   writeFileSync(
@@ -29,7 +29,7 @@ it("reloads the authorizers, and keeps the old ones while the file is invalid", 
       void errors.push(fields?.["error"]),
   };
   let latest: readonly OpenedAuthorizer[] = [];
-  write("RBAC");
+  writeConfig("RBAC");
   const close = reloadAuthorizationFile(file, readAuthorizationFile(file), {
     clock,
     logger,
@@ -41,17 +41,17 @@ it("reloads the authorizers, and keeps the old ones while the file is invalid", 
       clock.advance(5_000);
       return look();
     };
-  write("Node", "RBAC");
+  writeConfig("Node", "RBAC");
   await expect.poll(afterReload(() => latest)).toEqual(["Node", "RBAC"]);
-  write("Node");
+  writeConfig("Node");
   await expect.poll(afterReload(() => errors)).toEqual(["missing required types: [RBAC]"]);
-  write("Nobody", "RBAC");
+  writeConfig("Nobody", "RBAC");
   await expect.poll(afterReload(() => errors.at(-1))).toContain('Unsupported value: "Nobody"');
   rmSync(file);
   await expect.poll(afterReload(() => errors.at(-1))).toContain("ENOENT");
   clock.advance(5_000);
   expect([errors.length, latest]).toEqual([3, ["Node", "RBAC"]]);
-  write("RBAC", "Node");
+  writeConfig("RBAC", "Node");
   await expect.poll(afterReload(() => latest)).toEqual(["RBAC", "Node"]);
   close();
 });

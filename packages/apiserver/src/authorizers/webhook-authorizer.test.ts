@@ -50,7 +50,7 @@ const WEBHOOK = {
   connectionInfo: { type: "KubeConfigFile", kubeConfigFile: join(dir, "kubeconfig") },
 };
 
-function read(authorizers: readonly object[]): ReturnType<typeof readAuthorizationFile> {
+function readConfig(authorizers: readonly object[]): ReturnType<typeof readAuthorizationFile> {
   const path = join(dir, "authorization.yaml");
   const apiVersion = "apiserver.config.k8s.io/v1";
   writeFileSync(
@@ -60,8 +60,10 @@ function read(authorizers: readonly object[]): ReturnType<typeof readAuthorizati
   return readAuthorizationFile(path);
 }
 
-async function open(webhook: object): Promise<Authorizer> {
-  const settings = read([{ type: "Webhook", name: "own", webhook: { ...WEBHOOK, ...webhook } }]);
+async function openAuthorizer(webhook: object): Promise<Authorizer> {
+  const settings = readConfig([
+    { type: "Webhook", name: "own", webhook: { ...WEBHOOK, ...webhook } },
+  ]);
   const [one] = await openAuthorizers(settings, { clock: realClock(), logger: silentLogger });
   if (typeof one !== "object") throw new Error("there is no webhook");
   return one;
@@ -71,7 +73,7 @@ const JANE = { name: "jane", groups: ["developers"] };
 const LOGS = { verb: "get", group: "", version: "v1", resource: "pods/log", name: "web" };
 
 it("a webhook gets all request attributes, and its decision is cached", async () => {
-  const webhook = await open({});
+  const webhook = await openAuthorizer({});
   questions.length = 0;
   for (const _ of [1, 2])
     expect(await webhook.decide(JANE, LOGS)).toEqual({ verdict: "allow", reason: "on call" });
@@ -105,7 +107,7 @@ it("a webhook gets all request attributes, and its decision is cached", async ()
 it("a webhook is not called for requests that its conditions exclude", async () => {
   const expression =
     "has(request.resourceAttributes) && request.resourceAttributes.namespace != ''";
-  const webhook = await open({ matchConditions: [{ expression }] });
+  const webhook = await openAuthorizer({ matchConditions: [{ expression }] });
   questions.length = 0;
   expect(await webhook.decide(JANE, LOGS)).toEqual({ verdict: "none", reason: "" });
   const metrics = { verb: "get", group: "", resource: "", path: "/metrics" };
@@ -114,9 +116,9 @@ it("a webhook is not called for requests that its conditions exclude", async () 
   expect(await webhook.decide(JANE, { ...LOGS, namespace: "shop" })).toMatchObject({
     verdict: "allow",
   });
-  await expect(open({ matchConditions: [{ expression: "request.user ==" }] })).rejects.toThrow(
-    "matchConditions[0].expression: Invalid value",
-  );
+  await expect(
+    openAuthorizer({ matchConditions: [{ expression: "request.user ==" }] }),
+  ).rejects.toThrow("matchConditions[0].expression: Invalid value");
 });
 
 it("an unreachable webhook denies or has no opinion, according to its failure policy", async () => {
@@ -137,13 +139,13 @@ it("an unreachable webhook denies or has no opinion, according to its failure po
     ["Deny", "deny"],
     ["NoOpinion", "none"],
   ]) {
-    const webhook = await open({ connectionInfo, failurePolicy });
+    const webhook = await openAuthorizer({ connectionInfo, failurePolicy });
     expect(await webhook.decide(JANE, LOGS)).toEqual({ verdict, reason: "" });
   }
 });
 
 it("an invalid configuration is rejected with all its errors", () => {
-  expect(() => read([])).toThrow(
+  expect(() => readConfig([])).toThrow(
     "authorizers: Required value: at least one authorization mode must be defined",
   );
   const entries = [
@@ -156,10 +158,10 @@ it("an invalid configuration is rejected with all its errors", () => {
       webhook: { ...WEBHOOK, timeout: "31s", failurePolicy: "Open" },
     },
   ];
-  expect(() => read(entries)).toThrow(
+  expect(() => readConfig(entries)).toThrow(
     /authorizers\[1\]\.type: Duplicate value: "RBAC".*authorizers\[1\]\.name: Duplicate.*authorizers\[2\]\.type: Unsupported value: "ABAC".*timeout: Invalid value: "31s": must be less than or equal to 30s.*failurePolicy: Unsupported value: "Open"/,
   );
-  expect(() => read([{ type: "RBAC", name: "rbac", mode: 1 }])).toThrow(
+  expect(() => readConfig([{ type: "RBAC", name: "rbac", mode: 1 }])).toThrow(
     'unknown field "authorizers[0].mode"',
   );
 });

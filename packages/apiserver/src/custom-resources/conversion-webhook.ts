@@ -66,7 +66,7 @@ async function sendConversionReview(
     body: { ...type, request: { uid, desiredAPIVersion: apiVersion, objects } },
     timeoutMs: TIMEOUT_MS,
   });
-  const converted = objectsOf(answer, version === "v1" ? { ...type, uid } : undefined);
+  const converted = convertedObjectsOf(answer, version === "v1" ? { ...type, uid } : undefined);
   if (converted.length !== objects.length)
     throw new Error(`returned ${converted.length} objects, expected ${objects.length}`);
   return objects.map((object, i) =>
@@ -78,7 +78,7 @@ async function sendConversionReview(
  * The converted objects in a response. Responses in v1beta1 may lack the uid, kind and apiVersion
  * of the request.
  */
-function objectsOf(
+function convertedObjectsOf(
   answer: unknown,
   expected:
     | { readonly apiVersion: string; readonly kind: string; readonly uid: string }
@@ -131,8 +131,8 @@ function validateConvertedObject(
     const [was, is] = [before.metadata[field] ?? "", metadata[field] ?? ""];
     if (was !== is) throw refused(`must have the same ${name}: ${was} != ${textOf(is)}`);
   }
-  const labels = textsOf(metadata, "labels", refused);
-  const annotations = textsOf(metadata, "annotations", refused);
+  const labels = requireStringMap(metadata, "labels", refused);
+  const annotations = requireStringMap(metadata, "annotations", refused);
   const errors = new FieldErrors();
   validateLabels(labels, "metadata.labels", errors);
   validateAnnotations(annotations, "metadata.annotations", errors);
@@ -149,7 +149,7 @@ function textOf(value: unknown): string {
   return typeof value === "string" ? value : writeJson(value);
 }
 
-function textsOf(
+function requireStringMap(
   metadata: Tree,
   field: "annotations" | "labels",
   refused: (why: string) => Error,

@@ -32,7 +32,7 @@ import type { Registry } from "../registry/registry.js";
 import { resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import type { ConversionWebhookDependencies } from "./conversion-webhook.js";
-import { withStatus } from "./kind/definition-status.js";
+import { withComputedStatus } from "./kind/definition-status.js";
 import { ServedDefinitions } from "./served-definitions.js";
 
 export interface CustomResourcesDependencies extends ConversionWebhookDependencies {
@@ -65,7 +65,7 @@ export class CustomResources {
     this.#queue = new WorkQueue((name) => this.#reconcile(name), dependencies, 1);
     this.#definitions = new Informer({ resource: CUSTOM_RESOURCE_DEFINITIONS }, dependencies);
     this.#definitions.onChange((now, before, { metadata }) =>
-      this.#follow(metadata.name, now, before),
+      this.#handleDefinitionChange(metadata.name, now, before),
     );
     this.#definitions.start();
     catalogue.expect(this.#definitions.synced());
@@ -76,12 +76,12 @@ export class CustomResources {
     await this.#queue.close();
   }
 
-  #follow(
+  #handleDefinitionChange(
     name: string,
     now: Stored<CustomResourceDefinition> | undefined,
     before: Stored<CustomResourceDefinition> | undefined,
   ): void {
-    if (now && isServed(now)) this.#serve(now);
+    if (now && isServed(now)) this.#tryServe(now);
     if (!now) this.#served.remove(name);
     this.#queue.add(name);
     // A change of accepted names may affect the other definitions of the group.
@@ -94,7 +94,7 @@ export class CustomResources {
    * Returns false if the definition is invalid. A server with different validation rules may have
    * stored it.
    */
-  #serve(definition: Stored<CustomResourceDefinition>): boolean {
+  #tryServe(definition: Stored<CustomResourceDefinition>): boolean {
     try {
       this.#served.serve(definition);
       return true;
@@ -121,12 +121,12 @@ export class CustomResources {
     }
     const others = this.#definitions.list().filter((one) => one.metadata.name !== name);
     const now = {
-      ...withStatus(definition, others, this.#nowText()),
+      ...withComputedStatus(definition, others, this.#nowText()),
       metadata: definition.metadata,
     };
     if (equalTrees(now.status, definition.status)) return;
-    if (isServed(now) && !this.#serve(now)) return;
-    await this.#write(now);
+    if (isServed(now) && !this.#tryServe(now)) return;
+    await this.#writeStatus(now);
   }
 
   async #finalizeDefinition(definition: CustomResourceDefinition): Promise<void> {
@@ -136,7 +136,7 @@ export class CustomResources {
       return this.#removeFinalizer(definition, OVERLAPPING);
     const left = kind ? await deleteInstances(kind, this.#dependencies) : 0;
     if (left > 0) {
-      await this.#write(this.#withTerminatingCondition(definition, IN_PROGRESS));
+      await this.#writeStatus(this.#withTerminatingCondition(definition, IN_PROGRESS));
       return this.#queue.addAfter(name, AGAIN_MS);
     }
     await this.#removeFinalizer(definition, kind ? COMPLETED : NEVER_ESTABLISHED);
@@ -148,7 +148,7 @@ export class CustomResources {
   ): Promise<void> {
     const { metadata, ...ended } = this.#withTerminatingCondition(definition, condition);
     const finalizers = metadata.finalizers?.filter((one) => one !== CLEANUP_FINALIZER);
-    await this.#write({ ...ended, metadata: { ...metadata, finalizers } });
+    await this.#writeStatus({ ...ended, metadata: { ...metadata, finalizers } });
   }
 
   #withTerminatingCondition(
@@ -162,7 +162,7 @@ export class CustomResources {
    * Writes the status based on this version of the definition. If another server has changed the
    * definition, the informer reports the new version.
    */
-  async #write(definition: CustomResourceDefinition): Promise<void> {
+  async #writeStatus(definition: CustomResourceDefinition): Promise<void> {
     try {
       const options = { subresource: "status" };
       await this.#dependencies.client.update(CUSTOM_RESOURCE_DEFINITIONS, definition, options);

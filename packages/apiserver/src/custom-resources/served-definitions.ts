@@ -17,7 +17,7 @@ import {
   type Convert,
   relabel,
   versionConversion,
-  type VersionForm,
+  type CompiledVersion,
 } from "./version-conversion.js";
 
 export interface ServedDefinitionsDependencies extends ConversionWebhookDependencies {
@@ -102,7 +102,7 @@ export class ServedDefinitions {
         this.#served.get(definition.metadata.name)?.definition ?? definition,
         "Terminating",
       );
-    const kindOf = (version: CustomResourceDefinitionVersion, form: VersionForm) => {
+    const kindOf = (version: CustomResourceDefinitionVersion, form: CompiledVersion) => {
       const stored = versionConversion(form, { stored: storedForm, convert, kinds: () => all });
       const { compiled } = form;
       return customKind({ definition, version, compiled, stored, isEnding }, schema);
@@ -124,7 +124,7 @@ export class ServedDefinitions {
 function formOf(
   { spec, status }: CustomResourceDefinition,
   { name: version, schema }: CustomResourceDefinitionVersion,
-): VersionForm {
+): CompiledVersion {
   const { group } = spec;
   const { kind } = status?.acceptedNames ?? spec.names;
   const props = (schema?.openAPIV3Schema ?? ANYTHING) as JSONSchemaProps; // Validated against this type.

@@ -6,7 +6,7 @@ import type { KubeObject } from "@sagong/api";
 import type { StoredVersions } from "@sagong/api/kinds";
 import type { CustomSchema } from "@sagong/api/structural";
 
-export interface VersionForm {
+export interface CompiledVersion {
   /** For example `example.com/v1`. */
   readonly apiVersion: string;
   readonly kind: string;
@@ -27,7 +27,7 @@ export const relabel: Convert = (objects, apiVersion) =>
   Promise.resolve(objects.map((object) => ({ ...object, apiVersion })));
 
 export interface DefinitionVersions {
-  readonly stored: VersionForm;
+  readonly stored: CompiledVersion;
   readonly convert: Convert;
   /** The kinds of all versions. */
   readonly kinds: StoredVersions["kinds"];
@@ -35,7 +35,7 @@ export interface DefinitionVersions {
 
 /** Conversions between the version `own` and the storage version `stored`. */
 export function versionConversion(
-  own: VersionForm,
+  own: CompiledVersion,
   { stored, convert, kinds }: DefinitionVersions,
 ): StoredVersions {
   return {
@@ -46,26 +46,26 @@ export function versionConversion(
         kind: own.kind,
         apiVersion: object.apiVersion ?? stored.apiVersion,
       }));
-      return (await inVersion(named, own.apiVersion, convert)).map((object) =>
+      return (await convertIfNeeded(named, own.apiVersion, convert)).map((object) =>
         pruneAndDefault(object, own),
       );
     },
     write: async (object) => {
       const named = { ...object, apiVersion: own.apiVersion, kind: own.kind };
-      const [converted = named] = await inVersion([named], stored.apiVersion, convert);
+      const [converted = named] = await convertIfNeeded([named], stored.apiVersion, convert);
       return stored.compiled.prune(converted).object;
     },
     convert: (objects, apiVersion) => {
       const { apiVersion: from, kind } = own;
       const named = objects.map((object) => ({ ...object, apiVersion: from, kind }));
-      return inVersion(named, apiVersion, convert);
+      return convertIfNeeded(named, apiVersion, convert);
     },
     kinds,
   };
 }
 
 /** Converts only the objects that have another version. */
-async function inVersion(
+async function convertIfNeeded(
   objects: readonly KubeObject[],
   apiVersion: string,
   convert: Convert,
@@ -79,7 +79,7 @@ async function inVersion(
 }
 
 /** Prunes the object and fills in this version's defaults. The result has no `kind`. */
-function pruneAndDefault(object: KubeObject, { compiled }: VersionForm): KubeObject {
+function pruneAndDefault(object: KubeObject, { compiled }: CompiledVersion): KubeObject {
   const { kind: _kind, apiVersion: _apiVersion, ...rest } = compiled.prune(object).object;
   return compiled.fillDefaults(rest);
 }

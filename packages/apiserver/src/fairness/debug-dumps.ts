@@ -8,14 +8,14 @@ export const DUMPS_PATH = "/debug/api_priority_and_fairness/";
 type Cell = boolean | number | string;
 
 /** Undefined if the dump does not exist. */
-export function dumpOf(fairness: PriorityAndFairness, path: string): string | undefined {
+export function renderDebugDump(fairness: PriorityAndFairness, path: string): string | undefined {
   switch (path.slice(DUMPS_PATH.length)) {
     case "dump_priority_levels":
-      return table([LEVEL_COLUMNS, ...levelRows(fairness)]);
+      return formatTable([LEVEL_COLUMNS, ...levelRows(fairness)]);
     case "dump_queues":
-      return table([QUEUE_COLUMNS, ...queueRows(fairness)]);
+      return formatTable([QUEUE_COLUMNS, ...queueRows(fairness)]);
     case "dump_requests":
-      return table([REQUEST_COLUMNS, ...requestRows(fairness)]);
+      return formatTable([REQUEST_COLUMNS, ...requestRows(fairness)]);
     default:
       return undefined;
   }
@@ -90,7 +90,7 @@ function requestRows({ levels }: PriorityAndFairness): readonly (readonly Cell[]
 }
 
 /** Formats a table. Cells end with a comma, and columns are aligned. */
-function table(rows: readonly (readonly Cell[])[]): string {
+function formatTable(rows: readonly (readonly Cell[])[]): string {
   const texts = rows.map((row) =>
     row.map((cell, i) => (i < row.length - 1 ? `${String(cell)},` : String(cell))),
   );

@@ -19,14 +19,14 @@ const metadata = (name: string): FlowSchema["metadata"] => ({
   annotations: { "apf.kubernetes.io/autoupdate-spec": "true" },
 });
 
-interface Share {
+interface LevelSettings {
   readonly shares: number;
   readonly lendable: number;
   readonly queues: number;
   readonly handSize: number;
 }
 
-function limitedLevel(name: string, share: Share): PriorityLevelConfiguration {
+function limitedLevel(name: string, share: LevelSettings): PriorityLevelConfiguration {
   const { shares, lendable, queues, handSize } = share;
   const queuing = { queues, handSize, queueLengthLimit: 50 };
   return {
@@ -106,7 +106,7 @@ function ruleForUpdates(
   };
 }
 
-function schema(
+function flowSchema(
   name: string,
   level: string,
   matchingPrecedence: number,
@@ -128,19 +128,19 @@ const LEASES = ["coordination.k8s.io", "leases"] as const;
 const NODES = groups("system:nodes");
 
 export const DEFAULT_SCHEMAS: readonly FlowSchema[] = [
-  schema("exempt", "exempt", 1, undefined, ruleForAllRequests(groups("system:masters"))),
-  schema("probes", "exempt", 2, undefined, {
+  flowSchema("exempt", "exempt", 1, undefined, ruleForAllRequests(groups("system:masters"))),
+  flowSchema("probes", "exempt", 2, undefined, {
     subjects: EVERYBODY,
     nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/readyz", "/livez"] }],
   }),
-  schema(
+  flowSchema(
     "system-leader-election",
     "leader-election",
     100,
     "ByUser",
     ruleForUpdates([...users(MANAGER, SCHEDULER), ...accounts("*")], LEASES),
   ),
-  schema(
+  flowSchema(
     "endpoint-controller",
     "workload-high",
     150,
@@ -150,14 +150,14 @@ export const DEFAULT_SCHEMAS: readonly FlowSchema[] = [
       ["", "endpoints"],
     ),
   ),
-  schema(
+  flowSchema(
     "workload-leader-election",
     "leader-election",
     200,
     "ByUser",
     ruleForUpdates(accounts("*"), ["", "endpoints"], ["", "configmaps"], LEASES),
   ),
-  schema("system-node-high", "node-high", 400, "ByUser", {
+  flowSchema("system-node-high", "node-high", 400, "ByUser", {
     subjects: NODES,
     resourceRules: [
       {
@@ -170,35 +170,35 @@ export const DEFAULT_SCHEMAS: readonly FlowSchema[] = [
       { verbs: ["*"], apiGroups: [LEASES[0]], resources: [LEASES[1]], namespaces: ["*"] },
     ],
   }),
-  schema("system-nodes", "system", 500, "ByUser", ruleForAllRequests(NODES)),
-  schema(
+  flowSchema("system-nodes", "system", 500, "ByUser", ruleForAllRequests(NODES)),
+  flowSchema(
     "kube-controller-manager",
     "workload-high",
     800,
     "ByNamespace",
     ruleForAllRequests(users(MANAGER)),
   ),
-  schema(
+  flowSchema(
     "kube-scheduler",
     "workload-high",
     800,
     "ByNamespace",
     ruleForAllRequests(users(SCHEDULER)),
   ),
-  schema(
+  flowSchema(
     "kube-system-service-accounts",
     "workload-high",
     900,
     "ByNamespace",
     ruleForAllRequests(accounts("*")),
   ),
-  schema(
+  flowSchema(
     "service-accounts",
     "workload-low",
     9_000,
     "ByUser",
     ruleForAllRequests(groups("system:serviceaccounts")),
   ),
-  schema("global-default", "global-default", 9_900, "ByUser", ruleForAllRequests(EVERYBODY)),
-  schema("catch-all", "catch-all", 10_000, "ByUser", ruleForAllRequests(EVERYBODY)),
+  flowSchema("global-default", "global-default", 9_900, "ByUser", ruleForAllRequests(EVERYBODY)),
+  flowSchema("catch-all", "catch-all", 10_000, "ByUser", ruleForAllRequests(EVERYBODY)),
 ];

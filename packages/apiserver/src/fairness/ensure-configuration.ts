@@ -28,7 +28,7 @@ export async function ensureFairnessObjects(
   const names = new Set(levels.map(({ metadata }) => metadata.name));
   for (const schema of schemas) {
     const level = schema.spec?.priorityLevelConfiguration.name ?? "";
-    await setCondition(client, schema, { ...conditionOf(level, names.has(level)), nowMs });
+    await setCondition(client, schema, { ...danglingCondition(level, names.has(level)), nowMs });
   }
 }
 
@@ -54,7 +54,7 @@ async function listAndCreateDefaults<T extends KubeObject>(
   return [...items, ...(await Promise.all(made)).flat()];
 }
 
-function conditionOf(level: string, isThere: boolean): FlowSchemaCondition {
+function danglingCondition(level: string, isThere: boolean): FlowSchemaCondition {
   const what = `This FlowSchema references the PriorityLevelConfiguration object named ${JSON.stringify(level)}`;
   return isThere
     ? { type: "Dangling", status: "False", reason: "Found", message: `${what} and it exists` }

@@ -48,7 +48,7 @@ export class FairnessMetrics {
     this.#registry = registry;
   }
 
-  follow(level: PriorityLevel): void {
+  registerLevelGauges(level: PriorityLevel): void {
     for (const [name, help, value] of GAUGES) {
       const labels = { priority_level: level.name };
       this.#registry.read({ name, help, kind: "gauge" }, () => value(level), labels);

@@ -26,7 +26,7 @@ export interface FlowRequest {
     | undefined;
 }
 
-export function inOrder(schemas: readonly FlowSchema[]): readonly FlowSchema[] {
+export function sortByPrecedence(schemas: readonly FlowSchema[]): readonly FlowSchema[] {
   const precedence = ({ spec }: FlowSchema): number => spec?.matchingPrecedence ?? 0;
   return schemas.toSorted(
     (a, b) =>
@@ -34,7 +34,7 @@ export function inOrder(schemas: readonly FlowSchema[]): readonly FlowSchema[] {
   );
 }
 
-export function isAbout({ spec }: FlowSchema, request: FlowRequest): boolean {
+export function schemaMatchesRequest({ spec }: FlowSchema, request: FlowRequest): boolean {
   return (spec?.rules ?? []).some((rule) => matchesRule(rule, request));
 }
 
@@ -50,18 +50,20 @@ export function distinguisherOf({ spec }: FlowSchema, { user, info }: FlowReques
 
 /** Whether the schema can match requests of this user. */
 export function canMatchUser({ spec }: FlowSchema, user: User): boolean {
-  return (spec?.rules ?? []).some(({ subjects }) => subjects.some((one) => isSubject(one, user)));
+  return (spec?.rules ?? []).some(({ subjects }) =>
+    subjects.some((one) => matchesSubject(one, user)),
+  );
 }
 
 function matchesRule(rule: PolicyRulesWithSubjects, request: FlowRequest): boolean {
   const { subjects, resourceRules = [], nonResourceRules = [] } = rule;
-  if (!subjects.some((subject) => isSubject(subject, request.user))) return false;
+  if (!subjects.some((subject) => matchesSubject(subject, request.user))) return false;
   return request.info
-    ? resourceRules.some((one) => isOfResource(one, request))
-    : nonResourceRules.some((one) => isOfPath(one, request));
+    ? resourceRules.some((one) => matchesResourceRule(one, request))
+    : nonResourceRules.some((one) => matchesNonResourceRule(one, request));
 }
 
-function isSubject(
+function matchesSubject(
   { kind, user, group, serviceAccount }: Subject,
   { name, groups }: User,
 ): boolean {
@@ -78,7 +80,7 @@ function has(values: readonly string[], value: string): boolean {
   return values.includes(value) || values.includes("*");
 }
 
-function isOfResource(rule: ResourcePolicyRule, { verb, info }: FlowRequest): boolean {
+function matchesResourceRule(rule: ResourcePolicyRule, { verb, info }: FlowRequest): boolean {
   if (!info || !has(rule.verbs, verb) || !has(rule.apiGroups, info.group)) return false;
   const { resource, subresource, namespace } = info;
   if (!has(rule.resources, subresource === undefined ? resource : `${resource}/${subresource}`))
@@ -87,7 +89,7 @@ function isOfResource(rule: ResourcePolicyRule, { verb, info }: FlowRequest): bo
   return has(rule.namespaces ?? [], namespace);
 }
 
-function isOfPath(rule: NonResourcePolicyRule, { verb, path }: FlowRequest): boolean {
+function matchesNonResourceRule(rule: NonResourcePolicyRule, { verb, path }: FlowRequest): boolean {
   return (
     has(rule.verbs, verb) &&
     rule.nonResourceURLs.some(

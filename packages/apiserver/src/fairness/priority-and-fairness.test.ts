@@ -1,10 +1,10 @@
 import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
 import { MetricsRegistry, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { dumpOf, DUMPS_PATH } from "./debug-dumps.js";
+import { renderDebugDump, DUMPS_PATH } from "./debug-dumps.js";
 import { PriorityAndFairness } from "./priority-and-fairness.js";
 import type { FlowRequest } from "./flow-rules.js";
-import { handOf } from "./shuffle-sharding.js";
+import { pickQueuesForFlow } from "./shuffle-sharding.js";
 
 function openFairness(
   seats: number,
@@ -67,7 +67,7 @@ const schema = (name: string): FlowSchema => ({
 });
 const neverAbortedSignal = (): AbortSignal => new AbortController().signal;
 
-function enter(
+function acquireSeats(
   fairness: PriorityAndFairness,
   request: FlowRequest,
   seats = 1,
@@ -103,12 +103,12 @@ describe("PriorityAndFairness", () => {
       [level("a", 0), level("b", 0)],
       [schema("a"), schema("b")],
     );
-    const leave = enter(fairness, flowRequest("a", []));
+    const leave = acquireSeats(fairness, flowRequest("a", []));
     expect(leave).toBeTypeOf("function");
-    const waiting = enter(fairness, flowRequest("a", []));
+    const waiting = acquireSeats(fairness, flowRequest("a", []));
     expect(waiting).toBeInstanceOf(Promise);
     // Seats that are not lendable remain reserved.
-    expect(enter(fairness, flowRequest("b", []))).toBeTypeOf("function");
+    expect(acquireSeats(fairness, flowRequest("b", []))).toBeTypeOf("function");
     (leave as () => void)(); // Checked above.
     expect(await waiting).toBeTypeOf("function");
   });
@@ -119,23 +119,25 @@ describe("PriorityAndFairness", () => {
       [level("a", 0), level("b", 50)],
       [schema("a"), schema("b")],
     );
-    const got = [1, 2, 3, 4].map(() => enter(fairness, flowRequest("a", [])) instanceof Promise);
+    const got = [1, 2, 3, 4].map(
+      () => acquireSeats(fairness, flowRequest("a", [])) instanceof Promise,
+    );
     expect(got).toEqual([false, false, false, true]);
-    expect(enter(fairness, flowRequest("b", []))).toBeTypeOf("function");
-    expect(enter(fairness, flowRequest("b", []))).toBeTypeOf("function");
+    expect(acquireSeats(fairness, flowRequest("b", []))).toBeTypeOf("function");
+    expect(acquireSeats(fairness, flowRequest("b", []))).toBeTypeOf("function");
   });
 
-  it("serves flows in turn, even if one flow has many more requests", async () => {
+  it("serves flows round-robin, even if one flow has many more requests", async () => {
     const { fairness } = openFairness(
       2,
       [level("a", 0), level("b", 0)],
       [schema("a"), schema("b")],
     );
-    const leave = enter(fairness, flowRequest("a", [])) as () => void; // A seat is free.
+    const leave = acquireSeats(fairness, flowRequest("a", [])) as () => void; // A seat is free.
     const order: string[] = [];
     const from = async (namespace: string): Promise<void> => {
       const info = { group: "", resource: "pods", subresource: undefined, namespace };
-      const next = await enter(fairness, flowRequest("a", [], { info }));
+      const next = await acquireSeats(fairness, flowRequest("a", [], { info }));
       order.push(namespace);
       next();
     };
@@ -146,42 +148,42 @@ describe("PriorityAndFairness", () => {
     expect(order).toEqual([hog, other, hog, hog]);
   });
 
-  it("rejects requests on a full queue or a timeout, and drops cancelled ones", async () => {
+  it("rejects requests on a full queue or a timeout, and drops cancelled requests", async () => {
     const { fairness, metrics, clock } = openFairness(
       2,
       [level("a", 0), level("b", 0)],
       [schema("a"), schema("b")],
     );
-    void enter(fairness, flowRequest("a", []));
+    void acquireSeats(fairness, flowRequest("a", []));
     const abort = new AbortController();
-    const left = enter(fairness, flowRequest("a", []), 1, () => abort.signal);
-    const late = [1, 2].map(async () => enter(fairness, flowRequest("a", [])));
+    const left = acquireSeats(fairness, flowRequest("a", []), 1, () => abort.signal);
+    const late = [1, 2].map(async () => acquireSeats(fairness, flowRequest("a", [])));
     const refusal = { reason: "TooManyRequests", details: { retryAfterSeconds: 1 } };
-    await expect(enter(fairness, flowRequest("a", []))).rejects.toMatchObject(refusal);
+    await expect(acquireSeats(fairness, flowRequest("a", []))).rejects.toMatchObject(refusal);
     abort.abort();
     await expect(left).rejects.toMatchObject(refusal);
-    expect(dumpOf(fairness, `${DUMPS_PATH}dump_requests`)?.split("\n")).toHaveLength(4);
+    expect(renderDebugDump(fairness, `${DUMPS_PATH}dump_requests`)?.split("\n")).toHaveLength(4);
     const ended = Promise.allSettled(late);
     clock.advance(15_000);
     expect((await ended).map(({ status }) => status)).toEqual(["rejected", "rejected"]);
     const text = metrics.render();
     for (const reason of ["queue-full", "cancelled", "time-out"])
       expect(text).toMatch(new RegExp(`rejected_requests_total\\{.*reason="${reason}"`));
-    const dump = dumpOf(fairness, `${DUMPS_PATH}dump_priority_levels`);
+    const dump = renderDebugDump(fairness, `${DUMPS_PATH}dump_priority_levels`);
     expect(dump).toContain("PriorityLevelName, ActiveQueues, IsIdle,");
     expect(dump).toMatch(/^a, +0, +false, +false, +0, +1, +1, +1, +2, +1$/m);
   });
 });
 
-describe("handOf()", () => {
-  it("assigns distinct queues to a flow, and always the same ones", () => {
-    const hands = Array.from({ length: 200 }, (_, i) => handOf(`flow ${i}`, 6, 64));
+describe("pickQueuesForFlow()", () => {
+  it("always assigns the same set of distinct queues to a flow", () => {
+    const hands = Array.from({ length: 200 }, (_, i) => pickQueuesForFlow(`flow ${i}`, 6, 64));
     for (const hand of hands) {
       expect(new Set(hand).size).toBe(6);
       expect(Math.max(...hand)).toBeLessThan(64);
     }
     expect(new Set(hands.flat()).size).toBe(64);
-    expect(handOf("flow 1", 6, 64)).toEqual(hands[1]);
+    expect(pickQueuesForFlow("flow 1", 6, 64)).toEqual(hands[1]);
   });
 });
 
@@ -197,7 +199,7 @@ function heartbeat(name: string, groups: readonly string[]): FlowRequest {
 
 /** Two flows in different queues. */
 function twoFlows(): readonly [string, string] {
-  const queueOf = (name: string): number => handOf(`a\0${name}`, 1, 8)[0] ?? 0;
+  const queueOf = (name: string): number => pickQueuesForFlow(`a\0${name}`, 1, 8)[0] ?? 0;
   const other = ["b", "c", "d", "e", "f"].find((name) => queueOf(name) !== queueOf("hog")) ?? "";
   return ["hog", other];
 }

@@ -8,7 +8,13 @@ import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flo
 import type { Clock, MetricsRegistry } from "@sagong/base";
 import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.js";
 import { FairnessMetrics } from "./fairness-metrics.js";
-import { canMatchUser, distinguisherOf, type FlowRequest, inOrder, isAbout } from "./flow-rules.js";
+import {
+  canMatchUser,
+  distinguisherOf,
+  type FlowRequest,
+  sortByPrecedence,
+  schemaMatchesRequest,
+} from "./flow-rules.js";
 import { PriorityLevel, type Refusal, type QueuedRequest } from "./priority-level.js";
 
 export interface PriorityAndFairnessDependencies {
@@ -57,19 +63,19 @@ export class PriorityAndFairness {
 
   /** Priority levels sorted by name. */
   get levels(): readonly PriorityLevel[] {
-    this.#refresh();
+    this.#reloadConfiguration();
     return [...this.#levels.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
   }
 
   flowOf(request: FlowRequest): Flow {
-    this.#refresh();
+    this.#reloadConfiguration();
     const { user } = request;
     let flows = this.#flowsOf.get(user);
     if (!flows) {
       flows = this.#schemas.filter(({ schema }) => canMatchUser(schema, user));
       this.#flowsOf.set(user, flows);
     }
-    const flow = flows.find(({ schema }) => isAbout(schema, request));
+    const flow = flows.find(({ schema }) => schemaMatchesRequest(schema, request));
     if (flow) return flow;
     // This happens only for a user without any group, because the last schema matches all other
     // users.
@@ -87,7 +93,8 @@ export class PriorityAndFairness {
       1,
       Math.min(request.seats, level.isExempt ? Infinity : level.nominalSeats),
     );
-    if (level.waiting === 0 && this.#hasRoom(level, seats)) return this.#occupySeats(flow, seats);
+    if (level.waiting === 0 && this.#hasFreeSeats(level, seats))
+      return this.#occupySeats(flow, seats);
     return this.#wait(flow, { ...request, seats });
   }
 
@@ -109,7 +116,7 @@ export class PriorityAndFairness {
         },
       };
       const giveUp = (reason: "cancelled" | "time-out"): void => {
-        if (!level.forget(waiting)) return;
+        if (!level.removeRequest(waiting)) return;
         end();
         if (reason === "time-out") level.timedOut++;
         else level.cancelled++;
@@ -160,12 +167,12 @@ export class PriorityAndFairness {
   #dispatch(level: PriorityLevel): void {
     while (level.waiting > 0) {
       const next = level.peek();
-      if (!next || !this.#hasRoom(level, next.seats)) return;
-      level.takeNext()?.go();
+      if (!next || !this.#hasFreeSeats(level, next.seats)) return;
+      level.dequeue()?.go();
     }
   }
 
-  #hasRoom(level: PriorityLevel, seats: number): boolean {
+  #hasFreeSeats(level: PriorityLevel, seats: number): boolean {
     const after = level.seatsInUse + seats;
     if (level.isExempt || after <= level.nominalSeats) return true;
     if (after - level.nominalSeats > level.borrowingLimit) return false;
@@ -176,11 +183,13 @@ export class PriorityAndFairness {
   }
 
   /** Loads the stored configuration. Missing mandatory objects are replaced by their defaults. */
-  #refresh(): void {
+  #reloadConfiguration(): void {
     const [schemas, levels] = [this.#dependencies.schemas(), this.#dependencies.levels()];
     if (this.#known?.schemas === schemas && this.#known.levels === levels) return;
     this.#known = { schemas, levels };
-    const all = new Map(withMandatory(levels, DEFAULT_LEVELS).map((one) => [nameOf(one), one]));
+    const all = new Map(
+      withMandatoryObjects(levels, DEFAULT_LEVELS).map((one) => [nameOf(one), one]),
+    );
     for (const [name, configuration] of all) {
       const level = this.#levels.get(name);
       if (level) level.configuration = configuration;
@@ -189,20 +198,22 @@ export class PriorityAndFairness {
     for (const [name, level] of this.#levels) {
       if (all.has(name)) continue;
       // Requests that wait in a removed level are started.
-      for (let next = level.takeNext(); next; next = level.takeNext()) next.go();
+      for (let next = level.dequeue(); next; next = level.dequeue()) next.go();
       this.#levels.delete(name);
     }
     const shares = [...this.#levels.values()].reduce((sum, level) => sum + level.shares, 0);
     for (const level of this.#levels.values()) {
       level.nominalSeats =
         level.shares === 0 ? 0 : Math.ceil((this.#seats * level.shares) / shares);
-      this.#metrics.follow(level);
+      this.#metrics.registerLevelGauges(level);
     }
     this.#flowsOf = new WeakMap();
-    this.#schemas = inOrder(withMandatory(schemas, DEFAULT_SCHEMAS)).flatMap((schema) => {
-      const level = this.#levels.get(schema.spec?.priorityLevelConfiguration.name ?? "");
-      return level ? { schema, level } : []; // Schemas without an existing level are ignored.
-    });
+    this.#schemas = sortByPrecedence(withMandatoryObjects(schemas, DEFAULT_SCHEMAS)).flatMap(
+      (schema) => {
+        const level = this.#levels.get(schema.spec?.priorityLevelConfiguration.name ?? "");
+        return level ? { schema, level } : []; // Schemas without an existing level are ignored.
+      },
+    );
   }
 }
 
@@ -210,7 +221,7 @@ interface WithMetadata {
   readonly metadata: { readonly name?: string | undefined };
 }
 
-function withMandatory<T extends WithMetadata>(
+function withMandatoryObjects<T extends WithMetadata>(
   stored: readonly T[],
   defaults: readonly T[],
 ): readonly T[] {

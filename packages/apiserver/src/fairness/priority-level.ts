@@ -8,7 +8,7 @@
  *    borrowing requests end.
  */
 import type { PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
-import { handOf } from "./shuffle-sharding.js";
+import { pickQueuesForFlow } from "./shuffle-sharding.js";
 
 export interface QueuedRequest {
   readonly flowSchema: string;
@@ -86,7 +86,7 @@ export class PriorityLevel {
     while (this.#queues.length < queues) this.#queues.push({ requests: [], given: 0 });
     const flow = `${request.flowSchema}\0${request.distinguisher}`;
     let shortest: Queue | undefined;
-    for (const index of handOf(flow, handSize, queues)) {
+    for (const index of pickQueuesForFlow(flow, handSize, queues)) {
       const queue = this.#queues[index];
       if (queue && queue.requests.length < (shortest?.requests.length ?? Infinity))
         shortest = queue;
@@ -103,7 +103,7 @@ export class PriorityLevel {
     return this.#nextQueue()?.requests[0];
   }
 
-  takeNext(): QueuedRequest | undefined {
+  dequeue(): QueuedRequest | undefined {
     const queue = this.#nextQueue();
     const request = queue?.requests.shift();
     if (!queue || !request) return undefined;
@@ -114,7 +114,7 @@ export class PriorityLevel {
   }
 
   /** Returns false if the request is no longer waiting. */
-  forget(request: QueuedRequest): boolean {
+  removeRequest(request: QueuedRequest): boolean {
     for (const { requests } of this.#queues) {
       const at = requests.indexOf(request);
       if (at < 0) continue;

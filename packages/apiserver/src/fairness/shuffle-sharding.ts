@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 
 /** Returns `size` distinct numbers below `queues`. The same flow always gets the same numbers. */
-export function handOf(flow: string, size: number, queues: number): readonly number[] {
+export function pickQueuesForFlow(flow: string, size: number, queues: number): readonly number[] {
   let rest = createHash("sha256").update(flow).digest().readBigUInt64LE();
   const hand: number[] = [];
   for (let left = queues; hand.length < Math.min(size, queues); left--) {

@@ -2,7 +2,7 @@
 import { errorText } from "@sagong/base";
 
 /** Whether `read` succeeds. False if its revision was compacted. */
-export async function isKept(read: Promise<unknown>): Promise<boolean> {
+export async function succeedsUnlessCompacted(read: Promise<unknown>): Promise<boolean> {
   try {
     await read;
     return true;

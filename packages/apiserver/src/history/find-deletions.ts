@@ -7,13 +7,13 @@ import type { KubeObject } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { StorageEntry } from "../storage/storage.js";
-import { followChanges } from "./follow-changes.js";
-import type { PartName } from "./history-keys.js";
-import { findNote, NoteTable } from "./note-table.js";
-import { onePerRevision } from "./one-per-revision.js";
+import { readChangesInRange } from "./follow-changes.js";
+import type { HistoryPartId } from "./history-keys.js";
+import { findNote, AuthorNoteTable } from "./note-table.js";
+import { firstChangePerRevision } from "./one-per-revision.js";
 import type { PastDependencies } from "./past.js";
 import type { RawValue, RecordedChange } from "./record-codec.js";
-import { rangeInPages, type RecordReader } from "./record-reader.js";
+import { rangeInPages, type HistoryPartReader } from "./record-reader.js";
 
 export interface Deletion {
   readonly key: string;
@@ -36,9 +36,9 @@ export interface DeletionQuery {
 
 /** The changes that were moved out of the store. */
 export interface HistoryRecord {
-  readonly reader: RecordReader;
+  readonly reader: HistoryPartReader;
   /** Oldest first. */
-  readonly parts: readonly PartName[];
+  readonly parts: readonly HistoryPartId[];
   /** Revision of the last recorded change. */
   readonly recorded: number;
 }
@@ -85,7 +85,7 @@ export async function findDeletions(
     }
   };
   for (const part of record.parts) await add(await record.reader.changesIn(part, prefix));
-  const recent = await followChanges(
+  const recent = await readChangesInRange(
     { deletedBelow: prefix },
     { after: record.recorded, to: now },
     dependencies,
@@ -107,7 +107,7 @@ async function describeDeletions(
   { reader, parts, recorded }: HistoryRecord,
   { notes, decode, prefix, ...dependencies }: FindDependencies & { readonly prefix: string },
 ): Promise<readonly Deletion[]> {
-  const unrecorded = [new NoteTable(notes.pending), ...(await reader.looseNotes())];
+  const unrecorded = [new AuthorNoteTable(notes.pending), ...(await reader.readPendingNotes())];
   const changes = new Map<string, RecordedChange[]>([...ends].map(([key]) => [key, []]));
   for (const part of parts) {
     const own = (await reader.changesIn(part, prefix)).filter(({ key }) => ends.has(key));
@@ -115,14 +115,14 @@ async function describeDeletions(
   }
   /** Drops the changes before the delete request, because each contains a whole object. */
   const keep = (some: readonly RecordedChange[]): RecordedChange[] => {
-    const from = findDeleteRequest(onePerRevision(some), decode) ?? 0;
+    const from = findDeleteRequest(firstChangePerRevision(some), decode) ?? 0;
     return some.filter(({ version }) => version >= from);
   };
   const describeOne = async ([key, to]: readonly [string, number]): Promise<Deletion> => {
-    const recent = await followChanges({ key }, { after: recorded, to, keep }, dependencies);
+    const recent = await readChangesInRange({ key }, { after: recorded, to, keep }, dependencies);
     await dependencies.pause?.();
     const own = [...(changes.get(key) ?? []).filter(({ version }) => version <= to), ...recent];
-    const version = findDeleteRequest(onePerRevision(own), decode) ?? to;
+    const version = findDeleteRequest(firstChangePerRevision(own), decode) ?? to;
     const { ms, user } =
       findNote(unrecorded, version) ?? (await reader.findNote(parts, version)) ?? {};
     return { key, version, ms, user };

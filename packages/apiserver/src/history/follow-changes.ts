@@ -34,20 +34,20 @@ export interface RevisionRange {
 type FollowDependencies = Pick<PastDependencies, "store" | "clock" | "supportsProgressRequests">;
 
 /** Returns the changes, oldest first. */
-export async function followChanges(
+export async function readChangesInRange(
   keys: FollowedKeys,
   range: RevisionRange,
   dependencies: FollowDependencies,
 ): Promise<readonly RecordedChange[]> {
   try {
-    return await follow(keys, range, dependencies);
+    return await collectChangesByWatch(keys, range, dependencies);
   } catch (error) {
     if (!(error instanceof CompactedError)) throw error;
-    return follow(keys, { ...range, after: error.compactRevision }, dependencies);
+    return collectChangesByWatch(keys, { ...range, after: error.compactRevision }, dependencies);
   }
 }
 
-async function follow(
+async function collectChangesByWatch(
   keys: FollowedKeys,
   { after, to, keep }: RevisionRange,
   { store, clock, supportsProgressRequests }: FollowDependencies,

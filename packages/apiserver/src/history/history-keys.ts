@@ -19,7 +19,7 @@ const LEFT_OUT: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether changes in the folder are not recorded. */
-export function isLeftOut(folder: string): boolean {
+export function isExcludedFromHistory(folder: string): boolean {
   return LEFT_OUT.has(folder);
 }
 
@@ -39,7 +39,7 @@ export const NOTES_PREFIX: string = `${ROOT}/notes/`;
  * One part of the recorded history. It holds all changes after the previous part, up to revision
  * `to`.
  */
-export interface PartName {
+export interface HistoryPartId {
   readonly to: number;
   /** The time when the store was at revision `to`. */
   readonly ms: number;
@@ -48,16 +48,16 @@ export interface PartName {
 }
 
 /** Returns a part's key. Keys sort in the same order as their revisions. */
-export function partKey({ to, ms, piece }: PartName): string {
-  return `${CHANGES_PREFIX}${padded(to)}/${padded(ms)}/${padded(piece, PIECE_DIGITS)}`;
+export function partKey({ to, ms, piece }: HistoryPartId): string {
+  return `${CHANGES_PREFIX}${zeroPad(to)}/${zeroPad(ms)}/${zeroPad(piece, PIECE_DIGITS)}`;
 }
 
 /** First possible key of the parts that end after `revision`. */
-export function partsAfter(revision: number): string {
-  return `${CHANGES_PREFIX}${padded(revision + 1)}`;
+export function firstPartKeyAfter(revision: number): string {
+  return `${CHANGES_PREFIX}${zeroPad(revision + 1)}`;
 }
 
-export function parsePartKey(key: string): PartName {
+export function parsePartKey(key: string): HistoryPartId {
   const [to, ms, piece] = key.slice(CHANGES_PREFIX.length).split("/").map(Number);
   return { to: to ?? 0, ms: ms ?? 0, piece: piece ?? 0 };
 }
@@ -66,8 +66,8 @@ export function parsePartKey(key: string): PartName {
  * Returns the key for a server's author notes. `to` is the revision of the last write in those
  * notes.
  */
-export function notesKey(to: number, server: string): string {
-  return `${NOTES_PREFIX}${padded(to)}/${server}`;
+export function authorNotesKey(to: number, server: string): string {
+  return `${NOTES_PREFIX}${zeroPad(to)}/${server}`;
 }
 
 const DIGITS = 16;
@@ -75,6 +75,6 @@ const PIECE_DIGITS = 4;
 /** Larger than the number of pieces of any part. */
 export const MAX_PIECES = 9_999;
 
-function padded(value: number, digits = DIGITS): string {
+function zeroPad(value: number, digits = DIGITS): string {
   return String(value).padStart(digits, "0");
 }

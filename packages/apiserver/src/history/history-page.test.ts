@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { keepChangesForPage, pageOf } from "./history-page.js";
+import { keepChangesForPage, selectPage } from "./history-page.js";
 import type { RecordedChange } from "./record-codec.js";
 
 const changes = fc.array(fc.nat(9), { maxLength: 30 }).map((sizes) =>
@@ -16,7 +16,7 @@ it("returns each change once across all pages", () => {
     fc.property(changes, sizes, (all, size) => {
       const found: RecordedChange[] = [];
       for (let before: number | undefined = Infinity; before !== undefined;) {
-        const { older, steps } = pageOf(all, { ...size, before });
+        const { older, steps } = selectPage(all, { ...size, before });
         found.unshift(...steps);
         before = older && steps[0]?.version;
       }
@@ -25,14 +25,14 @@ it("returns each change once across all pages", () => {
   );
 });
 
-it("finds the same page after dropping all changes except the page and its two neighbours", () => {
+it("returns the same page if only that page and its two adjacent changes are kept", () => {
   fc.assert(
     fc.property(changes, sizes, fc.nat(35), (all, size, before) => {
       const query = { ...size, before };
       let kept: RecordedChange[] = [];
       for (const change of all) kept = keepChangesForPage([...kept, change], query);
       expect(kept.length).toBeLessThanOrEqual(size.limit + 2);
-      expect(pageOf(kept, query)).toEqual(pageOf(all, query));
+      expect(selectPage(kept, query)).toEqual(selectPage(all, query));
     }),
   );
 });

@@ -14,7 +14,7 @@ export interface PageQuery {
 
 export const ALL_CHANGES: PageQuery = { before: Infinity, limit: Infinity, maxBytes: Infinity };
 
-export interface PageSteps {
+export interface PageChanges {
   /** The change before the page. Undefined if the page begins with the oldest change. */
   readonly older: RecordedChange | undefined;
   readonly steps: readonly RecordedChange[];
@@ -26,7 +26,7 @@ export interface PageSteps {
  * Selects the latest changes that fit on the page. `changes` must belong to one key, oldest first,
  * with one change per revision.
  */
-export function pageOf(changes: readonly RecordedChange[], query: PageQuery): PageSteps {
+export function selectPage(changes: readonly RecordedChange[], query: PageQuery): PageChanges {
   const end = changes.findLastIndex(({ version }) => version < query.before) + 1;
   let [start, bytes] = [end, 0];
   for (; start > 0 && end - start < query.limit; start--) {
@@ -41,6 +41,6 @@ export function keepChangesForPage(
   changes: readonly RecordedChange[],
   query: PageQuery,
 ): RecordedChange[] {
-  const { older, steps, newer } = pageOf(changes, query);
+  const { older, steps, newer } = selectPage(changes, query);
   return [...(older ? [older] : []), ...steps, ...(newer ? [newer] : [])];
 }

@@ -6,7 +6,7 @@ import type { User } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger, TaskGroup } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
-import { isLeftOut } from "./history-keys.js";
+import { isExcludedFromHistory } from "./history-keys.js";
 import { HistoryReader, type PastDependencies } from "./past.js";
 import { Recorder } from "./recorder.js";
 import { WriteAuthors } from "./write-authors.js";
@@ -52,13 +52,16 @@ export class History {
 
   /** Records the author of a write. The registry calls this after each write. */
   recordAuthor(kind: KindDefinition, version: number, { user }: { readonly user: User }): void {
-    this.#notes.note(version, isLeftOut(kind.storage.folder) ? undefined : user.name);
+    this.#notes.recordAuthor(
+      version,
+      isExcludedFromHistory(kind.storage.folder) ? undefined : user.name,
+    );
   }
 
   /** The function that archives changes before a compaction. Undefined if nothing is recorded. */
   get record(): ((restMs: number) => Promise<void>) | undefined {
     const recorder = this.#recorder;
-    return recorder && ((restMs) => recorder.turn(restMs));
+    return recorder && ((restMs) => recorder.recordIfDue(restMs));
   }
 
   async close(): Promise<void> {

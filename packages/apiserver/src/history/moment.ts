@@ -12,18 +12,18 @@ export function parseMoment(text: string, nowMs: number): RequestedMoment {
     throw invalidMomentError(text);
   }
   const agoMs = parsePeriodMs(text);
-  const ms = agoMs === undefined ? timeOf(text) : nowMs - agoMs;
+  const ms = agoMs === undefined ? parseTimeMs(text) : nowMs - agoMs;
   if (ms === undefined) throw invalidMomentError(text);
   if (ms > nowMs) {
     throw badRequest(
-      `"${text}" is in the future: it is ${secondText(nowMs)} here, and only the past can be read`,
+      `"${text}" is in the future: it is ${formatTimeToSeconds(nowMs)} here, and only the past can be read`,
     );
   }
   return { ms };
 }
 
 /** Parses RFC 3339, also without a time. The default time zone is UTC. */
-function timeOf(text: string): number | undefined {
+function parseTimeMs(text: string): number | undefined {
   const match =
     /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/.exec(text);
   if (!match) return undefined;
@@ -40,6 +40,6 @@ function invalidMomentError(text: string): Error {
   );
 }
 
-export function secondText(ms: number): string {
+export function formatTimeToSeconds(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`;
 }

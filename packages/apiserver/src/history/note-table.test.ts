@@ -1,23 +1,23 @@
 import { describe, expect, it } from "vitest";
-import { NoteTable } from "./note-table.js";
+import { AuthorNoteTable } from "./note-table.js";
 
-const notes = new NoteTable([
+const notes = new AuthorNoteTable([
   { version: 9, ms: 900, user: "bob" },
   { version: 5, ms: 500 },
   { version: 7, ms: 700, user: "ann" },
   { version: 7, ms: 710, user: "cleo" },
 ]);
 
-describe("NoteTable", () => {
-  it("finds the first note of a revision", () => {
+describe("AuthorNoteTable", () => {
+  it("finds the first author note for a revision", () => {
     expect(notes.find(7)).toEqual({ version: 7, ms: 700, user: "ann" });
     expect(notes.find(5)).toEqual({ version: 5, ms: 500, user: undefined });
     for (const version of [0, 6, 8, 10]) expect(notes.find(version)).toBeUndefined();
   });
 
-  it("prefers a note that names a user to an earlier note that does not", () => {
+  it("prefers an author note with a user name to an earlier note without a user name", () => {
     const own = { version: 7, ms: 700, user: "ann" };
-    expect(new NoteTable([{ version: 7, ms: 700 }, own]).find(7)).toEqual(own);
+    expect(new AuthorNoteTable([{ version: 7, ms: 700 }, own]).find(7)).toEqual(own);
   });
 
   it("looks up the last revision at a given time, and the time of a given revision", () => {
@@ -27,7 +27,7 @@ describe("NoteTable", () => {
   });
 
   it("can be empty", () => {
-    const none = new NoteTable([]);
+    const none = new AuthorNoteTable([]);
     expect([none.find(1), none.versionAt(1), none.timeOf(1), none.firstMs]).toEqual([
       undefined,
       0,

@@ -2,9 +2,9 @@
  * A compact table of notes. A note holds the author and time of one write. A busy cluster has
  * hundreds of thousands of notes, and a timeline reads them again for each object.
  */
-import type { WriteNote } from "./record-codec.js";
+import type { AuthorNote } from "./record-codec.js";
 
-export class NoteTable {
+export class AuthorNoteTable {
   /** Revisions of the notes, in ascending order. */
   readonly #versions: Float64Array;
   readonly #times: Float64Array;
@@ -12,7 +12,7 @@ export class NoteTable {
   readonly #users: Int32Array;
   readonly #names: readonly (string | undefined)[];
 
-  constructor(notes: readonly WriteNote[]) {
+  constructor(notes: readonly AuthorNote[]) {
     // A transaction has one note per kind. Notes for leases have no user.
     const sorted = notes.toSorted(
       (a, b) => a.version - b.version || Number(!a.user) - Number(!b.user),
@@ -34,8 +34,8 @@ export class NoteTable {
   }
 
   /** Finds the first note of a revision. Later notes belong to writes that changed nothing. */
-  find(version: number): WriteNote | undefined {
-    const at = this.#firstFrom(version);
+  find(version: number): AuthorNote | undefined {
+    const at = this.#firstIndexFrom(version);
     if (this.#versions[at] !== version) return undefined;
     return { version, ms: this.#times[at] ?? 0, user: this.#names[this.#users[at] ?? 0] };
   }
@@ -50,12 +50,12 @@ export class NoteTable {
 
   /** The latest recorded time among the revisions up to `version`, or 0 if there is none. */
   timeOf(version: number): number {
-    const until = this.#times.subarray(0, this.#firstFrom(version + 1));
+    const until = this.#times.subarray(0, this.#firstIndexFrom(version + 1));
     return until.reduce((latest, ms) => Math.max(latest, ms), 0);
   }
 
   /** Index of the first note at or after `version`. */
-  #firstFrom(version: number): number {
+  #firstIndexFrom(version: number): number {
     let [from, to] = [0, this.#versions.length];
     while (from < to) {
       const middle = (from + to) >> 1;
@@ -67,7 +67,10 @@ export class NoteTable {
 }
 
 /** Searches the tables in order and returns the first note for the revision. */
-export function findNote(tables: readonly NoteTable[], version: number): WriteNote | undefined {
+export function findNote(
+  tables: readonly AuthorNoteTable[],
+  version: number,
+): AuthorNote | undefined {
   for (const table of tables) {
     const found = table.find(version);
     if (found) return found;

@@ -4,6 +4,8 @@ import type { RecordedChange } from "./record-codec.js";
  * Keeps only a key's first change in each revision. A store transaction can change a key twice, but
  * no client can read the state in between.
  */
-export function onePerRevision(changes: readonly RecordedChange[]): readonly RecordedChange[] {
+export function firstChangePerRevision(
+  changes: readonly RecordedChange[],
+): readonly RecordedChange[] {
   return changes.filter(({ version }, at) => version !== changes[at - 1]?.version);
 }

@@ -1,4 +1,4 @@
-import type { PartName } from "./history-keys.js";
+import type { HistoryPartId } from "./history-keys.js";
 
 /**
  * A write's note may end up this many recorder runs after the write. A server stores its notes a
@@ -11,10 +11,10 @@ const LATER_TURNS = 2;
  * A recorder run takes all notes in the store, even notes for other changes. All parts of one run
  * have the same time. `own` is undefined for changes that are not recorded yet.
  */
-export function partsNear(
-  parts: readonly PartName[],
-  own: PartName | undefined,
-): readonly PartName[] {
+export function candidateNoteParts(
+  parts: readonly HistoryPartId[],
+  own: HistoryPartId | undefined,
+): readonly HistoryPartId[] {
   const turns = [...new Set(parts.map(({ ms }) => ms))];
   const at = own ? turns.indexOf(own.ms) : turns.length;
   const near = [...turns.slice(at, at + 1 + LATER_TURNS), turns[at - 1]];

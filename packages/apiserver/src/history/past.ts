@@ -3,23 +3,23 @@
  * older state is rebuilt by starting at the last recorded revision and reverting the recorded
  * changes.
  */
-import { type ApiError, badRequest, expired, type Pause } from "@sagong/api";
+import { type ApiError, badRequest, expiredError, type Pause } from "@sagong/api";
 import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import type { EtcdClient, KeyValue } from "@sagong/kv/client";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { StorageEntry, StoredItem } from "../storage/storage.js";
-import { isCompacted, isKept } from "./compacted-revisions.js";
+import { isCompacted, succeedsUnlessCompacted } from "./compacted-revisions.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";
-import { followChanges, type RevisionRange } from "./follow-changes.js";
-import { isLeftOut, type PartName } from "./history-keys.js";
-import { ALL_CHANGES, keepChangesForPage, pageOf, type PageQuery } from "./history-page.js";
-import { parseMoment, secondText } from "./moment.js";
-import { findNote, NoteTable } from "./note-table.js";
-import { onePerRevision } from "./one-per-revision.js";
-import { partsNear } from "./parts-near.js";
+import { readChangesInRange, type RevisionRange } from "./follow-changes.js";
+import { isExcludedFromHistory, type HistoryPartId } from "./history-keys.js";
+import { ALL_CHANGES, keepChangesForPage, selectPage, type PageQuery } from "./history-page.js";
+import { parseMoment, formatTimeToSeconds } from "./moment.js";
+import { findNote, AuthorNoteTable } from "./note-table.js";
+import { firstChangePerRevision } from "./one-per-revision.js";
+import { candidateNoteParts } from "./parts-near.js";
 import { folderOf, type RawValue, type RecordedChange } from "./record-codec.js";
-import { rangeInPages, RecordReader } from "./record-reader.js";
-import { readState, type RecordState, type StoredState } from "./record-state.js";
+import { rangeInPages, HistoryPartReader } from "./record-reader.js";
+import { readState, type RecordingState, type StoredState } from "./record-state.js";
 import type { WriteAuthors } from "./write-authors.js";
 
 export interface PastDependencies {
@@ -73,18 +73,18 @@ const MAX_ATTEMPTS = 3;
 
 export class HistoryReader {
   readonly #dependencies: PastDependencies;
-  readonly #record: RecordReader;
+  readonly #record: HistoryPartReader;
 
   constructor(dependencies: PastDependencies) {
     this.#dependencies = dependencies;
-    this.#record = new RecordReader(dependencies.store);
+    this.#record = new HistoryPartReader(dependencies.store);
   }
 
   /**
    * Resolves a moment. Rejects with `ApiError`: BadRequest if it is invalid, Expired if the history
    * does not go back that far.
    */
-  async moment(text: string): Promise<Moment> {
+  async resolveMoment(text: string): Promise<Moment> {
     const { store, clock } = this.#dependencies;
     const asked = parseMoment(text, clock.wallMs());
     if ("ms" in asked) return { revision: await this.#revisionAt(asked.ms), ms: asked.ms };
@@ -108,14 +108,14 @@ export class HistoryReader {
     const items: StoredItem[] = [];
     for (const [key, value] of [...values].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
       await this.#dependencies.pause?.();
-      items.push({ key, ...this.#read(key, value) });
+      items.push({ key, ...this.#decodeEntry(key, value) });
     }
     return items;
   }
 
   async get(key: string, revision: number): Promise<StorageEntry | undefined> {
     const value = (await this.#valuesAt(key, revision)).get(key);
-    return value && this.#read(key, value);
+    return value && this.#decodeEntry(key, value);
   }
 
   async readCurrent(key: string): Promise<StorageEntry | undefined> {
@@ -125,7 +125,7 @@ export class HistoryReader {
   }
 
   /** The revision at which the present object was created. Undefined if there is none. */
-  async createdAt(key: string): Promise<number | undefined> {
+  async findCreateRevision(key: string): Promise<number | undefined> {
     const range = { key: encodeUtf8(`${STORE_ROOT}${key}`), keysOnly: true };
     return (await this.#dependencies.store.range(range)).kvs[0]?.createRevision;
   }
@@ -133,17 +133,17 @@ export class HistoryReader {
   /** Returns one object's recorded changes. Only the requested page is kept in memory. */
   async changes(key: string, page: PageQuery = ALL_CHANGES): Promise<ObjectHistory> {
     for (let attempt = 1; ; attempt++) {
-      const known = await this.#continuedRecord();
-      const found = await this.#changesWith(key, known?.state, page);
-      const isWhole = (await this.#continuedRecord())?.version === known?.version;
+      const known = await this.#readUnbrokenState();
+      const found = await this.#readChangesPage(key, known?.state, page);
+      const isWhole = (await this.#readUnbrokenState())?.version === known?.version;
       if (isWhole || attempt === MAX_ATTEMPTS) return found;
     }
   }
 
   /** Deleted objects that do not exist now, latest first. */
-  async deletions(query: DeletionQuery): Promise<readonly Deletion[]> {
-    const state = (await this.#continuedRecord())?.state;
-    const decode = (key: string, value: RawValue): StorageEntry => this.#read(key, value);
+  async listDeletions(query: DeletionQuery): Promise<readonly Deletion[]> {
+    const state = (await this.#readUnbrokenState())?.state;
+    const decode = (key: string, value: RawValue): StorageEntry => this.#decodeEntry(key, value);
     const recorded = state?.recorded ?? 0;
     const parts = await this.#partsBetween(state?.since ?? 0, recorded);
     const record = { reader: this.#record, parts, recorded };
@@ -154,20 +154,23 @@ export class HistoryReader {
    * Returns the state of the recorded history. Returns undefined if the store has compacted
    * unrecorded changes. The history then has a gap, and the next recorder run deletes the history.
    */
-  async #continuedRecord(): Promise<StoredState | undefined> {
+  async #readUnbrokenState(): Promise<StoredState | undefined> {
     const stored = await readState(this.#dependencies.store);
     return stored && (await this.#isInStore(stored.state.recorded)) ? stored : undefined;
   }
 
-  async #changesWith(
+  async #readChangesPage(
     key: string,
-    state: RecordState | undefined,
+    state: RecordingState | undefined,
     page: PageQuery,
   ): Promise<ObjectHistory> {
     const { notes, pause } = this.#dependencies;
-    const unrecorded = [new NoteTable(notes.pending), ...(await this.#record.looseNotes())];
+    const unrecorded = [
+      new AuthorNoteTable(notes.pending),
+      ...(await this.#record.readPendingNotes()),
+    ];
     const visible = (some: readonly RecordedChange[]): readonly RecordedChange[] =>
-      onePerRevision(some.filter(({ version }) => version >= (page.since ?? 0)));
+      firstChangePerRevision(some.filter(({ version }) => version >= (page.since ?? 0)));
     const keep = (some: readonly RecordedChange[]): RecordedChange[] =>
       keepChangesForPage(visible(some), page);
     let found: RecordedChange[] = [];
@@ -178,10 +181,10 @@ export class HistoryReader {
       found = keep([...found, ...own]);
     }
     const latest = await this.#readLatestChanges(key, { after: recorded, keep });
-    const { older, steps, newer } = pageOf(visible([...found, ...latest.since]), page);
+    const { older, steps, newer } = selectPage(visible([...found, ...latest.since]), page);
     const last = newer ? newer.before : latest.last;
     const read = (value: RawValue | undefined): StorageEntry | undefined =>
-      value && this.#read(key, value);
+      value && this.#decodeEntry(key, value);
     const changes: ObjectChange[] = [];
     for (const [at, { version, before }] of steps.entries()) {
       const next = steps[at + 1];
@@ -198,20 +201,20 @@ export class HistoryReader {
   }
 
   /** Reads the current state, and the changes since a revision that is still in the store. */
-  async #readLatestChanges(key: string, range: Omit<RevisionRange, "to">): Promise<LatestSteps> {
+  async #readLatestChanges(key: string, range: Omit<RevisionRange, "to">): Promise<LatestChanges> {
     const { kvs, header } = await this.#dependencies.store.range({
       key: encodeUtf8(`${STORE_ROOT}${key}`),
     });
     const last = kvs[0] && valueOf(kvs[0]);
     const to = last?.version ?? header?.revision ?? 0;
-    const since = await followChanges({ key }, { ...range, to }, this.#dependencies);
+    const since = await readChangesInRange({ key }, { ...range, to }, this.#dependencies);
     return { since, last };
   }
 
   async #isInStore(revision: number): Promise<boolean> {
     const { store } = this.#dependencies;
     const range = { key: encodeUtf8(STORE_ROOT), countOnly: true, revision };
-    return isKept(store.range(range));
+    return succeedsUnlessCompacted(store.range(range));
   }
 
   async #valuesAt(prefix: string, revision: number): Promise<ReadonlyMap<string, RawValue>> {
@@ -221,11 +224,11 @@ export class HistoryReader {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       const state = (await readState(store))?.state;
       if (!state || revision < state.since) throw await this.#expiredError(state);
-      if (isLeftOut(folderOf(prefix))) throw noHistoryError(folderOf(prefix), state);
+      if (isExcludedFromHistory(folderOf(prefix))) throw noHistoryError(folderOf(prefix), state);
       const values = await this.#readFromStore(prefix, state.recorded);
       if (values) return this.#undoChanges(values, { prefix, revision, recorded: state.recorded });
     }
-    throw expired(
+    throw expiredError(
       "history has a gap: the store was compacted, or restored in a compacted state, before its last changes were recorded",
     );
   }
@@ -264,7 +267,7 @@ export class HistoryReader {
   }
 
   /** The parts that end after `revision` but not after `recorded`, in order. */
-  async #partsBetween(revision: number, recorded: number): Promise<readonly PartName[]> {
+  async #partsBetween(revision: number, recorded: number): Promise<readonly HistoryPartId[]> {
     const names = await this.#record.names(revision);
     return names.filter(({ to }) => to <= recorded);
   }
@@ -276,9 +279,9 @@ export class HistoryReader {
     if (state && ms < state.sinceMs) throw await this.#expiredError(state);
     const names = await this.#record.names();
     const at = names.findIndex((name) => name.ms >= ms);
-    const around = partsNear(names, names[at]);
+    const around = candidateNoteParts(names, names[at]);
     const before = (at < 0 ? names : names.slice(0, at)).at(-1);
-    const known = [new NoteTable(notes.pending), ...(await this.#notesAround(around))];
+    const known = [new AuthorNoteTable(notes.pending), ...(await this.#readNoteTables(around))];
     const floor = before?.to ?? state?.since ?? 0;
     const revision = Math.max(floor, ...known.map((notes) => notes.versionAt(ms)));
     if (revision === 0) throw await this.#expiredError(state, known);
@@ -286,12 +289,12 @@ export class HistoryReader {
   }
 
   /** Returns a revision's time. If the revision has no note, the closest earlier note is used. */
-  async #timeOf(revision: number, state: RecordState | undefined): Promise<number> {
+  async #timeOf(revision: number, state: RecordingState | undefined): Promise<number> {
     const { notes, clock } = this.#dependencies;
     const names = await this.#record.names();
     const own = names.find(({ to }) => to >= revision);
-    const around = partsNear(names, own);
-    const known = [new NoteTable(notes.pending), ...(await this.#notesAround(around))];
+    const around = candidateNoteParts(names, own);
+    const known = [new AuthorNoteTable(notes.pending), ...(await this.#readNoteTables(around))];
     const last = Math.max(...known.map((notes) => notes.timeOf(revision)));
     return last || (state?.sinceMs ?? clock.wallMs());
   }
@@ -300,39 +303,39 @@ export class HistoryReader {
    * Returns the author notes in these parts, plus the notes that are not in any part yet. Servers
    * store notes shortly after the write.
    */
-  async #notesAround(parts: readonly PartName[]): Promise<readonly NoteTable[]> {
-    const loose = await this.#record.looseNotes();
+  async #readNoteTables(parts: readonly HistoryPartId[]): Promise<readonly AuthorNoteTable[]> {
+    const loose = await this.#record.readPendingNotes();
     const noted = await Promise.all(parts.map((name) => this.#record.notesIn(name)));
     return [...loose, ...noted];
   }
 
   /** Builds the Expired error, which says when the history begins. */
   async #expiredError(
-    state: RecordState | undefined,
-    known: readonly NoteTable[] = [],
+    state: RecordingState | undefined,
+    known: readonly AuthorNoteTable[] = [],
   ): Promise<ApiError> {
     const firstMs = state?.sinceMs ?? Math.min(...known.map((notes) => notes.firstMs));
     if (firstMs === Infinity)
-      return expired("the store no longer has this state, and no history is kept");
+      return expiredError("the store no longer has this state, and no history is kept");
     const revision = state ? ` (revision ${state.since})` : "";
-    return expired(`the history starts later, at ${secondText(firstMs)}${revision}`);
+    return expiredError(`the history starts later, at ${formatTimeToSeconds(firstMs)}${revision}`);
   }
 
-  #read(key: string, { bytes, version }: RawValue): StorageEntry {
+  #decodeEntry(key: string, { bytes, version }: RawValue): StorageEntry {
     const path = encodeUtf8(`${STORE_ROOT}${key}`);
     const kv = { key: path, value: bytes, modRevision: version };
     return this.#dependencies.read({ createRevision: 0, version: 0, lease: 0n, ...kv });
   }
 }
 
-interface LatestSteps {
+interface LatestChanges {
   readonly since: readonly RecordedChange[];
   readonly last: RawValue | undefined;
 }
 
-function noHistoryError(folder: string, { recordedMs }: RecordState): ApiError {
-  return expired(
-    `no history is kept of ${folder}, which change every few seconds: they can be read from ${secondText(recordedMs)} on`,
+function noHistoryError(folder: string, { recordedMs }: RecordingState): ApiError {
+  return expiredError(
+    `no history is kept of ${folder}, which change every few seconds: they can be read from ${formatTimeToSeconds(recordedMs)} on`,
   );
 }
 

@@ -25,16 +25,16 @@ export interface RecordedChange {
 }
 
 /** Author and time of a revision. */
-export interface WriteNote {
+export interface AuthorNote {
   readonly version: number;
   readonly ms: number;
   /** Undefined if only the time matters. */
   readonly user?: string | undefined;
 }
 
-export interface RecordPart {
+export interface HistoryPart {
   readonly changes: readonly RecordedChange[];
-  readonly notes: readonly WriteNote[];
+  readonly notes: readonly AuthorNote[];
 }
 
 /** Folders are compressed separately, so that reading pods does not decompress secrets. */
@@ -64,7 +64,7 @@ const QUALITY = 5;
 const WINDOW_BITS_MIN = 16;
 const WINDOW_BITS_MAX = 22;
 
-export async function encodePart({ changes, notes }: RecordPart): Promise<Uint8Array> {
+export async function encodePart({ changes, notes }: HistoryPart): Promise<Uint8Array> {
   const byFolder = groupBy(changes, (change) => folderOf(change.key));
   const folders: Record<string, Uint8Array> = {};
   for (const [folder, own] of byFolder) {
@@ -104,7 +104,7 @@ export async function decodeFolder(part: PackedPart, folder: string): Promise<Fo
 }
 
 /** The changes of keys that begin with `prefix`. */
-export function changesBelow(
+export function changesWithPrefix(
   { changes }: FolderChanges,
   prefix: string,
 ): readonly RecordedChange[] {
@@ -118,7 +118,7 @@ export function changesBelow(
   return changes.slice(from, to);
 }
 
-export function encodeNotes(notes: readonly WriteNote[]): Promise<Uint8Array> {
+export function encodeNotes(notes: readonly AuthorNote[]): Promise<Uint8Array> {
   const users = [...new Set(notes.flatMap(({ user }) => user ?? []))];
   const numbers = new Map(users.map((user, at) => [user, at]));
   let last = { version: 0, ms: 0 };
@@ -136,7 +136,7 @@ export function encodeNotes(notes: readonly WriteNote[]): Promise<Uint8Array> {
   return packAndCompress({ users, rows });
 }
 
-export async function decodeNotes(bytes: Uint8Array): Promise<readonly WriteNote[]> {
+export async function decodeNotes(bytes: Uint8Array): Promise<readonly AuthorNote[]> {
   const { users, rows } = (await decompressAndUnpack(bytes)) as {
     readonly users: readonly string[];
     readonly rows: readonly NoteRow[];

@@ -10,22 +10,22 @@ import {
   MAX_PIECES,
   parsePartKey,
   partKey,
-  type PartName,
-  partsAfter,
+  type HistoryPartId,
+  firstPartKeyAfter,
 } from "./history-keys.js";
-import { NoteTable } from "./note-table.js";
-import { partsNear } from "./parts-near.js";
+import { AuthorNoteTable } from "./note-table.js";
+import { candidateNoteParts } from "./parts-near.js";
 import {
-  changesBelow,
+  changesWithPrefix,
   decodeFolder,
   decodeNotes,
   decodePart,
   folderOf,
   type FolderChanges,
   type RecordedChange,
-  type WriteNote,
+  type AuthorNote,
 } from "./record-codec.js";
-import { SharedReads } from "./shared-reads.js";
+import { SharedReadCache } from "./shared-reads.js";
 
 const CALL_LIMIT_MS = 10_000;
 /**
@@ -39,51 +39,60 @@ const PARTS_BYTES = 16 * 1024 * 1024;
 const FOLDERS_BYTES = 24 * 1024 * 1024;
 const NOTES_BYTES = 8 * 1024 * 1024;
 
-export class RecordReader {
+export class HistoryPartReader {
   readonly #store: Pick<EtcdClient, "range">;
-  readonly #parts = new SharedReads<Uint8Array>(PARTS_BYTES, ({ byteLength }) => byteLength);
-  readonly #folders = new SharedReads<FolderChanges>(FOLDERS_BYTES, (folder) => folder.byteLength);
-  readonly #notes = new SharedReads<NoteTable>(NOTES_BYTES, ({ byteLength }) => byteLength);
+  readonly #parts = new SharedReadCache<Uint8Array>(PARTS_BYTES, ({ byteLength }) => byteLength);
+  readonly #folders = new SharedReadCache<FolderChanges>(
+    FOLDERS_BYTES,
+    (folder) => folder.byteLength,
+  );
+  readonly #notes = new SharedReadCache<AuthorNoteTable>(
+    NOTES_BYTES,
+    ({ byteLength }) => byteLength,
+  );
 
   constructor(store: Pick<EtcdClient, "range">) {
     this.#store = store;
   }
 
   /** Names of all parts that end after `revision`, in order. */
-  async names(revision = 0): Promise<readonly PartName[]> {
-    const from = partsAfter(revision);
+  async names(revision = 0): Promise<readonly HistoryPartId[]> {
+    const from = firstPartKeyAfter(revision);
     const kvs = await this.#range(from, { keysOnly: true, limit: KEYS_AT_ONCE });
     return kvs.map(({ key }) => parsePartKey(decodeUtf8(key))).filter(({ piece }) => piece === 0);
   }
 
   /** Returns a part's changes to keys that begin with `prefix`, sorted by key and version. */
-  async changesIn(name: PartName, prefix: string): Promise<readonly RecordedChange[]> {
+  async changesIn(name: HistoryPartId, prefix: string): Promise<readonly RecordedChange[]> {
     const folder = folderOf(prefix);
     const found = await this.#folders.get(`${partKey(name)}/${folder}`, async () =>
       decodeFolder(decodePart(await this.#part(name)), folder),
     );
-    return changesBelow(found, prefix);
+    return changesWithPrefix(found, prefix);
   }
 
   /** The note of a revision, if one of the parts has it. */
-  async findNote(parts: readonly PartName[], version: number): Promise<WriteNote | undefined> {
+  async findNote(
+    parts: readonly HistoryPartId[],
+    version: number,
+  ): Promise<AuthorNote | undefined> {
     const own = parts.find(({ to }) => to >= version);
-    for (const name of partsNear(parts, own)) {
+    for (const name of candidateNoteParts(parts, own)) {
       const note = (await this.notesIn(name)).find(version);
       if (note) return note;
     }
     return undefined;
   }
 
-  notesIn(name: PartName): Promise<NoteTable> {
+  notesIn(name: HistoryPartId): Promise<AuthorNoteTable> {
     return this.#notes.get(partKey(name), async () => {
       const { notes } = decodePart(await this.#part(name));
-      return new NoteTable(await decodeNotes(notes));
+      return new AuthorNoteTable(await decodeNotes(notes));
     });
   }
 
   /** The API servers' author notes that are not in any part yet. */
-  async looseNotes(): Promise<readonly NoteTable[]> {
+  async readPendingNotes(): Promise<readonly AuthorNoteTable[]> {
     const rangeEnd = prefixEnd(encodeUtf8(NOTES_PREFIX));
     const kvs = await this.#range(NOTES_PREFIX, { rangeEnd, keysOnly: true, limit: KEYS_AT_ONCE });
     return Promise.all(
@@ -97,12 +106,12 @@ export class RecordReader {
   /**
    * Reads the notes at a key. The table is empty if the notes were moved to a part in the meantime.
    */
-  async #readNotes(key: Uint8Array): Promise<NoteTable> {
+  async #readNotes(key: Uint8Array): Promise<AuthorNoteTable> {
     const { kvs } = await this.#store.range({ key }, { timeoutMs: CALL_LIMIT_MS });
-    return new NoteTable(kvs[0] ? await decodeNotes(kvs[0].value) : []);
+    return new AuthorNoteTable(kvs[0] ? await decodeNotes(kvs[0].value) : []);
   }
 
-  #part(name: PartName): Promise<Uint8Array> {
+  #part(name: HistoryPartId): Promise<Uint8Array> {
     // Another server may have left pieces of an incomplete part.
     const first = partKey({ ...name, piece: 0 });
     return this.#parts.get(first, async () => {

@@ -6,7 +6,7 @@ import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
 import { STATE_KEY } from "./history-keys.js";
 
-export interface RecordState {
+export interface RecordingState {
   /** First readable revision, with its time. */
   readonly since: number;
   readonly sinceMs: number;
@@ -16,7 +16,7 @@ export interface RecordState {
 }
 
 export interface StoredState {
-  readonly state: RecordState;
+  readonly state: RecordingState;
   /** Revision of this value, for compare-and-set. */
   readonly version: number;
 }
@@ -29,10 +29,10 @@ export async function readState(
   const { kvs } = await store.range({ key: encodeUtf8(STATE_KEY) }, { timeoutMs: CALL_LIMIT_MS });
   const [kv] = kvs;
   if (!kv) return undefined;
-  const state = JSON.parse(decodeUtf8(kv.value)) as RecordState; // Written by `encodeState`.
+  const state = JSON.parse(decodeUtf8(kv.value)) as RecordingState; // Written by `encodeState`.
   return { state, version: kv.modRevision };
 }
 
-export function encodeState(state: RecordState): Uint8Array {
+export function encodeState(state: RecordingState): Uint8Array {
   return encodeUtf8(JSON.stringify(state));
 }

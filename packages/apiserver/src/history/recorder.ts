@@ -26,11 +26,11 @@ import {
 import { STORE_ROOT } from "../storage/key-path.js";
 import {
   CHANGES_PREFIX,
-  isLeftOut,
+  isExcludedFromHistory,
   NOTES_PREFIX,
   parsePartKey,
   partKey,
-  partsAfter,
+  firstPartKeyAfter,
   STATE_KEY,
   TURN_KEY,
 } from "./history-keys.js";
@@ -39,10 +39,10 @@ import {
   encodePart,
   folderOf,
   type RecordedChange,
-  type WriteNote,
+  type AuthorNote,
 } from "./record-codec.js";
-import { isKept } from "./compacted-revisions.js";
-import { encodeState, readState, type RecordState, type StoredState } from "./record-state.js";
+import { succeedsUnlessCompacted } from "./compacted-revisions.js";
+import { encodeState, readState, type RecordingState, type StoredState } from "./record-state.js";
 import type { WriteAuthors } from "./write-authors.js";
 
 export interface RecorderDependencies {
@@ -85,11 +85,12 @@ export class Recorder {
     const { store } = this.#dependencies;
     const revision = (await readState(store))?.state.recorded ?? FIRST_REVISION;
     const range = { key: encodeUtf8(STATE_KEY), countOnly: true, revision };
-    if (!(await isKept(store.range(range, { timeoutMs: CALL_LIMIT_MS })))) await this.turn();
+    if (!(await succeedsUnlessCompacted(store.range(range, { timeoutMs: CALL_LIMIT_MS }))))
+      await this.recordIfDue();
   }
 
   /** Records all changes so far. Does nothing if another server did so less than `restMs` ago. */
-  async turn(restMs = 0): Promise<void> {
+  async recordIfDue(restMs = 0): Promise<void> {
     const { store, clock, notes } = this.#dependencies;
     await notes.flush();
     const ms = clock.wallMs();
@@ -110,21 +111,21 @@ export class Recorder {
   }
 
   /** Starts a new record with the oldest revision that the store still has. */
-  async #startNewRecord(known: StoredState | undefined, span: Span): Promise<void> {
+  async #startNewRecord(known: StoredState | undefined, span: RevisionSpan): Promise<void> {
     const { logger } = this.#dependencies;
     if (known) {
       const lost = { recorded: known.state.recorded, compacted: span.after };
       logger.warn("history starts again: another client has compacted the store", lost);
     }
     const { after, ms } = span;
-    const sinceMs = await this.#firstMs(span);
+    const sinceMs = await this.#firstRevisionTimeMs(span);
     const state = { since: after, sinceMs, recorded: after, recordedMs: ms };
     const gone = deleteOp(CHANGES_PREFIX, prefixEndText(CHANGES_PREFIX));
     const begun = await this.#commitWithState(known, state, [gone]);
     if (begun) await this.#record(begun, span);
   }
 
-  async #record(known: StoredState | undefined, { after, now, ms }: Span): Promise<void> {
+  async #record(known: StoredState | undefined, { after, now, ms }: RevisionSpan): Promise<void> {
     const { store } = this.#dependencies;
     const ending = new AbortController();
     const key = encodeUtf8(`${STORE_ROOT}/`);
@@ -140,7 +141,10 @@ export class Recorder {
     const limit = this.#dependencies.clock.schedule(TURN_LIMIT_MS, () =>
       ending.abort(new Error("the store did not report its changes in time")),
     );
-    const from = known?.state ?? { since: after, sinceMs: await this.#firstMs({ after, ms }) };
+    const from = known?.state ?? {
+      since: after,
+      sinceMs: await this.#firstRevisionTimeMs({ after, ms }),
+    };
     let state: StoredState | undefined = known;
     let changes: RecordedChange[] = [];
     let bytes = 0;
@@ -170,10 +174,10 @@ export class Recorder {
   async #write(
     known: StoredState | undefined,
     changes: readonly RecordedChange[],
-    state: RecordState,
+    state: RecordingState,
   ): Promise<StoredState | undefined> {
     const { store } = this.#dependencies;
-    const noted = await this.#notes();
+    const noted = await this.#readAuthorNotes();
     const part = await encodePart({ changes, notes: noted.notes });
     const name = { to: state.recorded, ms: state.recordedMs };
     const pieces: PutRequest[] = [];
@@ -190,19 +194,25 @@ export class Recorder {
   }
 
   /** Notes of the API servers, with their keys. */
-  async #notes(): Promise<{ readonly notes: WriteNote[]; readonly keys: readonly string[] }> {
+  async #readAuthorNotes(): Promise<{
+    readonly notes: AuthorNote[];
+    readonly keys: readonly string[];
+  }> {
     const { store } = this.#dependencies;
     const key = encodeUtf8(NOTES_PREFIX);
     const range = { key, rangeEnd: prefixEnd(key), limit: MAX_NOTES_KEYS };
     const { kvs } = await store.range(range, { timeoutMs: CALL_LIMIT_MS });
-    const notes: WriteNote[] = [];
+    const notes: AuthorNote[] = [];
     for (const { value } of kvs) notes.push(...(await decodeNotes(value)));
     return { notes, keys: kvs.map((kv) => decodeUtf8(kv.key)) };
   }
 
   /** Time of the first revision in the record. */
-  async #firstMs({ after, ms: nowMs }: Pick<Span, "after" | "ms">): Promise<number> {
-    const { notes } = await this.#notes();
+  async #firstRevisionTimeMs({
+    after,
+    ms: nowMs,
+  }: Pick<RevisionSpan, "after" | "ms">): Promise<number> {
+    const { notes } = await this.#readAuthorNotes();
     const times = notes.filter(({ version }) => version > after).map(({ ms }) => ms);
     return times.reduce((first, ms) => Math.min(first, ms), nowMs);
   }
@@ -221,7 +231,7 @@ export class Recorder {
     const known = await readState(store);
     if (!last || !known || last.to >= known.state.recorded) return;
     const state = { ...known.state, since: last.to, sinceMs: last.ms };
-    const old = deleteOp(CHANGES_PREFIX, partsAfter(last.to));
+    const old = deleteOp(CHANGES_PREFIX, firstPartKeyAfter(last.to));
     if (await this.#commitWithState(known, state, [old])) {
       logger.info("deleted history that is older than the retention time", { since: last.to });
     }
@@ -230,7 +240,7 @@ export class Recorder {
   /** Applies the operations together with the new state, or not at all. */
   async #commitWithState(
     known: StoredState | undefined,
-    state: RecordState,
+    state: RecordingState,
     ops: readonly RequestOp[],
   ): Promise<StoredState | undefined> {
     const key = encodeUtf8(STATE_KEY);
@@ -249,7 +259,7 @@ export class Recorder {
   }
 }
 
-interface Span {
+interface RevisionSpan {
   readonly after: number;
   readonly now: number;
   readonly ms: number;
@@ -257,11 +267,11 @@ interface Span {
 
 function recordedChange(
   { kv, prevKv }: Event,
-  { after, now }: Omit<Span, "ms">,
+  { after, now }: Omit<RevisionSpan, "ms">,
 ): RecordedChange | undefined {
   if (!kv || kv.modRevision <= after || kv.modRevision > now) return undefined;
   const key = decodeUtf8(kv.key).slice(STORE_ROOT.length);
-  if (isLeftOut(folderOf(key))) return undefined;
+  if (isExcludedFromHistory(folderOf(key))) return undefined;
   const before = prevKv && { bytes: prevKv.value, version: prevKv.modRevision };
   return { key, version: kv.modRevision, before };
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { SharedReads } from "./shared-reads.js";
+import { SharedReadCache } from "./shared-reads.js";
 
-describe("SharedReads", () => {
+describe("SharedReadCache", () => {
   it("shares one read among all callers, and evicts the oldest result when full", async () => {
-    const reads = new SharedReads<string>(6, ({ length }) => length);
+    const reads = new SharedReadCache<string>(6, ({ length }) => length);
     const begun: string[] = [];
     const get = (key: string): Promise<string> =>
       reads.get(key, async () => {
@@ -23,7 +23,7 @@ describe("SharedReads", () => {
   });
 
   it("reads again after a failure", async () => {
-    const reads = new SharedReads<number>(100, () => 1);
+    const reads = new SharedReadCache<number>(100, () => 1);
     await expect(reads.get("a", () => Promise.reject(new Error("no store")))).rejects.toThrow(
       "no store",
     );

@@ -2,7 +2,7 @@
  * Caches the results of reads that never change. Concurrent callers share one read. The oldest
  * results are dropped when the total size exceeds a limit.
  */
-export class SharedReads<T> {
+export class SharedReadCache<T> {
   readonly #bytesMax: number;
   readonly #sizeOf: (result: T) => number;
   readonly #reads = new Map<string, Promise<T>>();

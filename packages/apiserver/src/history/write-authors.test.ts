@@ -1,12 +1,12 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { PutResponse, type EtcdClient } from "@sagong/kv/client";
 import { expect, it } from "vitest";
-import { decodeNotes, type WriteNote } from "./record-codec.js";
+import { decodeNotes, type AuthorNote } from "./record-codec.js";
 import { WriteAuthors } from "./write-authors.js";
 
-it("lists author notes as pending while they are being stored", async () => {
+it("lists author notes as pending until the store has saved them", async () => {
   const { store, authors, flushed } = await startFlush("ann");
-  authors.note(2, "bob");
+  authors.recordAuthor(2, "bob");
   expect(usersOf(authors.pending)).toEqual(["ann", "bob"]);
   store.answer();
   await flushed;
@@ -26,7 +26,7 @@ it("has stored all author notes when a second flush completes", async () => {
 
 it("keeps author notes pending if the store rejects them", async () => {
   const { store, authors, flushed } = await startFlush("ann");
-  authors.note(2, "bob");
+  authors.recordAuthor(2, "bob");
   store.answer(new Error("no room"));
   await expect(flushed).rejects.toThrow("no room");
   expect(usersOf(authors.pending)).toEqual(["ann", "bob"]);
@@ -38,13 +38,13 @@ async function startFlush(user: string) {
   const clock = new VirtualClock();
   const around = { store, clock, logger: silentLogger, server: "one", isRecorded: true };
   const authors = new WriteAuthors(around);
-  authors.note(1, user);
+  authors.recordAuthor(1, user);
   const flushed = authors.flush();
   await store.waitForCalls(1);
   return { store, authors, flushed };
 }
 
-function usersOf(notes: readonly WriteNote[]): readonly unknown[] {
+function usersOf(notes: readonly AuthorNote[]): readonly unknown[] {
   return notes.map(({ user }) => user);
 }
 

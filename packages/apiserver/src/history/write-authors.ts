@@ -13,8 +13,8 @@ import {
   type Timer,
 } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
-import { notesKey } from "./history-keys.js";
-import { encodeNotes, type WriteNote } from "./record-codec.js";
+import { authorNotesKey } from "./history-keys.js";
+import { encodeNotes, type AuthorNote } from "./record-codec.js";
 
 export interface WriteAuthorsDependencies {
   readonly store: Pick<EtcdClient, "put">;
@@ -44,9 +44,9 @@ const CLOSE_LIMIT_MS = 500;
 export class WriteAuthors {
   readonly #dependencies: WriteAuthorsDependencies;
   readonly #tasks: TaskGroup;
-  #notes: WriteNote[] = [];
+  #notes: AuthorNote[] = [];
   /** Notes that are being written to the store and are not readable there yet. */
-  #notesInFlight: readonly WriteNote[] = [];
+  #notesInFlight: readonly AuthorNote[] = [];
   #flushing: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
   #markedMs = 0;
@@ -59,7 +59,7 @@ export class WriteAuthors {
   }
 
   /** `user` is undefined if only the time matters. */
-  note(version: number, user?: string): void {
+  recordAuthor(version: number, user?: string): void {
     const { clock, isRecorded } = this.#dependencies;
     const ms = clock.wallMs();
     if (user === undefined) {
@@ -76,7 +76,7 @@ export class WriteAuthors {
   }
 
   /** Notes that are not in the store yet. */
-  get pending(): readonly WriteNote[] {
+  get pending(): readonly AuthorNote[] {
     return [...this.#notesInFlight, ...this.#notes];
   }
 
@@ -96,7 +96,7 @@ export class WriteAuthors {
     const to = notes.reduce((last, { version }) => Math.max(last, version), 0);
     try {
       const value = await encodeNotes(notes);
-      await store.put({ key: encodeUtf8(notesKey(to, server)), value }, { timeoutMs });
+      await store.put({ key: encodeUtf8(authorNotesKey(to, server)), value }, { timeoutMs });
     } catch (error) {
       this.#notes = [...notes, ...this.#notes].slice(-MAX_NOTES);
       throw error;

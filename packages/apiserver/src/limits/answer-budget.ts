@@ -1,8 +1,8 @@
 /** Counts the bytes of an answer that is collected in memory before it is sent. */
 import type { ApiError } from "@sagong/api";
-import { MAX_ANSWER_BYTES, tooLarge } from "@sagong/api/limits";
+import { MAX_ANSWER_BYTES, tooLargeError } from "@sagong/api/limits";
 
-export class AnswerBudget {
+export class ResponseSizeBudget {
   #bytes = 0;
 
   /** Adds the bytes to the count. Returns false if the answer now exceeds the limit. */
@@ -13,6 +13,6 @@ export class AnswerBudget {
 }
 
 /** `advice` says how to get a smaller answer. */
-export function answerTooLarge(advice: string): ApiError {
-  return tooLarge(`the answer exceeds its limit of ${MAX_ANSWER_BYTES} bytes: ${advice}`);
+export function responseTooLargeError(advice: string): ApiError {
+  return tooLargeError(`the answer exceeds its limit of ${MAX_ANSWER_BYTES} bytes: ${advice}`);
 }

@@ -15,7 +15,7 @@ function filesWith(pattern: RegExp): readonly string[] {
     .toSorted();
 }
 
-it("routes read bodies with readRequestBody(), and the object service uses jsonOf()", () => {
+it("routes read bodies only through readRequestBody(), and the object service through jsonOf()", () => {
   const readsBody =
     /(?<!objectOf\()\brequest\.body\b|\bbody\b[^}]*\}(?:: HttpRequest| = request)\b/;
   expect(filesWith(readsBody)).toEqual(["server/read-body.ts"]);

@@ -1,15 +1,15 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
-import { TurnScheduler } from "./turns.js";
+import { TimeSliceScheduler } from "./turns.js";
 
 /** Runs requests whose steps take the given times. Returns the steps, with `|` for each turn of the event loop. */
-async function run(
+async function runRequests(
   requests: Readonly<Record<string, readonly number[]>>,
   cpuShare = 1,
 ): Promise<string> {
   let [nowMs, log, isDone] = [0, "", false];
-  const { pause } = new TurnScheduler(
+  const { pause } = new TimeSliceScheduler(
     { ...realClock(), monotonicMs: () => nowMs },
     () => nowMs * cpuShare,
   );
@@ -34,21 +34,21 @@ async function run(
 }
 
 it("lets short requests run without a pause", async () => {
-  expect(await run({ a: [1, 1, 1], b: [1, 1] })).toBe("aaabb");
+  expect(await runRequests({ a: [1, 1, 1], b: [1, 1] })).toBe("aaabb");
 });
 
 it("runs one long step per event loop turn, and alternates between requests", async () => {
-  expect(await run({ a: [50, 50, 50], b: [15, 15] })).toBe("a|a|b|a|b");
+  expect(await runRequests({ a: [50, 50, 50], b: [15, 15] })).toBe("a|a|b|a|b");
 });
 
 it("resumes many short requests in one turn", async () => {
-  expect(await run({ a: [50], b: [1], c: [1], d: [1] })).toBe("a|bcd");
+  expect(await runRequests({ a: [50], b: [1], c: [1], d: [1] })).toBe("a|bcd");
 });
 
 it("does not count time that the CPU spends on other programs", async () => {
-  expect(await run({ a: [16, 16, 16, 16] }, 0.25)).toBe("aaa|a");
+  expect(await runRequests({ a: [16, 16, 16, 16] }, 0.25)).toBe("aaa|a");
 });
 
 it("does not count the CPU time of other threads", async () => {
-  expect(await run({ a: [4, 4, 4, 4] }, 3)).toBe("aaa|a");
+  expect(await runRequests({ a: [4, 4, 4, 4] }, 3)).toBe("aaa|a");
 });

@@ -22,7 +22,7 @@ const SLICE_MS = 10;
 const LONG_STEP_MS = 30;
 const REST_SHARE = 0.1;
 
-export class TurnScheduler {
+export class TimeSliceScheduler {
   readonly #clock: Pick<Clock, "monotonicMs" | "schedule">;
   readonly #cpuMs: () => number;
   /** Paused callers, first in, first out. The in-flight request limits bound their number. */
@@ -40,7 +40,7 @@ export class TurnScheduler {
   readonly pause: Pause = () => {
     if (this.#startMs === undefined) {
       this.#startSlice();
-      afterPromises(() => (this.#startMs = undefined));
+      afterMicrotasks(() => (this.#startMs = undefined));
     }
     const spentMs = this.#spentMs();
     if (spentMs < SLICE_MS) return undefined;
@@ -83,7 +83,7 @@ export class TurnScheduler {
   /** Resumes one waiter after another until the time slice is used up. */
   #resume(): void {
     this.#waiters.shift()?.();
-    afterPromises(() => {
+    afterMicrotasks(() => {
       const spentMs = this.#spentMs();
       if (this.#waiters.length > 0 && spentMs < SLICE_MS) return this.#resume();
       this.#startMs = undefined;
@@ -102,6 +102,6 @@ function processCpuMs(): number {
 }
 
 /** Runs the callback after all pending promise callbacks, but before the event loop continues. */
-function afterPromises(callback: () => void): void {
+function afterMicrotasks(callback: () => void): void {
   queueMicrotask(() => process.nextTick(callback));
 }

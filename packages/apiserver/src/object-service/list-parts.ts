@@ -10,7 +10,7 @@ import { toJsonBytes, toObjectBytes } from "@sagong/client/grpc";
 const PART_BYTES = 1024 * 1024;
 
 /** Returns at least one part. The last one contains the list's metadata. */
-export function* listParts({ items, ...head }: ObjectList): Generator<ListObjectsPart> {
+export function* splitListResponse({ items, ...head }: ObjectList): Generator<ListObjectsPart> {
   let part: Uint8Array[] = [];
   let bytes = 0;
   for (const item of items) {

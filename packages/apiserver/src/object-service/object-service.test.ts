@@ -239,14 +239,17 @@ describe("a call with many writes", () => {
     { what: "small updates of a large object", one: UPDATE, bytes: LARGE_BYTES, together: 2 },
     { what: "deletions of a large object", one: DELETE, bytes: LARGE_BYTES, together: 2 },
     { what: "deletions of an uncached object", one: DELETE, bytes: undefined, together: 16 },
-  ])("runs $together of 256 $what together, and answers all", async ({ one, bytes, together }) => {
-    const { counts, channel } = await setup(bytes);
-    const answered = new Set<number>();
-    for await (const { answers } of channel.serverStream(write, batchOf(one, 256)))
-      for (const { index, status } of answers) if (status.length === 0) answered.add(index);
-    expect(answered.size).toBe(256);
-    expect(counts.mostRunning).toBe(together);
-  });
+  ])(
+    "runs $together of 256 $what concurrently, and answers every write",
+    async ({ one, bytes, together }) => {
+      const { counts, channel } = await setup(bytes);
+      const answered = new Set<number>();
+      for await (const { answers } of channel.serverStream(write, batchOf(one, 256)))
+        for (const { index, status } of answers) if (status.length === 0) answered.add(index);
+      expect(answered.size).toBe(256);
+      expect(counts.mostRunning).toBe(together);
+    },
+  );
 
   it("pauses the writes of clients that do not read, and keeps serving other clients", async () => {
     const { counts, channel } = await setup(LARGE_BYTES);

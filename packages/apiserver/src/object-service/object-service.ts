@@ -19,7 +19,7 @@ import {
   type User,
   type WatchEvent,
 } from "@sagong/api";
-import { userOfIdentity } from "@sagong/api/access";
+import { userOfCertificate } from "@sagong/api/access";
 import {
   type CreateObjectRequest,
   type CreateSubresourceRequest,
@@ -54,20 +54,20 @@ import {
   type ServerCall,
   type ServiceImplementation,
 } from "@sagong/rpc";
-import { listParts } from "./list-parts.js";
+import { splitListResponse } from "./list-parts.js";
 import {
   conditionOf,
-  jsonOf,
+  parseJsonField,
   keyOf,
-  objectOf,
+  parseObjectField,
   patchTypeOf,
   propagationOf,
   resourceOf,
   writeOptions,
 } from "./read-request.js";
 import { WatchBatches } from "./watch-batches.js";
-import { answersAsReady } from "./write-answers.js";
-import { WriteWindow } from "./write-window.js";
+import { streamResponsesWhenReady } from "./write-answers.js";
+import { WriteLimiter } from "./write-window.js";
 
 export interface ObjectServiceOptions {
   /**
@@ -99,18 +99,19 @@ export function createObjectService(
   const server = new ObjectServer(options, logger, pause);
   return implement(ObjectService, {
     get: (request, call) =>
-      server.unary(call, (client) => server.get(request, client), isUrgent(request)),
+      server.handleUnary(call, (client) => server.get(request, client), isLeaseWrite(request)),
     list: (request, call) => server.list(request, call),
     watch: (request, call) => server.watch(request, call),
-    create: (request, call) => server.unary(call, (client) => server.create(request, client)),
+    create: (request, call) => server.handleUnary(call, (client) => server.create(request, client)),
     update: (request, call) =>
-      server.unary(call, (client) => server.update(request, client), isUrgent(request)),
-    patch: (request, call) => server.unary(call, (client) => server.patch(request, client)),
-    delete: (request, call) => server.unary(call, (client) => server.delete(request, client)),
+      server.handleUnary(call, (client) => server.update(request, client), isLeaseWrite(request)),
+    patch: (request, call) => server.handleUnary(call, (client) => server.patch(request, client)),
+    delete: (request, call) => server.handleUnary(call, (client) => server.delete(request, client)),
     createSubresource: (request, call) =>
-      server.unary(call, (client) => server.createSubresource(request, client)),
+      server.handleUnary(call, (client) => server.createSubresource(request, client)),
     write: (request, call) => server.write(request, call),
-    resources: (request, call) => server.unary(call, (client) => server.resources(request, client)),
+    resources: (request, call) =>
+      server.handleUnary(call, (client) => server.resources(request, client)),
   });
 }
 
@@ -130,14 +131,14 @@ class ObjectServer {
   // ── Steps before and after each call ─────────────────────────────────────────────────────────
 
   /** Rejects only with `RpcError`. */
-  async unary<T>(
+  async handleUnary<T>(
     call: ServerCall,
     answer: (client: ObjectClient) => Promise<T>,
     isUrgent = false,
   ): Promise<T> {
     try {
       const client = await this.#clientOf(call);
-      this.#enter(isUrgent);
+      this.#countCallOrReject(isUrgent);
       try {
         await this.#pause();
         return await answer(client);
@@ -145,7 +146,7 @@ class ObjectServer {
         this.#calls--;
       }
     } catch (error) {
-      throw this.#refusal(error);
+      throw this.#toRpcError(error);
     }
   }
 
@@ -153,21 +154,21 @@ class ObjectServer {
     return this.#options.clientFor(userOfCall(call), call.metadata);
   }
 
-  #enter(isUrgent = false): void {
-    if (this.#calls >= MAX_CALLS_IN_FLIGHT && !isUrgent) throw tooMany();
+  #countCallOrReject(isUrgent = false): void {
+    if (this.#calls >= MAX_CALLS_IN_FLIGHT && !isUrgent) throw tooManyRequestsError();
     this.#calls++;
   }
 
-  async #answerOf(object: KubeObject): Promise<ObjectResponse> {
+  async #encodeResponse(object: KubeObject): Promise<ObjectResponse> {
     await this.#pause();
     return ObjectResponse.create({ object: toObjectBytes(object) });
   }
 
-  #refusal(error: unknown): RpcError {
-    return toRpcError(this.#apiError(error));
+  #toRpcError(error: unknown): RpcError {
+    return toRpcError(this.#toApiError(error));
   }
 
-  #apiError(error: unknown): ApiError {
+  #toApiError(error: unknown): ApiError {
     if (isApiError(error)) return error;
     this.#logger.error("object call failed unexpectedly", {
       error: error instanceof Error ? (error.stack ?? error.message) : String(error),
@@ -180,12 +181,12 @@ class ObjectServer {
   async get(request: GetObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
     const key = keyOf(request.key);
-    return this.#answerOf(await client.get(resource, key));
+    return this.#encodeResponse(await client.get(resource, key));
   }
 
   async *list(request: ListObjectsRequest, call: ServerCall): AsyncGenerator<ListObjectsPart> {
     // The whole list is read first, and then sent as fast as the client reads.
-    const list = await this.unary(call, async (client) => {
+    const list = await this.handleUnary(call, async (client) => {
       const resource = resourceOf(request.resource);
       const { namespace, below } = request;
       return client.list(resource, {
@@ -199,7 +200,7 @@ class ObjectServer {
         metricLabelSelector: request.metricLabelSelector || undefined,
       });
     });
-    for (const part of listParts(list)) {
+    for (const part of splitListResponse(list)) {
       yield part;
       await this.#pause();
     }
@@ -210,7 +211,7 @@ class ObjectServer {
       userOfCall(call);
       const resource = resourceOf(request.resource);
       const { namespace } = request;
-      if (this.#watches >= MAX_WATCHES) throw tooMany();
+      if (this.#watches >= MAX_WATCHES) throw tooManyRequestsError();
       this.#watches++;
       const query = {
         namespace,
@@ -227,10 +228,10 @@ class ObjectServer {
         signal: call.signal,
         keepsObjects: request.keepsObjects,
         onEnd: () => this.#watches--,
-        refusal: (error) => this.#refusal(error),
+        refusal: (error) => this.#toRpcError(error),
       });
     } catch (error) {
-      throw this.#refusal(error);
+      throw this.#toRpcError(error);
     }
   }
 
@@ -253,9 +254,9 @@ class ObjectServer {
 
   async create(request: CreateObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
-    const object = objectOf(request.object, "object");
+    const object = parseObjectField(request.object, "object");
     const created = await client.create(resource, object, writeOptions(request));
-    return request.isUnread ? ObjectResponse.create() : this.#answerOf(created);
+    return request.isUnread ? ObjectResponse.create() : this.#encodeResponse(created);
   }
 
   async update(
@@ -264,20 +265,20 @@ class ObjectServer {
     parsed?: KubeObject,
   ): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
-    const object = parsed ?? objectOf(request.object, "object");
+    const object = parsed ?? parseObjectField(request.object, "object");
     const subresource = request.subresource || undefined;
     const options = { ...writeOptions(request), subresource };
-    return this.#answerOf(await client.update(resource, object, options));
+    return this.#encodeResponse(await client.update(resource, object, options));
   }
 
   async patch(request: PatchObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
     const key = keyOf(request.key);
     const subresource = request.subresource || undefined;
-    const patch = jsonOf(request.patch, "patch");
+    const patch = parseJsonField(request.patch, "patch");
     const { kind, force } = request;
     const options = { ...writeOptions(request), subresource, type: patchTypeOf(kind), force };
-    return this.#answerOf(await client.patch(resource, key, patch, options));
+    return this.#encodeResponse(await client.patch(resource, key, patch, options));
   }
 
   async delete(request: DeleteObjectRequest, client: ObjectClient): Promise<DeleteObjectResponse> {
@@ -303,9 +304,9 @@ class ObjectServer {
     const resource = resourceOf(request.resource);
     const key = keyOf(request.key);
     const { subresource } = request;
-    const body = objectOf(request.body, "body");
+    const body = parseObjectField(request.body, "body");
     const options = writeOptions(request);
-    return this.#answerOf(
+    return this.#encodeResponse(
       await client.createSubresource(resource, key, subresource, body, options),
     );
   }
@@ -318,21 +319,21 @@ class ObjectServer {
         throw badRequest(
           `writes: Too many: ${writes.length}: must have at most ${MAX_BATCH_WRITES} items`,
         );
-      if (writes.length > 0) this.#enter();
+      if (writes.length > 0) this.#countCallOrReject();
       const onBusy = (isBusy: boolean): void => void (this.#calls += isBusy ? 1 : -1);
-      const window = new WriteWindow({ writes: writes.length, call, onBusy });
-      const answers = writes.map((write, index) => this.#answer(write, index, { call, window }));
-      return answersAsReady(answers, ({ index }) => window.release(index));
+      const window = new WriteLimiter({ writes: writes.length, call, onBusy });
+      const answers = writes.map((write, index) => this.#runWrite(write, index, { call, window }));
+      return streamResponsesWhenReady(answers, ({ index }) => window.release(index));
     } catch (error) {
-      throw this.#refusal(error);
+      throw this.#toRpcError(error);
     }
   }
 
   /** Never rejects: errors are returned as answers. */
-  async #answer(
+  async #runWrite(
     { write }: ObjectWrite,
     index: number,
-    { call, window }: { readonly call: ServerCall; readonly window: WriteWindow },
+    { call, window }: { readonly call: ServerCall; readonly window: WriteLimiter },
   ): Promise<WriteObjectAnswer> {
     try {
       const client = await this.#clientOf(call);
@@ -343,7 +344,7 @@ class ObjectServer {
     } catch (error) {
       return WriteObjectAnswer.create({
         index,
-        status: toJsonBytes(this.#apiError(error).toStatus()),
+        status: toJsonBytes(this.#toApiError(error).toStatus()),
       });
     } finally {
       window.finish();
@@ -356,7 +357,7 @@ class ObjectServer {
         return { bytes: write.value.object.length, run: () => this.create(write.value, client) };
       case "update": {
         const { resource, object: sent } = write.value;
-        const object = objectOf(sent, "object");
+        const object = parseObjectField(sent, "object");
         const bytes = Math.max(sent.length, this.#storedBytes({ resource, key: object.metadata }));
         return { bytes, run: () => this.update(write.value, client, object) };
       }
@@ -398,7 +399,7 @@ interface WriteTarget {
 // ── Callers and responses ────────────────────────────────────────────────────────────────────────
 
 function userOfCall({ peerIdentity }: ServerCall): User {
-  const user = peerIdentity && userOfIdentity(peerIdentity);
+  const user = peerIdentity && userOfCertificate(peerIdentity);
   if (!user) throw new ApiError("Unauthorized", "Unauthorized");
   return user;
 }
@@ -407,13 +408,13 @@ function userOfCall({ peerIdentity }: ServerCall): User {
  * Lease writes are exempt from the limit. Otherwise a leader's own load could make it lose its
  * lease.
  */
-function isUrgent({ resource }: { readonly resource: ResourceName | undefined }): boolean {
+function isLeaseWrite({ resource }: { readonly resource: ResourceName | undefined }): boolean {
   return resource?.group === LEASES.group;
 }
 
 // ── Errors ───────────────────────────────────────────────────────────────────────────────────────
 
-function tooMany(): ApiError {
+function tooManyRequestsError(): ApiError {
   return new ApiError("TooManyRequests", "Too many requests, please try again later.", {
     retryAfterSeconds: RETRY_AFTER_SECONDS,
   });

@@ -23,14 +23,14 @@ export function keyOf(key: ObjectName | undefined): ObjectKey {
 }
 
 /** Parses a field that contains JSON. The REST API's body limits apply. */
-export function jsonOf(bytes: Uint8Array, field: string): unknown {
+export function parseJsonField(bytes: Uint8Array, field: string): unknown {
   checkJsonBytes(bytes, field);
   return fromJsonBytes(bytes, field);
 }
 
 /** Parses an object and checks its metadata. The back end validates the other fields. */
-export function objectOf(bytes: Uint8Array, field: string): KubeObject {
-  const tree = jsonOf(bytes, field);
+export function parseObjectField(bytes: Uint8Array, field: string): KubeObject {
+  const tree = parseJsonField(bytes, field);
   if (!isRecord(tree)) throw badRequest(`${field}: Invalid value: expected an object`);
   const { metadata = {} } = tree;
   if (!isRecord(metadata)) throw badRequest(`${field}.metadata: Invalid value: expected an object`);
@@ -57,7 +57,7 @@ export function conditionOf({
   resource,
 }: DeleteObjectRequest): PodCondition | undefined {
   if (condition.length === 0) return undefined;
-  const tree = jsonOf(condition, "condition");
+  const tree = parseJsonField(condition, "condition");
   if (resource?.resource !== PODS.resource || resource.group !== PODS.group)
     throw badRequest("condition: Forbidden: only pods are deleted with one");
   if (!isRecord(tree) || typeof tree["type"] !== "string" || typeof tree["status"] !== "string")

@@ -4,7 +4,7 @@ import { RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
 import { WatchBatches } from "./watch-batches.js";
 
-interface Seen {
+interface SourceStats {
   taken: number;
   ended: number;
 }
@@ -13,7 +13,7 @@ const event = (name: string, size = 0): WatchEvent =>
   ({ type: "ADDED", object: { metadata: { name }, data: "x".repeat(size) } }) as WatchEvent; // The kind of object does not matter.
 
 function batchesOf(
-  seen: Seen,
+  seen: SourceStats,
   source: (signal: AbortSignal) => AsyncGenerator<WatchEvent>,
   signal = new AbortController().signal,
 ): WatchBatches {
@@ -77,7 +77,7 @@ describe("WatchBatches", () => {
     expect(await collectBatches(false)).toEqual([whole, whole]);
   });
 
-  it("next() begins with an empty batch, then batches all available events", async () => {
+  it("next() returns an empty batch first, then all available events in one batch", async () => {
     const seen = { taken: 0, ended: 0 };
     const batches = batchesOf(seen, async function* () {
       for (const name of ["a", "b", "c"]) yield event(name);

@@ -8,7 +8,7 @@ const MESSAGE_BYTES = 1024 * 1024;
  * The promises in `writes` never reject, because errors are returned as answers. `onSent` is called
  * when the stream has taken an answer.
  */
-export async function* answersAsReady(
+export async function* streamResponsesWhenReady(
   writes: readonly Promise<WriteObjectAnswer>[],
   onSent: (answer: WriteObjectAnswer) => void,
 ): AsyncGenerator<WriteObjectsAnswers> {
@@ -28,14 +28,14 @@ export async function* answersAsReady(
       // Answers of the same event loop turn are sent in one message.
       await new Promise<void>((resolve) => setImmediate(resolve));
     }
-    const answers = ready.splice(0, countWithin(ready));
+    const answers = ready.splice(0, countFittingResponses(ready));
     left -= answers.length;
     yield WriteObjectsAnswers.create({ answers });
     for (const answer of answers) onSent(answer);
   }
 }
 
-function countWithin(answers: readonly WriteObjectAnswer[]): number {
+function countFittingResponses(answers: readonly WriteObjectAnswer[]): number {
   let bytes = 0;
   const last = answers.findIndex(({ object }) => (bytes += object.length) >= MESSAGE_BYTES);
   return last === -1 ? answers.length : last + 1;

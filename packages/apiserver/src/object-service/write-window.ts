@@ -20,7 +20,7 @@ interface Waiter {
   readonly reject: (error: ApiError) => void;
 }
 
-export class WriteWindow {
+export class WriteLimiter {
   readonly #options: WriteWindowOptions;
   readonly #waiters: Waiter[] = [];
   /** The bytes that each write holds, by its index. */
@@ -40,11 +40,11 @@ export class WriteWindow {
    * with `ApiError` if the call ends first.
    */
   enter(index: number, bytes: number): Promise<void> | undefined {
-    if (this.#waiters.length === 0 && this.#tryHold(index, bytes)) return undefined;
+    if (this.#waiters.length === 0 && this.#tryReserveBytes(index, bytes)) return undefined;
     return new Promise((resolve, reject) => {
       this.#waiters.push({ index, bytes, resolve, reject });
       this.#addRunning(-1);
-      this.#rejectAtAbort();
+      this.#rejectWaitersOnAbort();
     });
   }
 
@@ -57,7 +57,7 @@ export class WriteWindow {
   release(index: number): void {
     this.#heldBytes -= this.#held[index] ?? 0;
     for (let next = this.#waiters[0]; next; next = this.#waiters[0]) {
-      if (!this.#tryHold(next.index, next.bytes)) return;
+      if (!this.#tryReserveBytes(next.index, next.bytes)) return;
       this.#waiters.shift();
       this.#addRunning(1);
       next.resolve();
@@ -65,7 +65,7 @@ export class WriteWindow {
   }
 
   /** A write above the limit runs alone. */
-  #tryHold(index: number, bytes: number): boolean {
+  #tryReserveBytes(index: number, bytes: number): boolean {
     if (this.#heldBytes > 0 && this.#heldBytes + bytes > MAX_RUNNING_BATCH_BYTES) return false;
     this.#held[index] = bytes;
     this.#heldBytes += bytes;
@@ -78,7 +78,7 @@ export class WriteWindow {
     if (wasBusy !== this.#running > 0) this.#options.onBusy(!wasBusy);
   }
 
-  #rejectAtAbort(): void {
+  #rejectWaitersOnAbort(): void {
     const { signal } = this.#options.call;
     if (signal.aborted) this.#rejectWaiters();
     else if (!this.#isListening) signal.addEventListener("abort", () => this.#rejectWaiters());

@@ -53,18 +53,18 @@ const scalars: Readonly<Record<string, fc.Arbitrary<unknown>>> = {
 };
 
 /** Values that usually have the right type, so that they pass the decoder. */
-function valueOf(type: TypeRef, depth: number): fc.Arbitrary<unknown> {
+function arbitraryValue(type: TypeRef, depth: number): fc.Arbitrary<unknown> {
   if (depth === 0) return anything;
   return fc.oneof(
-    { weight: 100, arbitrary: typedValueOf(type, depth) },
+    { weight: 100, arbitrary: arbitraryTypedValue(type, depth) },
     { weight: 1, arbitrary: anything },
   );
 }
 
-function typedValueOf(type: TypeRef, depth: number): fc.Arbitrary<unknown> {
+function arbitraryTypedValue(type: TypeRef, depth: number): fc.Arbitrary<unknown> {
   if (typeof type !== "string") {
-    if (isListType(type)) return fc.array(valueOf(type[0], depth - 1), { maxLength: 2 });
-    return fc.dictionary(text, valueOf(type["*"], depth - 1), { maxKeys: 2 });
+    if (isListType(type)) return fc.array(arbitraryValue(type[0], depth - 1), { maxLength: 2 });
+    return fc.dictionary(text, arbitraryValue(type["*"], depth - 1), { maxKeys: 2 });
   }
   const facts = schema.typeOf(type);
   if (!facts?.fields) return scalars[facts?.type ?? type] ?? fc.oneof(text, integer);
@@ -73,7 +73,7 @@ function typedValueOf(type: TypeRef, depth: number): fc.Arbitrary<unknown> {
     .subarray(fields, { maxLength: Math.min(fields.length, MAX_FIELDS) })
     .chain((some) =>
       fc.record(
-        Object.fromEntries(some.map(([name, one]) => [name, valueOf(one.type, depth - 1)])),
+        Object.fromEntries(some.map(([name, one]) => [name, arbitraryValue(one.type, depth - 1)])),
       ),
     );
 }
@@ -105,7 +105,7 @@ it("any body for any kind is accepted or rejected without a crash", async () => 
   for (const kind of kinds) {
     const type = schema.typeNameOf(kind);
     if (type === undefined) continue;
-    const body = valueOf(type, MAX_DEPTH).map((tree) =>
+    const body = arbitraryValue(type, MAX_DEPTH).map((tree) =>
       isRecord(tree) ? { ...tree, ...named(tree) } : tree,
     );
     await fc.assert(

@@ -74,7 +74,7 @@ export class AuditedClient implements ObjectClient {
     options: WatchOptions = {},
   ): AsyncIterable<WatchEvent<Stored<T>>> {
     const events = this.#client.watch(resource, options);
-    const audit = this.#begin({ verb: "watch", resource, namespace: options.namespace });
+    const audit = this.#startAudit({ verb: "watch", resource, namespace: options.namespace });
     return audit ? auditWatch(audit, events) : events;
   }
 
@@ -145,7 +145,7 @@ export class AuditedClient implements ObjectClient {
   }
 
   /** Undefined if the policy records nothing. */
-  #begin({ verb, resource, sent, ...place }: AuditedRequest): RequestAudit | undefined {
+  #startAudit({ verb, resource, sent, ...place }: AuditedRequest): RequestAudit | undefined {
     const { trail, user, sender = user } = this.#dependencies;
     const { group, version } = resource;
     const { namespace, name, subresource } = place;
@@ -158,13 +158,13 @@ export class AuditedClient implements ObjectClient {
       isLong: verb === "watch",
     });
     audit?.recordReceived();
-    if (sender !== user) audit?.actsFor(user);
+    if (sender !== user) audit?.recordImpersonation(user);
     if (sent !== undefined) audit?.recordRequestBody(sent);
     return audit;
   }
 
   async #runWithAudit<T>(request: AuditedRequest, act: () => Promise<T>): Promise<T> {
-    const audit = this.#begin(request);
+    const audit = this.#startAudit(request);
     if (!audit) return act();
     try {
       const result = await act();

@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from "@sagong/api/gen/policy-v1";
 import { describe, expect, it } from "vitest";
-import { checkDisruptionBudget, takeDisruption } from "./check-disruption-budget.js";
+import { checkDisruptionBudget, withRecordedDisruption } from "./check-disruption-budget.js";
 
 function pod(phase: string, isReady = true, more: Partial<Pod["metadata"]> = {}): Pod {
   return {
@@ -54,7 +54,7 @@ describe("checkDisruptionBudget()", () => {
       [budget(short, { unhealthyPodEvictionPolicy: "AlwaysAllow" })],
       "unchanged",
     ],
-  ] as const)("for %s", (_, evicted, budgets, type) => {
+  ] as const)("decides whether to allow the eviction for %s", (_, evicted, budgets, type) => {
     expect(checkDisruptionBudget(evicted, budgets).type).toBe(type);
   });
 
@@ -69,11 +69,11 @@ describe("checkDisruptionBudget()", () => {
   });
 });
 
-describe("takeDisruption()", () => {
+describe("withRecordedDisruption()", () => {
   const NOW = "2026-01-01T00:00:00Z";
 
   it("decrements the allowed disruptions, and records the pod", () => {
-    expect(takeDisruption(budget(), "p", NOW).status).toMatchObject({
+    expect(withRecordedDisruption(budget(), "p", NOW).status).toMatchObject({
       disruptionsAllowed: 0,
       disruptedPods: { p: NOW },
       conditions: [{ type: "DisruptionAllowed", status: "False", reason: "InsufficientPods" }],
@@ -100,7 +100,7 @@ describe("takeDisruption()", () => {
     ],
     [{ disruptionsAllowed: 0 }, "does not allow evicting pods currently"],
   ])("refuses with 429 if the status is %j", (status, why) => {
-    expect(() => takeDisruption(budget(status), "p", NOW)).toThrow(
+    expect(() => withRecordedDisruption(budget(status), "p", NOW)).toThrow(
       expect.objectContaining({
         code: 429,
         message: "Cannot evict pod as it would violate the pod's disruption budget.",
@@ -111,11 +111,11 @@ describe("takeDisruption()", () => {
     );
   });
 
-  it("refuses with 403 while 2,000 evictions are not confirmed", () => {
+  it("refuses with 403 while 2,000 evictions are still unconfirmed", () => {
     const disruptedPods = Object.fromEntries(
       Array.from({ length: 2_001 }, (_, i) => [`p${i}`, NOW]),
     );
-    expect(() => takeDisruption(budget({ disruptedPods }), "p", NOW)).toThrow(
+    expect(() => withRecordedDisruption(budget({ disruptedPods }), "p", NOW)).toThrow(
       expect.objectContaining({ code: 403 }),
     );
   });

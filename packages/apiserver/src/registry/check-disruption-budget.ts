@@ -2,7 +2,7 @@
 import { ApiError, forbidden, POD_DISRUPTION_BUDGETS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import { whyNoneAllowed, withDisruptionAllowed } from "@sagong/api/kinds";
+import { disruptionDeniedReason, withDisruptionAllowed } from "@sagong/api/kinds";
 import { matchesLabels } from "@sagong/api/selectors";
 import { hasEnded, isReady } from "@sagong/api/types";
 
@@ -11,7 +11,7 @@ export type EvictionCondition =
   | { readonly type: "free" }
   /** The pod must be unchanged. If it became ready, a budget would apply. */
   | { readonly type: "unchanged" }
-  /** The caller must first use up one of the budget's disruptions with `takeDisruption`. */
+  /** The caller must first use up one of the budget's disruptions with `withRecordedDisruption`. */
   | { readonly type: "budget"; readonly budget: PodDisruptionBudget };
 
 /**
@@ -43,7 +43,7 @@ export function checkDisruptionBudget(
 }
 
 /** Returns the budget after recording this pod's disruption. Throws `ApiError`. */
-export function takeDisruption(
+export function withRecordedDisruption(
   budget: PodDisruptionBudget,
   podName: string,
   nowText: string,
@@ -52,13 +52,13 @@ export function takeDisruption(
   const { name = "", generation = 0 } = metadata;
   if (!status || (status.observedGeneration ?? 0) < generation) {
     const why = `The disruption budget ${name} is still being processed by the server.`;
-    throw tooManyEvictions(why, RETRY_SECONDS);
+    throw tooManyEvictionsError(why, RETRY_SECONDS);
   }
   const { disruptionsAllowed, disruptedPods = {} } = status;
   const about = { resource: POD_DISRUPTION_BUDGETS, name };
   if (disruptionsAllowed < 0) throw forbidden("pdb disruptions allowed is negative", about);
   if (Object.keys(disruptedPods).length > MAX_OPEN) throw forbidden(TOO_MANY_OPEN, about);
-  if (disruptionsAllowed === 0) throw tooManyEvictions(whyNoneAllowed(name, status));
+  if (disruptionsAllowed === 0) throw tooManyEvictionsError(disruptionDeniedReason(name, status));
   const taken = {
     ...status,
     disruptionsAllowed: disruptionsAllowed - 1,
@@ -67,7 +67,7 @@ export function takeDisruption(
   return { ...budget, status: withDisruptionAllowed(taken, { nowText }) };
 }
 
-function tooManyEvictions(message: string, retryAfterSeconds?: number): ApiError {
+function tooManyEvictionsError(message: string, retryAfterSeconds?: number): ApiError {
   return new ApiError(
     "TooManyRequests",
     "Cannot evict pod as it would violate the pod's disruption budget.",

@@ -1,6 +1,6 @@
 /** Checks the size of an object during a write, because patches and defaults can make it grow. */
 import { isApiError, type KubeObject } from "@sagong/api";
-import { checkManagedSize, checkObjectSize } from "@sagong/api/codec";
+import { checkManagedFieldsSize, checkObjectSize } from "@sagong/api/codec";
 
 /**
  * Checks the size of either an object without its managed fields, or the managed fields alone.
@@ -14,7 +14,7 @@ export function checkWrittenSize(
 ): void {
   try {
     if (part === "object") checkObjectSize(object, "the resulting object");
-    else checkManagedSize(object.metadata.managedFields);
+    else checkManagedFieldsSize(object.metadata.managedFields);
   } catch (error) {
     if (!before || isWithinLimits(before)) throw error;
   }

@@ -48,7 +48,7 @@ async function findStatuses({ storage, clock, storeProblem }: Dependencies): Pro
     const { items, version } = await storage.list(folder);
     const holderOf = ({ name, lease }: typeof SCHEDULER): ComponentStatus => {
       const found = items.find(({ object }) => object.metadata.name === lease);
-      return statusOf(name, problemOf(found?.object as Lease | undefined, clock.wallMs())); // The key determines the type.
+      return statusOf(name, leaseProblemOf(found?.object as Lease | undefined, clock.wallMs())); // The key determines the type.
     };
     const statuses = [
       holderOf(CONTROLLERS),
@@ -63,7 +63,7 @@ async function findStatuses({ storage, clock, storeProblem }: Dependencies): Pro
   }
 }
 
-function problemOf(lease: Lease | undefined, nowMs: number): string | undefined {
+function leaseProblemOf(lease: Lease | undefined, nowMs: number): string | undefined {
   const { holderIdentity, renewTime, leaseDurationSeconds = 0 } = lease?.spec ?? {};
   if (!lease || !holderIdentity) return "not running: nobody holds the lease";
   const untilMs = Date.parse(renewTime ?? "") + leaseDurationSeconds * 1000;

@@ -5,7 +5,7 @@ import type { Storage } from "../storage/storage.js";
 import type { ListedObjects } from "./list-objects.js";
 import { type ListSelection, selectionPredicate } from "./selection-predicate.js";
 
-interface ComputedKind {
+interface ComputedKindSource {
   readonly find: () => Promise<readonly KubeObject[]>;
   readonly storage: Storage;
 }
@@ -14,7 +14,7 @@ interface ComputedKind {
 export async function listComputed(
   kind: KindDefinition,
   query: ListSelection,
-  { find, storage }: ComputedKind,
+  { find, storage }: ComputedKindSource,
 ): Promise<ListedObjects> {
   const matches = selectionPredicate(kind, query);
   const version = await storage.currentVersion();

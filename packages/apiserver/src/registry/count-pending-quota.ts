@@ -22,7 +22,7 @@ export interface CountDependencies {
  * Returns the quota with its computed status. Only quotas that the transaction has changed and that
  * limit `written` are counted. Other quotas are returned unchanged.
  */
-export async function countPendingQuota(
+export async function computeNewQuotaStatus(
   quota: ResourceQuota,
   written: KindDefinition,
   { catalogue, storageOf, clock }: CountDependencies,

@@ -4,7 +4,7 @@
  * allocation of scarce values ▶ store.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { alreadyExists, badRequest, type KubeObject, noUniqueName } from "@sagong/api";
+import { alreadyExists, badRequest, type KubeObject, noUniqueNameError } from "@sagong/api";
 import { type KindDefinition, validateCreate } from "@sagong/api/kinds";
 import { generateName } from "@sagong/api/meta";
 import type { WriteContext } from "../admission/write-context.js";
@@ -28,14 +28,14 @@ import {
 
 const MAX_NAME_ATTEMPTS = 8;
 
-export interface Creation {
+export interface CreateRequest {
   readonly kind: KindDefinition;
   readonly object: KubeObject;
   readonly context: WriteContext;
 }
 
 export async function createObject(
-  { kind, object: given, context }: Creation,
+  { kind, object: given, context }: CreateRequest,
   dependencies: WriteDependencies,
 ): Promise<KubeObject> {
   const { schema, pause } = dependencies;
@@ -52,25 +52,25 @@ export async function createObject(
   const ownName = complete.metadata.name;
   if (!context.dryRun) {
     const created = await createWithCache(dependencies, async (recalling) =>
-      createOnce(assignName(await runMutatingAdmission(creation, recalling), recalling), recalling),
+      tryCreate(assignName(await runMutatingAdmission(creation, recalling), recalling), recalling),
     );
     if (created) return created;
   }
   const latest = await runMutatingAdmission(creation, dependencies);
   for (let attempt = 1; ; attempt++) {
     const one = assignName(latest, dependencies);
-    const created = await createOnce(one, { ...dependencies, conditions: [] });
+    const created = await tryCreate(one, { ...dependencies, conditions: [] });
     if (created) return created;
     const { name = "" } = one.object.metadata;
     if (ownName) throw alreadyExists(kind, name);
-    if (attempt >= MAX_NAME_ATTEMPTS) throw noUniqueName(kind, name);
+    if (attempt >= MAX_NAME_ATTEMPTS) throw noUniqueNameError(kind, name);
   }
 }
 
 async function runMutatingAdmission(
-  creation: Creation,
+  creation: CreateRequest,
   dependencies: WriteDependencies,
-): Promise<Creation> {
+): Promise<CreateRequest> {
   const request = { operation: "create", ...creation, before: undefined } as const;
   const object = await dependencies.admission.admit(request, dependencies);
   if (object.metadata.resourceVersion)
@@ -79,7 +79,7 @@ async function runMutatingAdmission(
 }
 
 /** Sets the object's name. With `generateName`, each call returns another name. */
-function assignName(creation: Creation, { random }: WriteDependencies): Creation {
+function assignName(creation: CreateRequest, { random }: WriteDependencies): CreateRequest {
   const { object } = creation;
   const { name: ownName, generateName: base } = object.metadata;
   const name = ownName || (base ? generateName(base, random) : "");
@@ -87,8 +87,8 @@ function assignName(creation: Creation, { random }: WriteDependencies): Creation
 }
 
 /** Validates and stores the object. Returns undefined if the name exists or a condition is not met. */
-async function createOnce(
-  { kind, object, context }: Creation,
+async function tryCreate(
+  { kind, object, context }: CreateRequest,
   dependencies: CreateWithCacheDependencies,
 ): Promise<KubeObject | undefined> {
   const { schema, pause } = dependencies;
@@ -148,12 +148,12 @@ async function createOnce(
  * the server have no owner.
  */
 async function addManagedFields(
-  { kind, object, context }: Creation,
+  { kind, object, context }: CreateRequest,
   dependencies: WriteDependencies,
 ): Promise<KubeObject> {
   if (context.isApply) return object;
   const write = { kind, context, before: undefined, after: object, requestedFields: undefined };
-  const managedFields = await dependencies.ownership.afterWrite({
+  const managedFields = await dependencies.ownership.managedFieldsAfterWrite({
     ...write,
     nowText: nowText(dependencies),
   });

@@ -34,7 +34,7 @@ class SilentStorage extends MemoryStorage {
 }
 
 /** Creates the namespace `team`, and a client whose server has already cached the namespaces. */
-async function begin() {
+async function setUpCluster() {
   const schema = loadSchema();
   const storage = new SilentStorage();
   const clock = new VirtualClock();
@@ -52,7 +52,7 @@ async function begin() {
 
 describe("a new object", () => {
   it("is stored without reading its namespace from the store", async () => {
-    const { registry, storage, create } = await begin();
+    const { registry, storage, create } = await setUpCluster();
     await create("team", "a");
     expect(storage.reads).toBe(0);
     expect(await storage.get("/configmaps/team/a")).toBeDefined();
@@ -60,7 +60,7 @@ describe("a new object", () => {
   });
 
   it("is rejected in a terminating namespace, even if the cache is stale", async () => {
-    const { registry, storage, version, create } = await begin();
+    const { registry, storage, version, create } = await setUpCluster();
     const metadata = { name: "team", deletionTimestamp: "2026-01-01T00:00:00Z" };
     await storage.update("/namespaces/team", { metadata }, version);
     await expect(create("team", "a")).rejects.toThrow("because it is being terminated");
@@ -69,7 +69,7 @@ describe("a new object", () => {
   });
 
   it("is stored in a namespace that is not in the cache yet", async () => {
-    const { registry, storage, create } = await begin();
+    const { registry, storage, create } = await setUpCluster();
     await storage.create("/namespaces/new", { metadata: { name: "new" } });
     await create("new", "a");
     expect(await storage.get("/configmaps/new/a")).toBeDefined();
@@ -77,7 +77,7 @@ describe("a new object", () => {
   });
 
   it("is rejected if its name is taken", async () => {
-    const { registry, create } = await begin();
+    const { registry, create } = await setUpCluster();
     await create("team", "a");
     await expect(create("team", "a")).rejects.toMatchObject({ reason: "AlreadyExists" });
     await registry.close();

@@ -5,7 +5,7 @@
  * being deleted, even with several API servers.
  */
 import { isApiError, type KubeObject, type ObjectKey, type Resource } from "@sagong/api";
-import { FinalRefusal } from "../admission/final-refusal.js";
+import { NonRetryableRefusal } from "../admission/final-refusal.js";
 import type { StorageCondition } from "../storage/storage.js";
 import type { WriteDependencies } from "./write-dependencies.js";
 
@@ -36,7 +36,7 @@ export async function createWithCache(
     return await create({ ...dependencies, read, conditions });
   } catch (error) {
     // An outdated cache may have caused this admission error. Nothing has been written.
-    if (!(error instanceof FinalRefusal) && isApiError(error, "Forbidden", "NotFound"))
+    if (!(error instanceof NonRetryableRefusal) && isApiError(error, "Forbidden", "NotFound"))
       return undefined;
     throw error;
   }

@@ -3,7 +3,7 @@
  * object is removed once it has no finalizers and its grace period has ended.
  */
 import { type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
-import { equalTrees, successor } from "@sagong/api/codec";
+import { equalTrees, increment } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { type KindDefinition, withCondition } from "@sagong/api/kinds";
@@ -17,7 +17,7 @@ import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
 import { type WriteDependencies } from "./write-dependencies.js";
 
-export interface Deletion {
+export interface DeleteRequest {
   readonly kind: KindDefinition;
   readonly key: ObjectKey;
   readonly options: DeleteOptions;
@@ -26,7 +26,7 @@ export interface Deletion {
 
 /** Resolves with the object after the deletion: marked as deleted, or in its last state. */
 export function deleteObject(
-  deletion: Deletion,
+  deletion: DeleteRequest,
   dependencies: WriteDependencies,
 ): Promise<KubeObject> {
   const { kind, key, options, context } = deletion;
@@ -40,7 +40,7 @@ export function deleteObject(
     const admitted = { ...request, operation: "delete" } as const;
     await dependencies.admission.admit(admitted, dependencies);
     await dependencies.admission.validate(admitted, dependencies);
-    const explained = withReason(before, options, timeText(clock.wallMs()));
+    const explained = withDeletionCondition(before, options, timeText(clock.wallMs()));
     const marked = markDeleted(kind, explained, { options, nowMs: clock.wallMs() });
     if (context.dryRun)
       return fromStored(
@@ -74,7 +74,11 @@ export function deleteObject(
   });
 }
 
-function withReason(before: KubeObject, { condition }: DeleteOptions, nowText: string): KubeObject {
+function withDeletionCondition(
+  before: KubeObject,
+  { condition }: DeleteOptions,
+  nowText: string,
+): KubeObject {
   return condition ? withCondition(before as Pod, condition, nowText) : before; // Only pods have a condition.
 }
 
@@ -87,7 +91,10 @@ function markDeleted(
   // A negative grace period means the shortest grace period, not immediate deletion
   // (rest.BeforeDelete).
   const requestedSeconds = (options.gracePeriodSeconds ?? 0) < 0 ? 1 : options.gracePeriodSeconds;
-  const finalizers = finalizersFor(policyOf(strategy, before, options), metadata.finalizers ?? []);
+  const finalizers = finalizersAfterDeletion(
+    propagationPolicyOf(strategy, before, options),
+    metadata.finalizers ?? [],
+  );
   if (metadata.deletionTimestamp !== undefined)
     return {
       ...before,
@@ -100,7 +107,7 @@ function markDeleted(
     deletionTimestamp: timeText(nowMs + graceMs(grace)),
     deletionGracePeriodSeconds: grace,
     // Controllers that compare generations must notice the deletion.
-    ...(metadata.generation ? { generation: successor(metadata.generation) } : {}),
+    ...(metadata.generation ? { generation: increment(metadata.generation) } : {}),
   };
   return strategy.prepareDelete({ ...before, metadata: marked });
 }
@@ -133,7 +140,7 @@ function shortenGracePeriod(
  * Returns the propagation policy for dependents, or undefined if neither the request nor the kind
  * sets one.
  */
-function policyOf(
+function propagationPolicyOf(
   { orphans }: KindDefinition["strategy"],
   { metadata: { finalizers = [], deletionTimestamp } }: KubeObject,
   { propagationPolicy }: DeleteOptions,
@@ -154,7 +161,7 @@ const BY_POLICY: ReadonlyMap<string, string> = new Map([
  * Returns the finalizers after the deletion. A new propagation policy replaces an earlier
  * deletion's policy.
  */
-function finalizersFor(
+function finalizersAfterDeletion(
   policy: string | undefined,
   before: readonly string[],
 ): readonly string[] | undefined {

@@ -13,7 +13,7 @@ import { type KindDefinition, POD_DISRUPTION_BUDGET, withCondition } from "@sago
 import { timeText } from "@sagong/api/meta";
 import { delay } from "@sagong/base";
 import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.js";
-import { checkDisruptionBudget, takeDisruption } from "./check-disruption-budget.js";
+import { checkDisruptionBudget, withRecordedDisruption } from "./check-disruption-budget.js";
 import { MAX_ATTEMPTS } from "./write-dependencies.js";
 import type { WriteTarget } from "./write-object.js";
 import type { WriteSubject } from "./write-verbs.js";
@@ -78,7 +78,7 @@ async function reserveDisruption(
         context: { ...SERVER_CONTEXT, dryRun, subresource: "status" },
         rules: "status",
         change: (before) => {
-          const taken = takeDisruption(
+          const taken = withRecordedDisruption(
             before as PodDisruptionBudget,
             name,
             timeText(clock.wallMs()),

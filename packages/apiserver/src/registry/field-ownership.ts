@@ -15,10 +15,10 @@ import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import {
   applyConfiguration,
-  capManagers,
+  limitManagerCount,
   changesOf,
   conflictsSinceLastApplied,
-  duplicateItems,
+  duplicateItemErrors,
   entriesOf,
   FieldShapes,
   type FindVersion,
@@ -32,7 +32,7 @@ import {
   readEntries,
   refuseConflicts,
   updateOwners,
-  withNewRecord,
+  updateLastApplied,
 } from "@sagong/api/managed-fields";
 import type { Schema } from "@sagong/api/schema";
 import type { WriteContext } from "../admission/write-context.js";
@@ -83,7 +83,7 @@ export class FieldOwnership {
   }
 
   /** The object's `managedFields` after a write other than an apply. */
-  async afterWrite(write: TrackedWrite): Promise<ManagedFields> {
+  async managedFieldsAfterWrite(write: TrackedWrite): Promise<ManagedFields> {
     const { kind, context, before, after, requestedFields, nowText } = write;
     const { fieldManager, subresource } = context;
     const stored = before?.metadata.managedFields;
@@ -99,7 +99,7 @@ export class FieldOwnership {
       after: version.fromStored(after),
     };
     const changesIn = await changesOf(written, {
-      findVersion: this.#finder(kind, subresource),
+      findVersion: this.#createVersionFinder(kind, subresource),
       apiVersions: known.map((entry) => entry.apiVersion),
       // A failing conversion to another version does not fail this write. Readers of that version get the error.
       unconverted: (error) => {
@@ -111,7 +111,7 @@ export class FieldOwnership {
     await this.#pause();
     const entries = updateOwners(known, { writer, changesIn, nowText });
     await this.#pause();
-    return managedFieldsOf(capManagers(entries));
+    return managedFieldsOf(limitManagerCount(entries));
   }
 
   /**
@@ -127,7 +127,7 @@ export class FieldOwnership {
     const bare = { ...live, metadata };
     const { object, entries, conflicts } = await applyConfiguration({
       version,
-      findVersion: this.#finder(kind, subresource),
+      findVersion: this.#createVersionFinder(kind, subresource),
       live: bare,
       config,
       sent,
@@ -141,7 +141,7 @@ export class FieldOwnership {
     const isKubectl = manager === "kubectl";
     const open = isKubectl ? conflictsSinceLastApplied(conflicts, bare, version) : conflicts;
     refuseConflicts(open, force);
-    const applied = isKubectl ? withNewRecord(object, config) : object;
+    const applied = isKubectl ? updateLastApplied(object, config) : object;
     return {
       ...applied,
       metadata: { ...applied.metadata, managedFields: managedFieldsOf(entries) },
@@ -152,15 +152,15 @@ export class FieldOwnership {
    * Finds list items with duplicate merge keys in an applied configuration. Stored objects may have
    * such duplicates.
    */
-  duplicateItems(
+  findDuplicateItems(
     kind: KindDefinition,
     subresource: string | undefined,
     config: KubeObject,
   ): readonly string[] {
-    return duplicateItems(this.#versionOf(kind, subresource).whole, config);
+    return duplicateItemErrors(this.#versionOf(kind, subresource).whole, config);
   }
 
-  #finder(kind: KindDefinition, subresource: string | undefined): FindVersion {
+  #createVersionFinder(kind: KindDefinition, subresource: string | undefined): FindVersion {
     return (apiVersion) => {
       if (apiVersion === apiVersionOf(kind)) return this.#versionOf(kind, subresource);
       const kinds = kind.storage.versions?.kinds() ?? this.#catalogue.all;

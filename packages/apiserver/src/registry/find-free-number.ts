@@ -3,11 +3,11 @@
  * that low numbers remain for users who request a specific one (k8s.io/kubernetes ipallocator and
  * portallocator, calculateRangeOffset).
  */
-import { lastHostOf, type PortRange, serviceIpAt } from "@sagong/api";
+import { lastHostOffset, type PortRange, serviceIpAt } from "@sagong/api";
 import type { IpRange } from "@sagong/api/meta";
 import { type Random, randomBelow } from "@sagong/base";
 
-export interface RangeNumbers {
+export interface NumberRange {
   readonly count: number;
   /**
    * The size of the range's lower part, which is kept free for users who request a specific number.
@@ -17,7 +17,7 @@ export interface RangeNumbers {
   readonly textOf: (index: number) => string;
 }
 
-export interface FreeSearch {
+export interface FreeNumberSearch {
   readonly random: Random;
   /** Returns false if the value is already taken. */
   readonly take: (value: string) => Promise<boolean>;
@@ -32,22 +32,22 @@ export interface FreeSearch {
 const MAX_COUNT = 2 ** 20;
 const TRIES = 16;
 
-export function ipNumbers(range: IpRange): RangeNumbers {
-  const last = lastHostOf(range);
+export function ipNumbers(range: IpRange): NumberRange {
+  const last = lastHostOffset(range);
   const count = last < MAX_COUNT ? Number(last) : MAX_COUNT;
-  const reserved = reservedOf(count + 2, { part: 16, most: 256 });
+  const reserved = reservedCount(count + 2, { part: 16, most: 256 });
   return { count, reserved, textOf: (index) => serviceIpAt(range, index + 1) };
 }
 
-export function portNumbers({ first, last }: PortRange): RangeNumbers {
+export function portNumbers({ first, last }: PortRange): NumberRange {
   const count = last - first + 1;
-  const reserved = reservedOf(count, { part: 32, most: 128 });
+  const reserved = reservedCount(count, { part: 32, most: 128 });
   return { count, reserved, textOf: (index) => String(first + index) };
 }
 
 const LEAST_RESERVED = 16;
 
-function reservedOf(
+function reservedCount(
   size: number,
   { part, most }: { readonly part: number; readonly most: number },
 ): number {
@@ -57,8 +57,8 @@ function reservedOf(
 
 /** Undefined if all numbers are taken. */
 export async function findFreeNumber(
-  { count, reserved, textOf }: RangeNumbers,
-  { random, take, taken }: FreeSearch,
+  { count, reserved, textOf }: NumberRange,
+  { random, take, taken }: FreeNumberSearch,
 ): Promise<string | undefined> {
   const open = count - reserved;
   for (let i = 0; open > 0 && i < TRIES; i++) {

@@ -15,7 +15,7 @@ const entryWithVersion = (version: number): StorageEntry => ({
 });
 
 /** The cache has version 1, the store version 2. */
-function change(changeFrom: TryUpdate, dryRun = false): Promise<KubeObject> {
+function runUpdate(changeFrom: TryUpdate, dryRun = false): Promise<KubeObject> {
   const dependencies = {
     getCached: async () => entryWithVersion(1),
     storageOf: () => ({ get: async () => entryWithVersion(2) }),
@@ -28,9 +28,9 @@ describe("guaranteedUpdate()", () => {
   it.each([
     ["a rejection", () => Promise.reject(conflict(KIND, "a"))],
     ["a lost write race", () => Promise.resolve(undefined)],
-  ])("rereads from the store after %s on the cached object", async (_, ofOld) => {
+  ])("rereads from the store if updating the cached object ends in %s", async (_, ofOld) => {
     const seen: unknown[] = [];
-    const changed = await change(async ({ object, version }, isLatest) => {
+    const changed = await runUpdate(async ({ object, version }, isLatest) => {
       seen.push([version, isLatest]);
       return isLatest ? object : ofOld();
     });
@@ -43,7 +43,7 @@ describe("guaranteedUpdate()", () => {
 
   it("does not retry a change whose outcome is unknown", async () => {
     let attempts = 0;
-    const lost = change(() => {
+    const lost = runUpdate(() => {
       attempts++;
       return Promise.reject(new ApiError("Timeout", "no answer"));
     });
@@ -53,7 +53,7 @@ describe("guaranteedUpdate()", () => {
 
   it("runs a dry run against the stored object", async () => {
     const versions: number[] = [];
-    await change(async ({ object, version }) => {
+    await runUpdate(async ({ object, version }) => {
       versions.push(version);
       return object;
     }, true);

@@ -6,8 +6,8 @@
 import {
   type KubeObject,
   methodNotAllowed,
-  notKnownYet,
-  notServed,
+  resourceNotKnownYetError,
+  notServedError,
   type ObjectKey,
   type ObjectList,
   type Resource,
@@ -64,7 +64,9 @@ async function waitWithTimeout(
 ): Promise<void> {
   const waiting = new AbortController();
   const stop = AbortSignal.any([waiting.signal, ...(signal ? [signal] : [])]);
-  const limit = delay(clock, WHOLE_LIMIT_MS, stop).then(() => Promise.reject(notKnownYet()));
+  const limit = delay(clock, WHOLE_LIMIT_MS, stop).then(() =>
+    Promise.reject(resourceNotKnownYetError()),
+  );
   try {
     await Promise.race([whole, limit]);
   } finally {
@@ -238,7 +240,7 @@ export class InProcessClient implements ObjectClient {
 
   #findServed(resource: Resource): ServedDefinition {
     const served = this.#dependencies.registry.catalogue.find(resource);
-    if (!served) throw notServed();
+    if (!served) throw notServedError();
     return served;
   }
 

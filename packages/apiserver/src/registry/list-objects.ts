@@ -9,7 +9,7 @@ import {
   type KubeObject,
   NO_PAUSE,
   type Pause,
-  runInTurns,
+  runWithPauses,
   versionTooLarge,
 } from "@sagong/api";
 import type { ListMeta } from "@sagong/api/gen/meta-v1";
@@ -24,7 +24,7 @@ import {
   type ListSelection,
   selectionPredicate,
   selectItems,
-  versionOf,
+  parseResourceVersion,
 } from "./selection-predicate.js";
 import { REACH_LIMIT_MS } from "./watch-objects.js";
 
@@ -79,7 +79,7 @@ export async function listObjects(
   const { namespace, resourceVersion = "", resourceVersionMatch: match = "", limit } = query;
   const prefix = resourcePrefix(resource, namespace);
   const matches = selectionPredicate(resource, query);
-  const version = versionOf(resourceVersion);
+  const version = parseResourceVersion(resourceVersion);
   const token = query.continue ? decodeContinue(prefix, query.continue) : undefined;
   const page: PageRequest = {
     resource,
@@ -95,14 +95,18 @@ export async function listObjects(
   const isExact = match === "Exact" || (match === "" && limit !== undefined);
   const exact = token ? token.version : isExact && version > 0 ? version : undefined;
   if (exact !== undefined) {
-    const listed = await listExact(exact, page, { storage, cache, isPage: Boolean(token) });
+    const listed = await listAtExactVersion(exact, page, {
+      storage,
+      cache,
+      isPage: Boolean(token),
+    });
     if (listed.items.length > 0) await checkVisible?.(listed.version);
     return listed;
   }
   const isConsistent = resourceVersion === "" || token !== undefined;
   if (isConsistent && !(await cache.catchUp())) return listStored(page, { storage });
   if (version > 0) await cache.waitForVersion(version, REACH_LIMIT_MS);
-  return pageOf(await cache.list(page), page);
+  return selectPage(await cache.list(page), page);
 }
 
 interface PageRequest {
@@ -116,7 +120,7 @@ interface PageRequest {
 }
 
 /** The list at exactly `version`. It comes from the cache if nothing has changed since. */
-async function listExact(
+async function listAtExactVersion(
   version: number,
   page: PageRequest,
   { storage, cache, isPage }: ListDependencies & { readonly isPage: boolean },
@@ -131,17 +135,17 @@ async function listExact(
     if (!same) return await listStored(page, { storage, version });
     // If the version is compacted, the client must get that error, even though the cache could answer.
     await storage.list(prefix, { version, limit: 1 });
-    return await pageOf(same, page);
+    return await selectPage(same, page);
   } catch (error) {
     throw isPage ? expiredPageError(error, prefix, after) : error;
   }
 }
 
-async function pageOf(
+async function selectPage(
   { items: all, version }: CacheList,
   { resource, prefix, limit, matches, pause, isSelected }: PageRequest,
 ): Promise<ListedObjects> {
-  const { items, taken } = await runInTurns(selectItems(all, matches, limit), pause);
+  const { items, taken } = await runWithPauses(selectItems(all, matches, limit), pause);
   const left = all.length - taken;
   const last = all[taken - 1];
   if (left === 0 || !last) return { items, version, next: undefined, remaining: undefined };
@@ -165,7 +169,7 @@ async function listStored(
     const read = await storage.list(prefix, range);
     at = read.version;
     const selection = selectItems(read.items, matches, limit - items.length);
-    const { items: selected, taken } = await runInTurns(selection, pause);
+    const { items: selected, taken } = await runWithPauses(selection, pause);
     for (const stored of selected) items.push(new CachedObject(stored));
     after = read.items[taken - 1]?.key ?? after;
     const isMore = read.more || taken < read.items.length;

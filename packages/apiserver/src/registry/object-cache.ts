@@ -3,7 +3,7 @@
  * the server's own writes that the watch has not reported yet. They may be outdated.
  */
 import type { KubeObject } from "@sagong/api";
-import { BusyMap } from "@sagong/base";
+import { HighChurnMap } from "@sagong/base";
 import type { StorageEntry } from "../storage/storage.js";
 import type { WatchCache } from "../storage/watch-cache.js";
 
@@ -17,7 +17,7 @@ export class ObjectCache {
   readonly #cache: Pick<WatchCache, "get" | "isReady" | "version">;
   /** Converts an object to the form of the cache. `before` is an earlier version from the cache. */
   readonly #read: (object: KubeObject, before: KubeObject | undefined) => KubeObject;
-  readonly #written = new BusyMap<string, StorageEntry>();
+  readonly #written = new HighChurnMap<string, StorageEntry>();
 
   constructor(
     cache: Pick<WatchCache, "get" | "isReady" | "version">,

@@ -44,7 +44,7 @@ export class ObjectReflector {
     this.#closing.abort(new Error("closed"));
     this.#watch?.stop();
     await this.#done;
-    this.#wake();
+    this.#wakeWaiters();
   }
 
   /**
@@ -62,7 +62,7 @@ export class ObjectReflector {
     }
   }
 
-  #wake(): void {
+  #wakeWaiters(): void {
     const waiters = [...this.#waiters];
     this.#waiters.clear();
     for (const wake of waiters) wake();
@@ -73,12 +73,12 @@ export class ObjectReflector {
     while (!signal.aborted) {
       // After an interruption, the next watch begins with all existing objects. The cache reports
       // errors of the store.
-      await this.#follow().catch(() => {});
+      await this.#watchCache().catch(() => {});
       await sleep(this.#clock, RETRY_MS, signal);
     }
   }
 
-  async #follow(): Promise<void> {
+  async #watchCache(): Promise<void> {
     const watch = await this.#cache.watch(undefined);
     this.#watch = watch;
     if (this.#closing.signal.aborted) return watch.stop();
@@ -86,7 +86,7 @@ export class ObjectReflector {
     this.#reportedVersion = watch.version;
     this.#resolveReady();
     for (;;) {
-      this.#wake();
+      this.#wakeWaiters();
       const { changes, version } = await watch.next();
       for (const { now, deleted } of changes) this.#notify(now, deleted);
       this.#reportedVersion = version;
@@ -98,19 +98,19 @@ export class ObjectReflector {
     this.#known = new Map();
     for (const one of initial) {
       this.#notify(one, false);
-      before.delete(textOf(keyOf(one.object)));
+      before.delete(mapKeyOf(keyOf(one.object)));
     }
     for (const key of before.values()) this.#listener(key, undefined);
   }
 
   #notify({ object }: CachedObject, isGone: boolean): void {
     const key = keyOf(object);
-    if (isGone) this.#known.delete(textOf(key));
-    else this.#known.set(textOf(key), key);
+    if (isGone) this.#known.delete(mapKeyOf(key));
+    else this.#known.set(mapKeyOf(key), key);
     this.#listener(key, isGone ? undefined : object);
   }
 }
 
-function textOf({ namespace = "", name }: ObjectKey): string {
+function mapKeyOf({ namespace = "", name }: ObjectKey): string {
   return `${namespace}/${name}`;
 }

@@ -82,7 +82,7 @@ describe("after an upgrade", () => {
     expect(changed.metadata.finalizers).toBeUndefined();
   });
 
-  it("a pod that today's rules reject can be updated, get a status and be deleted", async () => {
+  it("a pod that violates the current rules still accepts updates, status updates and deletion", async () => {
     const { storage, client } = cluster;
     const [main] = TYPED.containers;
     const livenessProbe = { exec: { command: ["true"] }, successThreshold: 2 };
@@ -108,7 +108,7 @@ describe("after an upgrade", () => {
     expect(released.metadata.finalizers).toBeUndefined();
   });
 
-  it("deleting a namespace that was replaced earlier waits for its contents", async () => {
+  it("a namespace that was stored without its finalizer still waits for its contents on deletion", async () => {
     await cluster.storage.create("/namespaces/full", { metadata: { name: "full" } });
     await cluster.client.delete(NAMESPACES, { name: "full" });
     const { status, spec } = await cluster.client.get(NAMESPACES, { name: "full" });

@@ -9,7 +9,7 @@ import {
 } from "@sagong/api/codec";
 import { type ExpectedKind, inspectObject, type DecodedObject } from "@sagong/api/kinds";
 import {
-  findWholeFloats,
+  unmarkWholeFloats,
   jsonPatchInSteps,
   markWholeFloats,
   mergePatch,
@@ -60,7 +60,7 @@ export function* patchObject(
       : inspected;
     const problems = [...errors, ...strictErrors];
     return {
-      object: withoutOwnVersion(object, before),
+      object: dropInheritedVersion(object, before),
       warnings: validateFields(options.fieldValidation, problems, { refused }),
     };
   } catch (error) {
@@ -95,7 +95,7 @@ function* applyPatch(
   switch (type) {
     case "json":
       if (wholeFloats.size === 0) return { value: yield* jsonPatchInSteps(document, patch) };
-      return findWholeFloats(
+      return unmarkWholeFloats(
         yield* jsonPatchInSteps(document, markWholeFloats(patch, wholeFloats)),
       );
     case "merge":
@@ -106,7 +106,7 @@ function* applyPatch(
       return {
         value: yield* strategicMergePatchInSteps(schema, typeName, {
           document,
-          patch: withoutType(patch),
+          patch: withoutTypeMeta(patch),
         }),
       };
     }
@@ -117,7 +117,7 @@ function* applyPatch(
  * Kubernetes ignores `apiVersion` and `kind` in a strategic merge. Ansible's `k8s_scale` relies on
  * this: it sends the kind Deployment to the subresource `scale`.
  */
-function withoutType(patch: unknown): unknown {
+function withoutTypeMeta(patch: unknown): unknown {
   if (!isRecord(patch)) return patch;
   const { apiVersion: _apiVersion, kind: _kind, ...rest } = patch;
   return rest;
@@ -141,7 +141,7 @@ function patchError(shown: unknown, why: string): ApiError {
  * Removes the expected version unless the patch set it. Without an expected version, the patch
  * applies to any version.
  */
-function withoutOwnVersion(object: KubeObject, before: KubeObject): KubeObject {
+function dropInheritedVersion(object: KubeObject, before: KubeObject): KubeObject {
   if (object.metadata.resourceVersion !== before.metadata.resourceVersion) return object;
   return { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
 }

@@ -24,7 +24,7 @@ async function waitRandomTurns(random: Random, most: number): Promise<void> {
 const MAX_TURNS = 100_000;
 
 /** Awaits `promise` while advancing the clock by one millisecond per event loop turn. */
-async function inTime<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
+async function awaitWithClock<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
   let isSettled = false;
   const settled = promise.finally(() => {
     isSettled = true;
@@ -39,7 +39,7 @@ async function inTime<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
 }
 
 /** The storage as seen by one of several API servers: responses and changes arrive late. */
-function farFrom(storage: Storage, random: Random): Storage {
+function withRandomDelays(storage: Storage, random: Random): Storage {
   const runWithRandomDelay = async <T>(act: () => Promise<T>): Promise<T> => {
     await waitRandomTurns(random, 3);
     const result = await act();
@@ -48,14 +48,14 @@ function farFrom(storage: Storage, random: Random): Storage {
   };
   const watch = (...asked: Parameters<Storage["watch"]>): StorageWatch => {
     const changes = storage.watch(...asked);
-    async function* lateChanges() {
+    async function* delayedChanges() {
       for await (const batch of changes) {
         await waitRandomTurns(random, 12);
         yield batch;
       }
     }
     return {
-      [Symbol.asyncIterator]: lateChanges,
+      [Symbol.asyncIterator]: delayedChanges,
       requestProgress: () => changes.requestProgress(),
     };
   };
@@ -81,7 +81,7 @@ it("concurrent creates on several API servers use the whole quota and never exce
       const storage = new MemoryStorage();
       const parts = { schema, clock, random, logger: silentLogger, newUid: randomUUID };
       const servers = Array.from({ length: 3 }, () => {
-        const registry = new Registry({ ...parts, storage: farFrom(storage, random) });
+        const registry = new Registry({ ...parts, storage: withRandomDelays(storage, random) });
         return { registry, client: new InProcessClient({ registry, schema, clock }) };
       });
       const clients = servers.map(({ client }) => client);
@@ -100,7 +100,7 @@ it("concurrent creates on several API servers use the whole quota and never exce
         });
       const run = async (): Promise<void> => {
         await first.create(NAMESPACES, { metadata: { name: "default" } });
-        await context.synced();
+        await context.waitForSync();
         controller.start();
         const hard = { pods: String(LIMIT) };
         await first.create(RESOURCE_QUOTAS, { metadata: KEY, spec: { hard } });
@@ -140,7 +140,7 @@ it("concurrent creates on several API servers use the whole quota and never exce
           }
         }
       };
-      await inTime(clock, run());
+      await awaitWithClock(clock, run());
     }),
     { numRuns: 3 },
   );

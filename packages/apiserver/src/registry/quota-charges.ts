@@ -15,7 +15,7 @@ import { withResourceVersion } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { StorageChange } from "../storage/storage.js";
 import { withoutResourceVersion } from "../storage/stored-form.js";
-import { type CountDependencies, countPendingQuota } from "./count-pending-quota.js";
+import { type CountDependencies, computeNewQuotaStatus } from "./count-pending-quota.js";
 
 export interface QuotaChargesDependencies extends CountDependencies {
   /**
@@ -47,7 +47,7 @@ const QUOTAS = RESOURCE_QUOTA as KindDefinition; // The store does not need the 
  */
 const MAX_ATTEMPTS = 20;
 
-export class QuotaCharges {
+export class QuotaCharger {
   readonly #dependencies: QuotaChargesDependencies;
   readonly #queues = new Map<string, NamespaceQueue>();
 
@@ -85,9 +85,9 @@ export class QuotaCharges {
     );
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       const counted = await Promise.all(
-        quotas.map((quota) => countPendingQuota(quota, request.kind, this.#dependencies)),
+        quotas.map((quota) => computeNewQuotaStatus(quota, request.kind, this.#dependencies)),
       );
-      const charge = chargeOf(request, counted, this.#dependencies.clock.wallMs());
+      const charge = tryCharge(request, counted, this.#dependencies.clock.wallMs());
       if ("charged" in charge) {
         const beside = request.context.dryRun ? [] : charge.charged;
         const written = await write(beside.map(changeOf));
@@ -96,7 +96,7 @@ export class QuotaCharges {
       }
       // The cached quotas may be outdated: other writes may have changed the usage in either direction.
       const latest = await this.#readQuotas(namespace);
-      if (isSame(latest, quotas)) {
+      if (haveSameVersions(latest, quotas)) {
         if ("refusal" in charge) throw charge.refusal;
         return undefined; // The quotas were current, so the object itself has changed.
       }
@@ -118,7 +118,7 @@ export class QuotaCharges {
 
 type Charge = { readonly charged: readonly ResourceQuota[] } | { readonly refusal: Error };
 
-function chargeOf(
+function tryCharge(
   request: AdmissionRequest,
   quotas: readonly ResourceQuota[],
   nowMs: number,
@@ -156,7 +156,7 @@ function changeOf(quota: ResourceQuota): StorageChange {
   };
 }
 
-function isSame(a: readonly ResourceQuota[], b: readonly ResourceQuota[]): boolean {
+function haveSameVersions(a: readonly ResourceQuota[], b: readonly ResourceQuota[]): boolean {
   const versions = (quotas: readonly ResourceQuota[]): string =>
     quotas.map(({ metadata }) => `${metadata.uid}@${metadata.resourceVersion}`).join();
   return versions(a) === versions(b);

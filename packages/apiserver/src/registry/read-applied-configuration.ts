@@ -27,7 +27,7 @@ export function readAppliedConfiguration(
   const { group, version, kind } = expected;
   const apiVersion = group === "" ? version : `${group}/${version}`;
   if (tree["kind"] !== kind || tree["apiVersion"] !== apiVersion)
-    throw badRequest(`invalid object type: ${givenType(tree)}`);
+    throw badRequest(`invalid object type: ${groupVersionKindText(tree)}`);
   if (isRecord(tree["metadata"]) && isSet(tree["metadata"]["managedFields"]))
     throw badRequest("metadata.managedFields must be nil");
   const refused = (why: string): ApiError => patchTypeError(key, { apiVersion, kind }, [why]);
@@ -65,11 +65,11 @@ function isSet(value: unknown): boolean {
 }
 
 /** Formats a GroupVersionKind like Go. */
-function givenType({ kind, apiVersion }: Tree): string {
-  const [group, version] = /^(?:(.*)\/)?(.*)$/.exec(textOf(apiVersion))?.slice(1) ?? [];
-  return `${group ?? ""}/${version ?? ""}, Kind=${textOf(kind)}`;
+function groupVersionKindText({ kind, apiVersion }: Tree): string {
+  const [group, version] = /^(?:(.*)\/)?(.*)$/.exec(stringOrEmpty(apiVersion))?.slice(1) ?? [];
+  return `${group ?? ""}/${version ?? ""}, Kind=${stringOrEmpty(kind)}`;
 }
 
-function textOf(value: unknown): string {
+function stringOrEmpty(value: unknown): string {
   return typeof value === "string" ? value : "";
 }

@@ -9,7 +9,7 @@ import { CachedObject } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import type { WatchCache } from "../storage/watch-cache.js";
-import { versionOf } from "./selection-predicate.js";
+import { parseResourceVersion } from "./selection-predicate.js";
 import { REACH_LIMIT_MS } from "./watch-objects.js";
 
 export interface ReadRequest {
@@ -28,7 +28,7 @@ export async function findObject(
   { storage, cache }: { readonly storage: Storage; readonly cache: WatchCache },
 ): Promise<CachedObject | undefined> {
   const path = objectKey(kind, key);
-  const minVersion = versionOf(resourceVersion);
+  const minVersion = parseResourceVersion(resourceVersion);
   if (minVersion > 0) await cache.waitForVersion(minVersion, REACH_LIMIT_MS);
   const isFresh = resourceVersion === "" ? await cache.catchUp() : cache.isReady;
   if (isFresh) return cache.get(path);

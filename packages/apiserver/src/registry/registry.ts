@@ -10,7 +10,7 @@ import {
   type KubeObject,
   NO_PAUSE,
   notFound,
-  notServed,
+  notServedError,
   type ObjectKey,
   type ObjectList,
   type Pause,
@@ -49,7 +49,7 @@ import { FieldOwnership } from "./field-ownership.js";
 import { type ListedObjects, listMetadata, listObjects, type ListQuery } from "./list-objects.js";
 import { ObjectCache } from "./object-cache.js";
 import type { PendingLists } from "./pending-lists.js";
-import { QuotaCharges } from "./quota-charges.js";
+import { QuotaCharger } from "./quota-charges.js";
 import { findObject, type ReadRequest } from "./read-object.js";
 import { Transaction } from "./transaction.js";
 import { type ObjectUpdate, updateObject } from "./update-object.js";
@@ -143,7 +143,7 @@ export class Registry {
       ownership: this.ownership,
       pause: this.pause,
       storageOf: (kind) => this.#storageOf(kind),
-      quotas: new QuotaCharges({
+      quotas: new QuotaCharger({
         storageOf: (kind) => this.#storageOf(kind),
         listOf: (kind, namespace) => this.#listCached(kind, namespace),
         catalogue: this.catalogue,
@@ -178,7 +178,7 @@ export class Registry {
       },
       create: async (resource, object) => {
         const kind = this.catalogue.find(resource);
-        if (!kind || isReview(kind)) throw notServed();
+        if (!kind || isReview(kind)) throw notServedError();
         return this.create(kind, object, SERVER_CONTEXT);
       },
       all: <T extends KubeObject>(resource: Resource<T>) => {
@@ -227,7 +227,7 @@ export class Registry {
   cacheOf(requested: KindDefinition): WatchCache {
     if (this.#parent) return this.#parent.cacheOf(requested);
     const kind = this.#currentDefinition(requested);
-    const known = this.#caches.get(cacheOwner(kind));
+    const known = this.#caches.get(cacheKeyOf(kind));
     if (known) return known;
     const { clock, logger, schema, storage } = this.#dependencies;
     const isConverted = kind.storage.versions !== undefined;
@@ -241,7 +241,7 @@ export class Registry {
         ? undefined
         : (object, before) => applyDefaults(schema, kind, object, before),
     });
-    this.#caches.set(cacheOwner(kind), cache);
+    this.#caches.set(cacheKeyOf(kind), cache);
     return cache;
   }
 
@@ -252,7 +252,7 @@ export class Registry {
   #currentDefinition(kind: KindDefinition): KindDefinition {
     if (!kind.custom) return kind;
     const current = this.catalogue.find(kind);
-    if (!current || isReview(current)) throw notServed();
+    if (!current || isReview(current)) throw notServedError();
     return current;
   }
 
@@ -260,12 +260,12 @@ export class Registry {
   storedBytesOf(resource: Resource, key: ObjectKey): number | undefined {
     const kind = this.catalogue.find(resource);
     if (!kind || isReview(kind)) return undefined;
-    return this.#caches.get(cacheOwner(kind))?.bytesOf(objectKey(kind, key));
+    return this.#caches.get(cacheKeyOf(kind))?.storedSizeOf(objectKey(kind, key));
   }
 
   /** Undefined if the resource has no cache yet. */
   #objectCacheOf(kind: KindDefinition): ObjectCache | undefined {
-    const cache = this.#caches.get(cacheOwner(kind));
+    const cache = this.#caches.get(cacheKeyOf(kind));
     if (!cache || this.#parent) return undefined;
     const { schema } = this.#dependencies;
     const known =
@@ -293,10 +293,10 @@ export class Registry {
   /** Ends the watches of kinds that are no longer served. */
   #closeRemoved({ removed }: CatalogueChange): void {
     const used = new Set(
-      this.resources.flatMap((kind) => (isReview(kind) ? [] : cacheOwner(kind))),
+      this.resources.flatMap((kind) => (isReview(kind) ? [] : cacheKeyOf(kind))),
     );
     for (const kind of removed) {
-      const owner = isReview(kind) ? "" : cacheOwner(kind);
+      const owner = isReview(kind) ? "" : cacheKeyOf(kind);
       const cache = used.has(owner) ? undefined : this.#caches.get(owner);
       if (!cache) continue;
       this.#caches.delete(owner);
@@ -306,11 +306,11 @@ export class Registry {
   }
 
   #storageOf(kind: KindDefinition): Storage {
-    return this.storedOf(kind, this.#dependencies.storage);
+    return this.versionedViewOf(kind, this.#dependencies.storage);
   }
 
   /** A view of the storage in which all objects have the form of this kind's version. */
-  storedOf(kind: KindDefinition, storage: Storage): Storage {
+  versionedViewOf(kind: KindDefinition, storage: Storage): Storage {
     const { schema } = this.#dependencies;
     const { versions } = kind.storage;
     if (versions) return new VersionedStorage(storage, resourcePrefix(kind), versions);
@@ -366,7 +366,7 @@ export class Registry {
       storage: this.#storageOf(kind),
       cache: this.cacheOf(kind),
       pause: this.pause,
-      checkVisible: this.visibleVersions.checkOf("list", kind, query),
+      checkVisible: this.visibleVersions.createVisibilityCheck("list", kind, query),
     });
   }
 
@@ -379,7 +379,7 @@ export class Registry {
       random,
       pause: this.pause,
       currentVersion: () => storage.currentVersion(),
-      checkVisible: this.visibleVersions.checkOf("watch", kind, query),
+      checkVisible: this.visibleVersions.createVisibilityCheck("watch", kind, query),
     });
   }
 
@@ -420,6 +420,6 @@ export class Registry {
   }
 }
 
-function cacheOwner(kind: KindDefinition): StoredVersions | string {
+function cacheKeyOf(kind: KindDefinition): StoredVersions | string {
   return kind.storage.versions ?? kind.storage.folder;
 }

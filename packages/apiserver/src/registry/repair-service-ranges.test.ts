@@ -9,7 +9,7 @@ const clusterIP = "10.96.3.3";
 const metadata = { namespace: "default", name: "web" };
 const service: Service = { metadata, spec: { clusterIP, ports: [{ port: 80 }] } };
 
-it("an address whose service was never stored is released after three passes", async () => {
+it("an address is released after three repair passes if its service was never stored", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
   const repair = new ServiceRangeRepair(cluster.storage);
   // The state after a server has crashed before it stored the service.
@@ -26,7 +26,7 @@ it("an address whose service was never stored is released after three passes", a
   await cluster.close();
 });
 
-it("a service's unrecorded address is recorded again, so no other service gets it", async () => {
+it("a missing allocation record is restored, so that no other service gets the address", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
   await cluster.client.create(SERVICES, service);
   const key = `/ranges/serviceips/${clusterIP}`;

@@ -7,9 +7,9 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import { SERVICE } from "@sagong/api/kinds";
 import { resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
-import { holderOf, IP_RANGE, keysOf, PORT_RANGE } from "./service-ip-port-allocator.js";
+import { holderRecordOf, IP_RANGE, keysOf, PORT_RANGE } from "./service-ip-port-allocator.js";
 
-interface Orphan {
+interface OrphanedAllocation {
   readonly version: number;
   /** Number of consecutive passes in which the key had no service. */
   readonly passes: number;
@@ -24,7 +24,7 @@ const PASSES_BEFORE_RELEASE = 3;
 export class ServiceRangeRepair {
   readonly #storage: Storage;
   /** Keys without a service. */
-  #orphans: ReadonlyMap<string, Orphan> = new Map();
+  #orphans: ReadonlyMap<string, OrphanedAllocation> = new Map();
 
   constructor(storage: Storage) {
     this.#storage = storage;
@@ -41,10 +41,11 @@ export class ServiceRangeRepair {
     const services = (await storage.list(resourcePrefix(SERVICE))).items;
     const used = new Map(
       services.flatMap(
-        ({ object }) => keysOf(object as Service).map((key) => [key, holderOf(object)] as const), // All are services.
+        ({ object }) =>
+          keysOf(object as Service).map((key) => [key, holderRecordOf(object)] as const), // All are services.
       ),
     );
-    const orphans = new Map<string, Orphan>();
+    const orphans = new Map<string, OrphanedAllocation>();
     for (const { key, version } of held) {
       if (used.delete(key)) continue;
       const before = this.#orphans.get(key);

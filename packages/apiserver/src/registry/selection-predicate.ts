@@ -62,7 +62,7 @@ export function* selectItems<T extends { readonly object: KubeObject }>(
 }
 
 /** A cache key for the selection. Equal selections have the same key. */
-export function selectionName(
+export function selectionCacheKey(
   resource: KindDefinition,
   { namespace, labelSelector = "", fieldSelector = "" }: ListSelection,
 ): string {
@@ -71,7 +71,7 @@ export function selectionName(
 }
 
 /** The requested version. 0 means the latest or any version. Throws `ApiError` BadRequest. */
-export function versionOf(text: string | undefined): number {
+export function parseResourceVersion(text: string | undefined): number {
   if (text === undefined || text === "" || text === "0") return 0;
   const version = Number(text);
   if (!Number.isSafeInteger(version) || version < 0) {

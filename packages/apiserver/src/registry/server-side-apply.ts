@@ -5,9 +5,9 @@ import { type DecodedApplyConfiguration, patchTypeError } from "./read-applied-c
 import type { WriteTarget, WriteResult } from "./write-object.js";
 import {
   authorizeCreate,
-  changeAround,
+  updateThroughAccessor,
   checkNameAndNamespace,
-  createWhole,
+  createTopLevelObject,
   updateOrCreate,
   type WriteSubject,
 } from "./write-verbs.js";
@@ -27,7 +27,7 @@ export async function serverSideApply(
   const { resourceVersion, uid } = config.metadata;
   // For a subresource, write the configuration into an empty object of the parent kind.
   const wholeConfig = isWhole ? config : access.write(NOTHING, config, { nowText });
-  const errors = registry.ownership.duplicateItems(kind, context.subresource, wholeConfig);
+  const errors = registry.ownership.findDuplicateItems(kind, context.subresource, wholeConfig);
   if (errors.length > 0) {
     const { part } = subject;
     throw patchTypeError(
@@ -54,7 +54,7 @@ export async function serverSideApply(
       const written = isWhole ? object : access.write(live, access.read(object), { nowText });
       return { ...written, metadata: { ...written.metadata, managedFields, resourceVersion } };
     };
-    const changed = await changeAround(subject, next, target);
+    const changed = await updateThroughAccessor(subject, next, target);
     return { ...changed, warnings: [...warnings, ...changed.warnings] };
   };
   if (!isWhole) return update();
@@ -66,7 +66,7 @@ export async function serverSideApply(
     await authorizeCreate(subject, target);
     const { metadata, ...object } = await applied(NOTHING);
     const named = { ...object, metadata: { ...metadata, ...key } };
-    return createWhole(subject, { object: named, warnings }, target);
+    return createTopLevelObject(subject, { object: named, warnings }, target);
   };
   return updateOrCreate(subject, update, create);
 }

@@ -78,7 +78,7 @@ describe("services in a small range", () => {
   });
 });
 
-it("leave low addresses for services that request them explicitly", async () => {
+it("automatic allocation leaves low addresses for services that request them explicitly", async () => {
   cluster = await openMemoryCluster({ clock: realClock() });
   for (let i = 0; i < 50; i++) {
     const [, , third = 0, fourth = 0] = ((await create(`s${i}`)).spec?.clusterIP ?? "")

@@ -19,12 +19,12 @@ import {
   hasHealthCheck,
   hasNodePorts,
   type ServiceSpec,
-  takesNodePorts,
+  allocatesNodePorts,
 } from "@sagong/api/kinds";
 import { ipText, parseIp, rangeText } from "@sagong/api/meta";
 import { FieldErrors } from "@sagong/api/validation";
 import type { AllocationContext } from "./allocators.js";
-import { findFreeNumber, ipNumbers, portNumbers, type RangeNumbers } from "./find-free-number.js";
+import { findFreeNumber, ipNumbers, portNumbers, type NumberRange } from "./find-free-number.js";
 
 export const IP_RANGE = "/ranges/serviceips/";
 export const PORT_RANGE = "/ranges/servicenodeports/";
@@ -87,7 +87,7 @@ function ipKeys(ip: string): string[] {
  * Returns the text to store under a key. The text names the service, for people who inspect the
  * store.
  */
-export function holderOf({ metadata }: KubeObject): KubeObject {
+export function holderRecordOf({ metadata }: KubeObject): KubeObject {
   return { metadata: { name: `${metadata.namespace}/${metadata.name}` } };
 }
 
@@ -126,7 +126,11 @@ class ServiceAllocation {
     const why = isOutside
       ? `the provided IP (${ip}) is not in the valid range. The range of valid IPs is ${range ? rangeText(range) : "another family's"}`
       : "provided IP is already allocated";
-    throw this.#refusal("spec.clusterIPs", clusterIPs, `failed to allocate IP ${ip}: ${why}`);
+    throw this.#invalidFieldError(
+      "spec.clusterIPs",
+      clusterIPs,
+      `failed to allocate IP ${ip}: ${why}`,
+    );
   }
 
   async #allocateNextIp(family: string): Promise<string> {
@@ -149,11 +153,12 @@ class ServiceAllocation {
       if (nodePort && !byPort.has(port)) byPort.set(port, nodePort);
     const complete: ServicePort[] = [];
     for (const [i, port] of ports.entries()) {
-      const wanted = port.nodePort || (takesNodePorts(spec) && byPort.get(port.port));
+      const wanted = port.nodePort || (allocatesNodePorts(spec) && byPort.get(port.port));
       const error = wanted ? await this.#allocatePort(wanted) : undefined;
-      if (error !== undefined) throw this.#refusal(`spec.ports[${i}].nodePort`, wanted, error);
+      if (error !== undefined)
+        throw this.#invalidFieldError(`spec.ports[${i}].nodePort`, wanted, error);
       const nodePort =
-        wanted || (takesNodePorts(spec) ? await this.#allocateNextPort() : undefined);
+        wanted || (allocatesNodePorts(spec) ? await this.#allocateNextPort() : undefined);
       if (this.#isNew && nodePort) byPort.set(port.port, nodePort);
       complete.push(nodePort ? { ...port, nodePort } : port);
     }
@@ -196,7 +201,7 @@ class ServiceAllocation {
   }
 
   /** Reserves any free value; undefined if all are taken. */
-  #allocateNext(prefix: string, numbers: RangeNumbers): Promise<string | undefined> {
+  #allocateNext(prefix: string, numbers: NumberRange): Promise<string | undefined> {
     const isNew = (key: string): boolean => !this.#held.has(key) && !this.#taken.has(key);
     return findFreeNumber(numbers, {
       random: this.#context.random,
@@ -213,12 +218,12 @@ class ServiceAllocation {
     const { storage, dryRun } = this.#context;
     const isFree = dryRun
       ? (await storage.get(key)) === undefined
-      : (await storage.create(key, holderOf(this.#service))) !== undefined;
+      : (await storage.create(key, holderRecordOf(this.#service))) !== undefined;
     if (isFree) this.#taken.add(key);
     return isFree;
   }
 
-  #refusal(field: string, value: unknown, why: string): ApiError {
+  #invalidFieldError(field: string, value: unknown, why: string): ApiError {
     const errors = new FieldErrors();
     errors.invalid(field, value, why);
     return invalid(

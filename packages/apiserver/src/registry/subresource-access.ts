@@ -2,8 +2,13 @@
  * Finds the subresource that a request is for, and the possible operations on it. All reads and
  * writes look up subresources here.
  */
-import { type KubeObject, methodNotAllowed, notServed, type ServedDefinition } from "@sagong/api";
-import type { ExpectedKind, PartAccess, Subresource, Verb } from "@sagong/api/kinds";
+import {
+  type KubeObject,
+  methodNotAllowed,
+  notServedError,
+  type ServedDefinition,
+} from "@sagong/api";
+import type { ExpectedKind, SubresourceAccessor, Subresource, Verb } from "@sagong/api/kinds";
 
 export interface SubresourceAccess {
   /** Kind of the request's body. */
@@ -12,7 +17,7 @@ export interface SubresourceAccess {
 }
 
 /** Access to the whole object, for requests without a subresource. */
-const WHOLE: PartAccess<KubeObject> = {
+const WHOLE: SubresourceAccessor<KubeObject> = {
   type: "part",
   read: (object) => object,
   write: (_before, given) => given,
@@ -30,7 +35,7 @@ export function subresourceAccess(
     return { kind, access: WHOLE };
   }
   const found = kind.subresources.find(({ name }) => name === subresource);
-  if (!found) throw notServed();
+  if (!found) throw notServedError();
   if (!found.verbs.includes(verb)) throw methodNotAllowed();
   return { kind: found, access: found.access };
 }

@@ -29,7 +29,7 @@ beforeEach(async () => {
 afterEach(() => registry.close());
 
 describe("Transaction.finish()", () => {
-  it("reports the author for each kind, because the history omits some kinds", async () => {
+  it("reports the author once per kind, because the history does not record every kind", async () => {
     const transaction = registry.begin({ isDryRun: false });
     await transaction.registry.create(NAMESPACE, { metadata: { name: "new" } }, SERVER_CONTEXT);
     await transaction.registry.create(CONFIG_MAP, { metadata }, SERVER_CONTEXT);

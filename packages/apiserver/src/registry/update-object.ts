@@ -5,11 +5,11 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { conflict, type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
-import { equalTrees, successor } from "@sagong/api/codec";
+import { equalTrees, increment } from "@sagong/api/codec";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import {
   type KindDefinition,
-  type PartAccess,
+  type SubresourceAccessor,
   validateStatus,
   validateUpdate,
 } from "@sagong/api/kinds";
@@ -44,7 +44,7 @@ export interface ObjectUpdate {
    */
   readonly change: (before: KubeObject) => KubeObject | Promise<KubeObject>;
   /** The validation rules for the result. */
-  readonly rules: PartAccess<KubeObject>["rules"];
+  readonly rules: SubresourceAccessor<KubeObject>["rules"];
   readonly context: WriteContext;
 }
 
@@ -70,7 +70,7 @@ export function updateObject(
     await dependencies.admission.validate(admitted, dependencies);
     await pause();
     const isSame = equalTrees(
-      withoutResourceVersion(withFormerTimes(next, before)),
+      withoutResourceVersion(keepTimesIfUnchanged(next, before)),
       withoutResourceVersion(stored.object),
     );
     if (isSame && !(stored.isStale && isLatest))
@@ -140,7 +140,7 @@ function checkPreconditions(
   if (resourceVersion && resourceVersion !== metadata.resourceVersion) throw conflict(kind, name);
 }
 
-interface Step {
+interface UpdateInput {
   /** The new object in the stored form. The result has this form, too. */
   readonly given: KubeObject;
   readonly before: KubeObject;
@@ -150,7 +150,7 @@ interface Step {
 
 async function prepareUpdate(
   { kind, rules, context }: ObjectUpdate,
-  { given, before, requestedFields }: Step,
+  { given, before, requestedFields }: UpdateInput,
   dependencies: WriteDependencies,
 ): Promise<KubeObject> {
   const { schema, pause } = dependencies;
@@ -168,7 +168,7 @@ async function prepareUpdate(
   await pause();
   const managedFields = context.isApply
     ? requestedFields
-    : await dependencies.ownership.afterWrite({
+    : await dependencies.ownership.managedFieldsAfterWrite({
         kind,
         context,
         before,
@@ -207,7 +207,10 @@ async function prepareUpdate(
  * Keeps the previous managed fields if only their times differ. A no-op write then leaves the
  * object completely unchanged.
  */
-function withFormerTimes(now: KubeObject, { metadata: { managedFields } }: KubeObject): KubeObject {
+function keepTimesIfUnchanged(
+  now: KubeObject,
+  { metadata: { managedFields } }: KubeObject,
+): KubeObject {
   if (!isSameOwnership(now.metadata.managedFields, managedFields)) return now;
   return withManagedFields(now, managedFields);
 }
@@ -242,6 +245,6 @@ function bumpGeneration(
   before: KubeObject,
 ): KubeObject {
   if (equalTrees(strategy.generationOf(now), strategy.generationOf(before))) return now;
-  const generation = successor(before.metadata.generation ?? 1);
+  const generation = increment(before.metadata.generation ?? 1);
   return { ...now, metadata: { ...now.metadata, generation } };
 }

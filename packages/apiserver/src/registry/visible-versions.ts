@@ -3,7 +3,7 @@
  * namespace's creation, because an earlier namespace with that name may have belonged to other
  * users. Reading the earlier namespace requires the same permission cluster-wide.
  */
-import { type AccessAttributes, expired, type Resource, type User } from "@sagong/api";
+import { type AccessAttributes, expiredError, type Resource, type User } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
 import { requiredValueOf } from "@sagong/api/selectors";
 import type { ListSelection } from "./selection-predicate.js";
@@ -35,7 +35,7 @@ export class VisibleVersions {
    * Returns a check that a list or watch runs before it delivers objects of a version. The check
    * rejects with `ApiError` Expired, so clients list the current state instead.
    */
-  checkOf(
+  createVisibilityCheck(
     verb: "list" | "watch",
     { group, version, resource }: Resource,
     { reader, namespace, fieldSelector = "", labelSelector }: ListSelection,
@@ -54,7 +54,7 @@ export class VisibleVersions {
         labelSelector,
       };
       if (delivered >= (await this.firstVisibleVersion(reader, asked))) return;
-      throw expired(
+      throw expiredError(
         `too old resource version: ${delivered} is from before the namespace was created`,
       );
     };

@@ -53,7 +53,7 @@ export class WatchBookmarks {
   async requestWhenCurrent(cache: WatchCache): Promise<void> {
     // If the store does not answer, the next regular bookmark is sufficient.
     const isCurrent = await cache.catchUp().catch(() => false);
-    if (isCurrent && !this.#isStopped) this.#request();
+    if (isCurrent && !this.#isStopped) this.#requestBookmark();
   }
 
   stop(): void {
@@ -65,12 +65,12 @@ export class WatchBookmarks {
     const leftMs = this.#lastAtMs - this.#clock.monotonicMs();
     if (leftMs <= 0) return;
     this.#timer = this.#clock.schedule(Math.min(BOOKMARK_MS, leftMs), () => {
-      this.#request();
+      this.#requestBookmark();
       this.#schedule();
     });
   }
 
-  #request(): void {
+  #requestBookmark(): void {
     this.#isDue = true;
     this.#watch.wake();
   }

@@ -13,7 +13,7 @@ import {
   type KubeObject,
   NO_PAUSE,
   type Pause,
-  runInTurns,
+  runWithPauses,
 } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, type Random, randomFraction, type Timer } from "@sagong/base";
@@ -26,10 +26,10 @@ import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
 import type { CacheChange } from "../storage/watch-window.js";
 import {
   type ListSelection,
-  selectionName,
+  selectionCacheKey,
   selectionPredicate,
   selectItems,
-  versionOf,
+  parseResourceVersion,
 } from "./selection-predicate.js";
 import { createBookmark, WatchBookmarks } from "./watch-bookmarks.js";
 
@@ -95,20 +95,21 @@ export async function* watchObjects(
   dependencies: WatchObjectsDependencies,
 ): AsyncGenerator<readonly RegistryEvent[]> {
   const matches = selectionPredicate(resource, query);
-  const name = selectionName(resource, query);
-  const watch = await begin(resource, query, dependencies);
-  const end = new WatchEnd(watch, query, dependencies);
+  const name = selectionCacheKey(resource, query);
+  const watch = await startCacheWatch(resource, query, dependencies);
+  const end = new WatchStopper(watch, query, dependencies);
   const { clock, pause = NO_PAUSE } = dependencies;
   const bookmarks = query.allowWatchBookmarks
     ? new WatchBookmarks({ clock, watch, timeoutMs: end.timeoutMs })
     : undefined;
   try {
-    const { items } = await runInTurns(selectItems(watch.initial, matches), pause);
+    const { items } = await runWithPauses(selectItems(watch.initial, matches), pause);
     const initial: RegistryEvent[] = items.map((stored) => ({ type: "ADDED", stored }));
     if (query.sendInitialEvents && bookmarks)
       initial.push({ type: "BOOKMARK", stored: createBookmark(watch.version), initialEnd: true });
     if (initial.length > 0) yield initial;
-    const goesOn = !query.sendInitialEvents && versionOf(query.resourceVersion ?? "") > 0;
+    const goesOn =
+      !query.sendInitialEvents && parseResourceVersion(query.resourceVersion ?? "") > 0;
     if (goesOn) void bookmarks?.requestWhenCurrent(dependencies.cache);
     let checkFirst = goesOn ? dependencies.checkVisible : undefined;
     while (!end.isReached) {
@@ -134,14 +135,14 @@ export async function* watchObjects(
   }
 }
 
-async function begin(
+async function startCacheWatch(
   resource: KindDefinition,
   query: WatchQuery,
   { cache, currentVersion }: WatchObjectsDependencies,
 ): Promise<CacheWatch> {
   const { sendInitialEvents, resourceVersion = "", namespace } = query;
   const prefix = namespace === undefined ? undefined : resourcePrefix(resource, namespace);
-  const version = versionOf(resourceVersion);
+  const version = parseResourceVersion(resourceVersion);
   // Without a version, the watch must start from the most recent state. "0" accepts any state (API
   // concepts: semantics for watch). Initial events must be at least as new as requested. A watch
   // that resumes from a version does not wait for the cache.
@@ -172,7 +173,7 @@ function eventOf(
 }
 
 /** Stops the watch when its time is over or its reader aborts. */
-class WatchEnd {
+class WatchStopper {
   readonly timeoutMs: number;
   readonly #signal: AbortSignal;
   readonly #stop: () => void;

@@ -5,7 +5,7 @@ import {
   notFound,
   type ObjectKey,
   type Pause,
-  runInTurns,
+  runWithPauses,
 } from "@sagong/api";
 import type { StatusCause } from "@sagong/api/gen/meta-v1";
 import type { KindDefinition } from "@sagong/api/kinds";
@@ -17,7 +17,7 @@ import type { WriteContext } from "../admission/write-context.js";
 import { objectKey } from "../storage/key-path.js";
 import type { Storage, StorageEntry } from "../storage/storage.js";
 import type { FieldOwnership } from "./field-ownership.js";
-import type { QuotaCharges } from "./quota-charges.js";
+import type { QuotaCharger } from "./quota-charges.js";
 
 export interface WriteDependencies extends AdmissionReader {
   readonly admission: AdmissionChain;
@@ -26,7 +26,7 @@ export interface WriteDependencies extends AdmissionReader {
   readonly storage: Storage;
   /** The storage with all objects of the kind converted to the current form. */
   readonly storageOf: (kind: KindDefinition) => Storage;
-  readonly quotas: QuotaCharges;
+  readonly quotas: QuotaCharger;
   /**
    * Returns a cached object, or undefined if it is not cached. Only for writes that name the
    * version that they are based on.
@@ -75,7 +75,7 @@ export function runSlowValidation(
   if (!kind.rules.inSteps) return causes;
   const errors = new FieldErrors();
   errors.causes.push(...causes);
-  return runInTurns(kind.rules.inSteps(object, before, errors), pause).then(() => errors.causes);
+  return runWithPauses(kind.rules.inSteps(object, before, errors), pause).then(() => errors.causes);
 }
 
 export function nowText({ clock }: Pick<WriteDependencies, "clock">): string {

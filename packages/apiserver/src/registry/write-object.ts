@@ -6,9 +6,9 @@
 import {
   type KubeObject,
   methodNotAllowed,
-  notServed,
+  notServedError,
   type Pause,
-  runInTurns,
+  runWithPauses,
   type ServedDefinition,
 } from "@sagong/api";
 import { checkObjectSize } from "@sagong/api/codec";
@@ -29,7 +29,12 @@ import { readAppliedConfiguration } from "./read-applied-configuration.js";
 import type { Registry } from "./registry.js";
 import { serverSideApply } from "./server-side-apply.js";
 import { subresourceAccess } from "./subresource-access.js";
-import { createSubresource, createWhole, patchPart, updatePart } from "./write-verbs.js";
+import {
+  createSubresource,
+  createTopLevelObject,
+  patchObjectOrSubresource,
+  handlePut,
+} from "./write-verbs.js";
 
 type Parse = (expected: ExpectedKind) => ObjectSource | Promise<ObjectSource>;
 
@@ -88,7 +93,7 @@ export async function writeObject(
     if ("actsOn" in kind) {
       const { resource, subresource } = kind.actsOn;
       const acted = target.registry.catalogue.find(resource);
-      if (!acted) throw notServed();
+      if (!acted) throw notServedError();
       const named = { namespace: key.namespace, name: object.metadata.name };
       const part = { ...context, subresource };
       return writeObject({ kind: acted, key: named, content, context: part }, target);
@@ -106,16 +111,16 @@ export async function writeObject(
   switch (content.verb) {
     case "create": {
       const given = await read(content.parse);
-      if (context.subresource === undefined) return createWhole(subject, given, target);
+      if (context.subresource === undefined) return createTopLevelObject(subject, given, target);
       return createSubresource(subject, given, target);
     }
     case "update":
-      return updatePart(subject, await read(content.parse), target);
+      return handlePut(subject, await read(content.parse), target);
     case "patch":
       await checkBodyLimits(content.patch.patch, "the patch", pause);
-      return patchPart(
+      return patchObjectOrSubresource(
         subject,
-        (before) => runInTurns(patchObject(before, content.patch, options), pause),
+        (before) => runWithPauses(patchObject(before, content.patch, options), pause),
         target,
       );
     case "apply": {

@@ -17,7 +17,12 @@ import { requireAccess } from "@sagong/api/access";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { type KindDefinition, NODE, type PartAccess, type DecodedObject } from "@sagong/api/kinds";
+import {
+  type KindDefinition,
+  NODE,
+  type SubresourceAccessor,
+  type DecodedObject,
+} from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import type { WriteContext } from "../admission/write-context.js";
 import { evictPod } from "./evict-pod.js";
@@ -32,7 +37,7 @@ export interface WriteSubject {
   readonly part: SubresourceAccess;
 }
 
-export async function createWhole(
+export async function createTopLevelObject(
   subject: WriteSubject,
   { object, warnings }: DecodedObject,
   { registry }: WriteTarget,
@@ -41,7 +46,7 @@ export async function createWhole(
   const created = await registry.create(kind, withRequestNamespace(subject, object), context);
   const ownWarnings = [
     ...kind.warnings(created, undefined),
-    ...(await unattendedWarnings(kind, registry)),
+    ...(await noEffectWarnings(kind, registry)),
   ];
   return { object: created, isNew: true, warnings: [...warnings, ...ownWarnings] };
 }
@@ -50,7 +55,7 @@ export async function createWhole(
  * Warns about kinds that are stored but have no effect, so that users do not look for a mistake of
  * their own.
  */
-async function unattendedWarnings(
+async function noEffectWarnings(
   { unattended: how, ...kind }: KindDefinition,
   registry: WriteTarget["registry"],
 ): Promise<string[]> {
@@ -98,7 +103,7 @@ async function issueToken(
 }
 
 /** Handles PUT. For some kinds, PUT also creates a missing object. */
-export async function updatePart(
+export async function handlePut(
   subject: WriteSubject,
   { object, warnings }: DecodedObject,
   target: WriteTarget,
@@ -110,7 +115,7 @@ export async function updatePart(
   const given = isWhole ? withRequestNamespace(subject, object) : object;
   const update = async (): Promise<WriteResult> => {
     const replacement = (): KubeObject => {
-      checkVersion(kind, given);
+      requireResourceVersion(kind, given);
       return given;
     };
     const changed = await change(subject, replacement, target);
@@ -123,7 +128,7 @@ export async function updatePart(
   const metadata = { ...given.metadata, resourceVersion: undefined };
   const create = async (): Promise<WriteResult> => {
     await authorizeCreate(subject, target);
-    return createWhole(subject, { object: { ...given, metadata }, warnings }, target);
+    return createTopLevelObject(subject, { object: { ...given, metadata }, warnings }, target);
   };
   return updateOrCreate(subject, update, create);
 }
@@ -162,7 +167,7 @@ export async function updateOrCreate(
   throw conflict(kind, key.name);
 }
 
-export async function patchPart(
+export async function patchObjectOrSubresource(
   subject: WriteSubject,
   apply: (part: KubeObject) => Promise<DecodedObject>,
   target: WriteTarget,
@@ -185,15 +190,21 @@ function change(
   target: WriteTarget,
 ): Promise<WriteResult> {
   const nowText = timeText(target.clock.wallMs());
-  const next = async (before: KubeObject, access: PartAccess<KubeObject>): Promise<KubeObject> =>
+  const next = async (
+    before: KubeObject,
+    access: SubresourceAccessor<KubeObject>,
+  ): Promise<KubeObject> =>
     access.write(before, await replacement(access.read(before)), { nowText });
-  return changeAround(subject, next, target);
+  return updateThroughAccessor(subject, next, target);
 }
 
 /** Updates the object. `next` returns the new object. `access` reads and writes the requested part. */
-export async function changeAround(
+export async function updateThroughAccessor(
   { kind, key, context, part: { access } }: WriteSubject,
-  next: (before: KubeObject, access: PartAccess<KubeObject>) => KubeObject | Promise<KubeObject>,
+  next: (
+    before: KubeObject,
+    access: SubresourceAccessor<KubeObject>,
+  ) => KubeObject | Promise<KubeObject>,
   { registry }: WriteTarget,
 ): Promise<WriteResult> {
   if (access.type !== "part") throw methodNotAllowed();
@@ -216,7 +227,7 @@ export async function changeAround(
  * Throws `ApiError` Invalid if the kind requires a resourceVersion for updates and the object has
  * none.
  */
-function checkVersion(kind: KindDefinition, { metadata }: KubeObject): void {
+function requireResourceVersion(kind: KindDefinition, { metadata }: KubeObject): void {
   if (kind.strategy.updatesUnconditionally || metadata.resourceVersion) return;
   const cause = {
     reason: "FieldValueInvalid",

@@ -28,7 +28,7 @@ import { isReview } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { addDefaults } from "../authorization/defaults/add-defaults.js";
 import { CLUSTER_ROLES as KUBERNETES_ROLES } from "../authorization/defaults/cluster-roles.js";
-import { NodeAccess } from "../authorization/node/node-access.js";
+import { NodeAuthorizer } from "../authorization/node/node-access.js";
 import { NodeGraph } from "../authorization/node/node-graph.js";
 import { RbacPolicy } from "../authorization/rbac/rbac-policy.js";
 import type { OpenedAuthorizer } from "../authorizers/open-authorizers.js";
@@ -55,7 +55,7 @@ export class AccessControl {
 
   /** `authorizers` are asked in this order, after the check for cluster admins. */
   constructor(authorizers: readonly OpenedAuthorizer[] = ["Node", "RBAC"]) {
-    const nodes = new NodeAccess({
+    const nodes = new NodeAuthorizer({
       graph: this.#graph,
       rules: KUBERNETES_ROLES["system:node"] ?? [],
       catchUp: async () => this.#pods?.catchUp(),

@@ -2,27 +2,27 @@
  * Admission for streams to pods and for proxied requests. Plug-ins review the options in the query
  * before the connection is opened.
  */
-import { apiVersionOf, isTrue, type ServedDefinition } from "@sagong/api";
-import { partOf } from "../admission/matching/subresource.js";
+import { apiVersionOf, parseQueryBoolean, type ServedDefinition } from "@sagong/api";
+import { findSubresource } from "../admission/matching/subresource.js";
 import { SERVER_CONTEXT } from "../admission/write-context.js";
 import { sendWarnings } from "./http-exchange.js";
-import { isOfObjects, keyOfCall, type ResourceCall } from "./resource-request.js";
+import { isStoredResourceCall, keyOfCall, type ResourceCall } from "./resource-request.js";
 
 const SWITCHES: readonly string[] = ["stderr", "stdin", "stdout", "tty"];
 const LISTS: readonly string[] = ["command", "ports"];
 
 /** Rejects with `ApiError` if a plug-in refuses the connection. */
 export async function admitConnect(call: ResourceCall<ServedDefinition>): Promise<void> {
-  if (!isOfObjects(call)) return;
+  if (!isStoredResourceCall(call)) return;
   const { resource: kind, info, notes, url, user, server } = call;
   const { subresource, proxied } = info;
-  const part = partOf(kind, subresource);
+  const part = findSubresource(kind, subresource);
   if (!part) return;
   const options: Record<string, unknown> = { kind: part.kind, apiVersion: apiVersionOf(part) };
   for (const name of part.access.type === "proxy" ? [] : new Set(url.searchParams.keys())) {
     const values = url.searchParams.getAll(name);
     if (LISTS.includes(name)) options[name] = values;
-    else options[name] = SWITCHES.includes(name) ? isTrue(values[0] ?? null) : values[0];
+    else options[name] = SWITCHES.includes(name) ? parseQueryBoolean(values[0] ?? null) : values[0];
   }
   if (proxied) options["path"] = proxied;
   const context = { ...SERVER_CONTEXT, user, subresource, notes };

@@ -15,8 +15,8 @@ import {
   certificateRevoked,
   isApiError,
   methodNotAllowed,
-  notKnownYet,
-  notServed,
+  resourceNotKnownYetError,
+  notServedError,
   type User,
 } from "@sagong/api";
 import { errorText, HealthMetrics, hostAndPort, MetricsRegistry } from "@sagong/base";
@@ -39,21 +39,21 @@ import { authorize, buildAttributes } from "./authorize.js";
 import { type AuditableRequest, beginAudit } from "./begin-audit.js";
 import { DiscoveryDocuments } from "./discovery-documents.js";
 import { handleDocument, handlePublicDocument } from "./handle-document.js";
-import { answerMoment, handlePast, noHistoryOf } from "./handle-past.js";
-import { sendParts } from "./http-exchange.js";
-import { DEFAULT_LIMITS, FAIR_LIMITS, InFlight, type InFlightLimits } from "./in-flight.js";
+import { sendResolvedMoment, handleHistoryRequest, noHistoryError } from "./handle-past.js";
+import { sendBodyParts } from "./http-exchange.js";
+import { DEFAULT_LIMITS, FAIR_LIMITS, InFlightLimiter, type InFlightLimits } from "./in-flight.js";
 import { joinControlPlane } from "./join-control-plane.js";
 import { RequestMetrics } from "./metrics/request-metrics.js";
 import { OWN_PATHS } from "./own-paths.js";
 import { RequestContext } from "./request-context.js";
 import { REQUEST_TIMEOUT_MS, requestTimeoutMs, withDeadline } from "./request-deadline.js";
-import { metricsOf, type RequestRoute, requestRoute } from "./request-route.js";
+import { metricLabelsOf, type RequestRoute, requestRoute } from "./request-route.js";
 import { RequestSignal } from "./request-signal.js";
 import { handleResource } from "./resource-handler.js";
-import { errorMedia, valueParts } from "./send-response.js";
-import type { ApiServerDependencies, ServerParts } from "./server-parts.js";
+import { errorMedia, encodeValue } from "./send-response.js";
+import type { ApiServerDependencies, HandlerDependencies } from "./server-parts.js";
 import { SharedDelay } from "./shared-delay.js";
-import { takeSeat } from "./take-seat.js";
+import { acquireRequestSeats } from "./take-seat.js";
 import { handleTransaction } from "./transaction/handle-transaction.js";
 
 export interface ApiServerListenOptions {
@@ -99,10 +99,10 @@ export class ApiServer {
   /** One server per address. */
   readonly #servers: readonly RpcServer[];
   readonly #options: ApiServerListenOptions;
-  readonly #dependencies: ServerParts;
+  readonly #dependencies: HandlerDependencies;
   readonly #documents: DiscoveryDocuments;
   readonly #authenticator: AuthenticatorChain;
-  readonly #inFlight: InFlight;
+  readonly #inFlight: InFlightLimiter;
   readonly #metrics: RequestMetrics;
   /** Ends watches and other long requests. */
   readonly #longRequestsAbort = new AbortController();
@@ -134,7 +134,7 @@ export class ApiServer {
     // Each running request adds a listener, and removes it when it ends.
     setMaxListeners(0, this.#longRequestsAbort.signal, this.#closing.signal);
     this.#metrics = new RequestMetrics(metrics);
-    this.#inFlight = new InFlight(
+    this.#inFlight = new InFlightLimiter(
       dependencies.fairness ? FAIR_LIMITS : (options.limits ?? DEFAULT_LIMITS),
       metrics,
     );
@@ -218,7 +218,7 @@ export class ApiServer {
     const startMs = clock.monotonicMs();
     let end = new RequestSignal(request, this.#closing.signal);
     let route: RequestRoute | undefined;
-    let exchange: Exchange | undefined;
+    let exchange: RequestExchange | undefined;
     let leave: (() => void) | undefined;
     try {
       const auditId = (request.headers["audit-id"] ?? randomUUID()).slice(
@@ -259,7 +259,7 @@ export class ApiServer {
       end.release();
       const seconds = route?.kind === "long" ? undefined : (clock.monotonicMs() - startMs) / 1_000;
       this.#metrics.record({
-        ...metricsOf(request, route),
+        ...metricLabelsOf(request, route),
         code: response.statusCode,
         seconds,
         queuedSeconds: exchange?.queuedMs === undefined ? undefined : exchange.queuedMs / 1_000,
@@ -292,15 +292,15 @@ export class ApiServer {
     response.setHeader("content-type", media.contentType);
     const status = known.toStatus();
     audit?.recordResponse(status);
-    const parts = valueParts(media, status);
-    await sendParts(response, { code: known.code, parts, request });
+    const parts = encodeValue(media, status);
+    await sendBodyParts(response, { code: known.code, parts, request });
   }
 
   /**
    * Authenticates the request and starts its audit entry. Rejects with `ApiError` Unauthorized, and
    * records that rejection in the audit log too.
    */
-  async #authenticate(exchange: Exchange): Promise<User> {
+  async #authenticate(exchange: RequestExchange): Promise<User> {
     let sender: User | undefined;
     const { expiresMs } = exchange.request.peerIdentity ?? {};
     try {
@@ -316,7 +316,7 @@ export class ApiServer {
     }
   }
 
-  async #route(exchange: Exchange): Promise<void> {
+  async #route(exchange: RequestExchange): Promise<void> {
     const { request, response, route, end } = exchange;
     const { url, info, verb } = route;
     const { isRevoked } = this.#dependencies;
@@ -334,20 +334,20 @@ export class ApiServer {
       attributes: buildAttributes(request, route),
     }));
     const { user, constraint } = acting ? await acting : { user: sender };
-    if (acting) audit?.actsFor(user, constraint);
+    if (acting) audit?.recordImpersonation(user, constraint);
     const { clock, fairness, registry } = this.#dependencies;
     // Long-running requests other than watches need no seat, because they cost the API server
     // little.
     if (fairness && (route.kind !== "long" || verb === "watch")) {
       const { method } = request;
-      const leave = takeSeat(fairness, registry, { method, response, route, end, user });
+      const leave = acquireRequestSeats(fairness, registry, { method, response, route, end, user });
       const sinceMs = leave instanceof Promise ? clock.monotonicMs() : undefined;
       exchange.leaveSeat = leave instanceof Promise ? await leave : leave;
       if (sinceMs !== undefined) exchange.queuedMs = clock.monotonicMs() - sinceMs;
     }
     exchange.queuedMs ??= 0;
     if (route.past && url.path === "" && user !== ANONYMOUS) {
-      return answerMoment(route.past, { request, response, past: this.#dependencies.past });
+      return sendResolvedMoment(route.past, { request, response, past: this.#dependencies.past });
     }
     if (url.path === OWN_PATHS.transaction && !route.past && user !== ANONYMOUS) {
       const server = this.#dependencies;
@@ -359,14 +359,14 @@ export class ApiServer {
     const { aggregation } = this.#dependencies;
     const remote = aggregation?.apis.findAt(url.path);
     if (remote) {
-      if (route.past && info) throw noHistoryOf(info.resource);
+      if (route.past && info) throw noHistoryError(info.resource);
       const { signal } = end;
       return aggregation?.forward({ request, response, url, user, signal }, remote);
     }
     if (!info && (await handleDocument(exchange, this.#documents, this.#dependencies))) return;
     if (!info || !route.resource) {
-      if (info && this.#dependencies.registry.catalogue.whole) throw notKnownYet();
-      throw notServed();
+      if (info && this.#dependencies.registry.catalogue.whole) throw resourceNotKnownYetError();
+      throw notServedError();
     }
     if (!verb) throw methodNotAllowed();
     const { resource } = route;
@@ -376,11 +376,11 @@ export class ApiServer {
       exchange,
     );
     audit?.setAnnotationSource(call.notes);
-    await (route.past ? handlePast(call, verb, route.past) : handleResource(call, verb));
+    await (route.past ? handleHistoryRequest(call, verb, route.past) : handleResource(call, verb));
   }
 }
 
-interface Exchange extends AuditableRequest {
+interface RequestExchange extends AuditableRequest {
   readonly response: HttpResponse;
   readonly end: RequestSignal;
   /** Set when the sender is known. */

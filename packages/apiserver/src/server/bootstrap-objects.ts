@@ -125,10 +125,14 @@ export class BootstrapObjects {
     const { client, server, ranges } = this.#dependencies;
     const namespaces = NAMESPACE_NAMES.map((name) => ({ metadata: { name } }));
     await Promise.all([
-      ...namespaces.map((one) => ensure(client, NAMESPACES, one)),
-      ...SYSTEM_PRIORITY_CLASSES.map((one) => ensure(client, PRIORITY_CLASSES, one)),
+      ...namespaces.map((one) => createIfMissing(client, NAMESPACES, one)),
+      ...SYSTEM_PRIORITY_CLASSES.map((one) => createIfMissing(client, PRIORITY_CLASSES, one)),
     ]);
-    await ensure(client, SERVICES, kubernetesService(server.port, kubernetesServiceIp(ranges)));
+    await createIfMissing(
+      client,
+      SERVICES,
+      kubernetesService(server.port, kubernetesServiceIp(ranges)),
+    );
   }
 
   /** Runs only once per start, so that users can replace the default storage class. */
@@ -141,7 +145,11 @@ export class BootstrapObjects {
     );
     const hasDefault = defaultClassOf(items) !== undefined;
     for (const [i, name] of missing.entries())
-      await ensure(client, STORAGE_CLASSES, classOf(name, { isDefault: i === 0 && !hasDefault }));
+      await createIfMissing(
+        client,
+        STORAGE_CLASSES,
+        localStorageClass(name, { isDefault: i === 0 && !hasDefault }),
+      );
     this.#hasStorageClass = true;
   }
 
@@ -166,7 +174,10 @@ export class BootstrapObjects {
       namespace: "kube-system",
       name: "kube-apiserver-legacy-service-account-token-tracking",
     };
-    await ensure(client, CONFIG_MAPS, { metadata, data: { since: dayText(clock.wallMs()) } });
+    await createIfMissing(client, CONFIG_MAPS, {
+      metadata,
+      data: { since: dayText(clock.wallMs()) },
+    });
   }
 
   async #repairRanges(): Promise<void> {
@@ -181,7 +192,10 @@ export class BootstrapObjects {
 const CLASS_NAMES = ["local", "standard"];
 
 /** A storage class whose volumes are folders on the nodes. */
-function classOf(name: string, { isDefault }: { readonly isDefault: boolean }): StorageClass {
+function localStorageClass(
+  name: string,
+  { isDefault }: { readonly isDefault: boolean },
+): StorageClass {
   const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
   return {
     metadata: { name, ...(isDefault ? { annotations } : {}) },
@@ -192,7 +206,7 @@ function classOf(name: string, { isDefault }: { readonly isDefault: boolean }): 
   };
 }
 
-async function ensure<T extends KubeObject>(
+async function createIfMissing<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
   object: T,

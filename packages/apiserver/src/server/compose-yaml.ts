@@ -24,29 +24,29 @@ const PART_ITEMS = 1_000;
 
 /** Composes the first document. Changes the tokens. `length` is the length of the text. */
 export function* composeYaml(tokens: readonly CST.Token[], length: number): Steps<ComposedYaml> {
-  const parts = new Parts();
+  const parts = new YamlChunker();
   // Directives change the meaning of tags and scalars. A part that is cut out would lose them.
   if (!tokens.some(({ type }) => type === "directive"))
-    yield* parts.cut(tokens.find((token) => token.type === "document")?.value);
+    yield* parts.cutLargeBlocks(tokens.find((token) => token.type === "document")?.value);
   const [document, second] = parts.compose(tokens, length);
   const { cutItems, error } = parts;
   return { contents: document?.contents, cutItems, error, secondOffset: second?.range[0] };
 }
 
-class Parts {
+class YamlChunker {
   readonly cutItems = new Map<CST.Token, unknown[]>();
   error: YAMLError | undefined;
 
   /**
    * Cuts parts out of the token and its nested blocks. Returns the number of items that are left.
    */
-  *cut(token: CST.Token | undefined): Steps<number> {
+  *cutLargeBlocks(token: CST.Token | undefined): Steps<number> {
     if (token?.type === "flow-collection") return token.items.length;
     if (token?.type !== "block-map" && token?.type !== "block-seq") return 0;
     const { items } = token;
     let [start, count] = [0, 0];
     for (const [at, { value }] of items.entries()) {
-      count += 1 + (yield* this.cut(value));
+      count += 1 + (yield* this.cutLargeBlocks(value));
       // The last item stays, because the library takes the position of the next key from it.
       if (count < PART_ITEMS || !value || at === items.length - 1) continue;
       this.#composePart(token, items.slice(start, at + 1));

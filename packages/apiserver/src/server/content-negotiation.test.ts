@@ -20,7 +20,7 @@ describe("negotiateObject()", () => {
     ["text/html,application/xhtml+xml,*/*;q=0.8", "json"],
     ["text/html", undefined],
     ["application/json;q=0", undefined],
-  ])("picks for %s the format %s", (accept, media) => {
+  ])("answers %s with the format %s", (accept, media) => {
     expect(negotiateObject(accept, offer)?.media).toBe(media);
   });
 
@@ -33,7 +33,7 @@ describe("negotiateObject()", () => {
     expect(partial).toMatchObject({ media: "protobuf", as: "PartialObjectMetadata" });
   });
 
-  it("offers protobuf only for the metadata of kinds without a protobuf message", () => {
+  it("offers metadata-only protobuf for kinds that have no protobuf message", () => {
     const custom = { isWatch: false, hasProtobuf: false, hasTable: true };
     expect(negotiateObject(`${PROTOBUF},application/json`, custom)?.media).toBe("json");
     expect(negotiateObject(`${PROTOBUF};${PARTIAL}`, custom)?.media).toBe("protobuf");

@@ -3,7 +3,7 @@ import { parseAcceptHeader } from "@sagong/api";
 
 export type MediaName = "json" | "protobuf" | "yaml";
 
-export interface AcceptedForm {
+export interface AcceptedFormat {
   readonly media: MediaName;
   /** Another representation of the requested object: `as=Table;g=meta.k8s.io;v=v1`. */
   readonly as: string | undefined;
@@ -21,8 +21,8 @@ const MEDIA: readonly (readonly [media: MediaName, ...types: string[]])[] = [
 /** The first accepted format that the server offers; undefined if there is none. */
 export function negotiate(
   accept: string | undefined,
-  isOffered: (form: AcceptedForm) => boolean,
-): AcceptedForm | undefined {
+  isOffered: (form: AcceptedFormat) => boolean,
+): AcceptedFormat | undefined {
   for (const { type, parameters } of parseAcceptHeader(accept || "*/*")) {
     const { as, g: group = "", v: version = "v1" } = parameters;
     for (const [media, ...types] of MEDIA) {
@@ -35,14 +35,14 @@ export function negotiate(
 }
 
 /** Chooses the format of a document about the server: JSON, or YAML for human readers. */
-export function negotiateDocument(accept: string | undefined): AcceptedForm | undefined {
+export function negotiateDocument(accept: string | undefined): AcceptedFormat | undefined {
   return negotiate(accept, ({ media, as }) => {
     if (media === "protobuf") return false;
     return as === undefined || (media === "json" && as === "APIGroupDiscoveryList");
   });
 }
 
-export interface Offer {
+export interface OfferedFormats {
   readonly isWatch: boolean;
   /** Whether the kind has a protobuf message. */
   readonly hasProtobuf: boolean;
@@ -53,8 +53,8 @@ export interface Offer {
 /** Chooses the response format for a resource's objects, as kube-apiserver does. */
 export function negotiateObject(
   accept: string | undefined,
-  { isWatch, hasProtobuf, hasTable }: Offer,
-): AcceptedForm | undefined {
+  { isWatch, hasProtobuf, hasTable }: OfferedFormats,
+): AcceptedFormat | undefined {
   return negotiate(accept, ({ media, as, group, version }) => {
     if (isWatch && media === "yaml") return false;
     if (as === undefined) return hasProtobuf || media !== "protobuf";
@@ -73,7 +73,7 @@ export function negotiateObject(
 }
 
 /** The supported types, for error messages. */
-export function offeredTypes({ isWatch, hasProtobuf }: Omit<Offer, "hasTable">): string {
+export function offeredTypes({ isWatch, hasProtobuf }: Omit<OfferedFormats, "hasTable">): string {
   const media = MEDIA.filter(
     ([name]) => (hasProtobuf || name !== "protobuf") && !(isWatch && name === "yaml"),
   );

@@ -3,7 +3,7 @@
  * aggregated) and OpenAPI v2 and v3.
  */
 import { createHash } from "node:crypto";
-import { type CatalogueChange, notServed, type ResourceCatalogue } from "@sagong/api";
+import { type CatalogueChange, notServedError, type ResourceCatalogue } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import {
   toAggregatedDiscovery,
@@ -11,7 +11,7 @@ import {
   groupList,
   groupListOf,
   groupOf,
-  legacyVersions,
+  coreVersionsDocument,
   resourceList,
   withRemoteVersions,
 } from "@sagong/api/discovery";
@@ -26,7 +26,7 @@ import {
 import type { Schema } from "@sagong/api/schema";
 import type { AggregatedApis } from "../aggregation/aggregated-apis.js";
 import { openIdDocument, type OpenIdOptions } from "../authentication/openid-documents.js";
-import type { AcceptedForm } from "./content-negotiation.js";
+import type { AcceptedFormat } from "./content-negotiation.js";
 
 export interface ServedDocument {
   readonly contentType: string;
@@ -122,50 +122,54 @@ export class DiscoveryDocuments {
   /** The document at `path`; undefined if there is none. Throws `ApiError` NotFound. */
   find(
     path: string,
-    { accept, form }: { readonly accept: string; readonly form: AcceptedForm | undefined },
+    { accept, form }: { readonly accept: string; readonly form: AcceptedFormat | undefined },
   ): ServedDocument | undefined {
-    if (path === "/") return this.#json("/", () => ({ paths: this.#paths() }));
+    if (path === "/") return this.#jsonDocument("/", () => ({ paths: this.#listedPaths() }));
     const clean = path.replace(/\/$/, "");
-    if (clean === "/api" || clean === "/apis") return this.#groups(clean, form);
-    if (clean === "/openapi/v3") return this.#json(clean, () => this.#openApiIndex());
+    if (clean === "/api" || clean === "/apis") return this.#groupsDocument(clean, form);
+    if (clean === "/openapi/v3") return this.#jsonDocument(clean, () => this.#openApiIndex());
     if (clean.startsWith("/openapi/v3/")) {
-      const rendered = this.#openApi(clean.slice("/openapi/v3/".length));
+      const rendered = this.#openApiV3(clean.slice("/openapi/v3/".length));
       return { contentType: "application/json", ...rendered };
     }
     if (clean === "/openapi/v2") return this.#openApiV2(accept);
     const { openId, address } = this.#options;
     const ofTokens = openId && openIdDocument(clean, { ...openId, address });
     if (ofTokens) return ofTokens;
-    const list = this.#list(clean);
-    return list === undefined ? undefined : this.#json(clean, () => list);
+    const list = this.#discoveryAtPath(clean);
+    return list === undefined ? undefined : this.#jsonDocument(clean, () => list);
   }
 
   /** All paths that the server lists at `/`. */
-  #paths(): readonly string[] {
+  #listedPaths(): readonly string[] {
     const ofResources = this.#resources.flatMap(({ group: name, version }) =>
       name === "" ? [`/api/${version}`] : [`/apis/${name}`, `/apis/${name}/${version}`],
     );
     return [...new Set([...PATHS, ...ofResources])].toSorted();
   }
 
-  #groups(path: string, form: AcceptedForm | undefined): ServedDocument {
+  #groupsDocument(path: string, form: AcceptedFormat | undefined): ServedDocument {
     const resources = this.#resources;
     const { address } = this.#options;
     const core = path === "/api";
     if (form?.as === "APIGroupDiscoveryList") {
       const { version } = form;
       const contentType = `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`;
-      const document = this.#json(`${path} ${version}`, () =>
-        core ? toAggregatedDiscovery(resources, { core, version }) : this.#discovery(version),
+      const document = this.#jsonDocument(`${path} ${version}`, () =>
+        core
+          ? toAggregatedDiscovery(resources, { core, version })
+          : this.#aggregatedDiscovery(version),
       );
       return { ...document, contentType, vary: "Accept" };
     }
-    const document = this.#json(path, () => (core ? legacyVersions(address) : this.#groupList()));
+    const document = this.#jsonDocument(path, () =>
+      core ? coreVersionsDocument(address) : this.#groupList(),
+    );
     return { ...document, vary: "Accept" };
   }
 
   /** Aggregated discovery, including the groups of other servers. */
-  #discovery(version: string): object {
+  #aggregatedDiscovery(version: string): object {
     const { aggregated: others } = this.#options;
     const own = toAggregatedDiscovery(this.#resources, { core: false, version });
     const remote = others?.versions ?? [];
@@ -174,10 +178,10 @@ export class DiscoveryDocuments {
 
   #groupList(): object {
     const hasOthers = (this.#options.aggregated?.versions ?? []).length > 0;
-    return hasOthers ? groupListOf(this.#discovery("v2")) : groupList(this.#resources);
+    return hasOthers ? groupListOf(this.#aggregatedDiscovery("v2")) : groupList(this.#resources);
   }
 
-  #list(path: string): unknown {
+  #discoveryAtPath(path: string): unknown {
     const resources = this.#resources;
     const [, root, first = "", second = "", ...rest] = path.split("/");
     if (rest.length > 0) return undefined;
@@ -186,7 +190,9 @@ export class DiscoveryDocuments {
     if (root !== "apis" || first === "") return undefined;
     if (second !== "") return resourceList(resources, { group: first, version: second });
     const isOthers = this.#options.aggregated?.versions.some((one) => one.group === first);
-    return isOthers ? groupOf(this.#discovery("v2"), first) : apiGroupDocument(resources, first);
+    return isOthers
+      ? groupOf(this.#aggregatedDiscovery("v2"), first)
+      : apiGroupDocument(resources, first);
   }
 
   #openApiV2(accept: string): ServedDocument {
@@ -196,7 +202,7 @@ export class DiscoveryDocuments {
     const make = () => withRemoteOpenApi(openApiV2(schema, resources), others);
     const wanted = accept.split(",").map((entry) => (entry.split(";")[0] ?? "").trim());
     if (!wanted.some((type) => GNOSTIC.test(type)))
-      return { ...this.#json("openapi v2", make), vary: "Accept" };
+      return { ...this.#jsonDocument("openapi v2", make), vary: "Accept" };
     const rendered = this.#render("openapi v2 protobuf", () => encodeOpenApiV2(make()));
     return { contentType: GNOSTIC_ANSWER, vary: "Accept", ...rendered };
   }
@@ -204,7 +210,7 @@ export class DiscoveryDocuments {
   #openApiIndex(): unknown {
     const paths = [...new Set(this.#typed.map(groupVersionPath))];
     const entries = paths.map((path) => {
-      const { etag } = this.#openApi(path);
+      const { etag } = this.#openApiV3(path);
       return [path, { serverRelativeURL: `/openapi/v3/${path}?hash=${etag}` }];
     });
     const others = (this.#options.aggregated?.openApis ?? []).flatMap(
@@ -218,17 +224,17 @@ export class DiscoveryDocuments {
     return { paths: Object.fromEntries([...entries, ...others]) };
   }
 
-  #openApi(path: string): RenderedDocument {
+  #openApiV3(path: string): RenderedDocument {
     const resources = this.#typed;
     const { schema } = this.#options;
     return this.#render(openApiKey(path), () => {
       const own = resources.filter((resource) => groupVersionPath(resource) === path);
-      if (own.length === 0) throw notServed();
+      if (own.length === 0) throw notServedError();
       return writeJson(openApiV3(schema, own));
     });
   }
 
-  #json(key: string, make: () => unknown): ServedDocument {
+  #jsonDocument(key: string, make: () => unknown): ServedDocument {
     const rendered = this.#render(key, () => writeJson(make()));
     return { contentType: "application/json", ...rendered };
   }

@@ -4,7 +4,7 @@ import { openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { expect, it, onTestFinished } from "vitest";
 import { ensureDefaultRoles } from "./ensure-default-roles.js";
 
-it("ensureDefaultRoles() stores each aggregated role after its parts", async () => {
+it("ensureDefaultRoles() stores an aggregated role after the roles that it aggregates", async () => {
   const cluster = await openControllerCluster({ controllers: () => [] });
   onTestFinished(() => cluster.close());
   for (const name of ["kube-system", "kube-public"])

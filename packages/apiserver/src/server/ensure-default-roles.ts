@@ -16,16 +16,24 @@ import {
 import type { ClusterRole } from "@sagong/api/gen/rbac-v1";
 import type { ObjectClient } from "@sagong/client";
 import { defaultPolicy } from "../authorization/defaults/default-policy.js";
-import { completeBinding, completeRole } from "../authorization/defaults/reconcile-role.js";
+import {
+  reconcileBinding,
+  reconcileClusterRole,
+} from "../authorization/defaults/reconcile-role.js";
 
 /** Rejects if an object cannot be stored. The caller then retries all objects. */
 export async function ensureDefaultRoles(client: ObjectClient): Promise<void> {
   const { clusterRoles, clusterRoleBindings, roles, roleBindings } = defaultPolicy();
   await Promise.all([
-    completeClusterRoles(client, clusterRoles),
-    complete(client, CLUSTER_ROLE_BINDINGS, { wanted: clusterRoleBindings }, completeBinding),
-    complete(client, ROLES, { wanted: roles }, completeRole),
-    complete(client, ROLE_BINDINGS, { wanted: roleBindings }, completeBinding),
+    reconcileClusterRoles(client, clusterRoles),
+    reconcileDefaults(
+      client,
+      CLUSTER_ROLE_BINDINGS,
+      { wanted: clusterRoleBindings },
+      reconcileBinding,
+    ),
+    reconcileDefaults(client, ROLES, { wanted: roles }, reconcileClusterRole),
+    reconcileDefaults(client, ROLE_BINDINGS, { wanted: roleBindings }, reconcileBinding),
   ]);
 }
 
@@ -33,7 +41,7 @@ export async function ensureDefaultRoles(client: ObjectClient): Promise<void> {
  * Stores each aggregated role after its source roles. Otherwise the controller would clear the
  * aggregated role's rules until the source roles exist.
  */
-async function completeClusterRoles(
+async function reconcileClusterRoles(
   client: ObjectClient,
   all: readonly ClusterRole[],
 ): Promise<void> {
@@ -41,11 +49,11 @@ async function completeClusterRoles(
   const parts = all.filter(({ aggregationRule }) => !aggregationRule);
   const aggregated = all.filter(({ aggregationRule }) => aggregationRule);
   for (const wanted of [parts, ...aggregated.map((role) => [role])])
-    await complete(client, CLUSTER_ROLES, { wanted, items }, completeRole);
+    await reconcileDefaults(client, CLUSTER_ROLES, { wanted, items }, reconcileClusterRole);
 }
 
 /** `items` are the stored objects. By default, this function reads them itself. */
-async function complete<T extends KubeObject>(
+async function reconcileDefaults<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
   { wanted, items }: { readonly wanted: readonly T[]; readonly items?: readonly T[] },
@@ -56,20 +64,20 @@ async function complete<T extends KubeObject>(
   await Promise.all(
     wanted.map(async (one) => {
       const before = stored.get(keyText(keyOf(one)));
-      if (!before) return create(client, resource, one);
+      if (!before) return createIfMissing(client, resource, one);
       const now = completed(before, one);
       if (now === undefined) return;
       if (now !== "other-role") return void (await client.update(resource, now));
       // The role of a binding is immutable, so the binding is replaced.
       const preconditions = { uid: before.metadata.uid };
       await client.delete(resource, keyOf(before), { preconditions });
-      await create(client, resource, one);
+      await createIfMissing(client, resource, one);
     }),
   );
 }
 
 /** Another server may have created the object already. */
-async function create<T extends KubeObject>(
+async function createIfMissing<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
   object: T,

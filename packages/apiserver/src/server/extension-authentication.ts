@@ -26,7 +26,7 @@ export async function publishAuthentication(
 ): Promise<void> {
   const found = await ifFound(client.get(CONFIG_MAPS, KEY));
   const before = found?.data ?? {};
-  const data = withOwn(before, own, nowMs);
+  const data = mergeOwnSettings(before, own, nowMs);
   if (!found) await client.create(CONFIG_MAPS, { metadata: KEY, data });
   else if (Object.entries(data).some(([name, value]) => before[name] !== value))
     await client.update(CONFIG_MAPS, { ...found, data: { ...before, ...data } });
@@ -34,7 +34,7 @@ export async function publishAuthentication(
 
 type Data = Readonly<Record<string, string>>;
 
-function withOwn(
+function mergeOwnSettings(
   before: Data,
   { clientCa, requestHeader }: ExtensionAuthentication,
   nowMs: number,

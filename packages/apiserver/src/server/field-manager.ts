@@ -25,7 +25,7 @@ export function checkFieldManager(
 }
 
 /** The first part of a User-Agent: `kubelet/v1.35.2 (linux/amd64)` becomes `kubelet`. */
-export function managerOfAgent(userAgent = ""): string {
+export function managerOfUserAgent(userAgent = ""): string {
   let name = "";
   for (const character of userAgent.split("/", 1)[0] ?? "") {
     if (!PRINTABLE.test(character)) continue;

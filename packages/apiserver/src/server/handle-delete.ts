@@ -6,7 +6,7 @@ import {
   keyOf,
   type KubeObject,
   type ObjectKey,
-  runInTurns,
+  runWithPauses,
 } from "@sagong/api";
 import { checkObjectSize, parseInteger } from "@sagong/api/codec";
 import { type ExpectedKind, readObject } from "@sagong/api/kinds";
@@ -14,7 +14,7 @@ import { FieldErrors } from "@sagong/api/validation";
 import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.js";
 import { canBeRemoved } from "../registry/finalizers.js";
 import { writeObject } from "../registry/write-object.js";
-import { withWarnings } from "./handle-write.js";
+import { awaitAndSendWarnings } from "./handle-write.js";
 import { parseBody, readRequestBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
 import { checkDryRun, keyOfCall, parseListOptions, type ResourceCall } from "./resource-request.js";
@@ -65,7 +65,7 @@ export async function handleDeleteCollection(call: ResourceCall): Promise<void> 
   return sendList(call, list.items, list.metadata);
 }
 
-interface Deletion {
+interface ParsedDeleteOptions {
   readonly options: DeleteOptions;
   readonly dryRun: boolean;
 }
@@ -73,17 +73,20 @@ interface Deletion {
 async function deleteOne(
   call: ResourceCall,
   key: ObjectKey,
-  { options, dryRun }: Deletion,
+  { options, dryRun }: ParsedDeleteOptions,
 ): Promise<KubeObject> {
   const { resource: kind, user, server, notes } = call;
   const context = { ...SERVER_CONTEXT, user, dryRun, notes };
   const content = { verb: "delete", options } as const;
-  const { object } = await withWarnings(call, writeObject({ kind, key, content, context }, server));
+  const { object } = await awaitAndSendWarnings(
+    call,
+    writeObject({ kind, key, content, context }, server),
+  );
   return object;
 }
 
 /** DeleteOptions of meta/v1, from the body or, without a body, from the query. */
-interface SentOptions extends KubeObject {
+interface RawDeleteOptions extends KubeObject {
   readonly gracePeriodSeconds?: number;
   readonly propagationPolicy?: string;
   readonly orphanDependents?: boolean;
@@ -93,7 +96,7 @@ interface SentOptions extends KubeObject {
 
 const EXPECTED: ExpectedKind = { group: "", version: "v1", kind: "DeleteOptions" };
 
-async function parseDeleteOptions(call: ResourceCall): Promise<Deletion> {
+async function parseDeleteOptions(call: ResourceCall): Promise<ParsedDeleteOptions> {
   const body = await readRequestBody(call.request);
   const options = body.length === 0 ? queryOptions(call.url) : await bodyOptions(call, body);
   const { gracePeriodSeconds, propagationPolicy, orphanDependents, dryRun = [] } = options;
@@ -123,18 +126,18 @@ async function parseDeleteOptions(call: ResourceCall): Promise<Deletion> {
 
 const POLICIES = ["Foreground", "Background", "Orphan"];
 
-async function bodyOptions(call: ResourceCall, body: Buffer): Promise<SentOptions> {
+async function bodyOptions(call: ResourceCall, body: Buffer): Promise<RawDeleteOptions> {
   const options = { schema: call.server.schema, expected: EXPECTED };
   const contentType = call.request.headers["content-type"];
   const { pause } = call.server.registry;
-  const source = await runInTurns(parseBody(body, { ...options, contentType }), pause);
+  const source = await runWithPauses(parseBody(body, { ...options, contentType }), pause);
   checkObjectSize(source.tree, "the body");
   call.audit?.recordRequestBody(source.tree);
   const { object } = readObject(source, { ...options, fieldValidation: "Ignore" });
-  return object as SentOptions; // The schema has validated it as this kind.
+  return object as RawDeleteOptions; // The schema has validated it as this kind.
 }
 
-function queryOptions({ searchParams }: RequestUrl): SentOptions {
+function queryOptions({ searchParams }: RequestUrl): RawDeleteOptions {
   const text = (name: string): string | undefined => searchParams.get(name) || undefined;
   const grace = searchParams.get("gracePeriodSeconds");
   const seconds = grace === null ? undefined : parseInteger(grace);

@@ -6,15 +6,15 @@ import { methodNotAllowed } from "@sagong/api";
 import { encodeUtf8, PROMETHEUS_TEXT } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { dumpOf, DUMPS_PATH } from "../fairness/debug-dumps.js";
+import { renderDebugDump, DUMPS_PATH } from "../fairness/debug-dumps.js";
 import { negotiateDocument } from "./content-negotiation.js";
 import type { DiscoveryDocuments, ServedDocument } from "./discovery-documents.js";
-import { healthOf, type HealthReport, type HealthRequest } from "./health.js";
-import { sendParts } from "./http-exchange.js";
+import { runHealthChecks, type HealthReport, type HealthRequest } from "./health.js";
+import { sendBodyParts } from "./http-exchange.js";
 import type { Tree } from "./media/media.js";
 import { yamlBytes } from "./media/yaml-parts.js";
 import type { RequestRoute } from "./request-route.js";
-import type { ServerParts } from "./server-parts.js";
+import type { HandlerDependencies } from "./server-parts.js";
 
 export interface DocumentRequest {
   readonly request: HttpRequest;
@@ -26,7 +26,7 @@ export interface DocumentRequest {
 export async function handlePublicDocument(
   exchange: DocumentRequest,
   version: string,
-  parts: ServerParts,
+  parts: HandlerDependencies,
 ): Promise<boolean> {
   const { path, searchParams } = exchange.route.url;
   if (path === "/version" || path === "/version/") {
@@ -45,7 +45,7 @@ export async function handlePublicDocument(
 export async function handleDocument(
   exchange: DocumentRequest,
   documents: DiscoveryDocuments,
-  parts: ServerParts,
+  parts: HandlerDependencies,
 ): Promise<boolean> {
   const { request, route } = exchange;
   const { url } = route;
@@ -59,7 +59,7 @@ export async function handleDocument(
     await sendPlain(exchange, { code: 200, body: healthMetrics.render() }, PROMETHEUS_TEXT);
     return true;
   }
-  const dump = fairness && url.path.startsWith(DUMPS_PATH) && dumpOf(fairness, url.path);
+  const dump = fairness && url.path.startsWith(DUMPS_PATH) && renderDebugDump(fairness, url.path);
   if (dump) {
     await sendPlain(exchange, { code: 200, body: dump });
     return true;
@@ -80,10 +80,10 @@ export async function handleDocument(
 }
 
 function healthReport(
-  { isStoreReady, hasNamespaces = () => true, healthMetrics: metrics }: ServerParts,
+  { isStoreReady, hasNamespaces = () => true, healthMetrics: metrics }: HandlerDependencies,
   request: Pick<HealthRequest, "path" | "verbose">,
 ): Promise<HealthReport | undefined> {
-  return healthOf({ ...request, isStoreReady, hasNamespaces, metrics });
+  return runHealthChecks({ ...request, isStoreReady, hasNamespaces, metrics });
 }
 
 async function sendDocument(
@@ -107,7 +107,7 @@ async function sendDocument(
   response.setHeader("content-type", contentType);
   await (typeof body === "string"
     ? sendJson(exchange, body)
-    : sendParts(response, { code: 200, parts: [body], request }));
+    : sendBodyParts(response, { code: 200, parts: [body], request }));
 }
 
 function sendPlain(
@@ -118,7 +118,11 @@ function sendPlain(
   requireReadMethod(exchange);
   const { request, response } = exchange;
   response.setHeader("content-type", contentType);
-  return sendParts(response, { code: content.code, parts: [encodeUtf8(content.body)], request });
+  return sendBodyParts(response, {
+    code: content.code,
+    parts: [encodeUtf8(content.body)],
+    request,
+  });
 }
 
 /** Sends JSON, or the same as YAML if the client asks for it. */
@@ -126,7 +130,7 @@ function sendJson({ request, response }: DocumentRequest, text: string): Promise
   const isYaml = negotiateDocument(request.headers["accept"])?.media === "yaml";
   if (isYaml) response.setHeader("content-type", "application/yaml");
   const parts = isYaml ? yamlBytes(JSON.parse(text) as Tree) : [encodeUtf8(text)]; // Each document is an object.
-  return sendParts(response, { code: 200, parts, request });
+  return sendBodyParts(response, { code: 200, parts, request });
 }
 
 function requireReadMethod({ request: { method } }: DocumentRequest): void {

@@ -8,13 +8,13 @@ import {
   type KubeObject,
   methodNotAllowed,
   notFound,
-  notServed,
-  runInTurns,
+  notServedError,
+  runWithPauses,
   type ServedDefinition,
 } from "@sagong/api";
 import { type KindDefinition, NAMESPACE, type Verb } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
-import { secondText } from "../history/moment.js";
+import { formatTimeToSeconds } from "../history/moment.js";
 import type { HistoryReader } from "../history/past.js";
 import { PastStorage } from "../history/past-storage.js";
 import { selectionPredicate, selectItems } from "../registry/selection-predicate.js";
@@ -24,57 +24,59 @@ import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage, StorageEntry } from "../storage/storage.js";
 import { fromStored } from "../storage/stored-form.js";
 import { buildAttributes } from "./authorize.js";
-import { historyParts, historyQuery } from "./history-answer.js";
-import { sendParts, sendText } from "./http-exchange.js";
+import { encodeHistoryResponse, historyQuery } from "./history-answer.js";
+import { sendBodyParts, sendText } from "./http-exchange.js";
 import type { HistoryRequest } from "./past-url.js";
 import {
-  isOfObjects,
+  isStoredResourceCall,
   keyOfCall,
   parseIntegerParameter,
   parseListOptions,
   type ResourceCall,
 } from "./resource-request.js";
-import { negotiateForm, sendList, sendObject, sendWriteResult } from "./send-response.js";
+import { negotiateFormat, sendList, sendObject, sendWriteResult } from "./send-response.js";
 
 /** Default limit on how many deleted objects are listed for a resource. */
 const SHOWN_DELETIONS = 100;
 
 /** Sends the response, or rejects with `ApiError`. */
-export async function handlePast(
+export async function handleHistoryRequest(
   call: ResourceCall<ServedDefinition>,
   verb: Verb,
   asked: HistoryRequest,
 ): Promise<void> {
   const { past } = call.server;
   if (!past) throw new ApiError("NotImplemented", "this server keeps no history");
-  if (!isOfObjects(call) || call.resource.storage.isComputed) {
-    throw noHistoryOf(call.resource.resource);
+  if (!isStoredResourceCall(call) || call.resource.storage.isComputed) {
+    throw noHistoryError(call.resource.resource);
   }
   if (call.request.method === "HEAD") throw methodNotAllowed();
   if (verb !== "get" && verb !== "list") {
-    throw refusal(`earlier states can only be read, by get and list; ${verb} is not possible`);
+    throw createApiError(
+      `earlier states can only be read, by get and list; ${verb} is not possible`,
+    );
   }
   const access = buildAttributes(call.request, { info: call.info, url: call.url, verb });
   const since = await call.server.registry.visibleVersions.firstVisibleVersion(call.user, access);
   if (asked.kind === "changes") {
-    return verb === "get" ? answerChanges(call, past, since) : answerDeletions(call, past, since);
+    return verb === "get" ? sendChanges(call, past, since) : sendDeletions(call, past, since);
   }
-  negotiateForm(call); // An unsupported format is refused before anything is read.
-  const { revision, ms } = await past.moment(asked.when);
-  const then = callAt(call, ms);
+  negotiateFormat(call); // An unsupported format is refused before anything is read.
+  const { revision, ms } = await past.resolveMoment(asked.when);
+  const then = withPastClock(call, ms);
   if (revision < since) {
-    await refuseEarlierNamespace(call, past, revision);
+    await checkNamespaceAge(call, past, revision);
     if (verb === "get") throw notFound(call.resource, keyOfCall(call).name);
     return sendList(then, [], { resourceVersion: String(revision) });
   }
-  return verb === "get" ? answerOne(then, past, revision) : answerAll(then, past, revision);
+  return verb === "get" ? sendPastObject(then, past, revision) : sendPastList(then, past, revision);
 }
 
 /**
  * Checks a read of a revision that is older than the user's namespace. Refuses it only if an
  * earlier namespace of that name existed then.
  */
-async function refuseEarlierNamespace(
+async function checkNamespaceAge(
   { info, user }: ResourceCall,
   past: HistoryReader,
   revision: number,
@@ -87,7 +89,7 @@ async function refuseEarlierNamespace(
 }
 
 /** A copy of the call whose clock shows the past time, so that ages in tables are correct. */
-function callAt(call: ResourceCall, ms: number): ResourceCall {
+function withPastClock(call: ResourceCall, ms: number): ResourceCall {
   const { request, response, url, info, user, resource, signal, notes } = call;
   const { clock } = call.server;
   const then: Clock = {
@@ -103,28 +105,32 @@ function callAt(call: ResourceCall, ms: number): ResourceCall {
  * Resolves a moment to a store revision. A client calls this first if it wants to make several
  * reads at the same moment.
  */
-export async function answerMoment(
+export async function sendResolvedMoment(
   asked: HistoryRequest,
   {
     past,
     ...exchange
   }: Pick<ResourceCall, "request" | "response"> & { readonly past?: HistoryReader | undefined },
 ): Promise<void> {
-  if (asked.kind !== "at") throw notServed();
+  if (asked.kind !== "at") throw notServedError();
   if (!past) throw new ApiError("NotImplemented", "this server keeps no history");
-  const { revision, ms } = await past.moment(asked.when);
-  const body = JSON.stringify({ revision, time: secondText(ms) });
+  const { revision, ms } = await past.resolveMoment(asked.when);
+  const body = JSON.stringify({ revision, time: formatTimeToSeconds(ms) });
   await sendText(exchange.response, { code: 200, body, request: exchange.request });
 }
 
-async function answerOne(call: ResourceCall, past: HistoryReader, revision: number): Promise<void> {
+async function sendPastObject(
+  call: ResourceCall,
+  past: HistoryReader,
+  revision: number,
+): Promise<void> {
   const { resource: kind, info } = call;
   const { access } = subresourceAccess(kind, info.subresource, "get");
-  if (access.type !== "part") throw noHistoryOf(info.subresource ?? "");
+  if (access.type !== "part") throw noHistoryError(info.subresource ?? "");
   const key = keyOfCall(call);
-  const found = await storedAt(call, past, revision).get(objectKey(kind, key));
+  const found = await storageAtRevision(call, past, revision).get(objectKey(kind, key));
   if (!found) {
-    await checkKind(kind, past, revision);
+    await checkKindExisted(kind, past, revision);
     throw notFound(kind, key.name);
   }
   const object = new CachedObject(found);
@@ -136,28 +142,28 @@ async function answerOne(call: ResourceCall, past: HistoryReader, revision: numb
  * Always returns the complete list. `limit` is only the maximum that a client wants per response,
  * and servers may ignore it.
  */
-async function answerAll(call: ResourceCall, past: HistoryReader, revision: number): Promise<void> {
+async function sendPastList(
+  call: ResourceCall,
+  past: HistoryReader,
+  revision: number,
+): Promise<void> {
   const { resource: kind } = call;
   const query = parseListOptions(call);
   const matches = selectionPredicate(kind, query);
-  const stored = storedAt(call, past, revision);
+  const stored = storageAtRevision(call, past, revision);
   const { items: all } = await stored.list(resourcePrefix(kind, query.namespace));
-  if (all.length === 0) await checkKind(kind, past, revision);
-  const selected = await runInTurns(selectItems(all, matches), call.server.registry.pause);
+  if (all.length === 0) await checkKindExisted(kind, past, revision);
+  const selected = await runWithPauses(selectItems(all, matches), call.server.registry.pause);
   const items = selected.items.map((one) => new CachedObject(one));
   return sendList(call, items, { resourceVersion: String(revision) });
 }
 
-async function answerChanges(
-  call: ResourceCall,
-  past: HistoryReader,
-  since: number,
-): Promise<void> {
+async function sendChanges(call: ResourceCall, past: HistoryReader, since: number): Promise<void> {
   const { resource: kind, info, request, url } = call;
   // The response contains whole objects. Among subresources, only the permission for `status`
   // allows reading whole objects.
   if (info.subresource !== undefined && info.subresource !== "status") {
-    throw noHistoryOf(info.subresource);
+    throw noHistoryError(info.subresource);
   }
   const key = keyOfCall(call);
   const path = objectKey(kind, key);
@@ -170,19 +176,22 @@ async function answerChanges(
   const all = versions.flatMap((stored) => (stored ? { key: path, ...stored } : []));
   const source = { get: async () => undefined, list: async () => all };
   const { items } = await call.server.registry
-    .storedOf(kind, new PastStorage(source, 0))
+    .versionedViewOf(kind, new PastStorage(source, 0))
     .list(path);
   const objects = new Map(
     items.map((stored) => [stored.version, fromStored(kind, withResourceVersion(stored).object)]),
   );
   const objectOf = (stored: StorageEntry | undefined): KubeObject | undefined =>
     stored && objects.get(stored.version);
-  const parts = await historyParts(history, query, { objectOf, pause: call.server.registry.pause });
-  await sendParts(call.response, { code: 200, parts, request });
+  const parts = await encodeHistoryResponse(history, query, {
+    objectOf,
+    pause: call.server.registry.pause,
+  });
+  await sendBodyParts(call.response, { code: 200, parts, request });
 }
 
 /** Lists a resource's deleted objects that do not exist now, latest first. */
-async function answerDeletions(
+async function sendDeletions(
   call: ResourceCall,
   past: HistoryReader,
   since: number,
@@ -195,10 +204,10 @@ async function answerDeletions(
   const query = parseListOptions(call);
   const isSelected = Boolean(query.labelSelector) || Boolean(query.fieldSelector);
   const matches = isSelected ? selectionPredicate(kind, query) : undefined;
-  const deletions = (await past.deletions({ prefix, limit, since, matches })).map(
+  const deletions = (await past.listDeletions({ prefix, limit, since, matches })).map(
     ({ key, version, ms, user }) => {
       const [name, namespace] = key.slice(root.length).split("/").toReversed();
-      const time = ms === undefined ? undefined : secondText(ms);
+      const time = ms === undefined ? undefined : formatTimeToSeconds(ms);
       return { namespace, name, revision: version, time, user };
     },
   );
@@ -206,16 +215,16 @@ async function answerDeletions(
 }
 
 /** The state stored at that time, converted to the current object version. */
-function storedAt(
+function storageAtRevision(
   { resource, server }: ResourceCall,
   past: HistoryReader,
   revision: number,
 ): Storage {
-  return server.registry.storedOf(resource, new PastStorage(past, revision));
+  return server.registry.versionedViewOf(resource, new PastStorage(past, revision));
 }
 
 /** Refuses a time at which the definition of a custom resource did not exist yet. */
-async function checkKind(
+async function checkKindExisted(
   kind: KindDefinition,
   past: HistoryReader,
   revision: number,
@@ -227,14 +236,14 @@ async function checkKind(
     past.get(definition, revision),
     past.readCurrent(definition),
   ]);
-  if (!then && now) throw refusal(`there was no kind ${resource}.${group} yet`, "NotFound");
+  if (!then && now) throw createApiError(`there was no kind ${resource}.${group} yet`, "NotFound");
 }
 
-export function noHistoryOf(what: string): ApiError {
-  return refusal(`no history is kept of ${what}`);
+export function noHistoryError(what: string): ApiError {
+  return createApiError(`no history is kept of ${what}`);
 }
 
-function refusal(
+function createApiError(
   why: string,
   reason: "MethodNotAllowed" | "NotFound" = "MethodNotAllowed",
 ): ApiError {

@@ -2,13 +2,13 @@
  * Serves a watch: events from the registry as lines of JSON or frames of protobuf. A client that
  * does not read delays only its own watch, and is disconnected after a while.
  */
-import { ApiError, invalidOptions, isApiError, isTrue } from "@sagong/api";
+import { ApiError, invalidOptions, isApiError, parseQueryBoolean } from "@sagong/api";
 import { FieldErrors } from "@sagong/api/validation";
 import { errorText } from "@sagong/base";
 import type { WatchQuery } from "../registry/watch-objects.js";
 import type { StreamMedia } from "./media/media.js";
 import { parseIntegerParameter, parseListOptions, type ResourceCall } from "./resource-request.js";
-import { objectForm, streamMediaOf, valueParts } from "./send-response.js";
+import { createObjectEncoder, streamMediaOf, encodeValue } from "./send-response.js";
 import { ResponseWriter, type WatchEventWriter } from "./watch-event-writer.js";
 import { isWebSocketRequest, openSocketWriter } from "./watch-websocket.js";
 
@@ -29,17 +29,17 @@ export async function handleWatch(call: ResourceCall): Promise<void> {
   const query: WatchQuery = {
     ...parseListOptions(call),
     sendInitialEvents: parameters.has("sendInitialEvents")
-      ? isTrue(parameters.get("sendInitialEvents"))
+      ? parseQueryBoolean(parameters.get("sendInitialEvents"))
       : undefined,
-    allowWatchBookmarks: isTrue(parameters.get("allowWatchBookmarks")),
+    allowWatchBookmarks: parseQueryBoolean(parameters.get("allowWatchBookmarks")),
     timeoutSeconds: parseIntegerParameter(call.url, "timeoutSeconds") || undefined,
     signal: abort.signal,
   };
-  checkOptions(parameters.get("resourceVersionMatch") ?? "", query);
+  checkWatchOptions(parameters.get("resourceVersionMatch") ?? "", query);
   const media = streamMediaOf(call);
-  const form = objectForm(call, media, true);
+  const form = createObjectEncoder(call, media, true);
   const batches = call.server.registry.watch(call.resource, query);
-  const writer = await writerOf(call, { query, media });
+  const writer = await openEventWriter(call, { query, media });
   try {
     let next = batches.next();
     // The client must learn that its watch has begun even if there is no event.
@@ -60,7 +60,7 @@ export async function handleWatch(call: ResourceCall): Promise<void> {
   } catch (error) {
     if (!writer.hasBegun && !isApiError(error, ...TOLD_AS_EVENTS)) throw error;
     const known = isApiError(error) ? error : new ApiError("InternalError", errorText(error));
-    await writer.add(media.event("ERROR", valueParts(media, known.toStatus())));
+    await writer.add(media.event("ERROR", encodeValue(media, known.toStatus())));
     await writer.flush();
   } finally {
     call.signal.removeEventListener("abort", stop);
@@ -73,7 +73,7 @@ export async function handleWatch(call: ResourceCall): Promise<void> {
   writer.end();
 }
 
-function writerOf(
+function openEventWriter(
   { request, response, server: { clock } }: ResourceCall,
   { query, media }: { readonly query: WatchQuery; readonly media: StreamMedia },
 ): WatchEventWriter | Promise<WatchEventWriter> {
@@ -87,7 +87,7 @@ function writerOf(
 }
 
 /** Validates the ListOptions of a watch like apimachinery. Throws `ApiError` Invalid. */
-function checkOptions(match: string, { sendInitialEvents }: WatchQuery): void {
+function checkWatchOptions(match: string, { sendInitialEvents }: WatchQuery): void {
   const errors = new FieldErrors();
   const forbidden = (why: string): void => errors.forbidden("resourceVersionMatch", why);
   if (sendInitialEvents !== undefined && match !== "NotOlderThan")

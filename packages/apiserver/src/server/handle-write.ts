@@ -1,5 +1,11 @@
 /** POST, PUT and PATCH of objects and subresources: prepares the body for `writeObject`. */
-import { badRequest, isTrue, runInTurns, type ServedDefinition, type Steps } from "@sagong/api";
+import {
+  badRequest,
+  parseQueryBoolean,
+  runWithPauses,
+  type ServedDefinition,
+  type Steps,
+} from "@sagong/api";
 import { duplicateFields, JsonSyntaxError, parseJson } from "@sagong/api/codec";
 import type { ExpectedKind, ObjectSource } from "@sagong/api/kinds";
 import type { PatchType } from "@sagong/client";
@@ -17,12 +23,12 @@ type WriteCall = ResourceCall<ServedDefinition>;
 
 export async function handleCreate(call: WriteCall): Promise<void> {
   const context = parseWriteOptions(call, "CreateOptions");
-  await write(call, context, { verb: "create", parse: await parserOf(call) });
+  await write(call, context, { verb: "create", parse: await readBodyAndCreateParser(call) });
 }
 
 export async function handleUpdate(call: WriteCall): Promise<void> {
   const context = parseWriteOptions(call, "UpdateOptions");
-  await write(call, context, { verb: "update", parse: await parserOf(call) });
+  await write(call, context, { verb: "update", parse: await readBodyAndCreateParser(call) });
 }
 
 const PATCH_TYPES: ReadonlyMap<string, PatchType> = new Map([
@@ -52,9 +58,9 @@ export async function handlePatch(call: WriteCall): Promise<void> {
 
 async function handleApply(call: WriteCall): Promise<void> {
   const context = parseWriteOptions(call, "PatchOptions", true);
-  const force = isTrue(call.url.searchParams.get("force"));
+  const force = parseQueryBoolean(call.url.searchParams.get("force"));
   const text = (await readWriteBody(call)).toString("utf8");
-  const source = await runInTurns(parseConfiguration(text), call.server.registry.pause);
+  const source = await runWithPauses(parseConfiguration(text), call.server.registry.pause);
   call.audit?.recordRequestBody(source.tree);
   await write(call, context, { verb: "apply", source, force });
 }
@@ -63,7 +69,7 @@ async function write(call: WriteCall, context: WriteContext, content: WriteConte
   const { resource: kind, info, server } = call;
   const key = { name: info.name, namespace: kind.namespaced ? info.namespace : undefined };
   if (kind.deprecation) call.notes.warn(kind.deprecation);
-  const { object, isNew } = await withWarnings(
+  const { object, isNew } = await awaitAndSendWarnings(
     call,
     writeObject({ kind, key, content, context }, server),
   );
@@ -72,7 +78,7 @@ async function write(call: WriteCall, context: WriteContext, content: WriteConte
 }
 
 /** Sends the warnings of a write, even if it is refused. */
-export async function withWarnings(
+export async function awaitAndSendWarnings(
   { notes, response }: Pick<WriteCall, "notes" | "response">,
   written: Promise<WriteResult>,
 ): Promise<WriteResult> {
@@ -91,7 +97,7 @@ async function readWriteBody({ request, server }: WriteCall): Promise<Buffer> {
   return body;
 }
 
-async function parserOf(
+async function readBodyAndCreateParser(
   call: WriteCall,
 ): Promise<(expected: ExpectedKind) => Promise<ObjectSource>> {
   const body = await readWriteBody(call);
@@ -99,7 +105,7 @@ async function parserOf(
   const contentType = call.request.headers["content-type"];
   return async (expected) => {
     const steps = parseBody(body, { schema, contentType, expected });
-    const source = await runInTurns(steps, registry.pause);
+    const source = await runWithPauses(steps, registry.pause);
     call.audit?.recordRequestBody(source.tree);
     return source;
   };

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { HealthMetrics } from "@sagong/base";
-import { healthOf } from "./health.js";
+import { runHealthChecks } from "./health.js";
 
 const HOOK = "poststarthook/start-system-namespaces-controller";
 
@@ -14,20 +14,23 @@ it.each([
   [`/readyz/${HOOK}`, { store: true, namespaces: false }, 500],
   [`/readyz/${HOOK}/`, { store: true, namespaces: true }, 200],
   ["/readyz/poststarthook", { store: true, namespaces: true }, 404],
-])("healthOf() answers %s in the state %j with %i", async (path, { store, namespaces }, code) => {
-  const report = await healthOf({
-    path,
-    verbose: false,
-    isStoreReady: () => Promise.resolve(store),
-    hasNamespaces: () => namespaces,
-    metrics: new HealthMetrics(),
-  });
-  expect(report?.code).toBe(code);
-});
+])(
+  "runHealthChecks() answers %s in the state %j with %i",
+  async (path, { store, namespaces }, code) => {
+    const report = await runHealthChecks({
+      path,
+      verbose: false,
+      isStoreReady: () => Promise.resolve(store),
+      hasNamespaces: () => namespaces,
+      metrics: new HealthMetrics(),
+    });
+    expect(report?.code).toBe(code);
+  },
+);
 
-it("healthOf() reports which check failed, and why", async () => {
+it("runHealthChecks() reports which check failed, and why", async () => {
   const metrics = new HealthMetrics();
-  const report = await healthOf({
+  const report = await runHealthChecks({
     path: "/readyz",
     verbose: false,
     isStoreReady: () => Promise.resolve(true),

@@ -17,7 +17,7 @@ export interface HealthRequest {
   readonly metrics: Pick<HealthMetrics, "record">;
 }
 
-interface Check {
+interface HealthCheck {
   /** The check's name in kube-apiserver. */
   readonly name: string;
   /**
@@ -29,7 +29,7 @@ interface Check {
   readonly error: (request: HealthRequest) => Promise<string | undefined>;
 }
 
-const CHECKS: readonly Check[] = [
+const CHECKS: readonly HealthCheck[] = [
   { name: "ping", isOfLife: true, error: () => Promise.resolve(undefined) },
   {
     name: "etcd",
@@ -48,7 +48,7 @@ const CHECKS: readonly Check[] = [
 const PATH = /^\/(healthz|livez|readyz)(?:\/([a-z/-]+?))?\/?$/;
 
 /** The health report; undefined if the path is not a health endpoint. */
-export async function healthOf(request: HealthRequest): Promise<HealthReport | undefined> {
+export async function runHealthChecks(request: HealthRequest): Promise<HealthReport | undefined> {
   const match = PATH.exec(request.path);
   if (!match) return undefined;
   const [, endpoint = "", single] = match;

@@ -9,9 +9,9 @@ import { writeJson } from "@sagong/api/codec";
 import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
 import { encodeUtf8 } from "@sagong/base";
 import type { PageQuery } from "../history/history-page.js";
-import { secondText } from "../history/moment.js";
+import { formatTimeToSeconds } from "../history/moment.js";
 import type { ObjectChange, ObjectHistory } from "../history/past.js";
-import { AnswerBudget, answerTooLarge } from "../limits/answer-budget.js";
+import { ResponseSizeBudget, responseTooLargeError } from "../limits/answer-budget.js";
 import type { StorageEntry } from "../storage/storage.js";
 import { jsonListParts } from "./http-exchange.js";
 import type { RequestUrl } from "./request-info.js";
@@ -36,26 +36,26 @@ export function historyQuery(url: RequestUrl): HistoryQuery {
   };
 }
 
-interface AnswerDependencies {
+interface HistoryResponseDependencies {
   /** Converts a version from the history to the form that clients see. */
   readonly objectOf: (stored: StorageEntry | undefined) => KubeObject | undefined;
   readonly pause: Pause;
 }
 
 /** Rejects with `ApiError` RequestEntityTooLarge. */
-export async function historyParts(
+export async function encodeHistoryResponse(
   { first, changes, next, isFull }: ObjectHistory,
   { isPaged }: HistoryQuery,
-  { objectOf, pause }: AnswerDependencies,
+  { objectOf, pause }: HistoryResponseDependencies,
 ): Promise<Iterable<Uint8Array>> {
-  const budget = new AnswerBudget();
+  const budget = new ResponseSizeBudget();
   /** The encoded changes, latest first. */
   const encoded: Uint8Array[] = [];
   let start: ObjectChange | undefined;
   for (const change of changes.toReversed()) {
     await pause();
     const { version: revision, ms, user, after } = change;
-    const time = ms === undefined ? undefined : secondText(ms);
+    const time = ms === undefined ? undefined : formatTimeToSeconds(ms);
     const bytes = encodeUtf8(writeJson({ revision, time, user, object: objectOf(after) }));
     if (!budget.take(bytes.length) && start) break;
     encoded.push(bytes);
@@ -63,7 +63,7 @@ export async function historyParts(
   }
   const omitted = changes.at(-1 - encoded.length);
   if (!isPaged && (omitted || isFull)) {
-    throw answerTooLarge(
+    throw responseTooLargeError(
       `expected ?limit=${encoded.length} or less, or pages: ?before=latest, then ?before= with the field "next" of each answer`,
     );
   }

@@ -1,15 +1,15 @@
 /** Sends a response and its warnings. The body is sent in parts, and compressed if it is large. */
 import { pipeline, Readable } from "node:stream";
 import { createGzip } from "node:zlib";
-import { runInTurns, type Steps } from "@sagong/api";
+import { runWithPauses, type Steps } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
-import { headerValue } from "@sagong/client/rest";
+import { encodeHeaderValue } from "@sagong/client/rest";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { AnswerBudget, answerTooLarge } from "../limits/answer-budget.js";
+import { ResponseSizeBudget, responseTooLargeError } from "../limits/answer-budget.js";
 import { TURN } from "./media/media.js";
 
-export interface SentBody {
+export interface ResponseBody {
   readonly code: number;
   /** Each part is created on demand, so that the whole response is never in memory. */
   readonly parts: Iterable<Uint8Array>;
@@ -26,17 +26,17 @@ const CHUNK_BYTES = 64 * 1024;
  * client reads them, while other requests continue. Does nothing if a response was already sent:
  * the request may time out before its handler ends.
  */
-export async function sendParts(
+export async function sendBodyParts(
   response: HttpResponse,
-  { code, parts, request }: SentBody,
+  { code, parts, request }: ResponseBody,
 ): Promise<void> {
   if (response.headersSent) return;
   const source = parts[Symbol.iterator]();
-  const steps = takeParts(source, STREAM_FROM_BYTES);
+  const steps = readChunk(source, STREAM_FROM_BYTES);
   let step = steps.next();
   for (; !step.done; step = steps.next()) {
     // The first turn can come right after the current callback, before any connection is read.
-    await yieldTurn().then(yieldTurn);
+    await yieldToEventLoop().then(yieldToEventLoop);
     if (response.headersSent) return;
   }
   const first = step.value;
@@ -48,23 +48,25 @@ export async function sendParts(
     return;
   }
   const chunks = chunksOf(first, source);
-  if (!/\bgzip\b/.test(request.headers["accept-encoding"] ?? "")) return stream(response, chunks);
+  if (!/\bgzip\b/.test(request.headers["accept-encoding"] ?? ""))
+    return streamChunks(response, chunks);
   response.setHeader("content-encoding", "gzip");
   response.setHeader("vary", "Accept-Encoding");
-  await stream(response, gzipChunks(chunks));
+  await streamChunks(response, gzipChunks(chunks));
 }
 
 /**
- * Like `sendParts()`, but for a response that was built completely in memory. Rejects with
+ * Like `sendBodyParts()`, but for a response that was built completely in memory. Rejects with
  * `ApiError` RequestEntityTooLarge if the response is too large.
  */
 export async function sendText(
   response: HttpResponse,
-  { body, ...rest }: Omit<SentBody, "parts"> & { readonly body: string | Uint8Array },
+  { body, ...rest }: Omit<ResponseBody, "parts"> & { readonly body: string | Uint8Array },
 ): Promise<void> {
   const bytes = typeof body === "string" ? encodeUtf8(body) : body;
-  if (!new AnswerBudget().take(bytes.length)) throw answerTooLarge("expected a smaller ?limit=");
-  await sendParts(response, { ...rest, parts: [bytes] });
+  if (!new ResponseSizeBudget().take(bytes.length))
+    throw responseTooLargeError("expected a smaller ?limit=");
+  await sendBodyParts(response, { ...rest, parts: [bytes] });
 }
 
 /** Yields the parts of a JSON object: first the fields of `head`, then a list of encoded items. */
@@ -83,10 +85,13 @@ export function* jsonListParts(
   yield encodeUtf8("]}");
 }
 
-async function stream(response: HttpResponse, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+async function streamChunks(
+  response: HttpResponse,
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<void> {
   for await (const chunk of chunks) {
     if (response.writableEnded) return;
-    if (response.write(chunk)) await yieldTurn();
+    if (response.write(chunk)) await yieldToEventLoop();
     else await response.drained();
   }
   response.end();
@@ -107,14 +112,14 @@ async function* chunksOf(
 ): AsyncGenerator<Uint8Array> {
   yield first;
   for (;;) {
-    const chunk = await runInTurns(takeParts(source, CHUNK_BYTES), yieldTurn);
+    const chunk = await runWithPauses(readChunk(source, CHUNK_BYTES), yieldToEventLoop);
     if (chunk.length === 0) return;
     yield chunk;
   }
 }
 
 /** Takes parts until their size exceeds `bytes` or the source ends. Each `TURN` ends a step. */
-function* takeParts(source: Iterator<Uint8Array>, bytes: number): Steps<Uint8Array> {
+function* readChunk(source: Iterator<Uint8Array>, bytes: number): Steps<Uint8Array> {
   const parts: Uint8Array[] = [];
   let length = 0;
   while (length <= bytes) {
@@ -129,7 +134,7 @@ function* takeParts(source: Iterator<Uint8Array>, bytes: number): Steps<Uint8Arr
 }
 
 /** Lets other requests run. */
-function yieldTurn(): Promise<void> {
+function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
@@ -150,7 +155,7 @@ export function sendWarnings(response: HttpResponse, texts: readonly string[]): 
     const short = total > MAX_WARNINGS_CHARACTERS ? text.slice(0, MAX_WARNING_CHARACTERS) : text;
     characters += short.length;
     if (characters > MAX_WARNINGS_CHARACTERS) break;
-    values.push(headerValue(`299 - ${JSON.stringify(short)}`));
+    values.push(encodeHeaderValue(`299 - ${JSON.stringify(short)}`));
   }
   response.setHeader("warning", values);
 }

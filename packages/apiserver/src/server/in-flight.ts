@@ -22,7 +22,7 @@ export const FAIR_LIMITS: InFlightLimits = { maxReads: 10_000, maxWrites: 10_000
 /** "long": watches and logs, which are counted but not limited. */
 export type RequestKind = "readOnly" | "mutating" | "long";
 
-export class InFlight {
+export class InFlightLimiter {
   readonly #limits: InFlightLimits;
   readonly #counts: Record<RequestKind, number> = { readOnly: 0, mutating: 0, long: 0 };
 

@@ -1,4 +1,4 @@
-import { createBoxReader, type SealedBox } from "@sagong/client/pki";
+import { createBoxRecipient, type SealedBox } from "@sagong/client/pki";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { expect, it } from "vitest";
 import {
@@ -11,7 +11,7 @@ const SECRETS = { keys: { "ca.key": "the authority's key" }, storeEndpoints: ["h
 const SHARING: KeySharing = { secrets: () => Promise.resolve(SECRETS) };
 
 /** The response to a client whose token has these groups. */
-async function ask(
+async function requestJoin(
   groups: readonly string[],
   { publicKey, sharing }: { readonly publicKey: string; readonly sharing?: KeySharing },
 ): Promise<string> {
@@ -32,9 +32,9 @@ async function ask(
   return Buffer.concat(sent).toString("utf8");
 }
 
-it("joinControlPlane() returns the keys encrypted for the holder of a control-plane token", async () => {
-  const reader = createBoxReader();
-  const answer = await ask([JOINING_NODES, JOINING_CONTROL_PLANES], {
+it("joinControlPlane() returns encrypted keys to a caller with a control-plane token", async () => {
+  const reader = createBoxRecipient();
+  const answer = await requestJoin([JOINING_NODES, JOINING_CONTROL_PLANES], {
     publicKey: reader.publicKey,
     sharing: SHARING,
   });
@@ -43,18 +43,18 @@ it("joinControlPlane() returns the keys encrypted for the holder of a control-pl
 });
 
 it("joinControlPlane() rejects a node token, and names the token that is needed", async () => {
-  const { publicKey } = createBoxReader();
-  await expect(ask([JOINING_NODES], { publicKey, sharing: SHARING })).rejects.toThrow(
+  const { publicKey } = createBoxRecipient();
+  await expect(requestJoin([JOINING_NODES], { publicKey, sharing: SHARING })).rejects.toThrow(
     "expected a token of `sagong token create --control-plane`",
   );
 });
 
 it("joinControlPlane() rejects a single-machine control plane and an invalid key", async () => {
   const groups = [JOINING_CONTROL_PLANES];
-  await expect(ask(groups, { publicKey: "x" })).rejects.toThrow(
+  await expect(requestJoin(groups, { publicKey: "x" })).rejects.toThrow(
     "create the cluster with `sagong init`",
   );
-  await expect(ask(groups, { publicKey: "x", sharing: SHARING })).rejects.toThrow(
+  await expect(requestJoin(groups, { publicKey: "x", sharing: SHARING })).rejects.toThrow(
     "publicKey: expected one for X25519",
   );
 });

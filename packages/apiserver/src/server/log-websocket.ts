@@ -34,7 +34,7 @@ export async function sendOverSocket(
 ): Promise<void> {
   const socket = await acceptWebsocket(request, { protocol, maxMessageBytes: MAX_MESSAGE_BYTES });
   if (!socket) return void body.destroy();
-  const over = ignoreAll(socket.messages).then(() => body.destroy());
+  const over = discardMessages(socket.messages).then(() => body.destroy());
   const parts = body.iterator({ destroyOnReturn: true });
   await socket.send(Buffer.alloc(0)); // Tells the client that the stream has begun.
   try {
@@ -47,6 +47,6 @@ export async function sendOverSocket(
   await over;
 }
 
-async function ignoreAll(messages: AsyncIterable<Uint8Array>): Promise<void> {
+async function discardMessages(messages: AsyncIterable<Uint8Array>): Promise<void> {
   for await (const _message of messages);
 }

@@ -18,7 +18,7 @@ import { eventObject, type RegistryEvent } from "../registry/watch-objects.js";
 import { CachedObject } from "../storage/cached-object.js";
 import { Memo } from "../storage/memo.js";
 import { fromStored, type ServedForm } from "../storage/stored-form.js";
-import type { AcceptedForm } from "./content-negotiation.js";
+import type { AcceptedFormat } from "./content-negotiation.js";
 import type { Media, Parts, StreamMedia, Tree } from "./media/media.js";
 
 /** An object to send, from any source. */
@@ -40,7 +40,7 @@ export interface ResponseKind extends ServedForm, Pick<KindDefinition, "custom">
 
 export interface ObjectEncoderOptions {
   readonly kind: ResponseKind;
-  readonly accepted: AcceptedForm;
+  readonly accepted: AcceptedFormat;
   readonly media: Media;
   readonly table: Pick<TableOptions, "includeObject"> & {
     /** Wall-clock time. A watch computes ages again for each event. */
@@ -92,18 +92,19 @@ export class ObjectEncoder {
       const why = `you requested PartialObjectMetadataList, but the requested object is not a list (${this.#type.kind})`;
       throw new ApiError("NotAcceptable", why);
     }
-    return this.#object(this.#wrap(object));
+    return this.#encodeObject(this.#wrap(object));
   }
 
   /** Encodes a list. Throws `ApiError` NotAcceptable if the client accepts only a single object. */
   list(items: readonly (CachedObject | KubeObject)[], metadata: ListMeta): Iterable<Uint8Array> {
     const { accepted, media } = this.#options;
-    if (this.#isTable) return this.#table(items, metadata);
+    if (this.#isTable) return this.#encodeTable(items, metadata);
     if (accepted.as === "PartialObjectMetadata") {
       const why = `you requested PartialObjectMetadata, but the requested object is a list (${this.#type.kind}List)`;
       throw new ApiError("NotAcceptable", why);
     }
-    const bodyOf = (item: CachedObject | KubeObject): Uint8Array => this.#body(this.#wrap(item));
+    const bodyOf = (item: CachedObject | KubeObject): Uint8Array =>
+      this.#encodeBody(this.#wrap(item));
     const { apiVersion } = this.#shownType;
     const { custom } = this.#options.kind;
     const kind = listKindOf(this.#isPartial ? this.#shownType : this.#options.kind);
@@ -121,10 +122,12 @@ export class ObjectEncoder {
     const { type, stored } = event;
     if (type === "BOOKMARK") return media.event(type, this.#encodeBookmark(event));
     const answered = this.#wrap(stored);
-    if (this.#isTable) return media.event(type, this.#object(answered));
+    if (this.#isTable) return media.event(type, this.#encodeObject(answered));
     // Complete events are also cached, because all watches of a resource send the same bytes.
     const name = `${type} ${this.#bodyName}`;
-    return [answered.bytes(name, () => Buffer.concat(media.event(type, this.#object(answered))))];
+    return [
+      answered.bytes(name, () => Buffer.concat(media.event(type, this.#encodeObject(answered)))),
+    ];
   }
 
   /** Encodes consecutive events of a watch. Watches with the same representation share the bytes. */
@@ -138,7 +141,7 @@ export class ObjectEncoder {
   #encodeBookmark(event: RegistryEvent): Iterable<Uint8Array> {
     const { kind, accepted } = this.#options;
     const object = eventObject(kind, event);
-    if (!this.#isTable) return this.#object(uncachedObject(object));
+    if (!this.#isTable) return this.#encodeObject(uncachedObject(object));
     // A Table without cells. Its row contains the version and the annotation.
     return this.#tableParts({
       ...tableOf([], this.#tableOptions(object.metadata)),
@@ -152,8 +155,9 @@ export class ObjectEncoder {
       : uncachedObject(object);
   }
 
-  #object(answered: ResponseObject): Iterable<Uint8Array> {
-    if (!this.#isTable) return this.#options.media.object(this.#shownType, this.#body(answered));
+  #encodeObject(answered: ResponseObject): Iterable<Uint8Array> {
+    if (!this.#isTable)
+      return this.#options.media.object(this.#shownType, this.#encodeBody(answered));
     const { object } = answered;
     return this.#tableParts(tableOf([object], this.#tableOptions(object.metadata)));
   }
@@ -167,7 +171,7 @@ export class ObjectEncoder {
     return media.object(this.#tableType, media.body(this.#tableType, shown));
   }
 
-  #body(answered: ResponseObject): Uint8Array {
+  #encodeBody(answered: ResponseObject): Uint8Array {
     const { media } = this.#options;
     const type = this.#shownType;
     return answered.bytes(
@@ -181,13 +185,16 @@ export class ObjectEncoder {
     return { kind: "Table", apiVersion: `meta.k8s.io/${this.#options.accepted.version}` };
   }
 
-  #table(items: readonly (CachedObject | KubeObject)[], metadata: ListMeta): Iterable<Uint8Array> {
+  #encodeTable(
+    items: readonly (CachedObject | KubeObject)[],
+    metadata: ListMeta,
+  ): Iterable<Uint8Array> {
     const { media } = this.#options;
     const type = this.#tableType;
     const options = this.#tableOptions(metadata);
     const { rows: _rows, kind: _kind, apiVersion: _apiVersion, ...head } = tableOf([], options);
     const rowOfItem = (item: CachedObject | KubeObject): Uint8Array =>
-      this.#row(this.#wrap(item), options);
+      this.#encodeRow(this.#wrap(item), options);
     return media.list({ type, head, itemsName: "rows", items: () => mapLazily(items, rowOfItem) });
   }
 
@@ -195,7 +202,7 @@ export class ObjectEncoder {
    * Encodes a table row. Cells contain ages, so they are never cached. The object's metadata is
    * most of the row and is cached.
    */
-  #row(answered: ResponseObject, options: TableOptions): Uint8Array {
+  #encodeRow(answered: ResponseObject, options: TableOptions): Uint8Array {
     const { media, accepted } = this.#options;
     const { includeObject, version } = options;
     if (media.bodyName !== "json" || includeObject !== "Metadata")

@@ -73,7 +73,7 @@ describe("parseYaml()", () => {
     expect(() => parseYaml(text)).toThrow("exceeds the limit of 400000 tokens of YAML");
   });
 
-  it("follows any number of aliases that stay within the size of a body", () => {
+  it("resolves any number of aliases if the result stays within the body size limit", () => {
     const text = `a: &a 1\nb: &b [${"*a,".repeat(5_000)}]\nc: *b\n`;
     expect(parseYaml(text).value).toMatchObject({ c: Array(5_000).fill(1) });
   });
@@ -91,7 +91,7 @@ describe("parseYaml()", () => {
     "&k a: 1\nb: *k\n'<<': 3\n",
     "1: a\nyes: b\n~: c\nd:\n? e\nf: [g: h]\n",
     "",
-  ])("reads %j as configuration files are read", (text) => {
+  ])("reads %j the same way as in a configuration file", (text) => {
     expect(parseYaml(text).value).toEqual(parse(text, KUBERNETES_YAML));
   });
 

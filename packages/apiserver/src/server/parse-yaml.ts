@@ -1,11 +1,11 @@
 /** Parses a YAML body with one document into its JSON value, in steps. */
-import { runAtOnce, type Steps } from "@sagong/api";
-import { checkTree, YamlMeasure } from "@sagong/api/codec";
-import { MAX_YAML_DEPTH_LEVELS, MAX_YAML_TOKENS, tooMany } from "@sagong/api/limits";
+import { runWithoutPauses, type Steps } from "@sagong/api";
+import { checkTreeSize, YamlDepthCounter } from "@sagong/api/codec";
+import { MAX_YAML_DEPTH_LEVELS, MAX_YAML_TOKENS, tooManyError } from "@sagong/api/limits";
 import { withoutQuotedYaml } from "@sagong/base/yaml";
 import { type CST, Lexer, LineCounter, Parser } from "yaml";
 import { composeYaml } from "./compose-yaml.js";
-import { YamlSyntaxError, YamlValues } from "./yaml-value.js";
+import { YamlSyntaxError, YamlConverter } from "./yaml-value.js";
 
 export interface ParsedYaml {
   /** Keys are sorted, like in Kubernetes' conversion to JSON. */
@@ -20,7 +20,7 @@ const TOKENS_PER_STEP = 1_000;
 
 /** Throws `YamlSyntaxError`, or `ApiError` if the text exceeds a size limit. */
 export function parseYaml(text: string): ParsedYaml {
-  return runAtOnce(parseYamlInSteps(text));
+  return runWithoutPauses(parseYamlInSteps(text));
 }
 
 /** Like `parseYaml()`, but works in steps. */
@@ -35,11 +35,11 @@ export function* parseYamlInSteps(text: string): Steps<ParsedYaml> {
   if (secondOffset !== undefined)
     throw refusal(secondOffset, "the body contains multiple documents, expected one");
   yield;
-  const values = new YamlValues(cutItems);
+  const values = new YamlConverter(cutItems);
   const value = values.of(contents);
   yield;
   // Aliases can repeat long texts, and nest one deep value in another.
-  checkTree(value, "the body with its aliases");
+  checkTreeSize(value, "the body with its aliases");
   const duplicates = values.duplicates.map(
     ({ key, offset }) =>
       `line ${lines.linePos(offset).line}: key ${JSON.stringify(key)} already set in map`,
@@ -49,7 +49,7 @@ export function* parseYamlInSteps(text: string): Steps<ParsedYaml> {
 
 /** Splits the text, and checks the limits before anything is parsed. */
 function* lex(text: string): Steps<readonly string[]> {
-  const measure = new YamlMeasure();
+  const measure = new YamlDepthCounter();
   const words: string[] = [];
   for (const word of new Lexer().lex(text)) {
     measure.add(word);
@@ -58,7 +58,7 @@ function* lex(text: string): Steps<readonly string[]> {
         `yaml: exceeded max depth: limit is ${MAX_YAML_DEPTH_LEVELS} levels`,
       );
     if (measure.tokens > MAX_YAML_TOKENS)
-      throw tooMany("the body", MAX_YAML_TOKENS, "tokens of YAML: send it as JSON");
+      throw tooManyError("the body", MAX_YAML_TOKENS, "tokens of YAML: send it as JSON");
     if (words.push(word) % TOKENS_PER_STEP === 0) yield;
   }
   return words;

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { parsePastUrl } from "./past-url.js";
+import { parseHistoryUrl } from "./past-url.js";
 import { parseRequestUrl } from "./request-info.js";
 
 const of = (text: string) => {
-  const { past, url } = parsePastUrl(parseRequestUrl(text));
+  const { past, url } = parseHistoryUrl(parseRequestUrl(text));
   return { past, path: url.path, search: url.search };
 };
 
-describe("parsePastUrl()", () => {
+describe("parseHistoryUrl()", () => {
   it("extracts the point in time and the requested path", () => {
     expect(of("/sagong/at/10m/api/v1/pods?limit=5")).toEqual({
       past: { kind: "at", when: "10m" },
@@ -25,7 +25,7 @@ describe("parsePastUrl()", () => {
     });
   });
 
-  it("ignores URLs of the current state", () => {
+  it("ignores URLs that request the current state", () => {
     for (const path of ["/api/v1/pods", "/sagong/transaction", "/sagong/at", "/sagong/history"])
       expect(of(path)).toEqual({ past: undefined, path, search: "" });
   });

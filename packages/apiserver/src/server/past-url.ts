@@ -5,7 +5,7 @@
  * never gets the present by mistake. `/sagong/history/…` lists the changes of an object, or the
  * deleted objects of a resource. Pure.
  */
-import { badRequest, notServed } from "@sagong/api";
+import { badRequest, notServedError } from "@sagong/api";
 import { isUnlistedOwnPath, OWN_PATHS } from "./own-paths.js";
 import type { RequestUrl } from "./request-info.js";
 
@@ -14,7 +14,7 @@ export type HistoryRequest =
   /** All changes of an object, or all deletions of a resource. */
   | { readonly kind: "changes" };
 
-export interface PastUrl {
+export interface HistoryUrl {
   /** The requested moment in the past. Undefined if the request is for the present. */
   readonly past: HistoryRequest | undefined;
   /** The URL without the prefix for the past. */
@@ -25,8 +25,8 @@ const AT = new RegExp(`^${OWN_PATHS.at}/([^/]+)(/.*)?$`);
 const CHANGES = OWN_PATHS.history;
 
 /** Throws `ApiError` BadRequest, or NotFound for a path that is not in `OWN_PATHS`. */
-export function parsePastUrl(url: RequestUrl): PastUrl {
-  if (isUnlistedOwnPath(url.path)) throw notServed();
+export function parseHistoryUrl(url: RequestUrl): HistoryUrl {
+  if (isUnlistedOwnPath(url.path)) throw notServedError();
   if (!url.path.startsWith("/sagong/")) return { past: undefined, url };
   const [, when, path = ""] = AT.exec(url.path) ?? [];
   if (when !== undefined)

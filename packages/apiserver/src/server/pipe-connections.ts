@@ -18,7 +18,7 @@ export async function pipeConnections(
   { client, server, answer }: PipedConnections,
   clock: Clock,
 ): Promise<void> {
-  client.write(headOf(answer));
+  client.write(upgradeResponseHead(answer));
   await joinConnections(client, server, clock);
 }
 
@@ -44,7 +44,7 @@ export async function joinConnections(client: Duplex, server: Duplex, clock: Clo
   timer.cancel();
 }
 
-function headOf({ rawHeaders, statusMessage = "" }: IncomingMessage): string {
+function upgradeResponseHead({ rawHeaders, statusMessage = "" }: IncomingMessage): string {
   const lines = [`HTTP/1.1 101 ${statusMessage}`];
   for (let at = 0; at < rawHeaders.length; at += 2) {
     lines.push(`${rawHeaders[at]}: ${rawHeaders[at + 1]}`);

@@ -9,7 +9,7 @@ import type { Registry } from "../registry/registry.js";
  * Returns the requested container, or else the pod's only main container. Throws `ApiError`
  * BadRequest.
  */
-export function containerOf(pod: Pod, key: ObjectKey, name: string | undefined): string {
+export function chooseContainer(pod: Pod, key: ObjectKey, name: string | undefined): string {
   const names = allContainers(pod).map(({ name }) => name);
   const [main, ...others] = pod.spec?.containers ?? [];
   const container = name ?? (others.length === 0 ? main?.name : undefined);
@@ -23,7 +23,10 @@ export function containerOf(pod: Pod, key: ObjectKey, name: string | undefined):
   return container;
 }
 
-export async function agentOf(registry: Registry, nodeName: string): Promise<AgentAddress> {
+export async function findAgentAddress(
+  registry: Registry,
+  nodeName: string,
+): Promise<AgentAddress> {
   const agent = agentAddress(await registry.get(NODE, { name: nodeName }));
   if (agent) return agent;
   throw new ApiError("ServiceUnavailable", `node ${nodeName} has no address of an agent`);

@@ -7,7 +7,7 @@ import { requestAgent } from "@sagong/client/agent";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { forwardBody } from "./forward-body.js";
 import { protocolOfStream, sendOverSocket } from "./log-websocket.js";
-import { agentOf, containerOf } from "./pod-agent.js";
+import { findAgentAddress, chooseContainer } from "./pod-agent.js";
 import { readBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
 import type { ApiServerDependencies } from "./server-parts.js";
@@ -28,7 +28,7 @@ export async function sendPodLog(
   const isSocket = isWebSocketRequest(request);
   const protocol = isSocket ? protocolOfStream(request) : undefined;
   const pod = await registry.get(POD, key);
-  const container = containerOf(pod, key, url.searchParams.get("container") ?? undefined);
+  const container = chooseContainer(pod, key, url.searchParams.get("container") ?? undefined);
   if (!pod.spec?.nodeName) {
     // The pod has no node yet. Return an empty log instead of an error, so that `kubectl logs`
     // succeeds for a deployment.
@@ -36,7 +36,7 @@ export async function sendPodLog(
     response.end();
     return;
   }
-  const address = await agentOf(registry, pod.spec.nodeName);
+  const address = await findAgentAddress(registry, pod.spec.nodeName);
   const names = [key.namespace ?? "", key.name, container];
   const path = `/containerLogs/${names.map(encodeURIComponent).join("/")}${url.search}`;
   let answer: IncomingMessage;

@@ -3,7 +3,13 @@
  * node agent, and forwards the bytes unchanged. Thus clients can use every protocol that the agent
  * supports. Protocols are translated only for older kubelets (spdy-translation.ts).
  */
-import { ApiError, badRequest, isTrue, type ObjectKey, type ServedDefinition } from "@sagong/api";
+import {
+  ApiError,
+  badRequest,
+  parseQueryBoolean,
+  type ObjectKey,
+  type ServedDefinition,
+} from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { POD } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
@@ -12,7 +18,7 @@ import type { UpgradeResponse, RequestedStreams } from "@sagong/client/streaming
 import { protocolsWithoutToken } from "../authentication/bearer-tokens.js";
 import { sendText } from "./http-exchange.js";
 import { pipeConnections } from "./pipe-connections.js";
-import { agentOf, containerOf } from "./pod-agent.js";
+import { findAgentAddress, chooseContainer } from "./pod-agent.js";
 import { readBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
 import type { ResourceCall } from "./resource-request.js";
@@ -27,10 +33,10 @@ export async function connectPod(call: ResourceCall<ServedDefinition>): Promise<
   const { nodeName } = pod.spec ?? {};
   if (!nodeName) throw badRequest(`pod ${key.name} does not have a host assigned`);
   if (!request.takeConnection) throw badRequest("Upgrade request required");
-  const address = await agentOf(server.registry, nodeName);
+  const address = await findAgentAddress(server.registry, nodeName);
   const command = info.subresource === "portforward" ? undefined : wantedStreams(url);
   const translation = spdyTranslation({ request, clock: server.clock, command }, address);
-  const headers = translation?.headers ?? passedHeaders(request.headers);
+  const headers = translation?.headers ?? forwardedHeaders(request.headers);
   let answered: UpgradeResponse;
   try {
     const method = translation ? "POST" : request.method;
@@ -69,9 +75,9 @@ function agentPath(
     const ports = parameters.getAll("ports").join(",");
     return `/portForward/${names.map(encodeURIComponent).join("/")}${ports && `?port=${encodeURIComponent(ports)}`}`;
   }
-  names.push(containerOf(pod, key, parameters.get("container") || undefined));
+  names.push(chooseContainer(pod, key, parameters.get("container") || undefined));
   for (const [ours, theirs] of STREAM_PARAMETERS) {
-    if (isTrue(parameters.get(ours))) query.set(theirs, "1");
+    if (parseQueryBoolean(parameters.get(ours))) query.set(theirs, "1");
   }
   for (const word of parameters.getAll("command")) query.append("command", word);
   return `/${subresource}/${names.map(encodeURIComponent).join("/")}?${query.toString()}`;
@@ -85,7 +91,7 @@ const STREAM_PARAMETERS = [
 ] as const;
 
 function wantedStreams({ searchParams }: RequestUrl): RequestedStreams {
-  const isAsked = (name: string): boolean => isTrue(searchParams.get(name)) ?? false;
+  const isAsked = (name: string): boolean => parseQueryBoolean(searchParams.get(name)) ?? false;
   const tty = isAsked("tty");
   // A terminal has a single output stream.
   const stderr = isAsked("stderr") && !tty;
@@ -93,7 +99,7 @@ function wantedStreams({ searchParams }: RequestUrl): RequestedStreams {
 }
 
 /** Headers of the handshake. The client's credentials are not forwarded: the agent authenticates the API server. */
-function passedHeaders(
+function forwardedHeaders(
   headers: Readonly<Record<string, string | undefined>>,
 ): Readonly<Record<string, string>> {
   const passed: Record<string, string> = { connection: "Upgrade" };

@@ -5,7 +5,7 @@
 import { ApiError, badRequest, type Steps } from "@sagong/api";
 import { checkJsonBytes, decodeProtobufBody, JsonSyntaxError, parseJson } from "@sagong/api/codec";
 import type { ExpectedKind, ObjectSource } from "@sagong/api/kinds";
-import { MAX_BODY_BYTES, tooLarge } from "@sagong/api/limits";
+import { MAX_BODY_BYTES, tooLargeError } from "@sagong/api/limits";
 import type { Schema } from "@sagong/api/schema";
 import { errorText } from "@sagong/base";
 import type { HttpRequest } from "@sagong/rpc";
@@ -32,7 +32,7 @@ export async function readBody(
   body: AsyncIterable<Uint8Array>,
   contentLength?: string,
 ): Promise<Buffer> {
-  if (Number(contentLength ?? 0) > MAX_BODY_BYTES) throw bodyTooLarge();
+  if (Number(contentLength ?? 0) > MAX_BODY_BYTES) throw bodyTooLargeError();
   const parts: Uint8Array[] = [];
   let bytes = 0;
   try {
@@ -44,12 +44,12 @@ export async function readBody(
   } catch (error) {
     throw badRequest(`the body of the request could not be read: ${errorText(error)}`);
   }
-  if (bytes > MAX_BODY_BYTES) throw bodyTooLarge();
+  if (bytes > MAX_BODY_BYTES) throw bodyTooLargeError();
   return Buffer.concat(parts);
 }
 
-function bodyTooLarge(): ApiError {
-  return tooLarge(`limit is ${MAX_BODY_BYTES}`);
+function bodyTooLargeError(): ApiError {
+  return tooLargeError(`limit is ${MAX_BODY_BYTES}`);
 }
 
 /** The media type of a Content-Type header without its parameters. */
@@ -101,7 +101,7 @@ function jsonSource(body: Buffer, { kind }: ExpectedKind): ObjectSource {
   } catch (error) {
     if (!(error instanceof JsonSyntaxError)) throw error;
     throw badRequest(
-      `the object provided is unrecognized (must be of type ${kind}): couldn't get version/kind; json parse error: ${error.message} (${summary(body)})`,
+      `the object provided is unrecognized (must be of type ${kind}): couldn't get version/kind; json parse error: ${error.message} (${bodyPreview(body)})`,
     );
   }
 }
@@ -113,14 +113,14 @@ function* yamlSource(body: Buffer, { kind }: ExpectedKind): Steps<ObjectSource> 
   } catch (error) {
     if (!(error instanceof YamlSyntaxError)) throw error;
     throw badRequest(
-      `the object provided is unrecognized (must be of type ${kind}): ${error.message} (${summary(body)})`,
+      `the object provided is unrecognized (must be of type ${kind}): ${error.message} (${bodyPreview(body)})`,
     );
   }
 }
 
 const SUMMARY_BYTES = 30;
 
-function summary(body: Buffer): string {
+function bodyPreview(body: Buffer): string {
   if (body.length === 0) return "<empty>";
   const start = body.subarray(0, SUMMARY_BYTES);
   const text = body[0] === OPEN_BRACE ? start.toString("utf8") : start.toString("hex");

@@ -1,9 +1,9 @@
 import type { ServedDefinition } from "@sagong/api";
-import { WriteNotes } from "../admission/warnings-and-audit-annotations.js";
+import { WarningsAndAnnotations } from "../admission/warnings-and-audit-annotations.js";
 import type { RequestSignal } from "./request-signal.js";
 import type { ResourceCall } from "./resource-request.js";
 
-export interface RequestEnds {
+export interface RequestLifecycle {
   readonly end: RequestSignal;
   /** Undefined if the request needs no seat. */
   readonly leaveSeat?: (() => void) | undefined;
@@ -25,11 +25,11 @@ export class RequestContext implements ResourceCall<ServedDefinition> {
   readonly audit: ResourceCall["audit"];
   readonly #end: RequestSignal;
   readonly #leaveSeat: (() => void) | undefined;
-  #notes: WriteNotes | undefined;
+  #notes: WarningsAndAnnotations | undefined;
 
   constructor(
     call: Omit<ResourceCall<ServedDefinition>, "begun" | "notes" | "signal">,
-    { end, leaveSeat }: RequestEnds,
+    { end, leaveSeat }: RequestLifecycle,
   ) {
     this.request = call.request;
     this.response = call.response;
@@ -48,8 +48,8 @@ export class RequestContext implements ResourceCall<ServedDefinition> {
     this.#leaveSeat?.();
   }
 
-  get notes(): WriteNotes {
-    return (this.#notes ??= new WriteNotes());
+  get notes(): WarningsAndAnnotations {
+    return (this.#notes ??= new WarningsAndAnnotations());
   }
 
   get signal(): AbortSignal {

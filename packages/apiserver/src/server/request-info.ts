@@ -1,5 +1,5 @@
 /** Parses the URL and method of a request. Pure. */
-import { badRequest, isTrue } from "@sagong/api";
+import { badRequest, parseQueryBoolean } from "@sagong/api";
 import type { Verb } from "@sagong/api/kinds";
 import { pathSegmentErrors } from "@sagong/api/meta";
 
@@ -55,7 +55,7 @@ export function parseRequestPath(path: string): RequestInfo | undefined {
     rest[2] !== "status" &&
     rest[2] !== "finalize"
   ) {
-    namespace = segmentName("namespace", rest[1] ?? "");
+    namespace = checkNameSegment("namespace", rest[1] ?? "");
     rest = rest.slice(2);
   }
   const [resource = "", name, ...sub] = rest;
@@ -67,7 +67,7 @@ export function parseRequestPath(path: string): RequestInfo | undefined {
     version: decodeSegment(version),
     resource,
     namespace,
-    name: name === undefined ? undefined : segmentName("resource", name),
+    name: name === undefined ? undefined : checkNameSegment("resource", name),
     subresource: isProxied ? sub[0] : sub.length > 0 ? sub.join("/") : undefined,
     ...(isProxied ? { proxied: pathAfterSegments(segments.length - sub.length + 1, path) } : {}),
   };
@@ -88,7 +88,8 @@ export function requestVerb(
   switch (method) {
     case "GET":
     case "HEAD":
-      if (info.subresource === undefined && isTrue(url.searchParams.get("watch"))) return "watch";
+      if (info.subresource === undefined && parseQueryBoolean(url.searchParams.get("watch")))
+        return "watch";
       return info.name === undefined ? "list" : "get";
     case "POST":
       return "create";
@@ -118,7 +119,7 @@ function decodeSegment(segment: string): string {
  * Validates a name. A name with a slash would address another key in the store (apimachinery:
  * IsValidPathSegmentName).
  */
-function segmentName(what: "namespace" | "resource", name: string): string {
+function checkNameSegment(what: "namespace" | "resource", name: string): string {
   const errors = pathSegmentErrors(name);
   if (errors.length === 0) return name;
   throw badRequest(`invalid ${what} name "${name}": [${errors.join(", ")}]`);

@@ -2,7 +2,7 @@ import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import type { HttpRequest } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { metricsOf, requestRoute } from "./request-route.js";
+import { metricLabelsOf, requestRoute } from "./request-route.js";
 
 it("requestRoute() finds no cluster-scoped resource in a namespace (CVE-2019-11247)", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
@@ -18,11 +18,11 @@ it("requestRoute() finds no cluster-scoped resource in a namespace (CVE-2019-112
   await cluster.close();
 });
 
-it("metricsOf() labels requests with the same scope as kube-apiserver", async () => {
+it("metricLabelsOf() labels requests with the same scope as kube-apiserver", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
   const scopeOf = (method: string, url: string) => {
     const request = { url, method, headers: {} } as unknown as HttpRequest;
-    return metricsOf(request, requestRoute(request, cluster.registry)).scope;
+    return metricLabelsOf(request, requestRoute(request, cluster.registry)).scope;
   };
   expect(scopeOf("GET", "/api/v1/pods")).toBe("cluster");
   expect(scopeOf("GET", "/api/v1/namespaces/shop/pods")).toBe("namespace");

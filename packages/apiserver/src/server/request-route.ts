@@ -5,7 +5,7 @@ import type { HttpRequest } from "@sagong/rpc";
 import type { Registry } from "../registry/registry.js";
 import type { RequestKind } from "./in-flight.js";
 import type { RequestLabels } from "./metrics/request-metrics.js";
-import { type HistoryRequest, parsePastUrl } from "./past-url.js";
+import { type HistoryRequest, parseHistoryUrl } from "./past-url.js";
 import {
   parseRequestPath,
   parseRequestUrl,
@@ -29,7 +29,7 @@ export interface RequestRoute {
 
 /** Throws `ApiError` BadRequest if the path is invalid. */
 export function requestRoute(request: HttpRequest, registry: Registry): RequestRoute {
-  const { past, url } = parsePastUrl(parseRequestUrl(request.url));
+  const { past, url } = parseHistoryUrl(parseRequestUrl(request.url));
   const info = parseRequestPath(url.path);
   const verb = info && requestVerb(request.method, { info, url });
   const isRead = request.method === "GET" || request.method === "HEAD";
@@ -83,7 +83,10 @@ const METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "POST", "PUT", "PAT
  * Metric labels of a request. They contain only known words, so that clients cannot create
  * unlimited time series.
  */
-export function metricsOf({ method }: HttpRequest, route: RequestRoute | undefined): RequestLabels {
+export function metricLabelsOf(
+  { method }: HttpRequest,
+  route: RequestRoute | undefined,
+): RequestLabels {
   const { resource, info, verb, url } = route ?? {};
   const bare = METHODS.has(method) ? method : "other";
   const dryRun = url?.searchParams.get("dryRun") === "All" ? "All" : "";

@@ -11,8 +11,8 @@ import { handleCreate, handlePatch, handleUpdate } from "./handle-write.js";
 import { sendWarnings } from "./http-exchange.js";
 import { connectPod } from "./pod-streams.js";
 import { handleProxy } from "./proxy/handle-proxy.js";
-import { isOfObjects, type ResourceCall } from "./resource-request.js";
-import { negotiateForm } from "./send-response.js";
+import { isStoredResourceCall, type ResourceCall } from "./resource-request.js";
+import { negotiateFormat } from "./send-response.js";
 
 /** Sends the response, or throws `ApiError`. */
 export async function handleResource(
@@ -26,7 +26,7 @@ export async function handleResource(
     return handleProxy(call);
   }
   // No resource supports HEAD.
-  if (isMisplaced(call, verb) || request.method === "HEAD") throw methodNotAllowed();
+  if (hasWrongScope(call, verb) || request.method === "HEAD") throw methodNotAllowed();
   if (resource.deprecation) sendWarnings(call.response, [resource.deprecation]);
   if (access.type === "streams") {
     // A WebSocket starts with a GET, but its effects are not those of a read. Therefore the user
@@ -38,10 +38,10 @@ export async function handleResource(
     return connectPod(call);
   }
   // An unsupported format is refused before anything is changed.
-  if (access.type !== "log") negotiateForm(call, verb === "watch");
+  if (access.type !== "log") negotiateFormat(call, verb === "watch");
   if (verb === "create") return handleCreate(call);
   // Reviews can only be created.
-  if (!isOfObjects(call)) throw methodNotAllowed();
+  if (!isStoredResourceCall(call)) throw methodNotAllowed();
   switch (verb) {
     case "get":
       return handleGet(call);
@@ -60,7 +60,7 @@ export async function handleResource(
   }
 }
 
-function isMisplaced({ info, resource }: ResourceCall<ServedDefinition>, verb: Verb): boolean {
+function hasWrongScope({ info, resource }: ResourceCall<ServedDefinition>, verb: Verb): boolean {
   // Namespaced objects can be read across all namespaces, but only be written in one.
   const isAcross = resource.namespaced && info.namespace === undefined;
   if (isAcross && verb !== "list" && verb !== "watch") return true;

@@ -23,7 +23,7 @@ import {
   type StatsSummary,
 } from "@sagong/client/agent";
 import type { Registry } from "../registry/registry.js";
-import { agentOf } from "./pod-agent.js";
+import { findAgentAddress } from "./pod-agent.js";
 import { readBody } from "./read-body.js";
 
 export interface ResourceMetricsDependencies {
@@ -80,7 +80,7 @@ async function summaryOf(
   const late = new Error(`no answer within ${ANSWER_LIMIT_MS} ms`);
   const timer = clock.schedule(ANSWER_LIMIT_MS, () => abort.abort(late));
   try {
-    const agent = await agentOf(registry, nodeName);
+    const agent = await findAgentAddress(registry, nodeName);
     const request = { ...agent, path: PATH, signal: abort.signal };
     const { answer } = await requestAgent(request, nodeClient);
     const text = (await readBody(answer)).toString("utf8");

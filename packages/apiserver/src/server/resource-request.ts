@@ -10,22 +10,22 @@ import {
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { FieldErrors } from "@sagong/api/validation";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import type { WriteNotes } from "../admission/warnings-and-audit-annotations.js";
+import type { WarningsAndAnnotations } from "../admission/warnings-and-audit-annotations.js";
 import type { WriteContext } from "../admission/write-context.js";
 import type { RequestAudit } from "../audit/request-audit.js";
 import type { ListQuery } from "../registry/list-objects.js";
-import { checkFieldManager, managerOfAgent } from "./field-manager.js";
+import { checkFieldManager, managerOfUserAgent } from "./field-manager.js";
 import type { RequestInfo, RequestUrl } from "./request-info.js";
-import type { ServerParts } from "./server-parts.js";
+import type { HandlerDependencies } from "./server-parts.js";
 
-export interface Call {
+export interface ApiCall {
   readonly request: HttpRequest;
   readonly response: HttpResponse;
   readonly url: RequestUrl;
   readonly info: RequestInfo;
   readonly user: User;
   /** Warnings and other notes from the request's writes. */
-  readonly notes: WriteNotes;
+  readonly notes: WarningsAndAnnotations;
   /** Called when the response has begun but the request continues. */
   onResponseStart?(code: number): void;
   /** Undefined if the audit log does not record the request. */
@@ -34,13 +34,13 @@ export interface Call {
   readonly signal: AbortSignal;
 }
 
-export interface ResourceCall<K extends ServedDefinition = KindDefinition> extends Call {
+export interface ResourceCall<K extends ServedDefinition = KindDefinition> extends ApiCall {
   readonly resource: K;
-  readonly server: ServerParts;
+  readonly server: HandlerDependencies;
 }
 
 /** Whether the resource has stored objects, unlike reviews. */
-export function isOfObjects(call: ResourceCall<ServedDefinition>): call is ResourceCall {
+export function isStoredResourceCall(call: ResourceCall<ServedDefinition>): call is ResourceCall {
   return !isReview(call.resource);
 }
 
@@ -86,7 +86,7 @@ export function parseIntegerParameter(url: RequestUrl, name: string): number | u
  * verb's options object would give.
  */
 export function parseWriteOptions(
-  { url, user, info, request, notes }: Call,
+  { url, user, info, request, notes }: ApiCall,
   kind: "CreateOptions" | "PatchOptions" | "UpdateOptions",
   isApply = false,
 ): WriteContext {
@@ -104,7 +104,7 @@ export function parseWriteOptions(
   if (errors.causes.length > 0) throw invalidOptions(kind, errors.causes);
   return {
     user,
-    fieldManager: fieldManager || managerOfAgent(request.headers["user-agent"]),
+    fieldManager: fieldManager || managerOfUserAgent(request.headers["user-agent"]),
     isApply,
     dryRun: dryRun.length > 0,
     fieldValidation: fieldValidation ?? "Warn",
@@ -120,7 +120,7 @@ export function checkDryRun(values: readonly string[], errors: FieldErrors): voi
 }
 
 /** Part of the object that each table row contains. */
-export function includeObjectOf({ url }: Call): "Metadata" | "None" | "Object" {
+export function includeObjectOf({ url }: ApiCall): "Metadata" | "None" | "Object" {
   const value = url.searchParams.get("includeObject") ?? "";
   if (value === "" || value === "Metadata") return "Metadata";
   if (value === "None" || value === "Object") return value;

@@ -7,21 +7,24 @@ import type { Schema } from "@sagong/api/schema";
 import { CachedObject } from "../storage/cached-object.js";
 import { fromStored } from "../storage/stored-form.js";
 import {
-  type AcceptedForm,
+  type AcceptedFormat,
   type MediaName,
   negotiate,
   negotiateObject,
   offeredTypes,
 } from "./content-negotiation.js";
-import { sendParts } from "./http-exchange.js";
+import { sendBodyParts } from "./http-exchange.js";
 import { JSON_MEDIA, PRETTY_JSON_MEDIA, YAML_MEDIA } from "./media/json-media.js";
 import type { Media, StreamMedia } from "./media/media.js";
 import { protobufMedia } from "./media/protobuf-media.js";
 import { type ResponseKind, ObjectEncoder } from "./object-encoder.js";
-import { type Call, includeObjectOf, type ResourceCall } from "./resource-request.js";
+import { type ApiCall, includeObjectOf, type ResourceCall } from "./resource-request.js";
 
 /** Throws `ApiError` NotAcceptable. */
-export function negotiateForm(call: ResourceCall<ServedDefinition>, isWatch = false): AcceptedForm {
+export function negotiateFormat(
+  call: ResourceCall<ServedDefinition>,
+  isWatch = false,
+): AcceptedFormat {
   const { request, server } = call;
   const kind = responseKind(call);
   const type = { kind: kind.kind, apiVersion: apiVersionOf(kind) };
@@ -60,12 +63,12 @@ export function sendObject(
   object: CachedObject | KubeObject,
   code = 200,
 ): Promise<void> {
-  const media = mediaOf(call, negotiateForm(call).media);
+  const media = mediaOf(call, negotiateFormat(call).media);
   // For a read, the object's name is already in the URL.
   if (object instanceof CachedObject)
     call.audit?.recordResponseLazily(() => toServedForm(call, object));
   else call.audit?.recordResponse(object);
-  return send(call, { code, media, parts: objectForm(call, media).object(object) });
+  return send(call, { code, media, parts: createObjectEncoder(call, media).object(object) });
 }
 
 export function sendList(
@@ -73,25 +76,25 @@ export function sendList(
   items: readonly (CachedObject | KubeObject)[],
   metadata: ListMeta,
 ): Promise<void> {
-  const media = mediaOf(call, negotiateForm(call).media);
+  const media = mediaOf(call, negotiateFormat(call).media);
   call.audit?.recordResponseLazily(() => ({
     kind: listKindOf(call.resource),
     apiVersion: apiVersionOf(call.resource),
     metadata,
     items: items.map((one) => (one instanceof CachedObject ? toServedForm(call, one) : one)),
   }));
-  const parts = objectForm(call, media).list(items, metadata);
+  const parts = createObjectEncoder(call, media).list(items, metadata);
   return send(call, { code: 200, media, parts });
 }
 
-export function objectForm(
+export function createObjectEncoder(
   call: ResourceCall<ServedDefinition>,
   media: Media,
   isWatch = false,
 ): ObjectEncoder {
   return new ObjectEncoder({
     kind: responseKind(call),
-    accepted: negotiateForm(call, isWatch),
+    accepted: negotiateFormat(call, isWatch),
     media,
     table: { nowMs: () => call.server.clock.wallMs(), includeObject: includeObjectOf(call) },
   });
@@ -102,9 +105,9 @@ export function sendStatus(
   value: KubeObject | Status,
   code = 200,
 ): Promise<void> {
-  const media = mediaOf(call, negotiateForm(call).media);
+  const media = mediaOf(call, negotiateFormat(call).media);
   call.audit?.recordResponse(value);
-  return send(call, { code, media, parts: valueParts(media, value) });
+  return send(call, { code, media, parts: encodeValue(media, value) });
 }
 
 function toServedForm(
@@ -114,7 +117,7 @@ function toServedForm(
   return fromStored(resource, object);
 }
 
-export function valueParts(media: Media, value: KubeObject | Status): Iterable<Uint8Array> {
+export function encodeValue(media: Media, value: KubeObject | Status): Iterable<Uint8Array> {
   const { kind = "", apiVersion = "", ...rest } = value;
   const type = { kind, apiVersion };
   return media.object(type, media.body(type, rest));
@@ -135,21 +138,21 @@ function mediaOf(call: ResourceCall<ServedDefinition>, name: MediaName): Media {
 
 /** The format of a watch, which is never indented. Throws `ApiError` NotAcceptable. */
 export function streamMediaOf(call: ResourceCall): StreamMedia {
-  const isProtobuf = negotiateForm(call, true).media === "protobuf";
+  const isProtobuf = negotiateFormat(call, true).media === "protobuf";
   return isProtobuf ? protobufMedia(call.server.schema) : JSON_MEDIA;
 }
 
 /** User agents that get indented JSON by default. */
 const READ_BY_PEOPLE = /^(?:curl|Wget|Mozilla\/5\.0)/;
 
-function wantsPretty({ url, request }: Call): boolean {
+function wantsPretty({ url, request }: ApiCall): boolean {
   const value = url.searchParams.get("pretty");
   if (value) return /^(?:1|t|true)$/i.test(value);
   return READ_BY_PEOPLE.test(request.headers["user-agent"] ?? "");
 }
 
 function send(
-  { response, request }: Call,
+  { response, request }: ApiCall,
   {
     code,
     media,
@@ -158,5 +161,5 @@ function send(
 ): Promise<void> {
   if (response.headersSent) return Promise.resolve(); // The timeout response has already been sent.
   response.setHeader("content-type", media.contentType);
-  return sendParts(response, { code, parts, request });
+  return sendBodyParts(response, { code, parts, request });
 }

@@ -10,7 +10,7 @@ import {
 } from "../object-service/object-service.js";
 import type { StartApiServerOptions } from "./api-server-options.js";
 
-export interface ServedObjects {
+export interface RunningObjectService {
   readonly url: string;
   close(): Promise<void>;
 }
@@ -26,7 +26,7 @@ export async function serveObjectService(
     readonly logger: Logger;
     readonly pause: Pause;
   },
-): Promise<ServedObjects | undefined> {
+): Promise<RunningObjectService | undefined> {
   const { objectPort, objectHost = options.bindAddress } = options;
   if (objectPort === undefined) return undefined;
   const { pki, current, clock, logger, pause } = dependencies;

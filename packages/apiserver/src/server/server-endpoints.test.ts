@@ -20,7 +20,7 @@ async function readAddresses(): Promise<unknown> {
   return listed;
 }
 
-it("the service `kubernetes` points to every running API server, and to no stopped one", async () => {
+it("the `kubernetes` service lists all running API servers, and no stopped server", async () => {
   const [first, second] = ["10.0.0.1", "10.0.0.2"].map(
     (address) => new ServerEndpoints({ address, port: 6443 }, cluster),
   );

@@ -63,7 +63,7 @@ export class ServerEndpoints {
     // All servers of a cluster use the same port, because the service's endpoints have only one.
     const addresses = servers.flatMap(([other, address = ""]) => (other === port ? address : []));
     if (addresses.length === 0) return;
-    const { endpoints, slice } = objectsOf(addresses, Number(port));
+    const { endpoints, slice } = buildEndpointObjects(addresses, Number(port));
     await this.#put(ENDPOINTS, endpoints);
     await this.#put(ENDPOINT_SLICES, slice);
   }
@@ -82,7 +82,7 @@ export class ServerEndpoints {
   }
 }
 
-function objectsOf(
+function buildEndpointObjects(
   addresses: readonly string[],
   port: number,
 ): { readonly endpoints: Endpoints; readonly slice: EndpointSlice } {

@@ -52,7 +52,7 @@ export interface ApiServerDependencies {
 }
 
 /** Everything that handlers share. */
-export interface ServerParts extends ApiServerDependencies {
+export interface HandlerDependencies extends ApiServerDependencies {
   readonly metrics: MetricsRegistry;
   readonly healthMetrics: HealthMetrics;
   readonly zpages: ZPages;

@@ -18,7 +18,7 @@ import {
   openChannels,
   PORT_FORWARD_HEADERS,
   requestCommandStreams,
-  SessionWatch,
+  SessionKeepalive,
   SpdyConnection,
   STREAM_MESSAGE_BYTES_MAX,
   TUNNEL_PROTOCOL,
@@ -62,18 +62,18 @@ export function spdyTranslation(
       const options = { protocol, maxMessageBytes: STREAM_MESSAGE_BYTES_MAX };
       const socket = connection && (await completeHandshake({ request, connection }, options));
       if (!socket) return void kubelet.destroy();
-      if (command) return joinCommand(socket, kubelet, { wanted: command, clock });
+      if (command) return pipeCommandStreams(socket, kubelet, { wanted: command, clock });
       await joinConnections(await tunnelThrough(socket), kubelet, clock);
     },
   };
 }
 
-async function joinCommand(
+async function pipeCommandStreams(
   socket: WebSocket,
   kubelet: Duplex,
   { wanted, clock }: { readonly wanted: RequestedStreams; readonly clock: Clock },
 ): Promise<void> {
-  const watch = new SessionWatch(clock);
+  const watch = new SessionKeepalive(clock);
   watch.start({ ping: () => socket.ping(), close: () => socket.close() });
   const count = COMMAND_STREAMS.length;
   const channels = openChannels(socket, { count, encoding: "binary", onActivity: watch.touch });

@@ -13,7 +13,7 @@ import { openAudit } from "../audit/open-audit.js";
 import { openAuthentication } from "../authentication/open-authentication.js";
 import { CustomResources } from "../custom-resources/custom-resources.js";
 import { openFairness } from "../fairness/open-fairness.js";
-import { TurnScheduler } from "../limits/turns.js";
+import { TimeSliceScheduler } from "../limits/turns.js";
 import { InProcessClient } from "../registry/in-process-client.js";
 import type { StartApiServerDependencies, StartApiServerOptions } from "./api-server-options.js";
 import { BootstrapObjects } from "./bootstrap-objects.js";
@@ -55,7 +55,7 @@ export async function startApiServer(
   const opened = new Closers();
   try {
     const metrics = new MetricsRegistry();
-    const { pause } = new TurnScheduler(dependencies.clock);
+    const { pause } = new TimeSliceScheduler(dependencies.clock);
     const parts = { ...dependencies, newUid: randomUUID, metrics, opened, pause };
     return await openApiServer(options, parts);
   } catch (error) {
@@ -87,7 +87,7 @@ async function openApiServer(
   const seats = limits.maxReads + limits.maxWrites;
   const fair = options.isFair === false ? undefined : openFairness(seats, local);
   serveResourceMetrics(local);
-  if (options.metricsFile !== undefined) showFileMetrics(options.metricsFile, local);
+  if (options.metricsFile !== undefined) addFileMetrics(options.metricsFile, local);
   const { tokens } = authentication;
   const clients = inProcessClients({ ...local, tokens, remote: aggregation.objects }, audit);
   const { own: client } = clients;
@@ -152,11 +152,11 @@ async function writeKubeconfig(
  * Adds the metrics in a file to the server's metrics, like node_exporter's textfile collector. The
  * file is read for each request. Nothing is added while the file does not exist.
  */
-function showFileMetrics(
+function addFileMetrics(
   path: string,
   { metrics, logger }: { readonly metrics: MetricsRegistry; readonly logger: Logger },
 ): void {
-  metrics.append(() => {
+  metrics.appendText(() => {
     try {
       return readFileSync(path, "utf8");
     } catch (error) {

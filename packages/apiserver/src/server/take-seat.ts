@@ -24,7 +24,7 @@ const REPEATED = { isRepeated: true } as const;
  * Returns a function that frees the seats. If the request has to wait, returns a promise of that
  * function. Throws or rejects with `ApiError` TooManyRequests.
  */
-export function takeSeat(
+export function acquireRequestSeats(
   fairness: PriorityAndFairness,
   registry: Registry,
   { method, response, route, end, user }: SeatContext,

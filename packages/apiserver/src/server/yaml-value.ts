@@ -5,7 +5,7 @@
  * Maps and lists as keys are refused, like in Kubernetes' conversion to JSON. Their text form could
  * become extremely long, because each nested key is written within the outer one.
  */
-import { MAX_BODY_VALUES, tooMany } from "@sagong/api/limits";
+import { MAX_BODY_VALUES, tooManyError } from "@sagong/api/limits";
 import { compareText, isRecord } from "@sagong/base";
 import {
   type CST,
@@ -35,7 +35,7 @@ export interface DuplicateKey {
  */
 export type CutItems = ReadonlyMap<CST.Token, readonly unknown[]>;
 
-export class YamlValues {
+export class YamlConverter {
   readonly duplicates: DuplicateKey[] = [];
   /** For each anchor: its value, and how many values it contains once aliases are expanded. */
   readonly #anchors = new Map<string, { readonly value: unknown; readonly count: number }>();
@@ -55,19 +55,19 @@ export class YamlValues {
       const anchor = this.#anchors.get(node.source);
       // The message omits the name, which may be a password that begins with a star.
       if (!anchor) throw new YamlSyntaxError("yaml: an alias refers to an unknown anchor");
-      this.#add(anchor.count);
+      this.#countValues(anchor.count);
       return anchor.value;
     }
     const before = this.#count;
-    this.#add(1);
-    const value = this.#content(node);
+    this.#countValues(1);
+    const value = this.#convertContent(node);
     if (isNode(node) && node.anchor)
       this.#anchors.set(node.anchor, { value, count: this.#count - before });
     return value;
   }
 
-  #content(node: unknown): unknown {
-    if (isMap(node)) return this.#map(node);
+  #convertContent(node: unknown): unknown {
+    if (isMap(node)) return this.#convertMap(node);
     if (isSeq(node)) return this.#itemsOf(node).map((item) => this.of(item));
     return isScalar(node) ? node.value : null;
   }
@@ -77,7 +77,7 @@ export class YamlValues {
     return cut ? [...(cut as readonly T[]), ...items] : items; // Both come from the same collection.
   }
 
-  #map(map: YAMLMap): unknown {
+  #convertMap(map: YAMLMap): unknown {
     const fields = new Map<string, unknown>();
     const seen = new Set<unknown>();
     for (const { key, value } of this.#itemsOf(map)) {
@@ -87,7 +87,7 @@ export class YamlValues {
         this.duplicates.push({ key: key.value, offset: key.range?.[0] ?? 0 });
       seen.add(key.value);
       // The library reads the merge key `<<` as a symbol.
-      if (typeof key.value === "symbol") merge(fields, this.of(value));
+      if (typeof key.value === "symbol") applyMergeKey(fields, this.of(value));
       else fields.set(keyText(key.value), this.of(value));
     }
     const tree: Record<string, unknown> = {};
@@ -95,10 +95,10 @@ export class YamlValues {
     return tree;
   }
 
-  #add(count: number): void {
+  #countValues(count: number): void {
     this.#count += count;
     if (this.#count > MAX_BODY_VALUES)
-      throw tooMany("the body with its aliases", MAX_BODY_VALUES, "values");
+      throw tooManyError("the body with its aliases", MAX_BODY_VALUES, "values");
   }
 }
 
@@ -106,7 +106,7 @@ export class YamlValues {
  * Merged fields replace earlier fields, as in go-yaml 2. If several maps are merged, the first map
  * wins.
  */
-function merge(fields: Map<string, unknown>, source: unknown): void {
+function applyMergeKey(fields: Map<string, unknown>, source: unknown): void {
   for (const map of Array.isArray(source) ? source.toReversed() : [source]) {
     if (!isRecord(map))
       throw new YamlSyntaxError("yaml: Merge sources must be maps or map aliases");

@@ -5,7 +5,7 @@
 import { readFile } from "node:fs/promises";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 
-export interface FollowedFile {
+export interface ReloadedFile {
   readonly file: string;
   /** The content that is currently used. */
   readonly text: string;
@@ -18,7 +18,7 @@ const LOOK_EVERY_MS = 5_000;
 
 /** `apply` rejects if the text is invalid. Returns the function that stops watching. */
 export function reloadFile(
-  { file, text, what }: FollowedFile,
+  { file, text, what }: ReloadedFile,
   apply: (text: string) => void | Promise<void>,
   {
     clock,

@@ -1,5 +1,5 @@
 import type { KubeObject } from "@sagong/api";
-import type { EncodedForm, EncodingCache } from "./encoding-cache.js";
+import type { CachedEncoding, EncodingCache } from "./encoding-cache.js";
 import type { StorageEntry } from "./storage.js";
 
 /**
@@ -12,7 +12,7 @@ export class CachedObject implements StorageEntry {
   /** Size in the store. 0 if it is unknown. */
   readonly bytes: number;
   #encodingCache: EncodingCache | undefined;
-  #encodings: Map<string, EncodedForm> | undefined;
+  #encodings: Map<string, CachedEncoding> | undefined;
   #wasRequested = false;
 
   /** Without `forms`, no encodings are cached. Omit it for an object that is sent only once. */

@@ -55,7 +55,7 @@ function fakeStore(): FakeStore {
 }
 
 describe("Compactor", () => {
-  it("keeps the state from one interval ago", async () => {
+  it("compacts only revisions that are older than one interval", async () => {
     const clock = new VirtualClock();
     const fake = fakeStore();
     const compactor = new Compactor(INTERVAL_MS, {
@@ -91,7 +91,7 @@ describe("Compactor", () => {
     await compactor.close();
   });
 
-  it("keeps history that is not recorded yet, unless the store is full", async () => {
+  it("does not compact changes that the history has not recorded yet, unless the store is full", async () => {
     const clock = new VirtualClock();
     const fake = fakeStore();
     let fails = false;
@@ -144,7 +144,7 @@ describe("Compactor with a full store", () => {
   it.each([
     "sagong: the store's data fills its disk",
     "sagong: the store's keys and leases fill its heap",
-  ])("compacts a store below its quota that reports %j", async (error) => {
+  ])("compacts if the store reports %j, even though it is below its quota", async (error) => {
     const clock = new VirtualClock();
     const fake = fakeStore();
     const compactor = new Compactor(INTERVAL_MS, {

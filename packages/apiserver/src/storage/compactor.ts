@@ -106,7 +106,7 @@ export class Compactor {
 
   async #runInterval(intervalMs: number): Promise<void> {
     const { store, record } = this.#dependencies;
-    if (record) await this.#record(() => record(intervalMs / 2));
+    if (record) await this.#recordHistory(() => record(intervalMs / 2));
     if (this.#intervalMs === 0) return;
     const { header } = await store.range({ key: PROBE }, { timeoutMs: CALL_LIMIT_MS });
     const past = this.#previousRevision;
@@ -126,7 +126,7 @@ export class Compactor {
   }
 
   /** Rejects if compaction must wait for the next interval. */
-  async #record(record: () => Promise<void>): Promise<void> {
+  async #recordHistory(record: () => Promise<void>): Promise<void> {
     try {
       await record();
       this.#failedRecords = 0;

@@ -1,8 +1,8 @@
-import { encodeMessage, envelopeHead } from "@sagong/api/codec";
+import { encodeMessage, envelopeHeader } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
 import { describe, expect, it } from "vitest";
 import { ObjectCodec } from "./object-codec.js";
-import { withFormerTypes } from "./removed-types.js";
+import { withRemovedTypes } from "./removed-types.js";
 
 const schema = loadSchema();
 const metadata = { name: "a" };
@@ -13,8 +13,8 @@ const read = (object: object) => decodeStored(Buffer.from(JSON.stringify(object)
 
 /** Like `read`, but for protobuf. `typeName` is the type of the message. */
 function readMessage(type: { apiVersion: string; kind: string }, typeName: string, object: object) {
-  const message = encodeMessage(withFormerTypes(schema), typeName, object);
-  return decodeStored(Buffer.concat([envelopeHead(type, message.length), message]));
+  const message = encodeMessage(withRemovedTypes(schema), typeName, object);
+  return decodeStored(Buffer.concat([envelopeHeader(type, message.length), message]));
 }
 
 describe("objects that kube-apiserver stored in another version", () => {

@@ -24,12 +24,15 @@ const SAME_MESSAGES: ReadonlyMap<string, string> = new Map([
 const ZONE = "topology.kubernetes.io/zone";
 
 /** The version whose message type can decode a stored object. */
-export function readAs({ apiVersion, kind }: Pick<KubeObject, "apiVersion" | "kind">): string {
+export function decodingVersionOf({
+  apiVersion,
+  kind,
+}: Pick<KubeObject, "apiVersion" | "kind">): string {
   return SAME_MESSAGES.get(`${apiVersion} ${kind}`) ?? apiVersion ?? "";
 }
 
 /** Converts the object to the version that Sagong stores. */
-export function inOurVersion(object: KubeObject): KubeObject {
+export function toStorageVersion(object: KubeObject): KubeObject {
   conversions ??= conversionsOfKinds();
   return conversions.get(`${object.apiVersion} ${object.kind}`)?.(object) ?? object;
 }
@@ -38,11 +41,11 @@ let conversions: ReadonlyMap<string, Convert> | undefined;
 
 function conversionsOfKinds(): ReadonlyMap<string, Convert> {
   const found = new Map<string, Convert>([
-    ["apiextensions.k8s.io/v1beta1 CustomResourceDefinition", definitionOf],
-    ["policy/v1beta1 PodDisruptionBudget", budgetOf],
-    ["discovery.k8s.io/v1beta1 EndpointSlice", sliceOf],
-    ["networking.k8s.io/v1beta1 Ingress", ingressOf],
-    ["extensions/v1beta1 Ingress", ingressOf],
+    ["apiextensions.k8s.io/v1beta1 CustomResourceDefinition", toV1Definition],
+    ["policy/v1beta1 PodDisruptionBudget", toV1DisruptionBudget],
+    ["discovery.k8s.io/v1beta1 EndpointSlice", toV1EndpointSlice],
+    ["networking.k8s.io/v1beta1 Ingress", toV1Ingress],
+    ["extensions/v1beta1 Ingress", toV1Ingress],
   ]);
   for (const kind of BUILT_IN_KINDS) {
     if (isReview(kind)) continue;
@@ -56,7 +59,7 @@ function conversionsOfKinds(): ReadonlyMap<string, Convert> {
 }
 
 /** v1beta1 has common fields next to the versions. v1 repeats these fields within each version. */
-function definitionOf(object: KubeObject): KubeObject {
+function toV1Definition(object: KubeObject): KubeObject {
   const { spec, ...rest } = object as KubeObject & { readonly spec: Tree }; // `spec` is required.
   const { version, versions, validation, subresources, ...others } = spec;
   const { additionalPrinterColumns, selectableFields, conversion, ...kept } = others;
@@ -65,9 +68,9 @@ function definitionOf(object: KubeObject): KubeObject {
   const shared = { schema: validation, subresources, additionalPrinterColumns, selectableFields };
   const complete = given.map((one) => {
     const whole: Tree = { ...shared, ...one };
-    return omitUndefined({ ...whole, additionalPrinterColumns: columnsOf(whole) });
+    return omitUndefined({ ...whole, additionalPrinterColumns: toV1Columns(whole) });
   });
-  const converted = { ...kept, versions: complete, conversion: conversionOf(conversion) };
+  const converted = { ...kept, versions: complete, conversion: toV1Conversion(conversion) };
   return {
     ...rest,
     apiVersion: "apiextensions.k8s.io/v1",
@@ -75,12 +78,12 @@ function definitionOf(object: KubeObject): KubeObject {
   } as KubeObject; // The result keeps the metadata.
 }
 
-function columnsOf({ additionalPrinterColumns: columns }: Tree): unknown {
+function toV1Columns({ additionalPrinterColumns: columns }: Tree): unknown {
   if (!Array.isArray(columns)) return undefined;
   return (columns as Tree[]).map(({ JSONPath, ...column }) => ({ ...column, jsonPath: JSONPath })); // v1beta1 type.
 }
 
-function conversionOf(conversion: unknown): Tree | undefined {
+function toV1Conversion(conversion: unknown): Tree | undefined {
   if (!conversion) return undefined;
   const { strategy, webhookClientConfig, conversionReviewVersions } = conversion as Tree; // The type in v1beta1.
   if (!webhookClientConfig) return { strategy };
@@ -89,7 +92,7 @@ function conversionOf(conversion: unknown): Tree | undefined {
 }
 
 /** An empty selector selects no pods in v1beta1, but all pods in v1. */
-function budgetOf(object: KubeObject): KubeObject {
+function toV1DisruptionBudget(object: KubeObject): KubeObject {
   const { spec, ...rest } = object as KubeObject & { readonly spec?: Tree }; // The type of the kind.
   const isEmpty = spec?.["selector"] && Object.keys(spec["selector"]).length === 0;
   if (!isEmpty) return object;
@@ -100,7 +103,7 @@ function budgetOf(object: KubeObject): KubeObject {
 }
 
 /** In v1beta1 an endpoint's zone is a label, in v1 it is a field. */
-function sliceOf(object: KubeObject): KubeObject {
+function toV1EndpointSlice(object: KubeObject): KubeObject {
   const { endpoints, ...rest } = object as KubeObject & { readonly endpoints?: readonly Tree[] }; // The type in v1beta1.
   const converted = endpoints?.map(({ topology, deprecatedTopology = topology, ...endpoint }) => {
     const { [ZONE]: zone, ...labels } = (deprecatedTopology ?? {}) as Tree; // The type in v1beta1.
@@ -111,13 +114,13 @@ function sliceOf(object: KubeObject): KubeObject {
 }
 
 /** In v1beta1 the backend contains the service's name and port directly, and a path does not need a type. */
-function ingressOf(object: KubeObject): KubeObject {
+function toV1Ingress(object: KubeObject): KubeObject {
   const { spec = {}, ...rest } = object as KubeObject & { readonly spec?: Tree }; // The type in v1beta1.
   const { backend, rules, ...others } = spec;
   const converted = {
     ...others,
-    defaultBackend: backendOf(backend),
-    rules: (rules as readonly Tree[] | undefined)?.map(ruleOf), // The type in v1beta1.
+    defaultBackend: toV1Backend(backend),
+    rules: (rules as readonly Tree[] | undefined)?.map(toV1IngressRule), // The type in v1beta1.
   };
   return {
     ...rest,
@@ -126,17 +129,17 @@ function ingressOf(object: KubeObject): KubeObject {
   } as KubeObject; // The result keeps the metadata.
 }
 
-function ruleOf({ http, ...rule }: Tree): Tree {
+function toV1IngressRule({ http, ...rule }: Tree): Tree {
   const { paths } = (http ?? {}) as { readonly paths?: readonly Tree[] }; // The type in v1beta1.
   const converted = paths?.map(({ backend, pathType = "ImplementationSpecific", ...path }) => ({
     ...path,
     pathType,
-    backend: backendOf(backend),
+    backend: toV1Backend(backend),
   }));
   return converted ? { ...rule, http: { paths: converted } } : rule;
 }
 
-function backendOf(backend: unknown): Tree | undefined {
+function toV1Backend(backend: unknown): Tree | undefined {
   if (!backend) return undefined;
   const { serviceName, servicePort, resource } = backend as Tree; // The type in v1beta1.
   if (!serviceName) return omitUndefined({ resource });

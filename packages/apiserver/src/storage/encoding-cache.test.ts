@@ -3,7 +3,7 @@ import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
 
 describe("EncodingCache", () => {
-  it("caches an encoding on its second use, until newer ones evict it", () => {
+  it("caches an encoding on its second use, until newer encodings evict it", () => {
     const forms = new EncodingCache(10_000);
     const made: string[] = [];
     const read = (object: CachedObject): Uint8Array =>

@@ -6,7 +6,7 @@
 /** Estimated memory per encoding in addition to its bytes. */
 const OVERHEAD_BYTES = 200;
 
-export interface EncodedForm {
+export interface CachedEncoding {
   /** Undefined after the encoding was dropped. */
   bytes: Uint8Array | undefined;
 }
@@ -14,7 +14,7 @@ export interface EncodedForm {
 export class EncodingCache {
   readonly #limitBytes: number;
   /** Encodings in the order of their creation, starting at index `#first`. */
-  #forms: EncodedForm[] = [];
+  #forms: CachedEncoding[] = [];
   #first = 0;
   #bytes = 0;
   /** Number of encodings after `#first` that were dropped by `drop`. */
@@ -24,11 +24,11 @@ export class EncodingCache {
     this.#limitBytes = limitBytes;
   }
 
-  keep(bytes: Uint8Array): EncodedForm {
-    const form: EncodedForm = { bytes };
+  keep(bytes: Uint8Array): CachedEncoding {
+    const form: CachedEncoding = { bytes };
     this.#forms.push(form);
     this.#bytes += bytes.length + OVERHEAD_BYTES;
-    while (this.#bytes > this.#limitBytes && this.#first < this.#forms.length) this.#dropFirst();
+    while (this.#bytes > this.#limitBytes && this.#first < this.#forms.length) this.#dropOldest();
     return form;
   }
 
@@ -38,23 +38,23 @@ export class EncodingCache {
   }
 
   /** Drops an encoding that nobody will request any more. */
-  drop(form: EncodedForm): void {
+  drop(form: CachedEncoding): void {
     if (!form.bytes) return;
-    this.#forget(form, form.bytes);
+    this.#evict(form, form.bytes);
     this.#gaps++;
     if (this.#gaps * 2 < this.#forms.length) return;
     this.#forms = this.#forms.filter(({ bytes }) => bytes !== undefined);
     this.#first = this.#gaps = 0;
   }
 
-  #forget(form: EncodedForm, { length }: Uint8Array): void {
+  #evict(form: CachedEncoding, { length }: Uint8Array): void {
     this.#bytes -= length + OVERHEAD_BYTES;
     form.bytes = undefined;
   }
 
-  #dropFirst(): void {
+  #dropOldest(): void {
     const form = this.#forms[this.#first++];
-    if (form?.bytes) this.#forget(form, form.bytes);
+    if (form?.bytes) this.#evict(form, form.bytes);
     else this.#gaps--;
     if (this.#first * 2 < this.#forms.length) return;
     this.#forms = this.#forms.slice(this.#first);

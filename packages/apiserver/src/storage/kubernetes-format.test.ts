@@ -41,7 +41,7 @@ describe("Objects in Kubernetes' storage formats", () => {
     expect(JSON.parse(Buffer.from(stored).toString())).toEqual(boat);
   });
 
-  it("replace our format on the next write, even a no-op write", () => {
+  it("replace Sagong's own format on the next write, even if that write changes nothing", () => {
     const ours = new ObjectCodec().encode(KEY, DEPLOYMENT);
     const codec = new ObjectCodec({ schema, form: "application/json" });
     expect(codec.isStale(KEY, ours)).toBe(true);

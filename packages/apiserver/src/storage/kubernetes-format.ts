@@ -7,7 +7,7 @@ import type { KubeObject } from "@sagong/api";
 import {
   decodeProtobuf,
   encodeMessage,
-  envelopeHead,
+  envelopeHeader,
   escapeHtmlCharacters,
   messageTypeOf,
   readJson,
@@ -15,9 +15,9 @@ import {
 } from "@sagong/api/codec";
 import type { Schema } from "@sagong/api/schema";
 import { normalizeZeroValues } from "@sagong/api/types";
-import { inOurVersion, readAs } from "./convert-stored-version.js";
+import { toStorageVersion, decodingVersionOf } from "./convert-stored-version.js";
 import { storedKindOf } from "./encryption/stored-kinds.js";
-import { withFormerTypes } from "./removed-types.js";
+import { withRemovedTypes } from "./removed-types.js";
 
 const OPEN_BRACE = 0x7b;
 const PROTOBUF = Buffer.from("k8s\0");
@@ -28,7 +28,7 @@ export const KUBERNETES_FORMS = [
 ] as const;
 export type KubernetesFormat = (typeof KUBERNETES_FORMS)[number];
 
-export function kubernetesBytes(
+export function toKubernetesBytes(
   key: string,
   object: KubeObject,
   { form, schema }: { readonly form: KubernetesFormat; readonly schema: Schema },
@@ -38,7 +38,7 @@ export function kubernetesBytes(
   if (!type || typeName === undefined)
     return Buffer.from(`${escapeHtmlCharacters(writeJson({ ...type, ...object }))}\n`);
   const message = encodeMessage(schema, typeName, object);
-  return Buffer.concat([envelopeHead(type, message.length), message]);
+  return Buffer.concat([envelopeHeader(type, message.length), message]);
 }
 
 /** Decodes the bytes. Returns undefined if they are neither JSON nor protobuf. */
@@ -46,16 +46,17 @@ export function fromKubernetesBytes(
   bytes: Buffer,
   schema: Schema | undefined,
 ): KubeObject | undefined {
-  if (bytes[0] === OPEN_BRACE) return inOurVersion(readJson(bytes.toString("utf8")) as KubeObject); // An object in JSON.
+  if (bytes[0] === OPEN_BRACE)
+    return toStorageVersion(readJson(bytes.toString("utf8")) as KubeObject); // An object in JSON.
   const isProtobuf = schema && bytes.subarray(0, PROTOBUF.length).equals(PROTOBUF);
-  return isProtobuf ? inOurVersion(fromProtobuf(schema, bytes)) : undefined;
+  return isProtobuf ? toStorageVersion(fromProtobuf(schema, bytes)) : undefined;
 }
 
 /**
  * Decodes protobuf, and removes its explicit zero values. kube-apiserver's responses omit them too.
  */
 function fromProtobuf(served: Schema, bytes: Uint8Array): KubeObject {
-  const schema = withFormerTypes(served);
-  const { typeName, value } = decodeProtobuf(schema, bytes, readAs);
+  const schema = withRemovedTypes(served);
+  const { typeName, value } = decodeProtobuf(schema, bytes, decodingVersionOf);
   return normalizeZeroValues(schema, typeName, value) as unknown as KubeObject; // The type of the message guarantees this.
 }

@@ -2,7 +2,7 @@
  * Storage in an etcd v3 store, either Sagong's or the original etcd. Only this file uses the
  * store's client.
  */
-import { ApiError, expired, type KubeObject } from "@sagong/api";
+import { ApiError, expiredError, type KubeObject } from "@sagong/api";
 import { decodeUtf8, errorText, prefixEnd } from "@sagong/base";
 import {
   CompactedError,
@@ -69,13 +69,15 @@ export class KvStorage implements Storage {
     this.#codec = codec;
     this.#shared = shared;
     this.#currentVersion = new SingleFlight(async () => {
-      const { header } = await withApiErrors(client.range({ key: bytesOf("/"), countOnly: true }));
+      const { header } = await withApiErrors(
+        client.range({ key: encodeKey("/"), countOnly: true }),
+      );
       return header?.revision ?? 0;
     });
   }
 
   async get(key: string): Promise<StorageEntry | undefined> {
-    const { kvs } = await withApiErrors(this.#client.range({ key: bytesOf(key) }));
+    const { kvs } = await withApiErrors(this.#client.range({ key: encodeKey(key) }));
     const [kv] = kvs;
     if (!kv) return undefined;
     const stored = this.#decode(kv);
@@ -83,10 +85,10 @@ export class KvStorage implements Storage {
   }
 
   async list(prefix: string, request: ListRequest = {}): Promise<StoredList> {
-    const start = bytesOf(prefix);
+    const start = encodeKey(prefix);
     const rangeEnd = prefixEnd(start);
     const items: StoredItem[] = [];
-    let key = request.after === undefined ? start : bytesOf(`${request.after}\0`);
+    let key = request.after === undefined ? start : encodeKey(`${request.after}\0`);
     let version = request.version ?? 0;
     for (;;) {
       const limit = request.limit ? request.limit - items.length : PAGE_KEYS;
@@ -200,7 +202,7 @@ export class KvStorage implements Storage {
   }
 
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {
-    const key = bytesOf(prefix);
+    const key = encodeKey(prefix);
     const watch = this.#client.watch({
       key,
       rangeEnd: prefixEnd(key),
@@ -221,7 +223,7 @@ export class KvStorage implements Storage {
         yield { version: revision, events: events.map((event) => this.#toEvent(event)) };
       }
     } catch (error) {
-      throw apiError(error);
+      throw toApiError(error);
     }
   }
 
@@ -269,7 +271,7 @@ function versionSupportsProgressRequests(etcdVersion: string): boolean {
 
 function modRevisionEquals({ key, expected }: StorageCondition): Compare {
   return Compare.create({
-    key: bytesOf(key),
+    key: encodeKey(key),
     target: CompareTarget.MOD,
     result: CompareResult.EQUAL,
     targetUnion: { kind: "modRevision", value: expected },
@@ -279,7 +281,7 @@ function modRevisionEquals({ key, expected }: StorageCondition): Compare {
 /** Without a new lease, the key keeps its current one. */
 function putOp(key: string, value: Uint8Array, lease: bigint | undefined): RequestOp {
   const put = PutRequest.create({
-    key: bytesOf(key),
+    key: encodeKey(key),
     value,
     ...(lease === undefined ? { ignoreLease: true } : { lease }),
   });
@@ -287,7 +289,7 @@ function putOp(key: string, value: Uint8Array, lease: bigint | undefined): Reque
 }
 
 function deleteOp(key: string): RequestOp {
-  const value = DeleteRangeRequest.create({ key: bytesOf(key) });
+  const value = DeleteRangeRequest.create({ key: encodeKey(key) });
   return { request: { kind: "requestDeleteRange", value } };
 }
 
@@ -299,7 +301,7 @@ function keyOf({ key }: KeyValue): string {
  * Encodes a key with Node.js' buffer pool. A write contains three keys, and a separate ArrayBuffer
  * would cost more than the key itself.
  */
-function bytesOf(key: string): Uint8Array {
+function encodeKey(key: string): Uint8Array {
   return Buffer.from(`${STORE_ROOT}${key}`);
 }
 
@@ -307,22 +309,22 @@ async function withApiErrors<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;
   } catch (error) {
-    throw apiError(error);
+    throw toApiError(error);
   }
 }
 
 /** Converts errors of the store to those of Kubernetes. */
-function apiError(error: unknown): ApiError {
+function toApiError(error: unknown): ApiError {
   if (error instanceof ApiError) return error;
   if (error instanceof CompactedError || errorText(error).includes("has been compacted")) {
-    return expired("The resourceVersion for the provided list is too old.");
+    return expiredError("The resourceVersion for the provided list is too old.");
   }
   if (error instanceof RpcError) {
     switch (error.code) {
       case StatusCode.deadlineExceeded:
         return new ApiError("Timeout", `etcdserver: request timed out: ${error.message}`);
       case StatusCode.unavailable:
-        return storeUnavailable(error);
+        return storeUnavailableError(error);
       case StatusCode.invalidArgument:
         if (/too large|too many operations/.test(error.message))
           return new ApiError("RequestEntityTooLarge", error.message);
@@ -346,7 +348,7 @@ function apiError(error: unknown): ApiError {
  * Kubernetes clients retry a request after a response with Retry-After. If the store has already
  * applied a write, its retry could fail with a conflict.
  */
-function storeUnavailable(error: RpcError): ApiError {
+function storeUnavailableError(error: RpcError): ApiError {
   const details = wasNotSent(error) ? { retryAfterSeconds: 1 } : undefined;
   const message = `the store is not available: ${error.message}`;
   return new ApiError("ServiceUnavailable", message, details);

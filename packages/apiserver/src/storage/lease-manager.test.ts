@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { LeaseManager } from "./lease-manager.js";
 
 describe("LeaseManager", () => {
-  it("get() shares one lease per minute, which lasts as long as each caller needs", async () => {
+  it("get() shares one lease per minute, with a TTL that is long enough for every caller", async () => {
     const clock = new VirtualClock();
     const leases = new LeaseManager(clock);
     const granted: number[] = [];

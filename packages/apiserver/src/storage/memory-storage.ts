@@ -1,5 +1,5 @@
 /** An in-memory `Storage` for cluster simulations and tests. Behaves like the real one. */
-import { ApiError, expired, type KubeObject } from "@sagong/api";
+import { ApiError, expiredError, type KubeObject } from "@sagong/api";
 import { copyTree } from "@sagong/api/codec";
 import { SortedKeys } from "./sorted-keys.js";
 import type {
@@ -104,7 +104,7 @@ export class MemoryStorage implements Storage {
     version: number,
     signal: AbortSignal,
   ): AsyncGenerator<StorageBatch> {
-    if (version < this.#compacted) throw tooOld();
+    if (version < this.#compacted) throw versionTooOldError();
     let at = this.#log.findIndex((event) => event.version > version);
     if (at < 0) at = this.#log.length;
     else watcher.isDue = true;
@@ -139,7 +139,7 @@ export class MemoryStorage implements Storage {
    * only lives as long as a simulation or a test.
    */
   #objectsAt(version: number): Map<string, StorageEntry> {
-    if (version < this.#compacted) throw tooOld();
+    if (version < this.#compacted) throw versionTooOldError();
     if (version > this.#version)
       throw new ApiError("Timeout", `Too large resource version: ${version}`);
     const objects = new Map<string, StorageEntry>();
@@ -183,6 +183,6 @@ function keysIn(keys: readonly string[], prefix: string, after: string): readonl
   return keys.filter((key) => key.startsWith(prefix) && key > after).toSorted();
 }
 
-function tooOld(): ApiError {
-  return expired("The resourceVersion for the provided list is too old.");
+function versionTooOldError(): ApiError {
+  return expiredError("The resourceVersion for the provided list is too old.");
 }

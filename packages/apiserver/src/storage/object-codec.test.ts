@@ -1,5 +1,5 @@
 import type { KubeObject } from "@sagong/api";
-import { encodeMessage, envelopeHead } from "@sagong/api/codec";
+import { encodeMessage, envelopeHeader } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
 import { describe, expect, it } from "vitest";
 import { KUBERNETES_FORMS } from "./kubernetes-format.js";
@@ -32,7 +32,7 @@ describe("ObjectCodec", () => {
     expect(codec.decode(KEY, Buffer.from(bytes))).toStrictEqual(elsewhere);
   });
 
-  it("decodes a value that another server has since written under the key", () => {
+  it("decodes the new value if another server has overwritten the key", () => {
     const codec = new ObjectCodec();
     codec.encode(KEY, podOf("one"));
     const others = new ObjectCodec().encode(KEY, podOf("two"));
@@ -62,7 +62,7 @@ describe("ObjectCodec", () => {
     };
     const message = encodeMessage(schema, "io.k8s.api.core.v1.Pod", pod);
     const type = { apiVersion: "v1", kind: "Pod" };
-    const bytes = Buffer.concat([envelopeHead(type, message.length), message]);
+    const bytes = Buffer.concat([envelopeHeader(type, message.length), message]);
     // The priority is a pointer in Go, so 0 differs from a missing value.
     expect(new ObjectCodec({ schema }).decode(KEY, bytes)).toEqual({
       ...type,

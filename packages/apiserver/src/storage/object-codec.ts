@@ -10,7 +10,7 @@ import { type Encryption, isEncrypted } from "./encryption/encryption.js";
 import { STORE_ROOT } from "./key-path.js";
 import {
   fromKubernetesBytes,
-  kubernetesBytes,
+  toKubernetesBytes,
   type KubernetesFormat,
 } from "./kubernetes-format.js";
 import { OwnWriteCache } from "./own-write-cache.js";
@@ -52,11 +52,11 @@ export class ObjectCodec {
   }
 
   encode(key: string, object: KubeObject): Uint8Array {
-    const sealed = this.#encryption?.seal(key, object);
+    const sealed = this.#encryption?.encrypt(key, object);
     if (sealed) return sealed;
     const [form, schema] = [this.#form, this.#schema];
     return form && schema
-      ? kubernetesBytes(key, object, { form, schema })
+      ? toKubernetesBytes(key, object, { form, schema })
       : this.#pack(key, object);
   }
 

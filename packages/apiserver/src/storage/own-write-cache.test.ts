@@ -14,7 +14,7 @@ describe("OwnWriteCache", () => {
     expect(known.take("/pods/web", bytesOf(10))).toBeUndefined();
   });
 
-  it("keeps at most a thousand small objects, and no large one", () => {
+  it("caches at most 1,000 small objects, and never a large object", () => {
     const known = new OwnWriteCache();
     for (let i = 0; i <= 1_000; i++) known.put(`/pods/${i}`, { bytes: bytesOf(10), object });
     expect(known.take("/pods/0", bytesOf(10))).toBeUndefined();

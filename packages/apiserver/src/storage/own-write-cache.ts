@@ -4,7 +4,7 @@
  * again.
  */
 import type { KubeObject } from "@sagong/api";
-import { BusyMap } from "@sagong/base";
+import { HighChurnMap } from "@sagong/base";
 
 /**
  * Maximum number of objects. Watches usually take them within milliseconds. Objects of kinds
@@ -23,7 +23,7 @@ interface EncodedObject {
 }
 
 export class OwnWriteCache {
-  readonly #kept = new BusyMap<string, EncodedObject>();
+  readonly #kept = new HighChurnMap<string, EncodedObject>();
 
   /** Remembers the object, which must be equal to the decoded bytes. */
   put(key: string, encoded: EncodedObject): void {

@@ -58,7 +58,7 @@ const REMOVED_TYPES: Readonly<Record<string, TypeFacts>> = {
 const extended = new WeakMap<Schema, Schema>();
 
 /** The schema for reading stored objects: the served types and these former ones. */
-export function withFormerTypes(schema: Schema): Schema {
+export function withRemovedTypes(schema: Schema): Schema {
   let known = extended.get(schema);
   if (!known) {
     const { facts } = schema;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SingleFlight } from "./single-flight.js";
 
 describe("SingleFlight", () => {
-  it("answers each caller with the result of a call that started after the caller asked", async () => {
+  it("gives each caller a result from a call that started after its request", async () => {
     let put = 0;
     const answers: (() => void)[] = [];
     const flight = new SingleFlight(() => {

@@ -13,15 +13,15 @@ export class SingleFlight<T> {
 
   /** The response to a request that starts after this call. */
   run(): Promise<T> {
-    if (!this.#running) return this.#begin();
+    if (!this.#running) return this.#startRequest();
     this.#next ??= this.#running.then(
-      () => this.#begin(),
-      () => this.#begin(),
+      () => this.#startRequest(),
+      () => this.#startRequest(),
     );
     return this.#next;
   }
 
-  #begin(): Promise<T> {
+  #startRequest(): Promise<T> {
     this.#next = undefined;
     const running = this.#request().finally(() => {
       if (this.#running === running) this.#running = undefined;

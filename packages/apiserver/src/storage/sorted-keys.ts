@@ -23,8 +23,8 @@ export class SortedKeys {
   /** Keys with this prefix that come after the key `after`. */
   range(prefix: string, after = ""): readonly string[] {
     this.#mergeChanges();
-    const from = this.#find((key) => key >= prefix && key > after);
-    const to = this.#find((key) => key >= prefix && !key.startsWith(prefix));
+    const from = this.#binarySearch((key) => key >= prefix && key > after);
+    const to = this.#binarySearch((key) => key >= prefix && !key.startsWith(prefix));
     return from === 0 && to === this.#sorted.length
       ? this.#sorted
       : this.#sorted.slice(from, Math.max(from, to));
@@ -34,7 +34,7 @@ export class SortedKeys {
    * The first index at which `isReached` is true. `isReached` must also be true at all later
    * indexes.
    */
-  #find(isReached: (key: string) => boolean): number {
+  #binarySearch(isReached: (key: string) => boolean): number {
     let [low, high] = [0, this.#sorted.length];
     while (low < high) {
       const middle = (low + high) >>> 1;

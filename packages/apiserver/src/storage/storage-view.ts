@@ -3,7 +3,7 @@
  * like newly written ones. Kubernetes applies defaults to decoded objects in the same way. Writes
  * are not changed.
  */
-import { type KubeObject, type Pause, runInTurns, type Steps } from "@sagong/api";
+import { type KubeObject, type Pause, runWithPauses, type Steps } from "@sagong/api";
 import type {
   ListRequest,
   Storage,
@@ -28,18 +28,18 @@ export class StorageView extends StorageWrapper {
 
   async get(key: string): Promise<StorageEntry | undefined> {
     const stored = await this.storage.get(key);
-    return stored && this.#stored(stored);
+    return stored && this.#convertEntry(stored);
   }
 
   async list(prefix: string, request?: ListRequest): Promise<StoredList> {
     const list = await this.storage.list(prefix, request);
-    return { ...list, items: await runInTurns(this.#items(list.items), this.#pause) };
+    return { ...list, items: await runWithPauses(this.#convertItems(list.items), this.#pause) };
   }
 
-  *#items(stored: readonly StoredItem[]): Steps<readonly StoredItem[]> {
+  *#convertItems(stored: readonly StoredItem[]): Steps<readonly StoredItem[]> {
     const items: StoredItem[] = [];
     for (const item of stored) {
-      items.push({ key: item.key, ...this.#stored(item) });
+      items.push({ key: item.key, ...this.#convertEntry(item) });
       yield;
     }
     return items;
@@ -47,14 +47,14 @@ export class StorageView extends StorageWrapper {
 
   protected override async *read(watch: StorageWatch): AsyncGenerator<StorageBatch> {
     for await (const { version, events } of watch)
-      yield { version, events: events.map((event) => this.#event(event)) };
+      yield { version, events: events.map((event) => this.#convertEvent(event)) };
   }
 
-  #event(event: StorageEvent): StorageEvent {
+  #convertEvent(event: StorageEvent): StorageEvent {
     return event.type === "put" ? { ...event, object: this.#read(event.object) } : event;
   }
 
-  #stored({ object, ...rest }: StorageEntry): StorageEntry {
+  #convertEntry({ object, ...rest }: StorageEntry): StorageEntry {
     return { ...rest, object: this.#read(object) };
   }
 }

@@ -1,11 +1,11 @@
 import { AlarmType } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { storeProblem } from "./store-problem.js";
+import { findWriteRefusal } from "./store-problem.js";
 
-it("storeProblem() reports alarms that block writes", async () => {
+it("findWriteRefusal() reports alarms that block writes", async () => {
   const problemWith = (...types: readonly number[]) =>
-    storeProblem({
+    findWriteRefusal({
       alarms: async () => ({
         header: undefined,
         alarms: types.map((alarm) => ({ memberId: 1n, alarm })),
@@ -16,9 +16,9 @@ it("storeProblem() reports alarms that block writes", async () => {
   expect(await problemWith(AlarmType.NOSPACE, AlarmType.CORRUPT)).toMatch(/^alarm CORRUPT: /);
 });
 
-it("storeProblem() ignores a permission error, and rejects if the store does not respond", async () => {
+it("findWriteRefusal() ignores a permission error, and rejects if the store does not respond", async () => {
   const problemForCode = (code: StatusCode) =>
-    storeProblem({ alarms: () => Promise.reject(new RpcError(code, "refused")) });
+    findWriteRefusal({ alarms: () => Promise.reject(new RpcError(code, "refused")) });
   expect(await problemForCode(StatusCode.permissionDenied)).toBeUndefined();
   await expect(problemForCode(StatusCode.unavailable)).rejects.toThrow("refused");
 });

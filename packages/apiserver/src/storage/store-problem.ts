@@ -6,7 +6,9 @@ const TIMEOUT_MS = 2_000;
 const NO_ALARMS = { alarms: [] };
 
 /** Returns the reason if the store answers but refuses writes. */
-export async function storeProblem(store: Pick<EtcdClient, "alarms">): Promise<string | undefined> {
+export async function findWriteRefusal(
+  store: Pick<EtcdClient, "alarms">,
+): Promise<string | undefined> {
   const { alarms } = await store.alarms({ timeoutMs: TIMEOUT_MS }).catch((error: unknown) => {
     if (error instanceof RpcError && error.code === StatusCode.permissionDenied) return NO_ALARMS;
     throw error;

@@ -5,9 +5,9 @@
  * selectors use the stored form.
  */
 import { apiVersionOf, type KubeObject } from "@sagong/api";
-import { type KindDefinition, storedType } from "@sagong/api/kinds";
+import { type KindDefinition, storedTypeName } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
-import { completeTypes, normalizeZeroValues } from "@sagong/api/types";
+import { applyTypeDefaults, normalizeZeroValues } from "@sagong/api/types";
 
 /**
  * Converts an object to the stored form. `before` is the stored object that this one is based on;
@@ -21,7 +21,7 @@ export function toStored(
 ): KubeObject {
   const { kind: _kind, apiVersion: _apiVersion, ...rest } = object;
   const stored = kind.storage.form?.toStored(rest) ?? rest;
-  const typeName = storedType(schema, kind);
+  const typeName = storedTypeName(schema, kind);
   return typeName === undefined ? stored : normalizeZeroValues(schema, typeName, stored, before);
 }
 
@@ -36,10 +36,10 @@ export function applyDefaults(
   before?: KubeObject,
 ): KubeObject {
   const complete = kind.defaults(object);
-  const typeName = storedType(schema, kind);
+  const typeName = storedTypeName(schema, kind);
   return typeName === undefined
     ? complete
-    : completeTypes({ schema, typeName, object: complete }, before);
+    : applyTypeDefaults({ schema, typeName, object: complete }, before);
 }
 
 /** Identifies a kind. If the kind is stored as another kind, also describes that stored form. */

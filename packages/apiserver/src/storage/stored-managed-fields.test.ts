@@ -26,14 +26,14 @@ it("managed fields round-trip, and are stored in a fraction of their JSON size",
   expect(fields?.length).toBeLessThan(JSON.stringify(entryOf(100)).length / 3);
 });
 
-it("a stored set keeps no memory besides its own bytes", () => {
+it("a stored field set does not retain a larger buffer than it needs", () => {
   const [[, , , , fields] = []] = new StoredManagedFields().toStored([entryOf(100)]);
   expect(fields).toBeInstanceOf(Uint8Array);
   const { buffer, length } = fields as Uint8Array;
   expect(buffer.byteLength).toBe(length);
 });
 
-it("equal sets share memory until they are unused for a long time", () => {
+it("equal field sets share memory until they have been unused for a long time", () => {
   const codec = new StoredManagedFields();
   const setOf = (entry: ManagedFieldsEntry): unknown =>
     codec.fromStored(codec.toStored([entry]))[0]?.fieldsV1;

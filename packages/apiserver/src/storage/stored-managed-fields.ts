@@ -41,7 +41,7 @@ export class StoredManagedFields {
   toStored(entries: readonly ManagedFieldsEntry[]): readonly StoredManager[] {
     return entries.map(
       ({ manager, operation, apiVersion, time, fieldsV1 = {}, subresource }): StoredManager => {
-        const fields = this.#storedSet(fieldsV1);
+        const fields = this.#encodeFieldSet(fieldsV1);
         const entry = [manager, operation, apiVersion, time, fields] as const;
         return subresource ? [...entry, subresource] : entry;
       },
@@ -55,12 +55,12 @@ export class StoredManagedFields {
       apiVersion,
       ...(time ? { time } : {}),
       fieldsType: "FieldsV1",
-      fieldsV1: this.#setOf(fields),
+      fieldsV1: this.#decodeFieldSet(fields),
       ...(subresource ? { subresource } : {}),
     }));
   }
 
-  #storedSet(set: FieldSet): StoredSet {
+  #encodeFieldSet(set: FieldSet): StoredSet {
     const known = this.#stored.get(set);
     if (known !== undefined) return known;
     const text = JSON.stringify(set);
@@ -76,10 +76,10 @@ export class StoredManagedFields {
   }
 
   /** Decodes a set. Equal bytes return the same cached value, so it must not be modified. */
-  #setOf(stored: StoredSet): FieldSet {
+  #decodeFieldSet(stored: StoredSet): FieldSet {
     return this.#sets.get(keyOf(stored), () => {
       const text = typeof stored === "string" ? stored : inflateRawSync(stored).toString("utf8");
-      const set = JSON.parse(text) as FieldSet; // Written by `#storedSet`.
+      const set = JSON.parse(text) as FieldSet; // Written by `#encodeFieldSet`.
       // Copy the bytes, because the given bytes are part of a larger message.
       this.#stored.set(set, typeof stored === "string" ? stored : Uint8Array.from(stored));
       return set;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type SmallTransaction, TransactionBatcher } from "./transaction-batcher.js";
+import { type BatchableTransaction, TransactionBatcher } from "./transaction-batcher.js";
 
 const SPACE = { key: "/namespaces/default", expected: 7 };
 
@@ -7,7 +7,7 @@ const SPACE = { key: "/namespaces/default", expected: 7 };
  * Creates a store in which the `taken` keys exist. The store records the transactions that it
  * receives.
  */
-function begin(...taken: string[]) {
+function createFakeStore(...taken: string[]) {
   const sent: { conditions: string[]; operations: readonly string[] }[] = [];
   const joined = new TransactionBatcher<string, { succeeded: boolean; version: number }>(
     async (conditions, operations) => {
@@ -18,7 +18,7 @@ function begin(...taken: string[]) {
       };
     },
   );
-  const create = (key: string, more: Partial<SmallTransaction<string>> = {}) => {
+  const create = (key: string, more: Partial<BatchableTransaction<string>> = {}) => {
     const conditions = [{ key, expected: 0 }, SPACE];
     const own = { batchKey: "ann", key, conditions, operation: `put ${key}`, bytes: 10 };
     return joined.run({ ...own, ...more });
@@ -27,7 +27,7 @@ function begin(...taken: string[]) {
 }
 
 it("merges concurrent transactions into one, without duplicate conditions", async () => {
-  const { sent, create } = begin();
+  const { sent, create } = createFakeStore();
   const answers = await Promise.all([create("a"), create("b"), create("c")]);
   expect(answers.map(({ version }) => version)).toEqual([1, 1, 1]);
   expect(sent).toEqual([
@@ -38,14 +38,14 @@ it("merges concurrent transactions into one, without duplicate conditions", asyn
 });
 
 it("gives each transaction its own result if a condition fails", async () => {
-  const { sent, create } = begin("b");
+  const { sent, create } = createFakeStore("b");
   const answers = await Promise.all([create("a"), create("b"), create("c")]);
   expect(answers.map(({ succeeded }) => succeeded)).toEqual([true, false, true]);
   expect(sent).toHaveLength(4);
 });
 
 it("sends a single transaction only once, whatever the result", async () => {
-  const { sent, create } = begin("a");
+  const { sent, create } = createFakeStore("a");
   expect(await create("a")).toMatchObject({ succeeded: false });
   expect(sent).toHaveLength(1);
 });
@@ -55,13 +55,13 @@ it.each([
   ["on the same key", { key: "a" }],
   ["that are too large together", { bytes: 600_000 }],
 ])("does not merge transactions %s", async (_, other) => {
-  const { sent, create } = begin();
+  const { sent, create } = createFakeStore();
   await Promise.all([create("a"), create("b", other)]);
   expect(sent).toHaveLength(2);
 });
 
 it("sends no more conditions at once than etcd allows", async () => {
-  const { sent, create } = begin();
+  const { sent, create } = createFakeStore();
   await Promise.all(Array.from({ length: 300 }, (_, i) => create(`${i}`)));
   expect(sent.length).toBeLessThan(5);
   for (const { conditions } of sent) expect(conditions.length).toBeLessThanOrEqual(128);

@@ -5,7 +5,7 @@
  */
 import type { StorageCondition } from "./storage.js";
 
-export interface SmallTransaction<Operation> {
+export interface BatchableTransaction<Operation> {
   /** Only transactions with the same value here are combined. */
   readonly batchKey: string;
   readonly conditions: readonly StorageCondition[];
@@ -15,7 +15,7 @@ export interface SmallTransaction<Operation> {
   readonly bytes: number;
 }
 
-export interface JoinedAnswer {
+export interface BatchResponse {
   /** False if a condition was not met. */
   readonly succeeded: boolean;
 }
@@ -26,11 +26,11 @@ type Send<Operation, Answer> = (
 ) => Promise<Answer>;
 
 interface QueuedTransaction<Operation, Answer> {
-  readonly transaction: SmallTransaction<Operation>;
+  readonly transaction: BatchableTransaction<Operation>;
   readonly resolve: (answer: Promise<Answer>) => void;
 }
 
-interface Group<Operation, Answer> {
+interface TransactionGroup<Operation, Answer> {
   /**
    * The conditions, without duplicates. For example, objects in the same namespace share the
    * condition on that namespace.
@@ -45,7 +45,7 @@ const MAX_CONDITIONS = 100;
 /** etcd accepts 1.5 MiB per request by default. */
 const MAX_BYTES = 512 * 1024;
 
-export class TransactionBatcher<Operation, Answer extends JoinedAnswer> {
+export class TransactionBatcher<Operation, Answer extends BatchResponse> {
   readonly #send: Send<Operation, Answer>;
   #waiting: QueuedTransaction<Operation, Answer>[] = [];
 
@@ -53,7 +53,7 @@ export class TransactionBatcher<Operation, Answer extends JoinedAnswer> {
     this.#send = send;
   }
 
-  run(transaction: SmallTransaction<Operation>): Promise<Answer> {
+  run(transaction: BatchableTransaction<Operation>): Promise<Answer> {
     return new Promise((resolve) => {
       this.#waiting.push({ transaction, resolve });
       // Waits for other transactions that are started at the same moment.
@@ -67,7 +67,7 @@ export class TransactionBatcher<Operation, Answer extends JoinedAnswer> {
     for (const group of groupTransactions(waiting)) this.#sendGroup(group);
   }
 
-  #sendGroup({ conditions, members }: Group<Operation, Answer>): void {
+  #sendGroup({ conditions, members }: TransactionGroup<Operation, Answer>): void {
     const operations = Array.from(members.values(), ({ transaction }) => transaction.operation);
     const joined = this.#send([...conditions.values()], operations);
     const isAlone = members.size === 1;
@@ -84,9 +84,9 @@ export class TransactionBatcher<Operation, Answer extends JoinedAnswer> {
 /** Groups transactions, because a transaction may write each key only once and has a maximum size. */
 function groupTransactions<Operation, Answer>(
   waiting: readonly QueuedTransaction<Operation, Answer>[],
-): readonly Group<Operation, Answer>[] {
-  const groups: Group<Operation, Answer>[] = [];
-  const open = new Map<string, Group<Operation, Answer>>();
+): readonly TransactionGroup<Operation, Answer>[] {
+  const groups: TransactionGroup<Operation, Answer>[] = [];
+  const open = new Map<string, TransactionGroup<Operation, Answer>>();
   for (const one of waiting) {
     const { batchKey, key, conditions, bytes } = one.transaction;
     let group = open.get(batchKey);

@@ -29,12 +29,12 @@ export class VersionedStorage extends StorageWrapper {
 
   async get(key: string): Promise<StorageEntry | undefined> {
     const stored = await this.storage.get(key);
-    return stored && (await this.#read([stored]))[0];
+    return stored && (await this.#convertAll([stored]))[0];
   }
 
   async list(prefix: string, request?: ListRequest): Promise<StoredList> {
     const list = await this.storage.list(prefix, request);
-    return { ...list, items: await this.#read(list.items) };
+    return { ...list, items: await this.#convertAll(list.items) };
   }
 
   override async create(
@@ -64,7 +64,7 @@ export class VersionedStorage extends StorageWrapper {
   protected override async *read(watch: StorageWatch): AsyncGenerator<StorageBatch> {
     for await (const { version, events } of watch) {
       const puts = events.filter((event) => event.type === "put");
-      const read = (await this.#read(puts)).values();
+      const read = (await this.#convertAll(puts)).values();
       yield {
         version,
         events: events.map((event) => {
@@ -76,7 +76,7 @@ export class VersionedStorage extends StorageWrapper {
   }
 
   /** Converts all objects in one call, because a webhook may do the conversion. */
-  async #read<T extends StorageEntry>(all: readonly T[]): Promise<T[]> {
+  async #convertAll<T extends StorageEntry>(all: readonly T[]): Promise<T[]> {
     if (all.length === 0) return [];
     const objects = await this.#versions.read(all.map(({ object }) => object));
     return all.map((stored, i) => ({

@@ -72,7 +72,7 @@ describe("WatchBroadcaster", () => {
     expect(broadcaster.watchAfter(3).batches).toEqual([]);
   });
 
-  it("drops all changes of a version together, and restarts watchers that saw only some of them", () => {
+  it("drops a version's changes together, and expires watchers that saw only part of that version", () => {
     const { broadcaster, record } = makeBroadcaster();
     record(4_094);
     record(4, true);
@@ -85,7 +85,7 @@ describe("WatchBroadcaster", () => {
     expect(other.watchAfter(4_097).batches[0]).toHaveLength(4_096);
   });
 
-  it("disconnects a slow watcher, but not the others", async () => {
+  it("disconnects a slow watcher without affecting other watchers", async () => {
     const { broadcaster, record } = makeBroadcaster();
     const slow = broadcaster.watchFromNow();
     const good = broadcaster.watchFromNow();
@@ -98,7 +98,7 @@ describe("WatchBroadcaster", () => {
     await expect(broadcaster.take(slow)).rejects.toThrow(WatchStoppedError);
   });
 
-  it("keeps fewer changes of large objects", () => {
+  it("keeps fewer changes if the objects are large", () => {
     const { broadcaster, record } = makeBroadcaster();
     record(1_000, false, 1_000_000);
     const { batches } = broadcaster.watchAfter(990);
@@ -106,7 +106,7 @@ describe("WatchBroadcaster", () => {
     expect(() => broadcaster.watchAfter(980)).toThrow("too old resource version");
   });
 
-  it("expire() drops changes at its second call, except the last 100", () => {
+  it("expire() drops old changes on the second call, but keeps the last 100", () => {
     const { broadcaster, record } = makeBroadcaster();
     record(1_000);
     expect(broadcaster.expire()).toBe(true);
@@ -119,7 +119,7 @@ describe("WatchBroadcaster", () => {
     expect(broadcaster.watchAfter(1_050).batches[0]).toHaveLength(100);
   });
 
-  it("expire() keeps fewer old changes of large objects", () => {
+  it("expire() keeps fewer old changes if the objects are large", () => {
     const { broadcaster, record } = makeBroadcaster();
     record(10, false, 500_000);
     broadcaster.expire();

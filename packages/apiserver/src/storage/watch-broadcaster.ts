@@ -13,7 +13,7 @@
 import { bytesOf, type CacheChange, WatchWindow } from "./watch-window.js";
 
 /** Changes that a watcher has taken, and the version of the resource at that time. */
-export interface TakenChanges {
+export interface ChangeBatch {
   /** Never modified, because several watchers may share it. */
   readonly changes: readonly CacheChange[];
   readonly version: number;
@@ -98,22 +98,22 @@ export class WatchBroadcaster {
   /** A watcher of the changes after `version`, which may be in the future. Throws `ApiError` Expired. */
   watchAfter(version: number): ChangeWatcher {
     const { after, missed } = this.#window.changesSince(version);
-    return this.#watcher(after, missed.length > 0 ? [missed] : []);
+    return this.#addWatcher(after, missed.length > 0 ? [missed] : []);
   }
 
   watchFromNow(): ChangeWatcher {
-    return this.#watcher(this.#version(), []);
+    return this.#addWatcher(this.#version(), []);
   }
 
   /** Returns the new changes. Waits if there are none. */
-  async take(watcher: ChangeWatcher): Promise<TakenChanges> {
+  async take(watcher: ChangeWatcher): Promise<ChangeBatch> {
     if (watcher.batches.length === 0 && !watcher.stopped && !watcher.isWoken) {
       await new Promise<void>((resolve) => {
         watcher.wake = resolve;
       });
     }
     if (watcher.batches.length === 0 && watcher.stopped) throw watcher.stopped;
-    const changes = this.#join(watcher.batches);
+    const changes = this.#joinBatches(watcher.batches);
     if (watcher.batches.at(-1) === this.#open) this.#open = undefined;
     watcher.batches = [];
     watcher.taken = this.#count;
@@ -139,7 +139,7 @@ export class WatchBroadcaster {
     for (const watcher of this.#watchers) this.stop(watcher, why);
   }
 
-  #watcher(after: number, batches: (readonly CacheChange[])[]): ChangeWatcher {
+  #addWatcher(after: number, batches: (readonly CacheChange[])[]): ChangeWatcher {
     const [missed = NO_CHANGES] = batches;
     const taken = this.#count - missed.length;
     const takenBytes = this.#bytes - bytesOf(missed);
@@ -167,7 +167,7 @@ export class WatchBroadcaster {
   /**
    * Joins consecutive batches. Reuses the last result if the first and last batch are unchanged.
    */
-  #join(batches: readonly (readonly CacheChange[])[]): readonly CacheChange[] {
+  #joinBatches(batches: readonly (readonly CacheChange[])[]): readonly CacheChange[] {
     const [from = NO_CHANGES] = batches;
     if (batches.length <= 1) return from;
     const to = batches.at(-1);

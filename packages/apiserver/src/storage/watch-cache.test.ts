@@ -1,4 +1,4 @@
-import { expired, type KubeObject } from "@sagong/api";
+import { expiredError, type KubeObject } from "@sagong/api";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
@@ -76,7 +76,7 @@ afterEach(async () => {
   await Promise.all(opened.splice(0).map((cache) => cache.close()));
 });
 
-function open(storage: Storage = new MemoryStorage()) {
+function openCache(storage: Storage = new MemoryStorage()) {
   const clock = new VirtualClock();
   const cache = new WatchCache(PREFIX, { storage, clock, logger: silentLogger });
   opened.push(cache);
@@ -106,12 +106,12 @@ async function remove(storage: Storage, name: string): Promise<number> {
 }
 
 /** Waits until the cache has reached `version`, without advancing the clock. */
-async function caughtUp(cache: WatchCache, version: number): Promise<void> {
+async function waitForCacheVersion(cache: WatchCache, version: number): Promise<void> {
   await cache.list();
-  while (cache.version < version) await turn();
+  while (cache.version < version) await nextEventLoopTurn();
 }
 
-function turn(): Promise<void> {
+function nextEventLoopTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
@@ -128,10 +128,10 @@ async function errorOf(call: Promise<unknown>): Promise<unknown> {
 /** Runs everything that is due within `ms`. */
 async function advanceTime(clock: VirtualClock, ms: number): Promise<void> {
   for (let step = 0; step < 20; step++) {
-    await turn();
+    await nextEventLoopTurn();
     clock.advance(ms / 20);
   }
-  await turn();
+  await nextEventLoopTurn();
 }
 
 /** The next `count` changes as `name@version`, with a minus before deletions. */
@@ -151,7 +151,7 @@ describe("WatchCache", () => {
   it("list() returns the store's objects with their versions, in key order", async () => {
     const storage = new MemoryStorage();
     const versions = [await put(storage, "b"), await put(storage, "a")];
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     const { items, version } = await cache.list();
     expect(
       items.map(({ object: { metadata } }) => [metadata.name, metadata.resourceVersion]),
@@ -160,14 +160,14 @@ describe("WatchCache", () => {
       ["b", String(versions[0])],
     ]);
     expect(version).toBe(versions[1]);
-    await caughtUp(cache, await remove(storage, "a"));
+    await waitForCacheVersion(cache, await remove(storage, "a"));
     expect((await cache.list()).items).toHaveLength(1);
   });
 
   it("watch() delivers the current state, then every change", async () => {
     const storage = new MemoryStorage();
     await put(storage, "a");
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     const watch = await cache.watch(undefined);
     expect(watch.initial.map(({ object: { metadata } }) => metadata.name)).toEqual(["a"]);
     const [second, third] = [await put(storage, "a", 2), await put(storage, "b")];
@@ -175,9 +175,9 @@ describe("WatchCache", () => {
     expect(await takeChanges(watch, 3)).toEqual([`a@${second}`, `b@${third}`, `-a@${fourth}`]);
   });
 
-  it("a change includes the previous object, and a deletion the deleted object", async () => {
+  it("an update event includes the previous object, and a delete event includes the deleted object", async () => {
     const storage = new MemoryStorage();
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     const watch = await cache.watch(undefined);
     await put(storage, "a", 1);
     await put(storage, "a", 2);
@@ -194,13 +194,13 @@ describe("WatchCache", () => {
     ]);
   });
 
-  it("watch() from a version delivers the later changes, even those before the call", async () => {
+  it("watch() from a version delivers all later changes, including changes made before the call", async () => {
     const storage = new MemoryStorage();
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     await cache.list();
     const first = await put(storage, "a");
     const second = await put(storage, "b");
-    await caughtUp(cache, second);
+    await waitForCacheVersion(cache, second);
     const watch = await cache.watch(first);
     expect(watch.initial).toEqual([]);
     const third = await put(storage, "c");
@@ -209,7 +209,7 @@ describe("WatchCache", () => {
 
   it("any number of watchers and readers share one watch of the store", async () => {
     const storage = new FaultyStorage();
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     const watches = await Promise.all(Array.from({ length: 50 }, () => cache.watch(undefined)));
     const version = await put(storage, "a");
     for (const watch of watches) expect(await takeChanges(watch, 1)).toEqual([`a@${version}`]);
@@ -220,7 +220,7 @@ describe("WatchCache", () => {
   it("watchFromNow() delivers no existing objects or past changes", async () => {
     const storage = new MemoryStorage();
     await put(storage, "a");
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     const watch = await cache.watchFromNow();
     expect(watch.initial).toEqual([]);
     const version = await put(storage, "b");
@@ -232,7 +232,7 @@ describe("WatchCache", () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
         const storage = new MemoryStorage();
-        const { cache } = open(storage);
+        const { cache } = openCache(storage);
         await cache.list();
         const all: { readonly text: string; readonly version: number }[] = [];
         const watches: { readonly watch: CacheWatch; readonly from: number }[] = [];
@@ -242,11 +242,11 @@ describe("WatchCache", () => {
           const version = isPut ? await put(storage, name) : await remove(storage, name);
           all.push({ text: `${isPut ? "" : "-"}${name}@${version}`, version });
           if (!watches_) continue;
-          await caughtUp(cache, version);
+          await waitForCacheVersion(cache, version);
           const from = all[Math.floor(all.length / 2)]?.version ?? version;
           watches.push({ watch: await cache.watch(from), from });
         }
-        await caughtUp(cache, all.at(-1)?.version ?? 0);
+        await waitForCacheVersion(cache, all.at(-1)?.version ?? 0);
         for (const { watch, from } of watches) {
           const expected = all.filter(({ version }) => version > from).map(({ text }) => text);
           expect(await takeChanges(watch, expected.length)).toEqual(expected);
@@ -257,14 +257,14 @@ describe("WatchCache", () => {
     );
   });
 
-  it("keeps the changes of more than a minute, and drops older ones", async () => {
+  it("keeps changes for more than a minute, and then drops them", async () => {
     const storage = new MemoryStorage();
     await put(storage, "a");
-    const { cache, clock } = open(storage);
+    const { cache, clock } = openCache(storage);
     await cache.list();
     const known = cache.version;
     for (let i = 0; i < 500; i++) await put(storage, "a", i);
-    await caughtUp(cache, known + 500);
+    await waitForCacheVersion(cache, known + 500);
     clock.advance(76_000);
     expect((await cache.watch(known)).initial).toEqual([]);
     clock.advance(75_000);
@@ -279,7 +279,7 @@ describe("WatchCache", () => {
     const cache = new WatchCache(PREFIX, { storage, clock, logger: silentLogger, forms });
     opened.push(cache);
     for (let i = 0; i < 300; i++) {
-      await caughtUp(cache, await put(storage, "a", i));
+      await waitForCacheVersion(cache, await put(storage, "a", i));
       const current = await cache.get(key("a"));
       for (let time = 0; time < 2; time++) current?.encodeCached("json", () => new Uint8Array(800));
     }
@@ -292,15 +292,15 @@ describe("WatchCache", () => {
     const storage = new MemoryStorage();
     const first = await put(storage, "a");
     await put(storage, "b");
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     await expect(cache.watch(first)).rejects.toThrow(
-      expired(`too old resource version: ${first} (${first + 1})`),
+      expiredError(`too old resource version: ${first} (${first + 1})`),
     );
     const known = cache.version;
     for (let i = 0; i < 8_192; i++) await put(storage, "a", i);
-    await caughtUp(cache, known + 8_192);
+    await waitForCacheVersion(cache, known + 8_192);
     expect((await cache.watch(known)).initial).toEqual([]); // The window is cut when it reaches twice its size.
-    await caughtUp(cache, await put(storage, "a"));
+    await waitForCacheVersion(cache, await put(storage, "a"));
     await expect(cache.watch(known)).rejects.toMatchObject({ reason: "Expired" });
     const kept = await cache.watch(known + 8_192 - 4_000);
     expect((await kept.next()).changes).toHaveLength(4_001);
@@ -308,18 +308,18 @@ describe("WatchCache", () => {
 
   it("a watcher that does not read gets its buffered events, and is then closed", async () => {
     const storage = new MemoryStorage();
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     const slow = await cache.watch(undefined);
     let version = 0;
     for (let i = 0; i < 10_002; i++) version = await put(storage, "a", i);
-    await caughtUp(cache, version);
+    await waitForCacheVersion(cache, version);
     expect((await slow.next()).changes).toHaveLength(10_001);
     await expect(slow.next()).rejects.toThrow(new WatchStoppedError("the watcher is too slow"));
   });
 
   it("wake() makes next() return with the cache's current version", async () => {
     const storage = new MemoryStorage();
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     const watch = await cache.watch(undefined);
     const next = watch.next();
     const elsewhere = (await storage.create("/elsewhere/x", object("x"))) ?? 0;
@@ -330,14 +330,14 @@ describe("WatchCache", () => {
 
   it("waitForVersion() waits for a write, even one under another prefix", async () => {
     const storage = new MemoryStorage();
-    const { cache } = open(storage);
+    const { cache } = openCache(storage);
     const version = (await storage.create("/elsewhere/x", object("x"))) ?? 0;
     await cache.waitForVersion(version, 1_000);
     expect(cache.version).toBe(version);
   });
 
   it("waitForVersion() fails with a Timeout and its cause if the version never arrives", async () => {
-    const { cache, clock } = open();
+    const { cache, clock } = openCache();
     const error = errorOf(cache.waitForVersion(1_000, 3_000));
     await advanceTime(clock, 4_000);
     expect(await error).toMatchObject({
@@ -349,7 +349,7 @@ describe("WatchCache", () => {
 
   it("resumes a broken watch without lost or repeated events", async () => {
     const storage = new FaultyStorage();
-    const { cache, clock } = open(storage);
+    const { cache, clock } = openCache(storage);
     const watch = await cache.watch(undefined);
     const first = await put(storage, "a");
     expect(await takeChanges(watch, 1)).toEqual([`a@${first}`]);
@@ -362,10 +362,10 @@ describe("WatchCache", () => {
 
   it("relists and restarts its watchers if the store has compacted the missed changes", async () => {
     const storage = new FaultyStorage();
-    const { cache, clock } = open(storage);
-    await caughtUp(cache, await put(storage, "gone"));
+    const { cache, clock } = openCache(storage);
+    await waitForCacheVersion(cache, await put(storage, "gone"));
     const watch = await cache.watch(undefined);
-    storage.watchError = expired("too old");
+    storage.watchError = expiredError("too old");
     storage.breakWatches();
     await remove(storage, "gone");
     const version = await put(storage, "new");
@@ -387,7 +387,7 @@ describe("WatchCache", () => {
   it("requests wait for the first read of the store, up to a timeout", async () => {
     const storage = new FaultyStorage();
     storage.listError = new Error("no leader");
-    const { cache, clock } = open(storage);
+    const { cache, clock } = openCache(storage);
     const impatient = errorOf(cache.list());
     await advanceTime(clock, 11_000);
     expect(await impatient).toMatchObject({ reason: "ServiceUnavailable" });
@@ -397,11 +397,11 @@ describe("WatchCache", () => {
     expect((await patient).items).toEqual([]);
   });
 
-  it("close() ends current and later watches and waits", async () => {
-    const { cache } = open();
+  it("close() ends all current and future watches and waitForVersion() calls", async () => {
+    const { cache } = openCache();
     const watch = await cache.watch(undefined);
     const ends = [errorOf(watch.next()), errorOf(cache.waitForVersion(1_000, 60_000))];
-    await turn();
+    await nextEventLoopTurn();
     await cache.close();
     expect(await Promise.all(ends)).toEqual([
       new WatchStoppedError("the server is shutting down"),

@@ -6,7 +6,7 @@
  * C1 `version` is that of the last processed batch. `#objects` contains every change up to it.
  */
 import { setMaxListeners } from "node:events";
-import { ApiError, expired, isApiError, type KubeObject, versionTooLarge } from "@sagong/api";
+import { ApiError, expiredError, isApiError, type KubeObject, versionTooLarge } from "@sagong/api";
 import { type Clock, errorText, type Logger, sleep, type Timer } from "@sagong/base";
 import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
@@ -15,7 +15,7 @@ import { SortedKeys } from "./sorted-keys.js";
 import type { Storage, StorageEntry, StorageWatch } from "./storage.js";
 import {
   type ChangeWatcher,
-  type TakenChanges,
+  type ChangeBatch,
   WatchBroadcaster,
   WatchStoppedError,
 } from "./watch-broadcaster.js";
@@ -27,7 +27,7 @@ export interface CacheWatch {
   /** The watch reports changes after this version. */
   readonly version: number;
   /** Returns the new changes. Waits if there are none. */
-  next(): Promise<TakenChanges>;
+  next(): Promise<ChangeBatch>;
   /** Makes a waiting `next()` return immediately, possibly without changes. */
   wake(): void;
   stop(): void;
@@ -154,7 +154,7 @@ export class WatchCache {
   }
 
   /** The object's size in the store. Undefined if it is unknown. Does not wait for the first read. */
-  bytesOf(key: string): number | undefined {
+  storedSizeOf(key: string): number | undefined {
     return this.#objects.get(key)?.bytes || undefined;
   }
 
@@ -225,17 +225,17 @@ export class WatchCache {
    */
   async watch(version: number | undefined, range?: CacheRange): Promise<CacheWatch> {
     await this.#waitUntilReady();
-    if (version !== undefined) return this.#watchOf(this.#broadcaster.watchAfter(version));
-    return this.#watchOf(this.#broadcaster.watchFromNow(), this.#range(range));
+    if (version !== undefined) return this.#createWatch(this.#broadcaster.watchAfter(version));
+    return this.#createWatch(this.#broadcaster.watchFromNow(), this.#range(range));
   }
 
   /** Watches changes from now on, without initial objects. */
   async watchFromNow(): Promise<CacheWatch> {
     await this.#waitUntilReady();
-    return this.#watchOf(this.#broadcaster.watchFromNow());
+    return this.#createWatch(this.#broadcaster.watchFromNow());
   }
 
-  #watchOf(watcher: ChangeWatcher, initial: readonly CachedObject[] = []): CacheWatch {
+  #createWatch(watcher: ChangeWatcher, initial: readonly CachedObject[] = []): CacheWatch {
     if (this.#closing.signal.aborted)
       this.#broadcaster.stop(watcher, new WatchStoppedError(SHUTTING_DOWN));
     return {
@@ -314,7 +314,7 @@ export class WatchCache {
   /** Loads the whole list, at the start or after missed changes were compacted. */
   async #relist(): Promise<void> {
     const { items, version } = await this.#dependencies.storage.list(this.#prefix);
-    this.#broadcaster.restart(version, expired("too old resource version"));
+    this.#broadcaster.restart(version, expiredError("too old resource version"));
     this.#objects.clear();
     this.#keys.clear();
     for (const item of items) this.#set(item.key, item);

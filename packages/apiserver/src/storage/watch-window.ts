@@ -3,7 +3,7 @@
  * version is older than the window gets 410 Gone ("too old resource version"), and lists again.
  * Pure.
  */
-import { expired } from "@sagong/api";
+import { expiredError } from "@sagong/api";
 import type { CachedObject } from "./cached-object.js";
 
 /**
@@ -42,7 +42,7 @@ export class WatchWindow {
 
   /** Drops all changes up to `version`. */
   restart(version: number): void {
-    release(this.#changes);
+    releaseEncodings(this.#changes);
     this.#changes = [];
     this.#bytes = 0;
     this.#start = version;
@@ -53,8 +53,8 @@ export class WatchWindow {
     this.#changes.push(change);
     this.#bytes += change.now.bytes;
     if (this.#changes.length > WINDOW_CHANGES * 2)
-      this.#dropFirst(this.#changes.length - WINDOW_CHANGES);
-    if (this.#bytes > WINDOW_BYTES) this.#dropFirst(this.#countAbove(WINDOW_BYTES / 2));
+      this.#dropOldest(this.#changes.length - WINDOW_CHANGES);
+    if (this.#bytes > WINDOW_BYTES) this.#dropOldest(this.#countExcessChanges(WINDOW_BYTES / 2));
   }
 
   /**
@@ -64,9 +64,9 @@ export class WatchWindow {
   expire(): boolean {
     const excess = Math.max(
       this.#changes.length - OLD_CHANGES_MAX,
-      this.#countAbove(OLD_BYTES_MAX),
+      this.#countExcessChanges(OLD_BYTES_MAX),
     );
-    if (excess > 0 && this.#seen > 0) this.#dropFirst(Math.min(excess, this.#seen));
+    if (excess > 0 && this.#seen > 0) this.#dropOldest(Math.min(excess, this.#seen));
     this.#seen = this.#changes.length;
     return this.#seen > OLD_CHANGES_MAX || this.#bytes > OLD_BYTES_MAX;
   }
@@ -81,14 +81,14 @@ export class WatchWindow {
     readonly missed: readonly CacheChange[];
   } {
     if (version < this.#start)
-      throw expired(`too old resource version: ${version} (${this.#start})`);
+      throw expiredError(`too old resource version: ${version} (${this.#start})`);
     const isShared = this.#changes.filter((change) => change.version === version).length > 1;
     const after = isShared ? version - 1 : version;
     return { after, missed: this.#changes.filter((change) => change.version > after) };
   }
 
   /** Number of oldest changes to drop so that the window has at most `limitBytes`. */
-  #countAbove(limitBytes: number): number {
+  #countExcessChanges(limitBytes: number): number {
     let bytes = this.#bytes;
     let count = 0;
     while (bytes > limitBytes) bytes -= this.#changes[count++]?.now.bytes ?? bytes;
@@ -96,7 +96,7 @@ export class WatchWindow {
   }
 
   /** Drops at least the first `count` changes. Changes with the same version are dropped together. */
-  #dropFirst(count: number): void {
+  #dropOldest(count: number): void {
     const last = this.#changes[count - 1]?.version ?? 0;
     const end = this.#changes.findIndex(({ version }) => version > last);
     const kept = end === -1 ? [] : this.#changes.slice(end);
@@ -105,14 +105,14 @@ export class WatchWindow {
     this.#start = isShared ? last + 1 : last;
     const dropped = this.#changes.length - kept.length;
     this.#seen = Math.max(0, this.#seen - dropped);
-    release(this.#changes.slice(0, dropped));
+    releaseEncodings(this.#changes.slice(0, dropped));
     this.#changes = kept;
     this.#bytes = bytesOf(kept);
   }
 }
 
 /** Frees the encodings of versions that are neither current nor in the window. */
-function release(changes: readonly CacheChange[]): void {
+function releaseEncodings(changes: readonly CacheChange[]): void {
   for (const { before, now, deleted } of changes) {
     before?.release();
     if (deleted) now.release();

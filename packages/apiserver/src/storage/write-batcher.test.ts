@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { WriteBatcher } from "./write-batcher.js";
 
 /** Creates writes that finish when the test decides, and records when each write was sent. */
-function begin(busyPauseMs = 5) {
+function setUpBatcher(busyPauseMs = 5) {
   const clock = new VirtualClock();
   const batcher = new WriteBatcher(clock, { pauseMs: 5, busyPauseMs });
   const left: number[] = [];
@@ -25,8 +25,8 @@ function begin(busyPauseMs = 5) {
 }
 
 describe("run()", () => {
-  it("sends a write at once if no other write is in flight, even right after the last one", async () => {
-    const { left, answers, write, turn } = begin();
+  it("sends a write immediately if no other write is in flight, even just after a write has finished", async () => {
+    const { left, answers, write, turn } = setUpBatcher();
     for (let i = 0; i < 3; i++) {
       const written = write();
       await turn();
@@ -37,7 +37,7 @@ describe("run()", () => {
   });
 
   it("batches writes that arrive while others are in flight", async () => {
-    const { left, write, pass, startMs } = begin();
+    const { left, write, pass, startMs } = setUpBatcher();
     void write();
     void write();
     for (let i = 0; i < 3; i++) {
@@ -50,7 +50,7 @@ describe("run()", () => {
   });
 
   it("keeps batching under high load, and stops under low load", async () => {
-    const { left, write, pass } = begin();
+    const { left, write, pass } = setUpBatcher();
     for (let i = 0; i < 4; i++) {
       void write();
       await pass(0);
@@ -69,7 +69,7 @@ describe("run()", () => {
   });
 
   it("holds writes until a busy store has answered the earlier ones", async () => {
-    const { left, answers, write, pass } = begin(15);
+    const { left, answers, write, pass } = setUpBatcher(15);
     for (let i = 0; i < 4; i++) {
       void write();
       await pass(0);
@@ -85,7 +85,7 @@ describe("run()", () => {
   });
 
   it("holds writes only up to a time limit if the store does not respond", async () => {
-    const { left, write, pass } = begin(15);
+    const { left, write, pass } = setUpBatcher(15);
     for (let i = 0; i < 4; i++) {
       void write();
       await pass(0);
@@ -96,8 +96,8 @@ describe("run()", () => {
     expect(left).toHaveLength(4);
   });
 
-  it("never splits the writes of one event loop turn", async () => {
-    const { left, write, pass, startMs } = begin();
+  it("puts all writes from one event loop turn into the same batch", async () => {
+    const { left, write, pass, startMs } = setUpBatcher();
     for (let i = 0; i < 100; i++) void write();
     await pass(0);
     expect(left).toEqual(Array.from({ length: 100 }, () => startMs));

@@ -77,8 +77,8 @@ export class WebhookClient {
     const end = new AbortController();
     const timer = this.#clock.schedule(timeoutMs, () => end.abort());
     try {
-      const answer = await exchange(url, { ...options, signal: end.signal }, text);
-      return parseAnswer(answer);
+      const answer = await sendWithRetry(url, { ...options, signal: end.signal }, text);
+      return parseResponse(answer);
     } catch (error) {
       if (error instanceof WebhookError) throw error;
       const why = goErrorText(error, url, end.signal);
@@ -117,7 +117,7 @@ function urlOf({ name, namespace, port = SERVICE_PORT, path = "" }: ServiceRefer
   return `https://${name}.${namespace}.svc:${port}${path.startsWith("/") ? "" : "/"}${path}`;
 }
 
-interface Answer {
+interface WebhookResponse {
   readonly code: number;
   readonly body: string;
 }
@@ -126,11 +126,15 @@ interface Answer {
  * Sends the request. If the webhook has just closed the reused connection, retries on another
  * connection.
  */
-async function exchange(url: URL, options: RequestOptions, body: Buffer): Promise<Answer> {
+async function sendWithRetry(
+  url: URL,
+  options: RequestOptions,
+  body: Buffer,
+): Promise<WebhookResponse> {
   for (;;) {
     const request = httpsRequest(url, { ...options, method: "POST", headers: headersOf(body) });
     try {
-      return await answerOf(request, body);
+      return await sendAndReadResponse(request, body);
     } catch (error) {
       if (!request.reusedSocket || !hasCode(error, "ECONNRESET")) throw error;
     }
@@ -142,7 +146,7 @@ function headersOf({ length }: Buffer): Record<string, string> {
   return { "content-type": json, accept: `${json}, */*`, "content-length": String(length) };
 }
 
-function answerOf(request: ClientRequest, body: Buffer): Promise<Answer> {
+function sendAndReadResponse(request: ClientRequest, body: Buffer): Promise<WebhookResponse> {
   return new Promise((resolve, reject) => {
     request.on("error", reject);
     request.on("response", (response) => {
@@ -155,7 +159,7 @@ function answerOf(request: ClientRequest, body: Buffer): Promise<Answer> {
   });
 }
 
-async function read(response: IncomingMessage): Promise<Answer> {
+async function read(response: IncomingMessage): Promise<WebhookResponse> {
   const body = await readStream(
     response,
     MAX_ANSWER_BYTES,
@@ -164,7 +168,7 @@ async function read(response: IncomingMessage): Promise<Answer> {
   return { code: response.statusCode ?? 0, body: body.toString("utf8") };
 }
 
-function parseAnswer({ code, body }: Answer): unknown {
+function parseResponse({ code, body }: WebhookResponse): unknown {
   if (code < 200 || code > 206) throw new WebhookError(responseError(code, body));
   try {
     return readJson(body);

@@ -10,9 +10,9 @@ import { realClock } from "@sagong/base/real";
 import type { EtcdClient } from "@sagong/kv/client";
 import fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { followChanges } from "../../src/history/follow-changes.js";
+import { readChangesInRange } from "../../src/history/follow-changes.js";
 import { History } from "../../src/history/history.js";
-import { secondText } from "../../src/history/moment.js";
+import { formatTimeToSeconds } from "../../src/history/moment.js";
 import { KvStorage } from "../../src/storage/kv-storage.js";
 import { hasEtcd, startEtcd } from "../storage/etcd-process.js";
 import { openOneMemberStore } from "../storage/one-member-store.js";
@@ -32,14 +32,14 @@ historySuite("History on etcd (needs etcd-server)", hasEtcd ? startEtcd : undefi
 function historySuite(name: string, open: (() => Promise<Fixture>) | undefined): void {
   describe.skipIf(open === undefined)(name, () => {
     let fixture: Fixture;
-    let world: World;
+    let world: HistoryHarness;
     beforeAll(async () => {
       if (open) fixture = await open();
     });
     afterAll(() => fixture.close());
     beforeEach(async () => {
       await clear(fixture.client);
-      world = new World(fixture.client, 24 * HOUR_MS);
+      world = new HistoryHarness(fixture.client, 24 * HOUR_MS);
     });
 
     it("returns every object at every revision that the store has compacted", async () => {
@@ -52,13 +52,13 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       await fc.assert(
         fc.asyncProperty(programs, async (program) => {
           await clear(fixture.client);
-          const one = new World(fixture.client, 24 * HOUR_MS);
+          const one = new HistoryHarness(fixture.client, 24 * HOUR_MS);
           for (const { name: object, data, isTurn } of program) {
             await one.write(object, data ?? undefined);
-            if (isTurn) await one.pass(INTERVAL_MS);
+            if (isTurn) await one.runCompactorInterval(INTERVAL_MS);
           }
-          await one.pass(INTERVAL_MS);
-          await one.pass(INTERVAL_MS);
+          await one.runCompactorInterval(INTERVAL_MS);
+          await one.runCompactorInterval(INTERVAL_MS);
           for (const { version, state } of one.states) {
             expect(await one.namesAt(version)).toEqual(state);
           }
@@ -67,25 +67,30 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       );
     });
 
-    it("finds the revision of a time", async () => {
+    it("finds the revision for a given time", async () => {
       const { clock, past } = world;
       const version = await world.write("a", "1");
       const ms = clock.wallMs();
       clock.advance(60_000);
       await world.write("a", "2");
       for (let turn = 0; turn < 3; turn++) {
-        await expect(past.moment(new Date(ms + 1_000).toISOString())).resolves.toMatchObject({
+        await expect(past.resolveMoment(new Date(ms + 1_000).toISOString())).resolves.toMatchObject(
+          {
+            revision: version,
+          },
+        );
+        await expect(past.resolveMoment(String(version))).resolves.toEqual({
           revision: version,
+          ms,
         });
-        await expect(past.moment(String(version))).resolves.toEqual({ revision: version, ms });
-        await world.pass(INTERVAL_MS);
+        await world.runCompactorInterval(INTERVAL_MS);
       }
     });
 
     it("reports who made each change, even for a deleted object", async () => {
       const versions = [await world.write("a", "1", "ann"), await world.write("a", "2", "bob")];
-      await world.pass(INTERVAL_MS);
-      await world.pass(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
       versions.push(await world.write("a", undefined, "cleo"));
       const { first, changes } = await world.past.changes("/pods/default/a");
       expect(first).toBeUndefined();
@@ -104,46 +109,48 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       const request = await world.requestDeletion("held", "cleo");
       await world.write("held", undefined, "system:controller");
       for (let turn = 0; turn < 3; turn++) {
-        const found = await world.past.deletions({ prefix: "/pods/", limit: 10 });
+        const found = await world.past.listDeletions({ prefix: "/pods/", limit: 10 });
         expect(found.map(({ key, version, user }) => ({ key, version, user }))).toEqual([
           { key: "/pods/default/held", version: request, user: "cleo" },
           { key: "/pods/default/old", version: first, user: "ann" },
         ]);
-        await world.pass(INTERVAL_MS);
+        await world.runCompactorInterval(INTERVAL_MS);
       }
-      const [latest, ...others] = await world.past.deletions({ prefix: "/pods/", limit: 1 });
+      const [latest, ...others] = await world.past.listDeletions({ prefix: "/pods/", limit: 1 });
       expect([latest?.key, others]).toEqual(["/pods/default/held", []]);
-      expect(await world.past.deletions({ prefix: "/pods/other/", limit: 10 })).toEqual([]);
+      expect(await world.past.listDeletions({ prefix: "/pods/other/", limit: 10 })).toEqual([]);
     });
 
     it("keeps history only for the configured retention", async () => {
-      world = new World(fixture.client, HOUR_MS);
+      world = new HistoryHarness(fixture.client, HOUR_MS);
       const old = await world.write("a", "1");
-      for (let turn = 0; turn < 12; turn++) await world.pass(INTERVAL_MS);
+      for (let turn = 0; turn < 12; turn++) await world.runCompactorInterval(INTERVAL_MS);
       expect(await world.namesAt(old)).toEqual({ a: "1" });
-      for (let turn = 0; turn < 3; turn++) await world.pass(INTERVAL_MS);
-      await expect(world.past.moment(String(old))).rejects.toMatchObject({
+      for (let turn = 0; turn < 3; turn++) await world.runCompactorInterval(INTERVAL_MS);
+      await expect(world.past.resolveMoment(String(old))).rejects.toMatchObject({
         reason: "Expired",
         message: expect.stringMatching(
           /the history starts later, at 2026-01-01T00:\d\d:\d\dZ/,
         ) as unknown,
       });
-      await expect(world.past.moment("80m")).rejects.toMatchObject({ reason: "Expired" });
-      await world.past.moment("55m");
+      await expect(world.past.resolveMoment("80m")).rejects.toMatchObject({ reason: "Expired" });
+      await world.past.resolveMoment("55m");
     });
 
-    it("starts over if another client has compacted unrecorded changes", async () => {
+    it("restarts the history if another client has compacted unrecorded changes", async () => {
       await world.write("a", "1");
-      await world.pass(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
       const lost = await world.write("a", "2");
       const kept = await world.write("a", "3");
       await fixture.client.compact({ revision: kept });
-      await world.pass(INTERVAL_MS);
-      await world.pass(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
       await world.write("a", "4");
-      await world.pass(INTERVAL_MS);
-      await world.pass(INTERVAL_MS);
-      await expect(world.past.moment(String(lost))).rejects.toMatchObject({ reason: "Expired" });
+      await world.runCompactorInterval(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
+      await expect(world.past.resolveMoment(String(lost))).rejects.toMatchObject({
+        reason: "Expired",
+      });
       expect(await world.namesAt(kept)).toEqual({ a: "3" });
     });
 
@@ -151,23 +158,23 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       ["before it was recorded", 0],
       ["later", 2],
     ])(
-      "starts over when a server starts on data restored from a copy made %s",
+      "restarts the history if the data was restored from a copy made %s",
       async (_when, turns) => {
         await world.write("a", "1");
-        for (let turn = 0; turn < turns; turn++) await world.pass(INTERVAL_MS);
+        for (let turn = 0; turn < turns; turn++) await world.runCompactorInterval(INTERVAL_MS);
         const lost = await world.write("a", "2");
         const kept = await world.write("a", "3");
         await fixture.client.compact({ revision: kept });
-        const next = new World(fixture.client, 24 * HOUR_MS, world.clock);
+        const next = new HistoryHarness(fixture.client, 24 * HOUR_MS, world.clock);
         next.clock.advance(60_000);
         next.resume();
-        const begins = `the history starts later, at ${secondText(next.clock.wallMs())} (revision ${kept})`;
+        const begins = `the history starts later, at ${formatTimeToSeconds(next.clock.wallMs())} (revision ${kept})`;
         await vi.waitFor(() => expect(next.past.list("/pods/", lost)).rejects.toThrow(begins));
-        await expect(next.past.moment("30s")).rejects.toThrow(begins);
+        await expect(next.past.resolveMoment("30s")).rejects.toThrow(begins);
       },
     );
 
-    it("reports no change whose previous value a compaction has removed", async () => {
+    it("omits a change if compaction has removed its previous value", async () => {
       const after = await world.write("a", "1");
       const compacted = await world.write("a", "2");
       const to = await world.write("a", "3");
@@ -175,16 +182,20 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       const supportsProgressRequests = (): Promise<boolean> =>
         world.storage.supportsProgressRequests();
       const dependencies = { store: fixture.client, clock: realClock(), supportsProgressRequests };
-      const changes = await followChanges({ key: "/pods/default/a" }, { after, to }, dependencies);
+      const changes = await readChangesInRange(
+        { key: "/pods/default/a" },
+        { after, to },
+        dependencies,
+      );
       expect(changes).toMatchObject([{ version: to, before: { version: compacted } }]);
     });
 
-    it("several servers record one history", async () => {
-      const other = new World(fixture.client, 24 * HOUR_MS, world.clock);
+    it("several API servers record a single shared history", async () => {
+      const other = new HistoryHarness(fixture.client, 24 * HOUR_MS, world.clock);
       const first = await world.write("a", "1", "ann");
       const second = await other.write("a", "2", "bob");
-      await world.pass(INTERVAL_MS);
-      await world.pass(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
       expect(await other.namesAt(first)).toEqual({ a: "1" });
       expect(await world.namesAt(second)).toEqual({ a: "2" });
       const { changes } = await other.past.changes("/pods/default/a");
@@ -196,7 +207,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       const large = Array.from({ length: 4 }, () => randomBytes(600_000).toString("base64"));
       const versions: number[] = [];
       for (const data of large) versions.push(await world.write("a", data));
-      for (let turn = 0; turn < 3; turn++) await world.pass(INTERVAL_MS);
+      for (let turn = 0; turn < 3; turn++) await world.runCompactorInterval(INTERVAL_MS);
       for (const [at, version] of versions.entries()) {
         expect((await world.namesAt(version))["a"] === large[at]).toBe(true);
       }
@@ -205,9 +216,9 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
     it("reports that it does not record leases", async () => {
       const key = "/leases/kube-system/one";
       const version = (await world.storage.create(key, { metadata: { name: "one" } })) ?? 0;
-      await world.pass(INTERVAL_MS);
-      await world.pass(INTERVAL_MS);
-      await world.pass(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
+      await world.runCompactorInterval(INTERVAL_MS);
       await expect(world.past.list("/leases/", version)).rejects.toMatchObject({
         message: expect.stringContaining("no history is kept of leases") as unknown,
       });
@@ -224,7 +235,7 @@ function dataOf(object: KubeObject | undefined): string | undefined {
 }
 
 /** The storage and history of one API server, and the expected states after each of its writes. */
-class World {
+class HistoryHarness {
   readonly clock: VirtualClock;
   readonly storage: KvStorage;
   readonly states: {
@@ -287,7 +298,7 @@ class World {
   }
 
   /** Simulates one interval of the compactor and the compaction after it. */
-  async pass(ms: number): Promise<void> {
+  async runCompactorInterval(ms: number): Promise<void> {
     this.clock.advance(ms);
     await this.#history.record?.(ms / 2);
     const { header } = await this.#client.range({ key: bytes("/") });

@@ -37,14 +37,14 @@ beforeAll(async () => {
 });
 afterAll(() => plane.close());
 
-it("is refused with an error that names the limit and how many changes fit", async () => {
+it("an oversized history request is rejected with the size limit and the number of changes that fit", async () => {
   const answer = await send({ path: HISTORY });
   expect(answer.status).toBe(413);
   expect(answer.text).toContain(`limit of ${MAX_ANSWER_BYTES} bytes: expected ?limit=6 or less`);
   expect((await send({ path: `${HISTORY}?limit=6` })).status).toBe(200);
 });
 
-it("is read completely by the client, in pages", async () => {
+it("the client reads a large history completely, page by page", async () => {
   const paths: string[] = [];
   const json = async ({ path }: SentRequest): Promise<unknown> => {
     paths.push(path);
@@ -58,7 +58,7 @@ it("is read completely by the client, in pages", async () => {
   expect(paths).toHaveLength(2);
 });
 
-it("rejects a page that is not identified by a revision", async () => {
+it("rejects a page request that does not specify a revision", async () => {
   const answer = await send({ path: `${HISTORY}?before=soon` });
   expect(answer.json()).toMatchObject({ code: 400, message: expect.stringContaining("before") });
 });

@@ -3,7 +3,7 @@
  * reads at a revision or a time.
  */
 import { expect } from "vitest";
-import { secondText } from "../../src/history/moment.js";
+import { formatTimeToSeconds } from "../../src/history/moment.js";
 import { at, type Tree } from "../fixture.js";
 import {
   expectGet,
@@ -12,12 +12,12 @@ import {
   get,
   pickKey,
   pickRevision,
-  type View,
+  type ResourceView,
 } from "./check-present.js";
 import { collectionPath, objectPath, pick, targetOf } from "./resources.js";
 import { type Change, historyStart, oldestReadable, stateAt } from "./timeline.js";
 
-export async function checkPast(view: View): Promise<void> {
+export async function checkPast(view: ResourceView): Promise<void> {
   await checkRevision(view, pickRevision(view));
   await checkTime(view);
   const key = pickKey(view);
@@ -25,7 +25,7 @@ export async function checkPast(view: View): Promise<void> {
   await checkDeletions(view);
 }
 
-async function checkRevision(view: View, revision: number): Promise<void> {
+async function checkRevision(view: ResourceView, revision: number): Promise<void> {
   const { resource, timeline } = view;
   const list = await get(view, `/sagong/at/${revision}${collectionPath(resource)}`);
   if (revision < oldestReadable(timeline)) return expect(list.status).toBe(410);
@@ -43,7 +43,7 @@ async function checkRevision(view: View, revision: number): Promise<void> {
  * writes with a known author. The answer must include all these writes, and nothing that was
  * written later.
  */
-async function checkTime(view: View): Promise<void> {
+async function checkTime(view: ResourceView): Promise<void> {
   const { timeline, random } = view;
   const mark = pick(random, [...timeline.marks, ...timeline.marks.slice(-3)]);
   const noted = [...timeline.authors].flatMap(([revision, { ms }]) =>
@@ -61,9 +61,9 @@ async function checkTime(view: View): Promise<void> {
   await checkRevision(view, revision);
 }
 
-async function checkChanges(view: View, key: string): Promise<void> {
+async function checkChanges(view: ResourceView, key: string): Promise<void> {
   const { timeline, resource } = view;
-  const expected = keptChanges(view).filter((change) => change.key === key);
+  const expected = changesStillInHistory(view).filter((change) => change.key === key);
   const first = stateAt(timeline, historyStart(timeline)).get(key);
   const answer = await get(view, `/sagong/history${objectPath(targetOf(resource, key))}`);
   expect(answer.status).toBe(first || expected.length > 0 ? 200 : 404);
@@ -81,9 +81,9 @@ async function checkChanges(view: View, key: string): Promise<void> {
   }
 }
 
-async function checkDeletions(view: View): Promise<void> {
+async function checkDeletions(view: ResourceView): Promise<void> {
   const { timeline, resource } = view;
-  const changes = keptChanges(view);
+  const changes = changesStillInHistory(view);
   const now = stateAt(timeline, timeline.revision);
   const expected = [...new Map(changes.map((change) => [change.key, change])).values()]
     .filter(({ key }) => !now.has(key))
@@ -105,7 +105,7 @@ async function checkDeletions(view: View): Promise<void> {
   for (const one of actual) expectAuthor(view, Number(one["revision"]), one);
 }
 
-function keptChanges({ timeline, resource }: View): readonly Change[] {
+function changesStillInHistory({ timeline, resource }: ResourceView): readonly Change[] {
   const start = historyStart(timeline);
   return timeline.changes.filter(
     ({ key, revision }) => key.startsWith(resource.prefix) && revision > start,
@@ -116,14 +116,14 @@ function keptChanges({ timeline, resource }: View): readonly Change[] {
  * An author may be missing while only another server knows the author. A reported author is never
  * wrong.
  */
-function expectAuthor(view: View, revision: number, { user, time }: Tree): void {
+function expectAuthor(view: ResourceView, revision: number, { user, time }: Tree): void {
   if (user === undefined && !isAuthorKnown(view, revision)) return;
   const author = view.timeline.authors.get(revision);
-  const expected = { revision, user: author?.user, time: author && secondText(author.ms) };
+  const expected = { revision, user: author?.user, time: author && formatTimeToSeconds(author.ms) };
   expect({ revision, user, time }).toEqual(expected);
 }
 
-function isAuthorKnown({ timeline, server }: View, revision: number): boolean {
+function isAuthorKnown({ timeline, server }: ResourceView, revision: number): boolean {
   const author = timeline.authors.get(revision);
   return author !== undefined && [undefined, server.name].includes(author.pendingAt);
 }

@@ -5,16 +5,16 @@ import { type Answer, at, textAt, type Tree } from "../fixture.js";
 import type { TestServer } from "./control-plane.js";
 import { collectionPath, objectPath, pick, storeKey, targetOf } from "./resources.js";
 import type { TestResource } from "./resources.js";
-import type { Run } from "./run.js";
-import { type State, stateAt, type Timeline, type Version } from "./timeline.js";
+import type { TestRun } from "./run.js";
+import { type State, stateAt, type Timeline, type ObjectVersion } from "./timeline.js";
 
 /** One resource, as one server serves it. */
-export interface View extends Run {
+export interface ResourceView extends TestRun {
   readonly server: TestServer;
   readonly resource: TestResource;
 }
 
-export async function checkPresent(view: View): Promise<void> {
+export async function checkPresent(view: ResourceView): Promise<void> {
   const { server, resource, timeline, random, cachedSince } = view;
   const { revision } = timeline;
   const path = collectionPath(resource);
@@ -37,7 +37,7 @@ export async function checkPresent(view: View): Promise<void> {
  * Picks a revision at or next to a change of the resource, a history recording or a compaction.
  * Recent revisions are more likely.
  */
-export function pickRevision({ timeline, resource, random }: View): number {
+export function pickRevision({ timeline, resource, random }: ResourceView): number {
   const own = timeline.changes.filter(({ key }) => key.startsWith(resource.prefix));
   const limits = [timeline.compacted, timeline.since?.revision ?? 0, timeline.revision];
   const revisions = [...own, ...own.slice(-3), ...timeline.turns].map(({ revision }) => revision);
@@ -46,19 +46,19 @@ export function pickRevision({ timeline, resource, random }: View): number {
 }
 
 /** The key of an object that exists or once existed. */
-export function pickKey({ timeline, resource, random }: View): string | undefined {
+export function pickKey({ timeline, resource, random }: ResourceView): string | undefined {
   const own = timeline.changes.filter(({ key }) => key.startsWith(resource.prefix));
   return own.length > 0 ? pick(random, own).key : undefined;
 }
 
-export async function get({ server, log }: View, path: string): Promise<Answer> {
+export async function get({ server, log }: ResourceView, path: string): Promise<Answer> {
   const answer = await server.http.send({ path });
   log.push(`  check ${server.name}: ${path}: ${answer.status === 200 ? 200 : answer.text}`);
   return answer;
 }
 
 export function expectGet(
-  { timeline }: View,
+  { timeline }: ResourceView,
   answer: Answer,
   { key, revision }: { readonly key: string; readonly revision: number },
 ): void {
@@ -67,7 +67,7 @@ export function expectGet(
   if (version) expectObject(timeline, key, version, answer.json());
 }
 
-export function expectList(view: View, answer: Answer, state: State): void {
+export function expectList(view: ResourceView, answer: Answer, state: State): void {
   expect(answer.status).toBe(200);
   expectItems(view, itemsOf(answer), state);
 }
@@ -78,7 +78,7 @@ export function expectList(view: View, answer: Answer, state: State): void {
 export function expectObject(
   { served }: Timeline,
   key: string,
-  { revision, object }: Version,
+  { revision, object }: ObjectVersion,
   // Items of lists have no kind.
   { kind: _kind, apiVersion: _apiVersion, ...actual }: Tree,
 ): void {
@@ -90,7 +90,7 @@ export function expectObject(
   expect(actual).toEqual(served.get(name));
 }
 
-function expectItems(view: View, items: readonly Tree[], state: State): void {
+function expectItems(view: ResourceView, items: readonly Tree[], state: State): void {
   const expected = [...state]
     .filter(([key]) => key.startsWith(view.resource.prefix))
     .toSorted(([a], [b]) => (a < b ? -1 : 1));
@@ -99,7 +99,7 @@ function expectItems(view: View, items: readonly Tree[], state: State): void {
     expectObject(view.timeline, key, version, items[index] ?? {});
 }
 
-async function checkPages(view: View, revision: number): Promise<void> {
+async function checkPages(view: ResourceView, revision: number): Promise<void> {
   const path = `${collectionPath(view.resource)}?limit=2`;
   let page = await get(view, `${path}&resourceVersion=${revision}&resourceVersionMatch=Exact`);
   expect(page.status).toBe(revision < view.timeline.compacted ? 410 : 200);
@@ -118,7 +118,7 @@ async function checkPages(view: View, revision: number): Promise<void> {
  * changed at `from`, the client may have seen only the first of these events, so it must get them
  * all.
  */
-async function checkWatch(view: View, from: number, isSelected: boolean): Promise<void> {
+async function checkWatch(view: ResourceView, from: number, isSelected: boolean): Promise<void> {
   const { timeline, resource, server, cachedSince } = view;
   const events = await readWatch(view, from, isSelected);
   const listed = cachedSince.get(server)?.get(resource.plural) ?? 0;
@@ -164,7 +164,7 @@ interface WatchEvent {
 
 /** The events up to the present. Undefined if the version is too old. */
 async function readWatch(
-  { server, resource, timeline, log }: View,
+  { server, resource, timeline, log }: ResourceView,
   from: number,
   isSelected: boolean,
 ): Promise<readonly WatchEvent[] | undefined> {
@@ -194,7 +194,7 @@ function revisionOf(object: Tree): number {
   return Number(at(object, "metadata.resourceVersion"));
 }
 
-function keyOf({ resource }: View, object: Tree): string {
+function keyOf({ resource }: ResourceView, object: Tree): string {
   const namespace = at(object, "metadata.namespace") as string | undefined; // The namespace is a string if it exists.
   return storeKey({ resource, namespace, name: textAt(object, "metadata.name") });
 }

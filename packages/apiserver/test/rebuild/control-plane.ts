@@ -15,7 +15,7 @@ import { restoreMember, saveSnapshot, SnapshotContents, SnapshotFile } from "@sa
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { CustomResources } from "../../src/custom-resources/custom-resources.js";
 import type { History } from "../../src/history/history.js";
-import { TurnScheduler } from "../../src/limits/turns.js";
+import { TimeSliceScheduler } from "../../src/limits/turns.js";
 import { InProcessClient } from "../../src/registry/in-process-client.js";
 import { ApiServer } from "../../src/server/api-server.js";
 import { Closers } from "../../src/server/parts/closers.js";
@@ -47,7 +47,7 @@ const SHORT_TIMER_MS = 500;
 const SHORT_TIMER_SPEED = 10;
 
 /** The time of day moves only when the test moves it. */
-class SteppedClock implements Clock {
+class ManualWallClock implements Clock {
   readonly #real = realClock();
   readonly #startMs = this.#real.wallMs();
   #addedMs = 0;
@@ -63,7 +63,7 @@ class SteppedClock implements Clock {
 }
 
 export class ControlPlane {
-  readonly clock: SteppedClock = new SteppedClock();
+  readonly clock: ManualWallClock = new ManualWallClock();
   readonly servers: TestServer[] = [];
   /** A client that bypasses the API servers. */
   readonly store: EtcdClient;
@@ -167,7 +167,7 @@ async function openServer({ name, link, clock, dir }: ServerSettings): Promise<T
   const opened = new Closers();
   const metrics = new MetricsRegistry();
   const random = seededRandom(1);
-  const { pause } = new TurnScheduler(clock);
+  const { pause } = new TimeSliceScheduler(clock);
   const dependencies = {
     clock,
     random,

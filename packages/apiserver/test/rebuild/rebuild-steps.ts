@@ -4,7 +4,7 @@ import { expect, vi } from "vitest";
 import { readState as readRecordState } from "../../src/history/record-state.js";
 import { HISTORY_MS, type TestServer } from "./control-plane.js";
 import { collectionPath, pick, WIDGETS } from "./resources.js";
-import type { Run, Step } from "./run.js";
+import type { TestRun, Step } from "./run.js";
 import { currentRevision, hasGap, readChanges, readState, stateAt } from "./timeline.js";
 import { writeObject, writeToStore } from "./write-steps.js";
 
@@ -17,7 +17,7 @@ export const recordHistory: Step = async (run) => {
   plane.clock.advance(pick(random, [0, 0, 0, HISTORY_MS / 2]));
   const server = pick(random, plane.servers);
   if (randomBelow(random, 2) === 0) server.link.afterPut = () => writeToStore(run);
-  await record(run, server);
+  await runRecorder(run, server);
   server.link.afterPut = undefined;
   for (const other of plane.servers) await storeAuthors(run, other);
 };
@@ -40,7 +40,7 @@ export const restartServer: Step = async (run) => {
   const isKilled = randomBelow(random, 3) === 0;
   run.log.push(`  ${server.name}${isKilled ? " is killed" : ""}`);
   if (isKilled) await server.link.close();
-  else storedAuthors(run, server);
+  else markAuthorsStored(run, server);
   await server.close();
   await startServer(run, plane.servers.indexOf(server));
 };
@@ -69,7 +69,7 @@ export const breakWatches: Step = async (run) => {
   await writeToStore(run);
   if (randomBelow(random, 3) > 0) {
     if (randomBelow(random, 2) === 0) {
-      await record(run, other);
+      await runRecorder(run, other);
       await compactRecorded(run);
     } else await compact(run, run.timeline.revision);
   }
@@ -112,7 +112,7 @@ export async function waitForWidgets({ http }: TestServer): Promise<void> {
 }
 
 /** A server that finds a gap when it starts begins a new history record. */
-async function startServer(run: Run, index: number): Promise<void> {
+async function startServer(run: TestRun, index: number): Promise<void> {
   const { plane, timeline } = run;
   const resumes = hasGap(timeline) && timeline.compacted > 1;
   await plane.startServer(index);
@@ -122,24 +122,24 @@ async function startServer(run: Run, index: number): Promise<void> {
     const stored = await readRecordState(plane.store);
     expect(stored?.state.recorded).toBeGreaterThan(timeline.revision);
   }, POLL);
-  await addTurn(run);
+  await addRecordingToTimeline(run);
 }
 
-async function compact({ plane, timeline, log }: Run, revision: number): Promise<void> {
+async function compact({ plane, timeline, log }: TestRun, revision: number): Promise<void> {
   if (revision <= timeline.compacted) return;
   log.push(`  compacted at ${revision}`);
   await plane.store.compact({ revision, physical: true });
   timeline.compacted = revision;
 }
 
-async function record(run: Run, server: TestServer): Promise<void> {
+async function runRecorder(run: TestRun, server: TestServer): Promise<void> {
   run.log.push(`  ${server.name} records`);
-  storedAuthors(run, server);
+  markAuthorsStored(run, server);
   await server.history.record?.(0);
-  await addTurn(run);
+  await addRecordingToTimeline(run);
 }
 
-async function addTurn({ plane, timeline }: Run): Promise<void> {
+async function addRecordingToTimeline({ plane, timeline }: TestRun): Promise<void> {
   const ms = plane.clock.wallMs();
   if (!timeline.since || hasGap(timeline)) {
     timeline.since = { ms, revision: timeline.compacted };
@@ -152,7 +152,7 @@ async function addTurn({ plane, timeline }: Run): Promise<void> {
 }
 
 /** A cache lists again if its watch was broken and the store has compacted its version. */
-function allowRelists({ cachedSince, timeline }: Run, server: TestServer): void {
+function allowRelists({ cachedSince, timeline }: TestRun, server: TestServer): void {
   const starts = cachedSince.get(server);
   for (const [plural, start] of starts ?? [])
     if (start < timeline.compacted) starts?.delete(plural);
@@ -162,18 +162,18 @@ function allowRelists({ cachedSince, timeline }: Run, server: TestServer): void 
  * Stores the authors. A server's timer does this soon after a write, so a history recording may
  * miss the authors.
  */
-async function storeAuthors(run: Run, server: TestServer): Promise<void> {
-  storedAuthors(run, server);
+async function storeAuthors(run: TestRun, server: TestServer): Promise<void> {
+  markAuthorsStored(run, server);
   await server.history.record?.(Infinity);
 }
 
 /** Notes that the server has stored its pending authors. */
-function storedAuthors({ timeline }: Run, server: TestServer): void {
+function markAuthorsStored({ timeline }: TestRun, server: TestServer): void {
   for (const author of timeline.authors.values())
     if (author.pendingAt === server.name) author.pendingAt = undefined;
 }
 
-async function expectStoreEqual({ plane, timeline }: Run): Promise<void> {
+async function expectStoreEqual({ plane, timeline }: TestRun): Promise<void> {
   await readChanges(timeline, plane.store);
   expect(await currentRevision(plane.store)).toBe(timeline.revision);
   expect(await readState(plane.store, 0)).toEqual(stateAt(timeline, timeline.revision));

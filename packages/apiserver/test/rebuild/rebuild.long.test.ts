@@ -6,14 +6,14 @@
  * To run other seeds: REBUILD_SEEDS=1-200 npm test -- packages/apiserver/test/rebuild
  */
 import { errorText, seededRandom } from "@sagong/base";
-import { openDefinition } from "@sagong/fixtures/custom-resources";
+import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { expect, it, vi } from "vitest";
 import { checkPast } from "./check-past.js";
 import { checkPresent } from "./check-present.js";
 import { ControlPlane } from "./control-plane.js";
 import * as rebuilds from "./rebuild-steps.js";
 import { CHECKED, NAMESPACE_NAMES, NAMESPACES, pick } from "./resources.js";
-import type { Run, Step } from "./run.js";
+import type { TestRun, Step } from "./run.js";
 import { emptyTimeline, readChanges } from "./timeline.js";
 import * as writes from "./write-steps.js";
 
@@ -44,7 +44,7 @@ it.each(parseSeeds(process.env["REBUILD_SEEDS"] ?? "1-2"))(
   async (seed) => {
     const plane = await ControlPlane.open();
     const start = { timeline: emptyTimeline(), backup: undefined, cachedSince: new Map(), log: [] };
-    const run: Run = { ...start, plane, random: seededRandom(seed) };
+    const run: TestRun = { ...start, plane, random: seededRandom(seed) };
     try {
       await prepare(run);
       for (let count = 0; count < STEPS_PER_SEED; count++) await runStep(run);
@@ -59,10 +59,10 @@ it.each(parseSeeds(process.env["REBUILD_SEEDS"] ?? "1-2"))(
   SEED_LIMIT_MS,
 );
 
-async function prepare(run: Run): Promise<void> {
+async function prepare(run: TestRun): Promise<void> {
   const { plane, random } = run;
   const path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-  await writes.send(run, { method: "POST", path, body: openDefinition("widgets", "Widget") });
+  await writes.send(run, { method: "POST", path, body: schemalessDefinition("widgets", "Widget") });
   for (const server of plane.servers) {
     await rebuilds.waitForWidgets(server);
     const read = async (): Promise<string> => (await server.http.send({ path })).text;
@@ -74,7 +74,7 @@ async function prepare(run: Run): Promise<void> {
   }
 }
 
-async function runStep(run: Run): Promise<void> {
+async function runStep(run: TestRun): Promise<void> {
   const { plane, random, log } = run;
   const step = pick(random, STEPS);
   log.push(`${step.name} after revision ${run.timeline.revision}`);

@@ -3,7 +3,7 @@ import type { Random } from "@sagong/base";
 import type { ControlPlane, TestServer } from "./control-plane.js";
 import type { Timeline } from "./timeline.js";
 
-export interface Run {
+export interface TestRun {
   readonly random: Random;
   readonly plane: ControlPlane;
   timeline: Timeline;
@@ -15,4 +15,4 @@ export interface Run {
   readonly log: string[];
 }
 
-export type Step = (run: Run) => Promise<void>;
+export type Step = (run: TestRun) => Promise<void>;

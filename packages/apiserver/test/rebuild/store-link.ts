@@ -21,16 +21,16 @@ export class StoreLink implements Channel {
   }
 
   unary: Channel["unary"] = async (method, request, options) => {
-    const response = await this.#connected().unary(method, request, options);
+    const response = await this.#requireChannel().unary(method, request, options);
     if (method.path.endsWith("/Put")) await this.afterPut?.();
     return response;
   };
 
-  serverStream: Channel["serverStream"] = (...call) => this.#connected().serverStream(...call);
-  clientStream: Channel["clientStream"] = (...call) => this.#connected().clientStream(...call);
-  duplex: Channel["duplex"] = (...call) => this.#connected().duplex(...call);
+  serverStream: Channel["serverStream"] = (...call) => this.#requireChannel().serverStream(...call);
+  clientStream: Channel["clientStream"] = (...call) => this.#requireChannel().clientStream(...call);
+  duplex: Channel["duplex"] = (...call) => this.#requireChannel().duplex(...call);
 
-  #connected(): Channel {
+  #requireChannel(): Channel {
     if (!this.#channel) throw new RpcError(StatusCode.unavailable, "the link is broken");
     return this.#channel;
   }

@@ -8,19 +8,19 @@ import type { EtcdClient } from "@sagong/kv/client";
 import { ObjectCodec } from "../../src/storage/object-codec.js";
 import { CHECKED } from "./resources.js";
 
-export interface Version {
+export interface ObjectVersion {
   readonly revision: number;
   readonly object: KubeObject;
 }
 
 /** Objects by their key in the store. */
-export type State = ReadonlyMap<string, Version>;
+export type State = ReadonlyMap<string, ObjectVersion>;
 
 export interface Change {
   readonly key: string;
   readonly revision: number;
-  readonly before: Version | undefined;
-  readonly after: Version | undefined;
+  readonly before: ObjectVersion | undefined;
+  readonly after: ObjectVersion | undefined;
 }
 
 export interface Author {
@@ -31,7 +31,7 @@ export interface Author {
 }
 
 /** A time, and the store's revision at that time. */
-export interface Mark {
+export interface TimeMark {
   readonly ms: number;
   readonly revision: number;
 }
@@ -44,12 +44,12 @@ export interface Timeline {
   /** The first answer that contained each object version, by key and revision. */
   readonly served: Map<string, unknown>;
   /** One mark after each step. */
-  readonly marks: Mark[];
+  readonly marks: TimeMark[];
   /** One mark for each time that the history was recorded. */
-  turns: Mark[];
+  turns: TimeMark[];
   compacted: number;
   /** The beginning of the recorded history. Undefined before the first recording. */
-  since: Mark | undefined;
+  since: TimeMark | undefined;
 }
 
 const CODEC = new ObjectCodec();
@@ -81,7 +81,7 @@ export async function readChanges(timeline: Timeline, store: EtcdClient): Promis
 }
 
 export async function readState(store: EtcdClient, revision: number): Promise<State> {
-  const state = new Map<string, Version>();
+  const state = new Map<string, ObjectVersion>();
   for (const { prefix } of CHECKED) {
     const start = encodeUtf8(prefix);
     const { kvs } = await store.range({ key: start, rangeEnd: prefixEnd(start), revision });
@@ -96,7 +96,7 @@ export async function readState(store: EtcdClient, revision: number): Promise<St
 }
 
 export function stateAt({ changes }: Timeline, at: number): State {
-  const state = new Map<string, Version>();
+  const state = new Map<string, ObjectVersion>();
   for (const { key, revision, after } of changes) {
     if (revision > at) break;
     if (after) state.set(key, after);

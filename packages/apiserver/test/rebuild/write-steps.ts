@@ -17,7 +17,7 @@ import {
   storeKey,
   type Target,
 } from "./resources.js";
-import type { Run, Step } from "./run.js";
+import type { TestRun, Step } from "./run.js";
 import { readChanges } from "./timeline.js";
 
 interface Write {
@@ -57,7 +57,7 @@ const removeCollection: WriteFactory = ({ resource, namespace }, random) => ({
 });
 const OBJECT_WRITES = [create, create, create, update, relabel, relabel, remove, hold, release];
 
-export async function writeObject(run: Run, server?: TestServer): Promise<void> {
+export async function writeObject(run: TestRun, server?: TestServer): Promise<void> {
   const { random } = run;
   const write = pick(random, [...OBJECT_WRITES, removeCollection]);
   await send(run, write(pickTarget(random), random), server);
@@ -129,7 +129,7 @@ export const expireEvents: Step = async (run) => {
 };
 
 export async function send(
-  run: Run,
+  run: TestRun,
   { method, path, contentType, body }: Write,
   server: TestServer = pick(run.random, run.plane.servers),
 ): Promise<void> {

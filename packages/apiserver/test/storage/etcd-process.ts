@@ -38,7 +38,7 @@ export async function startEtcd(): Promise<Etcd> {
     ].flat(),
     { stdio: ["ignore", "ignore", "pipe"] },
   );
-  await ready(child);
+  await waitUntilReady(child);
   const store = createEtcdClient({ endpoints: [url(client)] }, { clock: realClock() });
   return {
     client: store,
@@ -52,7 +52,7 @@ export async function startEtcd(): Promise<Etcd> {
 }
 
 /** Waits until etcd is ready. Reads the whole log, because a full pipe would block etcd. */
-function ready(child: ChildProcess): Promise<void> {
+function waitUntilReady(child: ChildProcess): Promise<void> {
   return new Promise((resolve, reject) => {
     let log = "";
     child.stderr?.on("data", (chunk: Buffer) => {

@@ -66,7 +66,7 @@ describe("KvStorage", () => {
     });
   });
 
-  it("an object that the store refuses for its size is RequestEntityTooLarge", async () => {
+  it("fails with RequestEntityTooLarge if the store rejects an object for its size", async () => {
     const data = "x".repeat(2 * 1024 * 1024);
     const huge = { metadata: { name: "huge", annotations: { data } } };
     await expect(storage.create("/configmaps/default/huge", huge)).rejects.toMatchObject({
@@ -75,7 +75,7 @@ describe("KvStorage", () => {
     });
   });
 
-  it("a store that cannot be reached is ServiceUnavailable or a Timeout", async () => {
+  it("fails with ServiceUnavailable or Timeout if the store is unreachable", async () => {
     const gone = createEtcdClient({ endpoints: ["http://127.0.0.1:1"] }, { clock: realClock() });
     await expect(new KvStorage(gone).get("/configmaps/default/a")).rejects.toMatchObject({
       reason: expect.stringMatching(/^(?:ServiceUnavailable|Timeout)$/) as unknown,
@@ -83,7 +83,7 @@ describe("KvStorage", () => {
     await gone.close();
   });
 
-  it("stores concurrent creates with one batch key at one version, and fails if a key exists", async () => {
+  it("stores concurrent creates with the same batch key at one version, and fails if a key exists", async () => {
     const create = (name: string): Promise<number | undefined> => {
       const change = {
         key: `/events/at-once/${name}`,
@@ -99,7 +99,7 @@ describe("KvStorage", () => {
     expect((await storage.get("/events/at-once/c"))?.version).toBe(c);
   });
 
-  it("lists more than one page of the store as one list", async () => {
+  it("joins several pages from the store into one list", async () => {
     const names = Array.from({ length: 300 }, (_, i) => `n${String(i).padStart(4, "0")}`);
     await Promise.all(
       names.map((name) => storage.create(`/many/default/${name}`, { metadata: { name } })),

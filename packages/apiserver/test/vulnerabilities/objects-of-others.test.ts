@@ -1,7 +1,7 @@
 /** Past vulnerabilities of Kubernetes in the mapping of paths and names to objects. docs/store/security.md lists them. */
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { realClock } from "@sagong/base/real";
-import { openDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
+import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { type Answer, openServer, type ServerFixture } from "../fixture.js";
 import { CONFIG_MAPS, configMap } from "../objects.js";
@@ -21,7 +21,7 @@ beforeAll(async () => {
     ["pears", "Pear"],
     [CLUSTER_WIDE, "Garden"],
   ] as const) {
-    const { metadata, spec } = openDefinition(plural, kind);
+    const { metadata, spec } = schemalessDefinition(plural, kind);
     const scope = plural === CLUSTER_WIDE ? "Cluster" : "Namespaced";
     await server.cluster.client.create(CUSTOM_RESOURCE_DEFINITIONS, {
       metadata,

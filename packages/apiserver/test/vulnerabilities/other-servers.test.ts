@@ -68,7 +68,7 @@ beforeAll(async () => {
 beforeEach(async () => {
   asked = [];
   visits = 0;
-  await leadAgentTo(portOf(agent));
+  await setAgentPort(portOf(agent));
 });
 afterAll(async () => {
   for (const one of [agent, elsewhere, foreign]) {
@@ -86,7 +86,7 @@ const portOf = (one: Server): number => (one.address() as AddressInfo).port;
  * Changes the agent's port in the node's status. Acts as a user who may change the status but may
  * not read secrets.
  */
-async function leadAgentTo(port: number, kubeletVersion = ""): Promise<void> {
+async function setAgentPort(port: number, kubeletVersion = ""): Promise<void> {
   const addresses = [{ type: "InternalIP", address: "127.0.0.1" }];
   const daemonEndpoints = { kubeletEndpoint: { Port: port } };
   const status = { addresses, daemonEndpoints, nodeInfo: { kubeletVersion } };
@@ -144,15 +144,18 @@ describe("CVE-2022-3294: the node proxy with a changed node address", () => {
   it.each([
     ["", "an agent"],
     ["v1.34.3", "a kubelet, which needs no certificate of the cluster"],
-  ])("does not reach the API server itself, with the version %j of %s", async (version) => {
-    await leadAgentTo(server.port, version);
-    const answer = await server.send({ path: `${NODE}/proxy${SECRETS}`, as: "stranger" });
-    expect([answer.status, at(answer.json(), "items")]).toEqual([503, undefined]);
-    expect(textAt(answer.json(), "message")).toContain('expected that of node "node-1"');
-  });
+  ])(
+    "does not reach the API server itself if the node reports the version %j (%s)",
+    async (version) => {
+      await setAgentPort(server.port, version);
+      const answer = await server.send({ path: `${NODE}/proxy${SECRETS}`, as: "stranger" });
+      expect([answer.status, at(answer.json(), "items")]).toEqual([503, undefined]);
+      expect(textAt(answer.json(), "message")).toContain('expected that of node "node-1"');
+    },
+  );
 
-  it("does not reach a foreign server at an address that no kubelet can have", async () => {
-    await leadAgentTo(portOf(foreign), "v1.34.3");
+  it("does not reach a foreign server at an address that is invalid for a kubelet", async () => {
+    await setAgentPort(portOf(foreign), "v1.34.3");
     const answer = await server.send({ path: `${NODE}/proxy/pods`, as: "stranger" });
     expect([answer.status, textAt(answer.json(), "message"), visits]).toEqual([
       400,

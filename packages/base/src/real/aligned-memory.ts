@@ -26,7 +26,7 @@ let zeros: Uint8Array | undefined;
  * Lends a chunk of `CHUNK_BYTES` with arbitrary content. Undefined if all are lent, or the process
  * has no address space left.
  */
-export function lendChunk(): Uint8Array | undefined {
+export function borrowChunk(): Uint8Array | undefined {
   const chunk = idle.pop();
   if (chunk || chunks === CHUNKS_MAX) return chunk;
   const made = newChunk();
@@ -34,8 +34,8 @@ export function lendChunk(): Uint8Array | undefined {
   return made;
 }
 
-/** Returns a chunk from `lendChunk`. The caller must not use it any more. */
-export function giveBackChunk(chunk: Uint8Array): void {
+/** Returns a chunk from `borrowChunk`. The caller must not use it any more. */
+export function returnChunk(chunk: Uint8Array): void {
   idle.push(chunk);
 }
 

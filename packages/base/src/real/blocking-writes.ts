@@ -13,7 +13,7 @@ const STALL_MS = 50;
 /** Number of writes made on another thread before blocking writes are tried again. */
 const PAUSE_WRITES = 1_000;
 
-export class BlockingWrites {
+export class BlockingWritePolicy {
   readonly #isAllowed: () => boolean;
   #slow = 0;
   #pause = 0;
@@ -31,7 +31,7 @@ export class BlockingWrites {
   }
 
   /** Must be called after each write that has blocked. */
-  took(ms: number): void {
+  recordDuration(ms: number): void {
     this.#slow = ms > FAST_MS ? this.#slow + 1 : 0;
     if (this.#slow < SLOW_MAX && ms < STALL_MS) return;
     this.#slow = 0;

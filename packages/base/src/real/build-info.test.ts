@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { buildInfo } from "./build-info.js";
-import { processorName } from "./processor-name.js";
+import { architectureName } from "./processor-name.js";
 
 it("buildInfo() names the platform as Kubernetes does", () => {
-  expect(["x64", "arm64", "ppc64"].map(processorName)).toEqual(["amd64", "arm64", "ppc64le"]);
-  expect(buildInfo().platform).toBe(`${process.platform}/${processorName(process.arch)}`);
+  expect(["x64", "arm64", "ppc64"].map(architectureName)).toEqual(["amd64", "arm64", "ppc64le"]);
+  expect(buildInfo().platform).toBe(`${process.platform}/${architectureName(process.arch)}`);
 });

@@ -1,7 +1,7 @@
 /** Version and platform of this program, in the form of Kubernetes' `/version`. */
 import { KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } from "../versions.js";
 import type { MetricsRegistry } from "../metrics.js";
-import { processorName } from "./processor-name.js";
+import { architectureName } from "./processor-name.js";
 
 export interface BuildInfo {
   readonly major: string;
@@ -27,7 +27,7 @@ export function buildInfo(version: string = SAGONG_VERSION): BuildInfo {
     buildDate: "1970-01-01T00:00:00Z",
     goVersion: `node ${process.version}`,
     compiler: "tsc",
-    platform: `${process.platform}/${processorName()}`,
+    platform: `${process.platform}/${architectureName()}`,
   };
 }
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../clock.js";
-import { growthPercent, keepCollectorPace } from "./collector-pace.js";
+import { growthPercent, controlGcPace } from "./collector-pace.js";
 
 const MIB = 1024 * 1024;
 
 describe("growthPercent()", () => {
-  it("lets the heap grow by about 128 MiB, but at most to six times its size", () => {
+  it("lets the heap grow by about 128 MiB, capped at six times its current size", () => {
     expect(growthPercent(10 * MIB)).toBe(500);
     expect(growthPercent(32 * MIB)).toBe(400);
     expect(growthPercent(60 * MIB)).toBe(200);
@@ -18,10 +18,10 @@ describe("growthPercent()", () => {
   });
 });
 
-describe("keepCollectorPace()", () => {
+describe("controlGcPace()", () => {
   it("checks the heap every second until it is stopped", () => {
     const clock = new VirtualClock();
-    const stop = keepCollectorPace(clock);
+    const stop = controlGcPace(clock);
     clock.advance(2_500);
     expect(clock.nextAtMs()).toBe(3_000);
     stop();

@@ -22,7 +22,7 @@ const LOOK_INTERVAL_MS = 1_000;
  * Controls the pace until the returned function is called. `heapBytes` returns the relevant heap
  * size. Only one such control may run per process.
  */
-export function keepCollectorPace(
+export function controlGcPace(
   clock: Clock,
   heapBytes: () => number = () => getHeapStatistics().used_heap_size,
 ): () => void {
@@ -49,7 +49,7 @@ export function keepCollectorPace(
 export function createLiveHeapReader(): () => number {
   let [before, living] = [0, 0];
   return () => {
-    const now = oldBytes();
+    const now = oldGenerationBytes();
     if (now < before || living === 0) living = now;
     before = now;
     return living;
@@ -57,7 +57,7 @@ export function createLiveHeapReader(): () => number {
 }
 
 /** Bytes in the old generation, including garbage. */
-function oldBytes(): number {
+function oldGenerationBytes(): number {
   const spaces = getHeapSpaceStatistics().filter(
     ({ space_name: name }) => !name.startsWith("new_"),
   );

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { assert } from "../assert.js";
 import { CHUNK_BYTES } from "./aligned-memory.js";
 import { DirectFile, type DirectFileOptions } from "./direct-file.js";
-import { hasDirectDisk, patternBytes } from "./testing/index.js";
+import { supportsDirectIo, patternBytes } from "./testing/index.js";
 
 const BLOCK_BYTES = 4_096;
 
@@ -46,7 +46,7 @@ const length = fc.oneof(
   },
 );
 
-describe.skipIf(!hasDirectDisk())("DirectFile", () => {
+describe.skipIf(!supportsDirectIo())("DirectFile", () => {
   it.each([true, false])(
     "appends writes and zero-pads the last block, even after a reopen (durable: %s)",
     async (isDurable) => {
@@ -96,7 +96,7 @@ describe.skipIf(!hasDirectDisk())("DirectFile", () => {
     await file.close();
   });
 
-  it("returns false for a misaligned write and for all later writes", async () => {
+  it("returns false for a misaligned write and for every write after it", async () => {
     // Disks write 512 bytes or more at once.
     const file = await openDirect({ isDurable: false, blockBytes: 8 });
     expect(await file.write([patternBytes(1, 12)], 0)).toBe(false);

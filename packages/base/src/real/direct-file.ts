@@ -19,8 +19,8 @@ import { constants, writeSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { assert } from "../assert.js";
 import { hasCode } from "../error-code.js";
-import { alignedZeros, giveBackChunk, lendChunk } from "./aligned-memory.js";
-import { BlockingWrites } from "./blocking-writes.js";
+import { alignedZeros, returnChunk, borrowChunk } from "./aligned-memory.js";
+import { BlockingWritePolicy } from "./blocking-writes.js";
 import { writeAll } from "./write-all.js";
 
 /** The block size that all usual disks and file systems accept. Most accept 512, too. */
@@ -44,7 +44,7 @@ export class DirectFile {
   readonly #handle: FileHandle;
   readonly #blockBytes: number;
   /** Set only for durable writes, because a caller waits for each durable write. */
-  readonly #blocking: BlockingWrites | undefined;
+  readonly #blocking: BlockingWritePolicy | undefined;
   /**
    * Set permanently after the first refused write, which means that the disk needs larger blocks.
    */
@@ -62,7 +62,7 @@ export class DirectFile {
   ) {
     this.#handle = handle;
     this.#blockBytes = blockBytes;
-    this.#blocking = isDurable ? new BlockingWrites(mayBlock) : undefined;
+    this.#blocking = isDurable ? new BlockingWritePolicy(mayBlock) : undefined;
     this.#tail = new Uint8Array(blockBytes);
   }
 
@@ -74,7 +74,7 @@ export class DirectFile {
       const handle = await open(path, O_RDWR | O_DIRECT | (options.isDurable ? O_DSYNC : 0));
       return new DirectFile(handle, options);
     } catch (error) {
-      if (isRefusal(error)) return undefined;
+      if (isUnsupportedError(error)) return undefined;
       throw error;
     }
   }
@@ -85,16 +85,16 @@ export class DirectFile {
    * another way. Calls must not overlap.
    */
   async write(parts: readonly Uint8Array[], position: number): Promise<boolean> {
-    const chunk = this.#isRefused ? undefined : lendChunk();
+    const chunk = this.#isRefused ? undefined : borrowChunk();
     if (!chunk) return false;
     try {
       await this.#writeBlocks(chunk, parts, position);
       return true;
     } catch (error) {
       this.#end = -1;
-      return this.#refuse(error);
+      return this.#disableIfUnsupported(error);
     } finally {
-      giveBackChunk(chunk);
+      returnChunk(chunk);
     }
   }
 
@@ -123,19 +123,19 @@ export class DirectFile {
     const [tail, end] = [this.blockStart(filled), this.blockEnd(filled)];
     if (end > 0) {
       chunk.fill(0, filled, end);
-      await this.#writeEnd(chunk.subarray(0, end), at);
+      await this.#writeLastBlocks(chunk.subarray(0, end), at);
     }
     this.#tail.set(chunk.subarray(tail, filled));
     this.#end = at + filled;
   }
 
   /** Writes on this thread if that is faster. */
-  async #writeEnd(blocks: Uint8Array, at: number): Promise<void> {
+  async #writeLastBlocks(blocks: Uint8Array, at: number): Promise<void> {
     let written = 0;
     if (blocks.length <= BLOCKING_BYTES_MAX && this.#blocking?.mayBlock()) {
       const startMs = performance.now();
       written = writeSync(this.#handle.fd, blocks, 0, blocks.length, at);
-      this.#blocking.took(performance.now() - startMs);
+      this.#blocking.recordDuration(performance.now() - startMs);
       if (written === blocks.length) return;
     }
     await writeAll(this.#handle.fd, [blocks.subarray(written)], at + written);
@@ -151,7 +151,7 @@ export class DirectFile {
   }
 
   /** Must be called after the file was written in another way. */
-  forget(): void {
+  invalidateTail(): void {
     this.#end = -1;
   }
 
@@ -168,12 +168,12 @@ export class DirectFile {
       }
       return true;
     } catch (error) {
-      return this.#refuse(error);
+      return this.#disableIfUnsupported(error);
     }
   }
 
-  #refuse(error: unknown): boolean {
-    if (!isRefusal(error)) throw error;
+  #disableIfUnsupported(error: unknown): boolean {
+    if (!isUnsupportedError(error)) throw error;
     this.#isRefused = true;
     return false;
   }
@@ -193,6 +193,6 @@ export class DirectFile {
   }
 }
 
-function isRefusal(error: unknown): boolean {
+function isUnsupportedError(error: unknown): boolean {
   return hasCode(error, "EINVAL") || hasCode(error, "EOPNOTSUPP");
 }

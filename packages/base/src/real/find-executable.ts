@@ -18,7 +18,7 @@ export function toolFolders(path: string = process.env["PATH"] ?? ""): readonly 
 }
 
 /** The environment of this process, with `toolFolders()` as its PATH. */
-export function withToolPath(): NodeJS.ProcessEnv {
+export function envWithToolPath(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: toolFolders().join(delimiter) };
 }
 

@@ -9,6 +9,6 @@ it.each([
   ["--max-old-space-size=96 --trace-gc --max_old_space_size=200", 200],
   ["--max-old-space-size=0", 900],
   ["--max-old-space-size=5000", 1_000],
-])("heapLimitBytes() with the flags %j is %i MiB of 1,000", (flags, mebibytes) => {
+])("heapLimitBytes() with the flags %j returns %i MiB out of 1,000 MiB", (flags, mebibytes) => {
   expect(heapLimitBytes(flags, 1_000 * MEBIBYTE)).toBe(mebibytes * MEBIBYTE);
 });

@@ -1,6 +1,6 @@
 export { buildInfo, registerBuildInfo } from "./build-info.js";
 // The platform's own clock, randomness and log stream; everything pure gets them as parameters.
-export { keepCollectorPace, createLiveHeapReader } from "./collector-pace.js";
+export { controlGcPace, createLiveHeapReader } from "./collector-pace.js";
 export { backgroundClock, realClock } from "./real-clock.js";
 export { randomSeed } from "./random-seed.js";
 export { streamLogger, type StreamLoggerOptions } from "./stream-logger.js";
@@ -8,7 +8,7 @@ export { RotatingLogFile, type LogFileOptions, type LogFileRotation } from "./ro
 export { heapLimitBytes } from "./heap-limit.js";
 export { limitHeapGrowth } from "./limit-heap-growth.js";
 export { installCommand } from "./install-command.js";
-export { findExecutable, isExecutable, toolFolders, withToolPath } from "./find-executable.js";
+export { findExecutable, isExecutable, toolFolders, envWithToolPath } from "./find-executable.js";
 export { exitWithNpm } from "./exit-with-npm.js";
 export { diskSpace } from "./disk-space.js";
 export { makeFolders, syncFolder } from "./folders.js";
@@ -19,7 +19,7 @@ export { DirectFile, type DirectFileOptions } from "./direct-file.js";
 export { shareReadBuffer } from "./share-read-buffer.js";
 export { SocketWriter } from "./socket-writer.js";
 export { loadNativeCrc32c } from "./native-crc32c.js";
-export { processorName } from "./processor-name.js";
+export { architectureName } from "./processor-name.js";
 export { raisePriority } from "./raise-priority.js";
 export { writeAll } from "./write-all.js";
 export { hasId, type IdMaps, parseIdMap, readIdMaps } from "./id-maps.js";

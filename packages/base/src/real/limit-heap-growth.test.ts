@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { VirtualClock } from "../clock.js";
 import { limitHeapGrowth } from "./limit-heap-growth.js";
 
-it("limitHeapGrowth() lets the heap grow only under load or after it is stopped", () => {
+it("limitHeapGrowth() allows heap growth only under load, or after the limiter is stopped", () => {
   const clock = new VirtualClock();
   let micros = 0;
   const told: boolean[] = [];

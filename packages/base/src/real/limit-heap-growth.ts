@@ -34,13 +34,13 @@ const LOAD = 0.1;
 const EARLY_COLLECTION_PERCENT = 20;
 
 /** The process whose heap is controlled: its CPU time, and the switch for its heap. */
-export interface HeapOwner {
+export interface HeapControl {
   /** CPU time of the process so far. */
   readonly cpuMicros: () => number;
   readonly letGrow: (may: boolean) => void;
 }
 
-const THIS_PROCESS: HeapOwner = {
+const THIS_PROCESS: HeapControl = {
   cpuMicros: () => {
     const { user, system } = process.cpuUsage();
     return user + system;
@@ -59,7 +59,7 @@ const THIS_PROCESS: HeapOwner = {
  */
 export function limitHeapGrowth(
   clock: Clock,
-  { cpuMicros, letGrow }: HeapOwner = THIS_PROCESS,
+  { cpuMicros, letGrow }: HeapControl = THIS_PROCESS,
 ): () => void {
   let grows = false;
   letGrow(grows);

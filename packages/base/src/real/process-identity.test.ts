@@ -5,20 +5,20 @@ import { identifyProcess, isSameProcess, signalProcess } from "./process-identit
 describe("signalProcess()", () => {
   afterEach(() => vi.restoreAllMocks());
 
-  function refuse(code: string): void {
+  function mockKillError(code: string): void {
     vi.spyOn(process, "kill").mockImplementation(() => {
       throw Object.assign(new Error(`kill ${code}`), { code });
     });
   }
 
   it("detects another user's process with signal 0, but refuses to signal it", () => {
-    refuse("EPERM");
+    mockKillError("EPERM");
     expect(signalProcess(1, 0)).toBe(true);
     expect(() => signalProcess(1, "SIGTERM")).toThrow("kill EPERM");
   });
 
   it("reports that a process has exited", () => {
-    refuse("ESRCH");
+    mockKillError("ESRCH");
     expect([signalProcess(1, 0), signalProcess(1, "SIGTERM")]).toEqual([false, false]);
   });
 });

@@ -24,7 +24,7 @@ export function registerProcessMetrics(registry: MetricsRegistry, clock: Clock):
   const limit = openFilesMax();
   // Without /proc there are no such metrics, as in other client libraries.
   if (limit === undefined) return;
-  gauge("process_open_fds", "Number of open file descriptors.", () => openFiles());
+  gauge("process_open_fds", "Number of open file descriptors.", () => countOpenFiles());
   gauge("process_max_fds", "Maximum number of open file descriptors.", () => limit);
   gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", () => virtualBytes());
   gauge("process_virtual_memory_max_bytes", "Limit of the virtual memory in bytes.", () =>
@@ -38,7 +38,7 @@ export function registerFileMetrics(registry: MetricsRegistry): void {
   if (limit === undefined) return;
   const gauge = (name: string, help: string, value: () => number): void =>
     registry.read({ name, help, kind: "gauge" }, value);
-  gauge("os_fd_used", "The number of used file descriptors.", () => openFiles());
+  gauge("os_fd_used", "The number of used file descriptors.", () => countOpenFiles());
   gauge("os_fd_limit", "The file descriptor limit.", () => limit);
 }
 
@@ -53,7 +53,7 @@ function virtualBytesMax(): number {
   return Number(/^Max address space +(\d+)/m.exec(limits)?.[1] ?? 2 ** 64);
 }
 
-function openFiles(): number {
+function countOpenFiles(): number {
   return readdirSync("/proc/self/fd").length;
 }
 

@@ -8,6 +8,6 @@ const GO_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** The processor of this machine as Kubernetes and container images name it, such as `amd64`. */
-export function processorName(name: string = arch()): string {
+export function architectureName(name: string = arch()): string {
   return GO_NAMES[name] ?? name;
 }

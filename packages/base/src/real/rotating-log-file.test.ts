@@ -19,7 +19,7 @@ const ROTATION: LogFileRotation = {
   compresses: false,
 };
 
-function open(rotation?: Partial<LogFileRotation>) {
+function openLogFile(rotation?: Partial<LogFileRotation>) {
   const clock = { now: Date.UTC(2026, 0, 31, 12), wallMs: () => clock.now };
   const errors: string[] = [];
   const file = new RotatingLogFile(join(folder, "logs", "store.log"), {
@@ -32,17 +32,17 @@ function open(rotation?: Partial<LogFileRotation>) {
 
 describe("RotatingLogFile", () => {
   it("appends to an existing log", async () => {
-    const first = open();
+    const first = openLogFile();
     first.file.write("one\n");
     await first.file.close();
-    const second = open();
+    const second = openLogFile();
     second.file.write("two\n");
     await second.file.close();
     expect(String(await second.read("store.log"))).toBe("one\ntwo\n");
   });
 
   it("rotates a full file to a timestamped name, and keeps the newest files", async () => {
-    const { clock, errors, file, read } = open({});
+    const { clock, errors, file, read } = openLogFile({});
     for (const line of ["first one\n", "second\n", "third\n", "fourth\n"]) {
       file.write(line);
       clock.now += 1_000;
@@ -59,7 +59,11 @@ describe("RotatingLogFile", () => {
   });
 
   it("compresses old files, and removes those that are too old", async () => {
-    const { clock, errors, file, read } = open({ compresses: true, ageMsMax: 60_000, keptMax: 0 });
+    const { clock, errors, file, read } = openLogFile({
+      compresses: true,
+      ageMsMax: 60_000,
+      keptMax: 0,
+    });
     file.write("first one\n");
     file.write("second one\n");
     clock.now += 61_000;
@@ -73,7 +77,7 @@ describe("RotatingLogFile", () => {
   });
 
   it("reports a write failure once and continues", async () => {
-    const { errors, file } = open({});
+    const { errors, file } = openLogFile({});
     await rm(join(folder, "logs"), { recursive: true });
     file.write("first one\n");
     file.write("second one\n");

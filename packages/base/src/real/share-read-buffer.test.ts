@@ -9,7 +9,7 @@ import { socketPair } from "./testing/socket-pair.js";
 
 const MANY = Buffer.from(patternBytes(1, 8 * 1024 * 1024));
 
-async function open() {
+async function openSocketPair() {
   const pair = await socketPair();
   onTestFinished(() => {
     pair.accepted.destroy();
@@ -19,20 +19,20 @@ async function open() {
 }
 
 describe("shareReadBuffer()", () => {
-  it("patches accepted and connected sockets once each in this version of Node.js", async () => {
-    const { accepted, client } = await open();
+  it("patches each accepted or connected socket once in this Node.js version", async () => {
+    const { accepted, client } = await openSocketPair();
     expect([shareReadBuffer(accepted), shareReadBuffer(client)]).toEqual([true, true]);
     expect(shareReadBuffer(accepted)).toBe(false);
   });
 
   it("leaves TLS sockets and closed sockets unchanged", async () => {
-    const { accepted, client } = await open();
+    const { accepted, client } = await openSocketPair();
     expect(shareReadBuffer(new TLSSocket(accepted))).toBe(false);
     expect(shareReadBuffer(client.destroy())).toBe(false);
   });
 
-  it("delivers bytes that later reads on any socket do not overwrite", async () => {
-    const { accepted, client } = await open();
+  it("delivers buffers that later reads never overwrite, even reads on other sockets", async () => {
+    const { accepted, client } = await openSocketPair();
     for (const socket of [accepted, client]) shareReadBuffer(socket);
     client.write("first");
     const [first] = await once(accepted, "data");
@@ -42,7 +42,7 @@ describe("shareReadBuffer()", () => {
   });
 
   it("keeps the order when bytes were put back, and when the reader pauses", async () => {
-    const { accepted, client } = await open();
+    const { accepted, client } = await openSocketPair();
     client.end(MANY);
     await once(accepted, "readable");
     accepted.unshift(accepted.read());
@@ -58,7 +58,7 @@ describe("shareReadBuffer()", () => {
   });
 
   it("stops reading while a pipe is full, and continues afterwards", async () => {
-    const { accepted, client } = await open();
+    const { accepted, client } = await openSocketPair();
     shareReadBuffer(accepted);
     const slow = accepted.pipe(new PassThrough());
     client.end(MANY);
@@ -69,7 +69,7 @@ describe("shareReadBuffer()", () => {
   });
 
   it("buffers bytes until a reader is attached", async () => {
-    const { accepted, client } = await open();
+    const { accepted, client } = await openSocketPair();
     shareReadBuffer(accepted);
     client.end(MANY);
     await expect.poll(() => accepted.readableLength).toBeGreaterThan(0);

@@ -10,7 +10,7 @@ import { socketPair } from "./testing/socket-pair.js";
 /** More bytes than the kernel accepts for a socket whose other end does not read. */
 const MANY = Buffer.from(patternBytes(1, 24 * 1024 * 1024));
 
-async function open() {
+async function openWriter() {
   const { accepted: socket, client } = await socketPair();
   onTestFinished(() => {
     socket.destroy();
@@ -21,7 +21,7 @@ async function open() {
 
 describe("SocketWriter", () => {
   it("bypasses the stream when writing, and counts those bytes", async () => {
-    const { socket, client, writer } = await open();
+    const { socket, client, writer } = await openWriter();
     writer.writeLatin1("caf\xe9");
     writer.write([Uint8Array.of(1), Uint8Array.of(2, 3)]);
     writer.write([]);
@@ -44,8 +44,8 @@ describe("SocketWriter", () => {
           writer.write([MANY.subarray(at, at + 4_096)]);
       },
     ],
-  ])("keeps the order when the kernel has no room for %s", async (_, writeMany) => {
-    const { socket, client, writer } = await open();
+  ])("keeps the write order when the kernel buffer has no room for %s", async (_, writeMany) => {
+    const { socket, client, writer } = await openWriter();
     writeMany(writer);
     expect(socket.writableLength).toBeGreaterThan(0);
     const received = buffer(client);
@@ -58,8 +58,8 @@ describe("SocketWriter", () => {
     expect((await received).equals(Buffer.concat([MANY, Buffer.from("abc")]))).toBe(true);
   });
 
-  it("does not overtake bytes of a corked socket", async () => {
-    const { socket, client, writer } = await open();
+  it("does not write ahead of the bytes that a corked socket has buffered", async () => {
+    const { socket, client, writer } = await openWriter();
     socket.cork();
     socket.write("a");
     writer.writeLatin1("b");
@@ -68,7 +68,7 @@ describe("SocketWriter", () => {
   });
 
   it("reports a broken connection as the socket's error", async () => {
-    const { socket, client, writer } = await open();
+    const { socket, client, writer } = await openWriter();
     const failed = once(socket, "error");
     client.resetAndDestroy();
     while (!socket.destroyed) {
@@ -79,7 +79,7 @@ describe("SocketWriter", () => {
   });
 
   it("does not write to a file that reuses the closed socket's descriptor", async () => {
-    const { socket, writer } = await open();
+    const { socket, writer } = await openWriter();
     const folder = mkdtempSync(`${tmpdir()}/sagong-writer-`);
     writer.writeLatin1("a");
     socket.destroy();

@@ -31,7 +31,7 @@ export function streamLogger(options: StreamLoggerOptions): Logger {
 function plainLine({ level, message, fields }: LogRecord, time: string): string {
   let line = `${time} ${level.toUpperCase().padEnd(5)} ${message}`;
   for (const [key, value] of Object.entries(fields)) {
-    if (value !== undefined) line += ` ${key}=${text(value)}`;
+    if (value !== undefined) line += ` ${key}=${formatFieldValue(value)}`;
   }
   return line;
 }
@@ -43,7 +43,7 @@ function jsonLine({ level, message, fields }: LogRecord, ts: string): string {
   );
 }
 
-function text(value: LogValue): string {
+function formatFieldValue(value: LogValue): string {
   if (typeof value !== "string") return String(value);
   if (/^[\w./:@+,-]+$/.test(value)) return value;
   return JSON.stringify(value);

@@ -1,5 +1,5 @@
 import { writev } from "node:fs";
-import { bytesOf } from "../bytes.js";
+import { totalByteLength } from "../bytes.js";
 
 /**
  * Writes all parts one after the other, or rejects. Uses the callback interface, which costs half
@@ -18,7 +18,7 @@ export async function writeAll(
         else resolve(bytes);
       });
     });
-    if (written === bytesOf(rest)) return;
+    if (written === totalByteLength(rest)) return;
     // An almost full disk accepts only some of the bytes. The next attempt then reports the error.
     position += written;
     rest = skipBytes(rest, written);

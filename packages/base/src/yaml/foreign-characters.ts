@@ -4,7 +4,7 @@
  */
 import { type Document, visit } from "yaml";
 
-export interface ForeignCharacter {
+export interface SuspiciousCharacter {
   /** Position in the searched text. */
   readonly at: number;
   /** Description of the character and what to write instead. */
@@ -32,15 +32,17 @@ const RULES: readonly Rule[] = [
   ],
   [
     new RegExp(`()([${SPACES}])`),
-    (space) => `there is ${blankName(space)}, which YAML treats as a letter: write a plain space`,
+    (space) =>
+      `there is ${whitespaceName(space)}, which YAML treats as a letter: write a plain space`,
   ],
   [
     new RegExp(`()([${INVISIBLE}])`),
-    (mark) => `there is ${blankName(mark)}, which YAML treats as a letter: delete it`,
+    (mark) => `there is ${whitespaceName(mark)}, which YAML treats as a letter: delete it`,
   ],
   [
     new RegExp(`()([${BREAKS}])`),
-    (end) => `there is ${blankName(end)}, which ends no line in YAML: write a plain line break`,
+    (end) =>
+      `there is ${whitespaceName(end)}, which ends no line in YAML: write a plain line break`,
   ],
   [
     /((?:^|[:,[{-])\s*)([“”„‟])/,
@@ -55,10 +57,13 @@ const RULES: readonly Rule[] = [
 ];
 
 /** A foreign character in the line of a syntax error. */
-export function foreignCharacterNear(text: string, offset: number): ForeignCharacter | undefined {
+export function suspiciousCharacterNear(
+  text: string,
+  offset: number,
+): SuspiciousCharacter | undefined {
   const start = text.lastIndexOf("\n", offset - 1) + 1;
   const [line = ""] = text.slice(start).split("\n", 1);
-  const found = foreignCharacterIn(line);
+  const found = suspiciousCharacterIn(line);
   return found && { ...found, at: start + found.at };
 }
 
@@ -66,11 +71,11 @@ export function foreignCharacterNear(text: string, offset: number): ForeignChara
  * A foreign character in a document without a syntax error. Only characters near a key are
  * reported, because they change the key.
  */
-export function foreignCharacterAtKey(
+export function suspiciousCharacterAtKey(
   document: Document,
   text: string,
-): ForeignCharacter | undefined {
-  let found: ForeignCharacter | undefined;
+): SuspiciousCharacter | undefined {
+  let found: SuspiciousCharacter | undefined;
   if (!BLANK.test(text)) return found;
   visit(document, {
     Scalar: (role, node) => {
@@ -80,7 +85,7 @@ export function foreignCharacterAtKey(
       // Foreign spaces after a colon are common in normal text, so values are ignored.
       if (role !== "key" && !isFirstInLine(text, start)) return undefined;
       if (!pattern.test(node.source ?? "")) return undefined;
-      const inner = foreignCharacterIn(node.source ?? "");
+      const inner = suspiciousCharacterIn(node.source ?? "");
       found = inner && { ...inner, at: start + inner.at };
       return visit.BREAK;
     },
@@ -96,7 +101,7 @@ function isFirstInLine(text: string, at: number): boolean {
   return /^ *$/.test(text.slice(text.lastIndexOf("\n", at - 1) + 1, at));
 }
 
-function foreignCharacterIn(line: string): ForeignCharacter | undefined {
+function suspiciousCharacterIn(line: string): SuspiciousCharacter | undefined {
   for (const [pattern, why] of RULES) {
     const match = pattern.exec(line);
     if (match) return { at: match.index + (match[1] ?? "").length, why: why(match[2] ?? "") };
@@ -104,7 +109,7 @@ function foreignCharacterIn(line: string): ForeignCharacter | undefined {
   return undefined;
 }
 
-function blankName(character: string): string {
+function whitespaceName(character: string): string {
   const code = character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
   return `${NAMES.get(character) ?? "a special character"} (U+${code})`;
 }

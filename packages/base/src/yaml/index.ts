@@ -1,7 +1,7 @@
 export {
   parseYamlFile,
-  unifyYamlText,
+  normalizeYamlText,
   withoutQuotedYaml,
-  type YamlFault,
-  yamlFaultOf,
+  type YamlProblem,
+  findYamlProblem,
 } from "./yaml-file.js";

@@ -9,9 +9,9 @@ import {
   type SchemaOptions,
   visit,
 } from "yaml";
-import { foreignCharacterAtKey, foreignCharacterNear } from "./foreign-characters.js";
+import { suspiciousCharacterAtKey, suspiciousCharacterNear } from "./foreign-characters.js";
 
-export interface YamlFault {
+export interface YamlProblem {
   /** Position in the text. */
   readonly at: number;
   readonly why: string;
@@ -22,7 +22,7 @@ export function parseYamlFile(
   written: string,
   options: ParseOptions & DocumentOptions & SchemaOptions,
 ): Document {
-  const text = unifyYamlText(written);
+  const text = normalizeYamlText(written);
   const lineCounter = new LineCounter();
   const document = parseDocument(text, {
     ...options,
@@ -30,7 +30,7 @@ export function parseYamlFile(
     prettyErrors: false,
     logLevel: "error",
   });
-  const fault = yamlFaultOf(document, text);
+  const fault = findYamlProblem(document, text);
   if (!fault) return document;
   const { line, col } = lineCounter.linePos(fault.at);
   throw new SyntaxError(`line ${line}, column ${col}: ${fault.why}`);
@@ -40,19 +40,20 @@ export function parseYamlFile(
  * Normalizes details that YAML allows but the library does not support: a single carriage return as
  * newline, and a byte-order mark at the beginning of each document, as in concatenated files.
  */
-export function unifyYamlText(text: string): string {
+export function normalizeYamlText(text: string): string {
   return text.replaceAll(/\r(?!\n)/g, "\n").replaceAll(/^\uFEFF/gm, "");
 }
 
 /** The first fault of a document that was parsed from `text`. Undefined if it has none. */
-export function yamlFaultOf(document: Document, text: string): YamlFault | undefined {
+export function findYamlProblem(document: Document, text: string): YamlProblem | undefined {
   const [error] = document.errors;
-  if (!error) return foreignCharacterAtKey(document, text) ?? aliasFault(document, text);
+  if (!error)
+    return suspiciousCharacterAtKey(document, text) ?? findUnresolvedAlias(document, text);
   const [at] = error.pos;
   if (error.code === "MULTIPLE_DOCS") return { at, why: "a second document begins, expected one" };
   const help = error.code === "TAB_AS_INDENT" ? ": write spaces" : "";
   const why = `${withoutQuotedYaml(error.message).replaceAll(/\s+/g, " ")}${help}`;
-  return foreignCharacterNear(text, at) ?? { at, why };
+  return suspiciousCharacterNear(text, at) ?? { at, why };
 }
 
 /**
@@ -67,8 +68,8 @@ export function withoutQuotedYaml(message: string): string {
 }
 
 /** Finds an alias without an anchor. The library would report its name, but not its place. */
-function aliasFault(document: Document, text: string): YamlFault | undefined {
-  let fault: YamlFault | undefined;
+function findUnresolvedAlias(document: Document, text: string): YamlProblem | undefined {
+  let fault: YamlProblem | undefined;
   if (!text.includes("*")) return fault;
   const anchors = new Set<string | undefined>();
   visit(document, {

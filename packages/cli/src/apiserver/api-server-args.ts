@@ -18,7 +18,7 @@ export function apiServerArgOption(): Option {
 }
 
 /** Parses the flags into settings. If they are invalid, prints the error and returns the exit code. */
-export function settingsOfArgs(
+export function parseApiServerArgs(
   args: readonly string[],
   { command, io }: { readonly command: string; readonly io: Io },
 ): ClusterSettings | number {

@@ -7,7 +7,12 @@ import { type AuditSettings, readAuditPolicy } from "@sagong/apiserver";
 import type { EncryptionSettings } from "@sagong/apiserver/storage";
 import { loadKubeconfig } from "@sagong/client/rest";
 import type { Command as Program } from "commander";
-import { durationMs, readFlagValue, parseBooleanFlag, wholeNumber } from "../command-line.js";
+import {
+  parseDurationFlag,
+  readFlagValue,
+  parseBooleanFlag,
+  parseWholeNumber,
+} from "../command-line.js";
 
 export interface ServerPolicyFlags {
   readonly auditPolicyFile?: AuditSettings["policy"];
@@ -43,7 +48,7 @@ const MEBIBYTE = 1024 * 1024;
  */
 const LOG_MEBIBYTES = 100;
 
-export function addGuardFlags(program: Program): Program {
+export function addServerPolicyFlags(program: Program): Program {
   return program
     .option(
       "--audit-policy-file <file>",
@@ -54,19 +59,19 @@ export function addGuardFlags(program: Program): Program {
     .option(
       "--audit-log-maxsize <mebibytes>",
       "maximum size of the audit log before it is rotated",
-      wholeNumber,
+      parseWholeNumber,
       LOG_MEBIBYTES,
     )
     .option(
       "--audit-log-maxage <days>",
       "number of days to keep old audit logs; 0: no limit",
-      wholeNumber,
+      parseWholeNumber,
       0,
     )
     .option(
       "--audit-log-maxbackup <files>",
       "number of old audit logs to keep; 0: no limit",
-      wholeNumber,
+      parseWholeNumber,
       0,
     )
     .option("--audit-log-compress", "compress old audit logs", false)
@@ -81,25 +86,25 @@ export function addGuardFlags(program: Program): Program {
     .option(
       "--audit-webhook-batch-buffer-size <events>",
       "number of events buffered for the webhook; further events are dropped and counted",
-      wholeNumber,
+      parseWholeNumber,
       10_000,
     )
     .option(
       "--audit-webhook-batch-max-size <events>",
       "maximum number of events in a batch",
-      wholeNumber,
+      parseWholeNumber,
       400,
     )
     .option(
       "--audit-webhook-batch-max-wait <duration>",
       "maximum time to wait before an incomplete batch is sent",
-      durationMs,
+      parseDurationFlag,
       30_000,
     )
     .option(
       "--audit-webhook-initial-backoff <duration>",
       "time to wait before the first retry",
-      durationMs,
+      parseDurationFlag,
       10_000,
     )
     .option(
@@ -111,13 +116,13 @@ export function addGuardFlags(program: Program): Program {
     .option(
       "--max-requests-inflight <number>",
       "maximum number of concurrent reads; 0: no limit; the sum with writes is shared by all priority levels",
-      wholeNumber,
+      parseWholeNumber,
       400,
     )
     .option(
       "--max-mutating-requests-inflight <number>",
       "maximum number of concurrent writes; 0: no limit",
-      wholeNumber,
+      parseWholeNumber,
       200,
     )
     .option(
@@ -131,7 +136,7 @@ export function addGuardFlags(program: Program): Program {
     );
 }
 
-export function guardSettings(flags: ServerPolicyFlags): ServerPolicySettings {
+export function serverPolicySettings(flags: ServerPolicyFlags): ServerPolicySettings {
   const { encryptionProviderConfig: file } = flags;
   const isReloaded = flags.encryptionProviderConfigAutomaticReload;
   return {

@@ -10,7 +10,13 @@ import { errorText } from "@sagong/base";
 import { publicKeysIn } from "@sagong/client/pki";
 import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { durationMs, pemFile, readFlagValue, parseBooleanFlag, wordList } from "../command-line.js";
+import {
+  parseDurationFlag,
+  readPemFile,
+  readFlagValue,
+  parseBooleanFlag,
+  parseCommaList,
+} from "../command-line.js";
 
 interface Flags {
   readonly anonymousAuth?: boolean;
@@ -63,7 +69,7 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--api-audiences <names>",
       "names of this API, comma-separated; a token must be issued for one of them",
-      wordList,
+      parseCommaList,
     )
     .option(
       "--authentication-config <file>",
@@ -72,7 +78,7 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--client-ca-file <file>",
       "certificate authorities whose client certificates are accepted in addition to the cluster's own",
-      pemFile,
+      readPemFile,
     )
     .option(
       "--enable-bootstrap-token-auth [boolean]",
@@ -84,42 +90,42 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--proxy-client-cert-file <file>",
       "client certificate for the servers behind APIServices",
-      pemFile,
+      readPemFile,
     )
-    .option("--proxy-client-key-file <file>", "private key of that certificate", pemFile)
+    .option("--proxy-client-key-file <file>", "private key of that certificate", readPemFile)
     .option(
       "--requestheader-client-ca-file <file>",
       "certificate authorities for the client certificates of front proxies",
-      pemFile,
+      readPemFile,
     )
     .option(
       "--requestheader-allowed-names <names>",
       "accepted common names of front proxies, comma-separated",
-      wordList,
+      parseCommaList,
       [],
     )
     .option(
       "--requestheader-username-headers <names>",
       "headers with the user name from front proxies",
-      headers,
+      parseHeaderNames,
       ["x-remote-user"],
     )
     .option(
       "--requestheader-uid-headers <names>",
       "headers with the user's uid from front proxies",
-      headers,
+      parseHeaderNames,
       [],
     )
     .option(
       "--requestheader-group-headers <names>",
       "headers with the user's groups from front proxies",
-      headers,
+      parseHeaderNames,
       ["x-remote-group"],
     )
     .option(
       "--requestheader-extra-headers-prefix <names>",
       "prefixes of headers with extra user information from front proxies",
-      headers,
+      parseHeaderNames,
       ["x-remote-extra-"],
     )
     .option(
@@ -131,23 +137,23 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--service-account-key-file <file>",
       "additional keys that verify service account tokens",
-      keyFile,
+      appendKeyFile,
       [],
     )
     .option(
       "--service-account-signing-key-file <file>",
       "private key that signs new service account tokens",
-      pemFile,
+      readPemFile,
     )
     .option(
       "--service-account-jwks-uri <url>",
       "URL at which other services read the public keys for service account tokens",
-      httpsUrl,
+      parseHttpsUrl,
     )
     .option(
       "--service-account-max-token-expiration <duration>",
       "maximum lifetime of a service account token",
-      durationMs,
+      parseDurationFlag,
     )
     .option(
       "--service-account-extend-token-expiration [boolean]",
@@ -163,7 +169,7 @@ export function addAuthenticationFlags(program: Program): Program {
     )
     .option("--oidc-issuer-url <url>", "URL of the OpenID provider whose ID tokens are accepted")
     .option("--oidc-client-id <id>", "client ID for which the ID tokens must be issued")
-    .option("--oidc-ca-file <file>", "certificate authority of the OpenID provider", pemFile)
+    .option("--oidc-ca-file <file>", "certificate authority of the OpenID provider", readPemFile)
     .option("--oidc-username-claim <claim>", "claim with the user name", "sub")
     .option(
       "--oidc-username-prefix <text>",
@@ -174,7 +180,7 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--oidc-signing-algs <names>",
       "accepted signature algorithms, comma-separated",
-      algorithms,
+      parseAlgorithms,
       ["RS256"],
     )
     .option(
@@ -190,13 +196,13 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--authentication-token-webhook-version <version>",
       "API version of the TokenReview that the webhook receives",
-      reviewVersion,
+      parseReviewVersion,
       "v1beta1",
     )
     .option(
       "--authentication-token-webhook-cache-ttl <duration>",
       "how long answers of the webhook are cached",
-      durationMs,
+      parseDurationFlag,
       120_000,
     );
 }
@@ -291,12 +297,15 @@ function jwtOf(program: Program, flags: Flags): AuthenticationOptions["jwt"] {
   const rules: JwtAuthenticator = {
     issuer: { url, audiences: [audience], certificateAuthority: flags.oidcCaFile },
     claimMappings: { username: { claim, prefix }, ...(oidcGroupsClaim ? { groups } : {}) },
-    claimValidationRules: flags.oidcRequiredClaim.map(requiredClaim),
+    claimValidationRules: flags.oidcRequiredClaim.map(parseRequiredClaim),
   };
   return [{ rules, algorithms: flags.oidcSigningAlgs }];
 }
 
-function requiredClaim(text: string): { readonly claim: string; readonly requiredValue: string } {
+function parseRequiredClaim(text: string): {
+  readonly claim: string;
+  readonly requiredValue: string;
+} {
   const at = text.indexOf("=");
   if (at < 1)
     throw new AuthenticationFlagsError(
@@ -324,34 +333,34 @@ function appendValue(text: string, before: readonly string[]): readonly string[]
   return [...before, text];
 }
 
-function headers(text: string): readonly string[] {
+function parseHeaderNames(text: string): readonly string[] {
   const names = text.split(",").map((name) => name.trim());
   if (names.every((name) => name !== "")) return names;
   throw new InvalidArgumentError("Expected names of headers, none of them empty.");
 }
 
-function keyFile(path: string, before: readonly string[]): readonly string[] {
-  const text = pemFile(path);
+function appendKeyFile(path: string, before: readonly string[]): readonly string[] {
+  const text = readPemFile(path);
   readFlagValue(() => publicKeysIn(text));
   return [...before, text];
 }
 
-function httpsUrl(text: string): string {
+function parseHttpsUrl(text: string): string {
   if (URL.canParse(text) && new URL(text).protocol === "https:") return text;
   throw new InvalidArgumentError(
     `service-account-jwks-uri requires https scheme, parsed as: ${text}.`,
   );
 }
 
-function algorithms(text: string): readonly string[] {
-  const names = wordList(text);
+function parseAlgorithms(text: string): readonly string[] {
+  const names = parseCommaList(text);
   const known: readonly string[] = SIGNING_ALGORITHMS;
   const unknown = names.find((name) => !known.includes(name));
   if (unknown === undefined && names.length > 0) return names;
   throw new InvalidArgumentError(`oidc: unsupported signing alg: "${unknown ?? text}".`);
 }
 
-function reviewVersion(text: string): string {
+function parseReviewVersion(text: string): string {
   if (text === "v1" || text === "v1beta1") return text;
   throw new InvalidArgumentError(
     `unsupported authentication webhook version "${text}", supported versions are "v1", "v1beta1".`,

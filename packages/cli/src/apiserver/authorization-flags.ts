@@ -12,7 +12,7 @@ import {
 } from "@sagong/apiserver";
 import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { durationMs, readFlagValue, wordList } from "../command-line.js";
+import { parseDurationFlag, readFlagValue, parseCommaList } from "../command-line.js";
 
 interface Flags {
   readonly authorizationMode?: readonly AuthorizationMode[];
@@ -33,7 +33,7 @@ export function addAuthorizationFlags(program: Program): Program {
     .option(
       "--authorization-mode <modes>",
       `authorizers, in the order in which they are asked: ${AUTHORIZATION_MODES.join(", ")} (default: Node,RBAC)`,
-      modes,
+      parseModes,
     )
     .option(
       "--authorization-config <file>",
@@ -60,13 +60,13 @@ export function addAuthorizationFlags(program: Program): Program {
     .option(
       `${WEBHOOK}-cache-authorized-ttl <duration>`,
       "how long allowed requests are cached",
-      durationMs,
+      parseDurationFlag,
       WEBHOOK_DEFAULTS.allowedMs,
     )
     .option(
       `${WEBHOOK}-cache-unauthorized-ttl <duration>`,
       "how long denied requests are cached",
-      durationMs,
+      parseDurationFlag,
       WEBHOOK_DEFAULTS.refusedMs,
     );
 }
@@ -110,8 +110,8 @@ export function authorizationOf(
   return { authorization };
 }
 
-function modes(text: string): readonly AuthorizationMode[] {
-  const words = wordList(text);
+function parseModes(text: string): readonly AuthorizationMode[] {
+  const words = parseCommaList(text);
   const found = words.map((word) => {
     const mode = AUTHORIZATION_MODES.find((one) => one === word);
     if (mode) return mode;

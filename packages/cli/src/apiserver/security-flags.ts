@@ -15,9 +15,9 @@ import { errorText } from "@sagong/base";
 import type { Command as Program } from "commander";
 import { readFlagValue } from "../command-line.js";
 import {
-  addGuardFlags,
+  addServerPolicyFlags,
   type ServerPolicyFlags,
-  guardSettings,
+  serverPolicySettings,
 } from "./audit-fairness-encryption-flags.js";
 import {
   addAuthenticationFlags,
@@ -62,7 +62,7 @@ export function addClusterFlags(program: Program): Program {
       "AdmissionConfiguration with the settings of admission plug-ins",
       (path) => read(() => readAdmissionFile(path)),
     );
-  return addGuardFlags(addAuthorizationFlags(addAuthenticationFlags(program)));
+  return addServerPolicyFlags(addAuthorizationFlags(addAuthenticationFlags(program)));
 }
 
 /** Converts the flags to settings. Returns an error sentence if they contradict each other. */
@@ -80,7 +80,7 @@ export function clusterSettings(program: Program): ClusterSettings | string {
       admission,
       authentication,
       ...authorizationOf(program),
-      ...guardSettings(flags),
+      ...serverPolicySettings(flags),
     };
   } catch (error) {
     if (!SETTINGS_ERRORS.some((type) => error instanceof type)) throw error;

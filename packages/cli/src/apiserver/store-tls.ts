@@ -1,8 +1,8 @@
 /** The API server's certificates for its store, read again when their files change. */
 import { createSecureContext } from "node:tls";
 import type { Clock, Logger } from "@sagong/base";
-import { readChanging, type EtcdClientOptions } from "@sagong/kv/client";
-import { pemFile } from "../command-line.js";
+import { createReloadingReader, type EtcdClientOptions } from "@sagong/kv/client";
+import { readPemFile } from "../command-line.js";
 
 export interface StoreTlsFlags {
   readonly etcdCafile?: string;
@@ -14,7 +14,7 @@ export function storeTls(
   { etcdCafile: caFile, etcdCertfile: certFile, etcdKeyfile: keyFile }: StoreTlsFlags,
   dependencies: { readonly clock: Clock; readonly logger: Logger },
 ): NonNullable<EtcdClientOptions["tls"]> {
-  const authority = caFile === undefined ? {} : { ca: pemFile(caFile) };
+  const authority = caFile === undefined ? {} : { ca: readPemFile(caFile) };
   if (certFile === undefined || keyFile === undefined) return authority;
   const files = [
     { flag: "--etcd-certfile", path: certFile },
@@ -26,6 +26,6 @@ export function storeTls(
     createSecureContext({ cert, key }); // Throws if only one of the two was replaced so far.
     return { cert, key, ...(ca === undefined ? {} : { ca }) };
   };
-  const current = readChanging(files, use, dependencies);
+  const current = createReloadingReader(files, use, dependencies);
   return { ...current(), current };
 }

@@ -5,10 +5,10 @@
 import type { Clock } from "@sagong/base";
 import { defaultAddress, isAssigned } from "@sagong/orchestrator/parts";
 import { awaitAddressChange } from "../daemon/address-watch.js";
-import { addOwnAddress, removeOwnAddress } from "../daemon/own-address.js";
+import { addClusterAddress, removeClusterAddress } from "../daemon/own-address.js";
 import type { ForegroundCluster } from "./run-cluster.js";
 
-export interface AddressRun extends Pick<ForegroundCluster, "awaitRestart"> {
+export interface RunTiming extends Pick<ForegroundCluster, "awaitRestart"> {
   /** Monotonic time at which this start began. */
   readonly sinceMs: number;
 }
@@ -17,18 +17,18 @@ export interface AddressRun extends Pick<ForegroundCluster, "awaitRestart"> {
  * `runAt` resolves when the cluster has stopped. Its result says whether the cluster must start
  * again.
  */
-export async function followAddress(
+export async function restartOnAddressChange(
   dataDir: string,
   { clock, startedMs }: { readonly clock: Clock; readonly startedMs: number },
-  runAt: (address: string, run: AddressRun) => Promise<boolean>,
+  runAt: (address: string, run: RunTiming) => Promise<boolean>,
 ): Promise<void> {
   let previous: string | undefined;
   for (let sinceMs = startedMs; ; sinceMs = clock.monotonicMs()) {
-    const addresses = { current: defaultAddress() ?? (await addOwnAddress(dataDir)), previous };
+    const addresses = { current: defaultAddress() ?? (await addClusterAddress(dataDir)), previous };
     const awaitRestart = (signal: AbortSignal): Promise<string> =>
       awaitAddressChange(addresses, { clock, signal, isAssigned });
     if (!(await runAt(addresses.current, { awaitRestart, sinceMs }))) return;
-    await removeOwnAddress(dataDir);
+    await removeClusterAddress(dataDir);
     previous = addresses.current;
   }
 }

@@ -9,7 +9,7 @@ import {
   type StepDependencies,
 } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
-import { inForeground } from "./run-cluster.js";
+import { runForegroundCommand } from "./run-cluster.js";
 
 export interface AdminCommand {
   /** Command name after `sagong`. */
@@ -22,7 +22,7 @@ export interface AdminCommand {
 export function runAdminCommand({ command, run, ...flags }: AdminCommand, io: Io): Promise<number> {
   const dataDir = resolve(flags.dataDir);
   const clock = realClock();
-  return inForeground({ command, dataDir }, io, async () => {
+  return runForegroundCommand({ command, dataDir }, io, async () => {
     const operator = openControlPlaneAdmin(dataDir, { clock });
     try {
       const say = (sentence: string): void => io.out(`${sentence}\n`);

@@ -87,7 +87,7 @@ export async function runCluster(
       writeEnvironmentFile(layout);
       markReady(layout.dataDir, flags);
       io.out(await summary((clock.monotonicMs() - startedMs) / 1000));
-      podCheck = checkPods(layout, { io, clock, progress });
+      podCheck = startPodCheck(layout, { io, clock, progress });
       const lost = cluster.lost ? [disk.lost, cluster.lost] : [disk.lost];
       const restart = awaitRestart ? [awaitRestart(ended.signal)] : [];
       restartReason = await Promise.race([aborted(io.signal), ...lost, ...restart]);
@@ -109,7 +109,7 @@ export async function runCluster(
 }
 
 /** Checks only the first node, because all nodes share this machine. */
-function checkPods(
+function startPodCheck(
   { dataDir, nodes, podIps, containerRuntime: runtime }: ClusterLayout,
   { io, clock, progress }: CommandContext,
 ): PodCheckWatch | undefined {
@@ -129,7 +129,7 @@ export interface ForegroundCommand {
 }
 
 /** Runs a command to its end. If it fails, prints the error and returns the exit code. */
-export async function inForeground(
+export async function runForegroundCommand(
   { command, dataDir, start }: ForegroundCommand,
   io: Io,
   run: () => Promise<void>,

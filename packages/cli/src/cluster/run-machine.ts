@@ -11,15 +11,15 @@ import {
   readMachineRecord,
   runMachine as startMachine,
   type RunningCluster,
-  storeArgsOfRunning,
+  saveApiServerArgs,
 } from "@sagong/orchestrator/parts";
 import { InvalidArgumentError, Option } from "commander";
-import { settingsOfArgs } from "../apiserver/api-server-args.js";
+import { parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
 import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.js";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
-import { runtimeTexts } from "../daemon/runtime-texts.js";
+import { runtimeToFlags } from "../daemon/runtime-texts.js";
 import type { Io } from "../terminal.js";
 import { runCluster, type RunContext } from "./run-cluster.js";
 
@@ -64,12 +64,12 @@ export async function runMachine(
       startMachine(machine, { ...around, isSingle: given.single });
     // Stored flags may have become invalid, for example because a file was deleted.
     const command = layout.hasRun ? "join" : "init";
-    const apiServer = settingsOfArgs(layout.apiServerArgs, { command, io });
+    const apiServer = parseApiServerArgs(layout.apiServerArgs, { command, io });
     if (typeof apiServer === "number")
       throw new ClusterError(
         `Cannot start with the API server flags that are stored in ${layout.dataDir}: ${layout.apiServerArgs.join(" ")}; set other flags with --apiserver-arg`,
       );
-    const flags = runtimeTexts(containerRuntime);
+    const flags = runtimeToFlags(containerRuntime);
     await runCluster({ layout, apiServer, start, flags, summary }, context);
   } finally {
     machine.release();
@@ -80,11 +80,11 @@ export async function runMachine(
  * If the machine already runs and only the API server's flags have changed, stores these flags.
  * Returns false if the machine has to be started.
  */
-export function storeFlags(
+export function saveChangedApiServerFlags(
   { dataDir, address, apiServerArgs }: FirstMachineOptions,
   io: Pick<Io, "out">,
 ): boolean {
-  if (!apiServerArgs || address !== undefined || !storeArgsOfRunning(dataDir, apiServerArgs))
+  if (!apiServerArgs || address !== undefined || !saveApiServerArgs(dataDir, apiServerArgs))
     return false;
   io.out(
     "The API server's flags are stored. To use them now, set them on the other machines, too, and type `sagong upgrade`: it restarts one machine's components after another, and no pods.\n",
@@ -108,7 +108,7 @@ export function forceNewClusterOption(): Option {
 }
 
 /** Parses a node name, which is also the name of the store member. */
-export function machineName(text: string): string {
+export function parseMachineName(text: string): string {
   if (/^(?!.{64})[a-z\d]([-a-z\d]*[a-z\d])?(\.[a-z\d]([-a-z\d]*[a-z\d])?)*$/.test(text))
     return text;
   throw new InvalidArgumentError(

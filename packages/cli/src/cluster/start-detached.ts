@@ -11,11 +11,11 @@ import {
   ALLOCATOR_SETTINGS,
   ClusterError,
   clusterProcess,
-  clusterReady,
+  waitForClusterReady,
 } from "@sagong/orchestrator/parts";
 import { sourceCommand, stopCommandText } from "../cluster-folder.js";
 import type { CommandContext } from "../command-context.js";
-import { type ClusterFlags, flagsWithoutEffect } from "../daemon/cluster-flags.js";
+import { type ClusterFlags, ignoredFlagsWarning } from "../daemon/cluster-flags.js";
 import type { Io } from "../terminal.js";
 
 export interface DetachedStart {
@@ -41,14 +41,14 @@ export function isRunning(dataDir: string): boolean {
  * Waits for a cluster that another command has started. Then reports that the cluster runs, and
  * with which flags.
  */
-export async function joinRunning(
+export async function waitForExistingCluster(
   { dataDir, given }: { readonly dataDir: string; readonly given: ClusterFlags },
   { io, clock, progress }: CommandContext,
 ): Promise<void> {
-  const { pid } = await clusterReady(dataDir, { clock, signal: io.signal });
-  const ignored = flagsWithoutEffect(dataDir, given);
+  const { pid } = await waitForClusterReady(dataDir, { clock, signal: io.signal });
+  const ignored = ignoredFlagsWarning(dataDir, given);
   if (ignored !== undefined) progress.say(ignored);
-  io.out(`The cluster in ${dataDir} already runs (process ${pid}).\n${usage(dataDir, io)}`);
+  io.out(`The cluster in ${dataDir} already runs (process ${pid}).\n${usageHint(dataDir, io)}`);
 }
 
 export async function startDetached(
@@ -58,7 +58,7 @@ export async function startDetached(
   const { pid } = await progress.step("Starting the cluster in the background", () =>
     runInBackground({ args, dataDir }, { io, clock }),
   );
-  io.out(`The cluster runs in the background (process ${pid}).\n${usage(dataDir, io)}`);
+  io.out(`The cluster runs in the background (process ${pid}).\n${usageHint(dataDir, io)}`);
 }
 
 /**
@@ -88,7 +88,7 @@ export async function runInBackground(
   child.once("exit", end).once("error", end);
   const signal = AbortSignal.any([io.signal, ended.signal]);
   try {
-    const { pid } = await clusterReady(dataDir, { clock, signal });
+    const { pid } = await waitForClusterReady(dataDir, { clock, signal });
     return { pid, release: () => void child.stdin?.end("release\n") };
   } catch (error) {
     if (ended.signal.aborted) throw new ClusterError(readStartError(log));
@@ -107,7 +107,7 @@ function readStartError(log: string): string {
   return message?.trimEnd() ?? `it ended before the cluster was ready; see ${log}`;
 }
 
-function usage(dataDir: string, { env }: Pick<Io, "env">): string {
+function usageHint(dataDir: string, { env }: Pick<Io, "env">): string {
   return `
 To use it:   ${sourceCommand(dataDir)}
 To stop it:  ${stopCommandText(dataDir, env)}

@@ -58,7 +58,7 @@ export class CodeCache {
     const key = `${path} ${createHash("sha256").update(text, "latin1").digest("hex")}`;
     const cachedData = this.#found.get(key);
     // The flags that Sagong changes do not affect this data, but V8 would still refuse the data.
-    if (cachedData) flagsOfV8().copy(cachedData, FLAGS_START);
+    if (cachedData) v8FlagsHash().copy(cachedData, FLAGS_START);
     const script = new Script(text, { filename: path, cachedData });
     if (!cachedData || script.cachedDataRejected) this.#isComplete = false;
     if (!this.#isClosed) this.#scripts.set(key, script);
@@ -116,6 +116,6 @@ export class CodeCache {
   }
 }
 
-function flagsOfV8(): Buffer {
+function v8FlagsHash(): Buffer {
   return new Script("").createCachedData().subarray(FLAGS_START, FLAGS_END);
 }

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { CodeCache } from "./code-cache.js";
-import { scriptOfModule } from "./script-of-module.js";
+import { moduleToScript } from "./script-of-module.js";
 
 type Exports = Readonly<Record<string, unknown>>;
 
@@ -39,7 +39,7 @@ export class ScriptLoader {
   }
 
   #run(path: string, exports: Exports): Promise<void> | undefined {
-    const script = this.#cache.compile(path, scriptOfModule(readModule(path)));
+    const script = this.#cache.compile(path, moduleToScript(readModule(path)));
     const run: ModuleFunction = script.runInThisContext();
     const require = (id: string): unknown =>
       id.startsWith(".") ? this.#load(join(dirname(path), id)) : this.#requireOther(id);

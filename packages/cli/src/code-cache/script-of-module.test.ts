@@ -1,6 +1,6 @@
 import { runInThisContext } from "node:vm";
 import { expect, it } from "vitest";
-import { scriptOfModule } from "./script-of-module.js";
+import { moduleToScript } from "./script-of-module.js";
 
 const MODULE = `import { sep as slash, join } from "node:path";
 import * as os from "node:os";
@@ -11,8 +11,8 @@ function later() {
 }
 export { slash as a, join, os, fs, url, later };`;
 
-it("scriptOfModule() keeps imports, exports, dynamic imports and line numbers", async () => {
-  const script = scriptOfModule(MODULE);
+it("moduleToScript() keeps imports, exports, dynamic imports and line numbers", async () => {
+  const script = moduleToScript(MODULE);
   expect(script.split("\n").findIndex((line) => line.startsWith("function later"))).toBe(4);
   const exports: Record<string, unknown> = {};
   const require = (id: string): unknown => ({ id, sep: "/", join: `join of ${id}` });
@@ -28,25 +28,25 @@ it("scriptOfModule() keeps imports, exports, dynamic imports and line numbers", 
   expect(await (exports["later"] as () => unknown)()).toBe("module ./later.js");
 });
 
-it("scriptOfModule() supports top-level await in a module without exports", async () => {
+it("moduleToScript() supports top-level await in a module without exports", async () => {
   const order: string[] = [];
   const require = (): unknown => ({ order });
   const code = 'import { order } from "./order.js";\nawait 0;\norder.push("end");\nexport {};';
-  const end = runInThisContext(scriptOfModule(code))({}, require);
+  const end = runInThisContext(moduleToScript(code))({}, require);
   order.push("begun");
   await end;
   expect(order).toEqual(["begun", "end"]);
 });
 
-it("scriptOfModule() supports re-exports", () => {
+it("moduleToScript() supports re-exports", () => {
   const exports = {};
-  const script = scriptOfModule('export { n as name, t } from "./other.js";');
+  const script = moduleToScript('export { n as name, t } from "./other.js";');
   runInThisContext(script)(exports, (id: string) => ({ n: `n of ${id}`, t: "t" }));
   expect(exports).toEqual({ name: "n of ./other.js", t: "t" });
 });
 
-it("scriptOfModule() rejects an unsupported import", () => {
-  expect(() => scriptOfModule('import a, { b } from "./c.js";\n')).toThrow(
+it("moduleToScript() rejects an unsupported import", () => {
+  expect(() => moduleToScript('import a, { b } from "./c.js";\n')).toThrow(
     'expected an import on one line, got: import a, { b } from "./c.js";',
   );
 });

@@ -13,26 +13,28 @@ const EXPORTS = /(?:^|\n)export \{([^}]*)\}(?: from ("[^"]+"))?;\s*$/;
  * Returns a function expression with the parameters `$exports`, `$require`, `$import` and `$url`.
  * The function is asynchronous if the module exports nothing, because only such a module may use `await`.
  */
-export function scriptOfModule(code: string): string {
+export function moduleToScript(code: string): string {
   let header = "";
   let start = 0;
   while (code.startsWith("import ", start)) {
     const end = code.indexOf("\n", start);
-    header += `${requireOf(code.slice(start, end))}\n`;
+    header += `${importToRequire(code.slice(start, end))}\n`;
     start = end + 1;
   }
   const exported = EXPORTS.exec(code);
-  const body = code.slice(start, exported?.index).replaceAll(ONLY_IN_MODULES, scriptFormOf);
-  const assignments = exportsOf(exported?.[1], exported?.[2]);
+  const body = code
+    .slice(start, exported?.index)
+    .replaceAll(ONLY_IN_MODULES, rewriteImportExpression);
+  const assignments = rewriteExportList(exported?.[1], exported?.[2]);
   const kind = assignments === "" ? "async function" : "function";
   return `(${kind} ($exports, $require, $import, $url) { "use strict"; ${header}${body}\n${assignments}\n})`;
 }
 
-function scriptFormOf(match: string): string {
+function rewriteImportExpression(match: string): string {
   return match === "import.meta.url" ? "$url" : '$import("';
 }
 
-function requireOf(line: string): string {
+function importToRequire(line: string): string {
   const [, namespace, whole, names = "", source] = IMPORT.exec(line) ?? [];
   if (source === undefined) throw new Error(`expected an import on one line, got: ${line}`);
   const target = namespace ?? whole ?? `{ ${names.replaceAll(" as ", ": ")} }`;
@@ -40,7 +42,7 @@ function requireOf(line: string): string {
 }
 
 /** For a re-export, `source` is the module that the values come from. */
-function exportsOf(list = "", source?: string): string {
+function rewriteExportList(list = "", source?: string): string {
   const names = list.trim() === "" ? [] : list.trim().split(", ");
   const prefix = source === undefined ? "" : `$require(${source}).`;
   return names

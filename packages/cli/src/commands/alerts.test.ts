@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { typeCommand } from "../testing/type-command.js";
 import { alertsCommand } from "./alerts.js";
 
-it("alertsCommand() prints the same rules for Prometheus and for its operator", async () => {
+it("alertsCommand() prints the same rules for Prometheus and for the Prometheus Operator", async () => {
   const file = parse((await typeCommand(alertsCommand, [])).out) as unknown;
   expect(file).toMatchObject({ groups: [{ name: "sagong-store" }, {}, {}] });
   const { out } = await typeCommand(alertsCommand, ["--operator", "--namespace=observability"]);

@@ -11,24 +11,24 @@ import {
 import { startApiServer } from "@sagong/apiserver";
 import { KUBERNETES_FORMS, type KubernetesFormat } from "@sagong/apiserver/storage";
 import { ETCD_API_VERSION, type LogLevel, SAGONG_VERSION } from "@sagong/base";
-import { backgroundClock, keepCollectorPace, createLiveHeapReader } from "@sagong/base/real";
+import { backgroundClock, controlGcPace, createLiveHeapReader } from "@sagong/base/real";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import { addClusterFlags, clusterSettings } from "../apiserver/security-flags.js";
 import { storeTls, type StoreTlsFlags } from "../apiserver/store-tls.js";
 import {
-  certificateNames,
+  parseCertificateNames,
   createProgram,
-  durationMs,
+  parseDurationFlag,
   historyOption,
-  ipAddress,
+  parseIpAddress,
   logLevelOption,
   parseArguments,
-  pemPath,
-  portNumber,
+  checkPemPath,
+  parsePortNumber,
   readFlagValue,
   transportOption,
-  urlList,
+  parseUrlList,
 } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { recordFlags } from "../flag-texts.js";
@@ -83,7 +83,7 @@ export async function apiserverCommand(args: readonly string[], io: Io): Promise
     return EXIT_USAGE;
   }
   // All response data passes through array buffers, as in a store.
-  const stopPacing = keepCollectorPace(backgroundClock(), createLiveHeapReader());
+  const stopPacing = controlGcPace(backgroundClock(), createLiveHeapReader());
   const code = await runDaemon(
     {
       name: "apiserver",
@@ -130,16 +130,20 @@ export async function apiserverCommand(args: readonly string[], io: Io): Promise
 function declareFlags(io: Io): Program {
   const program = createProgram("sagong apiserver", io)
     .description("Serve the Kubernetes API over HTTPS, keeping objects in an etcd v3 store.")
-    .option("--etcd-servers <urls>", "client URLs of the store's members", urlList, [
+    .option("--etcd-servers <urls>", "client URLs of the store's members", parseUrlList, [
       "http://127.0.0.1:2379",
     ])
-    .option("--etcd-cafile <file>", "certificate authority of the store, for https URLs", pemPath)
-    .option("--etcd-certfile <file>", "client certificate for the store", pemPath)
-    .option("--etcd-keyfile <file>", "private key of that certificate", pemPath)
+    .option(
+      "--etcd-cafile <file>",
+      "certificate authority of the store, for https URLs",
+      checkPemPath,
+    )
+    .option("--etcd-certfile <file>", "client certificate for the store", checkPemPath)
+    .option("--etcd-keyfile <file>", "private key of that certificate", checkPemPath)
     .option(
       "--etcd-compaction-interval <duration>",
       "how long the store keeps old revisions; 0: keep all",
-      durationMs,
+      parseDurationFlag,
       300_000,
     )
     .addOption(
@@ -152,36 +156,40 @@ function declareFlags(io: Io): Program {
     .option(
       "--advertise-address <ip>",
       "address at which pods and other machines reach this API server; it also listens there",
-      ipAddress,
+      parseIpAddress,
     )
-    .option("--secure-port <port>", "port of the Kubernetes API (HTTPS)", portNumber, 6443)
-    .option("--extra-secure-port <port>", "second port of the same API, if it is free", portNumber)
+    .option("--secure-port <port>", "port of the Kubernetes API (HTTPS)", parsePortNumber, 6443)
+    .option(
+      "--extra-secure-port <port>",
+      "second port of the same API, if it is free",
+      parsePortNumber,
+    )
     .option(
       "--object-port <port>",
       "port of the gRPC service for Sagong's components (mTLS)",
-      portNumber,
+      parsePortNumber,
       6444,
     )
     .option(
       "--object-address <ip>",
       "address of the gRPC service (default: --bind-address)",
-      ipAddress,
+      parseIpAddress,
     )
     .option(
       "--runtime-config <settings>",
       "API versions and resources to enable or disable: api/beta=true,apps/v1=false",
-      checkedBy(servedKinds),
+      validatingParser(servedKinds),
     )
     .option(
       "--service-cluster-ip-range <ranges>",
       "address range for services; for dual stack, one range per IP family: 10.96.0.0/16,fd00:96::/112",
-      checkedBy(parseServiceIps),
+      validatingParser(parseServiceIps),
       DEFAULT_SERVICE_IPS,
     )
     .option(
       "--service-node-port-range <range>",
       "port range for services of type NodePort",
-      checkedBy(parseNodePorts),
+      validatingParser(parseNodePorts),
       DEFAULT_NODE_PORTS,
     )
     .option(
@@ -192,12 +200,12 @@ function declareFlags(io: Io): Program {
     .option(
       "--cert-extra-sans <names>",
       "names and addresses to add to the server's certificate, comma-separated",
-      certificateNames,
+      parseCertificateNames,
     )
     .option(
       "--kubelet-certificate-authority <file>",
       "CA that Kubernetes' kubelets must have a certificate of (default: kubelet-ca.crt in --cert-dir, or any certificate)",
-      pemPath,
+      checkPemPath,
     )
     .option(
       "--metrics-file <file>",
@@ -217,7 +225,7 @@ function declareFlags(io: Io): Program {
 }
 
 /** Returns a parser that validates the text with `parse`, and then keeps the text unchanged. */
-function checkedBy(parse: (text: string) => unknown): (text: string) => string {
+function validatingParser(parse: (text: string) => unknown): (text: string) => string {
   return (text) => {
     readFlagValue(() => parse(text), [RuntimeConfigError, ServiceRangeError]);
     return text;

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { readMachineRecord, saveBackup } from "@sagong/orchestrator/parts";
 import { Argument } from "commander";
-import { createProgram, parseArguments, reportFailure } from "../command-line.js";
+import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
 import { humanBytes } from "../kv/text/human-bytes.js";
 import type { Io } from "../terminal.js";
 
@@ -28,17 +28,17 @@ export async function backupCommand(args: readonly string[], io: Io): Promise<nu
   if (exit !== undefined) return exit;
   const dataDir = resolve(program.opts<{ readonly dataDir: string }>().dataDir);
   const path = resolve(program.args[1] ?? ""); // The argument is required by its declaration.
-  return reportFailure("sagong backup save", io, async () => {
+  return runAndReportFailure("sagong backup save", io, async () => {
     const { signal } = io;
     const sizeBytes = await saveBackup({ dataDir, path }, { clock: realClock(), signal });
     io.out(`Saved ${path} (${humanBytes(sizeBytes)})\n`);
-    const files = filesIn(readMachineRecord(dataDir)?.apiServerArgs ?? []);
+    const files = filesNamedInArgs(readMachineRecord(dataDir)?.apiServerArgs ?? []);
     if (files.length > 0) io.err(`Keep these files as well: ${files.join(", ")}\n`);
   });
 }
 
 /** Files named in the API server's flags, such as an encryption configuration. */
-function filesIn(apiServerArgs: readonly string[]): readonly string[] {
+function filesNamedInArgs(apiServerArgs: readonly string[]): readonly string[] {
   return apiServerArgs
     .map((arg) => arg.slice(arg.indexOf("=") + 1))
     .filter((value) => value.includes("/") && existsSync(value));

@@ -4,7 +4,7 @@ import { humanDuration } from "@sagong/api/meta";
 import { realClock } from "@sagong/base/real";
 import { listCertificates, renewAuthority } from "@sagong/client/pki";
 import { Argument } from "commander";
-import { createProgram, parseArguments, reportFailure } from "../command-line.js";
+import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
 import { formatTable } from "../objects/output/align-tabs.js";
 import type { Io } from "../terminal.js";
 
@@ -30,7 +30,7 @@ export async function certsCommand(args: readonly string[], io: Io): Promise<num
   const { certDir } = program.opts<{ readonly certDir: string }>();
   const [action = ""] = program.args;
   const clock = realClock();
-  return reportFailure(`sagong certs ${action}: --cert-dir ${certDir}`, io, () => {
+  return runAndReportFailure(`sagong certs ${action}: --cert-dir ${certDir}`, io, () => {
     const listed = listCertificates(certDir);
     if (listed.length === 0)
       throw new Error("it has no certificates, expected the pki folder of a cluster");

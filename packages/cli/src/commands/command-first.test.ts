@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { commandFirst } from "./command-first.js";
+import { moveCommandToFront } from "./command-first.js";
 
-describe("commandFirst()", () => {
+describe("moveCommandToFront()", () => {
   it.each([
     ["get pods -n shop", "get pods -n shop"],
     ["-n shop get pods", "get pods -n shop"],
@@ -10,6 +10,6 @@ describe("commandFirst()", () => {
     ["--version", "--version"],
     ["-n", "-n"],
   ])("reorders %s to %s", (typed, meant) => {
-    expect(commandFirst(typed.split(" "))).toEqual(meant.split(" "));
+    expect(moveCommandToFront(typed.split(" "))).toEqual(meant.split(" "));
   });
 });

@@ -7,7 +7,7 @@
 const GLOBAL = /^(?:-n|--namespace|--kubeconfig|--context|--request-timeout)$/;
 
 /** Moves the command to the front: `sagong -n shop get pods` becomes `sagong get pods -n shop`. */
-export function commandFirst(words: readonly string[]): readonly string[] {
+export function moveCommandToFront(words: readonly string[]): readonly string[] {
   let at = 0;
   while (GLOBAL.test(words[at]?.split("=", 1)[0] ?? "") || /^-n=?./.test(words[at] ?? "")) {
     at += GLOBAL.test(words[at] ?? "") ? 2 : 1;

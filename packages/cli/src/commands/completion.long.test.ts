@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { type Typed, typeCommand } from "../testing/type-command.js";
+import { type CommandResult, typeCommand } from "../testing/type-command.js";
 import { completionCommand } from "./completion.js";
 
-const run = (...args: string[]): Promise<Typed> =>
+const run = (...args: string[]): Promise<CommandResult> =>
   typeCommand(completionCommand(["start", "kv", "get", "store", "completion"]), args);
 
 describe("sagong completion", () => {

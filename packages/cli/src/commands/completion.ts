@@ -8,10 +8,14 @@ import { type Command, EXIT_OK, EXIT_USAGE, type Io } from "../terminal.js";
 
 /** The completion command for a program with these commands. */
 export function completionCommand(commands: readonly string[]): Command {
-  return (args, io) => Promise.resolve(complete(commands, args, io));
+  return (args, io) => Promise.resolve(printCompletionScript(commands, args, io));
 }
 
-function complete(commands: readonly string[], args: readonly string[], io: Io): number {
+function printCompletionScript(
+  commands: readonly string[],
+  args: readonly string[],
+  io: Io,
+): number {
   const [name = ""] = args;
   if (name === "" || name === "-h" || name === "--help") {
     io.out(HELP);
@@ -23,11 +27,11 @@ function complete(commands: readonly string[], args: readonly string[], io: Io):
     io.err(`sagong completion: unknown shell ${given}, expected ${SHELLS.join(", ")}\n`);
     return EXIT_USAGE;
   }
-  io.out(completionScript(shell, wordsOf(commands, io)));
+  io.out(completionScript(shell, collectCompletionWords(commands, io)));
   return EXIT_OK;
 }
 
-function wordsOf(commands: readonly string[], io: Io): readonly CompletionWords[] {
+function collectCompletionWords(commands: readonly string[], io: Io): readonly CompletionWords[] {
   const others = commands.filter((name) => !["kv", "store", "completion", "dev"].includes(name));
   const verbs = [...DEV_VERBS.keys()];
   return [

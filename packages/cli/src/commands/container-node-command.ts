@@ -8,10 +8,10 @@ import { realClock } from "@sagong/base/real";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { findKubeconfig } from "@sagong/client/rest";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
-import { clusterReady, recordedMembers } from "@sagong/orchestrator/parts";
-import { inForeground } from "../cluster/run-cluster.js";
+import { waitForClusterReady, recordedMembers } from "@sagong/orchestrator/parts";
+import { runForegroundCommand } from "../cluster/run-cluster.js";
 import type { ClusterAccess } from "../in-container/node-messages.js";
-import { openRelays, readContainerNetwork, userFilter } from "../in-container/port-relay.js";
+import { openRelays, readContainerNetwork, userAddressFilter } from "../in-container/port-relay.js";
 import { clusterPorts, containerLayout, INNER_DATA_DIR } from "../in-container/run-arguments.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";
 import { startCommand } from "./start.js";
@@ -19,7 +19,7 @@ import { startCommand } from "./start.js";
 const STORE_FILES = ["ca.crt", "admin.crt", "admin.key"];
 
 const ACTIONS: ReadonlyMap<string, (io: Io) => Promise<unknown>> = new Map(
-  Object.entries({ access, images }),
+  Object.entries({ access: waitForClusterAccess, images: listImageDigests }),
 );
 
 export async function containerNodeCommand(
@@ -30,7 +30,7 @@ export async function containerNodeCommand(
   const action = ACTIONS.get(name);
   if (action) {
     const command = { command: "container-node", dataDir: INNER_DATA_DIR };
-    return inForeground(command, io, async () => io.out(JSON.stringify(await action(io))));
+    return runForegroundCommand(command, io, async () => io.out(JSON.stringify(await action(io))));
   }
   io.err("sagong container-node: only `sagong start --in` runs this command\n");
   return EXIT_USAGE;
@@ -39,7 +39,7 @@ export async function containerNodeCommand(
 async function run([members = "", ...args]: readonly string[], io: Io): Promise<number> {
   const dataDir = INNER_DATA_DIR;
   const layout = containerLayout({ dataDir, members: Number(members), portOffset: 0 });
-  const isOfUser = userFilter(readContainerNetwork(layout.podIps ?? ""));
+  const isOfUser = userAddressFilter(readContainerNetwork(layout.podIps ?? ""));
   const close = await openRelays(clusterPorts(layout), isOfUser);
   try {
     const own = [`--data-dir=${dataDir}`, `--members=${members}`, "--network=pods"];
@@ -51,8 +51,8 @@ async function run([members = "", ...args]: readonly string[], io: Io): Promise<
 }
 
 /** Waits until the cluster is ready. */
-async function access({ signal }: Io): Promise<ClusterAccess> {
-  await clusterReady(INNER_DATA_DIR, { clock: realClock(), signal });
+async function waitForClusterAccess({ signal }: Io): Promise<ClusterAccess> {
+  await waitForClusterReady(INNER_DATA_DIR, { clock: realClock(), signal });
   const members = recordedMembers(INNER_DATA_DIR) ?? 1;
   const layout = containerLayout({ dataDir: INNER_DATA_DIR, members, portOffset: 0 });
   const { kubeconfig, storePkiDir } = layout;
@@ -65,7 +65,7 @@ async function access({ signal }: Io): Promise<ClusterAccess> {
 }
 
 /** Digests by name. */
-async function images(io: Io): Promise<Readonly<Record<string, string>>> {
+async function listImageDigests(io: Io): Promise<Readonly<Record<string, string>>> {
   const all = await (await openStore(io)).list();
   return Object.fromEntries(all.map(({ name, target }) => [name, target.digest]));
 }

@@ -13,13 +13,13 @@ import {
 } from "@sagong/controllers";
 import type { Command as Program } from "commander";
 import {
-  decimalNumber,
-  durationMs,
-  pemFile,
-  pemPath,
-  shareNumber,
-  wholeNumber,
-  wordList,
+  parseDecimal,
+  parseDurationFlag,
+  readPemFile,
+  checkPemPath,
+  parseFraction,
+  parseWholeNumber,
+  parseCommaList,
 } from "../command-line.js";
 import { controlLoopCommand } from "../daemon/api-client-daemon.js";
 import type { Command } from "../terminal.js";
@@ -53,7 +53,7 @@ export const controllerManagerCommand: Command = (args, io) =>
       name: "controller-manager",
       description:
         "Run the controllers: deployments, replica sets, endpoint slices, namespaces, garbage collection, nodes, service accounts.",
-      declare,
+      declare: declareFlags,
       start: (flags, { config, currentCertificate, ...dependencies }) => {
         const caOfServer = (): string | undefined => currentCertificate?.().ca ?? config.caData;
         const openNodeClient = currentCertificate && nodeClientOf(currentCertificate);
@@ -67,101 +67,101 @@ export const controllerManagerCommand: Command = (args, io) =>
     io,
   );
 
-function declare(program: Program): Program {
+function declareFlags(program: Program): Program {
   const { monitorMs, graceMs, evictionRates } = NODE_LIFECYCLE_DEFAULTS;
   return program
     .option(
       "--node-monitor-period <duration>",
       "interval between checks of the nodes",
-      durationMs,
+      parseDurationFlag,
       monitorMs,
     )
     .option(
       "--node-monitor-grace-period <duration>",
       "how long a node may be silent before it is marked unhealthy",
-      durationMs,
+      parseDurationFlag,
       graceMs,
     )
     .option(
       "--node-eviction-rate <number>",
       "number of unhealthy nodes per second and zone from which pods are evicted",
-      decimalNumber,
+      parseDecimal,
       evictionRates.ratePerSecond,
     )
     .option(
       "--secondary-node-eviction-rate <number>",
       "the same rate for large unhealthy zones; in small unhealthy zones no pods are evicted",
-      decimalNumber,
+      parseDecimal,
       evictionRates.secondaryRatePerSecond,
     )
     .option(
       "--large-cluster-size-threshold <n>",
       "number of nodes above which a zone is large",
-      wholeNumber,
+      parseWholeNumber,
       evictionRates.largeZoneNodes,
     )
     .option(
       "--unhealthy-zone-threshold <share>",
       "fraction of unhealthy nodes at which a zone is unhealthy",
-      shareNumber,
+      parseFraction,
       evictionRates.disruptedShare,
     )
     .option("--allocate-node-cidrs", "assign a range of pod addresses to each node", false)
     .option(
       "--cluster-cidr <cidrs>",
       "address range for pods, or one range per IP family, comma-separated",
-      wordList,
+      parseCommaList,
     )
     .option(
       "--service-cluster-ip-range <cidrs>",
       "address range for services; nodes do not get pod addresses from it",
-      wordList,
+      parseCommaList,
     )
     .option(
       "--node-cidr-mask-size <n>",
       "prefix length of a node's pod range in a cluster with one IP family (default: 24; 64 for IPv6)",
-      wholeNumber,
+      parseWholeNumber,
     )
     .option(
       "--node-cidr-mask-size-ipv4 <n>",
       "prefix length of a node's IPv4 range in a dual-stack cluster",
-      wholeNumber,
+      parseWholeNumber,
     )
     .option(
       "--node-cidr-mask-size-ipv6 <n>",
       "prefix length of a node's IPv6 range in a dual-stack cluster",
-      wholeNumber,
+      parseWholeNumber,
     )
     .option(
       "--load-balancer-pool <cidrs>",
       "address range for services of type LoadBalancer, or one range per IP family (default: they get no address)",
-      wordList,
+      parseCommaList,
     )
     .option(
       "--root-ca-file <file>",
       "certificate authority of the API server, which is published in every namespace (default: that of the kubeconfig)",
-      pemPath,
+      checkPemPath,
     )
     .option(
       "--cluster-signing-cert-file <file>",
       "certificate authority that signs certificate signing requests (default: none are signed)",
-      pemPath,
+      checkPemPath,
     )
     .option(
       "--cluster-signing-key-file <file>",
       "private key of that authority, ECDSA or RSA",
-      pemPath,
+      checkPemPath,
     )
     .option(
       "--cluster-signing-duration <duration>",
       "maximum lifetime of signed certificates",
-      durationMs,
+      parseDurationFlag,
       CERTIFICATE_LIFETIME_MS,
     )
     .option(
       "--service-account-private-key-file <file>",
       "private key that signs the tokens of service account secrets (default: secrets get no tokens)",
-      pemFile,
+      readPemFile,
     );
 }
 
@@ -185,8 +185,8 @@ function optionsOf(flags: Flags, caOfServer: () => string | undefined): Controll
     identity: flags.identity,
     nodeRanges: nodeRangesOf(flags),
     loadBalancerPool: loadBalancerPoolOf(flags),
-    rootCa: rootCaFile === undefined ? caOfServer : () => pemFile(rootCaFile),
-    signing: signingOf(flags),
+    rootCa: rootCaFile === undefined ? caOfServer : () => readPemFile(rootCaFile),
+    signing: signingOptionsOf(flags),
     openTokenKey: key && (() => key),
     nodeLifecycle: {
       monitorMs: flags.nodeMonitorPeriod,
@@ -238,7 +238,7 @@ function loadBalancerPoolOf({ loadBalancerPool: pool }: Flags): readonly string[
  * Reads the files for each signature, because the authority may be renewed. Throws if certificate
  * and key do not belong together.
  */
-function signingOf(flags: Flags): ControllerManagerOptions["signing"] {
+function signingOptionsOf(flags: Flags): ControllerManagerOptions["signing"] {
   const {
     clusterSigningCertFile: certFile,
     clusterSigningKeyFile: keyFile,
@@ -246,7 +246,7 @@ function signingOf(flags: Flags): ControllerManagerOptions["signing"] {
   } = flags;
   if (certFile === undefined && keyFile === undefined) return undefined;
   if (certFile !== undefined && keyFile !== undefined) {
-    const authority = (): KeyPair => ({ cert: pemFile(certFile), key: pemFile(keyFile) });
+    const authority = (): KeyPair => ({ cert: readPemFile(certFile), key: readPemFile(keyFile) });
     const { cert, key } = authority();
     if (new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
       return { authority, lifetimeMs };

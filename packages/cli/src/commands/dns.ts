@@ -3,10 +3,10 @@ import type { SocketAddress } from "@sagong/api/meta";
 import type { LogLevel } from "@sagong/base";
 import { DNS_DEFAULTS, startDns } from "@sagong/network/dns";
 import { InvalidArgumentError } from "commander";
-import { createProgram, ipAddress, logLevelOption, parseArguments } from "../command-line.js";
+import { createProgram, parseIpAddress, logLevelOption, parseArguments } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { withApiClient } from "../daemon/with-api-client.js";
-import { listenOption, socketAddress } from "../listen-option.js";
+import { listenOption, parseListenAddress } from "../listen-option.js";
 import type { Io } from "../terminal.js";
 
 interface Flags {
@@ -28,16 +28,21 @@ export async function dnsCommand(args: readonly string[], io: Io): Promise<numbe
     .description("Resolve the DNS names of a cluster's services and pods, over UDP and TCP.")
     .option("--kubeconfig <file>", "kubeconfig file for the API server", "kubeconfig")
     .addOption(listenOption(DNS_PORT, DNS_DEFAULTS.port))
-    .option("--cluster-domain <name>", "domain of the cluster", domain, DNS_DEFAULTS.clusterDomain)
+    .option(
+      "--cluster-domain <name>",
+      "domain of the cluster",
+      parseDomain,
+      DNS_DEFAULTS.clusterDomain,
+    )
     .option(
       "--upstream <addresses>",
       `DNS servers for all other names, comma-separated, or "${NONE}" (default: the servers of /etc/resolv.conf)`,
-      upstream,
+      parseUpstreams,
     )
     .option(
       "--cluster-ip <ip>",
       "create the service kube-system/kube-dns with this address for pods, and keep it",
-      ipAddress,
+      parseIpAddress,
     )
     .option(
       "--node-name <name>",
@@ -46,7 +51,7 @@ export async function dnsCommand(args: readonly string[], io: Io): Promise<numbe
     .option(
       "--metrics-bind-address <address>",
       "address that serves /metrics (default: do not serve them)",
-      (text) => socketAddress(text, DNS_DEFAULTS.metricsPort),
+      (text) => parseListenAddress(text, DNS_DEFAULTS.metricsPort),
     )
     .addOption(logLevelOption())
     .addHelpText(
@@ -69,14 +74,16 @@ export async function dnsCommand(args: readonly string[], io: Io): Promise<numbe
   );
 }
 
-function upstream(text: string): readonly SocketAddress[] {
-  return text === NONE ? [] : text.split(",").map((one) => socketAddress(one.trim(), DNS_PORT));
+function parseUpstreams(text: string): readonly SocketAddress[] {
+  return text === NONE
+    ? []
+    : text.split(",").map((one) => parseListenAddress(one.trim(), DNS_PORT));
 }
 
 /** Labels with letters, digits and hyphens (RFC 1123). */
 const DOMAIN = /^(?!.{200})[a-z\d]([-a-z\d]{0,61}[a-z\d])?(\.[a-z\d]([-a-z\d]{0,61}[a-z\d])?)*$/;
 
-function domain(text: string): string {
+function parseDomain(text: string): string {
   const name = text.toLowerCase().replace(/\.$/, "");
   if (DOMAIN.test(name)) return name;
   throw new InvalidArgumentError("Expected a domain name such as cluster.local.");

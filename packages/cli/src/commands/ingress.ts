@@ -18,7 +18,7 @@ import {
   ingressEngineOption,
   logLevelOption,
   parseArguments,
-  wholeNumber,
+  parseWholeNumber,
 } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { withApiClient } from "../daemon/with-api-client.js";
@@ -51,11 +51,11 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
         "--listen <addresses>",
         "addresses to listen on, comma-separated; 0.0.0.0: all addresses",
       )
-        .argParser(addresses)
+        .argParser(parseAddresses)
         .default(hosts, hosts.join(",")),
     )
-    .option("--http-port <port>", "port for HTTP", port, httpPort)
-    .option("--https-port <port>", "port for HTTPS", port, httpsPort)
+    .option("--http-port <port>", "port for HTTP", parsePort, httpPort)
+    .option("--https-port <port>", "port for HTTPS", parsePort, httpsPort)
     .option(
       "--node-name <name>",
       "node of this machine, if several machines run the ingress controller; the service uses only those with a ready node",
@@ -65,7 +65,7 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
         "--max-processes <n>",
         "maximum number of processes for requests; another one starts when the others are busy",
       )
-        .argParser(processes)
+        .argParser(parseProcessCount)
         .default(
           Math.min(availableParallelism(), PROCESSES_MAX),
           `one per CPU core, at most ${PROCESSES_MAX}`,
@@ -121,20 +121,20 @@ function workerProgram(
   };
 }
 
-function addresses(text: string): readonly string[] {
+function parseAddresses(text: string): readonly string[] {
   const found = text.split(",").map((address) => address.trim());
   if (found.every((address) => ipFamilyOf(address))) return found;
   throw new InvalidArgumentError("Expected IP addresses such as 127.0.0.1.");
 }
 
-function port(text: string): number {
+function parsePort(text: string): number {
   const number = Number(text);
   if (/^\d+$/.test(text) && number <= PORT_MAX) return number;
   throw new InvalidArgumentError("Expected a port from 1 to 65535, or 0 for any free port.");
 }
 
-function processes(text: string): number {
-  const number = wholeNumber(text);
+function parseProcessCount(text: string): number {
+  const number = parseWholeNumber(text);
   if (number > 0) return number;
   throw new InvalidArgumentError("Expected 1 or more.");
 }

@@ -5,19 +5,19 @@
 import { resolve } from "node:path";
 import { openMachine, restoreMachine } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
-import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
-import { inForeground } from "../cluster/run-cluster.js";
+import { apiServerArgOption, parseApiServerArgs } from "../apiserver/api-server-args.js";
+import { runForegroundCommand } from "../cluster/run-cluster.js";
 import {
   checkPodNetworks,
   forceNewClusterOption,
   type MachineFlags,
-  machineName,
+  parseMachineName,
   machineOptions,
   runMachine,
-  storeFlags,
+  saveChangedApiServerFlags,
 } from "../cluster/run-machine.js";
 import { commandContext } from "../command-context.js";
-import { createProgram, ipAddress, parseArguments } from "../command-line.js";
+import { createProgram, parseIpAddress, parseArguments } from "../command-line.js";
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
 import { addRuntimeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
@@ -52,9 +52,9 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
     .option(
       "--advertise-address <ip>",
       "address at which other machines reach this one (default: the address of the default route)",
-      ipAddress,
+      parseIpAddress,
     )
-    .option("--node-name <name>", "name of the machine (default: its host name)", machineName)
+    .option("--node-name <name>", "name of the machine (default: its host name)", parseMachineName)
     .option("--data-dir <folder>", "folder for all data of this machine", "./.sagong")
     .option("--single", "run everything in one process: faster, less memory", false)
     .addOption(
@@ -72,19 +72,19 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
   const flags = program.opts<Flags>();
-  const settings = settingsOfArgs(flags.apiserverArg ?? [], { command: "init", io });
+  const settings = parseApiServerArgs(flags.apiserverArg ?? [], { command: "init", io });
   if (typeof settings === "number") return settings;
   const dataDir = resolve(flags.dataDir);
   const context = commandContext(io);
   const { clock, progress } = context;
   const startedMs = clock.monotonicMs();
   const start = { network: "pods", runtime: runtimeChoice(flags), members: 1 } as const;
-  return inForeground({ command: "init", dataDir, start }, io, async () => {
+  return runForegroundCommand({ command: "init", dataDir, start }, io, async () => {
     checkPodNetworks();
     if (flags.service)
       return io.out(await installService({ words: ["init", ...args], dataDir }, io));
     const options = machineOptions(dataDir, flags.advertiseAddress, flags);
-    if (storeFlags(options, io)) return;
+    if (saveChangedApiServerFlags(options, io)) return;
     const dependencies = { clock, signal: io.signal, say: progress.say };
     const machine = await (flags.restoreFrom === undefined
       ? openMachine(options, dependencies)

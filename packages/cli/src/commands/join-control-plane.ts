@@ -9,15 +9,15 @@ import {
   openMachine,
   readMachineRecord,
 } from "@sagong/orchestrator/parts";
-import { settingsOfArgs } from "../apiserver/api-server-args.js";
+import { parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
-import { inForeground } from "../cluster/run-cluster.js";
+import { runForegroundCommand } from "../cluster/run-cluster.js";
 import {
   checkPodNetworks,
   type MachineFlags,
   machineOptions,
   runMachine,
-  storeFlags,
+  saveChangedApiServerFlags,
 } from "../cluster/run-machine.js";
 import { type CommandContext, commandContext } from "../command-context.js";
 import { runtimeChoice } from "../daemon/runtime-flags.js";
@@ -35,16 +35,16 @@ export async function joinControlPlane(
   flags: ControlPlaneFlags,
   io: Io,
 ): Promise<number> {
-  const settings = settingsOfArgs(flags.apiserverArg ?? [], { command: "join", io });
+  const settings = parseApiServerArgs(flags.apiserverArg ?? [], { command: "join", io });
   if (typeof settings === "number") return settings;
   const dataDir = resolve(flags.dataDir ?? CLUSTER_FOLDER);
   const context = commandContext(io);
   const startedMs = context.clock.monotonicMs();
   const start = { network: "pods", runtime: runtimeChoice(flags), members: 1 } as const;
-  return inForeground({ command: "join", dataDir, start }, io, async () => {
+  return runForegroundCommand({ command: "join", dataDir, start }, io, async () => {
     checkPodNetworks();
     const options = machineOptions(dataDir, flags.address, flags);
-    if (storeFlags(options, io)) return;
+    if (saveChangedApiServerFlags(options, io)) return;
     const machine = await joinOrResume(options, { ...flags, endpoint }, context);
     await runMachine(machine, flags, { ...context, startedMs });
   });

@@ -7,7 +7,12 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
 import { RestConnection, RestObjectClient } from "@sagong/client/rest";
-import { ApiBalancer, followServers, readServers, SERVER_NAME } from "@sagong/network/balancer";
+import {
+  ApiBalancer,
+  startServerDiscovery,
+  readServers,
+  SERVER_NAME,
+} from "@sagong/network/balancer";
 import { startProxy } from "@sagong/network/proxy";
 import { hostEnvironment, type NodeAgent, startNodeAgent } from "@sagong/node";
 import { defaultStoreFolder, readDockerConfig } from "@sagong/node/images";
@@ -20,14 +25,14 @@ import {
 import {
   joinCluster,
   type JoinedNode,
-  keepCertificates,
-  nodeAccess,
+  startCertificateRenewal,
+  createNodeTlsReader,
   nodeCertificateSerials,
   serversFileOf,
   readServingCertificate,
 } from "@sagong/orchestrator/joining";
 import {
-  keepPresentFiles,
+  recordUserFiles,
   lockDataDir,
   MachineTasks,
   markStopping,
@@ -74,7 +79,7 @@ export async function runNode(
   await waitForRelease(dataDir, { clock, signal: dependencies.io.signal });
   // `sagong uninstall` must not delete files that were in the folder before.
   if (!["membership.json", "runtime"].some((name) => existsSync(join(dataDir, name))))
-    keepPresentFiles(dataDir);
+    recordUserFiles(dataDir);
   let release = existsSync(dataDir) ? lockDataDir(dataDir) : undefined;
   try {
     const node = await startNode(server, flags, dependencies);
@@ -110,7 +115,7 @@ async function startNode(
   );
   const { nodeName, address, settings, machineId = "" } = node;
   const { server: known } = node.config;
-  const current = nodeAccess(dataDir, node);
+  const current = createNodeTlsReader(dataDir, node);
   const ca = (): string => current().ca ?? "";
   const file = serversFileOf(dataDir);
   const servers = [...new Set([known, ...readServers(file)])];
@@ -127,7 +132,7 @@ async function startNode(
   };
   const close = (): Promise<void> => closeTo(0);
   parts.push({
-    close: followServers(
+    close: startServerDiscovery(
       { file, preferred: undefined, joined: known },
       { ...around, balancer, client },
     ),
@@ -161,7 +166,7 @@ async function startNode(
     );
     const agent = await startAgent(node, flags, { around, io, client });
     parts.push(agent);
-    const end = keepCertificates(dataDir, node, { ...around, agent, client });
+    const end = startCertificateRenewal(dataDir, node, { ...around, agent, client });
     parts.push({ close: end });
     const runtime = runtimeChoice(flags);
     const check = { dataDir, network: "pods", runtime, node: nodeName } as const;

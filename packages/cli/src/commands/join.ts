@@ -7,15 +7,15 @@ import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { apiServerArgOption } from "../apiserver/api-server-args.js";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
-import { exitCodeOf, inForeground, printFindings } from "../cluster/run-cluster.js";
-import { forceNewClusterOption, machineName } from "../cluster/run-machine.js";
+import { exitCodeOf, runForegroundCommand, printFindings } from "../cluster/run-cluster.js";
+import { forceNewClusterOption, parseMachineName } from "../cluster/run-machine.js";
 import {
   createProgram,
-  ipAddress,
+  parseIpAddress,
   logLevelOption,
   parseArguments,
-  portNumber,
-  wordList,
+  parsePortNumber,
+  parseCommaList,
 } from "../command-line.js";
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
@@ -85,7 +85,7 @@ function declareFlags(io: Io): Program {
     .argument(
       "[host:port]",
       "address of the API server; required only for the first time",
-      endpoint,
+      parseJoinEndpoint,
     )
     .option(
       "--token <token>",
@@ -94,7 +94,7 @@ function declareFlags(io: Io): Program {
     .option(
       "--discovery-token-ca-cert-hash <hashes>",
       "sha256:… hashes of the cluster's CA, comma-separated, to verify the API server",
-      hashes,
+      parseCaCertHashes,
     )
     .option(
       "--discovery-token-unsafe-skip-ca-verification",
@@ -109,13 +109,13 @@ function declareFlags(io: Io): Program {
     .option("--single", "with --control-plane: run everything in one process", false)
     .addOption(forceNewClusterOption())
     .addOption(apiServerArgOption())
-    .option("--node-name <name>", "name of the node (default: the host name)", machineName)
+    .option("--node-name <name>", "name of the node (default: the host name)", parseMachineName)
     .option(
       "--address <ip>",
       "address at which other machines reach this one (default: the one that is used to connect to the API server)",
-      ipAddress,
+      parseIpAddress,
     )
-    .option("--port <port>", "port of the node agent, for logs and exec", portNumber, 10_250)
+    .option("--port <port>", "port of the node agent, for logs and exec", parsePortNumber, 10_250)
     .option(
       "--data-dir <folder>",
       `folder for the node's certificate, pods and logs (default: ${NODE_FOLDER}, with --control-plane ${CLUSTER_FOLDER})`,
@@ -123,7 +123,7 @@ function declareFlags(io: Io): Program {
     .option(
       "--cni-bin-dir <folders>",
       "folders with CNI plug-ins, comma-separated",
-      wordList,
+      parseCommaList,
       CNI_BIN_DIRS,
     )
     .addOption(serviceOption())
@@ -158,7 +158,7 @@ function joinAsService(
   io: Io,
 ): Promise<number> {
   const dataDir = resolve(folder ?? (controlPlane ? CLUSTER_FOLDER : NODE_FOLDER));
-  return inForeground({ command: "join", dataDir }, io, async () => {
+  return runForegroundCommand({ command: "join", dataDir }, io, async () => {
     requirePodNetworks({ binDirs });
     // systemd would endlessly restart a command that cannot succeed.
     if (server === undefined && !isMachineFolder(dataDir))
@@ -181,7 +181,7 @@ function isControlPlane({ dataDir }: Flags): boolean {
 
 const API_PORT = 6443;
 
-function endpoint(text: string): string {
+function parseJoinEndpoint(text: string): string {
   // `URL` removes default ports. Use an unknown scheme, which has no default port.
   const place = `node://${text.replace(/^https:\/\//, "")}`;
   const url = URL.canParse(place) ? new URL(place) : undefined;
@@ -191,8 +191,8 @@ function endpoint(text: string): string {
   throw new InvalidArgumentError("Expected HOST:PORT, such as 10.0.0.1:6443.");
 }
 
-function hashes(text: string): readonly string[] {
-  const all = wordList(text.toLowerCase());
+function parseCaCertHashes(text: string): readonly string[] {
+  const all = parseCommaList(text.toLowerCase());
   if (all.length > 0 && all.every((one) => /^sha256:[0-9a-f]{64}$/.test(one))) return all;
   throw new InvalidArgumentError("Expected sha256: and 64 hexadecimal digits.");
 }

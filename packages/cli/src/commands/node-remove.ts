@@ -1,7 +1,7 @@
 /** `sagong node remove`: permanently removes a machine from the cluster, whether it is running or lost. */
 import { removeMachine } from "@sagong/orchestrator/parts";
 import { runAdminCommand } from "../cluster/run-admin-command.js";
-import { createProgram, durationMs, parseArguments } from "../command-line.js";
+import { createProgram, parseDurationFlag, parseArguments } from "../command-line.js";
 import type { Io } from "../terminal.js";
 
 interface Flags {
@@ -18,7 +18,12 @@ export async function nodeRemoveCommand(args: readonly string[], io: Io): Promis
     )
     .argument("<name>", "name of the machine's node")
     .option("--data-dir <folder>", "data folder of this machine's control plane", "./.sagong")
-    .option("--timeout <duration>", "maximum time for its pods to end", durationMs, TIMEOUT_MS)
+    .option(
+      "--timeout <duration>",
+      "maximum time for its pods to end",
+      parseDurationFlag,
+      TIMEOUT_MS,
+    )
     .addHelpText(
       "after",
       "\nExamples:\n  sagong node remove b\n  sagong node remove b --timeout 1m",

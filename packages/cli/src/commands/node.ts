@@ -30,13 +30,13 @@ import {
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import {
   createProgram,
-  durationMs,
-  ipAddress,
+  parseDurationFlag,
+  parseIpAddress,
   logLevelOption,
   parseArguments,
-  portNumber,
-  wholeNumber,
-  wordList,
+  parsePortNumber,
+  parseWholeNumber,
+  parseCommaList,
 } from "../command-line.js";
 import { type RunningDaemon, runDaemon, type DaemonDependencies } from "../daemon/run-daemon.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
@@ -110,14 +110,14 @@ function declareFlags(io: Io): Program {
     .option(
       "--address <ip>",
       `address of the server for logs and exec (default: the node's first address, or ${LOOPBACK})`,
-      ipAddress,
+      parseIpAddress,
     )
     .option(
       "--node-ip <ips>",
       "address of the node, or one per IP family, comma-separated (default: --address)",
-      nodeIps,
+      parseNodeIps,
     )
-    .option("--port <port>", "port of the server for logs and exec", portNumber, 10_250)
+    .option("--port <port>", "port of the server for logs and exec", parsePortNumber, 10_250)
     .option(
       "--pod-cidr <cidr>",
       "address range for pods: part of 127.0.0.0/8, or private addresses on which this machine can listen",
@@ -139,26 +139,26 @@ function declareFlags(io: Io): Program {
     .option(
       "--cni-bin-dir <folders>",
       "folders with CNI plug-ins, comma-separated",
-      wordList,
+      parseCommaList,
       CNI_BIN_DIRS,
     )
     .option(
       "--cluster-dns <ips>",
       "DNS servers for pods, comma-separated (default: the servers of this machine)",
-      ipAddresses,
+      parseIpAddresses,
     )
     .option("--cluster-domain <name>", "domain of the cluster", "cluster.local")
-    .option("--max-pods <n>", "maximum number of pods on this node", wholeNumber, 110)
+    .option("--max-pods <n>", "maximum number of pods on this node", parseWholeNumber, 110)
     .option(
       "--shutdown-grace-period <duration>",
       "time that pods get to end when the agent stops; 0: leave them running for the next agent",
-      durationMs,
+      parseDurationFlag,
       0,
     )
     .option(
       "--shutdown-grace-period-critical-pods <duration>",
       "part of that time that is reserved for critical pods, which end last (default: a quarter)",
-      durationMs,
+      parseDurationFlag,
     )
     .option(
       "--eviction-hard <thresholds>",
@@ -176,7 +176,7 @@ function declareFlags(io: Io): Program {
     .option(
       "--eviction-max-pod-grace-period <seconds>",
       "maximum time in seconds that a pod gets to end when a soft threshold is reached",
-      wholeNumber,
+      parseWholeNumber,
       EVICTION_DEFAULTS.podGraceSecondsMax,
     )
     .option(
@@ -187,7 +187,7 @@ function declareFlags(io: Io): Program {
     .option(
       "--eviction-pressure-transition-period <duration>",
       "how long the node keeps reporting a pressure condition after the pressure has ended",
-      durationMs,
+      parseDurationFlag,
       EVICTION_DEFAULTS.transitionMs,
     )
     .addOption(
@@ -201,7 +201,7 @@ function declareFlags(io: Io): Program {
     .option(
       "--preloaded-images-verification-allowlist <images>",
       "with NeverVerifyAllowlistedImages: images that every pod may use, such as docker.io/library/nginx,registry.example.com/team/*",
-      wordList,
+      parseCommaList,
       VERIFICATION_DEFAULT.allowlist,
     )
     .addOption(logLevelOption())
@@ -294,15 +294,15 @@ async function start(
  * Parses the node's addresses. Their order matters, as in the kubelet: the first one is the node's
  * primary address.
  */
-function nodeIps(text: string): readonly string[] {
-  const ips = ipAddresses(text);
+function parseNodeIps(text: string): readonly string[] {
+  const ips = parseIpAddresses(text);
   const families = new Set(ips.map((ip) => ip.includes(":")));
   if (ips.length > 0 && families.size === ips.length) return ips;
   throw new InvalidArgumentError("Expected an IP address, or one of IPv4 and one of IPv6.");
 }
 
-function ipAddresses(text: string): readonly string[] {
-  return wordList(text).map(ipAddress);
+function parseIpAddresses(text: string): readonly string[] {
+  return parseCommaList(text).map(parseIpAddress);
 }
 
 /** Converts the eviction flags. Throws if a threshold is invalid. */

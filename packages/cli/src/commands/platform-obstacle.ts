@@ -2,7 +2,7 @@
 const WITH_PODS: ReadonlySet<string> = new Set(["dev", "init", "join", "node", "start"]);
 
 /** Returns an error message if the command cannot work on this operating system. */
-export function platformObstacle(
+export function unsupportedPlatformError(
   command: string,
   platform: NodeJS.Platform,
   args: readonly string[] = [],

@@ -19,8 +19,8 @@ import {
   createProgram,
   logLevelOption,
   parseArguments,
-  reportFailure,
-  wordList,
+  runAndReportFailure,
+  parseCommaList,
 } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { withApiClient } from "../daemon/with-api-client.js";
@@ -57,7 +57,9 @@ export async function proxyCommand(args: readonly string[], io: Io): Promise<num
   const flags = program.opts<Flags>();
   const { kubeconfig, logLevel } = flags;
   if (flags.cleanup)
-    return reportFailure("sagong proxy", io, () => removeTables(new Nftables(), flags.tableName));
+    return runAndReportFailure("sagong proxy", io, () =>
+      removeTables(new Nftables(), flags.tableName),
+    );
   return runDaemon(
     {
       name: "proxy",
@@ -93,7 +95,7 @@ function declareFlags(io: Io): Program {
     .option(
       "--other-nodes <names>",
       "names of further nodes on this machine, comma-separated; their pods count as local",
-      wordList,
+      parseCommaList,
       [],
     )
     .addOption(
@@ -101,19 +103,19 @@ function declareFlags(io: Io): Program {
         "--nodeport-addresses <ranges>",
         `address ranges on which node ports are open, comma-separated, or "${PRIMARY}" for the node's own address`,
       )
-        .argParser((text) => (text === PRIMARY ? PRIMARY : rangeList(text)))
+        .argParser((text) => (text === PRIMARY ? PRIMARY : parseRangeList(text)))
         .default(PROXY_DEFAULTS.nodePortAddresses, "all"),
     )
     .option(
       "--cluster-cidr <ranges>",
       "address ranges of pods, comma-separated; for connections to a cluster IP from other addresses, pods see this node's address as the source",
-      rangeList,
+      parseRangeList,
       PROXY_DEFAULTS.clusterRanges,
     )
     .option(
       "--own-addresses <ranges>",
       "with --proxy-mode userspace (Linux, root): address ranges, comma-separated, whose service addresses are added to this machine; only needed if it does not have them yet",
-      rangeList,
+      parseRangeList,
       PROXY_DEFAULTS.ownRanges,
     )
     .option(
@@ -124,7 +126,7 @@ function declareFlags(io: Io): Program {
     .option(
       "--table-name <name>",
       "name of the nftables table; must be different for each proxy on the same machine",
-      tableName,
+      parseTableName,
       PROXY_DEFAULTS.tableName,
     )
     .addOption(
@@ -132,7 +134,7 @@ function declareFlags(io: Io): Program {
         "--healthz-bind-address <address>",
         "address that serves /healthz and /livez; empty: do not serve them",
       )
-        .argParser((text) => address(text, HEALTH_PORT))
+        .argParser((text) => parseAddress(text, HEALTH_PORT))
         .default({ host: "0.0.0.0", port: HEALTH_PORT }, `0.0.0.0:${HEALTH_PORT}`),
     )
     .addOption(
@@ -140,7 +142,7 @@ function declareFlags(io: Io): Program {
         "--metrics-bind-address <address>",
         "address that serves /metrics and /proxyMode; empty: do not serve them",
       )
-        .argParser((text) => address(text, METRICS_PORT))
+        .argParser((text) => parseAddress(text, METRICS_PORT))
         .default({ host: "127.0.0.1", port: METRICS_PORT }, `127.0.0.1:${METRICS_PORT}`),
     )
     .option("--cleanup", "delete the rules that an earlier proxy has left, and exit", false)
@@ -168,7 +170,7 @@ function optionsOf(flags: Flags): ProxyOptions {
   };
 }
 
-function address(text: string, defaultPort: number): SocketAddress | undefined {
+function parseAddress(text: string, defaultPort: number): SocketAddress | undefined {
   if (text === "") return undefined;
   const found = parseSocketAddress(text, defaultPort);
   if (found) return found;
@@ -176,15 +178,15 @@ function address(text: string, defaultPort: number): SocketAddress | undefined {
 }
 
 /** Accepts names that nft understands without quotes. The kernel's limit is 255 characters. */
-function tableName(text: string): string {
+function parseTableName(text: string): string {
   if (/^[a-zA-Z][\w-]{0,99}$/.test(text)) return text;
   throw new InvalidArgumentError(
     "Expected a letter, then up to 99 letters, digits, hyphens and underscores.",
   );
 }
 
-function rangeList(text: string): readonly string[] {
-  const ranges = wordList(text);
+function parseRangeList(text: string): readonly string[] {
+  const ranges = parseCommaList(text);
   const fault = ranges.find((range) => parseRange(range) === undefined);
   if (fault === undefined) return ranges;
   throw new InvalidArgumentError(`Expected ranges such as 10.0.0.0/8, found "${fault}".`);

@@ -24,7 +24,7 @@ export async function restoreNewCluster(backup: string, claim: Claim, io: Io): P
 }
 
 /** The arguments of `sagong start` for the process that runs the restored cluster. */
-export function withoutRestore(args: readonly string[]): readonly string[] {
+export function withoutRestoreFlag(args: readonly string[]): readonly string[] {
   const flag = "--restore-from";
   return args.filter((word, i) => args[i - 1] !== flag && word.split("=", 1)[0] !== flag);
 }

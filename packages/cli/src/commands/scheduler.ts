@@ -20,7 +20,7 @@ export const schedulerCommand: Command = (args, io) =>
         program.option(
           "--config <file>",
           "KubeSchedulerConfiguration with profiles and plugins",
-          configuration,
+          readConfigurationFlag,
         ),
       kubeconfig: ({ config }) => config?.kubeconfig,
       start: ({ identity, config: settings }, dependencies) =>
@@ -30,7 +30,7 @@ export const schedulerCommand: Command = (args, io) =>
     io,
   );
 
-function configuration(path: string): SchedulerSettings {
+function readConfigurationFlag(path: string): SchedulerSettings {
   try {
     return loadSchedulerConfiguration(path);
   } catch (error) {

@@ -1,11 +1,16 @@
 /** The text that `sagong start` prints when the cluster is ready: its addresses, and hints for this machine. */
 import { basename } from "node:path";
-import { findRunc, hasGroupsWithoutRoot, hasManyIds, ociObstacle } from "@sagong/node/runtime";
+import {
+  findRunc,
+  hasRootlessCgroups,
+  hasSubordinateIds,
+  whyOciUnavailable,
+} from "@sagong/node/runtime";
 import {
   addressOnMachine,
   type ClusterLayout,
   HOST,
-  imageObstacle,
+  missingForImages,
   privilegedPortCommand,
   findUnroutedRanges,
 } from "@sagong/orchestrator/parts";
@@ -32,7 +37,7 @@ The cluster is ready after ${seconds.toFixed(1)} s.
   DNS          ${addressOnMachine(layout)}:${layout.dnsPort}
   ingress      http://${HOST}:${layout.ingressPorts.http}, https://${HOST}:${layout.ingressPorts.https}
   services     ${servicesText(layout)}
-  containers   ${containersText(layout, isSingle)}${joiningText(layout)}
+  containers   ${containersText(layout, isSingle)}${joinHint(layout)}
   KUBECONFIG   ${layout.kubeconfig}
   logs         ${layout.logDir}${address === undefined ? "" : `\n  web console  ${address}`}
 
@@ -53,11 +58,11 @@ function servicesText(layout: ClusterLayout): string {
   if (proxyMode === "none") return "do not answer (--proxy-mode none)";
   if (layout.isInNamespace)
     return `${serviceIps} for pods; node ports and host ports on localhost (${proxyMode} proxy)`;
-  return `${serviceIps}, node ports on localhost (${proxyMode} proxy)${routesText(layout)}${privilegedText(layout)}`;
+  return `${serviceIps}, node ports on localhost (${proxyMode} proxy)${missingRoutesHint(layout)}${privilegedPortsHint(layout)}`;
 }
 
 /** Hint for users without root: most services use port 80, which needs privileges. */
-function privilegedText({ proxyMode }: ClusterLayout): string {
+function privilegedPortsHint({ proxyMode }: ClusterLayout): string {
   const command = proxyMode === "userspace" ? privilegedPortCommand() : undefined;
   if (command === undefined) return "";
   return `\n               Without root they do not answer at ports below 1024, such as 80. To open\n               ports from 80 on, as root: ${command}`;
@@ -66,7 +71,12 @@ function privilegedText({ proxyMode }: ClusterLayout): string {
 /**
  * Returns a hint if programs on this machine have no route to services. Pods always have a route.
  */
-function routesText({ podIps, proxyMode, serviceIps, loadBalancerIps }: ClusterLayout): string {
+function missingRoutesHint({
+  podIps,
+  proxyMode,
+  serviceIps,
+  loadBalancerIps,
+}: ClusterLayout): string {
   if (podIps === undefined || proxyMode !== "nftables") return "";
   const unrouted = findUnroutedRanges(
     [serviceIps, loadBalancerIps].flatMap((all) => all.split(",")),
@@ -80,31 +90,31 @@ function routesText({ podIps, proxyMode, serviceIps, loadBalancerIps }: ClusterL
 function containersText(layout: ClusterLayout, isSingle: boolean): string {
   const { kind, endpoint, hostProcesses } = layout.containerRuntime;
   if (kind === "cri") return `from their images, by ${endpoint ?? "containerd"}`;
-  const obstacle = kind === "process" ? undefined : imageObstacle({ isSingle });
+  const obstacle = kind === "process" ? undefined : missingForImages({ isSingle });
   if (hostProcesses === "never") {
     if (obstacle !== undefined)
       return `none can run (--host-processes=never); to run images: ${obstacle}`;
-    return `only from their images, by ${basename(findRunc() ?? "runc")}${withoutRoot(layout)}`;
+    return `only from their images, by ${basename(findRunc() ?? "runc")}${rootlessLimitsText(layout)}`;
   }
   if (obstacle !== undefined) return `processes of this machine; to run images: ${obstacle}`;
   return kind === "process"
     ? "processes of this machine (from their images: --container-runtime=oci)"
-    : `from their images, by ${basename(findRunc() ?? "runc")} (as processes: --container-runtime=process)${withoutRoot(layout)}`;
+    : `from their images, by ${basename(findRunc() ?? "runc")} (as processes: --container-runtime=process)${rootlessLimitsText(layout)}`;
 }
 
 /** Lists what images cannot do without root, in a user namespace. */
-function withoutRoot({ isInNamespace }: ClusterLayout): string {
-  if (ociObstacle() === undefined) return "";
+function rootlessLimitsText({ isInNamespace }: ClusterLayout): string {
+  if (whyOciUnavailable() === undefined) return "";
   const limits = [
-    ...(hasGroupsWithoutRoot() ? [] : ["no limits of CPU and memory"]),
+    ...(hasRootlessCgroups() ? [] : ["no limits of CPU and memory"]),
     ...(isInNamespace ? [] : ["no ports below 1024"]),
-    ...(hasManyIds() ? [] : ["no users but root (install uidmap)"]),
+    ...(hasSubordinateIds() ? [] : ["no users but root (install uidmap)"]),
   ];
   return limits.length === 0 ? "" : `\n               Without root: ${limits.join(", ")}`;
 }
 
 /** Describes how other machines can become nodes. */
-function joiningText({ podIps, address, isInNamespace }: ClusterLayout): string {
+function joinHint({ podIps, address, isInNamespace }: ClusterLayout): string {
   if (podIps === undefined || isInNamespace) return "";
   if (address === OWN_ADDRESS)
     return "\n  more nodes   none, because this machine has no default route; to let others join, set --advertise-address";

@@ -27,26 +27,30 @@ import {
 } from "@sagong/orchestrator/parts";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
-import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
+import { apiServerArgOption, parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
-import { type AddressRun, followAddress } from "../cluster/follow-address.js";
-import { inForeground, runCluster } from "../cluster/run-cluster.js";
-import { isRunning, joinRunning, startDetached } from "../cluster/start-detached.js";
+import { type RunTiming, restartOnAddressChange } from "../cluster/follow-address.js";
+import { runForegroundCommand, runCluster } from "../cluster/run-cluster.js";
+import { isRunning, waitForExistingCluster, startDetached } from "../cluster/start-detached.js";
 import { type CommandContext, commandContext } from "../command-context.js";
 import {
   createProgram,
   historyOption,
   HAPROXY_NOTE,
   ingressEngineOption,
-  ipAddress,
+  parseIpAddress,
   parseArguments,
   transportOption,
-  wholeNumber,
+  parseWholeNumber,
 } from "../command-line.js";
 import type { OnDemandConsole } from "../console/on-demand-console.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
-import { OWN_ADDRESS, removeOwnAddress } from "../daemon/own-address.js";
-import { checkNamespaceFlags, checkPodNetworks, needsNamespace } from "../daemon/pod-networks.js";
+import { OWN_ADDRESS, removeClusterAddress } from "../daemon/own-address.js";
+import {
+  checkNamespaceFlags,
+  checkPodNetworks,
+  needsUserNamespace,
+} from "../daemon/pod-networks.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import {
   addContainerFlags,
@@ -54,7 +58,7 @@ import {
   type ContainerFlags,
 } from "../in-container/container-flags.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";
-import { restoreNewCluster, withoutRestore } from "./restore-new-cluster.js";
+import { restoreNewCluster, withoutRestoreFlag } from "./restore-new-cluster.js";
 import { startSummary } from "./start-summary.js";
 
 interface Flags
@@ -101,7 +105,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   if (exit !== undefined) return exit;
   const { experimentalTransport: transport, ...rest } = program.opts<Flags>();
   const apiServerArgs = rest.apiserverArg ?? [];
-  const apiServer = settingsOfArgs(apiServerArgs, { command: "start", io });
+  const apiServer = parseApiServerArgs(apiServerArgs, { command: "start", io });
   if (typeof apiServer === "number") return apiServer;
   const {
     nodes = 1,
@@ -144,7 +148,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     isSingle,
     isInContainer: rest.in !== undefined,
   };
-  return inForeground({ command: "start", dataDir, start: wanted }, io, async () => {
+  return runForegroundCommand({ command: "start", dataDir, start: wanted }, io, async () => {
     const container = chooseContainer(rest, dataDir);
     if (container) {
       const { startInContainer } = await import("../in-container/start-in-container.js");
@@ -160,12 +164,12 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       throw new ClusterError(ADDRESS_NEEDS_POD_NETWORK);
     requireImages(runtimeChoice(rest), { isSingle });
     if (rest.ingressEngine === "haproxy") progress.say(HAPROXY_NOTE);
-    const isInNamespace = kind === "pods" && needsNamespace();
+    const isInNamespace = kind === "pods" && needsUserNamespace();
     if (isInNamespace) checkNamespaceFlags({ ...options, single: isSingle });
-    const outerAddress = kind === "pods" ? podsAddress(options, progress) : undefined;
+    const outerAddress = kind === "pods" ? hostAddressForPods(options, progress) : undefined;
     if (detach && isRunning(dataDir)) {
       const given = clusterFlags(program, true);
-      return joinRunning({ dataDir, given }, context);
+      return waitForExistingCluster({ dataDir, given }, context);
     }
     const leaving = findStoppingProcess(dataDir);
     if (leaving !== undefined) {
@@ -176,7 +180,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     const release = await claimDataDir({ ...options, networkKind });
     if (detach) {
       release(); // The detached process claims the folder for itself.
-      return startDetached({ args: withoutRestore(args), dataDir }, context);
+      return startDetached({ args: withoutRestoreFlag(args), dataDir }, context);
     }
     let console: OnDemandConsole | undefined;
     let releaseAddresses: (() => void) | undefined;
@@ -191,7 +195,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       const masqueradesAll = isInNamespace && !(await loadBridgeFilterWithoutRoot());
       const runAt = (
         advertiseAddress: string | undefined,
-        { awaitRestart, sinceMs }: AddressRun,
+        { awaitRestart, sinceMs }: RunTiming,
       ): Promise<boolean> => {
         const layout = clusterLayout({
           ...options,
@@ -203,7 +207,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           hasRun: hasRun(options.dataDir),
         });
         const summary = async (seconds: number): Promise<string> => {
-          console ??= await openConsoleLater(layout, portOffset, context);
+          console ??= await offerConsole(layout, portOffset, context);
           const address = console?.address;
           return startSummary(layout, { seconds, isSingle, address });
         };
@@ -213,14 +217,14 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
         );
       };
       if (kind === "pods" && outerAddress === undefined) {
-        await followAddress(dataDir, { clock, startedMs }, runAt);
+        await restartOnAddressChange(dataDir, { clock, startedMs }, runAt);
       } else {
         await runAt(outerAddress, { sinceMs: startedMs });
       }
     } finally {
       await console?.close();
       releaseAddresses?.();
-      await removeOwnAddress(dataDir).finally(release);
+      await removeClusterAddress(dataDir).finally(release);
     }
   });
 }
@@ -233,17 +237,17 @@ function declareFlags(io: Io): Program {
     .option(
       "--members <n>",
       "number of store members: 1, 3 or 5; you choose it at the first start (default: 3)",
-      wholeNumber,
+      parseWholeNumber,
     )
     .option(
       "--nodes <n>",
       "number of nodes (default: the same as at the last start; 1 for a new cluster)",
-      wholeNumber,
+      parseWholeNumber,
     )
     .option(
       "--port-offset <n>",
       "number to add to every port (default: the same as at the last start; 0 for a new cluster)",
-      wholeNumber,
+      parseWholeNumber,
     )
     .addOption(
       new Option(
@@ -254,7 +258,7 @@ function declareFlags(io: Io): Program {
     .option(
       "--advertise-address <ip>",
       "with --network pods: address at which pods and joining machines reach this machine (default: the address of the default route, or one for this machine alone)",
-      ipAddress,
+      parseIpAddress,
     )
     .addOption(
       new Option(
@@ -289,7 +293,7 @@ function declareFlags(io: Io): Program {
  * Offers the console only in a terminal. The address lets anyone sign in, and other users may read
  * a log file.
  */
-async function openConsoleLater(
+async function offerConsole(
   { kubeconfig }: ClusterLayout,
   portOffset: number,
   { io, progress }: CommandContext,
@@ -309,8 +313,11 @@ async function openConsoleLater(
  * default route. Checks the machine before anything is created, so that a refused start leaves
  * nothing behind.
  */
-function podsAddress({ advertiseAddress }: ClusterOptions, progress: Progress): string | undefined {
+function hostAddressForPods(
+  { advertiseAddress }: ClusterOptions,
+  progress: Progress,
+): string | undefined {
   for (const limit of checkPodNetworks()) progress.say(limit);
-  if (needsNamespace()) return OWN_ADDRESS;
+  if (needsUserNamespace()) return OWN_ADDRESS;
   return advertiseAddress === undefined ? undefined : machineAddress(advertiseAddress);
 }

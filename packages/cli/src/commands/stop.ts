@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { clusterProcess, stopCluster } from "@sagong/orchestrator/parts";
 import { clusterFolderOption } from "../cluster-folder.js";
-import { inForeground } from "../cluster/run-cluster.js";
+import { runForegroundCommand } from "../cluster/run-cluster.js";
 import { commandContext } from "../command-context.js";
 import { createProgram, parseArguments } from "../command-line.js";
 import { readContainerRecord } from "../in-container/container-record.js";
@@ -18,7 +18,7 @@ export async function stopCommand(args: readonly string[], io: Io): Promise<numb
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
   const dataDir = resolve(program.opts<{ readonly dataDir: string }>().dataDir);
-  return inForeground({ command: "stop", dataDir }, io, async () => {
+  return runForegroundCommand({ command: "stop", dataDir }, io, async () => {
     if (readContainerRecord(dataDir))
       return (await import("../in-container/start-in-container.js")).stopInContainer(dataDir, io);
     if (clusterProcess(dataDir) === undefined) {

@@ -2,7 +2,12 @@
 import type { LogLevel } from "@sagong/base";
 import { type GatewayAddress, TcpGateway } from "@sagong/kv";
 import { Argument, InvalidArgumentError, Option } from "commander";
-import { createProgram, durationMs, logLevelOption, parseArguments } from "../command-line.js";
+import {
+  createProgram,
+  parseDurationFlag,
+  logLevelOption,
+  parseArguments,
+} from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import type { Io } from "../terminal.js";
 
@@ -23,17 +28,17 @@ export async function storeGatewayCommand(args: readonly string[], io: Io): Prom
     .addArgument(new Argument("<command>", "start the gateway").choices(["start"]))
     .addOption(
       new Option("--listen-addr <address>", "address to listen on")
-        .argParser(address)
+        .argParser(parseGatewayAddress)
         .default(LISTEN, "127.0.0.1:23790"),
     )
     .addOption(
       new Option("--endpoints <addresses>", "addresses of the cluster's members, comma-separated")
-        .argParser((text) => text.split(",").map(address))
+        .argParser((text) => text.split(",").map(parseGatewayAddress))
         .default([MEMBER], "127.0.0.1:2379"),
     )
     .addOption(
       new Option("--retry-delay <duration>", "time to wait before a failed endpoint is used again")
-        .argParser(durationMs)
+        .argParser(parseDurationFlag)
         .default(RETRY_MS, "1m"),
     )
     .addOption(logLevelOption())
@@ -55,7 +60,7 @@ export async function storeGatewayCommand(args: readonly string[], io: Io): Prom
 }
 
 /** Parses `host:port` or a URL. */
-function address(text: string): GatewayAddress {
+function parseGatewayAddress(text: string): GatewayAddress {
   const [, host = "", port = ""] =
     /^(?:https?:\/\/)?(\[[^\]]+\]|[^:/]+):(\d{1,5})\/?$/.exec(text.trim()) ?? [];
   if (host !== "" && Number(port) <= 65_535) {

@@ -4,7 +4,7 @@
  * start or stops by itself, 2 for invalid settings.
  */
 import { errorText } from "@sagong/base";
-import { backgroundClock, keepCollectorPace, randomSeed, realClock } from "@sagong/base/real";
+import { backgroundClock, controlGcPace, randomSeed, realClock } from "@sagong/base/real";
 import {
   ETCD_API_VERSION,
   loadStoreSettings,
@@ -64,7 +64,7 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
   for (const warning of warnings) logger.warn(warning);
   // etcd notifies systemd when it is ready, over a type of socket that Node.js does not support.
   if (io.env["NOTIFY_SOCKET"]) logger.warn(SYSTEMD_WAITS);
-  const stopPacing = keepCollectorPace(backgroundClock());
+  const stopPacing = controlGcPace(backgroundClock());
   let fatal: unknown;
   try {
     const { signal } = io;

@@ -17,7 +17,7 @@ import {
   readMachineRecord,
   removeOwnFiles,
 } from "@sagong/orchestrator/parts";
-import { inForeground } from "../cluster/run-cluster.js";
+import { runForegroundCommand } from "../cluster/run-cluster.js";
 import { createProgram, parseArguments } from "../command-line.js";
 import {
   isMachineFolder,
@@ -62,7 +62,7 @@ export async function uninstallCommand(
   const flags = program.opts<Flags>();
   const ofService = serviceFolder(dependencies);
   const dataDir = resolve(flags.dataDir ?? ofService ?? ".");
-  return inForeground({ command: "uninstall", dataDir }, io, async () => {
+  return runForegroundCommand({ command: "uninstall", dataDir }, io, async () => {
     if (flags.dataDir === undefined && ofService === undefined)
       throw new ClusterError("this machine has no service of Sagong, expected --data-dir");
     const hasData = isMachineFolder(dataDir);

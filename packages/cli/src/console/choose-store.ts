@@ -14,7 +14,7 @@ import { StandardInput } from "../kv/standard-input.js";
 import { CommandError } from "../objects/session/errors.js";
 import { option } from "../objects/session/kubectl-flags.js";
 import type { ConnectionFlags, Session } from "../objects/session/session.js";
-import { ownServerIn } from "../objects/session/stopped-cluster.js";
+import { localClusterServer } from "../objects/session/stopped-cluster.js";
 import type { Io } from "../terminal.js";
 
 export interface StoreFlags {
@@ -57,8 +57,8 @@ export async function chooseStore(
   flags: StoreFlags & Pick<ConnectionFlags, "as">,
   { io, kubeconfig, server }: Pick<Session, "io" | "kubeconfig" | "server">,
 ): Promise<StoreChoice> {
-  if (flags.endpoints !== undefined) return givenStore(flags.endpoints, flags, io);
-  if (kubeconfig === undefined || ownServerIn(kubeconfig) !== server) {
+  if (flags.endpoints !== undefined) return storeFromFlags(flags.endpoints, flags, io);
+  if (kubeconfig === undefined || localClusterServer(kubeconfig) !== server) {
     return { missing: `This kubeconfig gives no access to its API server's store. ${ADVICE}` };
   }
   if (flags.as !== undefined) {
@@ -78,7 +78,7 @@ export async function chooseStore(
   }
 }
 
-async function givenStore(endpoints: string, flags: StoreFlags, io: Io): Promise<StoreChoice> {
+async function storeFromFlags(endpoints: string, flags: StoreFlags, io: Io): Promise<StoreChoice> {
   const list = endpoints.split(",").map((endpoint) => endpoint.trim());
   const connection = await connectionOptions(list, { ...flags, insecureTransport: true });
   const user = await credentialsOf(flags, () =>

@@ -6,7 +6,7 @@ import { realClock } from "@sagong/base/real";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
 import { type ConsoleOptions, startConsole } from "@sagong/console";
 import { aborted } from "../aborted.js";
-import { portNumber } from "../command-line.js";
+import { parsePortNumber } from "../command-line.js";
 import { unexpectedArgumentsError, CommandError } from "../objects/session/errors.js";
 import { option } from "../objects/session/kubectl-flags.js";
 import { type ConnectionFlags, objectCommand, type Session } from "../objects/session/session.js";
@@ -31,7 +31,7 @@ export const consoleCommand: Command = objectCommand<ConsoleFlags>({
     "sagong console --no-open --port 8080   # then, from elsewhere: ssh -L 8080:127.0.0.1:8080 HOST",
   ],
   options: [
-    option("--port <port>", "port on 127.0.0.1 (default: 6440, or a free port)", portNumber),
+    option("--port <port>", "port on 127.0.0.1 (default: 6440, or a free port)", parsePortNumber),
     option("--no-open", "only print the address"),
     ...STORE_OPTIONS,
   ],
@@ -41,7 +41,7 @@ export const consoleCommand: Command = objectCommand<ConsoleFlags>({
   },
   runOffline: (flags, commandIo) => {
     if (flags.endpoints === undefined || hasKubeconfig(flags, commandIo)) return undefined;
-    return runForStore(flags, commandIo);
+    return runStoreOnlyConsole(flags, commandIo);
   },
   run: (session, _words, flags) => runConsole(session, flags),
 });
@@ -53,7 +53,7 @@ async function runConsole(session: Session, flags: ConsoleFlags & ConnectionFlag
 }
 
 /** Shows a store without a cluster, such as an etcd that has nothing to do with Kubernetes. */
-async function runForStore(flags: ConsoleFlags, io: Io): Promise<number> {
+async function runStoreOnlyConsole(flags: ConsoleFlags, io: Io): Promise<number> {
   const store = await chooseStore(flags, { io, kubeconfig: undefined, server: "" });
   await serveConsole({ server: "", store }, flags, { io, signal: io.signal });
   return EXIT_OK;
@@ -90,7 +90,7 @@ async function serveConsole(
       io.err(
         "This address signs in one browser, within ten minutes. Enter: a new one. Ctrl-C: stop.\n",
       );
-      void newAddresses(io, () => console.newAddress());
+      void printAddressOnEnter(io, () => console.newAddress());
     }
     await aborted(signal);
   } finally {
@@ -99,7 +99,10 @@ async function serveConsole(
 }
 
 /** Prints a new address for each line of input. */
-async function newAddresses({ stdin, out, signal }: Io, newAddress: () => string): Promise<void> {
+async function printAddressOnEnter(
+  { stdin, out, signal }: Io,
+  newAddress: () => string,
+): Promise<void> {
   try {
     for await (const _line of stdin) out(`${newAddress()}\n`);
   } catch (error) {

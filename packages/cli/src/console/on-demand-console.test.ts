@@ -34,15 +34,18 @@ function ioOf(program: string): {
 
 const PLACE = { portOffset: 21_000, kubeconfig: "/a/kubeconfig" };
 
-async function ask(address: string): Promise<[string | null, string[], number]> {
+async function fetchJson(address: string): Promise<[string | null, string[], number]> {
   return (await fetch(address)).json() as Promise<[string | null, string[], number]>; // The program above prints this type.
 }
 
-it("listenForConsole() starts the console on the first request, with the printed code", async () => {
+it("listenForConsole() starts the console on the first request, and accepts the printed sign-in code", async () => {
   const { io } = ioOf(PROGRAM);
   const awaited = await listenForConsole(PLACE, io);
   onTestFinished(() => awaited.close());
-  const [first, second] = await Promise.all([ask(awaited.address), ask(awaited.address)]);
+  const [first, second] = await Promise.all([
+    fetchJson(awaited.address),
+    fetchJson(awaited.address),
+  ]);
   expect(first).toEqual(second);
   const [code, words, pid] = first;
   expect(new URL(awaited.address).hash).toBe(`#code=${code}`);
@@ -51,7 +54,7 @@ it("listenForConsole() starts the console on the first request, with the printed
   process.kill(pid);
   // The sign-in code is valid only once, so a second process does not get it.
   await expect
-    .poll(() => ask(awaited.address).catch(() => []))
+    .poll(() => fetchJson(awaited.address).catch(() => []))
     .toEqual([null, words, expect.anything()]);
 });
 
@@ -61,7 +64,7 @@ it("listenForConsole() uses another port if the default is in use, and stops wit
   await once(other, "listening");
   const { io, stop } = ioOf(PROGRAM);
   const awaited = await listenForConsole(PLACE, io);
-  const [, , pid] = await ask(awaited.address);
+  const [, , pid] = await fetchJson(awaited.address);
   stop();
   await awaited.close();
   await expect(fetch(awaited.address)).rejects.toThrow("fetch failed");

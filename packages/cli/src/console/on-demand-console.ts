@@ -35,7 +35,7 @@ const CONSOLE_PORT = 6440;
 
 export async function listenForConsole(place: ConsoleLocation, io: Io): Promise<OnDemandConsole> {
   const code = randomBytes(CODE_BYTES).toString("base64url");
-  const started = new StartedConsole(place.kubeconfig, code, io);
+  const started = new ConsoleProcess(place.kubeconfig, code, io);
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     void started.answer(socket);
   });
@@ -59,7 +59,7 @@ async function listen(server: Server, port: number): Promise<number> {
   return typeof address === "object" && address ? address.port : port;
 }
 
-class StartedConsole {
+class ConsoleProcess {
   readonly #kubeconfig: string;
   readonly #io: Io;
   readonly #sockets = new Set<Socket>();
@@ -76,11 +76,11 @@ class StartedConsole {
   }
 
   async answer(socket: Socket): Promise<void> {
-    this.#keep(socket);
+    this.#trackSocket(socket);
     try {
       this.#port ??= this.#start();
       const other = connect({ host: HOST, port: await this.#port, allowHalfOpen: true });
-      this.#keep(other);
+      this.#trackSocket(other);
       socket.once("close", () => other.destroy());
       other.once("close", () => socket.destroy());
       socket.pipe(other).pipe(socket);
@@ -99,7 +99,7 @@ class StartedConsole {
     await exited;
   }
 
-  #keep(socket: Socket): void {
+  #trackSocket(socket: Socket): void {
     this.#sockets.add(socket);
     socket.on("error", () => socket.destroy()); // The other side has disconnected: `close` follows.
     socket.once("close", () => this.#sockets.delete(socket));

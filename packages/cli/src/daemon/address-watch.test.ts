@@ -7,7 +7,7 @@ import { OWN_ADDRESS } from "./own-address.js";
 const HOME = "198.51.100.7";
 
 /** Watches a machine that has the address `HOME` during each second marked with `+`. */
-function watch(addresses: WatchedAddresses, seconds: string): Promise<string> {
+function simulateAddressWatch(addresses: WatchedAddresses, seconds: string): Promise<string> {
   const real = realClock();
   const end = new AbortController();
   let second = -1;
@@ -28,8 +28,8 @@ it.each([
   [OWN_ADDRESS, undefined, "+++++++", "no change"],
   ["203.0.113.9", HOME, "+++++++", "no change"],
 ])(
-  "awaitAddressChange() at %s, previously %s, with the samples %s reports: %s",
+  "awaitAddressChange() with the address %s, the previous address %s and the samples %s reports: %s",
   async (current, previous, seconds, reason) => {
-    expect(await watch({ current, previous }, seconds)).toBe(reason);
+    expect(await simulateAddressWatch({ current, previous }, seconds)).toBe(reason);
   },
 );

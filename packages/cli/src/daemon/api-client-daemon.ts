@@ -15,7 +15,7 @@ import {
 import { followCertificate } from "@sagong/client/pki";
 import { KubeconfigError } from "@sagong/client/rest";
 import type { Command as Program } from "commander";
-import { createProgram, logLevelOption, parseArguments, portNumber } from "../command-line.js";
+import { createProgram, logLevelOption, parseArguments, parsePortNumber } from "../command-line.js";
 import { recordFlags } from "../flag-texts.js";
 import type { Io } from "../terminal.js";
 import { runDaemon } from "./run-daemon.js";
@@ -59,7 +59,7 @@ export async function controlLoopCommand<Flags extends { readonly identity: stri
     .option(
       "--secure-port <port>",
       "HTTPS port for health and metrics; 0: do not serve them",
-      portNumber,
+      parsePortNumber,
       0,
     )
     .addOption(logLevelOption())
@@ -87,7 +87,7 @@ export async function controlLoopCommand<Flags extends { readonly identity: stri
         const access = new DelegatedAccess({ client, clock: surroundings.clock });
         const shown = { component: `kube-${loop.name}`, flags: flagTexts() };
         const around = { metrics, access, clock: surroundings.clock };
-        const server = await serve({ ...flags, ...shown }, config, around).catch(
+        const server = await serveHealthAndMetrics({ ...flags, ...shown }, config, around).catch(
           async (error: unknown) => {
             await client.close();
             throw error;
@@ -122,7 +122,7 @@ export async function controlLoopCommand<Flags extends { readonly identity: stri
 type ServerFlags = CommonFlags & Pick<ComponentServerOptions, "component" | "flags">;
 
 /** Serves health and metrics. Undefined if the port is 0. */
-async function serve(
+async function serveHealthAndMetrics(
   { kubeconfig, bindAddress: host, securePort: port, component, flags }: ServerFlags,
   { caData: ca, certData: cert, keyData: key }: ConnectedClient["config"],
   dependencies: ComponentServerDependencies,

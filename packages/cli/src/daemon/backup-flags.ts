@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import type { BackupSchedule } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { durationMs, wholeNumber } from "../command-line.js";
+import { parseDurationFlag, parseWholeNumber } from "../command-line.js";
 
 export interface BackupFlags {
   readonly backupDir?: string;
@@ -28,11 +28,15 @@ export function addBackupFlags(program: Program): Program {
       "--backup-command <line>",
       "shell command that gets each backup on standard input, and its path as $SAGONG_BACKUP",
     )
-    .option("--backup-every <duration>", "interval of backups; 0: none (default: 12h)", interval)
+    .option(
+      "--backup-every <duration>",
+      "interval of backups; 0: none (default: 12h)",
+      parseInterval,
+    )
     .option(
       "--backup-keep <n>",
       `number of backups that stay in the folder (default: ${DEFAULT_KEEP})`,
-      count,
+      parseCount,
     );
 }
 
@@ -55,14 +59,14 @@ export function scheduleOf(
   };
 }
 
-function interval(text: string): number {
-  const value = durationMs(text);
+function parseInterval(text: string): number {
+  const value = parseDurationFlag(text);
   if (value === 0 || value >= EVERY_MS_MIN) return value;
   throw new InvalidArgumentError("Expected 0 or at least 1m, such as 12h.");
 }
 
-function count(text: string): number {
-  const value = wholeNumber(text);
+function parseCount(text: string): number {
+  const value = parseWholeNumber(text);
   if (value > 0) return value;
   throw new InvalidArgumentError("Expected a whole number of at least 1.");
 }

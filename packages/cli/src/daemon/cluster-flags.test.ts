@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { claimDataDir, markReady } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { clusterFlags, flagsWithoutEffect } from "./cluster-flags.js";
+import { clusterFlags, ignoredFlagsWarning } from "./cluster-flags.js";
 
 let dataDir: string;
 let release: () => void;
@@ -17,7 +17,7 @@ afterEach(() => {
 });
 
 /** A command with some flags of `sagong start`. */
-function start(...words: readonly string[]): Command {
+function createStartCommand(...words: readonly string[]): Command {
   return new Command()
     .option("--data-dir <folder>")
     .option("-d, --detach")
@@ -30,10 +30,13 @@ function start(...words: readonly string[]): Command {
 }
 
 const ignoredFlagsOf = (...words: readonly string[]): string | undefined =>
-  flagsWithoutEffect(dataDir, clusterFlags(start(...words), true));
+  ignoredFlagsWarning(dataDir, clusterFlags(createStartCommand(...words), true));
 
 it("lists each flag that differs from the running cluster, with its current value", () => {
-  markReady(dataDir, clusterFlags(start("--detach", "--runtime-config", "api/beta=true")));
+  markReady(
+    dataDir,
+    clusterFlags(createStartCommand("--detach", "--runtime-config", "api/beta=true")),
+  );
   expect(
     ignoredFlagsOf(
       "--detach",
@@ -50,13 +53,13 @@ it("lists each flag that differs from the running cluster, with its current valu
 
 it("reports nothing if the flags match the running cluster", () => {
   const words = ["--single", "--members=1", "--port-offset=0", "--runtime-config=api/beta=true"];
-  markReady(dataDir, clusterFlags(start(...words)));
+  markReady(dataDir, clusterFlags(createStartCommand(...words)));
   expect(
     ignoredFlagsOf(...words, "--container-runtime=auto", `--data-dir=${dataDir}`),
   ).toBeUndefined();
 });
 
-it("compares the main settings of a cluster that an earlier version runs", () => {
+it("compares the main settings if the running cluster was started by an earlier version", () => {
   markReady(dataDir);
   expect(ignoredFlagsOf("--members=1")).toBeUndefined();
   expect(ignoredFlagsOf("--members=3")).toContain("--members 3 (it has 1)");

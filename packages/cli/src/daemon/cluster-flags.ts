@@ -39,7 +39,7 @@ export function clusterFlags(program: Command, isGiven = false): ClusterFlags {
  * Returns a sentence that lists the given flags that the running cluster lacks. Undefined if the
  * cluster has all of them.
  */
-export function flagsWithoutEffect(dataDir: string, given: ClusterFlags): string | undefined {
+export function ignoredFlagsWarning(dataDir: string, given: ClusterFlags): string | undefined {
   const running = runningFlags(dataDir);
   const ignored = Object.entries(given).filter(([flag, value]) => running[flag] !== value);
   if (ignored.length === 0) return undefined;

@@ -7,7 +7,7 @@ function settingsWith(...words: readonly string[]): ReturnType<typeof endpointSe
   return endpointSettings(program.parse(words, { from: "user" }).opts());
 }
 
-it("addEndpointFlags() accepts addresses as kubeadm does, and shows an example for invalid ones", () => {
+it("addEndpointFlags() accepts addresses as kubeadm does, and shows an example if one is invalid", () => {
   const endpoint = (text: string): string | undefined =>
     settingsWith("--control-plane-endpoint", text).controlPlaneEndpoint;
   expect(endpoint("api.example.com")).toBe("api.example.com:6443");

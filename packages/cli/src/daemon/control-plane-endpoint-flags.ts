@@ -2,7 +2,7 @@
 import { isIPv6 } from "node:net";
 import type { MachineSettings } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { certificateNames, DNS_NAME } from "../command-line.js";
+import { parseCertificateNames, DNS_NAME } from "../command-line.js";
 
 export interface EndpointFlags {
   readonly controlPlaneEndpoint?: string;
@@ -14,12 +14,12 @@ export function addEndpointFlags(program: Program): Program {
     .option(
       "--control-plane-endpoint <host:port>",
       "address of a load balancer in front of the API servers, at which other machines join",
-      endpoint,
+      parseEndpointFlag,
     )
     .option(
       "--apiserver-cert-extra-sans <names>",
       "names and addresses to add to the API server's certificate, comma-separated",
-      certificateNames,
+      parseCertificateNames,
     );
 }
 
@@ -32,7 +32,7 @@ export function endpointSettings({
 
 const API_PORT = 6443;
 
-function endpoint(text: string): string {
+function parseEndpointFlag(text: string): string {
   const host = isIPv6(text) ? `[${text}]` : text;
   const url = URL.canParse(`node://${host}`) ? new URL(`node://${host}`) : undefined;
   if (url?.host === host && (host.startsWith("[") || DNS_NAME.test(url.hostname))) {

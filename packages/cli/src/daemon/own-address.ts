@@ -11,8 +11,8 @@ export const OWN_ADDRESS = "192.0.2.1";
 const MARK_LENGTH = 7;
 
 /** Adds the address for the cluster in `dataDir`, and resolves with it. */
-export async function addOwnAddress(dataDir: string): Promise<string> {
-  await removeOwnAddress(dataDir); // A killed cluster has left it.
+export async function addClusterAddress(dataDir: string): Promise<string> {
+  await removeClusterAddress(dataDir); // A killed cluster has left it.
   const { runTool } = await import("@sagong/network/nftables"); // Rarely needed.
   const [name, end] = linkNames(dataDir);
   // Use a veth pair: it counts as running, but a single interface without a device does not.
@@ -23,7 +23,7 @@ export async function addOwnAddress(dataDir: string): Promise<string> {
 }
 
 /** Removes the address. Does nothing if the cluster in `dataDir` has none. */
-export async function removeOwnAddress(dataDir: string): Promise<void> {
+export async function removeClusterAddress(dataDir: string): Promise<void> {
   const [name] = linkNames(dataDir);
   if (!networkInterfaces()[name]) return;
   const { runTool } = await import("@sagong/network/nftables");

@@ -1,10 +1,10 @@
 /** Checks whether this user can give pods networks of their own, with or without root. */
 import {
   CNI_BIN_DIRS,
-  obstaclesText,
+  formatProblems,
   requirePodNetworks,
-  type RootlessObstacle,
-  rootlessObstacles,
+  type RootlessProblem,
+  findRootlessProblems,
 } from "@sagong/node/runtime";
 import { ClusterError } from "@sagong/orchestrator/parts";
 
@@ -16,7 +16,7 @@ const LIMITS = {
 } as const;
 
 /** Whether a cluster with pod networks must run in a namespace, because its user is not root. */
-export function needsNamespace(): boolean {
+export function needsUserNamespace(): boolean {
   return process.platform === "linux" && process.getuid?.() !== 0;
 }
 
@@ -25,19 +25,17 @@ export function needsNamespace(): boolean {
  * Otherwise returns a sentence for each feature that the pods will lack.
  */
 export function checkPodNetworks(): readonly string[] {
-  if (!needsNamespace()) {
+  if (!needsUserNamespace()) {
     requirePodNetworks({ binDirs: CNI_BIN_DIRS });
     return [];
   }
-  const obstacles = rootlessObstacles();
+  const obstacles = findRootlessProblems();
   // List all obstacles, so that the user can fix them with one command.
   if (obstacles.some(({ blocks }) => blocks === "networks"))
-    throw new ClusterError(`${CANNOT}: ${obstaclesText(obstacles)}`);
+    throw new ClusterError(`${CANNOT}: ${formatProblems(obstacles)}`);
   return Object.entries(LIMITS).flatMap(([feature, limit]) => {
-    const causes: readonly RootlessObstacle[] = obstacles.filter(
-      ({ blocks }) => blocks === feature,
-    );
-    return causes.length === 0 ? [] : `${limit}: ${obstaclesText(causes)}`;
+    const causes: readonly RootlessProblem[] = obstacles.filter(({ blocks }) => blocks === feature);
+    return causes.length === 0 ? [] : `${limit}: ${formatProblems(causes)}`;
   });
 }
 

@@ -10,7 +10,7 @@ import {
   type RegistrySettings,
 } from "@sagong/node/images";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { wordList } from "../command-line.js";
+import { parseCommaList } from "../command-line.js";
 import type { Io } from "../terminal.js";
 
 export interface RegistryFlags {
@@ -23,7 +23,7 @@ export function addMirrorFlag(program: Program, flag: string = "--mirror"): Prog
   return program.option(
     `${flag} <registry=url>`,
     "URL to try first for the images of a registry; *: for all registries; may be repeated, and is tried in this order",
-    mirrors,
+    parseMirrorFlag,
     [],
   );
 }
@@ -32,7 +32,7 @@ export function addInsecureFlag(program: Program): Program {
   return program.option(
     "--insecure-registry <hosts>",
     "registries, comma-separated, for which plain HTTP and unknown certificates are allowed, as they are for registries on this machine",
-    (text: string, all: readonly string[]) => [...all, ...wordList(text)],
+    (text: string, all: readonly string[]) => [...all, ...parseCommaList(text)],
     [],
   );
 }
@@ -67,7 +67,7 @@ export function registrySettings({
   return { mirrors: mirrored, insecure };
 }
 
-function mirrors(text: string, all: RegistryFlags["mirror"]): RegistryFlags["mirror"] {
+function parseMirrorFlag(text: string, all: RegistryFlags["mirror"]): RegistryFlags["mirror"] {
   const [registry = "", url = ""] = text.split(/=(.*)/s);
   if (registry === "" || url === "") {
     throw new InvalidArgumentError("Expected a form such as docker.io=http://127.0.0.1:5000.");

@@ -32,7 +32,7 @@ export interface Daemon {
   readonly exitCodeOf?: (error: unknown) => number;
 }
 
-export function surroundingsOf(logLevel: LogLevel, io: Io): DaemonDependencies {
+export function createDaemonDependencies(logLevel: LogLevel, io: Io): DaemonDependencies {
   const clock = realClock();
   return {
     clock,
@@ -47,7 +47,7 @@ export function surroundingsOf(logLevel: LogLevel, io: Io): DaemonDependencies {
  */
 export async function runDaemon(daemon: Daemon, io: Io): Promise<number> {
   try {
-    const running = await daemon.start(surroundingsOf(daemon.logLevel, io));
+    const running = await daemon.start(createDaemonDependencies(daemon.logLevel, io));
     try {
       await Promise.race([aborted(io.signal), ...(running.lost ? [running.lost] : [])]);
     } finally {

@@ -26,7 +26,7 @@ describe("runTogether()", () => {
     expect(log).toEqual(["0", "3", "1"].flatMap((name) => [`${name} stops`, `${name} stopped`]));
   });
 
-  it("returns when one component exits by itself, and does not stop the others", async () => {
+  it("returns when one component exits by itself, and leaves the other components running", async () => {
     const log: string[] = [];
     const other = component("other", { code: 0, log });
     const exit = runTogether([other, () => Promise.resolve(1)], new AbortController().signal);

@@ -1,8 +1,8 @@
-import { clusterLayout, partsOf } from "@sagong/orchestrator/parts";
+import { clusterLayout, componentsOf } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { expect, it } from "vitest";
 import { addRuntimeFlags, runtimeChoice } from "./runtime-flags.js";
-import { runtimeOfTexts, runtimeTexts } from "./runtime-texts.js";
+import { runtimeFromFlags, runtimeToFlags } from "./runtime-texts.js";
 
 const parse = (args: readonly string[]) =>
   runtimeChoice(
@@ -26,12 +26,12 @@ it("runtimeChoice() parses registry flags and --host-processes, and passes them 
     insecure: ["a:5000", "b", "c"],
   });
   const options = { dataDir: "/data", members: 1, nodes: 1, portOffset: 0, containerRuntime };
-  const node = partsOf(clusterLayout({ ...options, transport: "http2" })).find(
+  const node = componentsOf(clusterLayout({ ...options, transport: "http2" })).find(
     ({ args }) => args[0] === "node",
   );
   expect(parse(node?.args ?? [])).toEqual(containerRuntime);
   expect(containerRuntime.hostProcesses).toBe("never");
-  expect(runtimeOfTexts(runtimeTexts(containerRuntime))).toEqual(containerRuntime);
+  expect(runtimeFromFlags(runtimeToFlags(containerRuntime))).toEqual(containerRuntime);
 });
 
 it("--host-processes=never is refused with --container-runtime=process, in both orders", () => {

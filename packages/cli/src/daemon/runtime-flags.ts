@@ -35,11 +35,11 @@ export function addRuntimeFlags(program: Command): Command {
     .option(
       "--container-runtime-endpoint <socket>",
       "socket of containerd or CRI-O, such as unix:///run/containerd/containerd.sock; implies --container-runtime cri",
-      socket,
+      parseSocketUrl,
     )
     .addOption(hostProcessesOption());
   for (const flag of ["container-runtime", "host-processes"])
-    program.on(`option:${flag}`, () => refuseContradiction(program));
+    program.on(`option:${flag}`, () => checkConflictingFlags(program));
   return addInsecureFlag(addMirrorFlag(program, "--registry-mirror"));
 }
 
@@ -59,7 +59,7 @@ export function runtimeChoice({
   return { ...runtime, registries: registrySettings({ mirror, insecureRegistry }) };
 }
 
-function refuseContradiction(program: Command): void {
+function checkConflictingFlags(program: Command): void {
   const { containerRuntime, hostProcesses } = program.opts<RuntimeFlags>();
   if (containerRuntime !== "process" || hostProcesses !== "never") return;
   program.error(
@@ -67,7 +67,7 @@ function refuseContradiction(program: Command): void {
   );
 }
 
-function socket(text: string): string {
+function parseSocketUrl(text: string): string {
   if (/^unix:\/\/\/./.test(text)) return text;
   throw new InvalidArgumentError("Expected unix:// and the absolute path of a socket.");
 }

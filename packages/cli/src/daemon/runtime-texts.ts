@@ -7,7 +7,7 @@ import type { ClusterFlags } from "./cluster-flags.js";
 import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.js";
 
 /** Has the format of `clusterFlags()`, in which lists are comma-separated. */
-export function runtimeTexts({
+export function runtimeToFlags({
   kind,
   hostProcesses = "allow",
   registries = {},
@@ -21,7 +21,7 @@ export function runtimeTexts({
   };
 }
 
-export function runtimeOfTexts(flags: ClusterFlags): RequestedRuntime {
+export function runtimeFromFlags(flags: ClusterFlags): RequestedRuntime {
   const list = (flag: string): readonly string[] => flags[flag]?.split(",").filter(Boolean) ?? [];
   const words = list("--registry-mirror");
   const endpoint = flags["--container-runtime-endpoint"];

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { isHostImage } from "@sagong/api/types";
 import type { Workload } from "@sagong/compose";
 import { VOLUMES } from "./load-project.js";
-import type { ProjectPlace } from "./projects/project-process.js";
+import type { ProjectLocation } from "./projects/project-process.js";
 
 export interface AnonymousVolumes {
   /** Undefined if the service has no such volumes, or if they end with its containers. */
@@ -17,7 +17,7 @@ export interface AnonymousVolumes {
 /** The folder of a named volume cannot begin with an underscore. */
 const ANONYMOUS = "_anonymous";
 
-export function anonymousVolumesRoot({ dataDir, namespace }: ProjectPlace): string {
+export function anonymousVolumesRoot({ dataDir, namespace }: ProjectLocation): string {
   return join(dataDir, VOLUMES, ANONYMOUS, namespace);
 }
 
@@ -25,7 +25,7 @@ export function anonymousVolumesRoot({ dataDir, namespace }: ProjectPlace): stri
 export function planAnonymousVolumes(
   { name, sourceName, mounts, replicas = 1, container }: Workload,
   ofImage: readonly string[] | undefined,
-  place: ProjectPlace,
+  place: ProjectLocation,
 ): AnonymousVolumes {
   const listed = mounts.filter(
     ({ storage }) =>

@@ -15,7 +15,7 @@ export class AppLog {
   }
 
   /** Prints a line without the name of its service. */
-  showPlain(line: string): void {
+  printPlain(line: string): void {
     this.#io.out(`${line}\n`, EXEMPT.log);
   }
 

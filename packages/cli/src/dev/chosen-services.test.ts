@@ -33,15 +33,18 @@ it.each([
   [{ services: ["db"] }, ["tool", "removed"], ["db"], ["db", "tool"]],
   [{ oneOff: "tool" }, [], ["db"], ["db", "tool"]],
   [{ oneOff: "web", deps: false }, [], [], ["web"]],
-])("%j beside %j starts %j, with dependencies first", async (choice, kept, started, workloads) => {
-  const chosen = await choose(choice, kept);
-  expect(chosen.started).toEqual(started);
-  const objects = chosen.project.manifests.map(({ object }) => object);
-  expect(objects.filter(templateOf).map(({ metadata }) => metadata.name)).toEqual(workloads);
-  expect(objects.filter(({ kind }) => kind === "Service")).toHaveLength(workloads.length);
-});
+])(
+  "selecting %j while %j already run starts %j, with dependencies first",
+  async (choice, kept, started, workloads) => {
+    const chosen = await choose(choice, kept);
+    expect(chosen.started).toEqual(started);
+    const objects = chosen.project.manifests.map(({ object }) => object);
+    expect(objects.filter(templateOf).map(({ metadata }) => metadata.name)).toEqual(workloads);
+    expect(objects.filter(({ kind }) => kind === "Service")).toHaveLength(workloads.length);
+  },
+);
 
-it("does not let a service wait for dependencies that do not start", async () => {
+it("a service does not wait for dependencies that are not being started", async () => {
   const { project } = await choose({ services: ["web"], deps: false });
   const [template] = project.manifests.flatMap(({ object }) => templateOf(object) ?? []);
   expect(template?.metadata?.labels).toMatchObject({ app: "web" });

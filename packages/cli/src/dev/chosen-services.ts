@@ -104,13 +104,13 @@ function withServices(project: DevProject, services: readonly string[]): DevProj
   const own = names.flatMap((name) =>
     project.manifests
       .filter(({ object }) => templateOf(object) && object.metadata.name === name)
-      .map((manifest) => waitingOnlyFor(manifest, names)),
+      .map((manifest) => restrictDependencies(manifest, names)),
   );
   return { ...project, workloads, manifests: [...others, ...own] };
 }
 
 /** A service would wait forever for dependencies that do not start. */
-function waitingOnlyFor(manifest: Manifest, names: readonly string[]): Manifest {
+function restrictDependencies(manifest: Manifest, names: readonly string[]): Manifest {
   const all = parseWaitFor(templateOf(manifest.object)?.metadata?.annotations?.[WAIT_FOR] ?? "");
   const present = all.filter(({ name }) => names.includes(name));
   if (present.length === all.length) return manifest;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withComposeFields, withServiceNames } from "./compose-fields.js";
+import { useComposeFieldNames, useServiceNames } from "./compose-fields.js";
 
 it.each([
   ["[spec.containers[0].command]", "[services.db.command]"],
@@ -9,13 +9,13 @@ it.each([
   ["[spec.containers[0].resources.requests.cpu]", "[spec.containers[0].resources.requests.cpu]"],
   ["spec.template.spec.containers[db].args[1]: a → b", "services.db.command: a → b"],
   ["[spec.nodeName]", "[spec.nodeName]"],
-])("withComposeFields(%j) uses the Compose attribute's name", (text, expected) => {
-  expect(withComposeFields(text, { name: "db", hasEntrypoint: false })).toBe(expected);
+])("useComposeFieldNames(%j) uses the Compose attribute's name", (text, expected) => {
+  expect(useComposeFieldNames(text, { name: "db", hasEntrypoint: false })).toBe(expected);
 });
 
-it("withComposeFields() distinguishes a service's entrypoint from its command", () => {
+it("useComposeFieldNames() distinguishes a service's entrypoint from its command", () => {
   const text = "in spec.containers[0].command or spec.containers[0].args";
-  expect(withComposeFields(text, { name: "db", hasEntrypoint: true })).toBe(
+  expect(useComposeFieldNames(text, { name: "db", hasEntrypoint: true })).toBe(
     "in services.db.entrypoint or services.db.command",
   );
 });
@@ -30,11 +30,11 @@ it.each([
   ["kubectl exec pod/my-api-6c9d5-x -c my-api -- sh -c ls", "sagong dev exec my_api sh -c ls"],
   ["  sagong undo deployment/my-api", "  sagong undo deployment/my-api"],
   ["  | cannot reach job/migrate", "  | cannot reach job/migrate"],
-])("withServiceNames(%j) names services instead of Kubernetes objects", (text, expected) => {
+])("useServiceNames(%j) names services instead of Kubernetes objects", (text, expected) => {
   const services = new Map([
     ["my-api", "my_api"],
     ["my-api-6c9d5-x", "my_api"],
     ["migrate", "migrate"],
   ]);
-  expect(withServiceNames(text, services)).toBe(expected);
+  expect(useServiceNames(text, services)).toBe(expected);
 });

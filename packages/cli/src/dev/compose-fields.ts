@@ -28,7 +28,7 @@ export interface ComposeService {
 }
 
 /** Fields without a matching compose attribute stay unchanged. */
-export function withComposeFields(text: string, service: ComposeService): string {
+export function useComposeFieldNames(text: string, service: ComposeService): string {
   return text.replaceAll(FIELD, (field: string, name: string) => {
     const attribute =
       name === "command" ? (service.hasEntrypoint ? "entrypoint" : "command") : ATTRIBUTES[name];
@@ -48,7 +48,7 @@ const MENTION = new RegExp(String.raw`(?<!(?:sagong|kubectl) .*)\b${OBJECT}`, "g
 /**
  * `services` maps each workload name and pod name to its service. Quoted log lines stay unchanged.
  */
-export function withServiceNames(text: string, services: ReadonlyMap<string, string>): string {
+export function useServiceNames(text: string, services: ReadonlyMap<string, string>): string {
   const rename = (line: string): string =>
     line
       .replaceAll(COMMAND, (all: string, verb: string, name: string) => {

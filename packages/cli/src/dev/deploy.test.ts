@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { removeOwn } from "./deploy.js";
+import { pruneProjectObjects } from "./deploy.js";
 
-it("removeOwn() deletes the project's pods, but not their metrics", async () => {
+it("pruneProjectObjects() deletes the project's pods, but not their metrics", async () => {
   const resource = (group: string, verbs: readonly string[]) => ({
     group,
     version: "v1",
@@ -20,6 +20,9 @@ it("removeOwn() deletes the project's pods, but not their metrics", async () => 
     },
   };
   const session = { calls, resources: { listed: () => [pods, usage] } };
-  await removeOwn(session as unknown as Parameters<typeof removeOwn>[0], "project");
+  await pruneProjectObjects(
+    session as unknown as Parameters<typeof pruneProjectObjects>[0],
+    "project",
+  );
   expect(deleted).toEqual([[pods, "web"]]);
 });

@@ -76,7 +76,8 @@ export async function deploy(
 ): Promise<readonly App[]> {
   const first = manifests.filter(({ kind }) => FIRST.includes(kind));
   const rest = manifests.filter(({ kind }) => !FIRST.includes(kind));
-  for (const manifest of first) await applyOwn(session, manifestTarget(manifest, session), options);
+  for (const manifest of first)
+    await applyProjectObject(session, manifestTarget(manifest, session), options);
   const resources = first.length > 0 ? await discover(session.calls) : session.resources;
   const current = { ...session, resources };
   const targets = rest.map((manifest) => manifestTarget(manifest, current));
@@ -85,17 +86,19 @@ export async function deploy(
   for (const target of targets) {
     const service = templateOf(target.object) && options.services.get(target.name);
     if (service !== undefined) {
-      apps.push(await applyService(current, asService(target, service, others), options));
+      apps.push(
+        await applyService(current, markAsComposeService(target, service, others), options),
+      );
       continue;
     }
     const isReplaced = (existing: KubeObject): boolean =>
       options.runsAgain(target.name) && hasEnded(target, existing);
-    const object = await applyOwn(current, target, { ...options, isReplaced });
+    const object = await applyProjectObject(current, target, { ...options, isReplaced });
     if (WORKLOADS.includes(qualifiedResource(target.resource)))
       apps.push(appOf(target.resource, object));
     else others.push(object);
   }
-  if (options.hasLeftovers) await removeOwn(current, options.project, targets);
+  if (options.hasLeftovers) await pruneProjectObjects(current, options.project, targets);
   return apps;
 }
 
@@ -111,7 +114,7 @@ export async function ensureNamespace({ calls, namespace: name }: Session): Prom
  * variables and files replace a container, as in Compose, and an old pod is not mistaken for a new
  * one.
  */
-function asService(
+function markAsComposeService(
   target: ManifestTarget,
   service: string,
   applied: readonly KubeObject[],
@@ -152,7 +155,7 @@ async function applyService(
   // A Job's status lags a moment behind its pod's status.
   const isReplaced = (existing: KubeObject): boolean =>
     runsAgain && isJob && (ended.length > 0 || hasEnded(target, existing));
-  const applied = await applyOwn(session, target, { ...options, isReplaced });
+  const applied = await applyProjectObject(session, target, { ...options, isReplaced });
   const app = appOf(resource, runsAgain ? await resetScale(session, target, applied) : applied);
   // The controllers of the other kinds replace a deleted pod.
   for (const { metadata } of isJob ? [] : ended)
@@ -176,7 +179,7 @@ async function resetScale(
 }
 
 /** `isReplaced` tells whether an existing object of this project is deleted first. */
-async function applyOwn(
+async function applyProjectObject(
   session: Session,
   target: ManifestTarget,
   {
@@ -256,7 +259,7 @@ async function remove(
 }
 
 /** Deletes the project's objects, except objects in `kept` and objects that hold data. */
-export async function removeOwn(
+export async function pruneProjectObjects(
   session: Pick<Session, "calls" | "resources">,
   project: string,
   kept: readonly ManifestTarget[] = [],
@@ -265,7 +268,7 @@ export async function removeOwn(
   const idOf = ({ resource, namespace = "", name }: Omit<ManifestTarget, "object">): string =>
     [qualifiedResource(resource), namespace, name].join("/");
   const wanted = new Set(kept.map(idOf));
-  const listed = resources.listed().filter((resource) => {
+  const listed = resources.listableResources().filter((resource) => {
     const name = qualifiedResource(resource);
     // For example, the measured usage of a pod has the pod's labels, but cannot be deleted.
     const isDeletable = resource.verbs.includes("delete");

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { claimDataDir, markReady } from "@sagong/orchestrator/parts";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { chooseNetwork, portOffsetWithoutEffect } from "./dev-cluster.js";
+import { chooseNetwork, ignoredPortOffsetWarning } from "./dev-cluster.js";
 
 let dataDir: string;
 beforeEach(() => {
@@ -11,15 +11,15 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dataDir, { recursive: true }));
 
-it("portOffsetWithoutEffect() says that a running cluster keeps its ports", async () => {
+it("ignoredPortOffsetWarning() warns that a port offset does not change a running cluster's ports", async () => {
   const release = await claimDataDir({ dataDir, members: 1 });
-  expect(portOffsetWithoutEffect({ dataDir, portOffset: 5_000 })).toBeUndefined();
+  expect(ignoredPortOffsetWarning({ dataDir, portOffset: 5_000 })).toBeUndefined();
   markReady(dataDir);
-  expect(portOffsetWithoutEffect({ dataDir, portOffset: 5_000 })).toContain(
+  expect(ignoredPortOffsetWarning({ dataDir, portOffset: 5_000 })).toContain(
     "no effect: --port-offset 5000 (it has 0)",
   );
-  expect(portOffsetWithoutEffect({ dataDir, portOffset: 0 })).toBeUndefined();
-  expect(portOffsetWithoutEffect({ dataDir })).toBeUndefined();
+  expect(ignoredPortOffsetWarning({ dataDir, portOffset: 0 })).toBeUndefined();
+  expect(ignoredPortOffsetWarning({ dataDir })).toBeUndefined();
   release();
 });
 
@@ -37,13 +37,13 @@ describe("chooseNetwork()", () => {
     expect(said).toEqual([]);
   });
 
-  it("explains why before it falls back to the host network", () => {
+  it("prints the reason before it falls back to the host network", () => {
     const kind = choose();
     const why = /^The containers share .* Cannot give pods networks of their own/;
     expect(kind).toBe(said.some((sentence) => why.test(sentence)) ? "host" : "pods");
   });
 
-  it("keeps a cluster's network mode, and rejects a different one", async () => {
+  it("keeps an existing cluster's network mode, and rejects a request for a different mode", async () => {
     const release = await claimDataDir({ dataDir, members: 1, networkKind: "pods" });
     markReady(dataDir);
     expect([choose(), choose("pods")]).toEqual(["pods", "pods"]);
@@ -53,7 +53,7 @@ describe("chooseNetwork()", () => {
     );
   });
 
-  it("knows that a cluster of version 0.1.0 shares the machine's network", () => {
+  it("assumes the host network for a cluster that version 0.1.0 created", () => {
     writeFileSync(join(dataDir, "cluster.json"), '{"format":1,"members":1}\n');
     expect(choose()).toBe("host");
     expect(() => choose("pods")).toThrow("was created with --network host");

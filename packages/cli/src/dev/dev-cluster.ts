@@ -10,7 +10,7 @@ import {
   ClusterError,
   clusterProcess,
   freePortOffset,
-  imageObstacle,
+  missingForImages,
   lastPortOffset,
   type NetworkKind,
   type Progress,
@@ -19,7 +19,7 @@ import {
   stopCluster,
 } from "@sagong/orchestrator/parts";
 import { type BackgroundCluster, runInBackground } from "../cluster/start-detached.js";
-import { flagsWithoutEffect } from "../daemon/cluster-flags.js";
+import { ignoredFlagsWarning } from "../daemon/cluster-flags.js";
 import { checkPodNetworks } from "../daemon/pod-networks.js";
 import type { Io } from "../terminal.js";
 
@@ -60,7 +60,7 @@ export function chooseNetwork(
   }: { readonly dataDir: string; readonly network?: NetworkKind | undefined },
   progress: Pick<Progress, "say">,
 ): NetworkKind {
-  const recorded = recordedKind(dataDir);
+  const recorded = recordedNetworkKind(dataDir);
   if (recorded !== undefined && (wanted ?? recorded) !== recorded) {
     throw new ClusterError(
       `Cannot use --network ${wanted}: the cluster in ${dataDir} was created with --network ${recorded}; ` +
@@ -83,12 +83,12 @@ export function chooseNetwork(
 }
 
 /** A sentence for the user if the cluster already runs with another port offset. */
-export function portOffsetWithoutEffect({
+export function ignoredPortOffsetWarning({
   dataDir,
   portOffset,
 }: Pick<ClusterChoice, "dataDir" | "portOffset">): string | undefined {
   if (portOffset === undefined || !clusterProcess(dataDir)?.isReady) return undefined;
-  return flagsWithoutEffect(dataDir, { "--port-offset": String(portOffset) });
+  return ignoredFlagsWarning(dataDir, { "--port-offset": String(portOffset) });
 }
 
 export async function openCluster(
@@ -103,7 +103,7 @@ export async function openCluster(
     // The app must not start without the protection that the user has asked for.
     const ignored =
       choice.hostProcesses === "never" &&
-      flagsWithoutEffect(dataDir, { "--host-processes": "never" });
+      ignoredFlagsWarning(dataDir, { "--host-processes": "never" });
     if (ignored) throw new ClusterError(ignored);
     return { isOwn: false, stop };
   }
@@ -129,13 +129,13 @@ async function startCluster(
     `--port-offset=${portOffset}`,
     ...(choice.hostProcesses === "never" ? ["--host-processes=never"] : []),
     // Nodes that run images without root need processes of their own.
-    ...(imageObstacle({ isSingle: true }) === undefined ? ["--single"] : []),
+    ...(missingForImages({ isSingle: true }) === undefined ? ["--single"] : []),
   ];
   return runInBackground({ args, dataDir, endsWithParent: !choice.isDetached }, { io, clock });
 }
 
 /** Network of the folder's cluster. Undefined if there is no cluster. */
-function recordedKind(dataDir: string): NetworkKind | undefined {
+function recordedNetworkKind(dataDir: string): NetworkKind | undefined {
   if (recordedMembers(dataDir) === undefined) return undefined;
   return recordedNetwork(dataDir)?.kind ?? "host"; // Records of version 0.1.0 do not name it.
 }

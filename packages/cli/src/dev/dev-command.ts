@@ -5,7 +5,7 @@ import { rewriteCommandHints } from "../typed-commands.js";
 import { DEV_VERBS } from "./dev-verbs.js";
 import { MISSING_VERBS } from "./verbs/missing-verbs.js";
 import { splitVerb } from "./verbs/split-verb.js";
-import { upCommand, upProgram } from "./verbs/up.js";
+import { upCommand, createUpProgram } from "./verbs/up.js";
 
 const EXAMPLES = `
 Examples:
@@ -17,7 +17,7 @@ Examples:
   sagong dev --test 'npm test'        start, test and stop; for CI`;
 
 export async function devCommand(args: readonly string[], io: Io): Promise<number> {
-  const program = upProgram("sagong dev", io)
+  const program = createUpProgram("sagong dev", io)
     .usage("[options] [paths... | command]")
     .description(
       "Run the app of a folder: compose.yaml, Kubernetes manifests, a kustomization or a Helm chart. Starts a cluster if none runs, builds images, and shows addresses and logs. Ctrl-C stops what it started.",

@@ -6,7 +6,7 @@
 import { statSync } from "node:fs";
 import {
   freePortOffset,
-  imageObstacle,
+  missingForImages,
   lastPortOffset,
   recordedMembers,
 } from "@sagong/orchestrator/parts";
@@ -35,7 +35,7 @@ interface DevChoice extends ContainerFlags {
  * Resolves with the function that opens the cluster. Undefined if the cluster runs directly on this
  * machine.
  */
-export async function containerOpener(
+export async function prepareContainerOpener(
   options: DevChoice,
   { workloads }: Pick<DevProject, "workloads">,
   context: ContainerContext & { readonly io: Io },
@@ -45,7 +45,7 @@ export async function containerOpener(
     chooseContainer(options, dataDir) ??
     (await offerContainer(
       {
-        obstacle: imageObstacle({ isSingle: false }),
+        obstacle: missingForImages({ isSingle: false }),
         isNew: recordedMembers(dataDir) === undefined,
       },
       context,

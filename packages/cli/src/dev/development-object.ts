@@ -5,7 +5,7 @@ import type { Container, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1
 import { ANONYMOUS_VOLUMES, UPDATED_FILES } from "@sagong/api/types";
 import type { StagedFiles } from "./watch/copy-path.js";
 
-export interface Development {
+export interface DevOverrides {
   /** Digest of the workload's image on this machine. Pods of an older image are replaced. */
   readonly image?: string | undefined;
   /** Whether the project builds the image itself. */
@@ -29,7 +29,7 @@ const STOP_SECONDS = 10;
 const OWN_STOP_SECONDS = 2;
 
 /** Returns other objects unchanged. */
-export function developmentObject(object: KubeObject, development: Development): KubeObject {
+export function applyDevOverrides(object: KubeObject, development: DevOverrides): KubeObject {
   const { spec } = object as { spec?: { template?: PodTemplateSpec } }; // Only workloads have a template.
   if (!spec?.template) return object;
   const { metadata = {}, spec: pod = { containers: [] } } = spec.template;

@@ -6,10 +6,10 @@ import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { Inquiry } from "@sagong/insight/inquiry";
-import { withScheduler } from "../objects/session/scheduler-settings.js";
+import { withSchedulerSettings } from "../objects/session/scheduler-settings.js";
 import type { Session } from "../objects/session/session.js";
 import { explanationText } from "../objects/why/explanation-text.js";
-import { withComposeFields, withServiceNames } from "./compose-fields.js";
+import { useComposeFieldNames, useServiceNames } from "./compose-fields.js";
 import { templateOf } from "./pod-template.js";
 import type { App } from "./project-apps.js";
 
@@ -24,7 +24,7 @@ export async function explainApp(
   const pod = pods.find((one) => app.hasPod(one) && app.isCurrent(one) && !isReady(one));
   const podName = isCompose ? pod?.metadata.name : undefined;
   const resource = podName === undefined ? app.resource : session.resources.byKind("v1", PODS.kind);
-  const inquiry = new Inquiry(withScheduler(session, {}));
+  const inquiry = new Inquiry(withSchedulerSettings(session, {}));
   const key = { namespace, name: podName ?? app.name };
   const { answer } = await inquiry.why(resource ?? app.resource, key);
   if (answer.isWell) return undefined;
@@ -38,5 +38,8 @@ export async function explainApp(
       ),
     ),
   );
-  return withServiceNames(withComposeFields(text, { name: app.service, hasEntrypoint }), services);
+  return useServiceNames(
+    useComposeFieldNames(text, { name: app.service, hasEntrypoint }),
+    services,
+  );
 }

@@ -9,11 +9,11 @@ import { errorText } from "@sagong/base";
 import { execInPod, type Manifest } from "@sagong/client/objects";
 import type { WatchRule, Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
-import { hasManyIds } from "@sagong/node/runtime";
+import { hasSubordinateIds } from "@sagong/node/runtime";
 import { claimDevFolder, emptyDevFolder } from "@sagong/orchestrator/parts";
 import { aborted } from "../aborted.js";
 import type { CommandContext } from "../command-context.js";
-import { needsNamespace } from "../daemon/pod-networks.js";
+import { needsUserNamespace } from "../daemon/pod-networks.js";
 import { ignoreFiles } from "../images/services/build-files.js";
 import { BuildError } from "../images/services/run-build.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
@@ -21,15 +21,15 @@ import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
 import { planAnonymousVolumes } from "./anonymous-volumes.js";
 import type { DevCluster } from "./dev-cluster.js";
-import { type Development, developmentObject } from "./development-object.js";
+import { type DevOverrides, applyDevOverrides } from "./development-object.js";
 import { type DevProject, VOLUMES } from "./load-project.js";
-import { namesObstacle } from "./names-obstacle.js";
-import { portWishes } from "./port-wishes.js";
+import { serviceDnsProblem } from "./names-obstacle.js";
+import { requestedPorts } from "./port-wishes.js";
 import type { App } from "./project-apps.js";
 import type { RunningApp } from "./running-app.js";
 import { findOrPullImage, readImageVolumes } from "./service-image.js";
 import { stageFiles } from "./watch/prepare-shared-folders.js";
-import { recordStagedFiles, stagingKey, takeUnchangedFiles } from "./watch/reuse-staged-files.js";
+import { recordStagedFiles, stagingKey, reuseUnchangedFiles } from "./watch/reuse-staged-files.js";
 import { effectOf } from "./watch/sync-or-rebuild.js";
 import { syncPaths } from "./watch/sync-paths.js";
 import type { EndWatch } from "./watch/watch-path.js";
@@ -57,7 +57,7 @@ export interface LiveProjectOptions extends CommandContext {
   readonly deploy: (manifests: readonly Manifest[]) => Promise<readonly App[]>;
 }
 
-interface UpdateChoice {
+interface UpdateOptions {
   /** Whether a failed build is only printed. A command that waits for the update must fail instead. */
   readonly keepsOldImages: boolean;
 }
@@ -73,7 +73,7 @@ const SHARED = "dev";
 export class LiveProject {
   readonly #options: LiveProjectOptions;
   #project: DevProject;
-  readonly #developments = new Map<string, Development>();
+  readonly #developments = new Map<string, DevOverrides>();
   /** The parts of the compose file that images and shared files depend on, by service. */
   readonly #prepared = new Map<string, string>();
   /** Services to build again. */
@@ -114,7 +114,7 @@ export class LiveProject {
     await this.#deploy();
   }
 
-  /** Reads the project again, and deploys what has changed. Only works during `follow()`. */
+  /** Reads the project again, and deploys what has changed. Only works during `watchUntilStopped()`. */
   reload(): Promise<void> {
     this.#needsReload = true;
     for (const { name } of this.#project.workloads) this.#toBuild.add(name);
@@ -126,13 +126,13 @@ export class LiveProject {
    * Returns a reason if all services are ready but the app still cannot work. The reason has no
    * full stop.
    */
-  shortfall(): string | undefined {
-    const why = this.#apps.length > 1 ? namesObstacle(this.#options.dataDir) : undefined;
+  findAppProblem(): string | undefined {
+    const why = this.#apps.length > 1 ? serviceDnsProblem(this.#options.dataDir) : undefined;
     return why && `The app runs, but its services cannot find each other by name: ${why}`;
   }
 
   /** Shows when the services are ready, and follows changes until the user stops the command. */
-  async follow(): Promise<void> {
+  async watchUntilStopped(): Promise<void> {
     const { io, announce, early } = this.#options;
     this.#watch(early.startedMs);
     try {
@@ -140,9 +140,9 @@ export class LiveProject {
         await this.#reportErrors(async () => {
           if ((await this.#waitForApp()) > 0 || isAnnounced) return;
           // The pod check never passes without DNS, but an app with only one service still works.
-          const hasNames = namesObstacle(this.#options.dataDir) === undefined;
+          const hasNames = serviceDnsProblem(this.#options.dataDir) === undefined;
           if (hasNames && !(await this.#waitForPods())) return;
-          announce(this.shortfall() ?? "The app is ready");
+          announce(this.findAppProblem() ?? "The app is ready");
           isAnnounced = true;
         });
         await this.#waitForChange();
@@ -188,7 +188,7 @@ export class LiveProject {
     }
   }
 
-  async #update({ keepsOldImages }: UpdateChoice): Promise<void> {
+  async #update({ keepsOldImages }: UpdateOptions): Promise<void> {
     const { load, clock, io, progress, dataDir } = this.#options;
     const needsReload = this.#needsReload;
     this.#needsReload = false;
@@ -196,7 +196,7 @@ export class LiveProject {
     io.signal.throwIfAborted();
     const { workloads } = this.#project;
     const changed = workloads.filter(
-      (one) => this.#toBuild.has(one.name) || this.#prepared.get(one.name) !== preparationOf(one),
+      (one) => this.#toBuild.has(one.name) || this.#prepared.get(one.name) !== preparationKey(one),
     );
     const builds = new ServiceBuilds(workloads, { io, clock, say: progress.say, dataDir });
     this.#copiedMeanwhile = [];
@@ -227,7 +227,7 @@ export class LiveProject {
   async #prepareAll(
     workloads: readonly Workload[],
     builds: ServiceBuilds,
-    { keepsOldImages }: UpdateChoice,
+    { keepsOldImages }: UpdateOptions,
   ): Promise<void> {
     builds.start(workloads);
     for (const { name } of workloads) this.#toBuild.delete(name);
@@ -257,17 +257,17 @@ export class LiveProject {
       : findOrPullImage(workload.container.image ?? "", store, this.#options));
     const digest = image?.target.digest;
     const known = this.#developments.get(name);
-    const preparation = preparationOf(workload);
+    const preparation = preparationKey(workload);
     const isSame = !this.#toMountAgain.delete(name) && this.#prepared.get(name) === preparation;
     if (isSame && known?.image === digest) return;
     const ofImage = await readImageVolumes(image, store);
     const anonymousFolder = this.#placeAnonymousVolumes(workload, ofImage);
-    const withoutRoot = !shareImage && needsNamespace() && hasManyIds();
+    const withoutRoot = !shareImage && needsUserNamespace() && hasSubordinateIds();
     const context = { store, image, signal: io.signal, withoutRoot };
     if (image) await shareImage?.(image, context);
     const parent = join(dataDir, SHARED, namespace, name);
     const key = stagingKey(workload, { image, withoutRoot, dataDir });
-    const kept = known ? undefined : takeUnchangedFiles(parent, key);
+    const kept = known ? undefined : reuseUnchangedFiles(parent, key);
     // Running containers keep their old folder. The new folder makes the cluster replace them.
     const folder = join(parent, String(this.#shared++));
     const staged = kept ?? (await stageFiles(workload, { ...context, folder }));
@@ -301,12 +301,12 @@ export class LiveProject {
       const { object } = manifest;
       const development = this.#developments.get(object.metadata.name ?? "");
       return development
-        ? { ...manifest, object: developmentObject(object, development) }
+        ? { ...manifest, object: applyDevOverrides(object, development) }
         : manifest;
     });
     const { app, deploy } = this.#options;
     this.#apps = await deploy(manifests);
-    await app.setApps(this.#apps, portWishes(this.#project));
+    await app.setApps(this.#apps, requestedPorts(this.#project));
   }
 
   #watch(sinceMs?: number): void {
@@ -405,6 +405,6 @@ export class LiveProject {
   }
 }
 
-function preparationOf({ build, watch, mounts, container, replicas = 1 }: Workload): string {
+function preparationKey({ build, watch, mounts, container, replicas = 1 }: Workload): string {
   return JSON.stringify([build, watch, mounts, container.image, replicas > 1]);
 }

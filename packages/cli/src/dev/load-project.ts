@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, extname, join, resolve } from "node:path";
-import { processorName } from "@sagong/base/real";
+import { architectureName } from "@sagong/base/real";
 import { type Manifest, ObjectError, parseManifests, readManifest } from "@sagong/client/objects";
 import {
   dnsLabel,
@@ -38,7 +38,7 @@ interface ProjectContent {
   readonly sources: readonly string[];
 }
 
-export interface ProjectChoice {
+export interface ProjectSelection {
   /** A folder, or files. */
   readonly paths: readonly string[];
   readonly profiles: readonly string[];
@@ -60,8 +60,8 @@ const MANIFESTS = [".yaml", ".yml", ".json"];
 const OPTIONAL_SOURCE = /^(?:\.env|(?:docker-)?compose(?:\.override)?\.ya?ml)$/;
 
 /** Throws `ImportError` or `ObjectError`. */
-export async function loadProject(choice: ProjectChoice, io: Io): Promise<DevProject> {
-  if (choice.isCompose) return composeProject(choice.paths, choice, io);
+export async function loadProject(choice: ProjectSelection, io: Io): Promise<DevProject> {
+  if (choice.isCompose) return loadComposeProject(choice.paths, choice, io);
   const folder = projectFolder(choice);
   // A compose project has its own name and folder.
   return {
@@ -72,40 +72,42 @@ export async function loadProject(choice: ProjectChoice, io: Io): Promise<DevPro
 }
 
 /** The folder that the user named, or else the folder of the first file. */
-export function projectFolder({ paths: [path = "."] }: ProjectChoice): string {
+export function projectFolder({ paths: [path = "."] }: ProjectSelection): string {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   return resolve(isFolder ? path : join(path, ".."));
 }
 
 /** The same choice for a process with another working folder. */
-export function withAbsolutePaths(choice: ProjectChoice): ProjectChoice {
+export function withAbsolutePaths(choice: ProjectSelection): ProjectSelection {
   const paths = (choice.paths.length > 0 ? choice.paths : ["."]).map((path) => resolve(path));
   return { ...choice, paths, envFiles: choice.envFiles?.map((path) => resolve(path)) };
 }
 
-function loadContent(choice: ProjectChoice, io: Io): Promise<ProjectContent> {
+function loadContent(choice: ProjectSelection, io: Io): Promise<ProjectContent> {
   const [first = "."] = choice.paths;
   const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() ?? false;
   if (!isFolder) {
     const isCompose = choice.paths.some((file) => /(?:^|[-.])compose\b/.test(basename(file)));
-    if (!isCompose) return manifestProject(choice.paths, io);
-    return Promise.resolve(composeProject(choice.paths, choice, io));
+    if (!isCompose) return loadManifestProject(choice.paths, io);
+    return Promise.resolve(loadComposeProject(choice.paths, choice, io));
   }
   const containsAnyFile = (names: readonly string[]): boolean =>
     names.some((name) => existsSync(join(first, name)));
-  if (containsAnyFile(COMPOSE_NAMES)) return Promise.resolve(composeProject([first], choice, io));
-  if (containsAnyFile(KUSTOMIZATIONS)) return renderedProject(first, kustomize(first, io));
-  if (containsAnyFile(["Chart.yaml"])) return renderedProject(first, helm(first, io));
+  if (containsAnyFile(COMPOSE_NAMES))
+    return Promise.resolve(loadComposeProject([first], choice, io));
+  if (containsAnyFile(KUSTOMIZATIONS)) return parseRenderedProject(first, runKustomize(first, io));
+  if (containsAnyFile(["Chart.yaml"]))
+    return parseRenderedProject(first, runHelmTemplate(first, io));
   const candidates = readdirSync(first).filter((name) => MANIFESTS.includes(extname(name)));
   if (!candidates.some((name) => hasManifest(join(first, name)))) {
     try {
       // COMPOSE_FILE may name the files, or a parent folder may have them.
-      return Promise.resolve(composeProject([first], choice, io));
+      return Promise.resolve(loadComposeProject([first], choice, io));
     } catch (error) {
       if (!(error instanceof NoComposeFileError)) throw error;
     }
   }
-  if (candidates.length > 0) return manifestProject([first], io);
+  if (candidates.length > 0) return loadManifestProject([first], io);
   throw new CommandError(
     `${resolve(first)} has nothing to run: expected ${COMPOSE_NAMES[0]}, ${KUSTOMIZATIONS[0]}, Chart.yaml or Kubernetes manifests`,
   );
@@ -117,9 +119,9 @@ function hasManifest(path: string): boolean {
   return readFileSync(path, "latin1").replaceAll("\0", "").includes("apiVersion");
 }
 
-function composeProject(
+function loadComposeProject(
   paths: readonly string[],
-  { profiles, dataDir, projectName, envFiles, volumeName }: ProjectChoice,
+  { profiles, dataDir, projectName, envFiles, volumeName }: ProjectSelection,
   io: Io,
 ): DevProject {
   const disk = diskFiles(undefined);
@@ -151,7 +153,7 @@ function composeProject(
         existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
           ? undefined
           : findProjectVolume(name, listProjects(dataDir)),
-      architecture: processorName(process.arch),
+      architecture: architectureName(process.arch),
     },
   });
   const [source = ""] = project.files;
@@ -161,26 +163,29 @@ function composeProject(
   return {
     name: project.name,
     folder: resolve(project.folder),
-    manifests: withoutErrors(parsed),
+    manifests: manifestsOrThrow(parsed),
     workloads,
     warnings: remarks.filter(({ isLoss }) => isLoss).map(remarkLine),
     sources: [...sources],
   };
 }
 
-async function manifestProject(files: readonly string[], io: Io): Promise<ProjectContent> {
+async function loadManifestProject(files: readonly string[], io: Io): Promise<ProjectContent> {
   const { manifests, errors } = await readManifests({ filename: files }, io);
   throwAll(errors);
   if (manifests.length === 0) throw new CommandError(`${files.join(", ")} has no manifests`);
   return { manifests, workloads: [], warnings: [], sources: files };
 }
 
-async function renderedProject(folder: string, text: Promise<string>): Promise<ProjectContent> {
-  const manifests = withoutErrors(parseManifests(await text, folder));
+async function parseRenderedProject(
+  folder: string,
+  text: Promise<string>,
+): Promise<ProjectContent> {
+  const manifests = manifestsOrThrow(parseManifests(await text, folder));
   return { manifests, workloads: [], warnings: [], sources: [folder] };
 }
 
-function kustomize(folder: string, io: Io): Promise<string> {
+function runKustomize(folder: string, io: Io): Promise<string> {
   const commands = [
     ["kustomize", "build", folder],
     ["kubectl", "kustomize", folder],
@@ -188,14 +193,14 @@ function kustomize(folder: string, io: Io): Promise<string> {
   return runForOutput(commands, "a kustomization needs kustomize or kubectl", io);
 }
 
-function helm(folder: string, io: Io): Promise<string> {
+function runHelmTemplate(folder: string, io: Io): Promise<string> {
   const name = basename(resolve(folder)).toLowerCase();
   // Test pods only run on request, with `helm test`.
   const command = ["helm", "template", name, folder, "--skip-tests", "--include-crds"] as const;
   return runForOutput([command], "a Helm chart needs helm", io);
 }
 
-function withoutErrors(parsed: readonly (Manifest | ObjectError)[]): readonly Manifest[] {
+function manifestsOrThrow(parsed: readonly (Manifest | ObjectError)[]): readonly Manifest[] {
   throwAll(parsed.filter((one) => one instanceof ObjectError));
   return parsed.flatMap((one) => (one instanceof ObjectError ? [] : [one]));
 }

@@ -1,5 +1,5 @@
 import {
-  imageObstacle,
+  missingForImages,
   podsReachServices,
   privilegedPortCommand,
   recordedMembers,
@@ -12,12 +12,13 @@ const DNS_PORT = 53;
  * Returns the reason and the fix if pods in the cluster in `dataDir` cannot find services by name.
  * On the machine's network, pods need their own resolv.conf, and DNS needs port 53.
  */
-export function namesObstacle(dataDir: string): string | undefined {
+export function serviceDnsProblem(dataDir: string): string | undefined {
   const network = recordedNetwork(dataDir);
   if (recordedMembers(dataDir) === undefined || network?.kind === "pods") return undefined;
   const cause = "they share this machine's network";
   if (process.platform !== "linux") return `${cause}, and names need Linux`;
-  const hasOwnFiles = process.getuid?.() === 0 || imageObstacle({ isSingle: false }) === undefined;
+  const hasOwnFiles =
+    process.getuid?.() === 0 || missingForImages({ isSingle: false }) === undefined;
   const hasDns =
     network && podsReachServices(network) && !privilegedPortCommand(undefined, DNS_PORT);
   if (hasOwnFiles && hasDns) return undefined;

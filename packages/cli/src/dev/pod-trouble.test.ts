@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { podTrouble } from "./pod-trouble.js";
+import { podReadinessProblem } from "./pod-trouble.js";
 
 type State = NonNullable<NonNullable<Pod["status"]>["containerStatuses"]>[number]["state"];
 
@@ -47,6 +47,6 @@ it.each([
     },
     "Unschedulable",
   ],
-] as const)("podTrouble() of a pod that %s", (_title, pod, trouble) => {
-  expect(podTrouble(pod)).toBe(trouble);
+] as const)("podReadinessProblem() diagnoses a pod that %s", (_title, pod, trouble) => {
+  expect(podReadinessProblem(pod)).toBe(trouble);
 });

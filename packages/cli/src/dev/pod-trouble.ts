@@ -9,7 +9,7 @@ const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];
  * Names the problem that keeps a pod from becoming ready. Undefined if the pod may only need more
  * time. A problem keeps the same name while the node retries.
  */
-export function podTrouble(pod: Pod): string | undefined {
+export function podReadinessProblem(pod: Pod): string | undefined {
   if (isStopRequested(pod)) return undefined;
   const { status = {}, spec } = pod;
   const { conditions = [], containerStatuses = [], initContainerStatuses = [] } = status;

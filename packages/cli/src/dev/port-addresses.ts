@@ -1,6 +1,6 @@
 /** Writes the addresses of published ports for the user. Pure. */
 import { hostAndPort } from "@sagong/base";
-import type { PortWish } from "./published-ports.js";
+import type { PortRequest } from "./published-ports.js";
 
 /** Ports that do not speak HTTP: databases, queues and mail. */
 const OTHER_PROTOCOLS = [25, 1025, 1433, 3306, 4222, 5432, 5672, 6379, 9042, 11_211, 27_017];
@@ -8,7 +8,7 @@ const OTHER_PROTOCOLS = [25, 1025, 1433, 3306, 4222, 5432, 5672, 6379, 9042, 11_
 const RANGE_MIN = 4;
 
 /** A requested port, together with the local port that it received. */
-export type GrantedPort = PortWish & { readonly number: number };
+export type GrantedPort = PortRequest & { readonly number: number };
 
 export function portAddresses(ports: readonly GrantedPort[]): readonly string[] {
   const runs: GrantedPort[][] = [];

@@ -1,8 +1,8 @@
 import { parseManifests } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { portWishes } from "./port-wishes.js";
+import { requestedPorts } from "./port-wishes.js";
 
-it("portWishes() finds the ports of pods through their Services", () => {
+it("requestedPorts() finds the ports of pods through their Services", () => {
   const text = `
 apiVersion: apps/v1
 kind: Deployment
@@ -30,7 +30,7 @@ spec: {selector: {app: db}, ports: [{port: 5432}]}
   const manifests = parseManifests(text, "app.yaml").flatMap((one) =>
     "object" in one ? [one] : [],
   );
-  const wishes = portWishes({ manifests, workloads: [] });
+  const wishes = requestedPorts({ manifests, workloads: [] });
   expect([...wishes]).toEqual([
     [
       "web",

@@ -4,20 +4,20 @@ import type { Container, PodTemplateSpec, Service } from "@sagong/api/gen/core-v
 import { matchesLabels } from "@sagong/api/selectors";
 import type { Workload } from "@sagong/compose";
 import type { DevProject } from "./load-project.js";
-import type { PortWish } from "./published-ports.js";
+import type { PortRequest } from "./published-ports.js";
 
 /** Ports by the name of the workload. */
-export type PortWishes = ReadonlyMap<string, readonly PortWish[]>;
+export type PortWishes = ReadonlyMap<string, readonly PortRequest[]>;
 
 /**
  * A compose file lists the host ports. For other projects, the ports are taken from the Services.
  */
-export function portWishes({
+export function requestedPorts({
   workloads,
   manifests,
 }: Pick<DevProject, "workloads" | "manifests">): PortWishes {
   if (workloads.length > 0) {
-    return new Map(workloads.map((workload) => [workload.name, composeWishes(workload)]));
+    return new Map(workloads.map((workload) => [workload.name, composePortRequests(workload)]));
   }
   const objects = manifests.map(({ object }) => object);
   const services = objects.filter((object): object is Service => object.kind === "Service");
@@ -25,8 +25,13 @@ export function portWishes({
     objects.flatMap((object) => {
       const template = templateOf(object);
       if (!template) return [];
-      const own = services.filter((service) => selects(service, object, template));
-      return [[object.metadata.name ?? "", own.flatMap((service) => wishesOf(service, template))]];
+      const own = services.filter((service) => serviceSelectsPod(service, object, template));
+      return [
+        [
+          object.metadata.name ?? "",
+          own.flatMap((service) => servicePortRequests(service, template)),
+        ],
+      ];
     }),
   );
 }
@@ -37,7 +42,7 @@ function templateOf(object: KubeObject): PodTemplateSpec | undefined {
   return template;
 }
 
-function composeWishes({ ports, network }: Workload): readonly PortWish[] {
+function composePortRequests({ ports, network }: Workload): readonly PortRequest[] {
   return ports.flatMap(({ number, published, protocol, isPublic }) => {
     if (!published || protocol === "SCTP") return [];
     const udp =
@@ -46,12 +51,19 @@ function composeWishes({ ports, network }: Workload): readonly PortWish[] {
   });
 }
 
-function selects({ metadata, spec }: Service, owner: KubeObject, pod: PodTemplateSpec): boolean {
+function serviceSelectsPod(
+  { metadata, spec }: Service,
+  owner: KubeObject,
+  pod: PodTemplateSpec,
+): boolean {
   if (!spec?.selector || metadata.namespace !== owner.metadata.namespace) return false;
   return matchesLabels({ matchLabels: spec.selector }, pod.metadata?.labels ?? {});
 }
 
-function wishesOf({ spec }: Service, { spec: pod }: PodTemplateSpec): readonly PortWish[] {
+function servicePortRequests(
+  { spec }: Service,
+  { spec: pod }: PodTemplateSpec,
+): readonly PortRequest[] {
   // Services of other types serve only other pods, so it is fine if their ports are in use on this
   // machine.
   const isPublic = spec?.type === "LoadBalancer" || spec?.type === "NodePort";

@@ -68,7 +68,9 @@ export async function listApps(
   { calls, resources }: Pick<Session, "calls" | "resources">,
   label: string,
 ): Promise<readonly App[]> {
-  const kinds = resources.listed().filter((one) => WORKLOADS.includes(qualifiedResource(one)));
+  const kinds = resources
+    .listableResources()
+    .filter((one) => WORKLOADS.includes(qualifiedResource(one)));
   const lists = kinds.map(async (resource) => {
     const { items } = await calls.list(resource, { labelSelector: `${OWN_LABEL}=${label}` });
     return items

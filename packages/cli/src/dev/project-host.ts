@@ -11,7 +11,7 @@ import type { CommandContext } from "../command-context.js";
 import {
   type PodCheckWatch,
   watchPodCheck,
-  watchPodCheckTwice,
+  watchCachedThenFresh,
 } from "../doctor/watch-pod-check.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
 import type { Session } from "../objects/session/session.js";
@@ -21,25 +21,33 @@ import { type ChosenServices, loadServices, type ServiceChoice } from "./chosen-
 import { deploy, ensureNamespace } from "./deploy.js";
 import type { DevCluster } from "./dev-cluster.js";
 import { LiveProject } from "./live-project.js";
-import { type DevProject, loadProject, type ProjectChoice } from "./load-project.js";
+import { type DevProject, loadProject, type ProjectSelection } from "./load-project.js";
 import { templateOf } from "./pod-template.js";
 import type { App } from "./project-apps.js";
 import type { Caller } from "./projects/project-process.js";
-import { describeProject, type ProjectRecord, writeProject } from "./projects/project-records.js";
-import { mountedVolumes, type NamedVolume, placeVolume } from "./projects/project-volumes.js";
+import {
+  projectIdentityFields,
+  type ProjectRecord,
+  writeProject,
+} from "./projects/project-records.js";
+import {
+  mountedVolumes,
+  type NamedVolume,
+  assignVolumeFolder,
+} from "./projects/project-volumes.js";
 import { RunningApp } from "./running-app.js";
 
 /** Starts services, or brings them up to date. */
 export interface UpRequest extends ServiceChoice {
   readonly kind: "up";
-  readonly choice: ProjectChoice;
+  readonly choice: ProjectSelection;
   readonly env: Io["env"];
   readonly timeoutMs: number;
   /** Whether an unhealthy service is a failure, even if no other service waits for it. */
   readonly isStrict: boolean;
 }
 
-export interface UpAnswer {
+export interface UpResponse {
   readonly isReady: boolean;
   /** The reason why the app cannot work although its services are ready. It has no full stop. */
   readonly shortfall?: string | undefined;
@@ -114,16 +122,19 @@ export class ProjectHost {
     this.#podCheck =
       cluster.isOwn || mode === "test"
         ? watchPodCheck({ dataDir, isFresh: !cluster.isOwn }, { io, clock, say })
-        : watchPodCheckTwice({ dataDir }, { io, clock, say });
+        : watchCachedThenFresh({ dataDir }, { io, clock, say });
     const liveEnd = new Promise<void>((resolve) => (this.#onLiveEnd = resolve));
-    this.ended = Promise.race([this.#app.follow(), liveEnd]);
+    this.ended = Promise.race([this.#app.followPodsAndLogs(), liveEnd]);
   }
 
   /** Answers a request from another command, and sends progress to that command. */
-  async handle(request: UpRequest | PortsRequest, caller: Caller): Promise<UpAnswer | PortsAnswer> {
+  async handle(
+    request: UpRequest | PortsRequest,
+    caller: Caller,
+  ): Promise<UpResponse | PortsAnswer> {
     if (request.kind === "ports") return this.#app.publishedPorts();
     this.#callers.add(caller);
-    this.#app.forgetCauses();
+    this.#app.resetExplainedFailures();
     try {
       return await this.up(request, caller.signal);
     } finally {
@@ -132,20 +143,20 @@ export class ProjectHost {
   }
 
   /** Resolves when the request's services are ready, or when the first one has failed. */
-  async up(request: UpRequest, signal: AbortSignal): Promise<UpAnswer> {
+  async up(request: UpRequest, signal: AbortSignal): Promise<UpResponse> {
     const { timeoutMs, isStrict } = request;
     const { live, services, template } = await this.start(request);
     const wait = { timeoutMs, isStrict, services, endsAtFailure: true };
     const signals = AbortSignal.any([signal, this.#options.io.signal, this.#closing.signal]);
     if ((await this.#app.wait({ ...wait, signal: signals })) > 0) return { isReady: false };
-    const shortfall = live.shortfall();
+    const shortfall = live.findAppProblem();
     // The cause of a failing test should be printed before the test's output.
     if (shortfall === undefined) await this.#podCheck.reported;
     return { isReady: true, shortfall, template };
   }
 
   /** Builds and deploys the request's services. Requests run one at a time. */
-  start(request: UpRequest): Promise<Started> {
+  start(request: UpRequest): Promise<StartedProject> {
     const started = this.#queue.then(() => this.#start(request));
     this.#queue = started.catch(() => {}); // The caller gets the error.
     return started;
@@ -159,7 +170,7 @@ export class ProjectHost {
     await this.#app.close();
   }
 
-  async #start(request: UpRequest): Promise<Started> {
+  async #start(request: UpRequest): Promise<StartedProject> {
     this.#closing.signal.throwIfAborted();
     const before = { request: this.#request, kept: this.#kept };
     [this.#request, this.#isNewRequest, this.#kept] = [request, true, this.#record.services];
@@ -211,7 +222,7 @@ export class ProjectHost {
     });
     await ensureNamespace(session);
     await live.start();
-    this.#following = live.follow();
+    this.#following = live.watchUntilStopped();
     this.#onLiveEnd(this.#following);
     return live;
   }
@@ -223,7 +234,7 @@ export class ProjectHost {
     const chosen = await loadServices({ ...request, kept: this.#kept }, (withAllProfiles) => {
       const profiles = withAllProfiles ? ["*"] : choice.profiles;
       const volumeName = (name: string, isShared: boolean) =>
-        this.#placeVolume({ name, isShared }, choice);
+        this.#assignVolumeFolder({ name, isShared }, choice);
       return loadProject({ ...choice, profiles, volumeName }, { ...this.#options.io, env });
     });
     this.#chosen = chosen;
@@ -240,10 +251,10 @@ export class ProjectHost {
     return this.#chosen?.project.workloads.length ? this.#chosen.started : undefined;
   }
 
-  #placeVolume(volume: NamedVolume, { projectName }: ProjectChoice): string {
+  #assignVolumeFolder(volume: NamedVolume, { projectName }: ProjectSelection): string {
     const { dataDir } = this.#options;
     const before = this.#record;
-    const { folder, record } = placeVolume({ dataDir, projectName }, before, volume);
+    const { folder, record } = assignVolumeFolder({ dataDir, projectName }, before, volume);
     const isInherited = ({ inherited }: ProjectRecord) => inherited?.includes(folder) === true;
     if (isInherited(record) && !isInherited(before))
       this.#progress.say(
@@ -265,7 +276,7 @@ export class ProjectHost {
     this.#template = single && templateOf(single.object);
     const runs = mode === "background" ? "background" : "foreground";
     this.#save({
-      ...describeProject(dataDir, project),
+      ...projectIdentityFields(dataDir, project),
       runs,
       services: running,
       // A container of an earlier request may still run.
@@ -275,7 +286,7 @@ export class ProjectHost {
     });
     const toRerun = this.#toRerun;
     this.#toRerun = [];
-    this.#app.forgetReports(toRerun);
+    this.#app.resetReportedServices(toRerun);
     const isIdle = oneOff !== undefined && !running.includes(oneOff);
     const wanted = manifests.filter((one) => !isIdle || one !== single);
     const ids = new Set(
@@ -305,7 +316,7 @@ function hasAnonymousVolumes({ object }: Manifest): boolean {
   return templateOf(object)?.metadata?.annotations?.[ANONYMOUS_VOLUMES] !== undefined;
 }
 
-interface Started {
+interface StartedProject {
   readonly live: LiveProject;
   readonly services: readonly string[] | undefined;
   readonly template: PodTemplateSpec | undefined;

@@ -43,7 +43,7 @@ it("PublishedPorts opens a port when a container runs, and can move it to anothe
   const ports = openPorts(said);
   const [number = 0] = await freePorts(1);
   const wish = { port: 80, number };
-  await ports.setWishes(new Map([["old", [wish]]]));
+  await ports.setRequestedPorts(new Map([["old", [wish]]]));
   ports.setPods("old", [UNHEALTHY]);
   ports.setPods("old", []);
   await expect
@@ -53,7 +53,7 @@ it("PublishedPorts opens a port when a container runs, and can move it to anothe
       return true;
     })
     .toBe(true);
-  await ports.setWishes(new Map([["new", [wish]]]));
+  await ports.setRequestedPorts(new Map([["new", [wish]]]));
   expect(await ports.publish("new", wish)).toBe(number);
   expect(said).toEqual([]);
 });

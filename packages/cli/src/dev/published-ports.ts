@@ -20,7 +20,7 @@ import {
 } from "@sagong/orchestrator/parts";
 import type { Session } from "../objects/session/session.js";
 
-export interface PortWish {
+export interface PortRequest {
   /** Port of the pods. */
   readonly port: number;
   /** The local port. If undefined, any free port is used. */
@@ -31,9 +31,9 @@ export interface PortWish {
   readonly udp?: { readonly service: string | undefined } | undefined;
 }
 
-interface Published {
+interface PublishedPort {
   readonly app: string;
-  readonly wish: PortWish;
+  readonly wish: PortRequest;
   readonly relay: Promise<Relay>;
 }
 
@@ -42,8 +42,8 @@ const LOCALHOST = "127.0.0.1";
 export class PublishedPorts {
   readonly #session: Pick<Session, "calls">;
   readonly #print: (sentence: string) => void;
-  readonly #published = new Map<string, Published>();
-  readonly #wishes = new Map<string, readonly PortWish[]>();
+  readonly #published = new Map<string, PublishedPort>();
+  readonly #wishes = new Map<string, readonly PortRequest[]>();
   readonly #running = new Map<string, readonly Pod[]>();
   readonly #pods = new Map<string, Promise<PodPorts>>();
   readonly #sockets = new Set<Socket>();
@@ -55,7 +55,7 @@ export class PublishedPorts {
   }
 
   /** Sets the ports that open as soon as a container runs. Closes those that are no longer wanted. */
-  async setWishes(wishes: ReadonlyMap<string, readonly PortWish[]>): Promise<void> {
+  async setRequestedPorts(wishes: ReadonlyMap<string, readonly PortRequest[]>): Promise<void> {
     const keys = new Set([...wishes].flatMap(([app, own]) => own.map((wish) => keyOf(app, wish))));
     const numbers = new Set([...wishes.values()].flat().flatMap(({ number }) => number ?? []));
     // An app that is not listed may still run. It only loses the ports that another app wants.
@@ -66,7 +66,7 @@ export class PublishedPorts {
     await this.#closePorts(unwanted);
     for (const [app, own] of wishes) {
       this.#wishes.set(app, own);
-      this.#openEarly(app);
+      this.#openRequestedPorts(app);
     }
   }
 
@@ -77,7 +77,7 @@ export class PublishedPorts {
       .filter(({ status }) => status?.containerStatuses?.some(({ state }) => state?.running))
       .toSorted((one, other) => Number(isReady(other)) - Number(isReady(one)));
     this.#running.set(app, running);
-    if (!hadPods) this.#openEarly(app);
+    if (!hadPods) this.#openRequestedPorts(app);
   }
 
   runningPods(app: string): readonly Pod[] {
@@ -88,7 +88,7 @@ export class PublishedPorts {
    * Resolves with the local port. If a program already uses the requested port, another port is
    * chosen.
    */
-  async publish(app: string, wish: PortWish): Promise<number> {
+  async publish(app: string, wish: PortRequest): Promise<number> {
     const key = keyOf(app, wish);
     const published = this.#published.get(key) ?? { app, wish, relay: this.#open(app, wish) };
     this.#published.set(key, published);
@@ -108,24 +108,24 @@ export class PublishedPorts {
       if (ports.status === "fulfilled") ports.value.close();
   }
 
-  async #closePorts(ports: readonly (readonly [string, Published])[]): Promise<void> {
+  async #closePorts(ports: readonly (readonly [string, PublishedPort])[]): Promise<void> {
     for (const [key] of ports) this.#published.delete(key);
     for (const relay of await Promise.allSettled(ports.map(([, one]) => one.relay)))
       if (relay.status === "fulfilled") relay.value.close();
   }
 
-  #openEarly(app: string): void {
+  #openRequestedPorts(app: string): void {
     if (this.runningPods(app).length === 0) return;
     for (const wish of this.#wishes.get(app) ?? []) {
       // A program that is still starting may need to bind this local port itself.
-      if (wish.number === wish.port && this.#isOnHost(app)) continue;
+      if (wish.number === wish.port && this.#usesHostNetwork(app)) continue;
       this.publish(app, wish).catch((error: unknown) =>
-        this.#sayOnce(`${app}: cannot publish port ${wish.port}: ${errorText(error)}`),
+        this.#printOnce(`${app}: cannot publish port ${wish.port}: ${errorText(error)}`),
       );
     }
   }
 
-  async #open(app: string, wish: PortWish): Promise<Relay> {
+  async #open(app: string, wish: PortRequest): Promise<Relay> {
     const { port, number: wanted } = wish;
     try {
       return await this.#listen(app, wish, wanted);
@@ -133,7 +133,7 @@ export class PublishedPorts {
       const isTaken = hasCode(error, "EADDRINUSE") || hasCode(error, "EACCES");
       if (!isTaken || wanted === undefined) throw error;
       // Pods that share the machine's network may listen at localhost themselves.
-      if (wanted === port && this.#isOnHost(app)) return { port, close: () => {} };
+      if (wanted === port && this.#usesHostNetwork(app)) return { port, close: () => {} };
       const substitute = hasCode(error, "EACCES") ? substitutePort(wanted) : undefined;
       const isFree = substitute !== undefined && (await isPortFree(substitute));
       const relay = await this.#listen(app, wish, isFree ? substitute : undefined).catch(() =>
@@ -146,7 +146,7 @@ export class PublishedPorts {
     }
   }
 
-  async #listen(app: string, wish: PortWish, number: number | undefined): Promise<Relay> {
+  async #listen(app: string, wish: PortRequest, number: number | undefined): Promise<Relay> {
     const place = { host: wish.address ?? LOCALHOST, port: number ?? 0 };
     if (wish.udp) return this.#listenForDatagrams(app, wish, place);
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
@@ -161,11 +161,11 @@ export class PublishedPorts {
 
   async #listenForDatagrams(
     app: string,
-    wish: PortWish,
+    wish: PortRequest,
     place: { readonly host: string; readonly port: number },
   ): Promise<Relay> {
     // Without root, pods with their own networks run in a namespace that hides their addresses.
-    const isDirect = process.getuid?.() === 0 || this.#isOnHost(app);
+    const isDirect = process.getuid?.() === 0 || this.#usesHostNetwork(app);
     const nodePort = isDirect ? undefined : await this.#nodePortOf(app, wish);
     return forwardDatagrams(await MACHINE_SOCKETS.bind(place), {
       target: () => {
@@ -177,13 +177,13 @@ export class PublishedPorts {
         return host === undefined || isLoop ? undefined : { host, port: wish.port };
       },
       bind: () => MACHINE_SOCKETS.bind({ host: isDirect ? "0.0.0.0" : LOCALHOST, port: 0 }),
-      onFailure: (error) => this.#sayOnce(`${app}: cannot forward UDP: ${errorText(error)}`),
+      onFailure: (error) => this.#printOnce(`${app}: cannot forward UDP: ${errorText(error)}`),
     });
   }
 
   async #nodePortOf(
     app: string,
-    { port, number = port, udp }: PortWish,
+    { port, number = port, udp }: PortRequest,
   ): Promise<number | undefined> {
     const namespace = this.runningPods(app)[0]?.metadata.namespace;
     const name = udp?.service;
@@ -193,19 +193,19 @@ export class PublishedPorts {
       (one) => one.protocol === "UDP" && one.port === number,
     );
     if (!found?.nodePort) {
-      this.#sayOnce(
+      this.#printOnce(
         `${app}: without root, UDP ports do not answer if they are bound to a loopback address, or if the service has more than 100 ports`,
       );
     }
     return found?.nodePort;
   }
 
-  #sayOnce(sentence: string): void {
+  #printOnce(sentence: string): void {
     if (!this.#said.has(sentence)) this.#print(sentence);
     this.#said.add(sentence);
   }
 
-  #isOnHost(app: string): boolean {
+  #usesHostNetwork(app: string): boolean {
     return this.runningPods(app).some(({ status }) => status?.podIP?.startsWith("127."));
   }
 
@@ -216,7 +216,7 @@ export class PublishedPorts {
       return;
     }
     try {
-      const failure = await (await this.#portsOf(pod)).forward(socket, port);
+      const failure = await (await this.#portForwarderOf(pod)).forward(socket, port);
       // A container that is still starting is expected to refuse connections.
       if (failure !== undefined && isReady(pod))
         this.#print(`${app}: port ${port} does not answer: ${failure}`);
@@ -227,7 +227,7 @@ export class PublishedPorts {
   }
 
   /** All connections to a pod share one connection to the API server. */
-  #portsOf({ metadata }: Pod): Promise<PodPorts> {
+  #portForwarderOf({ metadata }: Pod): Promise<PodPorts> {
     const { uid = "", namespace = "", name = "" } = metadata;
     const open = this.#pods.get(uid);
     if (open) return open;
@@ -239,6 +239,6 @@ export class PublishedPorts {
   }
 }
 
-function keyOf(app: string, { port, number, address, udp }: PortWish): string {
+function keyOf(app: string, { port, number, address, udp }: PortRequest): string {
   return [app, port, number, address, udp ? "udp" : "tcp"].join(" ");
 }

@@ -4,9 +4,9 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { followObjects, startDeadline } from "@sagong/client/objects";
 import { CommandError } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
-import { removeOwn } from "./deploy.js";
+import { pruneProjectObjects } from "./deploy.js";
 import { listApps, ONE_OFF_LABEL } from "./project-apps.js";
-import type { ProjectPlace } from "./projects/project-process.js";
+import type { ProjectLocation } from "./projects/project-process.js";
 import { readProject, writeProject } from "./projects/project-records.js";
 
 /** Maximum time for containers to end. Their own limit is usually ten seconds. */
@@ -15,7 +15,7 @@ const END_LIMIT_MS = 120_000;
 /** With `waits`, resolves only after all containers have stopped. The data is kept. */
 export async function removeApp(
   session: Session,
-  { dataDir, namespace }: ProjectPlace,
+  { dataDir, namespace }: ProjectLocation,
   { waits }: { readonly waits: boolean },
 ): Promise<void> {
   const { calls, clock } = session;
@@ -23,7 +23,7 @@ export async function removeApp(
   const apps = await listApps(session, record.label);
   const oneOffs = await calls.list(PODS, { labelSelector: `${ONE_OFF_LABEL}=${record.label}` });
   for (const { metadata } of oneOffs.items) await ifFound(calls.delete(PODS, metadata, {}));
-  await removeOwn(session, record.label);
+  await pruneProjectObjects(session, record.label);
   writeProject(dataDir, { ...record, runs: undefined, services: [], mounted: [] });
   if (!waits) return;
   const serviceOf = (pod: Pod): string | undefined =>

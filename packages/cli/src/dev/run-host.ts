@@ -12,10 +12,10 @@ import {
   ProjectHost,
   type UpRequest,
 } from "./project-host.js";
-import { type ProjectPlace, serveProject } from "./projects/project-process.js";
+import { type ProjectLocation, serveProject } from "./projects/project-process.js";
 import { readProject } from "./projects/project-records.js";
 import { withProjectSession } from "./projects/project-session.js";
-import { clusterOpener, isLastInCluster } from "./projects/shared-cluster.js";
+import { prepareClusterOpener, isLastProjectInCluster } from "./projects/shared-cluster.js";
 import { removeApp } from "./remove-app.js";
 import { runTest } from "./run-test.js";
 
@@ -32,13 +32,17 @@ export interface ForegroundOptions {
  * keep running after that.
  */
 export async function serveInBackground(
-  place: ProjectPlace,
+  place: ProjectLocation,
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
-  const open = await clusterOpener({ ...place, isDetached: true }, { workloads: [] }, context);
+  const open = await prepareClusterOpener(
+    { ...place, isDetached: true },
+    { workloads: [] },
+    context,
+  );
   const options = { ...context, cluster: await open(), mode: "background", shown: [] } as const;
-  await withHost(place, options, (host) => Promise.race([host.ended, aborted(io.signal)]));
+  await withProjectHost(place, options, (host) => Promise.race([host.ended, aborted(io.signal)]));
 }
 
 /** Runs the app until Ctrl-C or until its test ends, and then removes the app. */
@@ -47,7 +51,11 @@ export async function runInForeground(
     cluster,
     place,
     early,
-  }: { readonly cluster: DevCluster; readonly place: ProjectPlace; readonly early: ServiceBuilds },
+  }: {
+    readonly cluster: DevCluster;
+    readonly place: ProjectLocation;
+    readonly early: ServiceBuilds;
+  },
   { request, test, shown = [] }: ForegroundOptions,
   context: CommandContext,
 ): Promise<number> {
@@ -60,22 +68,26 @@ export async function runInForeground(
     await host.ended;
     return EXIT_OK;
   };
-  return withHost(place, { ...context, cluster, mode, shown, early }, async (host, session) => {
-    try {
-      return await Promise.race([run(host), host.ended.then(() => EXIT_OK)]);
-    } finally {
-      await host.close();
-      if (io.signal.aborted) io.err("\n"); // The terminal has printed ^C.
-      // If the cluster keeps running, the containers must end first.
-      await removeApp(session, place, { waits: !isLastInCluster(place) }).catch((error: unknown) =>
-        progress.say(`Cannot remove the app: ${errorText(error)}`),
-      );
-    }
-  });
+  return withProjectHost(
+    place,
+    { ...context, cluster, mode, shown, early },
+    async (host, session) => {
+      try {
+        return await Promise.race([run(host), host.ended.then(() => EXIT_OK)]);
+      } finally {
+        await host.close();
+        if (io.signal.aborted) io.err("\n"); // The terminal has printed ^C.
+        // If the cluster keeps running, the containers must end first.
+        await removeApp(session, place, { waits: !isLastProjectInCluster(place) }).catch(
+          (error: unknown) => progress.say(`Cannot remove the app: ${errorText(error)}`),
+        );
+      }
+    },
+  );
 }
 
-function withHost<T>(
-  place: ProjectPlace,
+function withProjectHost<T>(
+  place: ProjectLocation,
   options: Omit<HostOptions, "session" | "dataDir" | "record">,
   work: (host: ProjectHost, session: Session) => Promise<T>,
 ): Promise<T> {

@@ -9,23 +9,27 @@ import { rewriteCommandHints } from "../typed-commands.js";
 import { loadServices } from "./chosen-services.js";
 import { removeClusterInContainer } from "./dev-in-container.js";
 import { type DevProject, loadProject, withAbsolutePaths } from "./load-project.js";
-import type { UpAnswer, UpRequest } from "./project-host.js";
+import type { UpResponse, UpRequest } from "./project-host.js";
 import {
-  askProjectProcess,
+  requestFromProjectProcess,
   endProjectProcess,
   findProjectProcess,
-  type ProjectPlace,
+  type ProjectLocation,
   type ProjectProcess,
 } from "./projects/project-process.js";
 import {
-  claimProject,
+  getOrCreateProject,
   findProject,
   FIRST_NAMESPACE,
   listProjects,
   readProject,
 } from "./projects/project-records.js";
 import { writeProjectKubeconfig } from "./projects/project-session.js";
-import { clusterOpener, type ClusterOptions, leaveCluster } from "./projects/shared-cluster.js";
+import {
+  prepareClusterOpener,
+  type ClusterOptions,
+  leaveCluster,
+} from "./projects/shared-cluster.js";
 import { startInBackground } from "./projects/start-in-background.js";
 import type { ForegroundOptions } from "./run-host.js";
 import { runTest } from "./run-test.js";
@@ -38,16 +42,16 @@ export interface DevOptions extends ClusterOptions, ForegroundOptions {
 }
 
 /** A project that runs in another process. */
-export interface Detached {
-  readonly place: ProjectPlace;
-  readonly answer: UpAnswer;
+export interface DetachedProject {
+  readonly place: ProjectLocation;
+  readonly answer: UpResponse;
 }
 
 /** Resolves with the exit code of the test, if there is one. */
 export async function runProject(options: DevOptions, context: CommandContext): Promise<number> {
   const { dataDir, test, isDetached } = options;
   const project = await readServices(options, context);
-  if (options.reset) await reset(dataDir, context);
+  if (options.reset) await deleteClusterData(dataDir, context);
   const other = processOf(project, dataDir);
   if (isDetached || (other && test !== undefined)) {
     const detached = await startDetached(project, options, context);
@@ -59,11 +63,11 @@ export async function runProject(options: DevOptions, context: CommandContext): 
     const advice = rewriteCommandHints("sagong dev logs -f, or sagong dev down", context.io.env);
     throw new CommandError(`${project.name} already runs in process ${other.pid}: use ${advice}`);
   }
-  const open = await clusterOpener(options, project, context);
+  const open = await prepareClusterOpener(options, project, context);
   const early = serviceBuilds(project, options, context).start(project.workloads);
   try {
     const cluster = await open();
-    const place = { dataDir, namespace: claimProject(dataDir, project).namespace };
+    const place = { dataDir, namespace: getOrCreateProject(dataDir, project).namespace };
     try {
       await endProjectProcess(place, { ...context, signal: context.io.signal });
       // Imported late: a command that only sends a request needs none of these modules.
@@ -95,23 +99,26 @@ export async function startDetached(
   project: DevProject,
   options: DevOptions,
   context: CommandContext,
-): Promise<Detached> {
+): Promise<DetachedProject> {
   const { dataDir, request } = options;
   const { io, clock } = context;
-  const open = await clusterOpener({ ...options, isDetached: true }, project, context);
+  const open = await prepareClusterOpener({ ...options, isDetached: true }, project, context);
   // The first builds run while the cluster starts. The project's process then finds the images.
   const isFirst = processOf(project, dataDir) === undefined;
   const toBuild = isFirst || options.build ? project.workloads.filter((one) => one.build) : [];
   const early = serviceBuilds(project, options, context).start(toBuild);
   try {
     const cluster = await open();
-    const place = { dataDir, namespace: claimProject(dataDir, project).namespace };
+    const place = { dataDir, namespace: getOrCreateProject(dataDir, project).namespace };
     try {
       for (const workload of toBuild) await early.imageOf(workload);
       const host = findProjectProcess(place) ?? (await startInBackground(place, context));
       const sent: UpRequest = { ...request, choice: withAbsolutePaths(request.choice) };
-      const answer = await askProjectProcess(host, sent, { print: io.err, signal: io.signal });
-      return { place, answer: answer as UpAnswer }; // The request determines the type.
+      const answer = await requestFromProjectProcess(host, sent, {
+        print: io.err,
+        signal: io.signal,
+      });
+      return { place, answer: answer as UpResponse }; // The request determines the type.
     } catch (error) {
       if (isFirst && readProject(dataDir, place.namespace).runs === undefined) {
         await endProjectProcess(place, { clock, signal: new AbortController().signal });
@@ -124,7 +131,10 @@ export async function startDetached(
   }
 }
 
-function reportDetached({ place, answer }: Detached, { io, progress }: CommandContext): void {
+function reportDetached(
+  { place, answer }: DetachedProject,
+  { io, progress }: CommandContext,
+): void {
   const state = answer.isReady ? (answer.shortfall ?? "The app is ready") : "The app has failed";
   const advice = answer.isReady
     ? "To stop it: sagong dev down"
@@ -148,7 +158,10 @@ function processOf(project: DevProject, dataDir: string): ProjectProcess | undef
   return record && findProjectProcess({ dataDir, namespace: record.namespace });
 }
 
-async function reset(dataDir: string, { io, clock, progress }: CommandContext): Promise<void> {
+async function deleteClusterData(
+  dataDir: string,
+  { io, clock, progress }: CommandContext,
+): Promise<void> {
   const { signal } = io;
   await progress.step(`Deleting all data in ${dataDir}`, async () => {
     for (const { namespace } of listProjects(dataDir))

@@ -4,14 +4,14 @@ import type { CommandContext } from "../command-context.js";
 import { EXEMPT } from "../escaped-output.js";
 import { waitForExit } from "../other-programs.js";
 import { EXIT_FAILURE, type Io } from "../terminal.js";
-import type { UpAnswer } from "./project-host.js";
-import type { ProjectPlace } from "./projects/project-process.js";
+import type { UpResponse } from "./project-host.js";
+import type { ProjectLocation } from "./projects/project-process.js";
 import { writeProjectKubeconfig } from "./projects/project-session.js";
 
 /** Resolves with the exit code. The command does not run if the app has failed. */
 export async function runTest(
   test: string,
-  { place, answer }: { readonly place: ProjectPlace; readonly answer: UpAnswer },
+  { place, answer }: { readonly place: ProjectLocation; readonly answer: UpResponse },
   { io, progress }: CommandContext,
 ): Promise<number> {
   if (!answer.isReady) return EXIT_FAILURE;

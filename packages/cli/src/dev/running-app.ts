@@ -12,13 +12,13 @@ import { LogFollower } from "../objects/logs/log-follower.js";
 import type { Session } from "../objects/session/session.js";
 import type { AppLog } from "./app-log.js";
 import { explainApp } from "./explain-app.js";
-import { podTrouble } from "./pod-trouble.js";
+import { podReadinessProblem } from "./pod-trouble.js";
 import { type GrantedPort, portAddresses } from "./port-addresses.js";
 import type { PortWishes } from "./port-wishes.js";
 import type { App } from "./project-apps.js";
 import { PublishedPorts } from "./published-ports.js";
-import { serviceVerdict, settledPods, type Verdict } from "./service-verdict.js";
-import { ShownCauses } from "./shown-causes.js";
+import { serviceVerdict, createStabilityCheck, type Verdict } from "./service-verdict.js";
+import { ReportedFailures } from "./shown-causes.js";
 
 export interface RunningAppOptions {
   /** Prints a sentence for the user. */
@@ -29,7 +29,7 @@ export interface RunningAppOptions {
   readonly shown: readonly string[];
 }
 
-export interface AppWait {
+export interface AppWaitOptions {
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
   /** Default: all. */
@@ -52,7 +52,7 @@ export class RunningApp {
     string,
     { readonly trouble: string; readonly end: Promise<void> }
   >();
-  readonly #causes = new ShownCauses();
+  readonly #causes = new ReportedFailures();
   /** The last report on each service, with the service's version. */
   readonly #reported = new Map<string, string>();
   /** Published ports by workload. */
@@ -79,7 +79,7 @@ export class RunningApp {
   }
 
   /** Follows pods and logs until the session's signal is aborted. */
-  async follow(): Promise<void> {
+  async followPodsAndLogs(): Promise<void> {
     const { signal } = this.#session;
     for await (const found of followObjects(this.#session, PODS, { signal })) {
       this.#pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
@@ -93,22 +93,22 @@ export class RunningApp {
     this.#explained.clear();
     this.#options.log?.add(apps.map(({ service }) => service));
     this.#updateAll();
-    await this.#ports.setWishes(wishes);
+    await this.#ports.setRequestedPorts(wishes);
   }
 
   /** Makes the next wait print a line for these services again. Default: all. */
-  forgetReports(services?: readonly string[]): void {
+  resetReportedServices(services?: readonly string[]): void {
     for (const { name, service } of this.#apps)
       if (services?.includes(service) ?? true) this.#reported.delete(name);
   }
 
   /** Forgets which failures were explained, so that a new reader sees the explanations too. */
-  forgetCauses(): void {
+  resetExplainedFailures(): void {
     this.#causes.clear();
   }
 
   /** Waits for the services, and prints a line for each. Resolves with the number of failures. */
-  wait(wait: AppWait): Promise<number> {
+  wait(wait: AppWaitOptions): Promise<number> {
     const isCompose = this.#apps.some((app) => app.isCompose);
     return isCompose ? this.#waitForServices(wait) : this.#waitForWorkloads(wait);
   }
@@ -131,10 +131,10 @@ export class RunningApp {
   }
 
   /** The services of a compose file are judged by their containers, as Compose does. */
-  async #waitForServices(wait: AppWait): Promise<number> {
+  async #waitForServices(wait: AppWaitOptions): Promise<number> {
     const { services, timeoutMs, signal, isStrict, endsAtFailure } = wait;
     const { clock } = this.#session;
-    const [sinceMs, hasSettled] = [clock.monotonicMs(), settledPods(clock)];
+    const [sinceMs, hasSettled] = [clock.monotonicMs(), createStabilityCheck(clock)];
     for (;;) {
       const waitedMs = clock.monotonicMs() - sinceMs;
       const all = this.#apps.flatMap((app) => this.#currentPods(app));
@@ -157,7 +157,7 @@ export class RunningApp {
           const state = pod ? `: ${serviceStateText(serviceState(pod, all))}` : "";
           const text = `is not ready after ${timeoutMs / 1_000} s${state}`;
           await this.#report(app, { text, isFailure: true });
-          await (this.#explained.get(app.name)?.end ?? this.#explain(app, "timeout"));
+          await (this.#explained.get(app.name)?.end ?? this.#printExplanation(app, "timeout"));
         }
         return failures + open.length;
       }
@@ -165,7 +165,11 @@ export class RunningApp {
     }
   }
 
-  async #waitForWorkloads({ timeoutMs, signal: outer, endsAtFailure }: AppWait): Promise<number> {
+  async #waitForWorkloads({
+    timeoutMs,
+    signal: outer,
+    endsAtFailure,
+  }: AppWaitOptions): Promise<number> {
     const failed = new AbortController();
     const signal = AbortSignal.any([outer, failed.signal]);
     const results = await Promise.all(
@@ -179,7 +183,7 @@ export class RunningApp {
         } catch (error) {
           if (failed.signal.aborted && !outer.aborted) return false;
           if (signal.aborted || !(error instanceof ObjectError)) throw error;
-          await (this.#explained.get(app.name)?.end ?? this.#explain(app, "timeout"));
+          await (this.#explained.get(app.name)?.end ?? this.#printExplanation(app, "timeout"));
           if (endsAtFailure) failed.abort(error);
           return false;
         }
@@ -221,9 +225,9 @@ export class RunningApp {
   #update(app: App): void {
     const pods = this.#currentPods(app);
     this.#ports.setPods(app.name, pods);
-    const [trouble] = pods.flatMap((pod) => podTrouble(pod) ?? []);
+    const [trouble] = pods.flatMap((pod) => podReadinessProblem(pod) ?? []);
     if (trouble !== undefined && this.#explained.get(app.name)?.trouble !== trouble)
-      void this.#explain(app, trouble);
+      void this.#printExplanation(app, trouble);
   }
 
   #currentPods(app: App): readonly Pod[] {
@@ -231,7 +235,7 @@ export class RunningApp {
   }
 
   /** Prints the answer of `sagong why`. */
-  #explain(app: App, trouble: string): Promise<void> {
+  #printExplanation(app: App, trouble: string): Promise<void> {
     const { say } = this.#options;
     const around = { apps: this.#apps, pods: this.#pods };
     const end = explainApp(this.#session, app, around).then(

@@ -1,7 +1,7 @@
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/types";
 import { expect, it } from "vitest";
-import { type Observation, type Patience, serviceVerdict } from "./service-verdict.js";
+import { type ServiceObservation, type WaitPolicy, serviceVerdict } from "./service-verdict.js";
 
 function podOf(app: string, status: Partial<ContainerStatus>, isUnhealthy = false): Pod {
   const health = {
@@ -41,43 +41,48 @@ const waiting = (condition: string): Pod => ({
   spec: { containers: [], schedulingGates: [{ name: WAIT_FOR }] },
 });
 
-function judge(pod: Pod, more: Partial<Observation & Patience> = {}): string | undefined {
+function verdictText(
+  pod: Pod,
+  more: Partial<ServiceObservation & WaitPolicy> = {},
+): string | undefined {
   const seen = { pods: [pod], all: [pod], replicas: 1, isJob: false, hasSettled: () => true };
   const verdict = serviceVerdict({ ...seen, ...more }, { isStrict: false, waitedMs: 0, ...more });
   return verdict && `${verdict.isFailure ? "FAILS: " : ""}${verdict.text}`;
 }
 
 it("waits until all replicas have stayed up, and until a Job has ended", () => {
-  expect(judge(running)).toBe("is ready");
-  expect(judge(running, { hasSettled: () => false })).toBeUndefined();
-  expect(judge(running, { replicas: 2 })).toBeUndefined();
-  expect(judge(running, { isJob: true })).toBeUndefined();
+  expect(verdictText(running)).toBe("is ready");
+  expect(verdictText(running, { hasSettled: () => false })).toBeUndefined();
+  expect(verdictText(running, { replicas: 2 })).toBeUndefined();
+  expect(verdictText(running, { isJob: true })).toBeUndefined();
 });
 
 it("treats only a non-zero exit code as a failure", () => {
-  expect(judge(exited(0))).toBe("is done");
-  expect(judge(exited(3))).toBe("FAILS: exited with code 3");
+  expect(verdictText(exited(0))).toBe("is done");
+  expect(verdictText(exited(3))).toBe("FAILS: exited with code 3");
 });
 
 it("fails at once if a dependency cannot meet its condition", () => {
-  expect(judge(waiting("ready"), { all: [running] })).toBeUndefined();
-  expect(judge(waiting("ready"), { all: [unhealthy] })).toBe(
+  expect(verdictText(waiting("ready"), { all: [running] })).toBeUndefined();
+  expect(verdictText(waiting("ready"), { all: [unhealthy] })).toBe(
     "FAILS: is not started: db is unhealthy",
   );
-  expect(judge(waiting("complete"), { all: [exited(1)] })).toBe(
+  expect(verdictText(waiting("complete"), { all: [exited(1)] })).toBe(
     "FAILS: is not started: db exited with code 1",
   );
 });
 
 it("fails for an unhealthy service itself only in strict mode", () => {
-  expect(judge(unhealthy)).toBe("is unhealthy: refused");
-  expect(judge(unhealthy, { isStrict: true })).toBe("FAILS: is unhealthy: refused");
+  expect(verdictText(unhealthy)).toBe("is unhealthy: refused");
+  expect(verdictText(unhealthy, { isStrict: true })).toBe("FAILS: is unhealthy: refused");
 });
 
 it("waits for a restarting service, but fails at once for a missing image", () => {
-  expect(judge(crashing)).toBeUndefined();
-  expect(judge(crashing, { waitedMs: 30_000 })).toBe("FAILS: keeps restarting after exit code 2");
-  expect(judge(crashing, { waitedMs: 30_000, isStrict: true })).toBeUndefined();
+  expect(verdictText(crashing)).toBeUndefined();
+  expect(verdictText(crashing, { waitedMs: 30_000 })).toBe(
+    "FAILS: keeps restarting after exit code 2",
+  );
+  expect(verdictText(crashing, { waitedMs: 30_000, isStrict: true })).toBeUndefined();
   const withoutImage = podOf("db", { state: { waiting: { reason: "ImagePullBackOff" } } });
-  expect(judge(withoutImage)).toBe("FAILS: cannot start without its image app:1");
+  expect(verdictText(withoutImage)).toBe("FAILS: cannot start without its image app:1");
 });

@@ -14,7 +14,7 @@ export interface Verdict {
   readonly isFailure: boolean;
 }
 
-export interface Observation {
+export interface ServiceObservation {
   /** The service's pods that have its current settings. */
   readonly pods: readonly Pod[];
   /** Like `pods`, but for all services of the project. */
@@ -26,7 +26,7 @@ export interface Observation {
   readonly hasSettled: (pod: Pod) => boolean;
 }
 
-export interface Patience {
+export interface WaitPolicy {
   /**
    * Whether every service must become healthy, with as many attempts as the timeout allows.
    * Otherwise health only determines the start order.
@@ -50,7 +50,10 @@ const SETTLED_MS = MOMENT_MAX_MS + 1_000;
 const READY: Verdict = { text: "is ready", isFailure: false };
 
 /** Undefined while the service is still starting. */
-export function serviceVerdict(seen: Observation, patience: Patience): Verdict | undefined {
+export function serviceVerdict(
+  seen: ServiceObservation,
+  patience: WaitPolicy,
+): Verdict | undefined {
   if (seen.replicas === 0) return { text: "has no replicas", isFailure: false };
   const verdicts = seen.pods.map((pod) => podVerdict(pod, seen, patience));
   const failure = verdicts.find((one) => one?.isFailure);
@@ -63,7 +66,7 @@ export function serviceVerdict(seen: Observation, patience: Patience): Verdict |
  * Returns a predicate that tells whether a pod has stayed up long enough. On a slow machine, a
  * broken program also takes longer to fail, so the required time grows with the wait so far.
  */
-export function settledPods(clock: Clock): Observation["hasSettled"] {
+export function createStabilityCheck(clock: Clock): ServiceObservation["hasSettled"] {
   const sinceMs = clock.monotonicMs();
   const settledAtMs = new Map<string, number>();
   return ({ metadata, status }) => {
@@ -80,7 +83,7 @@ export function settledPods(clock: Clock): Observation["hasSettled"] {
   };
 }
 
-function podVerdict(pod: Pod, seen: Observation, patience: Patience): Verdict | undefined {
+function podVerdict(pod: Pod, seen: ServiceObservation, patience: WaitPolicy): Verdict | undefined {
   if (isStopRequested(pod)) return { text: "is stopped", isFailure: false };
   const state = serviceState(pod, seen.all);
   const [status] = pod.status?.containerStatuses ?? [];
@@ -88,7 +91,7 @@ function podVerdict(pod: Pod, seen: Observation, patience: Patience): Verdict | 
     case "waiting":
       return undefined;
     case "blocked":
-      return failed(state, "is ");
+      return failureVerdict(state, "is ");
     case "starting":
       return WITHOUT_IMAGE.includes(status?.state?.waiting?.reason ?? "")
         ? { text: `cannot start without its image ${status?.image}`, isFailure: true }
@@ -106,13 +109,15 @@ function podVerdict(pod: Pod, seen: Observation, patience: Patience): Verdict | 
       if (state.exitCode === 0) return { text: "is done, and restarts", isFailure: false };
       const isHopeless =
         (status?.restartCount ?? 0) >= CRASHES.count && patience.waitedMs >= CRASHES.waitedMs;
-      return isHopeless && !patience.isStrict ? failed(state, "keeps ") : undefined;
+      return isHopeless && !patience.isStrict ? failureVerdict(state, "keeps ") : undefined;
     }
     case "exited":
-      return state.exitCode === 0 ? { text: "is done", isFailure: false } : failed(state, "");
+      return state.exitCode === 0
+        ? { text: "is done", isFailure: false }
+        : failureVerdict(state, "");
   }
 }
 
-function failed(state: ServiceState, verb: string): Verdict {
+function failureVerdict(state: ServiceState, verb: string): Verdict {
   return { text: `${verb}${serviceStateText(state)}`, isFailure: true };
 }

@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { ShownCauses } from "./shown-causes.js";
+import { ReportedFailures } from "./shown-causes.js";
 
 function app(revision: string) {
   const template = { metadata: { annotations: { "sagong.dev/revision": revision } } };
   return { name: "api", object: { kind: "Deployment", metadata: {}, spec: { template } } };
 }
 
-it("ShownCauses accepts a cause once for each version of a service", () => {
-  const shown = new ShownCauses();
+it("ReportedFailures shows each failure cause only once per version of a service", () => {
+  const shown = new ReportedFailures();
   expect(shown.add(app("a"), "api has failed\n  api was changed 3s before")).toBe(true);
   expect(shown.add(app("a"), "api has failed\n  api was changed 4s before")).toBe(false);
   expect(shown.add(app("b"), "api has failed")).toBe(true);

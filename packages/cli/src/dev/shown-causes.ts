@@ -6,7 +6,7 @@ import { SERVICE_REVISION } from "@sagong/api/types";
 import { templateOf } from "./pod-template.js";
 import type { App } from "./project-apps.js";
 
-export class ShownCauses {
+export class ReportedFailures {
   readonly #last = new Map<string, string>();
 
   /** Records an explanation. Returns false if the same settings have just failed in the same way. */

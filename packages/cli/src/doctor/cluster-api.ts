@@ -36,7 +36,7 @@ export async function readFromCluster(
 }
 
 /** Resolves with a node's last pod check, or with a new pod check. */
-export async function askPodCheck(
+export async function requestPodCheck(
   dataDir: string,
   { node, isFresh }: { readonly node: string; readonly isFresh: boolean },
   waiting: WaitDependencies,

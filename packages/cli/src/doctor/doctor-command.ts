@@ -5,12 +5,12 @@ import { parseEndpoint } from "@sagong/node/images";
 import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { clusterFolderOption } from "../cluster-folder.js";
-import { createProgram, parseArguments, wholeNumber } from "../command-line.js";
+import { createProgram, parseArguments, parseWholeNumber } from "../command-line.js";
 import { toArgumentParser } from "../daemon/registry-flags.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
-import { runtimeOfTexts } from "../daemon/runtime-texts.js";
+import { runtimeFromFlags } from "../daemon/runtime-texts.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
-import { Examination } from "./examine.js";
+import { DoctorChecks } from "./examine.js";
 import { isProblem } from "./finding.js";
 import { findingsJson, findingsText, summaryText } from "./finding-text.js";
 import { readTarget } from "./target.js";
@@ -40,12 +40,12 @@ export async function doctorCommand(args: readonly string[], io: Io): Promise<nu
   const clock = realClock();
   const known = readTarget({ ...flags, dataDir: resolve(flags.dataDir) });
   const given = runtimeChoice(flags);
-  const running = known.process?.flags && runtimeOfTexts(known.process.flags);
+  const running = known.process?.flags && runtimeFromFlags(known.process.flags);
   const isGiven =
     program.getOptionValueSource("containerRuntime") === "cli" || given.kind === "cri";
   const runtime = isGiven ? given : (running ?? given);
   const settings = given.registries ?? running?.registries ?? {};
-  const examination = new Examination({ ...known, runtime }, { io, clock });
+  const examination = new DoctorChecks({ ...known, runtime }, { io, clock });
   const findings = await examination.runAllChecks({ named: flags.registry, settings });
   if (io.signal.aborted) return EXIT_FAILURE;
   if (flags.output === "json") io.out(findingsJson(findings));
@@ -68,12 +68,12 @@ function declareFlags(io: Io): Program {
     .option(
       "--port-offset <n>",
       "number to add to every port (default: the same as at the last start)",
-      portOffset,
+      parsePortOffset,
     )
     .option(
       "--registry <host>",
       "registry to ask in place of Docker Hub; may be repeated",
-      registries,
+      parseRegistryFlag,
       [],
     )
     .addOption(
@@ -84,13 +84,13 @@ function declareFlags(io: Io): Program {
     .addHelpText("after", EXAMPLES);
 }
 
-function portOffset(text: string): number {
-  const value = wholeNumber(text);
+function parsePortOffset(text: string): number {
+  const value = parseWholeNumber(text);
   if (value <= PORT_OFFSET_MAX) return value;
   throw new InvalidArgumentError(`Expected at most ${PORT_OFFSET_MAX}.`);
 }
 
-function registries(text: string, all: readonly string[]): readonly string[] {
+function parseRegistryFlag(text: string, all: readonly string[]): readonly string[] {
   if (toArgumentParser(parseEndpoint)(text).host === text) return [...all, text];
   throw new InvalidArgumentError(
     "Expected a host with an optional port, such as registry.example.com:5000.",

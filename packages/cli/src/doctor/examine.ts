@@ -9,16 +9,21 @@ import { readContainerFacts } from "./facts/containers.js";
 import { readDiskFacts } from "./facts/disk.js";
 import { readMachineFacts } from "./facts/machine.js";
 import { readFirewallFacts, readPodNetworkFacts, readPortFacts } from "./facts/network.js";
-import { readOutsideFacts, type RegistryChoice } from "./facts/outside.js";
+import { readDnsAndRegistryFacts, type RegistryChoice } from "./facts/outside.js";
 import { type Check, type Finding, isProblem, skippedFinding, warningFinding } from "./finding.js";
-import { judgeClock, type ClockFacts } from "./rules/clock.js";
-import { judgeCluster, judgeFolder, judgePodCheck, type NodeCheck } from "./rules/cluster.js";
-import { judgeContainers } from "./rules/containers.js";
-import { judgeDisk } from "./rules/disk.js";
+import { diagnoseClock, type ClockFacts } from "./rules/clock.js";
+import {
+  diagnoseCluster,
+  diagnoseFolder,
+  diagnosePodCheck,
+  type NodeCheck,
+} from "./rules/cluster.js";
+import { diagnoseContainers } from "./rules/containers.js";
+import { diagnoseDisk } from "./rules/disk.js";
 import type { MachineFacts } from "./rules/machine-facts.js";
-import { judgeFirewall, judgePodNetwork, judgePorts } from "./rules/network.js";
-import { judgeDns, judgeRegistry } from "./rules/outside.js";
-import type { Target } from "./target.js";
+import { diagnoseFirewall, diagnosePodNetwork, diagnosePorts } from "./rules/network.js";
+import { diagnoseDns, diagnoseRegistry } from "./rules/outside.js";
+import type { DoctorTarget } from "./target.js";
 
 export interface DoctorContext {
   readonly io: Pick<Io, "env" | "program" | "signal">;
@@ -28,12 +33,12 @@ export interface DoctorContext {
 type Findings = readonly Finding[];
 
 /** Each method resolves with findings and never rejects. Only `runAllChecks()` contacts other machines. */
-export class Examination {
-  readonly #target: Target;
+export class DoctorChecks {
+  readonly #target: DoctorTarget;
   readonly #context: DoctorContext;
   readonly #machine: MachineFacts = readMachineFacts();
 
-  constructor(target: Target, context: DoctorContext) {
+  constructor(target: DoctorTarget, context: DoctorContext) {
     this.#target = target;
     this.#context = context;
   }
@@ -50,57 +55,57 @@ export class Examination {
       ];
     // This check sometimes blocks the process. Concurrent checks would mistake that for a slow
     // answer.
-    const containers = await this.#containers();
+    const containers = await this.#checkContainers();
     const [outside, cluster, ports, disk] = await Promise.all([
-      this.#outside(registries),
-      this.#cluster(),
-      this.#ports(),
-      this.#disk(),
+      this.#checkDnsAndRegistries(registries),
+      this.#checkCluster(),
+      this.#checkPorts(),
+      this.#checkDisk(),
     ]);
     const result = cluster.checks.find(({ isOwn }) => isOwn)?.result;
     const hasTraffic = result?.steps.some(({ name }) => name === "pod") === true;
-    const firewall = await this.#firewall(
+    const firewall = await this.#checkFirewall(
       result && hasTraffic ? podCheckFailure(result) === undefined : undefined,
     );
-    const local = [...containers, ...(await this.#podNetwork()), ...firewall, ...ports];
+    const local = [...containers, ...(await this.#checkPodNetwork()), ...firewall, ...ports];
     const pods = cluster.checks.flatMap((check) =>
-      this.#pods(check, causesOf(check, [...local, ...disk])),
+      this.#podCheckFindings(check, causesOf(check, [...local, ...disk])),
     );
     return [...local, ...outside, ...disk, ...cluster.findings, ...pods];
   }
 
   /** The problems that can keep a cluster from starting. */
-  async ofFailedStart({
+  async diagnoseFailedStart({
     usesImages,
     usesPorts,
   }: Readonly<Record<"usesImages" | "usesPorts", boolean>>): Promise<Findings> {
     const all = await Promise.all([
-      usesImages ? this.#containers() : [],
-      this.#target.network === "pods" ? this.#podNetwork() : [],
-      usesPorts ? this.#ports() : [],
-      this.#clock(undefined),
-      this.#disk(),
+      usesImages ? this.#checkContainers() : [],
+      this.#target.network === "pods" ? this.#checkPodNetwork() : [],
+      usesPorts ? this.#checkPorts() : [],
+      this.#checkClock(undefined),
+      this.#checkDisk(),
     ]);
     return all.flat().filter(isProblem);
   }
 
   /** The failed steps of a local node's pod check, and the findings that explain them. */
-  async ofFailedPods(check: NodeCheck): Promise<Findings> {
+  async diagnoseFailedPods(check: NodeCheck): Promise<Findings> {
     const { inContainer } = this.#target;
     if (inContainer !== undefined)
-      return judgePodCheck(check, { isRoot: true, fix: inContainer }).filter(isProblem);
+      return diagnosePodCheck(check, { isRoot: true, fix: inContainer }).filter(isProblem);
     const blocks = (check.result?.causes ?? []).map((one) => ({ ...one, isOpenedByNode: false }));
     const all = isStartFailure(check)
-      ? await Promise.all([this.#containers(), this.#podNetwork(), this.#disk()])
-      : [judgeFirewall({ blocks }, false), await this.#ports()];
+      ? await Promise.all([this.#checkContainers(), this.#checkPodNetwork(), this.#checkDisk()])
+      : [diagnoseFirewall({ blocks }, false), await this.#checkPorts()];
     const causes = causesOf(check, all.flat());
-    return [...this.#pods(check, causes).filter(isProblem), ...causes];
+    return [...this.#podCheckFindings(check, causes).filter(isProblem), ...causes];
   }
 
-  #containers(): Promise<Findings> {
+  #checkContainers(): Promise<Findings> {
     const { dataDir, runtime } = this.#target;
     const machine = this.#machine;
-    return attempt("runtime", async () => {
+    return runCheck("runtime", async () => {
       if (runtime.kind === "process" || runtime.kind === "cri")
         return [
           skippedFinding(
@@ -117,7 +122,7 @@ export class Examination {
           ),
         ];
       const { program } = this.#context.io;
-      return judgeContainers(await readContainerFacts(dataDir, { machine, program }), machine);
+      return diagnoseContainers(await readContainerFacts(dataDir, { machine, program }), machine);
     });
   }
 
@@ -125,20 +130,20 @@ export class Examination {
     return this.#target.network === "host" || !this.#machine.isLinux;
   }
 
-  #podNetwork(): Promise<Findings> {
-    return attempt("pod-network", async () =>
+  #checkPodNetwork(): Promise<Findings> {
+    return runCheck("pod-network", async () =>
       this.#sharesNetwork
         ? [skippedFinding("pod-network", "Pods share this machine's network")]
-        : judgePodNetwork(readPodNetworkFacts(this.#machine), this.#machine),
+        : diagnosePodNetwork(readPodNetworkFacts(this.#machine), this.#machine),
     );
   }
 
-  #firewall(podsWork: boolean | undefined): Promise<Findings> {
-    return attempt("firewall", async () => {
+  #checkFirewall(podsWork: boolean | undefined): Promise<Findings> {
+    return runCheck("firewall", async () => {
       if (this.#sharesNetwork)
         return [skippedFinding("firewall", "Pods share this machine's network")];
       if (this.#machine.mayMount)
-        return judgeFirewall(await readFirewallFacts(this.#target), podsWork);
+        return diagnoseFirewall(await readFirewallFacts(this.#target), podsWork);
       return [
         skippedFinding(
           "firewall",
@@ -148,34 +153,34 @@ export class Examination {
     });
   }
 
-  #ports(): Promise<Findings> {
+  #checkPorts(): Promise<Findings> {
     const [target, machine] = [this.#target, this.#machine];
-    return attempt("ports", async () =>
-      judgePorts(await readPortFacts(target), { target, machine }),
+    return runCheck("ports", async () =>
+      diagnosePorts(await readPortFacts(target), { target, machine }),
     );
   }
 
-  #disk(): Promise<Findings> {
-    return attempt("disk", async () =>
+  #checkDisk(): Promise<Findings> {
+    return runCheck("disk", async () =>
       this.#target.unreadable?.isForbidden
         ? [skippedFinding("disk", "The data folder belongs to another user")]
-        : [judgeDisk(await readDiskFacts(this.#target.dataDir), this.#machine)],
+        : [diagnoseDisk(await readDiskFacts(this.#target.dataDir), this.#machine)],
     );
   }
 
-  #clock(registry: ClockFacts["registry"]): Promise<Findings> {
+  #checkClock(registry: ClockFacts["registry"]): Promise<Findings> {
     const [target, machine] = [this.#target, this.#machine];
-    return attempt("clock", async () => {
+    return runCheck("clock", async () => {
       const certificates = listCertificates(join(target.dataDir, "pki"));
       const nowMs = this.#context.clock.wallMs();
-      return [judgeClock({ nowMs, certificates, registry }, { target, machine })];
+      return [diagnoseClock({ nowMs, certificates, registry }, { target, machine })];
     });
   }
 
-  #outside(choice: RegistryChoice): Promise<Findings> {
+  #checkDnsAndRegistries(choice: RegistryChoice): Promise<Findings> {
     const { io, clock } = this.#context;
-    return attempt("registries", async () => {
-      const { dns, registries } = await readOutsideFacts(choice, { ...io, clock });
+    return runCheck("registries", async () => {
+      const { dns, registries } = await readDnsAndRegistryFacts(choice, { ...io, clock });
       const [time] = registries
         .flatMap(({ endpoints }) => endpoints)
         .flatMap((one) =>
@@ -184,30 +189,30 @@ export class Examination {
             : [],
         );
       return [
-        ...judgeDns(dns, this.#machine),
-        ...registries.flatMap((one) => judgeRegistry(one, this.#machine)),
-        ...(await this.#clock(time)),
+        ...diagnoseDns(dns, this.#machine),
+        ...registries.flatMap((one) => diagnoseRegistry(one, this.#machine)),
+        ...(await this.#checkClock(time)),
       ];
     });
   }
 
-  async #cluster(): Promise<{
+  async #checkCluster(): Promise<{
     readonly findings: Findings;
     readonly checks: readonly NodeCheck[];
   }> {
     const { io, clock } = this.#context;
-    const absence = judgeFolder(this.#target);
+    const absence = diagnoseFolder(this.#target);
     if (absence) return { findings: [absence], checks: [] };
     const facts = await readClusterFacts(this.#target, { clock, signal: io.signal });
     return {
-      findings: judgeCluster(facts, this.#target),
+      findings: diagnoseCluster(facts, this.#target),
       checks: "checks" in facts ? facts.checks : [],
     };
   }
 
-  #pods(check: NodeCheck, [cause]: Findings): Findings {
+  #podCheckFindings(check: NodeCheck, [cause]: Findings): Findings {
     const fix = cause && "fix" in cause ? cause.fix : check.result?.causes[0]?.fix;
-    return judgePodCheck(check, { isRoot: this.#machine.isRoot, fix });
+    return diagnosePodCheck(check, { isRoot: this.#machine.isRoot, fix });
   }
 }
 
@@ -242,7 +247,7 @@ function isStartFailure({ result }: NodeCheck): boolean {
  * Runs one check. If the check cannot gather its facts, it reports that, and the other checks still
  * run.
  */
-function attempt(check: Check, work: () => Promise<Findings>): Promise<Findings> {
+function runCheck(check: Check, work: () => Promise<Findings>): Promise<Findings> {
   return work().catch((error: unknown) => [
     skippedFinding(check, `The check could not run: ${errorText(error)}`),
   ]);

@@ -1,11 +1,11 @@
 /** Adds the doctor's findings to the error of a start. Contacts no other machine. */
 import { errorText } from "@sagong/base";
-import { imageObstacle } from "@sagong/orchestrator/parts";
-import { type DoctorContext, Examination } from "./examine.js";
+import { missingForImages } from "@sagong/orchestrator/parts";
+import { type DoctorContext, DoctorChecks } from "./examine.js";
 import { findingsText } from "./finding-text.js";
-import { readTarget, type TargetChoice } from "./target.js";
+import { readTarget, type DoctorTargetOptions } from "./target.js";
 
-export interface FailedStart extends TargetChoice {
+export interface FailedStart extends DoctorTargetOptions {
   readonly error?: unknown;
   /** Whether the machine only runs pods, and needs no ports of a control plane. */
   readonly isNode?: boolean;
@@ -29,8 +29,8 @@ export async function explainFailedStart(
   const { isSingle = false, isNode = false } = start;
   // With `auto`, a machine starts even if it cannot run images.
   const usesImages =
-    kind === "oci" || (kind === "auto" && imageObstacle({ isSingle }) === undefined);
-  const findings = await new Examination(target, context).ofFailedStart({
+    kind === "oci" || (kind === "auto" && missingForImages({ isSingle }) === undefined);
+  const findings = await new DoctorChecks(target, context).diagnoseFailedStart({
     usesImages,
     usesPorts: !isNode,
   });

@@ -26,7 +26,7 @@ describe("findingsText()", () => {
   });
 });
 
-it("findingsJson() escapes untrusted text without changing it", () => {
+it("findingsJson() escapes untrusted text without changing its parsed value", () => {
   expect(findingsJson([FOREIGN])).toMatch(PRINTABLE);
   expect(JSON.parse(findingsJson([FOREIGN]))).toEqual({ ok: false, findings: [FOREIGN] });
 });

@@ -54,7 +54,10 @@ export function isProblem({ level }: Finding): boolean {
 }
 
 /** Rewrites a command that needs root so that this user can type it. */
-export function asRoot(command: string, { isRoot }: { readonly isRoot: boolean }): string {
+export function withSudoIfNeeded(
+  command: string,
+  { isRoot }: { readonly isRoot: boolean },
+): string {
   if (isRoot) return command;
   return /&&|[|>]/.test(command) ? `sudo sh -c ${shellQuoted(command)}` : `sudo ${command}`;
 }

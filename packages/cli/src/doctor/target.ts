@@ -3,7 +3,7 @@
  * cluster's folder.
  */
 import { relative, resolve } from "node:path";
-import { errorText, hasCode, shellWord } from "@sagong/base";
+import { errorText, hasCode, quoteIfNeeded } from "@sagong/base";
 import type { RequestedRuntime } from "@sagong/node/runtime";
 import {
   type ClusterProcess,
@@ -19,7 +19,7 @@ import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { readContainerRecord } from "../in-container/container-record.js";
 import { INNER_DATA_DIR } from "../in-container/run-arguments.js";
 
-export interface TargetChoice {
+export interface DoctorTargetOptions {
   /** Absolute path. */
   readonly dataDir: string;
   readonly network?: NetworkKind | undefined;
@@ -29,7 +29,7 @@ export interface TargetChoice {
   readonly nodes?: number | undefined;
 }
 
-export interface Target {
+export interface DoctorTarget {
   readonly dataDir: string;
   /** Undefined if neither a flag nor the folder names it. */
   readonly network: NetworkKind | undefined;
@@ -52,7 +52,7 @@ export interface Target {
 /** Store members of a new cluster. */
 const MEMBERS = 3;
 
-export function readTarget(choice: TargetChoice): Target {
+export function readTarget(choice: DoctorTargetOptions): DoctorTarget {
   const { dataDir, network, portOffset, members, nodes } = choice;
   const given = {
     dataDir,
@@ -92,13 +92,13 @@ export function readTarget(choice: TargetChoice): Target {
 }
 
 /** Name of the cluster's first node on this machine. */
-export function firstNodeName({ machine }: Target): string {
+export function firstNodeName({ machine }: DoctorTarget): string {
   return machine ?? "node-1";
 }
 
 /** A command of `sagong` for the target's folder. */
-export function commandFor({ dataDir }: Pick<Target, "dataDir">, words: string): string {
+export function commandFor({ dataDir }: Pick<DoctorTarget, "dataDir">, words: string): string {
   if (dataDir === resolve(CLUSTER_FOLDER)) return `sagong ${words}`;
   const path = relative("", dataDir) || ".";
-  return `sagong ${words} --data-dir ${shellWord(path.startsWith("..") ? dataDir : path)}`;
+  return `sagong ${words} --data-dir ${quoteIfNeeded(path.startsWith("..") ? dataDir : path)}`;
 }

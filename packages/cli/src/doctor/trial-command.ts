@@ -4,7 +4,7 @@
  */
 import { errorText } from "@sagong/base";
 import { tryContainer } from "@sagong/node";
-import { surroundingsOf } from "../daemon/run-daemon.js";
+import { createDaemonDependencies } from "../daemon/run-daemon.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "../terminal.js";
 
 export async function trialCommand([folder]: readonly string[], io: Io): Promise<number> {
@@ -14,7 +14,7 @@ export async function trialCommand([folder]: readonly string[], io: Io): Promise
   }
   try {
     const [step] = await tryContainer(folder, {
-      ...surroundingsOf("error", io),
+      ...createDaemonDependencies("error", io),
       signal: io.signal,
     });
     io.out(JSON.stringify(step));

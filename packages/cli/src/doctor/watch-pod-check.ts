@@ -6,9 +6,9 @@ import { once } from "node:events";
 import { podCheckFailure, type PodCheckResult } from "@sagong/api/types";
 import { type Clock, delay, errorText } from "@sagong/base";
 import type { Io } from "../terminal.js";
-import { firstNodeName, readTarget, type TargetChoice } from "./target.js";
+import { firstNodeName, readTarget, type DoctorTargetOptions } from "./target.js";
 
-export interface PodCheckOptions extends TargetChoice {
+export interface PodCheckOptions extends DoctorTargetOptions {
   /** Default: the first node of the data folder. */
   readonly node?: string;
   /** Whether to ignore an earlier result of the node. Default: false. */
@@ -43,7 +43,7 @@ export function watchPodCheck(options: PodCheckOptions, context: PodCheckContext
   const signal = AbortSignal.any([closing.signal, context.io.signal]);
   let onReport: (() => void) | undefined;
   const first = new Promise<void>((resolve) => (onReport = resolve));
-  const ended = follow(options, { ...context, io: { ...context.io, signal } }, () =>
+  const ended = reportPodCheck(options, { ...context, io: { ...context.io, signal } }, () =>
     onReport?.(),
   ).catch((error: unknown) => {
     if (!signal.aborted) context.say(`Cannot check whether pods work: ${errorText(error)}`);
@@ -59,7 +59,7 @@ export function watchPodCheck(options: PodCheckOptions, context: PodCheckContext
  * Uses the node's last result, so that a start need not wait. A fresh check follows a little later,
  * because the firewall may have changed since that result.
  */
-export function watchPodCheckTwice(
+export function watchCachedThenFresh(
   options: PodCheckOptions,
   context: PodCheckContext,
 ): PodCheckWatch {
@@ -83,7 +83,7 @@ export function watchPodCheckTwice(
   return { ...first, close };
 }
 
-async function follow(
+async function reportPodCheck(
   options: PodCheckOptions,
   context: PodCheckContext,
   onReport: () => void,
@@ -91,26 +91,29 @@ async function follow(
   const { io, clock, say } = context;
   const target = readTarget(options);
   const { node = firstNodeName(target) } = options;
-  const result = await read({ ...options, node }, context);
+  const result = await readPodCheckResult({ ...options, node }, context);
   if (podCheckFailure(result) === undefined) return;
-  const [{ Examination }, { findingsText }] = await Promise.all([
+  const [{ DoctorChecks }, { findingsText }] = await Promise.all([
     import("./examine.js"),
     import("./finding-text.js"),
   ]);
   const check = { node, isOwn: true, result };
-  const findings = await new Examination(target, context).ofFailedPods(check);
+  const findings = await new DoctorChecks(target, context).diagnoseFailedPods(check);
   io.signal.throwIfAborted();
   say(
     `The cluster runs, but its pod check has failed:\n${findingsText(findings, io.env).trimEnd()}`,
   );
   onReport();
   do await delay(clock, POLL_MS, io.signal);
-  while (podCheckFailure(await read({ ...options, node, isFresh: false }, context)) !== undefined);
+  while (
+    podCheckFailure(await readPodCheckResult({ ...options, node, isFresh: false }, context)) !==
+    undefined
+  );
   io.signal.throwIfAborted();
   say("Pods work now.");
 }
 
-async function read(
+async function readPodCheckResult(
   { dataDir, node, isFresh = false, ask }: PodCheckOptions & { readonly node: string },
   { io: { signal }, clock }: PodCheckContext,
 ): Promise<PodCheckResult> {
@@ -123,10 +126,10 @@ async function read(
     if (result) return result;
     throw signal.reason;
   }
-  const { askPodCheck } = await import("./cluster-api.js");
+  const { requestPodCheck } = await import("./cluster-api.js");
   for (let errors = 1; ; errors++) {
     try {
-      return await askPodCheck(dataDir, { node, isFresh }, { clock, signal });
+      return await requestPodCheck(dataDir, { node, isFresh }, { clock, signal });
     } catch (error) {
       if (errors === ERRORS_MAX) throw error;
       await delay(clock, POLL_MS, signal);

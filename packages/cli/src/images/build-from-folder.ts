@@ -40,18 +40,22 @@ export const buildFromFolderCommand: Command = imageSubcommand<Flags>({
       .argument("<name>", "name of the new image")
       .option("--from <image>", "base image, which must be on this machine")
       .option("--at <path>", "folder in the image for the files (default: /)")
-      .option("--entrypoint <command>", `entrypoint, as words or as JSON: ["/bin/web"]`, command)
+      .option(
+        "--entrypoint <command>",
+        `entrypoint, as words or as JSON: ["/bin/web"]`,
+        parseCommandFlag,
+      )
       .option(
         "--cmd <command>",
         "default command or arguments, which users of the image can replace",
-        command,
+        parseCommandFlag,
       )
-      .option("--env <name=value>", "environment variable; may be repeated", pairs, [])
-      .option("--label <name=value>", "label of the image; may be repeated", pairs, [])
+      .option("--env <name=value>", "environment variable; may be repeated", parseKeyValueFlag, [])
+      .option("--label <name=value>", "label of the image; may be repeated", parseKeyValueFlag, [])
       .option(
         "--expose <port>",
         "port on which the image listens, such as 80 or 53/udp; may be repeated",
-        ports,
+        parsePortFlag,
         [],
       )
       .option("--workdir <path>", "working directory")
@@ -88,7 +92,7 @@ export const buildFromFolderCommand: Command = imageSubcommand<Flags>({
 });
 
 /** Splits the command itself instead of using a shell, because the image may not contain one. */
-function command(text: string): readonly string[] {
+function parseCommandFlag(text: string): readonly string[] {
   if (!text.trimStart().startsWith("[")) {
     const words = splitCommand(text);
     if (words) return words;
@@ -105,12 +109,12 @@ function command(text: string): readonly string[] {
   );
 }
 
-function pairs(text: string, all: readonly string[]): readonly string[] {
+function parseKeyValueFlag(text: string, all: readonly string[]): readonly string[] {
   if (/^[^=]+=/.test(text)) return [...all, text];
   throw new InvalidArgumentError("Expected a form such as NAME=value.");
 }
 
-function ports(text: string, all: readonly string[]): readonly string[] {
+function parsePortFlag(text: string, all: readonly string[]): readonly string[] {
   const [, port = "", protocol = "tcp"] = /^(\d{1,5})(?:\/(tcp|udp|sctp))?$/.exec(text) ?? [];
   if (port !== "" && Number(port) > 0 && Number(port) <= 65_535)
     return [...all, `${port}/${protocol}`];

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { type Typed, typeCommand } from "../testing/type-command.js";
+import { type CommandResult, typeCommand } from "../testing/type-command.js";
 import { imageCommand } from "./image-command.js";
 
 let dir = "";
@@ -14,13 +14,13 @@ beforeEach(() => {
 });
 
 /** Installs a fake program with a builder's name. The program records its arguments in a file. */
-function install(builder: string, script: string): void {
+function installFakeBuilder(builder: string, script: string): void {
   const program = join(dir, "bin", builder);
   writeFileSync(program, `#!/bin/sh\necho "$*" >>${dir}/calls\n${script}`);
   chmodSync(program, 0o755);
 }
 
-const type = (...words: readonly string[]): Promise<Typed> =>
+const type = (...words: readonly string[]): Promise<CommandResult> =>
   typeCommand(
     imageCommand,
     [...words, "--store", join(dir, "store")],
@@ -36,7 +36,7 @@ async function installDocker(): Promise<void> {
   writeFileSync(join(dir, "Shop/a"), "1");
   await type("build-from-folder", join(dir, "Shop"), "other:1");
   await type("save", "other:1", "-o", join(dir, "saved.tar"));
-  install(
+  installFakeBuilder(
     "docker",
     `case $1 in
 build) echo "Step 1" >&2; echo sha256:abc >"$3" ;;
@@ -61,7 +61,7 @@ describe("sagong image build", () => {
     expect((await type("ls")).out).toMatch(/\nshop +1 .*\nx\.io\/shop +2 /);
   });
 
-  it("names the image after its folder, and says how a pod gets it", async () => {
+  it("names the image after its folder, and explains how to use it in a pod", async () => {
     await installDocker();
     const built = await type("build", join(dir, "Shop"));
     expect(built.out).toMatch(/^Built shop:latest, /);
@@ -69,7 +69,7 @@ describe("sagong image build", () => {
   });
 
   it("exits with the builder's exit code", async () => {
-    install("podman", "echo 'no such stage' >&2; exit 125");
+    installFakeBuilder("podman", "echo 'no such stage' >&2; exit 125");
     expect(await type("build", dir)).toEqual({ code: 125, out: "", err: "no such stage\n" });
   });
 

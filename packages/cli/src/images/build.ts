@@ -13,7 +13,7 @@ import { Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { toArgumentParser } from "../daemon/registry-flags.js";
 import { readContainerRecord } from "../in-container/container-record.js";
-import { collectWhole } from "../objects/session/kubectl-flags.js";
+import { collectUnsplit } from "../objects/session/kubectl-flags.js";
 import { EXIT_OK, type Io } from "../terminal.js";
 import { type BuilderName, BUILDERS } from "./builders.js";
 import { findBuilder, runBuilder } from "./run-builder.js";
@@ -44,13 +44,17 @@ export function buildCommand(args: readonly string[], io: Io): Promise<number> {
         .option(
           "-t, --tag <name>",
           "name of the image; may be repeated (default: the folder's name)",
-          tags,
+          parseTagFlag,
           [],
         )
         .option("-f, --file <file>", "the Dockerfile (default: Dockerfile in the folder)")
-        .option("--build-arg <name=value>", "value of an ARG; may be repeated", collectWhole, [])
+        .option("--build-arg <name=value>", "value of an ARG; may be repeated", collectUnsplit, [])
         .option("--target <stage>", "stage of the Dockerfile to build")
-        .option("--platform <platform>", "such as linux/arm64 (default: this machine's)", platform)
+        .option(
+          "--platform <platform>",
+          "such as linux/arm64 (default: this machine's)",
+          parsePlatformFlag,
+        )
         .option("--no-cache", "build every step again")
         .addOption(
           new Option(
@@ -60,7 +64,7 @@ export function buildCommand(args: readonly string[], io: Io): Promise<number> {
         ),
     run: async ({ store, clock }, [context = "."], { tag, buildArg: buildArgs, ...flags }) => {
       const builder = flags.builder ?? findBuilder(io);
-      const tags = tag.length > 0 ? tag : [folderName(context)];
+      const tags = tag.length > 0 ? tag : [imageNameFromFolder(context)];
       const say = (line: string): void => io.err(`${line}\n`);
       const request = { ...flags, context, tags, buildArgs };
       const built = await runBuilder(store, builder, request, { ...io, say });
@@ -85,7 +89,7 @@ export function buildCommand(args: readonly string[], io: Io): Promise<number> {
   return run(args, io);
 }
 
-function folderName(context: string): string {
+function imageNameFromFolder(context: string): string {
   const name = basename(resolve(context)).toLowerCase();
   try {
     parseImageReference(name);
@@ -99,11 +103,11 @@ function folderName(context: string): string {
   }
 }
 
-function tags(text: string, all: readonly string[]): readonly string[] {
+function parseTagFlag(text: string, all: readonly string[]): readonly string[] {
   toArgumentParser(parseImageReference)(text);
   return [...all, text];
 }
 
-function platform(text: string): string {
+function parsePlatformFlag(text: string): string {
   return platformText(toArgumentParser(parsePlatform)(text));
 }

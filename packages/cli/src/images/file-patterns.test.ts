@@ -32,10 +32,10 @@ describe("FilePatterns", () => {
     const patterns = new FilePatterns(["docs", "!docs/README.md", "**/*.tmp"]);
     expect(patterns.matches("docs/a.md")).toBe(true);
     expect(patterns.matches("docs/README.md")).toBe(false);
-    expect(patterns.matchesAllOf("docs")).toBe(false);
-    expect(new FilePatterns(["docs", "!src/a"]).matchesAllOf("docs")).toBe(true);
-    expect(new FilePatterns(["docs", "!**/a"]).matchesAllOf("docs")).toBe(false);
-    expect(new FilePatterns(["docs"]).matchesAllOf("docs/deep")).toBe(true);
+    expect(patterns.matchesWholeFolder("docs")).toBe(false);
+    expect(new FilePatterns(["docs", "!src/a"]).matchesWholeFolder("docs")).toBe(true);
+    expect(new FilePatterns(["docs", "!**/a"]).matchesWholeFolder("docs")).toBe(false);
+    expect(new FilePatterns(["docs"]).matchesWholeFolder("docs/deep")).toBe(true);
   });
 
   it("reads a file with any line endings", () => {

@@ -9,9 +9,9 @@ export class FilePatterns {
   constructor(patterns: readonly string[]) {
     this.#rules = patterns.map((pattern) => {
       const isException = pattern.startsWith("!");
-      const parts = partsOf(isException ? pattern.slice(1) : pattern);
+      const parts = splitPattern(isException ? pattern.slice(1) : pattern);
       const [start = ""] = parts.join("/").split(/[*?[\\]/, 1);
-      return { matches: expressionOf(parts), start, isException };
+      return { matches: patternToRegExp(parts), start, isException };
     });
   }
 
@@ -26,7 +26,7 @@ export class FilePatterns {
   }
 
   /** Whether the patterns match everything below the folder. */
-  matchesAllOf(folder: string): boolean {
+  matchesWholeFolder(folder: string): boolean {
     const below = `${folder}/`;
     const canMatchBelow = ({ start }: Rule): boolean =>
       start.startsWith(below) || below.startsWith(start);
@@ -54,7 +54,7 @@ interface Rule {
   readonly isException: boolean;
 }
 
-function partsOf(pattern: string): readonly string[] {
+function splitPattern(pattern: string): readonly string[] {
   const parts: string[] = [];
   for (const part of pattern.trim().split("/")) {
     if (part === ".." && parts.length > 0) parts.pop();
@@ -63,8 +63,8 @@ function partsOf(pattern: string): readonly string[] {
   return parts;
 }
 
-function expressionOf(parts: readonly string[]): RegExp {
-  const text = parts.map((part) => (part === "**" ? "**" : partExpression(part))).join("/");
+function patternToRegExp(parts: readonly string[]): RegExp {
+  const text = parts.map((part) => (part === "**" ? "**" : segmentToRegExp(part))).join("/");
   const whole = text
     .replaceAll(/(?:\*\*\/)+/g, "(?:.*/)?")
     .replace(/\/\*\*$/, "/.*")
@@ -77,7 +77,7 @@ function expressionOf(parts: readonly string[]): RegExp {
  * Converts the pattern for one file name. Supports `*`, `?`, sets such as `[a-z]`, and backslash
  * escapes.
  */
-function partExpression(part: string): string {
+function segmentToRegExp(part: string): string {
   return part.replaceAll(
     /\*+|\?|\[\^?[^\]]+\]|\\(.)|[\s\S]/g,
     (found: string, escaped?: string) => {

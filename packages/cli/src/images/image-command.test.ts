@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Io } from "../terminal.js";
-import { type Typed, typeCommand } from "../testing/type-command.js";
+import { type CommandResult, typeCommand } from "../testing/type-command.js";
 import { imageCommand } from "./image-command.js";
 import { PullDisplay } from "./pull-display.js";
 
 function createMachine(): {
   readonly dir: string;
-  readonly type: (...args: string[]) => Promise<Typed>;
+  readonly type: (...args: string[]) => Promise<CommandResult>;
 } {
   const dir = mkdtempSync(join(tmpdir(), "sagong-image-command-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
@@ -21,7 +21,7 @@ function createMachine(): {
 }
 
 describe("sagong image", () => {
-  it("builds, lists and removes, by name and by id", async () => {
+  it("builds and lists images, and removes them by name or by ID", async () => {
     const { dir, type } = createMachine();
     mkdirSync(join(dir, "site"));
     writeFileSync(join(dir, "site/a"), "1");

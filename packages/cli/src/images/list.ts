@@ -42,7 +42,7 @@ export const listCommand: Command = imageSubcommand<Flags>({
     for (const image of images) {
       const opened = await tryOpenImage(session, image);
       const bytes = await store.sizeOf(image.target);
-      if (json) io.out(`${JSON.stringify(record(image, opened, bytes))}\n`);
+      if (json) io.out(`${JSON.stringify(toJsonRecord(image, opened, bytes))}\n`);
       else rows.push(rowOf(image, opened, { bytes, nowMs: clock.wallMs() }));
     }
     if (json) return;
@@ -102,7 +102,7 @@ function platformOf(opened: OpenedImage | undefined): string | undefined {
   return platformText({ os, architecture, variant });
 }
 
-function record(image: NamedImage, opened: OpenedImage | undefined, bytes: number): object {
+function toJsonRecord(image: NamedImage, opened: OpenedImage | undefined, bytes: number): object {
   const { name, target } = image;
   return {
     name,

@@ -70,7 +70,9 @@ export class PullDisplay {
     const nowMs = this.#clock.monotonicMs();
     if (!isLast && nowMs - this.#drawnMs < REDRAW_MS) return;
     this.#drawnMs = nowMs;
-    const lines = [...this.#blobs.values()].map((blob) => barOf(blob, this.#io.columns ?? 80));
+    const lines = [...this.#blobs.values()].map((blob) =>
+      formatProgressBar(blob, this.#io.columns ?? 80),
+    );
     const up = this.#drawnLines > 0 ? `${ESCAPE}${this.#drawnLines}A` : "";
     this.#io.err(
       `${up}${lines.map((line) => `${escapeLine(line)}${ESCAPE}K\n`).join("")}`,
@@ -81,7 +83,7 @@ export class PullDisplay {
 }
 
 /** A progress bar, never wider than the terminal: a wrapped line could not be erased. */
-function barOf({ digest, receivedBytes, size }: PullProgress, columns: number): string {
+function formatProgressBar({ digest, receivedBytes, size }: PullProgress, columns: number): string {
   const share = size === 0 ? 1 : receivedBytes / size;
   const full = Math.round(share * BAR_WIDTH);
   const bar = `${"█".repeat(full)}${"░".repeat(BAR_WIDTH - full)}`;

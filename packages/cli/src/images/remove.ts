@@ -1,5 +1,5 @@
 /** `sagong image rm` and `prune`. */
-import { parseQuantity, unitsOf } from "@sagong/api/meta";
+import { parseQuantity, toWholeUnits } from "@sagong/api/meta";
 import { familiarName, type NamedImage } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
 import { humanBytes } from "../kv/text/human-bytes.js";
@@ -27,8 +27,8 @@ export const removeCommand: Command = imageSubcommand({
         !tagged.has(target.digest) &&
         named.some((image) => image.target.digest === target.digest),
     );
-    await store.forget([...names, ...left.map(({ name }) => name)]);
-    const { freedBytes } = await store.collect();
+    await store.removeNames([...names, ...left.map(({ name }) => name)]);
+    const { freedBytes } = await store.collectGarbage();
     for (const name of names) io.out(`Removed ${familiarName(name)}\n`);
     io.out(`Freed ${humanBytes(freedBytes)}\n`);
   },
@@ -42,17 +42,17 @@ export const pruneCommand: Command = imageSubcommand<{ readonly keep: number }>(
     program.requiredOption(
       "--keep <size>",
       "maximum size of the remaining images, such as 500Mi or 10Gi; 0: remove all",
-      bytes,
+      parseByteSize,
     ),
   run: async ({ store, io }, _, { keep }) => {
-    const { names, freedBytes } = await store.collect({ bytesMax: keep });
+    const { names, freedBytes } = await store.collectGarbage({ bytesMax: keep });
     for (const name of names) io.out(`Removed ${familiarName(name)}\n`);
     io.out(`Freed ${humanBytes(freedBytes)}\n`);
   },
 });
 
 /** Parses a size in Kubernetes' format. */
-function bytes(text: string): number {
-  if (parseQuantity(text) !== undefined && unitsOf(text) >= 0) return unitsOf(text);
+function parseByteSize(text: string): number {
+  if (parseQuantity(text) !== undefined && toWholeUnits(text) >= 0) return toWholeUnits(text);
   throw new InvalidArgumentError("Expected a size such as 500Mi or 10Gi.");
 }

@@ -57,12 +57,12 @@ export function runBuilder(
     const complete = builder === "docker" ? given : withUsableNetwork(given, io);
     const words = buildArguments(builder, complete, idFile);
     const settings = builder === "docker" ? {} : shortNameSettings(io.env, folder);
-    const built = await run(builder, words, { ...io, env: { ...io.env, ...settings } });
+    const built = await spawnBuilder(builder, words, { ...io, env: { ...io.env, ...settings } });
     if (built !== 0) return built;
     const id = (await readFile(idFile, "utf8")).trim();
     const name = fullName(request.tags[0] ?? "");
-    const saved = await run(builder, BUILDERS[builder].save({ id, name }, archive), io);
-    return saved === 0 ? load(store, archive, request, io) : saved;
+    const saved = await spawnBuilder(builder, BUILDERS[builder].save({ id, name }, archive), io);
+    return saved === 0 ? importBuiltArchive(store, archive, request, io) : saved;
   });
 }
 
@@ -95,7 +95,7 @@ export async function withBuildFolder<T>(
   }
 }
 
-async function load(
+async function importBuiltArchive(
   store: ImageStore,
   archive: string,
   { tags: [name, ...others] }: BuildRequest,
@@ -109,7 +109,7 @@ async function load(
 }
 
 /** Shows the output of the builder as progress. Resolves with its exit code. */
-function run(builder: BuilderName, words: readonly string[], io: Io): Promise<number> {
+function spawnBuilder(builder: BuilderName, words: readonly string[], io: Io): Promise<number> {
   const { signal, err } = io;
   const env = builderEnvironment(io);
   const child = spawn(builder, words, { env, signal, stdio: ["ignore", "pipe", "pipe"] });

@@ -10,7 +10,7 @@ import {
 } from "@sagong/node/images";
 import type { Command as Program } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
-import { surroundingsOf } from "../daemon/run-daemon.js";
+import { createDaemonDependencies } from "../daemon/run-daemon.js";
 import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 
 export interface ImageSession {
@@ -50,7 +50,7 @@ export function imageSubcommand<Flags extends object>({
     if (exit !== undefined) return exit;
     const flags = program.opts<Flags & { readonly store: string }>();
     try {
-      const { clock, random } = surroundingsOf("error", io);
+      const { clock, random } = createDaemonDependencies("error", io);
       const store = await ImageStore.open(flags.store, clock);
       return (await run({ store, io, clock, random }, program.args, flags)) ?? EXIT_OK;
     } catch (error) {

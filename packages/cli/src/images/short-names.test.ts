@@ -5,7 +5,7 @@ const HUB = 'unqualified-search-registries = ["docker.io"]\n';
 const MIRROR = '\n[[registry]]\nprefix = "docker.io"\nlocation = "mirror.example.com"\n';
 
 describe("withDockerHub()", () => {
-  it("adds docker.io before all tables if the list is missing or commented out", () => {
+  it("adds docker.io above the first TOML table if the registry list is missing or commented out", () => {
     const debian = `# unqualified-search-registries = ["example.com"]${MIRROR}`;
     expect(withDockerHub(debian)).toBe(HUB + debian);
   });
@@ -14,7 +14,7 @@ describe("withDockerHub()", () => {
     "[]",
     '["registry.fedoraproject.org", "docker.io"]',
     "[\n  'quay.io', # [first]\n  'docker.io',\n]",
-  ])("replaces the list %j", (list) => {
+  ])("replaces the registry list %j", (list) => {
     expect(withDockerHub(`unqualified-search-registries = ${list}${MIRROR}`)).toBe(HUB + MIRROR);
   });
 
@@ -22,7 +22,7 @@ describe("withDockerHub()", () => {
     'unqualified-search-registries = ["registry.example.com"]',
     'unqualified-search-registries = [\n"registry.example.com",\n# "docker.io"\n]',
     "[registries.search]\nregistries = ['docker.io']",
-  ])("keeps the choice %j", (settings) => {
+  ])("keeps the user's registry setting %j", (settings) => {
     expect(withDockerHub(settings)).toBeUndefined();
   });
 });

@@ -16,7 +16,7 @@ describe("stepIsolation()", () => {
 describe("sharedNetworkNotice()", () => {
   const build = { dockerfile: "FROM a\nrun make\n", flags: [], env: {} };
 
-  it("names the cause only if the user cannot open the device", () => {
+  it("names the cause only if the user cannot open the network device", () => {
     expect(sharedNetworkNotice(build, true)).toContain("cannot open /dev/net/tun");
     expect(sharedNetworkNotice(build, false)).toBeUndefined();
   });
@@ -25,7 +25,7 @@ describe("sharedNetworkNotice()", () => {
     { flags: ["--network", "none"] },
     { env: { BUILDAH_ISOLATION: "chroot" } },
     { dockerfile: "FROM a\nCOPY RUN /\n" },
-  ])("leaves a build with %j alone", (more) => {
+  ])("returns no notice for a build with %j", (more) => {
     expect(sharedNetworkNotice({ ...build, ...more }, true)).toBeUndefined();
   });
 });

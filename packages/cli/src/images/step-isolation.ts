@@ -15,13 +15,13 @@ const SECOND_CONTROLLERS = "/sys/fs/cgroup/unified/cgroup.controllers";
 export function stepIsolation(
   env: Io["env"],
   hasCrun: boolean,
-  controllers: string = readControllers(),
+  controllers: string = readCgroupControllers(),
 ): Io["env"] {
   const isPossible = !hasCrun || controllers.trim() === "";
   return isPossible || env["BUILDAH_ISOLATION"] ? {} : { BUILDAH_ISOLATION: "chroot" };
 }
 
-function readControllers(): string {
+function readCgroupControllers(): string {
   return existsSync(SECOND_CONTROLLERS) ? readFileSync(SECOND_CONTROLLERS, "utf8") : "";
 }
 

@@ -5,7 +5,7 @@ import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 
 /** Returns the errors that `apply` would get for the objects in an empty cluster. */
-export async function findRefusals(objects: readonly KubeObject[]): Promise<readonly string[]> {
+export async function findApplyErrors(objects: readonly KubeObject[]): Promise<readonly string[]> {
   const cluster = await openMemoryCluster({ clock: realClock() });
   const refusals: string[] = [];
   try {

@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type Typed, typeCommand } from "../testing/type-command.js";
+import { type CommandResult, typeCommand } from "../testing/type-command.js";
 import { importCommand } from "./import-command.js";
 
 function createProject(files: Readonly<Record<string, string | Uint8Array>>): {
   readonly dir: string;
-  readonly type: (...args: string[]) => Promise<Typed>;
+  readonly type: (...args: string[]) => Promise<CommandResult>;
 } {
   const dir = mkdtempSync(join(tmpdir(), "sagong-import-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
@@ -43,15 +43,18 @@ describe("sagong import", () => {
     ["UTF-16", (text: string) => `\uFEFF${text}`, "utf16le"],
     ["empty documents around it", (text: string) => `---\n---\n${text}...\n---\n# end\n`, "utf8"],
     ["tabs in comments", (text: string) => `#\tx\n${text}\t\n`, "utf8"],
-  ] as const)("reads a file with %s like a clean one", async (_name, change, encoding) => {
-    const { type } = createProject({
-      "clean.yaml": COMPOSE,
-      "other.yaml": Buffer.from(change(COMPOSE), encoding),
-    });
-    const clean = await type("clean.yaml");
-    expect(clean).toMatchObject({ code: 0, err: "" });
-    expect(await type("other.yaml")).toEqual(clean);
-  });
+  ] as const)(
+    "gives the same result for a file with %s as for a clean file",
+    async (_name, change, encoding) => {
+      const { type } = createProject({
+        "clean.yaml": COMPOSE,
+        "other.yaml": Buffer.from(change(COMPOSE), encoding),
+      });
+      const clean = await type("clean.yaml");
+      expect(clean).toMatchObject({ code: 0, err: "" });
+      expect(await type("other.yaml")).toEqual(clean);
+    },
+  );
 
   it("reports why it cannot read a file", async () => {
     const { dir, type } = createProject({
@@ -69,7 +72,7 @@ describe("sagong import", () => {
     });
   });
 
-  it("prints nothing that the API would refuse", async () => {
+  it("prints no manifest that the API would reject", async () => {
     const { type } = createProject({
       "compose.yaml": `${COMPOSE}    command: ${"a".repeat(300_000)}`,
     });
@@ -96,7 +99,7 @@ describe("sagong import", () => {
     expect(await type("", "--strict")).toMatchObject({ code: 1, out: "" });
   });
 
-  it("builds images with --build, and writes no manifests if one fails", async () => {
+  it("builds images with --build, and writes no manifests if a build fails", async () => {
     const { dir, type } = createProject({
       "compose.yaml": "name: shop\nservices: {web: {build: ., restart: always}}",
       Dockerfile: "FROM scratch",

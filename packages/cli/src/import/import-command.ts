@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { readStream } from "@sagong/base/real";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
-import { addOptions, collectWhole, switchOption } from "../objects/session/kubectl-flags.js";
+import { addOptions, collectUnsplit, switchOption } from "../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { buildAll } from "./build-all.js";
 import { diskFiles, STDIN } from "./disk-files.js";
-import { findRefusals } from "./find-refusals.js";
-import { forRepeatedApply, manifestText } from "./manifest-text.js";
+import { findApplyErrors } from "./find-refusals.js";
+import { prepareForReapply, manifestText } from "./manifest-text.js";
 import { remarkLine } from "./remark-line.js";
 
 interface ImportFlags {
@@ -36,12 +36,12 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
     .option(
       "--env-file <file>",
       "file with variables, instead of .env; may be repeated",
-      collectWhole,
+      collectUnsplit,
     )
     .option(
       "--profile <name>",
       "include the services of this profile; *: of all profiles; may be repeated",
-      collectWhole,
+      collectUnsplit,
     );
   addOptions(program, [
     switchOption(
@@ -76,8 +76,8 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
     if (flags.strict && losses > 0) {
       throw new ImportError(`${losses} settings have no counterpart in Kubernetes (--strict)`);
     }
-    const printed = forRepeatedApply(files);
-    const [refusal] = await findRefusals(printed.flatMap(({ objects }) => objects));
+    const printed = prepareForReapply(files);
+    const [refusal] = await findApplyErrors(printed.flatMap(({ objects }) => objects));
     if (refusal !== undefined)
       throw new ImportError(`Kubernetes would refuse the result: ${refusal}`);
     const built = flags.build ? await buildAll(workloads, io) : EXIT_OK;

@@ -10,7 +10,7 @@ import type { ManifestFile } from "@sagong/compose";
  * workloads. Otherwise a new pod that waits for a Job could mistake the Job's earlier run for the
  * new run.
  */
-export function forRepeatedApply(files: readonly ManifestFile[]): readonly ManifestFile[] {
+export function prepareForReapply(files: readonly ManifestFile[]): readonly ManifestFile[] {
   const rankOf = ({ objects }: ManifestFile): number =>
     Number(objects.some(({ kind }) => /^(?:Deployment|StatefulSet|DaemonSet)$/.test(kind ?? "")));
   return files

@@ -6,8 +6,8 @@ import { importFiles } from "@sagong/compose";
 import { expect, it, onTestFinished } from "vitest";
 import { writeOddProject } from "../testing/odd-projects.js";
 import { diskFiles } from "./disk-files.js";
-import { findRefusals } from "./find-refusals.js";
-import { forRepeatedApply, manifestText } from "./manifest-text.js";
+import { findApplyErrors } from "./find-refusals.js";
+import { prepareForReapply, manifestText } from "./manifest-text.js";
 
 /** `npm run verify -- import-projects --generated N` tries more projects, and also uses kubectl. */
 const PROJECTS = 20;
@@ -19,7 +19,7 @@ it("prints manifests that the API accepts for projects with odd names and values
     writeOddProject(folder, seed);
     const paths = [join(folder, "compose.yaml")];
     const choice = { paths, files: diskFiles(undefined), environment: {}, profiles: [] };
-    const files = forRepeatedApply(importFiles(choice).files);
+    const files = prepareForReapply(importFiles(choice).files);
     const objects = files.flatMap((file) => file.objects);
     const read = files
       .flatMap((file) => parseManifests(manifestText(file), file.name))
@@ -31,5 +31,5 @@ it("prints manifests that the API accepts for projects with odd names and values
     expect(names, `seed ${seed}`).toEqual([...new Set(names)]);
     return objects;
   });
-  expect(await findRefusals(all.flat())).toEqual([]);
+  expect(await findApplyErrors(all.flat())).toEqual([]);
 });

@@ -13,7 +13,7 @@ import {
   ClusterError,
   type ClusterLayout,
   isPortFree,
-  keepPresentFiles,
+  recordUserFiles,
   type Progress,
   removeOwnFiles,
   listUnexpectedEntries,
@@ -39,7 +39,7 @@ import {
   sharedFolders,
 } from "./run-arguments.js";
 
-export interface ContainerStart extends Omit<ContainerChoice, "engine"> {
+export interface ContainerStartOptions extends Omit<ContainerChoice, "engine"> {
   readonly members: number;
   readonly portOffset: number;
   /** Further flags for `sagong start` in the container. */
@@ -108,11 +108,11 @@ export class ContainerCluster {
 
   /** Rejects with `ClusterError` if the engine does not answer. */
   async isRunning(): Promise<boolean> {
-    return (await this.#names(["ps"])).includes(this.name);
+    return (await this.#listNames(["ps"])).includes(this.name);
   }
 
   /** Resolves when the cluster is ready. After a failure, no container is left. */
-  async start({ members, portOffset, ...start }: ContainerStart): Promise<ClusterLayout> {
+  async start({ members, portOffset, ...start }: ContainerStartOptions): Promise<ClusterLayout> {
     const { io, progress } = this.#context;
     const { engine, name } = this;
     const dataDir = this.#dataDir;
@@ -138,10 +138,10 @@ export class ContainerCluster {
       hasModules: process.platform !== "linux" || existsSync("/lib/modules"),
       env: io.env,
     });
-    await engine.attempt(["rm", name]); // Left by a restart of the machine. One that runs is refused.
+    await engine.tryRun(["rm", name]); // Left by a restart of the machine. One that runs is refused.
     return progress.step(`Cluster in the container ${name}`, async () => {
       await engine.run(args).catch(async (error: unknown) => {
-        await engine.attempt(["rm", name]);
+        await engine.tryRun(["rm", name]);
         throw error;
       });
       return this.ready().catch(async (error: unknown) => {
@@ -154,7 +154,7 @@ export class ContainerCluster {
   /** Waits for the cluster of the running container, and writes the files for clients on this machine. */
   async ready(): Promise<ClusterLayout> {
     const { io, progress } = this.#context;
-    const answer = await this.sagong(["container-node", "access"], io).catch(
+    const answer = await this.runSagong(["container-node", "access"], io).catch(
       async (cause: unknown) => {
         io.signal.throwIfAborted();
         throw (await this.isRunning())
@@ -171,12 +171,12 @@ export class ContainerCluster {
     for (const [file, text] of Object.entries(storeFiles))
       replaceFile(join(layout.storePkiDir, basename(file)), text, 0o600);
     writeEnvironmentFile(layout);
-    this.#write({ ...this.#record, members, wasReady: true });
+    this.#saveRecord({ ...this.#record, members, wasReady: true });
     return layout;
   }
 
   /** Runs a command of Sagong in the container, and resolves with its output. */
-  sagong(args: readonly string[], call: EngineCall): Promise<string> {
+  runSagong(args: readonly string[], call: EngineCall): Promise<string> {
     const flags = call.input ? ["--interactive"] : [];
     return this.engine.run(["exec", ...flags, this.name, "sagong", ...args], call);
   }
@@ -196,7 +196,7 @@ export class ContainerCluster {
     await this.stop();
     if (await this.#hasVolume()) await this.engine.run(["volume", "rm", this.name]);
     removeOwnFiles(this.#dataDir, "cluster");
-    keepPresentFiles(this.#dataDir);
+    recordUserFiles(this.#dataDir);
   }
 
   async #prepareData(record: ContainerRecord): Promise<void> {
@@ -207,29 +207,32 @@ export class ContainerCluster {
       );
     }
     claimDevFolder(this.#dataDir, "volumes"); // The container mounts its own here.
-    this.#write(record);
+    this.#saveRecord(record);
     const ignore = join(this.#dataDir, ".gitignore");
     if (!existsSync(ignore)) writeFileSync(ignore, "*\n");
     if (!hasVolume)
       await this.engine.run(["volume", "create", `--label=${LABEL}=data`, record.name]);
   }
 
-  #write(record: ContainerRecord): void {
+  #saveRecord(record: ContainerRecord): void {
     this.#record = record;
     writeContainerRecord(this.#dataDir, record);
   }
 
   async #hasVolume(): Promise<boolean> {
-    return (await this.#names(["volume", "ls"], "Name")).includes(this.name);
+    return (await this.#listNames(["volume", "ls"], "Name")).includes(this.name);
   }
 
-  async #names(command: readonly string[], field: string = "Names"): Promise<readonly string[]> {
+  async #listNames(
+    command: readonly string[],
+    field: string = "Names",
+  ): Promise<readonly string[]> {
     const words = [...command, `--filter=name=${this.name}`, `--format={{.${field}}}`];
     return (await this.engine.run(words)).split(/\s+/);
   }
 
   async #readStartError(): Promise<string> {
-    const { err } = await this.engine.attempt(["logs", `--tail=${LAST_LINES}`, this.name]);
+    const { err } = await this.engine.tryRun(["logs", `--tail=${LAST_LINES}`, this.name]);
     const [, message] = /^sagong start: ([\s\S]*)$/m.exec(err) ?? [];
     return (message ?? `the container ended before the cluster was ready:\n${err}`).trimEnd();
   }

@@ -33,12 +33,15 @@ export function addContainerFlags(program: Program): Program {
     .option(
       "--base-image <image>",
       `with --in: Debian or Ubuntu with Node, from which the container's image is built (default: that of the last start, or ${BASE_IMAGE})`,
-      imageName,
+      parseImageName,
     )
     .option(
       "--publish <[ip:]port:node-port[/udp]>",
       "with --in: forward a port of this machine to a node port or host port; may be repeated (default address: 127.0.0.1)",
-      (text: string, all: readonly string[] | undefined) => [...(all ?? []), publishedPort(text)],
+      (text: string, all: readonly string[] | undefined) => [
+        ...(all ?? []),
+        parsePublishedPort(text),
+      ],
     );
 }
 
@@ -55,7 +58,7 @@ export function chooseContainer(
 }
 
 /** The name becomes part of a Containerfile. */
-function imageName(text: string): string {
+function parseImageName(text: string): string {
   if (/^\w[-\w.:/@]*$/.test(text)) return text;
   throw new InvalidArgumentError(`Expected the name of an image, such as ${BASE_IMAGE}.`);
 }
@@ -63,7 +66,7 @@ function imageName(text: string): string {
 /**
  * Parses a published port. By default, engines would publish it on all addresses of the machine.
  */
-function publishedPort(text: string): string {
+function parsePublishedPort(text: string): string {
   const [, address = "127.0.0.1", outer, inner, protocol = "tcp"] =
     /^(?:([\d.]+):)?(\d+):(\d+)(?:\/(tcp|udp))?$/.exec(text) ?? [];
   const arePorts = [outer, inner].map(Number).every((port) => port > 0 && port <= PORT_MAX);

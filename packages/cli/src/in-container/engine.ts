@@ -38,13 +38,13 @@ export class Engine {
    * Resolves with the output. Rejects with a `ClusterError` that contains the engine's own message.
    */
   async run(args: readonly string[], call?: EngineCall): Promise<string> {
-    const { isOk, out, err } = await this.attempt(args, call);
+    const { isOk, out, err } = await this.tryRun(args, call);
     if (isOk) return out;
     throw new ClusterError(`${this.name} ${args[0]} failed: ${err.trim() || out.trim()}`);
   }
 
   /** Rejects only if the engine is not installed, the input fails, or the signal is aborted. */
-  attempt(
+  tryRun(
     args: readonly string[],
     { signal, input = [], show }: EngineCall = {},
   ): Promise<EngineOutcome> {

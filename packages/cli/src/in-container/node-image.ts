@@ -79,7 +79,7 @@ export async function ensureNodeImage(
   for (const [path, source] of files) sum.update(path).update(readFileSync(source));
   const tag = `${SAGONG_VERSION}-${sum.digest("hex").slice(0, TAG_CHARACTERS)}`;
   const image = `localhost/sagong-node:${tag}`;
-  if ((await engine.attempt(["image", "inspect", image], { signal })).isOk) return image;
+  if ((await engine.tryRun(["image", "inspect", image], { signal })).isOk) return image;
   const folder = mkdtempSync(join(tmpdir(), "sagong-node-"));
   try {
     await progress.step(`Building the image ${image} from ${baseImage}`, () => {

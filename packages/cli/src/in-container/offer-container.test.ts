@@ -9,7 +9,7 @@ import { type ContainerOffer, offerContainer } from "./offer-container.js";
 const MACOS = { obstacle: "it needs Linux", isNew: true };
 
 /** `answer`: the line that a user types; undefined without a terminal. */
-async function offer(machine: ContainerOffer, engine: string, answer?: string) {
+async function runOffer(machine: ContainerOffer, engine: string, answer?: string) {
   const dir = mkdtempSync(join(tmpdir(), "sagong-offer-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   writeFileSync(join(dir, engine), "", { mode: 0o755 });
@@ -32,19 +32,19 @@ async function offer(machine: ContainerOffer, engine: string, answer?: string) {
 
 describe("offerContainer()", () => {
   it("starts a privileged container only after confirmation", async () => {
-    expect(await offer(MACOS, "podman", "y\n")).toMatchObject({ engine: "podman" });
-    expect(await offer(MACOS, "podman", "\n")).toMatchObject({ engine: undefined });
+    expect(await runOffer(MACOS, "podman", "y\n")).toMatchObject({ engine: "podman" });
+    expect(await runOffer(MACOS, "podman", "\n")).toMatchObject({ engine: undefined });
   });
 
   it("only prints the command if there is no terminal or a cluster exists", async () => {
     const printed = { engine: undefined, text: expect.stringContaining("dev --in podman") };
-    expect(await offer(MACOS, "podman")).toEqual(printed);
-    expect(await offer({ ...MACOS, isNew: false }, "podman", "y\n")).toEqual(printed);
-    expect((await offer(MACOS, "other", "y\n")).text).toContain("install Docker or Podman");
+    expect(await runOffer(MACOS, "podman")).toEqual(printed);
+    expect(await runOffer({ ...MACOS, isNew: false }, "podman", "y\n")).toEqual(printed);
+    expect((await runOffer(MACOS, "other", "y\n")).text).toContain("install Docker or Podman");
   });
 
   it("prints nothing on a machine that can run images", async () => {
     const machine = { obstacle: undefined, isNew: true };
-    expect(await offer(machine, "docker", "y\n")).toEqual({ engine: undefined, text: "" });
+    expect(await runOffer(machine, "docker", "y\n")).toEqual({ engine: undefined, text: "" });
   });
 });

@@ -27,7 +27,7 @@ export async function offerContainer(
   const cannot = `This machine cannot run images: ${obstacle}.`;
   if (engine !== undefined && isNew && io.terminal && io.isTerminal) {
     io.err(`${cannot}\nRun the cluster in a privileged container of ${engine}? [y/N] `);
-    const answer = await Promise.race([firstInput(io), aborted(io.signal)]);
+    const answer = await Promise.race([readFirstInput(io), aborted(io.signal)]);
     io.signal.throwIfAborted();
     return /^y(?:es)?$/i.test(answer ?? "") ? { engine, published: [] } : undefined;
   }
@@ -39,7 +39,7 @@ export async function offerContainer(
   return undefined;
 }
 
-async function firstInput({ stdin }: Io): Promise<string> {
+async function readFirstInput({ stdin }: Io): Promise<string> {
   for await (const chunk of stdin) return Buffer.from(chunk).toString("utf8").trim();
   return "";
 }

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { userFilter } from "./port-relay.js";
+import { userAddressFilter } from "./port-relay.js";
 
-it("userFilter() accepts the engine's port forwarding, but not pods or other containers", () => {
-  const isOfUser = userFilter({
+it("userAddressFilter() accepts the engine's port forwarding, but not pods or other containers", () => {
+  const isOfUser = userAddressFilter({
     own: ["172.17.0.2/16", "fe80::1/64"],
     routes: "Iface\tDestination\tGateway\tFlags\neth0\t00000000\t010011AC\t0003\n",
     podIps: "10.244.0.0/16,fd00:244::/48",

@@ -47,7 +47,7 @@ export async function openRelays(
  * engine forwards comes from its gateway, from the container's own address, or from another
  * network.
  */
-export function userFilter({
+export function userAddressFilter({
   own,
   routes,
   podIps,

@@ -5,7 +5,10 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { programFiles } from "./program-files.js";
 
 /** Returns the source paths that are copied from an installation of `app` with these files. */
-function copyOf(files: Readonly<Record<string, object>>, arch?: string): Record<string, string> {
+function copiedPaths(
+  files: Readonly<Record<string, object>>,
+  arch?: string,
+): Record<string, string> {
   const dir = realpathSync(mkdtempSync(join(tmpdir(), "sagong-program-")));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   for (const [path, content] of Object.entries({ "app/dist/main.js": {}, ...files })) {
@@ -18,7 +21,7 @@ function copyOf(files: Readonly<Record<string, object>>, arch?: string): Record<
 
 describe("programFiles()", () => {
   it("uses the Linux addons from an installation on macOS", () => {
-    const copy = copyOf(
+    const copy = copiedPaths(
       {
         "app/package.json": { dependencies: { level: "1" } },
         "app/dist/start.code-cache": {},
@@ -41,7 +44,7 @@ describe("programFiles()", () => {
   });
 
   it("gives each package its own version of a dependency", () => {
-    const copy = copyOf({
+    const copy = copiedPaths({
       "app/package.json": { dependencies: { a: "1", b: "1" } },
       "node_modules/a/package.json": { dependencies: { b: "2" } },
       "node_modules/a/node_modules/b/package.json": { dependencies: { a: "1" } },
@@ -55,6 +58,6 @@ describe("programFiles()", () => {
 
   it("names a dependency that is not installed", () => {
     const files = { "app/package.json": { dependencies: { "not-installed": "1" } } };
-    expect(() => copyOf(files)).toThrow("Cannot find the package not-installed");
+    expect(() => copiedPaths(files)).toThrow("Cannot find the package not-installed");
   });
 });

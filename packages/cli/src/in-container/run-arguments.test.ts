@@ -22,7 +22,7 @@ describe("runArguments()", () => {
   });
 });
 
-it("canShare() refuses folders that the container needs for itself", () => {
+it("canShare() refuses folders that the container itself needs", () => {
   const own = ["/", "/usr", "/usr/local/bin", "/etc/shop", "/var/lib", "/var/lib/sagong/a", "/a:b"];
   expect(own.filter(canShare)).toEqual([]);
   const shared = ["/Users/a/my shop", "/tmp/a", "/usr/src/app", "/var/www", "/library"];

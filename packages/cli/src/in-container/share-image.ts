@@ -10,10 +10,10 @@ export async function shareImage(
   image: NamedImage,
   { store, signal }: { readonly store: ImageStore; readonly signal: AbortSignal },
 ): Promise<void> {
-  const listed = await cluster.sagong(["container-node", "images"], { signal });
+  const listed = await cluster.runSagong(["container-node", "images"], { signal });
   const digests = JSON.parse(listed) as Readonly<Record<string, string>>; // Sagong has written this JSON.
   if (digests[image.name] === image.target.digest) return;
-  await cluster.sagong(["image", "load"], { signal, input: saveArchive(store, [image]) });
+  await cluster.runSagong(["image", "load"], { signal, input: saveArchive(store, [image]) });
 }
 
 /** Does nothing unless the folder's cluster runs in a container. */

@@ -6,7 +6,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { startCommand } from "../commands/start.js";
 import { stopCommand } from "../commands/stop.js";
 import type { Command } from "../terminal.js";
-import { type Typed, typeCommand } from "../testing/type-command.js";
+import { type CommandResult, typeCommand } from "../testing/type-command.js";
 import { readContainerRecord } from "./container-record.js";
 
 const ACCESS = {
@@ -38,14 +38,14 @@ beforeEach(() => {
   writeFileSync(join(dir, "docker"), DOCKER, { mode: 0o755 });
 });
 
-const type = (command: Command, line: string = ""): Promise<Typed> =>
+const type = (command: Command, line: string = ""): Promise<CommandResult> =>
   typeCommand(
     command,
     ["--data-dir", dataDir, ...line.split(" ").filter(Boolean)],
     new AbortController().signal,
     { PATH: `${dir}:/usr/bin:/bin`, STATE: dir, HTTPS_PROXY: "http://user:secret@proxy" },
   );
-const start = (line: string = ""): Promise<Typed> =>
+const start = (line: string = ""): Promise<CommandResult> =>
   type(startCommand, `--in docker -d --port-offset=17 ${line}`);
 const calls = (command: string): readonly string[] =>
   readFileSync(join(dir, "calls"), "utf8")
@@ -85,7 +85,7 @@ describe("sagong start --in docker", () => {
     expect((await start()).err).toMatch(/docker has no volume sagong-/);
   });
 
-  it("shows why the cluster in the container has not started", async () => {
+  it("shows why the cluster failed to start inside the container", async () => {
     writeFileSync(join(dir, "crash"), "");
     expect((await start()).err).toContain("failed\nsagong start: the disk is full\n");
     expect(calls("stop")).toHaveLength(1);

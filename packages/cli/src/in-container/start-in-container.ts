@@ -40,15 +40,17 @@ export async function startInContainer(start: StartInContainerOptions, io: Io): 
     const runs = `The cluster in ${dataDir} already runs in ${place}`;
     if (!detach) throw new ClusterError(`${runs}; stop it first with \`sagong stop\``);
     const layout = await cluster.ready();
-    return io.out(`${runs}, with the flags of its start.\n${summary(layout, cluster, start, io)}`);
+    return io.out(
+      `${runs}, with the flags of its start.\n${startSummary(layout, cluster, start, io)}`,
+    );
   }
   const layout = await cluster.start({
     ...start,
     members: flags.members ?? cluster.members ?? start.members,
     startArgs: innerArguments(program, start.args),
   });
-  io.out(`\nThe cluster is ready in ${place}.\n${summary(layout, cluster, start, io)}`);
-  if (!detach) await follow(cluster, { io, progress });
+  io.out(`\nThe cluster is ready in ${place}.\n${startSummary(layout, cluster, start, io)}`);
+  if (!detach) await followLogs(cluster, { io, progress });
 }
 
 /** Rejects with `ClusterError` if the engine does not answer. */
@@ -92,14 +94,14 @@ function innerArguments(
 }
 
 /** Shows the cluster's messages until Ctrl-C, or until the container ends. */
-async function follow(
+async function followLogs(
   cluster: ContainerCluster,
   { io, progress }: { readonly io: Io; readonly progress: Progress },
 ): Promise<void> {
   const { engine, name } = cluster;
   const ended = new AbortController();
   const signal = AbortSignal.any([io.signal, ended.signal]);
-  const logs = engine.attempt(["logs", "--follow", "--tail=0", name], { signal, show: io.err });
+  const logs = engine.tryRun(["logs", "--follow", "--tail=0", name], { signal, show: io.err });
   try {
     const [code] = await Promise.all([engine.run(["wait", name], { signal }), logs]);
     if (Number(code) !== 0)
@@ -112,7 +114,7 @@ async function follow(
   }
 }
 
-function summary(
+function startSummary(
   { members, apiUrl, ingressPorts, kubeconfig, dataDir }: ClusterLayout,
   { engine, name }: ContainerCluster,
   { detach }: StartInContainerOptions,

@@ -48,7 +48,7 @@ export function parseProgram(program: Program, args: readonly string[]): void {
   try {
     program.parse(args, { from: "user" });
   } catch (error) {
-    translate(error, program);
+    rethrowUnlessHelp(error, program);
   }
 }
 
@@ -57,22 +57,22 @@ export async function runProgram(program: Program, args: readonly string[]): Pro
   try {
     await program.parseAsync(args, { from: "user" });
   } catch (error) {
-    translate(error, program);
+    rethrowUnlessHelp(error, program);
   }
 }
 
 /** Returns normally if help was requested. Throws in all other cases. */
-function translate(error: unknown, program: Program): void {
+function rethrowUnlessHelp(error: unknown, program: Program): void {
   if (!(error instanceof CommanderError)) throw error;
   if (error.code === "commander.helpDisplayed" || error.code === "commander.help") return;
-  throw new KvError(KV_EXIT.failure, sentence(error, program));
+  throw new KvError(KV_EXIT.failure, usageErrorText(error, program));
 }
 
-function sentence({ code, message }: CommanderError, program: Program): string {
+function usageErrorText({ code, message }: CommanderError, program: Program): string {
   const [, subject = ""] = /'([^']*)'/.exec(message) ?? [];
   switch (code) {
     case "commander.unknownOption":
-      return unknownFlag(subject);
+      return unknownFlagText(subject);
     case "commander.optionMissingArgument":
       return `flag needs an argument: ${/--[\w-]+/.exec(subject)?.[0] ?? subject}`;
     case "commander.unknownCommand":
@@ -82,7 +82,7 @@ function sentence({ code, message }: CommanderError, program: Program): string {
   }
 }
 
-function unknownFlag(flag: string): string {
+function unknownFlagText(flag: string): string {
   if (flag.startsWith("--")) return `unknown flag: ${flag.replace(/=.*$/s, "")}`;
   return `unknown shorthand flag: '${flag.charAt(1)}' in ${flag}`;
 }

@@ -36,16 +36,16 @@ export async function connectionOptions(
   };
 }
 
-export function patienceOf(flags: GlobalFlags): NonNullable<EtcdClientOptions["patience"]> {
-  const commandMs = durationFlag("command-timeout", flags.commandTimeout);
+export function timeoutsOf(flags: GlobalFlags): NonNullable<EtcdClientOptions["patience"]> {
+  const commandMs = parseDurationFlag("command-timeout", flags.commandTimeout);
   return {
-    connectMs: durationFlag("dial-timeout", flags.dialTimeout) || commandMs,
-    silenceMs: Math.max(KEEPALIVE_MIN_MS, durationFlag("keepalive-time", flags.keepaliveTime)),
-    answerMs: durationFlag("keepalive-timeout", flags.keepaliveTimeout),
+    connectMs: parseDurationFlag("dial-timeout", flags.dialTimeout) || commandMs,
+    silenceMs: Math.max(KEEPALIVE_MIN_MS, parseDurationFlag("keepalive-time", flags.keepaliveTime)),
+    answerMs: parseDurationFlag("keepalive-timeout", flags.keepaliveTimeout),
   };
 }
 
-export function durationFlag(name: string, text: string): number {
+export function parseDurationFlag(name: string, text: string): number {
   const durationMs = parseDurationMs(text);
   if (durationMs !== undefined) return durationMs;
   const quoted = JSON.stringify(text);

@@ -45,7 +45,7 @@ export async function copyStore(options: CopyOptions): Promise<CopyProgress> {
   }
   const leases = new CopiedLeases(options);
   const { leases: granted } = await from.leaseLeases(call);
-  for (const { id } of granted) await leases.has(id);
+  for (const { id } of granted) await leases.ensureLease(id);
   const { header, count: ofKeys } = await from.range({ ...EVERYTHING, countOnly: true }, call);
   const revision = header?.revision ?? 0;
   let keys = 0;
@@ -54,8 +54,9 @@ export async function copyStore(options: CopyOptions): Promise<CopyProgress> {
   for (let more = true; more;) {
     const page = await from.range({ key, rangeEnd: OPEN_END, revision, limit }, call);
     const kept: KeyValue[] = [];
-    for (const kv of page.kvs) if (kv.lease === 0n || (await leases.has(kv.lease))) kept.push(kv);
-    for (const batch of batchesOf(kept)) await write(to, batch, call);
+    for (const kv of page.kvs)
+      if (kv.lease === 0n || (await leases.ensureLease(kv.lease))) kept.push(kv);
+    for (const batch of batchesOf(kept)) await putBatch(to, batch, call);
     keys += kept.length;
     onProgress({ keys, ofKeys, leases: leases.count, revision });
     ({ more } = page);
@@ -83,7 +84,7 @@ class CopiedLeases {
    * Creates the lease if needed. Returns false if the lease and its keys have expired in the
    * meantime.
    */
-  async has(id: bigint): Promise<boolean> {
+  async ensureLease(id: bigint): Promise<boolean> {
     const known = this.#known.get(id);
     if (known !== undefined) return known;
     const { from, to, call } = this.#options;
@@ -112,7 +113,7 @@ function* batchesOf(kvs: readonly KeyValue[]): Generator<readonly KeyValue[]> {
   if (batch.length > 0) yield batch;
 }
 
-async function write(
+async function putBatch(
   to: EtcdClient,
   kvs: readonly KeyValue[],
   call: ClientCallOptions,

@@ -4,7 +4,7 @@ import { discoverEndpoints } from "./endpoint-discovery.js";
 const records = { priority: 0, weight: 0 };
 
 describe("discoverEndpoints", () => {
-  it("returns TLS endpoints first, then plain ones", async () => {
+  it("returns TLS endpoints before plain-text endpoints", async () => {
     const asked: string[] = [];
     const urls = await discoverEndpoints({ domain: "example.org", serviceName: "blue" }, (name) => {
       asked.push(name);
@@ -18,7 +18,7 @@ describe("discoverEndpoints", () => {
     expect(urls).toEqual(["https://a.example.org:2379", "http://a.example.org:2380"]);
   });
 
-  it("needs only one of the two SRV records, and reports both errors if both are missing", async () => {
+  it("needs only one of the two SRV records, and reports two errors if neither exists", async () => {
     const one = await discoverEndpoints({ domain: "x", serviceName: "" }, (name) =>
       name.includes("ssl")
         ? Promise.reject(new Error("ENOTFOUND"))

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { describe, expect, it } from "vitest";
 import { addGlobalFlags, normalizeArguments } from "./global-flags.js";
 
-function program(): Command {
+function createTestProgram(): Command {
   const all = addGlobalFlags(new Command());
   all.command("get").option("--prefix").option("--keys-only").option("--rev <revision>");
   all.command("make-mirror").option("--prefix <prefix>");
@@ -16,7 +16,7 @@ function program(): Command {
 const normalize = (
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
-): readonly string[] => normalizeArguments(program(), args, env);
+): readonly string[] => normalizeArguments(createTestProgram(), args, env);
 
 describe("normalizeArguments", () => {
   it("puts environment variables first, so that flags override them", () => {
@@ -49,7 +49,7 @@ describe("normalizeArguments", () => {
     ]);
   });
 
-  it("asks the command whether a flag takes a value, and does not change values", () => {
+  it("uses the command's definition to tell flags from values, and leaves values unchanged", () => {
     expect(normalize(["make-mirror", "--prefix=maybe"])).toEqual([
       "make-mirror",
       "--prefix",

@@ -77,8 +77,12 @@ export function addGlobalFlags(program: Program): Program {
     )
     .option("--max-recv-bytes <count>", "maximum size of a response; 0: no limit", "0")
     .option("--debug", "print the settings that are used to standard error");
-  addTrueFlag(program, "insecure-transport", "use http for endpoints without https://");
-  return addTrueFlag(program, "insecure-discovery", "accept discovered endpoints without TLS");
+  addDefaultTrueFlag(program, "insecure-transport", "use http for endpoints without https://");
+  return addDefaultTrueFlag(
+    program,
+    "insecure-discovery",
+    "accept discovered endpoints without TLS",
+  );
 }
 
 /**
@@ -177,7 +181,7 @@ function environmentFlags(
 }
 
 /** Adds a flag that is true unless the user gives `--name=false`. */
-export function addTrueFlag(program: Program, name: string, description: string): Program {
+export function addDefaultTrueFlag(program: Program, name: string, description: string): Program {
   return program
     .option(`--${name}`, description, true)
     .addOption(new Option(`--no-${name}`).hideHelp());

@@ -16,7 +16,7 @@ import { addConcurrencyCommands } from "./commands/concurrency.js";
 import { addDelCommand } from "./commands/del.js";
 import { addEndpointCommands } from "./commands/endpoint.js";
 import { addGetCommand } from "./commands/get.js";
-import { asGroup } from "./commands/group.js";
+import { makeCommandGroup } from "./commands/group.js";
 import { addLeaseCommands } from "./commands/lease.js";
 import { addMaintenanceCommands } from "./commands/maintenance.js";
 import { addMakeMirrorCommand } from "./commands/make-mirror.js";
@@ -32,7 +32,7 @@ import {
   clusterEnvironment,
   clusterHint,
   type Environment,
-  namesEndpoints,
+  hasEndpointsFlag,
 } from "./local-cluster.js";
 import { errorMessage } from "./error-message.js";
 import { KV_EXIT, KvError } from "./kv-error.js";
@@ -46,12 +46,12 @@ export async function kvCommand(args: readonly string[], io: Io): Promise<number
     await runProgram(program, normalizeArguments(program, args, { ...io.env, ...cluster }));
     return KV_EXIT.ok;
   } catch (error) {
-    return report(error, { io, cluster });
+    return reportError(error, { io, cluster });
   }
 }
 
 export function kvProgram(args: readonly string[], io: Io): Program {
-  const program = addGlobalFlags(asGroup(createProgram("sagong kv", io), "sagong kv"))
+  const program = addGlobalFlags(makeCommandGroup(createProgram("sagong kv", io), "sagong kv"))
     .description(
       "Use the store from the command line. Commands, flags and output are the same as etcdctl's.",
     )
@@ -75,7 +75,7 @@ export function kvProgram(args: readonly string[], io: Io): Program {
   addLeaseCommands(program, withSession);
   addEndpointCommands(program, withSession);
   addMemberCommands(program, withSession);
-  addSnapshotCommands(program, withSession, { namesEndpoints: namesEndpoints(args) });
+  addSnapshotCommands(program, withSession, { namesEndpoints: hasEndpointsFlag(args) });
   addBackupCommand(program, withSession);
   addMigrateCommand(program, withSession);
   addMaintenanceCommands(program, withSession);
@@ -98,7 +98,7 @@ function wordsAfterDashes(args: readonly string[]): number {
   return at < 0 ? 0 : args.length - at - 1;
 }
 
-function report(
+function reportError(
   error: unknown,
   { io, cluster }: { readonly io: Io; readonly cluster: Environment | undefined },
 ): number {

@@ -13,7 +13,7 @@ describe("clusterEnvironment()", () => {
 });
 
 describe("wholeStoreAccess()", () => {
-  it("finds the certificate in the folder of the endpoints' cluster", () => {
+  it("finds the certificate in the data folder of the cluster that the endpoints belong to", () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-access-`);
     // The clone may have a cluster of `npm start` in ./.sagong.
     const startFolder = process.cwd();
@@ -48,7 +48,7 @@ describe("clusterHint()", () => {
     );
   });
 
-  it("asks whether an unreachable cluster is running, and ignores other errors", () => {
+  it("suggests checking that an unreachable cluster is running, and ignores other errors", () => {
     expect(clusterHint(StatusCode.unavailable, cluster)).toContain("is its cluster running");
     expect(clusterHint(StatusCode.notFound, cluster)).toBeUndefined();
   });

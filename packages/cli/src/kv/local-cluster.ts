@@ -22,11 +22,11 @@ export function clusterEnvironment(
   env: Environment,
 ): Environment | undefined {
   if ((env["ETCDCTL_ENDPOINTS"] ?? "") !== "") return undefined;
-  if (namesEndpoints(args)) return undefined;
+  if (hasEndpointsFlag(args)) return undefined;
   return readEnvironmentFile(CLUSTER_FOLDER);
 }
 
-export function namesEndpoints(args: readonly string[]): boolean {
+export function hasEndpointsFlag(args: readonly string[]): boolean {
   return args.some((word) => /^--endpoints(?:=|$)/.test(word));
 }
 
@@ -49,9 +49,9 @@ export function wholeStoreAccess(
   const kubeconfig = env["KUBECONFIG"] ?? "";
   for (const folder of [CLUSTER_FOLDER, ...(kubeconfig === "" ? [] : [dirname(kubeconfig)])]) {
     const access = storeAccessIn(folder);
-    const known = access?.endpoints.map(placeOf);
-    if (!access || !endpoints.every((endpoint) => known?.includes(placeOf(endpoint)))) continue;
-    return { ...access, endpoints: endpoints.map((endpoint) => `https://${placeOf(endpoint)}`) };
+    const known = access?.endpoints.map(hostPortOf);
+    if (!access || !endpoints.every((endpoint) => known?.includes(hostPortOf(endpoint)))) continue;
+    return { ...access, endpoints: endpoints.map((endpoint) => `https://${hostPortOf(endpoint)}`) };
   }
   return undefined;
 }
@@ -65,7 +65,7 @@ export function storeAccessIn(folder: string): WholeStoreAccess | undefined {
   const file = (name: string): string => join(folder, "pki", "etcd", name);
   if (!endpoints || !existsSync(file("admin.key"))) return undefined;
   return {
-    endpoints: endpoints.map((endpoint) => `https://${placeOf(endpoint)}`),
+    endpoints: endpoints.map((endpoint) => `https://${hostPortOf(endpoint)}`),
     cacert: file("ca.crt"),
     cert: file("admin.crt"),
     key: file("admin.key"),
@@ -76,7 +76,7 @@ export function storeAccessIn(folder: string): WholeStoreAccess | undefined {
 export const WHOLE_STORE_HINT: string = `; only the user root (--user) can read a whole store; for a cluster, use its own certificates, where DIR is its --data-dir (${CLUSTER_FOLDER}): --endpoints=https://… --cacert=DIR/pki/etcd/ca.crt --cert=DIR/pki/etcd/admin.crt --key=DIR/pki/etcd/admin.key`;
 
 /** `host:port` of an endpoint. */
-function placeOf(endpoint: string): string {
+function hostPortOf(endpoint: string): string {
   return endpoint.replace(/^https?:\/\//, "");
 }
 

@@ -42,8 +42,8 @@ export async function mirror(
     fromRevision > 0 ? fromRevision : (await copyKeys(source, target, spec)) + 1;
   const keys = prefixRange(encodeUtf8(spec.prefix));
   for await (const { events } of source.watch({ ...keys, startRevision, signal })) {
-    for (const group of transactions(events, spec.operationsMax)) {
-      const success = group.map((event) => operation(event, spec));
+    for (const group of groupIntoTransactions(events, spec.operationsMax)) {
+      const success = group.map((event) => toRequestOp(event, spec));
       await target.txn({ success }, { signal });
       onCopied(group.length);
     }
@@ -72,7 +72,7 @@ async function copyKeys(source: EtcdClient, target: EtcdClient, spec: MirrorSpec
 }
 
 /** Groups events by revision, with at most `operationsMax` events per group. */
-function transactions(
+function groupIntoTransactions(
   events: readonly Event[],
   operationsMax: number,
 ): readonly (readonly Event[])[] {
@@ -86,7 +86,7 @@ function transactions(
   return groups;
 }
 
-function operation({ type, kv }: Event, spec: MirrorSpec): RequestOp {
+function toRequestOp({ type, kv }: Event, spec: MirrorSpec): RequestOp {
   const key = replacePrefix(kv?.key ?? new Uint8Array(0), spec);
   if (type === EventType.DELETE) {
     return { request: { kind: "requestDeleteRange", value: DeleteRangeRequest.create({ key }) } };

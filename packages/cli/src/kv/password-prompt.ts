@@ -11,7 +11,7 @@ export async function askPassword(session: Prompt, prompt: string): Promise<stri
   session.io.err(prompt);
   terminal.setRaw(true);
   try {
-    return await readHidden(session);
+    return await readWithoutEcho(session);
   } finally {
     terminal.setRaw(false);
     session.io.err("\n");
@@ -30,7 +30,7 @@ export async function askNewPassword(session: Session, user: string): Promise<st
 /** Characters that a raw-mode terminal sends for the keys that end or edit a line. */
 const KEYS = { enter: /^[\r\n]$/, erase: /^[\b\x7f]$/, interrupt: "\x03", end: "\x04" } as const;
 
-async function readHidden({ input }: Prompt): Promise<string> {
+async function readWithoutEcho({ input }: Prompt): Promise<string> {
   let typed: string[] = [];
   for (;;) {
     const character = await input.readCharacter();

@@ -29,7 +29,7 @@ export interface QueueSpec {
  * Waits until this place is first in the queue, runs `action`, and gives up the place. Throws
  * `KvError` if the lease ends before that.
  */
-export async function withFirstPlace(
+export async function withQueueLock(
   session: Session,
   { name, value, ttl }: QueueSpec,
   action: (place: QueueHead) => Promise<void>,
@@ -47,7 +47,7 @@ export async function withFirstPlace(
   try {
     const queue = new Queue(client, name, ended);
     const place = await queue.join(id, value);
-    await queue.waitFor(place);
+    await queue.waitUntilFirst(place);
     const response = await client.range({ key: place.key }, session.callOptions);
     if (response.kvs[0]?.createRevision !== place.revision) throw sessionExpiredError();
     await action({ key: place.key, response, ended });

@@ -13,15 +13,15 @@ import {
   type EtcdClientOptions,
 } from "@sagong/kv/client";
 import { type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
-import { EXEMPT, type Exemption } from "../escaped-output.js";
+import { EXEMPT, type EscapeExemption } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import type { GlobalFlags } from "./global-flags.js";
 import {
   type ConnectionFlags,
   connectionOptions,
   credentialsOf,
-  durationFlag,
-  patienceOf,
+  parseDurationFlag,
+  timeoutsOf,
 } from "./connection.js";
 import { WHOLE_STORE_HINT, type WholeStoreAccess, wholeStoreAccess } from "./local-cluster.js";
 import { discoverEndpoints } from "./endpoint-discovery.js";
@@ -31,7 +31,7 @@ import { askPassword } from "./password-prompt.js";
 import { parseOutputFormat, type OutputFormat, choosePrinter } from "./printers/choose-printer.js";
 import type { Pieces, Results } from "./printers/results.js";
 import { StandardInput } from "./standard-input.js";
-import { integerFlag } from "./text/integer.js";
+import { parseIntegerFlag } from "./text/integer.js";
 
 /** Creates a session, runs `action` with it, and closes it. */
 export type WithSession = (action: (session: Session) => Promise<void>) => Promise<void>;
@@ -55,14 +55,14 @@ export class Session {
     this.io = io;
     this.#flags = flags;
     this.format = parseOutputFormat(flags.writeOut);
-    const timeoutMs = durationFlag("command-timeout", flags.commandTimeout);
-    integerFlag("max-request-bytes", flags.maxRequestBytes);
-    const maxResponseBytes = integerFlag("max-recv-bytes", flags.maxRecvBytes);
+    const timeoutMs = parseDurationFlag("command-timeout", flags.commandTimeout);
+    parseIntegerFlag("max-request-bytes", flags.maxRequestBytes);
+    const maxResponseBytes = parseIntegerFlag("max-recv-bytes", flags.maxRecvBytes);
     if (maxResponseBytes < 0) {
       refuseArguments(`--max-recv-bytes is ${maxResponseBytes}, expected 0 or more`);
     }
     this.#options = {
-      patience: patienceOf(flags),
+      patience: timeoutsOf(flags),
       ...(maxResponseBytes > 0 ? { maxResponseBytes } : {}),
     };
     this.callOptions = { timeoutMs, signal: io.signal };
@@ -83,7 +83,7 @@ export class Session {
   }
 
   /** Text is escaped. Bytes hold keys and values, and are written unchanged to a pipe. */
-  write(pieces: Pieces, exemption: Exemption = EXEMPT.data): void {
+  write(pieces: Pieces, exemption: EscapeExemption = EXEMPT.data): void {
     if (pieces.length === 0) return;
     const { out, outBytes } = this.io;
     if (pieces.every((piece) => typeof piece === "string")) return out(pieces.join(""));
@@ -105,8 +105,8 @@ export class Session {
    * this machine, the certificate for the control plane's keys is taken from its folder. Rejects
    * with `KvError` if other credentials are needed.
    */
-  async readStream<T>(read: (client: EtcdClient) => Promise<T>): Promise<T> {
-    const access = await this.#accessOfFolder();
+  async withWholeStoreClient<T>(read: (client: EtcdClient) => Promise<T>): Promise<T> {
+    const access = await this.#findWholeStoreAccess();
     try {
       return await read(await (access ? this.clientOf(access.endpoints, access) : this.client()));
     } catch (error) {
@@ -120,7 +120,7 @@ export class Session {
    * the certificates are taken from the cluster's folder if that folder is on this machine.
    */
   async memberClient(endpoint: string): Promise<EtcdClient> {
-    const access = endpoint.startsWith("https:") ? await this.#accessOfFolder() : undefined;
+    const access = endpoint.startsWith("https:") ? await this.#findWholeStoreAccess() : undefined;
     return this.clientOf([endpoint], access);
   }
 
@@ -135,7 +135,7 @@ export class Session {
   }
 
   /** Sends any unary request of etcd's services. */
-  async call<Request, Response extends HeaderOnly>(
+  async call<Request, Response extends HeaderOnlyResponse>(
     method: MethodDescriptor<Request, Response, "unary">,
     request: Request,
   ): Promise<Response> {
@@ -146,7 +146,7 @@ export class Session {
   /** Sends a request whose response contains only a header, and prints `sentence`. */
   async do<Request>(
     sentence: string,
-    method: MethodDescriptor<Request, HeaderOnly, "unary">,
+    method: MethodDescriptor<Request, HeaderOnlyResponse, "unary">,
     request: Request,
   ): Promise<void> {
     const print = this.printer("done");
@@ -163,7 +163,7 @@ export class Session {
   }
 
   /** Endpoints and certificates for connections outside of the client. */
-  async connection(): ReturnType<typeof connectionOptions> {
+  async connectionSettings(): ReturnType<typeof connectionOptions> {
     return await connectionOptions(await this.endpoints(), this.#flags);
   }
 
@@ -184,7 +184,7 @@ export class Session {
   }
 
   /** Undefined if the user gives a certificate, or if the cluster's folder is not known. */
-  async #accessOfFolder(): Promise<WholeStoreAccess | undefined> {
+  async #findWholeStoreAccess(): Promise<WholeStoreAccess | undefined> {
     if ((this.#flags.cert ?? "") !== "") return undefined;
     return wholeStoreAccess(await this.endpoints(), this.io.env);
   }
@@ -202,7 +202,7 @@ export class Session {
   }
 }
 
-interface HeaderOnly {
+interface HeaderOnlyResponse {
   readonly header: ResponseHeader | undefined;
 }
 

@@ -5,7 +5,7 @@ import {
   type ApplyResult,
   applyOrRecreate,
   applyOnServer,
-  applyTogether,
+  applyAtomically,
   type ApplyTogetherOptions,
   type ManifestTarget,
   manifestTarget,
@@ -72,11 +72,11 @@ export const applyCommand: Command = objectCommand<ApplyFlags>({
     common.forceConflicts,
     switchOption("--show-managed-fields", "include managedFields in json and yaml"),
   ],
-  check,
+  check: checkArguments,
   run: (session, _words, flags) => apply(session, flags),
 });
 
-function check(words: readonly string[], flags: ApplyFlags): void {
+function checkArguments(words: readonly string[], flags: ApplyFlags): void {
   requireFiles(words, flags);
   if (!(flags.validate in VALIDATIONS)) {
     throw new CommandError(
@@ -119,7 +119,7 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
   };
   if (flags.atomic && dryRun !== "client") {
     const targets = manifests.map((manifest) => manifestTarget(manifest, session));
-    const applied = await applyTogether(session, targets, togetherOptions(flags, schema));
+    const applied = await applyAtomically(session, targets, atomicApplyOptions(flags, schema));
     for (const [at, target] of targets.entries()) {
       const result = applied[at];
       if (result) record(target, result);
@@ -135,7 +135,7 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
   throwAll([...unread, ...errors]);
 }
 
-function togetherOptions(flags: ApplyFlags, schema: Schema): ApplyTogetherOptions {
+function atomicApplyOptions(flags: ApplyFlags, schema: Schema): ApplyTogetherOptions {
   const { serverSide: isServerSide, forceConflicts } = flags;
   const options = writeOptions(flags);
   return isServerSide

@@ -6,7 +6,7 @@ import { CommandError, throwAll } from "./session/errors.js";
 import { parseTargets } from "./session/resource-arguments.js";
 import type { Session } from "./session/session.js";
 
-export interface ChoiceFlags extends FileFlags {
+export interface SelectionFlags extends FileFlags {
   readonly selector?: string;
   readonly fieldSelector?: string;
   readonly all?: boolean;
@@ -22,9 +22,9 @@ export interface ChosenObject {
   readonly source?: string;
 }
 
-export interface Choice {
+export interface ObjectSelection {
   readonly words: readonly string[];
-  readonly flags: ChoiceFlags;
+  readonly flags: SelectionFlags;
   /** Name of the command, for hints. */
   readonly verb: string;
   /** Whether a type without a name selects all its objects, even without --all. */
@@ -32,7 +32,11 @@ export interface Choice {
 }
 
 /** Checks the command line before a session is opened. Throws `CommandError`. */
-export function checkChoice({ words, flags, verb }: Omit<Choice, "bareTypeIsAll">): void {
+export function checkSelection({
+  words,
+  flags,
+  verb,
+}: Omit<ObjectSelection, "bareTypeIsAll">): void {
   if (words.length === 0 && !flags.filename) {
     throw new CommandError(
       `you must say which objects to ${verb}: expected TYPE NAME, TYPE/NAME or -f FILE`,
@@ -52,7 +56,7 @@ export function checkChoice({ words, flags, verb }: Omit<Choice, "bareTypeIsAll"
  */
 export async function chooseObjects(
   session: Session,
-  choice: Choice,
+  choice: ObjectSelection,
 ): Promise<readonly ChosenObject[]> {
   const { words, flags, verb } = choice;
   if (flags.filename) return readTargets(session, flags);
@@ -72,16 +76,17 @@ export async function chooseObjects(
   const chosen: ChosenObject[] = [];
   for (const { resource, name } of targets) {
     const place = resource.namespaced && !flags.allNamespaces ? namespace : undefined;
-    if (name === undefined) chosen.push(...(await select(session, resource, { flags, place })));
+    if (name === undefined)
+      chosen.push(...(await listBySelector(session, resource, { flags, place })));
     else chosen.push({ resource, namespace: place, name });
   }
   return chosen;
 }
 
-async function select(
+async function listBySelector(
   { calls }: Session,
   resource: ServerResource,
-  { flags, place }: { readonly flags: ChoiceFlags; readonly place: string | undefined },
+  { flags, place }: { readonly flags: SelectionFlags; readonly place: string | undefined },
 ): Promise<readonly ChosenObject[]> {
   const { selector: labelSelector, fieldSelector } = flags;
   const { items } = await calls.list(resource, { namespace: place, labelSelector, fieldSelector });

@@ -9,7 +9,7 @@ import { execInPod, findLogSources, type LogSource } from "@sagong/client/object
 import type { Command } from "../terminal.js";
 import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
-import { podTarget } from "./session/resource-arguments.js";
+import { parsePodTarget } from "./session/resource-arguments.js";
 import { objectCommand, type Session } from "./session/session.js";
 
 interface CpFlags {
@@ -29,15 +29,15 @@ export const cpCommand: Command = objectCommand<CpFlags>({
   usage: "SOURCE DESTINATION [-c CONTAINER]   (one of them [NAMESPACE/]POD:PATH)",
   examples: ["sagong cp ./site web-1:srv/site", "sagong cp web-1:data/dump.sql dump.sql -c db"],
   options: [common.container],
-  check: (words) => void parsePlaces(words),
+  check: (words) => void parseCopyLocations(words),
   run: async (session, words, { container }) => {
-    const [from, to] = parsePlaces(words);
+    const [from, to] = parseCopyLocations(words);
     const remote = from.pod === undefined ? to : from;
     const { resources, io } = session;
     const [source] = await findLogSources(
       { ...session, namespace: remote.namespace ?? session.namespace },
       {
-        of: podTarget([remote.pod ?? ""], resources, "cp"),
+        of: parsePodTarget([remote.pod ?? ""], resources, "cp"),
         container,
         note: (text) => io.err(`${text}\n`),
       },
@@ -49,8 +49,8 @@ export const cpCommand: Command = objectCommand<CpFlags>({
 });
 
 /** Parses source and destination. Throws `CommandError`. */
-function parsePlaces(words: readonly string[]): readonly [CopyLocation, CopyLocation] {
-  const [from, to, ...rest] = words.map(parsePlace);
+function parseCopyLocations(words: readonly string[]): readonly [CopyLocation, CopyLocation] {
+  const [from, to, ...rest] = words.map(parseCopyLocation);
   if (!from || !to || rest.length > 0) {
     throw new CommandError("source and destination are required");
   }
@@ -62,19 +62,19 @@ function parsePlaces(words: readonly string[]): readonly [CopyLocation, CopyLoca
   return [from, to];
 }
 
-function parsePlace(text: string): CopyLocation {
+function parseCopyLocation(text: string): CopyLocation {
   const [, namespace, pod, path = ""] = /^(?:([^/:.]+)\/)?([^/:]+):(.*)$/s.exec(text) ?? [];
   if (pod === undefined) return { pod: undefined, namespace: undefined, path: text };
   if (path === "") throw new CommandError(`filepath can not be empty: "${text}"`);
   return { pod, namespace, path };
 }
 
-interface Paths {
+interface CopyPaths {
   readonly from: string;
   readonly to: string;
 }
 
-async function copyIn(session: Session, source: LogSource, { from, to }: Paths): Promise<void> {
+async function copyIn(session: Session, source: LogSource, { from, to }: CopyPaths): Promise<void> {
   if (!existsSync(from)) throw new CommandError(`${from} doesn't exist in local filesystem`);
   const isInto = to.endsWith("/") || (await isFolder(session, source, to));
   const target = isInto ? posix.join(to, basename(resolve(from))) : to;
@@ -92,7 +92,7 @@ async function copyIn(session: Session, source: LogSource, { from, to }: Paths):
     const ended = once(tar, "exit");
     // Without this pipe, Node.js drops unread output when the process ends.
     const archive = tar.stdout.pipe(new PassThrough());
-    await run(session, source, {
+    await runInContainer(session, source, {
       command: ["tar", "-xmf", "-", "-C", posix.dirname(target)],
       stdin: archive,
     });
@@ -102,7 +102,11 @@ async function copyIn(session: Session, source: LogSource, { from, to }: Paths):
   }
 }
 
-async function copyOut(session: Session, source: LogSource, { from, to }: Paths): Promise<void> {
+async function copyOut(
+  session: Session,
+  source: LogSource,
+  { from, to }: CopyPaths,
+): Promise<void> {
   const isInto = existsSync(to) && statSync(to).isDirectory();
   const name = posix.basename(from);
   const target = isInto ? join(to, name) : resolve(to);
@@ -116,7 +120,7 @@ async function copyOut(session: Session, source: LogSource, { from, to }: Paths)
     tar.stderr.setEncoding("utf8").on("data", session.io.err);
     tar.stdin.on("error", () => {}); // The exit code reports the error.
     const ended = once(tar, "exit");
-    await run(session, source, {
+    await runInContainer(session, source, {
       command: ["tar", "-C", posix.dirname(from), "-cf", "-", ...words],
       stdout: (bytes) => void tar.stdin.write(bytes),
     }).finally(() => tar.stdin.end());
@@ -130,14 +134,18 @@ async function copyOut(session: Session, source: LogSource, { from, to }: Paths)
   }
 }
 
-interface Run {
+interface ContainerCommand {
   readonly command: readonly string[];
   readonly stdin?: AsyncIterable<Uint8Array>;
   readonly stdout?: (bytes: Uint8Array) => void;
 }
 
 /** Runs a command in the container. If it fails, rejects with its error output. */
-async function run(session: Session, source: LogSource, streams: Run): Promise<void> {
+async function runInContainer(
+  session: Session,
+  source: LogSource,
+  streams: ContainerCommand,
+): Promise<void> {
   let errorOutput = "";
   const code = await execInPod(session, source, {
     stdout: () => {},

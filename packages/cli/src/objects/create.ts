@@ -114,7 +114,7 @@ function createOne(generator: Generator, args: readonly string[], io: Io): Promi
     check: (words, flags) => {
       if (words.length !== 1)
         throw new CommandError(`exactly one NAME is required, got ${words.length}`);
-      checkResult(flags);
+      checkOutputFlags(flags);
     },
     run: async (session, [name = ""], flags) => {
       const read = (target: string): Promise<KubeObject> => readObject(session, target);
@@ -146,7 +146,7 @@ const createFromFiles: Command = objectCommand<CreateFlags & FileFlags>({
   options: [common.manifestFiles, common.recursive, ...RESULT_OPTIONS],
   check: (words, flags) => {
     requireFiles(words, flags);
-    checkResult(flags);
+    checkOutputFlags(flags);
   },
   run: async (session, _words, flags) => {
     const { manifests, errors } = await readManifests(flags, session.io);
@@ -159,7 +159,7 @@ const createFromFiles: Command = objectCommand<CreateFlags & FileFlags>({
   },
 });
 
-function checkResult({ output, dryRun }: CreateFlags): void {
+function checkOutputFlags({ output, dryRun }: CreateFlags): void {
   parseResultFormat(output);
   parseDryRun(dryRun);
 }

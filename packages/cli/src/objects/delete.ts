@@ -10,8 +10,8 @@ import {
 } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
 import {
-  checkChoice,
-  type ChoiceFlags,
+  checkSelection,
+  type SelectionFlags,
   chooseObjects,
   type ChosenObject,
 } from "./choose-objects.js";
@@ -22,7 +22,7 @@ import { goDurationMs, parseSignedInteger, option, switchOption } from "./sessio
 import { objectCommand, type Session } from "./session/session.js";
 import { withTimeout } from "./session/with-timeout.js";
 
-interface DeleteFlags extends ChoiceFlags {
+interface DeleteFlags extends SelectionFlags {
   readonly output?: string;
   readonly wait: boolean;
   readonly timeout: number;
@@ -83,12 +83,12 @@ export const deleteCommand: Command = objectCommand<DeleteFlags>({
     switchOption("--now", "the same as --grace-period=1"),
     switchOption("--ignore-not-found", "ignore objects that do not exist"),
   ],
-  check,
-  run: (session, words, flags) => new Delete(session, flags).run(words),
+  check: checkArguments,
+  run: (session, words, flags) => new DeleteCommand(session, flags).run(words),
 });
 
-function check(words: readonly string[], flags: DeleteFlags): void {
-  checkChoice({ words, flags, verb: "delete" });
+function checkArguments(words: readonly string[], flags: DeleteFlags): void {
+  checkSelection({ words, flags, verb: "delete" });
   if (!(flags.cascade in CASCADES)) {
     throw new CommandError(
       `invalid cascade value (${flags.cascade}). Must be "background", "foreground", or "orphan"`,
@@ -108,7 +108,7 @@ function check(words: readonly string[], flags: DeleteFlags): void {
   parseDryRun(flags.dryRun);
 }
 
-class Delete {
+class DeleteCommand {
   readonly #session: Session;
   readonly #flags: DeleteFlags;
   readonly #dryRun: DryRun;
@@ -152,7 +152,7 @@ class Delete {
     if (deleted.length === 0 && errors.length === 0 && !filename && !this.#flags.ignoreNotFound) {
       io.out("No resources found\n");
     }
-    if (wait && this.#dryRun === "none") await this.#awaitGone(deleted);
+    if (wait && this.#dryRun === "none") await this.#waitForDeletion(deleted);
     throwAll(errors);
   }
 
@@ -190,7 +190,7 @@ class Delete {
     io.out(`${formatKind(resource)} "${name}" ${what}${where}${how}\n`);
   }
 
-  async #awaitGone(
+  async #waitForDeletion(
     targets: readonly (ChosenObject & { readonly uid?: string | undefined })[],
   ): Promise<void> {
     let awaited = "";

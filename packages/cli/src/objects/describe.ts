@@ -3,8 +3,8 @@ import { isApiError, type Stored } from "@sagong/api";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
 import {
-  checkChoice,
-  type ChoiceFlags,
+  checkSelection,
+  type SelectionFlags,
   chooseObjects,
   type ChosenObject,
 } from "./choose-objects.js";
@@ -14,7 +14,7 @@ import { throwAll } from "./session/errors.js";
 import { switchOption } from "./session/kubectl-flags.js";
 import { objectCommand, type Session } from "./session/session.js";
 
-interface DescribeFlags extends ChoiceFlags {
+interface DescribeFlags extends SelectionFlags {
   readonly showEvents: boolean;
 }
 
@@ -35,7 +35,7 @@ export const describeCommand: Command = objectCommand<DescribeFlags>({
     switchOption("--show-events", "include the events of each object", true),
     common.recursive,
   ],
-  check: (words, flags) => checkChoice({ words, flags, verb: "describe" }),
+  check: (words, flags) => checkSelection({ words, flags, verb: "describe" }),
   run: describe,
 });
 

@@ -13,7 +13,7 @@ import {
   formatObjectName,
 } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
-import { checkChoice, type ChoiceFlags, chooseObjects } from "./choose-objects.js";
+import { checkSelection, type SelectionFlags, chooseObjects } from "./choose-objects.js";
 import {
   editableText,
   parseEditedObjects,
@@ -26,7 +26,7 @@ import { CommandError, errorLine } from "./session/errors.js";
 import { option } from "./session/kubectl-flags.js";
 import { objectCommand, type Session } from "./session/session.js";
 
-interface EditFlags extends ChoiceFlags {
+interface EditFlags extends SelectionFlags {
   readonly fieldManager: string;
 }
 
@@ -44,7 +44,7 @@ export const editCommand: Command = objectCommand<EditFlags>({
     ),
     common.recursive,
   ],
-  check: (words, flags) => checkChoice({ words, flags, verb: "edit" }),
+  check: (words, flags) => checkSelection({ words, flags, verb: "edit" }),
   run: async (session, words, flags) => {
     const choice = { words, flags, verb: "edit", bareTypeIsAll: true };
     const chosen = await chooseObjects(session, choice);

@@ -6,7 +6,7 @@ import type { Io } from "../terminal.js";
 import * as common from "./session/common-options.js";
 import { CommandError, ExitCodeError } from "./session/errors.js";
 import { switchOption } from "./session/kubectl-flags.js";
-import { podTarget } from "./session/resource-arguments.js";
+import { parsePodTarget } from "./session/resource-arguments.js";
 import { objectCommand, type Session } from "./session/session.js";
 
 interface ExecFlags {
@@ -54,7 +54,7 @@ async function exec(
 ): Promise<void> {
   const { io } = session;
   const [source] = await findLogSources(session, {
-    of: podTarget(words, session.resources, "exec"),
+    of: parsePodTarget(words, session.resources, "exec"),
     container: flags.container,
     note: (text) => {
       if (!flags.quiet) io.err(`${text}\n`);

@@ -32,8 +32,8 @@ export const explainCommand: Command = objectCommand<ExplainFlags>({
     if (words.length > 1) throw new CommandError("We accept only this format: explain RESOURCE");
   },
   run: async ({ calls, resources, io: { out } }, [word = ""], flags) => {
-    const { resource, path } = explainedPart(resources, word);
-    const kind = inVersion(resources, resource, flags.apiVersion);
+    const { resource, path } = splitResourceAndPath(resources, word);
+    const kind = resourceInVersion(resources, resource, flags.apiVersion);
     const group = kind.group === "" ? `api/${kind.version}` : `apis/${apiVersionOf(kind)}`;
     // The response is the OpenAPI v3 document of the group.
     const document = (await calls.json({
@@ -48,7 +48,7 @@ export const explainCommand: Command = objectCommand<ExplainFlags>({
  * Splits a word into resource and field path. In `deployments.apps.spec` a group precedes the
  * fields. In `pod.spec` there is no group.
  */
-function explainedPart(
+function splitResourceAndPath(
   resources: ResourceMap,
   word: string,
 ): { readonly resource: ServerResource; readonly path: readonly string[] } {
@@ -71,7 +71,7 @@ function find(resources: ResourceMap, word: string): ServerResource | undefined 
   }
 }
 
-function inVersion(
+function resourceInVersion(
   resources: ResourceMap,
   resource: ServerResource,
   apiVersion: string | undefined,

@@ -17,7 +17,7 @@ import { type FoundObject, printObjects } from "./output/print-objects.js";
 import { tableLines, type TableView } from "./output/print-table.js";
 import * as common from "./session/common-options.js";
 import { CommandError, throwAll } from "./session/errors.js";
-import { collect, option, switchOption } from "./session/kubectl-flags.js";
+import { collectCommaSeparated, option, switchOption } from "./session/kubectl-flags.js";
 import { parseTargets, type Target } from "./session/resource-arguments.js";
 import { objectCommand, type Session } from "./session/session.js";
 import { watchTarget } from "./watch-target.js";
@@ -67,7 +67,7 @@ export const getCommand: Command = objectCommand<GetFlags>({
       "output format: wide, json, yaml, name, jsonpath=<template> or custom-columns=<spec>",
     ),
     option("--no-headers", "omit the table header"),
-    option("-L, --label-columns <labels>", "labels to show as columns", collect),
+    option("-L, --label-columns <labels>", "labels to show as columns", collectCommaSeparated),
     option("--sort-by <path>", "sort by this field, such as {.metadata.name}"),
     common.objectFiles,
     common.allNamespaces,
@@ -80,11 +80,11 @@ export const getCommand: Command = objectCommand<GetFlags>({
     common.recursive,
   ],
   hasPast: true,
-  check,
-  run: (session, words, flags) => new Get(session, flags).run(words),
+  check: checkArguments,
+  run: (session, words, flags) => new GetCommand(session, flags).run(words),
 });
 
-function check(words: readonly string[], flags: GetFlags): void {
+function checkArguments(words: readonly string[], flags: GetFlags): void {
   if (words.length === 0 && !flags.filename) {
     throw new CommandError(
       "Required resource not specified: expected a type such as pods, or TYPE/NAME",
@@ -106,7 +106,7 @@ interface GetResult {
   readonly tables: readonly Table[];
 }
 
-class Get {
+class GetCommand {
   readonly #session: Session;
   readonly #flags: GetFlags;
   readonly #format: OutputFormat;
@@ -146,7 +146,7 @@ class Get {
     );
   }
 
-  #selection({ namespace }: NamespacedTarget): ListCall {
+  #listCallOf({ namespace }: NamespacedTarget): ListCall {
     const { selector: labelSelector, fieldSelector } = this.#flags;
     return { namespace, labelSelector, fieldSelector };
   }
@@ -155,10 +155,10 @@ class Get {
     const found: GetResult[] = [];
     const includeObject = this.#sortBy ? ("Object" as const) : undefined;
     for (const target of targets) {
-      await this.#attempt(errors, async () => {
+      await this.#runCollectingError(errors, async () => {
         const tables: Table[] = [];
         const { name } = target;
-        const call = { ...this.#selection(target), name, includeObject };
+        const call = { ...this.#listCallOf(target), name, includeObject };
         for await (const table of this.#session.calls.tables(target.resource, call)) {
           tables.push(table);
         }
@@ -178,11 +178,11 @@ class Get {
     const columns = first?.tables[0]?.columnDefinitions ?? [];
     const rows = group.flatMap(({ tables }) => tables.flatMap((table) => table.rows));
     if (!first || rows.length === 0 || this.#format.kind !== "table") return "";
-    const view = { ...this.#view(first.target, withKind), wide: this.#format.wide };
+    const view = { ...this.#tableViewOf(first.target, withKind), wide: this.#format.wide };
     return formatTable(tableLines(columns, this.#sort(rows), view));
   }
 
-  #view({ resource }: Target, withKind: boolean): Omit<TableView, "wide"> {
+  #tableViewOf({ resource }: Target, withKind: boolean): Omit<TableView, "wide"> {
     const { headers, allNamespaces, labelColumns = [], showLabels } = this.#flags;
     const kind = withKind ? formatKind(resource) : undefined;
     const withNamespace = allNamespaces && resource.namespaced;
@@ -193,7 +193,7 @@ class Get {
     const path = this.#sortBy;
     if (!path) return values;
     const keyed = values.map((value) => ({ value, key: evaluatePath(path, value.object)[0] }));
-    return keyed.toSorted((a, b) => order(a.key, b.key)).map(({ value }) => value);
+    return keyed.toSorted((a, b) => compareSortValues(a.key, b.key)).map(({ value }) => value);
   }
 
   #reportEmpty(targets: readonly NamespacedTarget[]): void {
@@ -211,11 +211,11 @@ class Get {
     const { calls, io } = this.#session;
     const found: FoundObject[] = [];
     for (const target of targets) {
-      await this.#attempt(errors, async () => {
+      await this.#runCollectingError(errors, async () => {
         const { resource, namespace, name } = target;
         const objects =
           name === undefined
-            ? (await calls.list(resource, this.#selection(target))).items
+            ? (await calls.list(resource, this.#listCallOf(target))).items
             : [await calls.get(resource, keyIn(namespace, { resource, name }))];
         found.push(...objects.map((object) => ({ resource, object })));
       });
@@ -234,7 +234,7 @@ class Get {
   }
 
   /** Collects the error of a refused request, so that the other results are still shown. */
-  async #attempt(errors: unknown[], body: () => Promise<void>): Promise<void> {
+  async #runCollectingError(errors: unknown[], body: () => Promise<void>): Promise<void> {
     try {
       await body();
     } catch (error) {
@@ -251,11 +251,11 @@ class Get {
     }
     const flags = this.#flags;
     await watchTarget(this.#session, target, {
-      selection: this.#selection(target),
+      selection: this.#listCallOf(target),
       format: this.#format,
       includeInitial: !flags.watchOnly,
       showManagedFields: flags.showManagedFields,
-      view: this.#view(target, flags.showKind),
+      view: this.#tableViewOf(target, flags.showKind),
     });
   }
 }
@@ -276,7 +276,7 @@ function countKinds(found: readonly GetResult[]): number {
 }
 
 /** Sort order: missing values first, numbers by size, other values by their text. */
-function order(a: unknown, b: unknown): number {
+function compareSortValues(a: unknown, b: unknown): number {
   if (a === undefined || b === undefined) return a === b ? 0 : a === undefined ? -1 : 1;
   if (typeof a === "number" && typeof b === "number") return a - b;
   return naturalOrder(valueText(a), valueText(b));

@@ -6,7 +6,7 @@ import {
   type ToldChange,
   describeChanges,
 } from "@sagong/client/objects";
-import { wholeNumber } from "../command-line.js";
+import { parseWholeNumber } from "../command-line.js";
 import type { Command } from "../terminal.js";
 import { changesText } from "./history/changes-text.js";
 import { parseNamedObject } from "./history/named-object.js";
@@ -35,7 +35,7 @@ export const historyCommand: Command = objectCommand<HistoryFlags>({
     option(
       "--limit <count>",
       "maximum number of changes to show, latest first",
-      wholeNumber,
+      parseWholeNumber,
       LIMIT,
     ),
     option("--no-status", "omit changes of the status"),

@@ -7,7 +7,7 @@ import {
   findLogSources,
   followObjects,
   keyIn,
-  type LogChoice,
+  type LogSelection,
   type LogSource,
   podSelector,
   splitLines,
@@ -19,7 +19,7 @@ import { LogFollower } from "./logs/log-follower.js";
 import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { goDurationMs, parseSignedInteger, option, switchOption } from "./session/kubectl-flags.js";
-import { podTarget } from "./session/resource-arguments.js";
+import { parsePodTarget } from "./session/resource-arguments.js";
 import { objectCommand, type Session } from "./session/session.js";
 
 interface LogFlags {
@@ -87,11 +87,11 @@ export const logsCommand: Command = objectCommand<LogFlags>({
     switchOption("--prefix", "show the pod and container before each line"),
     switchOption("--ignore-errors", "continue if a log cannot be read"),
   ],
-  check,
+  check: checkArguments,
   run: logs,
 });
 
-function check(words: readonly string[], flags: LogFlags): void {
+function checkArguments(words: readonly string[], flags: LogFlags): void {
   if (words.length === 0 && flags.selector === undefined) {
     throw new CommandError("expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'");
   }
@@ -120,7 +120,7 @@ function check(words: readonly string[], flags: LogFlags): void {
 
 async function logs(session: Session, words: readonly string[], flags: LogFlags): Promise<void> {
   const { selector, container, allContainers, allPods, follow, maxLogRequests } = flags;
-  const of = selector ?? podTarget(words, session.resources, "logs");
+  const of = selector ?? parsePodTarget(words, session.resources, "logs");
   const isOnePod = typeof of !== "string" && qualifiedResource(of.resource) === "pods";
   const isGroup = follow && !flags.previous && !isOnePod;
   const sources = await findLogSources(session, {
@@ -135,12 +135,16 @@ async function logs(session: Session, words: readonly string[], flags: LogFlags)
       `you are attempting to follow ${sources.length} log streams, but maximum allowed concurrency is ${maxLogRequests}, use --max-log-requests to increase the limit`,
     );
   }
-  if (isGroup) return followGroup(session, of, flags);
-  for (const source of sources) await show(session, source, flags);
+  if (isGroup) return followSelectedPods(session, of, flags);
+  for (const source of sources) await printLog(session, source, flags);
 }
 
 /** Follows the logs of selected pods and their replacements, until all of them have terminated. */
-async function followGroup(session: Session, of: LogChoice["of"], flags: LogFlags): Promise<void> {
+async function followSelectedPods(
+  session: Session,
+  of: LogSelection["of"],
+  flags: LogFlags,
+): Promise<void> {
   const { calls, io, namespace } = session;
   const stop = new AbortController();
   const signal = AbortSignal.any([session.signal, stop.signal]);
@@ -148,7 +152,7 @@ async function followGroup(session: Session, of: LogChoice["of"], flags: LogFlag
   const follower = new LogFollower(session, {
     signal,
     format: formatOf(flags),
-    query: beginningOf(flags),
+    query: logStartOptions(flags),
     isWanted: (pod, name) => allContainers || name === (container ?? defaultContainer(pod)),
     show: (source, line) => io.out(`${prefixOf(source, flags)}${line}\n`, EXEMPT.log),
     onError: (error) => {
@@ -167,10 +171,10 @@ async function followGroup(session: Session, of: LogChoice["of"], flags: LogFlag
   signal.throwIfAborted();
 }
 
-async function show(session: Session, source: LogSource, flags: LogFlags): Promise<void> {
+async function printLog(session: Session, source: LogSource, flags: LogFlags): Promise<void> {
   const { io } = session;
   const { namespace, pod } = source;
-  const path = `${resourcePath(PODS, { namespace, name: pod, subresource: "log" })}${query(source, flags)}`;
+  const path = `${resourcePath(PODS, { namespace, name: pod, subresource: "log" })}${logQuery(source, flags)}`;
   const prefix = prefixOf(source, flags);
   try {
     const body = await session.calls.stream(path, session.signal);
@@ -185,14 +189,14 @@ function prefixOf({ pod, container }: LogSource, { prefix, allPods }: LogFlags):
   return prefix || allPods ? `[pod/${pod}/${container}] ` : "";
 }
 
-function query({ container }: LogSource, flags: LogFlags): string {
+function logQuery({ container }: LogSource, flags: LogFlags): string {
   const { follow, previous } = flags;
   return queryText({
     container,
     follow: follow || undefined,
     previous: previous || undefined,
     ...formatOf(flags),
-    ...beginningOf(flags),
+    ...logStartOptions(flags),
   });
 }
 
@@ -204,7 +208,7 @@ function formatOf({ timestamps, limitBytes }: LogFlags) {
 }
 
 /** Selects how much of the existing log to show. */
-function beginningOf({ since, sinceTime, selector, ...flags }: LogFlags) {
+function logStartOptions({ since, sinceTime, selector, ...flags }: LogFlags) {
   const tail = flags.tail ?? (selector === undefined ? -1 : SELECTOR_TAIL);
   return {
     sinceSeconds: since > 0 ? Math.ceil(since / 1_000) : undefined,

@@ -13,7 +13,7 @@ import {
 import {
   type Change,
   copyCluster,
-  inOrder,
+  chainChanges,
   isComplete,
   predictChange,
   put,
@@ -27,7 +27,7 @@ import { option } from "./session/kubectl-flags.js";
 import {
   SCHEDULER_CONFIG_OPTION,
   type SchedulerFlags,
-  withScheduler,
+  withSchedulerSettings,
 } from "./session/scheduler-settings.js";
 import { objectCommand, type Session } from "./session/session.js";
 import { checkOutcomeFormat, formatOutcome } from "./what-if.js";
@@ -100,10 +100,10 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
   if (changed.length > 0 || output !== undefined) {
     const outcome = await predictChange(
       await copyCluster(
-        withScheduler(session, flags),
+        withSchedulerSettings(session, flags),
         namespaces.size > 0 ? [...namespaces] : undefined,
       ),
-      inOrder(changed.map(({ change }) => change)),
+      chainChanges(changed.map(({ change }) => change)),
     );
     const completes = isComplete(outcome);
     const warning = completes

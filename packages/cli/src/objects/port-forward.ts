@@ -14,8 +14,8 @@ import {
 import { aborted } from "../aborted.js";
 import type { Command, Io } from "../terminal.js";
 import { CommandError } from "./session/errors.js";
-import { collect, option } from "./session/kubectl-flags.js";
-import { podTarget } from "./session/resource-arguments.js";
+import { collectCommaSeparated, option } from "./session/kubectl-flags.js";
+import { parsePodTarget } from "./session/resource-arguments.js";
 import { objectCommand, type Session } from "./session/session.js";
 
 interface PortForwardFlags {
@@ -37,14 +37,14 @@ export const portForwardCommand: Command = objectCommand<PortForwardFlags>({
     option(
       "--address <addresses>",
       "addresses to listen on, comma-separated (default: localhost)",
-      collect,
+      collectCommaSeparated,
     ),
   ],
   check: (words) => {
     if (words.length < 2) {
       throw new CommandError("TYPE/NAME and list of ports are required for port-forward");
     }
-    words.slice(1).map(portPair);
+    words.slice(1).map(parsePortPair);
   },
   run: portForward,
 });
@@ -55,13 +55,13 @@ async function portForward(
   { address = ["localhost"] }: PortForwardFlags,
 ): Promise<void> {
   const { calls, resources, io, signal } = session;
-  const of = podTarget([target], resources, "port-forward");
+  const of = parsePodTarget([target], resources, "port-forward");
   const [source] = await findLogSources(session, { of, note: () => {} });
   if (!source) throw new CommandError("there is no pod to forward to");
   const key = { namespace: source.namespace, name: source.pod };
   const pod = (await calls.get(PODS, key)) as Pod; // The resource determines the type.
   const owner = await calls.get(of.resource, keyIn(session.namespace, of));
-  const pairs = ports.map(portPair).map(({ local, remote }) => {
+  const pairs = ports.map(parsePortPair).map(({ local, remote }) => {
     const port = podPort(remote, { pod, owner });
     return { local: local ?? (/^\d+$/.test(remote) ? Number(remote) : port), port };
   });
@@ -121,7 +121,10 @@ async function listen(
 }
 
 /** Parses `8080:80`, `80`, `:80` or `8080:http`. Throws `CommandError`. */
-function portPair(text: string): { readonly local: number | undefined; readonly remote: string } {
+function parsePortPair(text: string): {
+  readonly local: number | undefined;
+  readonly remote: string;
+} {
   const [first = "", second, ...rest] = text.split(":");
   const remote = second ?? first;
   const local = second === undefined ? undefined : first === "" ? 0 : Number(first);

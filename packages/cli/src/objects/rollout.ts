@@ -1,7 +1,7 @@
 /** `sagong rollout`: observes, pauses and reverts changes of deployments. */
 import { type CommandGroup, runCommandGroup } from "../command-group.js";
 import type { Io } from "../terminal.js";
-import { rolloutChanges } from "./rollout/rollout-changes.js";
+import { rolloutChangeCommand } from "./rollout/rollout-changes.js";
 import { rolloutHistory } from "./rollout/rollout-history.js";
 import { rolloutStatus } from "./rollout/rollout-status.js";
 import { rolloutUndo } from "./rollout/rollout-undo.js";
@@ -10,9 +10,12 @@ const SUBCOMMANDS: CommandGroup["subcommands"] = {
   status: { run: rolloutStatus, about: "watch a rollout until it is complete" },
   history: { run: rolloutHistory, about: "list the revisions, or show one of them" },
   undo: { run: rolloutUndo, about: "go back to an earlier revision" },
-  restart: { run: rolloutChanges("restart"), about: "replace all pods step by step" },
-  pause: { run: rolloutChanges("pause"), about: "hold back changes until resume" },
-  resume: { run: rolloutChanges("resume"), about: "roll out the changes that were held back" },
+  restart: { run: rolloutChangeCommand("restart"), about: "replace all pods step by step" },
+  pause: { run: rolloutChangeCommand("pause"), about: "hold back changes until resume" },
+  resume: {
+    run: rolloutChangeCommand("resume"),
+    about: "roll out the changes that were held back",
+  },
 };
 
 export function rolloutCommand(args: readonly string[], io: Io): Promise<number> {

@@ -5,8 +5,8 @@ import { followObject, keyIn, formatObjectName } from "@sagong/client/objects";
 import { InvalidArgumentError } from "commander";
 import type { Command } from "../terminal.js";
 import {
-  checkChoice,
-  type ChoiceFlags,
+  checkSelection,
+  type SelectionFlags,
   chooseObjects,
   type ChosenObject,
   forEachObject,
@@ -20,7 +20,7 @@ import { goDurationMs, parseSignedInteger, option } from "./session/kubectl-flag
 import { objectCommand, type Session } from "./session/session.js";
 import { withTimeout } from "./session/with-timeout.js";
 
-interface ScaleFlags extends ChoiceFlags {
+interface ScaleFlags extends SelectionFlags {
   readonly replicas?: number;
   readonly currentReplicas: number;
   readonly resourceVersion?: string;
@@ -40,7 +40,7 @@ export const scaleCommand: Command = objectCommand<ScaleFlags>({
   ],
   optionals: { "--dry-run": "client" },
   options: [
-    option("--replicas <n>", "new number of replicas", replicaCount),
+    option("--replicas <n>", "new number of replicas", parseReplicaCount),
     option(
       "--current-replicas <n>",
       "scale only if this is the current number of replicas; -1: always",
@@ -63,7 +63,7 @@ export const scaleCommand: Command = objectCommand<ScaleFlags>({
   ],
   check: (words, flags) => {
     if (flags.replicas === undefined) throw new CommandError('required flag(s) "replicas" not set');
-    checkChoice({ words, flags, verb: "scale" });
+    checkSelection({ words, flags, verb: "scale" });
     parseResultFormat(flags.output);
     parseDryRun(flags.dryRun);
   },
@@ -74,7 +74,7 @@ export const scaleCommand: Command = objectCommand<ScaleFlags>({
   },
 });
 
-function replicaCount(text: string): number {
+function parseReplicaCount(text: string): number {
   const count = parseSignedInteger(text);
   if (count >= 0) return count;
   throw new InvalidArgumentError("Expected 0 or more.");
@@ -101,7 +101,7 @@ async function scale(session: Session, chosen: ChosenObject, flags: ScaleFlags):
     );
   } else if (hasCondition && dryRun === "none") {
     const current = await session.calls.get(resource, { ...key, subresource: "scale" });
-    checkConditions(current, flags);
+    checkPreconditions(current, flags);
     // Includes the version that was read, so that the server refuses the update after a concurrent change.
     const object = withReplicas(current, replicas);
     scaled = await session.calls.update(resource, key, { object, subresource: "scale" });
@@ -120,7 +120,7 @@ async function scale(session: Session, chosen: ChosenObject, flags: ScaleFlags):
   if (flags.timeout > 0 && dryRun === "none") await awaitReplicas(session, chosen, flags);
 }
 
-function checkConditions(scaleObject: KubeObject, flags: ScaleFlags): void {
+function checkPreconditions(scaleObject: KubeObject, flags: ScaleFlags): void {
   const { currentReplicas, resourceVersion } = flags;
   const current = numberAt(scaleObject, "spec", "replicas") ?? 0;
   if (currentReplicas >= 0 && current !== currentReplicas) {

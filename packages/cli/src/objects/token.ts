@@ -9,7 +9,7 @@ import { humanDuration } from "@sagong/api/meta";
 import {
   BOOTSTRAP_NAMESPACE,
   BOOTSTRAP_TOKEN_TYPE,
-  bootstrapEndMs,
+  bootstrapExpiryMs,
   parseBootstrapToken,
 } from "@sagong/client/pki";
 import { API_SERVERS, serversOf } from "@sagong/network/balancer";
@@ -70,7 +70,7 @@ const createToken: Command = objectCommand<CreateFlags>({
   },
   run: async (session, [word], { ttl: ttlMs, description, controlPlane, ...flags }) => {
     const token = word ?? newBootstrapToken();
-    const place = flags.printJoinCommand ? await joinPlace(session) : undefined;
+    const place = flags.printJoinCommand ? await fetchJoinInfo(session) : undefined;
     const kind = { isForControlPlane: controlPlane };
     const nowMs = session.clock.wallMs();
     await session.calls.create(SECRETS, tokenSecret(token, { ...kind, ttlMs, description, nowMs }));
@@ -78,7 +78,7 @@ const createToken: Command = objectCommand<CreateFlags>({
   },
 });
 
-async function joinPlace({ calls }: Session): Promise<ClusterInfo> {
+async function fetchJoinInfo({ calls }: Session): Promise<ClusterInfo> {
   const read = async (key: typeof CLUSTER_INFO | typeof KUBEADM_CONFIG | typeof KUBELET_CONFIG) =>
     (await calls.get(CONFIG_MAPS, key)) as ConfigMap; // The resource determines the type.
   const info = readClusterInfo(await read(CLUSTER_INFO));
@@ -117,7 +117,7 @@ const listTokens: Command = objectCommand({
 function rowOf(secret: Secret, nowMs: number): readonly string[] {
   const text = (key: string): string =>
     Buffer.from(secret.data?.[key] ?? "", "base64").toString("utf8");
-  const endMs = bootstrapEndMs(secret);
+  const endMs = bootstrapExpiryMs(secret);
   const usages = ["authentication", "signing"].filter(
     (use) => text(`usage-bootstrap-${use}`) === "true",
   );

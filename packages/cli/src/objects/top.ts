@@ -54,8 +54,8 @@ export const topCommand: Command = objectCommand<TopFlags>({
   },
   run: async (session, [type = "", name], flags) => {
     const rows = PODS.includes(type)
-      ? await pods(session, name, flags)
-      : await nodes(session, name, flags);
+      ? await topPods(session, name, flags)
+      : await topNodes(session, name, flags);
     const lines = flags.headers ? rows : rows.slice(1);
     if (rows.length > 1) return session.io.out(formatTable(lines));
     const place = PODS.includes(type) && !flags.allNamespaces;
@@ -63,7 +63,7 @@ export const topCommand: Command = objectCommand<TopFlags>({
   },
 });
 
-async function pods(
+async function topPods(
   session: Session,
   name: string | undefined,
   flags: TopFlags,
@@ -74,7 +74,7 @@ async function pods(
   return podRows(measured, { withNamespace: allNamespaces, containers, order: orderOf(flags) });
 }
 
-async function nodes(
+async function topNodes(
   session: Session,
   name: string | undefined,
   flags: TopFlags,

@@ -10,7 +10,7 @@ import {
   undoContents,
   type UndoPlan,
 } from "@sagong/client/objects";
-import { wholeNumber } from "../command-line.js";
+import { parseWholeNumber } from "../command-line.js";
 import type { Command } from "../terminal.js";
 import { parseNamedObject } from "./history/named-object.js";
 import * as common from "./session/common-options.js";
@@ -44,7 +44,7 @@ export const undoCommand: Command = objectCommand<UndoFlags>({
     option(
       "--to <revision>",
       "restore the state after this revision of `sagong history`",
-      wholeNumber,
+      parseWholeNumber,
     ),
     option("--at <when>", "restore the state at this time: 10m (ago), 2026-01-31T14:00:00Z"),
     common.dryRun,

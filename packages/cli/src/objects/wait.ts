@@ -4,8 +4,8 @@ import { followObject, keyIn, formatObjectName } from "@sagong/client/objects";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { type Command, EXIT_OK, type Io } from "../terminal.js";
 import {
-  checkChoice,
-  type ChoiceFlags,
+  checkSelection,
+  type SelectionFlags,
   chooseObjects,
   type ChosenObject,
   forEachObject,
@@ -17,7 +17,7 @@ import { objectCommand, type Session } from "./session/session.js";
 import { withTimeout } from "./session/with-timeout.js";
 import { isMet, parseWaitCondition, type WaitCondition } from "./wait/wait-condition.js";
 
-interface WaitFlags extends ChoiceFlags {
+interface WaitFlags extends SelectionFlags {
   readonly for?: string;
   readonly timeout: number;
   readonly dataDir: string;
@@ -64,7 +64,7 @@ export const waitCommand: Command = objectCommand<WaitFlags>({
   },
   check: (words, flags) => {
     parseWaitCondition(flags.for ?? "");
-    checkChoice({ words, flags, verb: "wait" });
+    checkSelection({ words, flags, verb: "wait" });
   },
   run: async (session, words, flags) => {
     const condition = parseWaitCondition(flags.for ?? "");
@@ -81,8 +81,8 @@ async function waitForCluster(
   wanted: { readonly dataDir: string; readonly timeoutMs: number },
   io: Io,
 ): Promise<number> {
-  const { clusterCondition } = await import("./wait/cluster-condition.js");
-  await clusterCondition(wanted, io);
+  const { waitForClusterReady } = await import("./wait/cluster-condition.js");
+  await waitForClusterReady(wanted, io);
   return EXIT_OK;
 }
 

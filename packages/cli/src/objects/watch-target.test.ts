@@ -2,7 +2,7 @@ import { CONFIG_MAPS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
 import { ResourceMap, type ServerResource } from "@sagong/client/objects";
 import {
-  type Answer,
+  type MockResponse,
   type AnsweringServer,
   startAnsweringServer,
 } from "@sagong/fixtures/answering-server";
@@ -32,12 +32,12 @@ const row = (name: string, resourceVersion: string) => ({
   cells: [name],
   object: { metadata: { name, resourceVersion } },
 });
-const EXPIRED: Answer = {
+const EXPIRED: MockResponse = {
   code: 410,
   body: { kind: "Status", reason: "Expired", message: "too old", code: 410 },
 };
 
-interface Round {
+interface ListResponse {
   readonly objects: readonly (readonly [name: string, version: string])[];
   readonly version: string;
 }
@@ -49,7 +49,7 @@ interface Round {
 async function captureWatchOutput(
   output: string,
   last: string,
-  rounds: readonly [Round, Round],
+  rounds: readonly [ListResponse, ListResponse],
 ): Promise<string> {
   let lists = 0;
   server = await startAnsweringServer((path) => {

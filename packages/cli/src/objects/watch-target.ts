@@ -112,7 +112,7 @@ async function watchObjects(
   });
 }
 
-interface Stream<T> {
+interface ListWatchSource<T> {
   /**
    * Prints the objects that changed after `since`, or all objects if `since` is undefined. Resolves
    * with the list's version.
@@ -131,7 +131,10 @@ const MAX_FAILURES = 5;
  * server no longer has that version, a new list shows the missed changes. Missed deletions are not
  * reported.
  */
-async function listAndWatch<T>({ clock, signal }: Session, stream: Stream<T>): Promise<never> {
+async function listAndWatch<T>(
+  { clock, signal }: Session,
+  stream: ListWatchSource<T>,
+): Promise<never> {
   let version = await stream.list(undefined);
   let failures = 0;
   for (;;) {

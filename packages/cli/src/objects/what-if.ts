@@ -10,7 +10,7 @@ import {
   checkNode,
   copyCluster,
   drain,
-  inOrder,
+  chainChanges,
   type NewNode,
   predictChange,
   removeNode,
@@ -19,12 +19,12 @@ import {
 import type { Command } from "../terminal.js";
 import { parseResultFormat } from "./output/output-format.js";
 import { CommandError, unexpectedArgumentsError } from "./session/errors.js";
-import { collect, collectWhole, option } from "./session/kubectl-flags.js";
+import { collectCommaSeparated, collectUnsplit, option } from "./session/kubectl-flags.js";
 import { parseTargets } from "./session/resource-arguments.js";
 import {
   SCHEDULER_CONFIG_OPTION,
   type SchedulerFlags,
-  withScheduler,
+  withSchedulerSettings,
 } from "./session/scheduler-settings.js";
 import { objectCommand, type Session } from "./session/session.js";
 import { outcomeText } from "./what-if/outcome-text.js";
@@ -52,22 +52,27 @@ export const whatIfCommand: Command = objectCommand<WhatIfFlags>({
     option(
       "--add-node <size>",
       "add a node of this size, such as 4cpu,16Gi or, with a label, 4cpu,16Gi,zone=a",
-      collectWhole,
+      collectUnsplit,
       [],
     ),
     option(
       "--scale <size>",
       "change the number of replicas, such as deployment/web=10",
-      collect,
+      collectCommaSeparated,
       [],
     ),
     option(
       "--drain <node>",
       "cordon this node, and evict its pods as their disruption budgets allow",
-      collect,
+      collectCommaSeparated,
       [],
     ),
-    option("--remove-node <node>", "remove this node immediately, with its pods", collect, []),
+    option(
+      "--remove-node <node>",
+      "remove this node immediately, with its pods",
+      collectCommaSeparated,
+      [],
+    ),
     option("-o, --output <format>", "output format: json or yaml"),
   ],
   check: (words, flags) => {
@@ -109,9 +114,9 @@ async function whatIf(
     ...flags.drain.map(drain),
     ...flags.removeNode.map(removeNode),
   ];
-  const copy = await copyCluster(withScheduler(session, flags));
+  const copy = await copyCluster(withSchedulerSettings(session, flags));
   for (const name of [...flags.drain, ...flags.removeNode]) await checkNode(session, copy, name);
-  const outcome = await predictChange(copy, inOrder(changes));
+  const outcome = await predictChange(copy, chainChanges(changes));
   session.io.out(formatOutcome(flags.output, outcome, () => outcomeText(outcome)));
 }
 
@@ -141,13 +146,14 @@ function parseNewNode(text: string, index: number): NewNode {
     if (cpu !== undefined) allocatable["cpu"] = cpu;
     else if (/^\d+(?:\.\d+)?(?:[KMGT]i?|k)?$/.test(part)) allocatable["memory"] = part;
     else if (label) labels[label[1] ?? ""] = label[2] ?? "";
-    else fail(text);
+    else throwInvalidNode(text);
   }
-  if (allocatable["cpu"] === undefined || allocatable["memory"] === undefined) fail(text);
+  if (allocatable["cpu"] === undefined || allocatable["memory"] === undefined)
+    throwInvalidNode(text);
   return { name: `new-node-${index}`, allocatable, labels };
 }
 
-function fail(text: string): never {
+function throwInvalidNode(text: string): never {
   throw new CommandError(
     `--add-node is "${text}", expected CPUs, memory and optional labels, such as 4cpu,16Gi,zone=a`,
   );

@@ -13,8 +13,8 @@ import { ApiError, isApiError } from "@sagong/api";
 import type { Command } from "../terminal.js";
 import { similarCommand } from "../similar-command.js";
 import {
-  checkChoice,
-  type ChoiceFlags,
+  checkSelection,
+  type SelectionFlags,
   chooseObjects,
   forEachObject,
   type ChosenObject,
@@ -26,14 +26,14 @@ import { option, switchOption } from "./session/kubectl-flags.js";
 import {
   SCHEDULER_CONFIG_OPTION,
   type SchedulerFlags,
-  withScheduler,
+  withSchedulerSettings,
 } from "./session/scheduler-settings.js";
 import { type ConnectionFlags, objectCommand, type Session } from "./session/session.js";
 import { explanationText } from "./why/explanation-text.js";
-import { overviewObjects, withoutEffects } from "./why/overview-objects.js";
-import { workloadWord } from "./why/workload-words.js";
+import { overviewObjects, dropExplainedAnswers } from "./why/overview-objects.js";
+import { resolveWorkloadName } from "./why/workload-words.js";
 
-interface WhyFlags extends ChoiceFlags, SchedulerFlags {
+interface WhyFlags extends SelectionFlags, SchedulerFlags {
   readonly nodes: boolean;
   readonly output?: string;
 }
@@ -65,7 +65,7 @@ export const whyCommand: Command = objectCommand<WhyFlags>({
   ],
   hasPast: true,
   check: (words, flags) => {
-    if (words.length > 0 || flags.filename) checkChoice({ words, flags, verb: "why" });
+    if (words.length > 0 || flags.filename) checkSelection({ words, flags, verb: "why" });
     formatOf(flags);
   },
   run: why,
@@ -91,7 +91,7 @@ async function why(
   } = isOverview
     ? await overviewObjects(session, flags)
     : { chosen: await namedObjects(session, words, flags), parts: [], unseen: [] };
-  const inquiry = new Inquiry(withScheduler(session, flags));
+  const inquiry = new Inquiry(withSchedulerSettings(session, flags));
   const answers: Answer[] = [...parts];
   /** Answers by namespace. Similar pods in different namespaces have different causes. */
   const troubles = new Map<string, Answer[]>([["", [...parts]]]);
@@ -105,7 +105,7 @@ async function why(
       const { answer, unseen: missed } = await inquiry
         .why(resource, key)
         .catch(async (error: unknown) => {
-          throw await withHelpToFind(error, object, session);
+          throw await withNotFoundHint(error, object, session);
         });
       for (const one of missed) unseen.add(one);
       answers.push(answer);
@@ -116,13 +116,15 @@ async function why(
   } finally {
     if (format.kind === "table") {
       const groups = [...troubles].flatMap(([namespace, found]) => {
-        const similar = mergeSimilarAnswers(isOverview ? withoutEffects(found) : found);
-        return isOverview || flags.allNamespaces ? inNamespace(similar, namespace) : similar;
+        const similar = mergeSimilarAnswers(isOverview ? dropExplainedAnswers(found) : found);
+        return isOverview || flags.allNamespaces
+          ? addNamespaceToAnswers(similar, namespace)
+          : similar;
       });
       io.out(groups.map((one) => explanationText(one, { nodes, env: io.env })).join("\n"));
     }
   }
-  if (format.kind === "table") io.out(restText(answers));
+  if (format.kind === "table") io.out(healthySummary(answers));
   else printFormatted(io, format, formatValue(chosen.length === 1 ? answers[0] : answers, format));
   for (const one of unseen) io.err(`Cannot read ${one}\n`);
 }
@@ -136,19 +138,19 @@ async function namedObjects(
   try {
     return await chooseObjects(session, choice);
   } catch (error) {
-    const word = await workloadWord(error, words, session);
+    const word = await resolveWorkloadName(error, words, session);
     return chooseObjects(session, { ...choice, words: [word] });
   }
 }
 
 /** Names the namespace of each object, as a command line would. */
-function inNamespace(answers: readonly Answer[], namespace: string): readonly Answer[] {
+function addNamespaceToAnswers(answers: readonly Answer[], namespace: string): readonly Answer[] {
   if (namespace === "") return answers;
   return answers.map((one) => ({ ...one, about: `${one.about} -n ${namespace}` }));
 }
 
 /** Summary of the healthy objects, printed after the problems. */
-function restText(answers: readonly Answer[]): string {
+function healthySummary(answers: readonly Answer[]): string {
   if (answers.length === 0) return "No objects found.\n";
   if (answers.length === 1) return "";
   const count = answers.filter(({ isWell }) => isWell).length;
@@ -167,7 +169,7 @@ function formatValue(value: unknown, format: OutputFormat): string {
  * Returns the error, and adds a hint if the object does not exist. The name may be misspelt, or the
  * object may be in another namespace.
  */
-async function withHelpToFind(
+async function withNotFoundHint(
   error: unknown,
   object: ChosenObject,
   session: Pick<Session, "calls">,

@@ -22,14 +22,14 @@ const SITES = `{
   run: async () => {},
 }`;
 
-it("operator manifests writes the manifests of the controllers that a file exports", async () => {
+it("`operator manifests` writes manifests for the controllers that a file exports", async () => {
   const { code, out } = await type("site.mjs", `export const sites = ${SITES};`, "--name=web");
   expect(code).toBe(0);
   expect(out.match(/^kind: .*$/gm)).toContain("kind: ClusterRole");
   expect(out).toContain("name: web");
 });
 
-it("operator manifests says what a file should export", async () => {
+it("`operator manifests` explains what the file must export", async () => {
   const { code, err } = await type("empty.mjs", "export const sites = 1;");
   expect(code).toBe(1);
   expect(err).toMatch(/empty\.mjs has no controller: expected "export const sites = controller/);

@@ -6,7 +6,7 @@ import { manifests, recordRuns } from "@sagong/operator/parts";
 import { Argument } from "commander";
 import { hasCode } from "@sagong/base";
 import type { Controller } from "@sagong/operator";
-import { createProgram, parseArguments, reportFailure } from "../command-line.js";
+import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
 import type { Io } from "../terminal.js";
 
 interface OperatorFlags {
@@ -40,7 +40,7 @@ export async function operatorCommand(args: readonly string[], io: Io): Promise<
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
   const [action = "", file = ""] = program.args;
-  return reportFailure(`sagong operator ${action}`, io, async () => {
+  return runAndReportFailure(`sagong operator ${action}`, io, async () => {
     const objects = manifests(await loadControllers(file), program.opts<OperatorFlags>());
     io.out(objects.map(yamlText).join("---\n"));
   });
@@ -52,13 +52,13 @@ export async function operatorCommand(args: readonly string[], io: Io): Promise<
  * Rejects with an error that names the file.
  */
 async function loadControllers(path: string): Promise<readonly Controller[]> {
-  const { controllers, loaded } = await recordRuns(() => load(path));
+  const { controllers, loaded } = await recordRuns(() => importModule(path));
   const found = new Set([...Object.values(loaded).filter(isController), ...controllers]);
   if (found.size > 0) return [...found];
   throw new Error(`${path} has no controller: expected "export const sites = controller(…)"`);
 }
 
-async function load(path: string): Promise<object> {
+async function importModule(path: string): Promise<object> {
   try {
     return (await import(pathToFileURL(resolve(path)).href)) as object; // A module is an object.
   } catch (error) {

@@ -14,7 +14,7 @@ const type = (manifest: string) => {
   return typeCommand(typesCommand, [path]);
 };
 
-it("types writes the types of the definitions in a manifest", async () => {
+it("`types` generates types for the definitions in a manifest", async () => {
   const { code, out } = await type(`
 apiVersion: v1
 kind: Namespace
@@ -41,19 +41,19 @@ const definition = (kind: string, name: string = "widgets.example.com"): string 
     spec: { group: "example.com", names: { kind, plural: "widgets" }, versions: [{ name }] },
   });
 
-it("types rejects a kind whose name contains code", async () => {
+it("`types` rejects a kind whose name contains code", async () => {
   const { code, out, err } = await type(definition("W {}; run(); interface X"));
   expect({ code, out }).toEqual({ code: 1, out: "" });
   expect(err).toContain('spec.names.kind is "W {}; run(); interface X", expected up to 63 letters');
 });
 
-it("types prevents names from breaking out of comments and strings", async () => {
+it("`types` prevents names from breaking out of comments and strings", async () => {
   const { out } = await type(definition("My-Widget", 'a */ run("\n"); /*'));
   expect(out).toContain("export interface My_Widget extends");
   expect(out.replaceAll(/"(?:[^"\\\n]|\\.)*"|\/\*[^]*?\*\//g, "")).not.toContain("run");
 });
 
-it("types reports that a manifest contains no definitions", async () => {
+it("`types` reports that a manifest contains no definitions", async () => {
   const { code, err } = await type("{ apiVersion: v1, kind: Namespace, metadata: { name: a } }");
   expect(code).toBe(1);
   expect(err).toContain("kinds.yaml: expected a CustomResourceDefinition");

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { parseManifests } from "@sagong/client/objects";
 import { writeTypes } from "@sagong/operator/parts";
-import { createProgram, parseArguments, reportFailure } from "../command-line.js";
+import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
 import type { Io } from "../terminal.js";
 
 const ABOUT = `
@@ -19,7 +19,7 @@ export async function typesCommand(args: readonly string[], io: Io): Promise<num
     .addHelpText("after", ABOUT);
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
-  return reportFailure("sagong types", io, () => {
+  return runAndReportFailure("sagong types", io, () => {
     const definitions = program.args.flatMap((file) => definitionsOf(file));
     if (definitions.length === 0) {
       throw new Error(`${program.args.join(", ")}: expected a CustomResourceDefinition`);

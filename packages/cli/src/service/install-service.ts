@@ -6,7 +6,7 @@ import { runTool } from "@sagong/network/nftables";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
 import type { Io } from "../terminal.js";
-import { dataDirOf, SERVICE, STOP_SECONDS, writeUnit } from "./systemd-unit.js";
+import { dataDirOf, SERVICE, STOP_SECONDS, formatUnit } from "./systemd-unit.js";
 
 export interface ServiceOptions {
   /** Words after `sagong`. */
@@ -57,7 +57,7 @@ export async function installService(
     throw new ClusterError("Cannot use --service: expected a machine with systemd", { cause });
   });
   const command = [...program, ...words.filter((word) => word !== "--service")];
-  const unit = writeUnit({ command, workingDir: resolve("."), dataDir, env });
+  const unit = formatUnit({ command, workingDir: resolve("."), dataDir, env });
   // The command may contain a token. The mode protects only the file: systemd shows the command to all users.
   writeFileSync(path, unit, { mode: 0o600, flag: "wx" });
   try {

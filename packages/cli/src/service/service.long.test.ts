@@ -14,12 +14,12 @@ import { promisify } from "node:util";
 import { hasCode } from "@sagong/base";
 import { MachineRemovedError } from "@sagong/orchestrator/parts";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { inForeground } from "../cluster/run-cluster.js";
+import { runForegroundCommand } from "../cluster/run-cluster.js";
 import { uninstallCommand } from "../commands/uninstall.js";
 import type { Io } from "../terminal.js";
 import { typeCommand } from "../testing/type-command.js";
 import { installService, serviceFolder, type ServiceDependencies } from "./install-service.js";
-import { dataDirOf, writeUnit } from "./systemd-unit.js";
+import { dataDirOf, formatUnit } from "./systemd-unit.js";
 
 let dir: string;
 let calls: string[];
@@ -57,7 +57,7 @@ it("installService() writes a unit that runs the same command, and starts it", a
   await expect(again).rejects.toThrow("it exists already");
 });
 
-it("writeUnit() keeps credential and CA variables, and waits for the folders", () => {
+it("formatUnit() keeps credential and CA variables, and makes the unit wait for its folders", () => {
   const env = {
     HOME: "/root",
     DOCKER_CONFIG: "/srv/docker",
@@ -65,7 +65,7 @@ it("writeUnit() keeps credential and CA variables, and waits for the folders", (
     SSL_CERT_DIR: "/srv/authorities",
   };
   const folders = { workingDir: "/mnt/work", dataDir: "/mnt/big disk/data" };
-  const lines = writeUnit({ command: PROGRAM, ...folders, env: { ...env, TERM: "xterm" } }).split(
+  const lines = formatUnit({ command: PROGRAM, ...folders, env: { ...env, TERM: "xterm" } }).split(
     "\n",
   );
   expect(lines.filter((line) => line.startsWith("Environment="))).toEqual(
@@ -90,7 +90,7 @@ it("installService() leaves no unit behind if systemd does not start it", async 
 it("uninstallCommand() removes a broken service, and keeps unrelated folders", async () => {
   const dataDir = join(dir, "data");
   const unit = { command: [...PROGRAM, "init"], workingDir: "/", dataDir, env: {} };
-  writeFileSync(join(dir, "sagong.service"), writeUnit(unit));
+  writeFileSync(join(dir, "sagong.service"), formatUnit(unit));
   const uninstall = (...args: readonly string[]) =>
     typeCommand(
       (words, io) => uninstallCommand(words, io, systemd),
@@ -106,22 +106,22 @@ it("uninstallCommand() removes a broken service, and keeps unrelated folders", a
   expect(calls).toEqual(["systemctl disable --now sagong.service", "systemctl daemon-reload"]);
 });
 
-it("inForeground() exits with a code that prevents restarts of a removed machine", async () => {
+it("runForegroundCommand() exits with a code that prevents restarts if the machine was removed", async () => {
   const place = { command: "init", dataDir: dir };
   const fail = (error: Error) => (_: readonly string[], io: Io) =>
-    inForeground(place, io, () => Promise.reject(error));
+    runForegroundCommand(place, io, () => Promise.reject(error));
   const { signal } = new AbortController();
   const removed = new MachineRemovedError("machine a was removed from the cluster");
   expect((await typeCommand(fail(removed), [], signal)).code).toBe(3);
   expect((await typeCommand(fail(new Error("port in use")), [], signal)).code).toBe(1);
-  const unit = writeUnit({ command: PROGRAM, workingDir: "/", dataDir: dir, env: {} });
+  const unit = formatUnit({ command: PROGRAM, workingDir: "/", dataDir: dir, env: {} });
   expect(unit).toContain("RestartPreventExitStatus=2 3\n");
 });
 
-it("writeUnit() quotes words for systemd, which accepts the unit", async (context) => {
+it("formatUnit() quotes arguments so that systemd accepts the unit", async (context) => {
   const command = [process.execPath, "--data-dir=/a b/100%", '$HOME "q" \\'];
   const place = { workingDir: "/", dataDir: "/a b/100%" };
-  const text = writeUnit({ command, ...place, env: { PATH: "/bin" } });
+  const text = formatUnit({ command, ...place, env: { PATH: "/bin" } });
   expect(text).toContain(String.raw`"--data-dir=/a b/100%%" "$$HOME \"q\" \\"`);
   expect(dataDirOf(text)).toBe(place.dataDir);
   const path = join(dir, "sagong-test.service");
@@ -136,16 +136,16 @@ it("writeUnit() quotes words for systemd, which accepts the unit", async (contex
   }
 });
 
-it("writeUnit() keeps line breaks of arguments and variables within their fields", () => {
+it("formatUnit() escapes line breaks in arguments and variables, so that they stay in their field", () => {
   const text = "a\nExecStartPre=/bin/false\r";
   const options = { command: [...PROGRAM, text], workingDir: "/", dataDir: "/srv/a" };
-  const unit = writeUnit({ ...options, env: { NO_PROXY: text } });
+  const unit = formatUnit({ ...options, env: { NO_PROXY: text } });
   expect(unit).toContain(String.raw`Environment="NO_PROXY=a\nExecStartPre=/bin/false\r"`);
   expect(unit).not.toMatch(/^ExecStartPre/m);
 });
 
-it.each(["/srv/a\nUser=nobody", "/srv/a\\"])("writeUnit() refuses the path %j", (path) => {
+it.each(["/srv/a\nUser=nobody", "/srv/a\\"])("formatUnit() refuses the path %j", (path) => {
   const options = { command: PROGRAM, workingDir: "/", dataDir: "/srv/a", env: {} };
-  expect(() => writeUnit({ ...options, dataDir: path })).toThrow("expected no control characters");
-  expect(() => writeUnit({ ...options, workingDir: path })).toThrow("Cannot use --service");
+  expect(() => formatUnit({ ...options, dataDir: path })).toThrow("expected no control characters");
+  expect(() => formatUnit({ ...options, workingDir: path })).toThrow("Cannot use --service");
 });

@@ -41,7 +41,7 @@ const DATA_FIELD = "X-Sagong-Data";
  * systemd before version 254 ignores `DelegateSubgroup`. With version 2 of control groups, the
  * groups of pods are then beside the unit, as without systemd.
  */
-export function writeUnit({ command, workingDir, dataDir, env }: UnitOptions): string {
+export function formatUnit({ command, workingDir, dataDir, env }: UnitOptions): string {
   const variables = KEPT_VARIABLES.flatMap((name) => {
     const value = env[name];
     return value === undefined ? [] : [`Environment=${quoteWord(`${name}=${value}`)}\n`];
@@ -82,7 +82,7 @@ WantedBy=multi-user.target
 `;
 }
 
-/** The data folder of a unit from `writeUnit()`. Undefined for other units. */
+/** The data folder of a unit from `formatUnit()`. Undefined for other units. */
 export function dataDirOf(unit: string): string | undefined {
   const value = unit.split("\n").find((line) => line.startsWith(`${DATA_FIELD}=`));
   return value?.slice(DATA_FIELD.length + 1).replaceAll("%%", "%");

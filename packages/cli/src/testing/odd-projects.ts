@@ -38,19 +38,21 @@ const TARGETS = ["/a", "/a/", "/A b", "/dev/shm", "/run", "/run/secrets/a", "/_"
 
 /** Writes the project of this seed into `folder`. Compose accepts most of these projects. */
 export function writeOddProject(folder: string, seed: number): void {
-  const choose = new Chooser(seededRandom(seed));
-  const names = [...new Set(choose.several(NAMES))];
-  const parts = { services: names, data: [...new Set(choose.several(NAMES))] };
+  const choose = new RandomChooser(seededRandom(seed));
+  const names = [...new Set(choose.pickSeveral(NAMES))];
+  const parts = { services: names, data: [...new Set(choose.pickSeveral(NAMES))] };
   const entries = (make: () => unknown): unknown =>
     Object.fromEntries(parts.data.map((name) => [name, make()]));
-  const file = (): unknown => ({ file: choose.one(Object.keys(FILES)) });
+  const file = (): unknown => ({ file: choose.pickOne(Object.keys(FILES)) });
   const project = {
     name: "odd",
     services: Object.fromEntries(names.map((name) => [name, oddService(name, parts, choose)])),
-    volumes: entries(() => choose.one([{}, { external: true }, { name: choose.one(NAMES) }])),
-    networks: entries(() => choose.one([{}, { internal: true }])),
+    volumes: entries(() =>
+      choose.pickOne([{}, { external: true }, { name: choose.pickOne(NAMES) }]),
+    ),
+    networks: entries(() => choose.pickOne([{}, { internal: true }])),
     secrets: entries(file),
-    configs: entries(() => choose.one([file(), { content: `a${choose.one(TEXTS)}` }])),
+    configs: entries(() => choose.pickOne([file(), { content: `a${choose.pickOne(TEXTS)}` }])),
   };
   const texts = {
     ...FILES,
@@ -63,99 +65,110 @@ export function writeOddProject(folder: string, seed: number): void {
   }
 }
 
-interface Parts {
+interface ProjectNames {
   readonly services: readonly string[];
   /** Names of the volumes, networks, secrets and configs. */
   readonly data: readonly string[];
 }
 
-function oddService(name: string, { services, data }: Parts, choose: Chooser): object {
+function oddService(name: string, { services, data }: ProjectNames, choose: RandomChooser): object {
   const pairs = (keys: readonly string[]): object =>
-    Object.fromEntries(choose.several(keys).map((key) => [key, choose.one(TEXTS)]));
+    Object.fromEntries(choose.pickSeveral(keys).map((key) => [key, choose.pickOne(TEXTS)]));
   const sources = [...data, ...Object.keys(FILES).map((file) => `./${file.split("/", 1)[0]}`)];
   const earlier = services.slice(0, services.indexOf(name));
   const conditions = ["service_started", "service_completed_successfully"];
   const settings = {
-    command: choose.several(TEXTS),
-    entrypoint: choose.several(TEXTS),
-    working_dir: choose.one(TARGETS),
+    command: choose.pickSeveral(TEXTS),
+    entrypoint: choose.pickSeveral(TEXTS),
+    working_dir: choose.pickOne(TARGETS),
     environment: pairs(VARIABLES),
     env_file: "odd.env",
     labels: {
       ...pairs(LABELS),
-      "traefik.http.routers.a.rule": choose.one(RULES),
-      "traefik.http.routers.a.middlewares": choose.one(TEXTS),
-      "traefik.http.services.a.loadbalancer.server.port": choose.one(["80", "0", "http"]),
+      "traefik.http.routers.a.rule": choose.pickOne(RULES),
+      "traefik.http.routers.a.middlewares": choose.pickOne(TEXTS),
+      "traefik.http.services.a.loadbalancer.server.port": choose.pickOne(["80", "0", "http"]),
     },
     annotations: pairs(LABELS),
-    container_name: `${choose.one(["a", "A_b.", "1"])}${name}`,
-    hostname: choose.one(["", ...NAMES]),
-    domainname: choose.one(["", "A.example", "a_b"]),
-    extra_hosts: [`${choose.one(NAMES)}=${choose.one(["10.0.0.1", "::1", "host-gateway"])}`],
-    dns: choose.several(["", "10.0.0.1", "10.0.0.2", "10.0.0.3", "::1"]),
-    dns_search: choose.one(["", ".", "A.example."]),
-    networks: Object.fromEntries(data.map((one) => [one, { aliases: choose.several(NAMES) }])),
-    ports: choose.several(["80", "8080:80", "8080:81", "53:53/udp", "53:53", { target: 1, name }]),
-    expose: choose.several(["80", "53/udp", "7000-7003"]),
-    volumes: choose.several(sources).map((source) => `${source}:${choose.one(TARGETS)}`),
-    tmpfs: choose.one(TARGETS),
-    shm_size: choose.one(["0", "1.5g", "1000"]),
+    container_name: `${choose.pickOne(["a", "A_b.", "1"])}${name}`,
+    hostname: choose.pickOne(["", ...NAMES]),
+    domainname: choose.pickOne(["", "A.example", "a_b"]),
+    extra_hosts: [
+      `${choose.pickOne(NAMES)}=${choose.pickOne(["10.0.0.1", "::1", "host-gateway"])}`,
+    ],
+    dns: choose.pickSeveral(["", "10.0.0.1", "10.0.0.2", "10.0.0.3", "::1"]),
+    dns_search: choose.pickOne(["", ".", "A.example."]),
+    networks: Object.fromEntries(data.map((one) => [one, { aliases: choose.pickSeveral(NAMES) }])),
+    ports: choose.pickSeveral([
+      "80",
+      "8080:80",
+      "8080:81",
+      "53:53/udp",
+      "53:53",
+      { target: 1, name },
+    ]),
+    expose: choose.pickSeveral(["80", "53/udp", "7000-7003"]),
+    volumes: choose.pickSeveral(sources).map((source) => `${source}:${choose.pickOne(TARGETS)}`),
+    tmpfs: choose.pickOne(TARGETS),
+    shm_size: choose.pickOne(["0", "1.5g", "1000"]),
     secrets: data,
-    configs: data.map((source) => ({ source, mode: choose.one(["0440", "0777"]) })),
+    configs: data.map((source) => ({ source, mode: choose.pickOne(["0440", "0777"]) })),
     depends_on: Object.fromEntries(
-      earlier.map((one) => [one, { condition: choose.one(conditions) }]),
+      earlier.map((one) => [one, { condition: choose.pickOne(conditions) }]),
     ),
-    restart: choose.one(["no", "always", "on-failure:3"]),
-    healthcheck: { test: ["CMD", "a", ...choose.several(TEXTS)], interval: "1ms", retries: 0 },
-    user: choose.one(["0", "1:2", "a", "a:b", "2147483647"]),
-    group_add: choose.several(["1", "a", "2147483647"]),
+    restart: choose.pickOne(["no", "always", "on-failure:3"]),
+    healthcheck: { test: ["CMD", "a", ...choose.pickSeveral(TEXTS)], interval: "1ms", retries: 0 },
+    user: choose.pickOne(["0", "1:2", "a", "a:b", "2147483647"]),
+    group_add: choose.pickSeveral(["1", "a", "2147483647"]),
     ...oddKernelSettings(choose),
   };
-  return { image: "a", ...choose.part(settings) };
+  return { image: "a", ...choose.pickFields(settings) };
 }
 
-function oddKernelSettings(choose: Chooser): object {
-  const constraint = `node.labels.${choose.one(LABELS)}==${choose.one(TEXTS)}`;
+function oddKernelSettings(choose: RandomChooser): object {
+  const constraint = `node.labels.${choose.pickOne(LABELS)}==${choose.pickOne(TEXTS)}`;
   return {
     init: true,
-    pid: choose.one(["host", "container:a"]),
-    ipc: choose.one(["host", "shareable"]),
+    pid: choose.pickOne(["host", "container:a"]),
+    ipc: choose.pickOne(["host", "shareable"]),
     privileged: true,
-    security_opt: choose.several(["no-new-privileges", "seccomp:unconfined", "label=disable"]),
-    cap_add: choose.several(["ALL", "CAP_SYS_ADMIN", "net_admin"]),
-    sysctls: choose.several(["kernel.shm_rmid_forced=1", "net.core.somaxconn=1", "A b=1"]),
-    runtime: choose.one(["runc", "nvidia", "A_b"]),
-    platform: choose.one(["linux/x86_64", "linux", "arm64", "linux/arm/v6", "wasi/wasm"]),
-    stop_signal: choose.one(["SIGINT", "quit", "9", "SIGRTMIN+3"]),
-    mem_limit: choose.one(["0", "1g", "10m"]),
-    cpus: choose.one(["0", "0.0001", "1.5"]),
-    deploy: choose.part({
-      mode: choose.one(["global", "replicated", "replicated-job"]),
+    security_opt: choose.pickSeveral(["no-new-privileges", "seccomp:unconfined", "label=disable"]),
+    cap_add: choose.pickSeveral(["ALL", "CAP_SYS_ADMIN", "net_admin"]),
+    sysctls: choose.pickSeveral(["kernel.shm_rmid_forced=1", "net.core.somaxconn=1", "A b=1"]),
+    runtime: choose.pickOne(["runc", "nvidia", "A_b"]),
+    platform: choose.pickOne(["linux/x86_64", "linux", "arm64", "linux/arm/v6", "wasi/wasm"]),
+    stop_signal: choose.pickOne(["SIGINT", "quit", "9", "SIGRTMIN+3"]),
+    mem_limit: choose.pickOne(["0", "1g", "10m"]),
+    cpus: choose.pickOne(["0", "0.0001", "1.5"]),
+    deploy: choose.pickFields({
+      mode: choose.pickOne(["global", "replicated", "replicated-job"]),
       resources: { reservations: { cpus: "2", memory: "100m" } },
-      update_config: { parallelism: choose.one([0, 2]), order: "start-first" },
+      update_config: { parallelism: choose.pickOne([0, 2]), order: "start-first" },
       placement: { constraints: [constraint] },
     }),
   };
 }
 
-class Chooser {
+class RandomChooser {
   readonly #random: Random;
 
   constructor(random: Random) {
     this.#random = random;
   }
 
-  one<T>(values: readonly T[]): T {
+  pickOne<T>(values: readonly T[]): T {
     return values[this.#random.nextUint32() % values.length] as T; // The index is in range.
   }
 
   /** One to four values, which may repeat. */
-  several<T>(values: readonly T[]): readonly T[] {
-    return Array.from({ length: this.one([1, 2, 3, 4]) }, () => this.one(values));
+  pickSeveral<T>(values: readonly T[]): readonly T[] {
+    return Array.from({ length: this.pickOne([1, 2, 3, 4]) }, () => this.pickOne(values));
   }
 
   /** About a third of the fields. */
-  part(fields: object): object {
-    return Object.fromEntries(Object.entries(fields).filter(() => this.one([true, false, false])));
+  pickFields(fields: object): object {
+    return Object.fromEntries(
+      Object.entries(fields).filter(() => this.pickOne([true, false, false])),
+    );
   }
 }

@@ -2,7 +2,7 @@
 import { escapedOutput } from "../escaped-output.js";
 import type { Command, Io } from "../terminal.js";
 
-export interface Typed {
+export interface CommandResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
@@ -14,7 +14,7 @@ export async function typeCommand(
   args: readonly string[],
   signal: AbortSignal = AbortSignal.abort(),
   env: Io["env"] = {},
-): Promise<Typed> {
+): Promise<CommandResult> {
   let [out, err] = ["", ""];
   const code = await command(args, {
     out: escapedOutput({ write: (text) => (out += String(text)), isTerminal: false }).text,

@@ -3,7 +3,7 @@
  * reason.
  */
 
-export interface Run {
+export interface CommandRun {
   /** Words after `sagong`. `$DIR`, `$EVIL`, `$MARKER` and `$PAST` are replaced. */
   readonly line: string;
   /** Exit code in the default format. Default: 0. */
@@ -36,7 +36,7 @@ const ALL = "pods,deployments,replicasets,services,serviceaccounts,widgets,event
 const data = { shows, isData: true } as const;
 const failure = { code: 1, shows, hasLines: true } as const;
 
-export const RUNS: readonly Run[] = [
+export const RUNS: readonly CommandRun[] = [
   { line: `get ${ALL},configmaps`, shows },
   { line: "get secrets", shows, reveals: true },
   { line: "get widgets --watch", shows, follows: true },

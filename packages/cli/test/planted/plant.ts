@@ -43,7 +43,7 @@ const pod = (name: string, spec: object): object =>
   });
 
 /** The objects that change from one release to the next. */
-function release(version: number): readonly object[] {
+function releaseObjects(version: number): readonly object[] {
   const labels = { app: "web" };
   const spec = {
     schedulerName: "none",
@@ -126,9 +126,9 @@ const SECRET_HEAD =
 /** Files in the cluster's folder, by their names. */
 const FILES: Readonly<Record<string, string>> = {
   "definition.json": json([DEFINITION]),
-  "first.json": json([...release(1), ...OTHERS]),
-  "second.json": json(release(2)),
-  "next.json": json(release(3)),
+  "first.json": json([...releaseObjects(1), ...OTHERS]),
+  "second.json": json(releaseObjects(2)),
+  "next.json": json(releaseObjects(3)),
   "new.json": json([secret({ stringData: { password: MARKER } }, "new")]),
   "refused.json": json([
     secret({ stringData: { password: PIN } }),

@@ -1,6 +1,6 @@
 /** Runs a command in the test's process, and records its output both for a terminal and for a pipe. */
 import { COMMANDS } from "../../src/commands.js";
-import { escapedOutput, type Exemption } from "../../src/escaped-output.js";
+import { escapedOutput, type EscapeExemption } from "../../src/escaped-output.js";
 import type { Io } from "../../src/terminal.js";
 
 export interface CommandOutput {
@@ -32,7 +32,7 @@ export async function runCommand(
         write: (chunk) => (texts[to] += Buffer.from(chunk).toString()),
       }),
     );
-    return (chunk: string | Uint8Array, exemption?: Exemption): void => {
+    return (chunk: string | Uint8Array, exemption?: EscapeExemption): void => {
       for (const { text, bytes } of outputs) {
         if (typeof chunk === "string") text(chunk, exemption);
         else bytes(chunk, exemption);

@@ -64,7 +64,7 @@ describe("connectToAgent()", () => {
     }
   });
 
-  it("without a kubelet CA, accepts foreign certificates from kubelets but not from agents", async () => {
+  it("accepts another CA's certificate from a kubelet, but not from an agent, if no kubelet CA is set", async () => {
     expect(await tryConnect("foreign", true, ANY)).toBe(false);
     expect(await tryConnect("foreign", false, ANY)).toMatch(/certificate/);
   });

@@ -1,6 +1,6 @@
 /** Requests of the API server to node agents. A request may also switch to another protocol. */
 import { request as httpsRequest } from "node:https";
-import { type UpgradeResponse, answerOf } from "../streaming/upgrade-response.js";
+import { type UpgradeResponse, waitForResponse } from "../streaming/upgrade-response.js";
 import type { AgentAddress } from "./agent-address.js";
 import { connectToAgent, type NodeClient } from "./connect-to-agent.js";
 
@@ -23,5 +23,5 @@ export async function requestAgent(
   const createConnection = (): typeof connection => connection;
   const request = httpsRequest({ host, port, path, method, headers, createConnection });
   request.end(body);
-  return answerOf(request, signal);
+  return waitForResponse(request, signal);
 }

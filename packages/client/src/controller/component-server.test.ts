@@ -23,7 +23,7 @@ beforeAll(async () => {
   const registry = new MetricsRegistry();
   registry.counter({ name: "some_total", help: "some" }).increment();
   const tls = { ca: pki.ca, ...pki.apiServer };
-  const access = new DelegatedAccess({ client: reviewer(), clock: realClock() });
+  const access = new DelegatedAccess({ client: fakeReviewClient(), clock: realClock() });
   server = await startComponentServer(
     { component: "kube-scheduler", host: "127.0.0.1", port: 0, tls },
     { metrics: registry, access, clock: realClock() },
@@ -35,7 +35,7 @@ afterAll(async () => {
 });
 
 /** An API server that knows a scraper's token. The scraper's service account may read /metrics. */
-function reviewer(): ObjectClient {
+function fakeReviewClient(): ObjectClient {
   const create = async (
     { kind }: { readonly kind: string },
     { spec }: TokenReview & SubjectAccessReview,
@@ -52,7 +52,7 @@ function reviewer(): ObjectClient {
   return { create } as unknown as ObjectClient; // Reviews are the only calls.
 }
 
-async function ask(path: string, pair?: KeyPair, headers = {}): Promise<string> {
+async function requestPath(path: string, pair?: KeyPair, headers = {}): Promise<string> {
   const { port } = server;
   const options = { host: "127.0.0.1", port, path, headers, ca: pki.ca, ...pair, agent: false };
   const [answer] = (await once(request(options).end(), "response")) as [IncomingMessage]; // Node emits the event with this type.
@@ -65,28 +65,32 @@ describe("startComponentServer()", () => {
   it("serves health checks to everyone, and metrics to administrators", async () => {
     const pairOf = (commonName: string, organization: string): Promise<KeyPair> =>
       pki.clientCertificate(commonName, { commonName, organization });
-    expect(await ask("/healthz")).toBe("200 ok");
-    expect(await ask("/metrics")).toBe(
+    expect(await requestPath("/healthz")).toBe("200 ok");
+    expect(await requestPath("/metrics")).toBe(
       '403 forbidden: User "system:anonymous" cannot get path "/metrics"\n',
     );
-    expect(await ask("/metrics", await pairOf("jane", "devs"))).toMatch(/^403 .*"jane"/);
-    expect(await ask("/metrics", await pairOf("root", "system:masters"))).toContain("some_total 1");
-    expect(await ask("/statusz")).toMatch(/^403 /);
-    expect(await ask("/statusz", await pairOf("root", "system:masters"))).toContain(
+    expect(await requestPath("/metrics", await pairOf("jane", "devs"))).toMatch(/^403 .*"jane"/);
+    expect(await requestPath("/metrics", await pairOf("root", "system:masters"))).toContain(
+      "some_total 1",
+    );
+    expect(await requestPath("/statusz")).toMatch(/^403 /);
+    expect(await requestPath("/statusz", await pairOf("root", "system:masters"))).toContain(
       "kube-scheduler statusz",
     );
     const json = { accept: "application/json" };
-    expect(await ask("/flagz", await pairOf("root", "system:masters"), json)).toMatch(/^406 only/);
-    expect(await ask("/other")).toMatch(/^404 /);
-    expect(await ask("/metrics/slis")).toMatch(/^403 .*"\/metrics\/slis"/);
-    expect(await ask("/metrics/slis", await pairOf("root", "system:masters"))).toContain(
+    expect(await requestPath("/flagz", await pairOf("root", "system:masters"), json)).toMatch(
+      /^406 only/,
+    );
+    expect(await requestPath("/other")).toMatch(/^404 /);
+    expect(await requestPath("/metrics/slis")).toMatch(/^403 .*"\/metrics\/slis"/);
+    expect(await requestPath("/metrics/slis", await pairOf("root", "system:masters"))).toContain(
       'kubernetes_healthcheck{name="ping",type="healthz"} 1\n',
     );
   });
 
   it("serves metrics to an authorized service account with a token", async () => {
     const withToken = (token: string): Promise<string> =>
-      ask("/metrics", undefined, { authorization: `Bearer ${token}` });
+      requestPath("/metrics", undefined, { authorization: `Bearer ${token}` });
     reviews.length = 0;
     expect(await withToken("good-token")).toContain("some_total 1");
     expect(await withToken("good-token")).toContain("some_total 1");

@@ -49,17 +49,17 @@ export async function startComponentServer(
   const zpages = new ZPages({ component, paths: [...HEALTH, "/metrics"], flags, clock });
   const pages = new Map<string, Page>([
     ["/metrics", () => ({ type: PROMETHEUS_TEXT, body: metrics.render() })],
-    ["/metrics/slis", () => ({ type: PROMETHEUS_TEXT, body: health.renderPing() })],
+    ["/metrics/slis", () => ({ type: PROMETHEUS_TEXT, body: health.recordPingAndRender() })],
     ["/statusz", (accept) => zpages.statusz(accept)],
     ["/flagz", (accept) => zpages.flagz(accept)],
   ]);
   const server = createServer(
     { ...tls, requestCert: true, rejectUnauthorized: false },
     (request, response) => {
-      const answer = ({ code, body, type = TEXT, headers }: Answer): void => {
+      const answer = ({ code, body, type = TEXT, headers }: PageResponse): void => {
         response.writeHead(code, { "content-type": type, ...headers }).end(body);
       };
-      answerTo(request, { pages, access }).then(answer, (error: unknown) =>
+      respondTo(request, { pages, access }).then(answer, (error: unknown) =>
         answer({ code: isApiError(error) ? error.code : 500, body: `${errorText(error)}\n` }),
       );
     },
@@ -71,18 +71,18 @@ export async function startComponentServer(
 /** A document for users with the right to read it. */
 type Page = (accept: string | undefined) => ZPage;
 
-interface Answer extends Omit<ZPage, "type"> {
+interface PageResponse extends Omit<ZPage, "type"> {
   readonly code: number;
   readonly type?: string;
 }
 
-async function answerTo(
+async function respondTo(
   request: IncomingMessage,
   {
     pages,
     access,
   }: Pick<ComponentServerDependencies, "access"> & { readonly pages: ReadonlyMap<string, Page> },
-): Promise<Answer> {
+): Promise<PageResponse> {
   const { pathname } = new URL(request.url ?? "/", "https://component");
   if (request.method !== "GET") return { code: 405, body: "method not allowed\n" };
   if (HEALTH.includes(pathname)) return { code: 200, body: "ok" };

@@ -74,7 +74,7 @@ export class ControllerContext {
    * Closes the informers of a resource that is no longer served. The next call of `informer`
    * creates a new one.
    */
-  async forget({ group, resource }: Resource): Promise<void> {
+  async closeInformers({ group, resource }: Resource): Promise<void> {
     const { informers } = this.#shared;
     const gone = [...informers].filter(([key]) => key.startsWith(`${group}/${resource}?`));
     for (const [key] of gone) informers.delete(key);
@@ -85,7 +85,7 @@ export class ControllerContext {
    * Resolves when every requested informer has its first complete list. Rejects with the signal's
    * reason if it is aborted first.
    */
-  synced(signal?: AbortSignal): Promise<void> {
+  waitForSync(signal?: AbortSignal): Promise<void> {
     return this.#waitForAll((informer) => informer.synced(), signal);
   }
 
@@ -112,7 +112,7 @@ export class ControllerContext {
   /**
    * Dependencies for a work queue. `name` is the queue's name in kube-controller-manager's metrics.
    */
-  queue(name: string): WorkQueueDependencies {
+  queueDependencies(name: string): WorkQueueDependencies {
     const { clock, logger } = this;
     const registry = this.metrics;
     return { clock, logger, queueMetrics: registry && { registry, name } };

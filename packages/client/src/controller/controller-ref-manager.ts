@@ -14,10 +14,10 @@ import {
 import type { LabelSelector, OwnerReference } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import type { ObjectClient } from "../object-client.js";
-import { orphansOf } from "./informer-indexes.js";
+import { orphansKey } from "./informer-indexes.js";
 import { controllerOf, controllerRef } from "./owner-reference.js";
 
-export interface Claim<T extends KubeObject> {
+export interface ClaimPlan<T extends KubeObject> {
   readonly owned: readonly T[];
   readonly adopt: readonly T[];
   readonly release: readonly T[];
@@ -29,7 +29,7 @@ export function filterClaimable<T extends KubeObject>(
   { metadata }: KubeObject,
 ): T[] {
   const { uid = "", namespace } = metadata;
-  return [...byController.get(uid), ...byController.get(orphansOf(namespace))];
+  return [...byController.get(uid), ...byController.get(orphansKey(namespace))];
 }
 
 /**
@@ -40,7 +40,7 @@ export function planClaim<T extends KubeObject>(
   owner: KubeObject,
   selector: LabelSelector | undefined,
   candidates: readonly T[],
-): Claim<T> {
+): ClaimPlan<T> {
   const { namespace, uid, deletionTimestamp } = owner.metadata;
   const going = deletionTimestamp !== undefined;
   const owned: T[] = [];
@@ -70,7 +70,7 @@ export function selects(selector: LabelSelector | undefined, { metadata }: KubeO
   return !isEmpty && matchesLabels(selector, metadata.labels);
 }
 
-export interface Claimant<O extends KubeObject> {
+export interface ClaimContext<O extends KubeObject> {
   readonly client: ObjectClient;
   readonly resource: Resource<O>;
   readonly owner: Stored<O>;
@@ -80,9 +80,9 @@ export interface Claimant<O extends KubeObject> {
 
 /** Adopts and releases objects. Resolves with all objects that belong to the owner afterwards. */
 export async function applyClaim<T extends KubeObject, O extends KubeObject>(
-  claimant: Claimant<O>,
+  claimant: ClaimContext<O>,
   resource: Resource<T>,
-  claim: Claim<Stored<T>>,
+  claim: ClaimPlan<Stored<T>>,
 ): Promise<Stored<T>[]> {
   for (const one of claim.release) await release(claimant, resource, one);
   if (claim.adopt.length > 0) await recheckOwner(claimant);
@@ -98,7 +98,7 @@ export async function applyClaim<T extends KubeObject, O extends KubeObject>(
  * Checks with the API server that the owner still exists. The cached owner may have been deleted or
  * replaced by another one of the same name. Such an owner must not adopt objects.
  */
-async function recheckOwner<O extends KubeObject>({ client, resource, owner }: Claimant<O>) {
+async function recheckOwner<O extends KubeObject>({ client, resource, owner }: ClaimContext<O>) {
   const { uid, name } = owner.metadata;
   const fresh = await client.get(resource, keyOf(owner));
   if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined) {
@@ -107,7 +107,7 @@ async function recheckOwner<O extends KubeObject>({ client, resource, owner }: C
 }
 
 async function adopt<T extends KubeObject, O extends KubeObject>(
-  { client, resource: ownerResource, owner, finalizer }: Claimant<O>,
+  { client, resource: ownerResource, owner, finalizer }: ClaimContext<O>,
   resource: Resource<T>,
   object: T,
 ): Promise<Stored<T> | undefined> {
@@ -123,7 +123,7 @@ async function adopt<T extends KubeObject, O extends KubeObject>(
 }
 
 async function release<T extends KubeObject, O extends KubeObject>(
-  { client, owner, finalizer }: Claimant<O>,
+  { client, owner, finalizer }: ClaimContext<O>,
   resource: Resource<T>,
   object: T,
 ): Promise<void> {

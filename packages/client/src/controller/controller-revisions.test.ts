@@ -4,7 +4,7 @@ import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import {
-  dataOf,
+  templatePatchOf,
   planRevision,
   revisionHash,
   surplusRevisions,
@@ -22,7 +22,7 @@ const owner = (image: string, revisionHistoryLimit?: number): RevisionedWorkload
 const revision = (number: number, image: string): Stored<ControllerRevision> =>
   asStored({
     metadata: { name: `${image}@${number}` },
-    data: dataOf(template(image)),
+    data: templatePatchOf(template(image)),
     revision: number,
   });
 
@@ -33,7 +33,7 @@ describe("planRevision()", () => {
     ["a new template", "c", [b, a], { kind: "create", number: 3 }],
     ["the same template", "b", [b, a], { kind: "keep", revision: b }],
     ["a template that is used again", "a", [b, a], { kind: "renew", revision: a, number: 3 }],
-  ])("numbers the revision for %s", (_what, image, revisions, expected) => {
+  ])("chooses the revision number for %s", (_what, image, revisions, expected) => {
     expect(planRevision(owner(image), revisions)).toEqual(expected);
   });
 
@@ -51,7 +51,7 @@ describe("planRevision()", () => {
   it.each([
     ["kube-controller-manager before 1.34", { creationTimestamp: null }],
     ["an earlier Sagong", undefined],
-  ])("keeps a revision that %s wrote", (_who, metadata) => {
+  ])("reuses a revision written by %s", (_who, metadata) => {
     const template = withClaim(metadata);
     const written = {
       ...template,
@@ -73,9 +73,12 @@ describe("surplusRevisions()", () => {
   });
 });
 
-describe("dataOf()", () => {
-  it("returns a patch that restores the template, in the exact text that kubectl compares", () => {
-    const data = dataOf({ spec: { containers: [{ name: "c", image: "i" }] }, metadata: {} });
+describe("templatePatchOf()", () => {
+  it("returns a patch that restores the template, and matches kubectl's text byte for byte", () => {
+    const data = templatePatchOf({
+      spec: { containers: [{ name: "c", image: "i" }] },
+      metadata: {},
+    });
     expect(JSON.stringify(data)).toBe(
       '{"spec":{"template":{"$patch":"replace","metadata":{},"spec":{"containers":[{"image":"i","name":"c"}]}}}}',
     );
@@ -90,7 +93,7 @@ describe("revisionHash()", () => {
     [undefined, "79dff7f55b"],
     [1, "79dff7f55c"],
   ])("matches Kubernetes after %s collisions", (collisions, expected) => {
-    const data = dataOf({
+    const data = templatePatchOf({
       metadata: {},
       spec: { containers: [{ name: "c", command: ["a && b"] }] },
     });

@@ -4,11 +4,11 @@
  * Pure.
  */
 import type { KubeObject, Stored } from "@sagong/api";
-import { compactJson, compareIntegers, equalTrees, sortFields, successor } from "@sagong/api/codec";
+import { compactJson, compareIntegers, equalTrees, sortFields, increment } from "@sagong/api/codec";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector, ObjectMeta } from "@sagong/api/gen/meta-v1";
-import { completePod } from "@sagong/api/kinds";
+import { applyPodDefaults } from "@sagong/api/kinds";
 import { safeEncode } from "@sagong/api/meta";
 import { compareText, encodeUtf8, isRecord } from "@sagong/base";
 
@@ -44,9 +44,9 @@ export function planRevision(
   const sorted = revisions.toSorted(byRevision);
   const newest = sorted.at(-1)?.revision ?? 0;
   const same = sorted.findLast((one) => equalTemplates(templateOf(one), spec?.template));
-  if (!same) return { kind: "create", number: successor(newest) };
+  if (!same) return { kind: "create", number: increment(newest) };
   if (same.revision === newest) return { kind: "keep", revision: same };
-  return { kind: "renew", revision: same, number: successor(newest) };
+  return { kind: "renew", revision: same, number: increment(newest) };
 }
 
 /** The oldest unused revisions beyond the owner's limit. */
@@ -67,7 +67,7 @@ export function surplusRevisions(
  * kube-controller-manager compare its bytes with the patch that they would write; any difference
  * would restart all pods.
  */
-export function dataOf(template: PodTemplateSpec | undefined): ControllerRevision["data"] {
+export function templatePatchOf(template: PodTemplateSpec | undefined): ControllerRevision["data"] {
   return { spec: { template: sortFields({ ...template, $patch: "replace" }) } };
 }
 
@@ -97,7 +97,7 @@ export function equalTemplates(
 
 /** The template with all pod defaults, and without empty metadata. */
 function normalizeTemplate(template: PodTemplateSpec = {}): unknown {
-  const { metadata, spec } = completePod(template);
+  const { metadata, spec } = applyPodDefaults(template);
   const volumes = spec?.volumes?.map((volume) => {
     const claim = volume.ephemeral?.volumeClaimTemplate;
     if (!claim) return volume;

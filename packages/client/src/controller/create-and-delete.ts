@@ -9,7 +9,7 @@ import {
 import type { ObjectClient } from "../object-client.js";
 
 /** Creates the object unless it exists. An informer may not have seen it yet. */
-export async function createMissing<T extends KubeObject>(
+export async function createIfMissing<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
   object: T,

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { User } from "@sagong/api";
-import { DecisionCache, isAdmin, userOfIdentity } from "@sagong/api/access";
+import { DecisionCache, isAdmin, userOfCertificate } from "@sagong/api/access";
 import type { SubjectAccessReviewSpec } from "@sagong/api/gen/authorization-v1";
 import { SUBJECT_ACCESS_REVIEW, TOKEN_REVIEW } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
@@ -50,7 +50,7 @@ export class DelegatedAccess {
   /** Returns undefined for an anonymous client, and for one whose token is not valid. */
   async userOf({ socket, headers }: IncomingMessage): Promise<User | undefined> {
     const identity = socket instanceof TLSSocket ? peerIdentityOf(socket) : undefined;
-    if (identity) return userOfIdentity(identity);
+    if (identity) return userOfCertificate(identity);
     const token = /^bearer +(\S+)$/i.exec(headers.authorization?.trim() ?? "")?.[1];
     return token === undefined ? undefined : this.#userOfToken(token);
   }

@@ -73,7 +73,7 @@ class Attempt {
 
   async start(signal: AbortSignal, version: string): Promise<void> {
     const prepared = await this.#prepared;
-    await this.#context.synced(signal);
+    await this.#context.waitForSync(signal);
     await this.#context.waitForVersion(version, signal);
     prepared.start();
   }

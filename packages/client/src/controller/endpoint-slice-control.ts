@@ -9,7 +9,7 @@ import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Informer } from "../informer/informer.js";
 import type { ObjectClient } from "../object-client.js";
 import type { ControllerContext } from "./controller-context.js";
-import { createMissing, deleteByUid } from "./create-and-delete.js";
+import { createIfMissing, deleteByUid } from "./create-and-delete.js";
 import { BY_LABEL, labelKey } from "./informer-indexes.js";
 
 export class SliceControl {
@@ -36,7 +36,7 @@ export class SliceControl {
     const there = this.of(service);
     for (const slice of wanted) {
       const old = there.find(({ metadata }) => metadata.name === slice.metadata.name);
-      if (!old) await createMissing(this.#client, ENDPOINT_SLICES, slice);
+      if (!old) await createIfMissing(this.#client, ENDPOINT_SLICES, slice);
       else if (!isSame(old, slice)) {
         const metadata = { ...old.metadata, ...slice.metadata };
         await this.#client.update(ENDPOINT_SLICES, { ...slice, metadata });
@@ -56,11 +56,11 @@ export class SliceControl {
 function isSame(old: EndpointSlice, wanted: EndpointSlice): boolean {
   const { annotations } = wanted.metadata;
   return (
-    equalTrees(partsOf(old), partsOf(wanted)) &&
+    equalTrees(comparedFields(old), comparedFields(wanted)) &&
     (annotations === undefined || equalTrees(old.metadata.annotations ?? {}, annotations))
   );
 }
 
-function partsOf({ endpoints, ports, metadata }: EndpointSlice): unknown {
+function comparedFields({ endpoints, ports, metadata }: EndpointSlice): unknown {
   return [endpoints, ports, metadata.labels, metadata.ownerReferences];
 }

@@ -129,7 +129,7 @@ describe("EventRecorder", () => {
     expect(told).toMatchObject({ count: 2, lastTimestamp: "2026-01-01T00:01:00Z" });
   });
 
-  it("record() updates the events of a crashing pod in turn, two per five minutes", async () => {
+  it("record() rotates through a crashing pod's Events, and updates two every five minutes", async () => {
     const routine = ["Pulled", "Created", "Started"];
     const warning = { type: "Warning", reason: "BackOff" } as const;
     const crash = (): void => {
@@ -150,13 +150,13 @@ describe("EventRecorder", () => {
     expect(renewed.map(({ length }) => length)).toEqual([2, 2, 2, 2]);
   });
 
-  it("record() writes a new message for a throttled object", async () => {
+  it("record() writes a new message even if the object is throttled", async () => {
     for (let i = 0; i < 30; i++) record("noise");
     record("stopping", { reason: "Killing" });
     expect(countsOf(await closeAndListEvents())["stopping"]).toBe(1);
   });
 
-  it("record() uses the start of a state as the first timestamp, and creates a new Event if the state recurs", async () => {
+  it("record() dates an Event from the start of its state, and creates a new Event if the state recurs", async () => {
     const timesOf = (events: readonly Event[]) =>
       events.map(({ firstTimestamp, count }) => [firstTimestamp, count]);
     clock.advance(60_000);

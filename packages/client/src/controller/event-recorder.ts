@@ -39,7 +39,7 @@ export interface RecordedEvent {
   readonly sinceMs?: number | undefined;
 }
 
-interface Budget {
+interface TokenBucket {
   tokens: number;
   atMs: number;
   /**
@@ -99,7 +99,7 @@ export class EventRecorder {
   readonly #dependencies: EventRecorderDependencies;
   readonly #known = new Map<string, CachedEvent>();
   readonly #similar = new Map<string, SimilarEvents>();
-  readonly #budgets = new Map<string, Budget>();
+  readonly #budgets = new Map<string, TokenBucket>();
   readonly #tasks: TaskGroup;
   readonly #logDropped: (error: unknown) => void;
   readonly #waiting: Event[] = [];
@@ -123,8 +123,8 @@ export class EventRecorder {
     const { key, message } = this.#aggregate(event);
     const known = this.#findOngoingEvent(key, event) ?? this.#startEvent(event);
     known.count++;
-    touch(this.#known, key, known);
-    const admitted = this.#throttle(this.#event({ ...event, message }, known));
+    setMostRecent(this.#known, key, known);
+    const admitted = this.#throttle(this.#buildEvent({ ...event, message }, known));
     if (!admitted) return;
     if (this.#waiting.length >= MAX_WAITING) {
       const { reason } = event;
@@ -134,7 +134,7 @@ export class EventRecorder {
       return;
     }
     this.#waiting.push(admitted);
-    if (!this.#isWriting) this.#tasks.run("events", () => this.#writeWaiting());
+    if (!this.#isWriting) this.#tasks.run("events", () => this.#writePendingEvents());
   }
 
   /** Resolves when every recorded event is written or dropped. */
@@ -151,7 +151,7 @@ export class EventRecorder {
     const similar = fresh ? { messages: new Set<string>(), atMs: nowMs } : known;
     similar.atMs = nowMs;
     similar.messages.add(message);
-    touch(this.#similar, key, similar);
+    setMostRecent(this.#similar, key, similar);
     // Two containers of one pod can have the same message.
     const part = about.fieldPath ?? "";
     if (similar.messages.size < SIMILAR) return { key: `${key}/${part}/${message}`, message };
@@ -185,7 +185,7 @@ export class EventRecorder {
     return this.#stampNs;
   }
 
-  #event({ about, type, reason, message }: RecordedEvent, known: CachedEvent): Event {
+  #buildEvent({ about, type, reason, message }: RecordedEvent, known: CachedEvent): Event {
     return {
       metadata: { name: known.name, namespace: about.namespace ?? "default" },
       involvedObject: about,
@@ -201,7 +201,7 @@ export class EventRecorder {
     };
   }
 
-  async #writeWaiting(): Promise<void> {
+  async #writePendingEvents(): Promise<void> {
     this.#isWriting = true;
     while (this.#waiting.length > 0) {
       const names = new Set<string | undefined>();
@@ -257,13 +257,13 @@ export class EventRecorder {
     return next?.[1];
   }
 
-  #refillBudget(key: string): Budget {
+  #refillBudget(key: string): TokenBucket {
     const nowMs = this.#dependencies.clock.monotonicMs();
     const budget = this.#budgets.get(key) ?? { tokens: BURST, atMs: nowMs, held: new Map() };
     const refilled = Math.floor((nowMs - budget.atMs) / REFILL_MS);
     budget.tokens = Math.min(BURST, budget.tokens + refilled);
     budget.atMs += refilled * REFILL_MS;
-    touch(this.#budgets, key, budget);
+    setMostRecent(this.#budgets, key, budget);
     return budget;
   }
 }
@@ -273,7 +273,7 @@ function objectKey({ kind, namespace, name, uid }: ObjectReference): string {
 }
 
 /** Moves `key` to the newest position, and drops the oldest entry beyond the limit. */
-function touch<Value>(map: Map<string, Value>, key: string, value: Value): void {
+function setMostRecent<Value>(map: Map<string, Value>, key: string, value: Value): void {
   map.delete(key);
   map.set(key, value);
   const oldest = map.keys().next().value;

@@ -8,8 +8,8 @@ export {
 } from "./component-server.js";
 export { type Controller, ControllerContext } from "./controller-context.js";
 export { applyClaim, filterClaimable, planClaim, selects } from "./controller-ref-manager.js";
-export { dataOf, templateOf } from "./controller-revisions.js";
-export { createMissing, deleteByUid } from "./create-and-delete.js";
+export { templatePatchOf, templateOf } from "./controller-revisions.js";
+export { createIfMissing, deleteByUid } from "./create-and-delete.js";
 export { DelegatedAccess, type DelegatedAccessDependencies } from "./delegated-access.js";
 export { type PreparedComponent, startElectedComponent } from "./elected-component.js";
 export { SliceControl } from "./endpoint-slice-control.js";
@@ -36,7 +36,7 @@ export {
 } from "./owner-reference.js";
 export { patchIfUnchanged } from "./patch-if-unchanged.js";
 export { PendingWrites } from "./pending-writes.js";
-export { PodControl, type PodOwners, type DesiredPod } from "./pod-control.js";
+export { PodControl, type PodOwnerKind, type DesiredPod } from "./pod-control.js";
 export { PublishedService } from "./published-service.js";
 export { RevisionHistory, type Revisions } from "./revision-history.js";
 export { runWithoutElection } from "./run-without-election.js";
@@ -49,5 +49,5 @@ export {
   type VolumeId,
 } from "./volume-attachment.js";
 export { WorkQueue } from "./work-queue.js";
-export { countCollision, keepObservedGeneration, writeStatus } from "./write-status.js";
+export { incrementCollisionCount, keepObservedGeneration, writeStatus } from "./write-status.js";
 export { type FlagTexts, ZPages } from "./zpages.js";

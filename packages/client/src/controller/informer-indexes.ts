@@ -10,12 +10,12 @@ export const BY_NAMESPACE: IndexDefinition<KubeObject> = {
   keysOf: ({ metadata }) => [metadata.namespace ?? ""],
 };
 
-/** Objects by the UID of their controller. Objects without a controller are under `orphansOf`. */
+/** Objects by the UID of their controller. Objects without a controller are under `orphansKey`. */
 export const BY_CONTROLLER: IndexDefinition<KubeObject> = {
-  keysOf: (object) => [controllerOf(object)?.uid ?? orphansOf(object.metadata.namespace)],
+  keysOf: (object) => [controllerOf(object)?.uid ?? orphansKey(object.metadata.namespace)],
 };
 
-export function orphansOf(namespace: string | undefined): string {
+export function orphansKey(namespace: string | undefined): string {
   return `orphans/${namespace ?? ""}`;
 }
 

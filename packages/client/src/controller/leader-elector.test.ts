@@ -2,12 +2,12 @@ import { LEASES, NAMESPACES } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import {
-  elapse,
-  elapseUntil,
+  advanceClock,
+  advanceClockUntil,
   type MemoryCluster,
   openMemoryCluster,
   settle,
-  whileElapsing,
+  advanceUntilSettled,
 } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ObjectClient } from "../object-client.js";
@@ -92,51 +92,51 @@ const lease = (): Promise<Lease> =>
   cluster.client.get(LEASES, { namespace: "kube-system", name: "test" });
 
 describe("LeaderElector", () => {
-  it("the first candidate leads, and the second takes over once the first releases the lease", async () => {
+  it("the first candidate leads, and the second candidate takes over when the lease is released", async () => {
     const a = candidate("a");
-    await elapse(clock, 10);
+    await advanceClock(clock, 10);
     const b = candidate("b");
-    await elapse(clock, 60_000);
+    await advanceClock(clock, 60_000);
     expect([a.leads, b.leads]).toEqual([true, false]);
     expect((await lease()).spec).toMatchObject({ holderIdentity: "a", leaseTransitions: 0 });
 
-    await whileElapsing(clock, a.elector.close());
+    await advanceUntilSettled(clock, a.elector.close());
     expect(a.leads).toBe(false);
     // The new leader starts immediately. It waits neither for the end of the lease nor for the next
     // check.
     expect(b.leads).toBe(true);
     expect((await lease()).spec).toMatchObject({ holderIdentity: "b", leaseTransitions: 1 });
-    await whileElapsing(clock, b.elector.close());
+    await advanceUntilSettled(clock, b.elector.close());
   });
 
   it("a restart with the same identity regains the lease at once, even after a crash", async () => {
     const crashed = candidate("a");
-    await elapse(clock, 5_000);
+    await advanceClock(clock, 5_000);
     crashed.reach = "hangs"; // The crashed elector can never release the lease.
     const again = candidate("a");
-    await elapse(clock, 10);
+    await advanceClock(clock, 10);
     expect(again.leads).toBe(true);
-    await whileElapsing(clock, Promise.all([crashed.elector.close(), again.elector.close()]));
+    await advanceUntilSettled(clock, Promise.all([crashed.elector.close(), again.elector.close()]));
   });
 
   it.each<Connectivity>(["refuses", "hangs"])(
-    "a leader whose server %s stops before another one starts",
+    "if the leader's server %s, the leader stops before a new leader starts",
     async (reach) => {
       const a = candidate("a");
-      await elapse(clock, 5_000);
+      await advanceClock(clock, 5_000);
       const b = candidate("b");
-      await elapse(clock, 5_000);
+      await advanceClock(clock, 5_000);
       a.reach = reach;
       const cutMs = clock.monotonicMs();
-      await elapseUntil(clock, () => !a.leads);
+      await advanceClockUntil(clock, () => !a.leads);
       expect(clock.monotonicMs() - cutMs).toBeLessThanOrEqual(10_000);
       expect(b.leads).toBe(false);
-      await elapseUntil(clock, () => b.leads);
+      await advanceClockUntil(clock, () => b.leads);
       expect(clock.monotonicMs() - cutMs).toBeLessThanOrEqual(18_000);
       a.reach = "works";
-      await elapse(clock, 30_000);
+      await advanceClock(clock, 30_000);
       expect([a.leads, b.leads]).toEqual([false, true]);
-      await whileElapsing(clock, Promise.all([a.elector.close(), b.elector.close()]));
+      await advanceUntilSettled(clock, Promise.all([a.elector.close(), b.elector.close()]));
     },
   );
 
@@ -154,48 +154,48 @@ describe("LeaderElector", () => {
       while (clock.monotonicMs() < untilMs) {
         await settle();
         const nextMs = Math.min(untilMs, clock.nextAtMs() ?? untilMs);
-        await elapse(clock, nextMs - clock.monotonicMs());
+        await advanceClock(clock, nextMs - clock.monotonicMs());
         expect(candidates.filter(({ leads }) => leads).length).toBeLessThanOrEqual(1);
       }
       if (before !== candidates.map(({ leads }) => leads).join()) changes++;
     }
     expect(changes).toBeGreaterThan(10); // Otherwise the test would prove nothing.
-    await whileElapsing(clock, Promise.all(candidates.map(({ elector }) => elector.close())));
+    await advanceUntilSettled(clock, Promise.all(candidates.map(({ elector }) => elector.close())));
   });
 
   it("renews the lease during a slow onStart", async () => {
     const a = candidate("a", {
       onStart: () => new Promise((resolve) => void clock.schedule(60_000, resolve)),
     });
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     const b = candidate("b");
-    await elapse(clock, 50_000);
+    await advanceClock(clock, 50_000);
     expect([a.leads, b.leads]).toEqual([true, false]);
-    await elapse(clock, 20_000);
-    await whileElapsing(clock, Promise.all([a.elector.close(), b.elector.close()]));
+    await advanceClock(clock, 20_000);
+    await advanceUntilSettled(clock, Promise.all([a.elector.close(), b.elector.close()]));
   });
 
   it("stays leader if the response to one renewal is lost", async () => {
     const a = candidate("a");
-    await elapse(clock, 3_000);
+    await advanceClock(clock, 3_000);
     a.reach = "hangs";
-    await elapse(clock, 4_000);
+    await advanceClock(clock, 4_000);
     a.reach = "works";
-    await elapse(clock, 20_000);
+    await advanceClock(clock, 20_000);
     expect([a.leads, a.starts]).toEqual([true, 1]);
-    await whileElapsing(clock, a.elector.close());
+    await advanceUntilSettled(clock, a.elector.close());
   });
 
   it("renews a lease that another client has modified", async () => {
     const a = candidate("a");
-    await elapse(clock, 3_000);
+    await advanceClock(clock, 3_000);
     const labelled = await cluster.client.get(LEASES, { namespace: "kube-system", name: "test" });
     const metadata = { ...labelled.metadata, labels: { seen: "yes" } };
     await cluster.client.update(LEASES, { ...labelled, metadata });
-    await elapse(clock, 30_000);
+    await advanceClock(clock, 30_000);
     expect([a.leads, a.starts]).toEqual([true, 1]);
     expect((await lease()).metadata.labels).toEqual({ seen: "yes" });
-    await whileElapsing(clock, a.elector.close());
+    await advanceUntilSettled(clock, a.elector.close());
   });
 
   it("close() aborts a start in progress, and then stops the component", async () => {
@@ -209,8 +209,8 @@ describe("LeaderElector", () => {
           });
         }),
     });
-    await elapse(clock, 1_000);
-    await whileElapsing(clock, a.elector.close());
+    await advanceClock(clock, 1_000);
+    await advanceUntilSettled(clock, a.elector.close());
     expect([aborted, a.leads]).toEqual([true, false]);
   });
 
@@ -221,20 +221,20 @@ describe("LeaderElector", () => {
         if (failing) throw new Error("no");
       },
     });
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     expect([a.leads, a.starts]).toEqual([false, 1]);
     failing = false;
-    await elapse(clock, 3_000);
+    await advanceClock(clock, 3_000);
     expect([a.leads, a.starts]).toEqual([true, 2]);
-    await whileElapsing(clock, a.elector.close());
+    await advanceUntilSettled(clock, a.elector.close());
   });
 
   it("close() does not wait for a server that is gone", async () => {
     const a = candidate("a");
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     a.reach = "hangs";
     const beganMs = clock.monotonicMs();
-    await whileElapsing(clock, a.elector.close());
+    await advanceUntilSettled(clock, a.elector.close());
     expect(clock.monotonicMs() - beganMs).toBeLessThanOrEqual(1_000);
     await settle();
     expect(a.leads).toBe(false);

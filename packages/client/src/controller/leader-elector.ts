@@ -169,7 +169,7 @@ export class LeaderElector {
     const watch = new Informer<Lease>({ resource: LEASES, ...one }, this.#dependencies);
     watch.onChange((lease) => {
       const nowMs = clock.monotonicMs();
-      this.#endMs = lease ? this.#observed.endMs(lease, nowMs) : nowMs;
+      this.#endMs = lease ? this.#observed.expiryMs(lease, nowMs) : nowMs;
       this.#wake();
     });
     return watch.start();
@@ -275,19 +275,19 @@ export class LeaderElector {
     if (last) {
       const renewed = { ...last, spec: { ...last.spec, ...held } };
       const written = await ignoreConflict(client.update(LEASES, renewed, { signal }));
-      if (written) return this.#setHeld(written);
+      if (written) return this.#recordHeldLease(written);
     }
     const lease = await this.#read(signal);
     if (!lease) {
       const spec = { ...held, acquireTime: nowText, leaseTransitions: 0 };
       const metadata = { namespace, name };
       this.#mayHold = true;
-      return this.#setHeld(await client.create(LEASES, { metadata, spec }, { signal }));
+      return this.#recordHeldLease(await client.create(LEASES, { metadata, spec }, { signal }));
     }
     const { spec } = lease;
     const isOurs = spec?.holderIdentity === identity;
     const nowMs = clock.monotonicMs();
-    this.#endMs = this.#observed.endMs(lease, nowMs);
+    this.#endMs = this.#observed.expiryMs(lease, nowMs);
     if (!isOurs && this.#endMs > nowMs) return undefined;
     const acquired = isOurs
       ? {}
@@ -296,11 +296,11 @@ export class LeaderElector {
     const ours = { ...lease, spec: { ...spec, ...held, ...acquired } };
     // The update succeeds only for the version that was read. If two instances find a free lease,
     // one of them gets a Conflict and checks again.
-    return this.#setHeld(await client.update(LEASES, ours, { signal }));
+    return this.#recordHeldLease(await client.update(LEASES, ours, { signal }));
   }
 
   /** Remembers the lease and returns its version. */
-  #setHeld(lease: Stored<Lease>): string {
+  #recordHeldLease(lease: Stored<Lease>): string {
     this.#held = lease;
     return lease.metadata.resourceVersion;
   }

@@ -13,7 +13,7 @@ export class ObservedLease {
   #changedMs = Number.NEGATIVE_INFINITY;
 
   /** Time at which the lease expires unless it is renewed. `nowMs` if it has no holder. */
-  endMs({ spec }: Lease, nowMs: number): number {
+  expiryMs({ spec }: Lease, nowMs: number): number {
     if (!spec?.holderIdentity) return nowMs;
     const text = `${spec.holderIdentity}/${spec.renewTime}`;
     if (text !== this.#text) {

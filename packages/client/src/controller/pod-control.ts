@@ -31,7 +31,7 @@ import { BY_CONTROLLER, BY_NAMESPACE } from "./informer-indexes.js";
 import { controllerOf, controllerRef, referenceTo } from "./owner-reference.js";
 import { PendingWrites } from "./pending-writes.js";
 
-export interface PodOwners<O extends KubeObject> {
+export interface PodOwnerKind<O extends KubeObject> {
   readonly resource: Resource<O>;
   readonly selectorOf: (owner: O) => LabelSelector | undefined;
   /** Whether `claim` should consider a pod. Default: all active pods. */
@@ -49,7 +49,7 @@ export interface DesiredPod {
   readonly generateName?: string;
 }
 
-export interface PodChange {
+export interface PodChanges {
   readonly create: readonly DesiredPod[];
   readonly remove: readonly Stored<Pod>[];
 }
@@ -60,13 +60,13 @@ const FIRST_BATCH = 1;
 export class PodControl<O extends KubeObject> {
   readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #owned: PodOwners<O>;
+  readonly #owned: PodOwnerKind<O>;
   readonly #owners: Informer<O>;
   readonly #pods: Informer<Pod>;
   readonly #expectations: Expectations;
   readonly #pendingWrites: PendingWrites;
 
-  constructor(context: ControllerContext, events: EventRecorder, owned: PodOwners<O>) {
+  constructor(context: ControllerContext, events: EventRecorder, owned: PodOwnerKind<O>) {
     this.#context = context;
     this.#events = events;
     this.#owned = owned;
@@ -142,9 +142,9 @@ export class PodControl<O extends KubeObject> {
    * Creates and deletes pods. Waits for all requests, and then rejects with the first error, if
    * there is any.
    */
-  async change(owner: Stored<O>, { create = [], remove = [] }: Partial<PodChange>): Promise<void> {
+  async change(owner: Stored<O>, { create = [], remove = [] }: Partial<PodChanges>): Promise<void> {
     this.#expectations.reset(uidOf(owner));
-    await allOrFirstError([
+    await settleAllThenThrow([
       this.#slowStartBatch(owner, create),
       ...remove.map((pod) => this.#remove(owner, pod)),
     ]);
@@ -206,7 +206,7 @@ export class PodControl<O extends KubeObject> {
     let batch = FIRST_BATCH;
     for (let made = 0; made < wanted.length;) {
       const next = wanted.slice(made, made + batch);
-      await allOrFirstError(next.map((one) => this.#create(owner, this.#buildPod(owner, one))));
+      await settleAllThenThrow(next.map((one) => this.#create(owner, this.#buildPod(owner, one))));
       made += next.length;
       batch *= 2;
     }
@@ -265,7 +265,7 @@ function uidOf({ metadata }: Stored): string {
 }
 
 /** Waits for all calls, and then throws the first error. */
-async function allOrFirstError(calls: readonly Promise<void>[]): Promise<void> {
+async function settleAllThenThrow(calls: readonly Promise<void>[]): Promise<void> {
   for (const outcome of await Promise.allSettled(calls)) {
     if (outcome.status === "rejected") throw outcome.reason;
   }

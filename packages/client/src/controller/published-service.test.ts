@@ -80,7 +80,7 @@ it("PublishedService does not touch a service that a user has pointed at pods", 
   expect(await listEndpointPlaces()).toEqual([[["127.0.0.1"], ["http:10080"]]]);
 });
 
-it("PublishedService does not fight another instance in a tight loop", async () => {
+it("PublishedService does not enter a tight update loop when it conflicts with another instance", async () => {
   cluster = await openControllerCluster({
     before: async (client) => {
       await client.create(NAMESPACES, { metadata: { name: KEY.namespace } });
@@ -146,7 +146,7 @@ it("withdraw() points the service to the other nodes, and waits for the proxies"
   expect(await listReadiness()).toEqual([true, false]);
 });
 
-it("withdraw() keeps the only endpoint, and does not wait", async () => {
+it("withdraw() keeps the last remaining endpoint, and returns without waiting", async () => {
   await open();
   await service.withdraw();
   expect(await listReadiness()).toEqual([true]);

@@ -21,7 +21,7 @@ import { isReady } from "@sagong/api/types";
 import { delay, errorText } from "@sagong/base";
 import type { Informer } from "../informer/informer.js";
 import type { Controller, ControllerContext } from "./controller-context.js";
-import { createMissing } from "./create-and-delete.js";
+import { createIfMissing } from "./create-and-delete.js";
 import { SliceControl } from "./endpoint-slice-control.js";
 import { controllerRef } from "./owner-reference.js";
 import { WorkQueue } from "./work-queue.js";
@@ -99,7 +99,10 @@ export class PublishedService implements Controller {
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#nodes = options.nodeName === undefined ? undefined : context.informer(NODES);
     this.#control = new SliceControl(context, MANAGED_BY);
-    this.#queue = new WorkQueue(() => this.#reconcile(), context.queue("published_service"));
+    this.#queue = new WorkQueue(
+      () => this.#reconcile(),
+      context.queueDependencies("published_service"),
+    );
     this.tried = new Promise((resolve) => {
       this.#resolveTried = resolve;
     });
@@ -183,7 +186,7 @@ export class PublishedService implements Controller {
     const known = this.service;
     if (known === undefined) {
       try {
-        await createMissing(client, SERVICES, serviceOf(this.#options));
+        await createIfMissing(client, SERVICES, serviceOf(this.#options));
       } catch (error) {
         if (isApiError(error, "Invalid", "Forbidden")) {
           logger.warn("service was refused", { service: this.#key, error: errorText(error) });
@@ -198,7 +201,7 @@ export class PublishedService implements Controller {
       return true;
     }
     const ports = portsOf(this.#options);
-    if (!equalTrees(known.spec?.ports?.map(asPublished), ports)) {
+    if (!equalTrees(known.spec?.ports?.map(withoutServerFields), ports)) {
       await client.patch(SERVICES, this.#options, { spec: { ports } }, { type: "merge" });
     }
     const own = sliceOf(known, this.#options, place);
@@ -225,14 +228,14 @@ function serviceOf({ namespace, name, labels, spec, ports }: PublishedServiceOpt
 }
 
 function portsOf({ ports }: Pick<PublishedServiceOptions, "ports">): readonly ServicePort[] {
-  return ports.map((port) => asPublished({ protocol: "TCP", ...port }));
+  return ports.map((port) => withoutServerFields({ protocol: "TCP", ...port }));
 }
 
 /**
  * The port without the fields that the server adds: nodePort and targetPort. targetPort has no
  * meaning without pods.
  */
-function asPublished({ name, protocol, port, appProtocol }: ServicePort): ServicePort {
+function withoutServerFields({ name, protocol, port, appProtocol }: ServicePort): ServicePort {
   return { name, protocol, port, ...(appProtocol === undefined ? {} : { appProtocol }) };
 }
 

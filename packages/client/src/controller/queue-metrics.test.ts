@@ -1,5 +1,5 @@
 import { MetricsRegistry, silentLogger, VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { WorkQueue } from "./work-queue.js";
 
@@ -16,13 +16,13 @@ it("a work queue reports its depth, wait times and retries", async () => {
   const readMetric = (name: string): string | undefined =>
     new RegExp(`^workqueue_${name}\\{name="q"\\} (.*)$`, "m").exec(registry.render())?.[1];
   queue.add("slow");
-  await elapse(clock, 1);
+  await advanceClock(clock, 1);
   queue.add("fails");
-  await elapse(clock, 2_000);
+  await advanceClock(clock, 2_000);
   expect([readMetric("depth"), readMetric("adds_total")]).toEqual(["1", "2"]);
   expect(Number(readMetric("longest_running_processor_seconds"))).toBeGreaterThanOrEqual(2);
   end();
-  await elapse(clock, 1);
+  await advanceClock(clock, 1);
   expect([readMetric("depth"), readMetric("retries_total")]).toEqual(["0", "1"]);
   expect(Number(readMetric("queue_duration_seconds_sum"))).toBeGreaterThanOrEqual(2);
   expect(readMetric("work_duration_seconds_count")).toBe("2");

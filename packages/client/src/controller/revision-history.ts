@@ -14,7 +14,7 @@ import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { ControllerContext } from "./controller-context.js";
 import { applyClaim, filterClaimable, planClaim } from "./controller-ref-manager.js";
 import {
-  dataOf,
+  templatePatchOf,
   equalTemplates,
   planRevision,
   revisionHash,
@@ -25,9 +25,9 @@ import {
 import { BY_CONTROLLER } from "./informer-indexes.js";
 import { MutationCache } from "./mutation-cache.js";
 import { controllerOf, controllerRef } from "./owner-reference.js";
-import { countCollision } from "./write-status.js";
+import { incrementCollisionCount } from "./write-status.js";
 
-export interface RevisionOwners<O extends RevisionedWorkload> {
+export interface RevisionOwnerKind<O extends RevisionedWorkload> {
   readonly resource: Resource<O>;
   /** Label that contains the hash of a revision. */
   readonly hashLabel: string;
@@ -47,10 +47,10 @@ const MAX_PREFIX = 223;
 
 export class RevisionHistory<O extends RevisionedWorkload> {
   readonly #context: ControllerContext;
-  readonly #owned: RevisionOwners<O>;
+  readonly #owned: RevisionOwnerKind<O>;
   readonly #written: MutationCache<ControllerRevision>;
 
-  constructor(context: ControllerContext, owned: RevisionOwners<O>) {
+  constructor(context: ControllerContext, owned: RevisionOwnerKind<O>) {
     this.#context = context;
     this.#owned = owned;
     this.#written = new MutationCache(context.informer(CONTROLLER_REVISIONS));
@@ -72,7 +72,7 @@ export class RevisionHistory<O extends RevisionedWorkload> {
     const present =
       plan.kind === "create"
         ? await this.#create(owner, plan.number)
-        : await this.#renew(plan.revision, plan.number);
+        : await this.#renumberRevision(plan.revision, plan.number);
     if (!present) return undefined;
     this.#written.cacheWrite(present);
     const others = owned.filter(({ metadata }) => metadata.uid !== present.metadata.uid);
@@ -95,7 +95,10 @@ export class RevisionHistory<O extends RevisionedWorkload> {
     }
   }
 
-  #renew(revision: ControllerRevision, number: number): Promise<Stored<ControllerRevision>> {
+  #renumberRevision(
+    revision: ControllerRevision,
+    number: number,
+  ): Promise<Stored<ControllerRevision>> {
     const patch = { metadata: { uid: revision.metadata.uid }, revision: number };
     return this.#context.client.patch(CONTROLLER_REVISIONS, keyOf(revision), patch, {
       type: "merge",
@@ -110,7 +113,7 @@ export class RevisionHistory<O extends RevisionedWorkload> {
     const { client } = this.#context;
     const { name, namespace, annotations } = owner.metadata;
     const template = owner.spec?.template;
-    const data = dataOf(template);
+    const data = templatePatchOf(template);
     const hash = revisionHash(data, owner.status?.collisionCount);
     const kind = { apiVersion: apiVersionOf(resource), kind: resource.kind };
     const made: ControllerRevision = {
@@ -136,7 +139,7 @@ export class RevisionHistory<O extends RevisionedWorkload> {
     const there = await client.get(CONTROLLER_REVISIONS, keyOf(made));
     const isOurs = controllerOf(there)?.uid === owner.metadata.uid;
     if (isOurs && equalTemplates(templateOf(there), template)) return there;
-    await countCollision(client, resource, owner);
+    await incrementCollisionCount(client, resource, owner);
     return undefined;
   }
 }

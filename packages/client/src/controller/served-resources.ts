@@ -56,7 +56,7 @@ export class ServedResources {
     this.#known = now;
     if (change.added.length > 0 || change.removed.length > 0) await this.#onChange(change);
     const definitions = this.#context.informer(CUSTOM_RESOURCE_DEFINITIONS).list();
-    const late = definitions.filter((one) => isEstablished(one) && !isAmong(now, one));
+    const late = definitions.filter((one) => isEstablished(one) && !isDefinitionServed(now, one));
     // Each API server watches the definitions on its own, so the one that answered may lag behind.
     if (late.length > 0) throw new Error(`not served yet: ${late[0]?.metadata.name}`);
   }
@@ -66,7 +66,7 @@ function isEstablished(definition: CustomResourceDefinition | undefined): boolea
   return definition !== undefined && isConditionTrue(definition, "Established");
 }
 
-function isAmong(
+function isDefinitionServed(
   resources: readonly Resource[],
   { spec: { group, names, versions } }: CustomResourceDefinition,
 ): boolean {

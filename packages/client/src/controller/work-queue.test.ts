@@ -1,11 +1,11 @@
 import { forbidden, NODES } from "@sagong/api";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { elapse, settle } from "@sagong/insight/fork";
+import { advanceClock, settle } from "@sagong/insight/fork";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WorkQueue } from "./work-queue.js";
 
-function open(work: (key: string) => Promise<void>, workers?: number) {
+function createQueue(work: (key: string) => Promise<void>, workers?: number) {
   const clock = new VirtualClock();
   return { clock, queue: new WorkQueue(work, { clock, logger: silentLogger }, workers) };
 }
@@ -24,7 +24,7 @@ function createGatedWork() {
 describe("WorkQueue", () => {
   it("add() processes a key once, however often it is added while queued", async () => {
     const worked: string[] = [];
-    const { queue } = open(async (key) => void worked.push(key));
+    const { queue } = createQueue(async (key) => void worked.push(key));
     for (const key of ["a", "b", "a", "a"]) queue.add(key);
     expect(worked).toEqual([]); // `add()` never starts the work itself.
     await settle();
@@ -40,13 +40,13 @@ describe("WorkQueue", () => {
     const queue = new WorkQueue(refuse, { clock, logger });
     queue.add("a");
     queue.add("b");
-    await elapse(clock, 60_000);
+    await advanceClock(clock, 60_000);
     expect(warned).toEqual([{ key: "a", failures: 10, error: `nodes "n" is forbidden: ${why}` }]);
   });
 
   it("add() requeues a key that is being processed", async () => {
     const { begun, work, end } = createGatedWork();
-    const { queue } = open(work);
+    const { queue } = createQueue(work);
     queue.add("a");
     await settle();
     queue.add("a");
@@ -60,7 +60,7 @@ describe("WorkQueue", () => {
 
   it("processes keys in arrival order, and each worker handles one key at a time", async () => {
     const { begun, work, end } = createGatedWork();
-    const { queue } = open(work, 2);
+    const { queue } = createQueue(work, 2);
     for (const key of ["a", "b", "c", "d"]) queue.add(key);
     await settle();
     expect(begun).toEqual(["a", "b"]);
@@ -72,27 +72,27 @@ describe("WorkQueue", () => {
   it("retries with a backoff that doubles from 5 ms and resets after a success", async () => {
     const times: number[] = [];
     let failing = 4;
-    const { clock, queue } = open(async () => {
+    const { clock, queue } = createQueue(async () => {
       times.push(clock.monotonicMs());
       if (failing-- > 0) throw new Error("not yet");
     });
     queue.add("a");
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     expect(times).toEqual([0, 5, 15, 35, 75]);
     failing = 1;
     queue.add("a");
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     expect(times.slice(5)).toEqual([1_000, 1_005]);
   });
 
   it("waits 1,000 s at most between retries", async () => {
     const times: number[] = [];
-    const { clock, queue } = open(async () => {
+    const { clock, queue } = createQueue(async () => {
       times.push(clock.monotonicMs());
       throw new Error("never");
     });
     queue.add("a");
-    await elapse(clock, 6_000_000);
+    await advanceClock(clock, 6_000_000);
     const gaps = times.slice(1).map((time, i) => time - (times[i] ?? 0));
     expect(Math.max(...gaps)).toBe(1_000_000);
     await queue.close();
@@ -100,30 +100,30 @@ describe("WorkQueue", () => {
 
   it("addAfter() uses the earliest of several delays", async () => {
     const times: number[] = [];
-    const { clock, queue } = open(async () => void times.push(clock.monotonicMs()));
+    const { clock, queue } = createQueue(async () => void times.push(clock.monotonicMs()));
     queue.addAfter("a", 500);
     queue.addAfter("a", 100);
     queue.addAfter("a", 300);
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     expect(times).toEqual([100]);
   });
 
   it("throttle() coalesces adds for an expensive key without delaying other keys", async () => {
     const worked: string[] = [];
-    const { clock, queue } = open(async (key) => {
+    const { clock, queue } = createQueue(async (key) => {
       worked.push(`${key} ${clock.monotonicMs()}`);
       queue.throttle(key, key === "large" ? 5_000 : 99);
     });
     queue.add("large");
     for (let i = 0; i < 30; i++) {
-      await elapse(clock, 1);
+      await advanceClock(clock, 1);
       queue.add("large");
       queue.addAfter("large", 3);
     }
     queue.add("small");
     await settle();
     queue.add("small");
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     expect(worked).toEqual(["large 0", "small 30", "small 30", "large 50"]);
     queue.add("large"); // The pause is over.
     await settle();
@@ -132,7 +132,7 @@ describe("WorkQueue", () => {
 
   it("close() waits for running work, and starts no more", async () => {
     const { begun, work, end } = createGatedWork();
-    const { clock, queue } = open(work, 1);
+    const { clock, queue } = createQueue(work, 1);
     for (const key of ["a", "b"]) queue.add(key);
     queue.addAfter("c", 10);
     await settle();
@@ -141,16 +141,16 @@ describe("WorkQueue", () => {
     const closing = queue.close().then(() => {
       closed = true;
     });
-    await elapse(clock, 100);
+    await advanceClock(clock, 100);
     expect(closed).toBe(false);
     end("a");
     await closing;
-    await elapse(clock, 100);
+    await advanceClock(clock, 100);
     expect(begun).toEqual(["a"]);
     expect(clock.nextAtMs()).toBeUndefined();
   });
 
-  it("Q1 Q2: never processes a key concurrently, and always once after its last add()", async () => {
+  it("Q1 Q2: never processes a key concurrently, and always processes it after its last add()", async () => {
     const step = fc.record({
       key: fc.constantFrom("a", "b", "c"),
       delayMs: fc.option(fc.integer({ min: 0, max: 20 })),
@@ -176,9 +176,9 @@ describe("WorkQueue", () => {
         dueMs.set(key, clock.monotonicMs());
         if (delayMs === null) queue.add(key);
         else queue.addAfter(key, delayMs);
-        await elapse(clock, waitMs);
+        await advanceClock(clock, waitMs);
       }
-      await elapse(clock, 1_000);
+      await advanceClock(clock, 1_000);
       for (const [key, atMs] of dueMs) expect(begunMs.get(key)).toBeGreaterThanOrEqual(atMs);
     });
     await fc.assert(property, { numRuns: 20 });

@@ -44,7 +44,7 @@ export function keepObservedGeneration<
  * Increases the collision count in the owner's status after a name collision. The next template
  * hash includes this count.
  */
-export function countCollision<
+export function incrementCollisionCount<
   T extends KubeObject & {
     readonly status?: { readonly collisionCount?: number | undefined } | undefined;
   },

@@ -30,7 +30,7 @@ describe("ZPages", () => {
     },
   );
 
-  it("statusz() returns a structured object for programs", () => {
+  it("statusz() returns a machine-readable object", () => {
     clock.advance(61_000);
     const { type, headers, body } = pages.statusz(STATUSZ);
     expect([type, headers]).toEqual(["application/json", undefined]);
@@ -47,7 +47,7 @@ describe("ZPages", () => {
     });
   });
 
-  it("flagz() shows the flags by name, also as YAML and in the deprecated version", () => {
+  it("flagz() lists the flags by name, and supports YAML and the deprecated API version", () => {
     expect(pages.flagz("text/plain").body).toMatch(/\nlog-level: info\nsecure-port: 10259\n$/);
     const old = pages.flagz("application/yaml;v=v1alpha1;g=config.k8s.io;as=Flagz");
     expect(old.type).toBe("application/yaml");

@@ -76,9 +76,9 @@ export class ZPages {
     };
   }
 
-  #page({ kind, accept, fields, lines }: Content): ZPage {
+  #page({ kind, accept, fields, lines }: PageContent): ZPage {
     const { component } = this.#options;
-    const { media, version } = formOf(accept, kind);
+    const { media, version } = negotiateFormat(accept, kind);
     if (media === TEXT) {
       const body = [`\n${component} ${kind.toLowerCase()}`, WARNING, "", ...lines, ""].join("\n");
       return { type: `${TEXT}; charset=utf-8`, body };
@@ -87,13 +87,13 @@ export class ZPages {
     const value = { kind, apiVersion: `${GROUP}/${version}`, metadata, ...fields };
     return {
       type: media,
-      ...(version === DEPRECATED ? { headers: { warning: deprecation(kind) } } : {}),
+      ...(version === DEPRECATED ? { headers: { warning: deprecationWarning(kind) } } : {}),
       body: media === "application/yaml" ? stringify(value, KUBERNETES_YAML) : writeJson(value),
     };
   }
 }
 
-interface Content {
+interface PageContent {
   readonly kind: "Statusz" | "Flagz";
   readonly accept: string | undefined;
   readonly fields: object;
@@ -113,7 +113,7 @@ interface Status {
 const WARNING =
   "Warning: This text is for people. Its format can change; programs should ask for JSON.";
 
-function deprecation(kind: string): string {
+function deprecationWarning(kind: string): string {
   const page = kind.toLowerCase();
   return `299 - "This version of the ${page} endpoint is deprecated. Please use a newer version."`;
 }
@@ -131,15 +131,17 @@ function statusLines({ startTime, uptimeSeconds, ...status }: Status): readonly 
   ];
 }
 
-interface Form {
+interface ResponseFormat {
   readonly media: string;
   readonly version?: string | undefined;
 }
 
 /** Selects the response format. As in Kubernetes, JSON is only served with an explicit version. */
-function formOf(accept: string | undefined, kind: string): Form {
+function negotiateFormat(accept: string | undefined, kind: string): ResponseFormat {
   for (const accepted of parseAcceptHeader(accept?.trim() || TEXT)) {
-    const media = MEDIA.find((one) => matches(accepted, one) && hasForm(accepted, one, kind));
+    const media = MEDIA.find(
+      (one) => matchesMediaType(accepted, one) && acceptsFormat(accepted, one, kind),
+    );
     if (media !== undefined) return { media, version: accepted.parameters["v"] };
   }
   throw new ApiError(
@@ -148,11 +150,11 @@ function formOf(accept: string | undefined, kind: string): Form {
   );
 }
 
-function matches({ type }: AcceptedType, media: string): boolean {
+function matchesMediaType({ type }: AcceptedType, media: string): boolean {
   return type === "*/*" || type === media || type === `${media.split("/")[0]}/*`;
 }
 
-function hasForm({ parameters }: AcceptedType, media: string, kind: string): boolean {
+function acceptsFormat({ parameters }: AcceptedType, media: string, kind: string): boolean {
   const { as, g: group, v: version } = parameters;
   if (media === TEXT) return as === undefined && group === undefined && version === undefined;
   return as === kind && group === GROUP && version !== undefined && VERSIONS.includes(version);

@@ -173,7 +173,7 @@ describe("createGrpcObjectClient()", () => {
     });
   });
 
-  it("create() reports as many validation errors as fit when there are hundreds", async () => {
+  it("create() truncates hundreds of validation errors to the number that fits in the response", async () => {
     const containers = Array.from({ length: 400 }, (_, i) => ({ name: `Not valid ∂ ${i}` }));
     const pod = { metadata: { namespace: "default", name: "bad" }, spec: { containers } };
     await expect(client.create(PODS, pod)).rejects.toMatchObject({

@@ -59,7 +59,7 @@ import {
   toResourceName,
   objectOf,
   watchEventOf,
-  writeFields,
+  writeOptionFields,
 } from "./object-messages.js";
 import { apiErrorOf } from "./status-trailer.js";
 import { type Write, WriteBatches } from "./write-batches.js";
@@ -216,7 +216,7 @@ export class GrpcObjectClient implements ObjectClient {
     } catch (error) {
       if (signal?.aborted) return;
       // A server that stops or crashes ends its watches.
-      if (hasBegun && isBroken(error)) return;
+      if (hasBegun && isStreamInterrupted(error)) return;
       throw this.#translateError(error);
     }
   }
@@ -230,7 +230,7 @@ export class GrpcObjectClient implements ObjectClient {
       resource: toResourceName(resource),
       object: toJsonBytes(object),
       isUnread: options.isUnread === true,
-      ...writeFields(options),
+      ...writeOptionFields(options),
     });
     const answer = await this.#write(resource, { kind: "create", value: request }, options);
     // The answer is empty if the caller ignores the result.
@@ -246,7 +246,7 @@ export class GrpcObjectClient implements ObjectClient {
       resource: toResourceName(resource),
       object: toJsonBytes(object),
       subresource: options.subresource ?? "",
-      ...writeFields(options),
+      ...writeOptionFields(options),
     });
     return objectOf(await this.#write(resource, { kind: "update", value: request }, options));
   }
@@ -264,7 +264,7 @@ export class GrpcObjectClient implements ObjectClient {
       patch: toJsonBytes(patch ?? null),
       force: options.force ?? false,
       subresource: options.subresource ?? "",
-      ...writeFields(options),
+      ...writeOptionFields(options),
     });
     return objectOf(await this.#write(resource, { kind: "patch", value: request }, options));
   }
@@ -298,7 +298,7 @@ export class GrpcObjectClient implements ObjectClient {
       key: toObjectName(key),
       subresource,
       body: toJsonBytes(body),
-      ...writeFields(options),
+      ...writeOptionFields(options),
     });
     const write = { kind: "createSubresource", value: request } as const;
     return objectOf(await this.#write(resource, write, options));
@@ -415,7 +415,7 @@ const BROKEN_CODES: readonly StatusCode[] = [
  * Whether a stream ended because the server is shutting down or the connection was lost, and not
  * with an API error.
  */
-function isBroken(error: unknown): boolean {
+function isStreamInterrupted(error: unknown): boolean {
   return (
     error instanceof RpcError &&
     BROKEN_CODES.includes(error.code) &&

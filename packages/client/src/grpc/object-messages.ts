@@ -38,7 +38,7 @@ export function omitUndefined<T extends object>(
   return Object.fromEntries(entries) as { [Name in keyof T]?: Exclude<T[Name], undefined> };
 }
 
-export function writeFields({ fieldManager, dryRun }: WriteOptions): {
+export function writeOptionFields({ fieldManager, dryRun }: WriteOptions): {
   readonly fieldManager: string;
   readonly dryRun: boolean;
 } {

@@ -44,7 +44,7 @@ const CODES: Readonly<Record<StatusReason, StatusCode>> = {
 };
 
 export function toRpcError(error: ApiError): RpcError {
-  const text = Buffer.from(JSON.stringify(fittingStatus(error)), "utf8").toString("base64");
+  const text = Buffer.from(JSON.stringify(truncatedStatus(error)), "utf8").toString("base64");
   const message = error.message.slice(0, MAX_MESSAGE_CHARACTERS);
   return new RpcError(CODES[error.reason], message, {
     trailers: { [STATUS_TRAILER]: text },
@@ -67,7 +67,7 @@ export function apiErrorOf(error: RpcError): ApiError | undefined {
 }
 
 /** The Status, with causes and message shortened to fit into the trailer. */
-function fittingStatus(error: ApiError): Status {
+function truncatedStatus(error: ApiError): Status {
   const status = error.toStatus();
   if (sizeOf(status) <= MAX_STATUS_BYTES) return status;
   const { details = {}, message = "" } = status;

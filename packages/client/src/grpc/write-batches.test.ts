@@ -81,7 +81,7 @@ describe("WriteBatches", () => {
     expect(items.map(({ metadata }) => metadata.name)).toEqual(["kept"]);
   });
 
-  it("sends a lease renewal at once and unbatched while a thousand other writes are pending", async () => {
+  it("sends a lease renewal immediately, outside the batches, while 1,000 other writes are pending", async () => {
     const client = connect();
     const others = Array.from({ length: 1_000 }, (_, i) =>
       client.create(CONFIG_MAPS, configMap(`c${i}`)),

@@ -1,9 +1,9 @@
-import { CONFIG_MAPS, expired, type WatchEvent } from "@sagong/api";
+import { CONFIG_MAPS, expiredError, type WatchEvent } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import {
-  elapse,
-  elapseUntil,
+  advanceClock,
+  advanceClockUntil,
   type MemoryCluster,
   openMemoryCluster,
   settle,
@@ -23,7 +23,7 @@ class ScriptedWatches {
   readonly #steps: Step[] = [];
   #wake: () => void = () => {};
 
-  next(...steps: Step[]): void {
+  addSteps(...steps: Step[]): void {
     this.#steps.push(...steps);
     this.#wake();
   }
@@ -74,7 +74,7 @@ function bookmark(version: number, { isEnd = false } = {}): Step {
 }
 const syncBookmark = (version: number): Step => bookmark(version, { isEnd: true });
 
-function open(server: ScriptedWatches, told: string[] = []): Informer<ConfigMap> {
+function startInformer(server: ScriptedWatches, told: string[] = []): Informer<ConfigMap> {
   const informer = new Informer(
     { resource: CONFIG_MAPS },
     { client: server.client, clock, logger: silentLogger },
@@ -95,11 +95,11 @@ describe("Informer", () => {
   it("calls no handlers before the initial list is complete", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
-    const informer = open(server, told);
-    server.next(addedStep("a", 1), addedStep("b", 2));
+    const informer = startInformer(server, told);
+    server.addSteps(addedStep("a", 1), addedStep("b", 2));
     await settle();
     expect([told, informer.hasSynced, informer.list()]).toEqual([[], false, []]);
-    server.next(syncBookmark(5));
+    server.addSteps(syncBookmark(5));
     await informer.synced();
     expect(told).toEqual(["a -→1", "b -→2"]);
     expect(informer.get("default/b")).toEqual(object("b", 2));
@@ -108,39 +108,39 @@ describe("Informer", () => {
 
   it("restarts an interrupted initial list, and discards the partial result", async () => {
     const server = new ScriptedWatches();
-    const informer = open(server);
-    server.next(
+    const informer = startInformer(server);
+    server.addSteps(
       addedStep("gone", 1),
       new Error("connection reset"),
       addedStep("a", 2),
       syncBookmark(9),
     );
-    await elapseUntil(clock, () => informer.hasSynced);
+    await advanceClockUntil(clock, () => informer.hasSynced);
     expect(namesOf(informer)).toEqual(["a"]);
     expect(server.asked.map(({ sendInitialEvents }) => sendInitialEvents)).toEqual([true, true]);
     await informer.close();
   });
 
-  it("warns once about a persistent error, and again after a watch has succeeded", async () => {
+  it("warns once about a persistent error, and warns again only after a successful watch", async () => {
     const server = new ScriptedWatches();
     const warned: unknown[] = [];
     const logger = { ...silentLogger, warn: (_: string, fields?: object) => warned.push(fields) };
     const dependencies = { client: server.client, clock, logger };
     const informer = new Informer({ resource: CONFIG_MAPS }, dependencies).start();
     const forbidden = new Error("forbidden");
-    server.next(forbidden, forbidden, addedStep("a", 1), syncBookmark(1));
-    await elapseUntil(clock, () => informer.hasSynced);
+    server.addSteps(forbidden, forbidden, addedStep("a", 1), syncBookmark(1));
+    await advanceClockUntil(clock, () => informer.hasSynced);
     expect(warned).toEqual([{ resource: "configmaps", error: "forbidden" }]);
-    server.next("end", forbidden);
-    await elapseUntil(clock, () => warned.length === 2);
+    server.addSteps("end", forbidden);
+    await advanceClockUntil(clock, () => warned.length === 2);
     await informer.close();
   });
 
   it("follows changes, and passes the previous object to handlers", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
-    const informer = open(server, told);
-    server.next(
+    const informer = startInformer(server, told);
+    server.addSteps(
       addedStep("a", 1),
       syncBookmark(1),
       addedStep("b", 2),
@@ -156,10 +156,10 @@ describe("Informer", () => {
   it("resumes from the last seen version, including bookmarks, without relisting", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
-    const informer = open(server, told);
-    server.next(addedStep("a", 1), syncBookmark(5), modifiedStep("a", 7), "end", bookmark(12));
-    server.next(new Error("connection reset"), modifiedStep("a", 15));
-    await elapse(clock, 5_000);
+    const informer = startInformer(server, told);
+    server.addSteps(addedStep("a", 1), syncBookmark(5), modifiedStep("a", 7), "end", bookmark(12));
+    server.addSteps(new Error("connection reset"), modifiedStep("a", 15));
+    await advanceClock(clock, 5_000);
     expect(server.asked.map(({ resourceVersion }) => resourceVersion)).toEqual([
       undefined,
       "7",
@@ -172,19 +172,19 @@ describe("Informer", () => {
   it("relists after 410 Expired, and reports only the differences", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
-    const informer = open(server, told);
-    server.next(
+    const informer = startInformer(server, told);
+    server.addSteps(
       addedStep("kept", 1),
       addedStep("gone", 2),
       syncBookmark(3),
       "end",
-      expired("too old resource version: 5 (9)"),
+      expiredError("too old resource version: 5 (9)"),
       "end",
     );
-    await elapse(clock, 300);
+    await advanceClock(clock, 300);
     told.length = 0;
-    server.next(addedStep("kept", 8), addedStep("new", 9), syncBookmark(10));
-    await elapse(clock, 5_000);
+    server.addSteps(addedStep("kept", 8), addedStep("new", 9), syncBookmark(10));
+    await advanceClock(clock, 5_000);
     expect(server.asked.at(-1)?.sendInitialEvents).toBe(true);
     expect(told).toEqual(["gone 2→-", "kept 1→8", "new -→9"]);
     await informer.close();
@@ -193,29 +193,29 @@ describe("Informer", () => {
   it("reports an object that was recreated under the same name as a delete and an add", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
-    const informer = open(server, told);
-    server.next(
+    const informer = startInformer(server, told);
+    server.addSteps(
       addedStep("a", 1, "first"),
       syncBookmark(3),
       "end",
-      expired("too old resource version: 5 (9)"),
+      expiredError("too old resource version: 5 (9)"),
     );
-    server.next(addedStep("a", 8, "second"), syncBookmark(10));
-    await elapse(clock, 5_000);
+    server.addSteps(addedStep("a", 8, "second"), syncBookmark(10));
+    await advanceClock(clock, 5_000);
     expect(told).toEqual(["a -→1", "a 1→-", "a -→8"]);
     await informer.close();
   });
 
   it("calls handlers in registration order, and continues after one throws", async () => {
     const server = new ScriptedWatches();
-    const informer = open(server);
+    const informer = startInformer(server);
     const called: string[] = [];
     informer.onChange(() => {
       called.push("first");
       throw new Error("a bug of a handler");
     });
     informer.onChange(() => void called.push("second"));
-    server.next(addedStep("a", 1), syncBookmark(1));
+    server.addSteps(addedStep("a", 1), syncBookmark(1));
     await informer.synced();
     expect(called).toEqual(["first", "second"]);
     expect(server.asked).toHaveLength(1);
@@ -224,8 +224,8 @@ describe("Informer", () => {
 
   it("onChange() replays existing objects to a late handler", async () => {
     const server = new ScriptedWatches();
-    const informer = open(server);
-    server.next(addedStep("a", 1), addedStep("b", 2), syncBookmark(2));
+    const informer = startInformer(server);
+    server.addSteps(addedStep("a", 1), addedStep("b", 2), syncBookmark(2));
     await informer.synced();
     const told: string[] = [];
     informer.onChange((now, before) => void told.push(textOf(now, before)));
@@ -235,32 +235,32 @@ describe("Informer", () => {
 
   it("backs off up to 10 s on consecutive failures, and resets after an event", async () => {
     const server = new ScriptedWatches();
-    const informer = open(server);
-    server.next(addedStep("a", 1), syncBookmark(1));
+    const informer = startInformer(server);
+    server.addSteps(addedStep("a", 1), syncBookmark(1));
     await informer.synced();
-    server.next(...Array.from({ length: 9 }, () => new Error("connection refused")));
+    server.addSteps(...Array.from({ length: 9 }, () => new Error("connection refused")));
     const beganMs = clock.monotonicMs();
-    await elapseUntil(clock, () => server.asked.length === 10, 120_000);
+    await advanceClockUntil(clock, () => server.asked.length === 10, 120_000);
     expect(clock.monotonicMs() - beganMs).toBe(200 + 400 + 800 + 1600 + 3200 + 6400 + 3 * 10_000);
-    server.next(modifiedStep("a", 3), new Error("connection reset"));
-    await elapse(clock, 200);
+    server.addSteps(modifiedStep("a", 3), new Error("connection reset"));
+    await advanceClock(clock, 200);
     expect(server.asked).toHaveLength(11);
     await informer.close();
   });
 
-  it("waitForVersion() restarts its watch, and resolves once a bookmark shows that it has caught up", async () => {
+  it("waitForVersion() restarts the watch, and resolves when a bookmark reaches the version", async () => {
     const server = new ScriptedWatches();
-    const informer = open(server);
-    server.next(addedStep("a", 1), syncBookmark(3));
+    const informer = startInformer(server);
+    server.addSteps(addedStep("a", 1), syncBookmark(3));
     await informer.synced();
     let isThere = false;
     const reached = informer.waitForVersion("9").then(() => (isThere = true));
     await settle();
     expect(server.asked.map(({ resourceVersion }) => resourceVersion)).toEqual([undefined, "3"]);
-    server.next(bookmark(8));
+    server.addSteps(bookmark(8));
     await settle();
     expect(isThere).toBe(false);
-    server.next(bookmark(9));
+    server.addSteps(bookmark(9));
     await reached;
     await informer.waitForVersion("9"); // The version is already known.
     expect(server.asked).toHaveLength(2);
@@ -270,20 +270,20 @@ describe("Informer", () => {
   it("waitForVersion() relists if the server does not report its progress", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
-    const informer = open(server, told);
-    server.next(addedStep("a", 1), syncBookmark(3));
+    const informer = startInformer(server, told);
+    server.addSteps(addedStep("a", 1), syncBookmark(3));
     await informer.synced();
     const reached = informer.waitForVersion("9");
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     expect(server.asked.at(-1)?.sendInitialEvents).toBe(true);
-    server.next(addedStep("a", 1), addedStep("b", 5), syncBookmark(7)); // Another store may count differently.
+    server.addSteps(addedStep("a", 1), addedStep("b", 5), syncBookmark(7)); // Another store may count differently.
     await reached;
     expect(told).toEqual(["a -→1", "a 1→1", "b -→5"]);
     await informer.close();
   });
 
-  it("waitForVersion() resolves when it is closed", async () => {
-    const informer = open(new ScriptedWatches());
+  it("waitForVersion() resolves when the informer is closed", async () => {
+    const informer = startInformer(new ScriptedWatches());
     const reached = informer.waitForVersion("9");
     await informer.close();
     await reached;
@@ -291,7 +291,7 @@ describe("Informer", () => {
 
   it("close() ends a waiting watch", async () => {
     const server = new ScriptedWatches();
-    const informer = open(server);
+    const informer = startInformer(server);
     await settle();
     await informer.close();
     expect(server.asked[0]?.signal?.aborted).toBe(true);

@@ -119,7 +119,7 @@ export class Informer<T extends KubeObject> {
    * If no report comes, all objects are listed again.
    */
   async waitForVersion(version: string): Promise<void> {
-    if (this.#isAt(Number(version)) || this.#closing.signal.aborted) return;
+    if (this.#hasReachedVersion(Number(version)) || this.#closing.signal.aborted) return;
     const { clock } = this.#dependencies;
     let timer: Timer | undefined;
     await new Promise<void>((resolve) => {
@@ -261,13 +261,13 @@ export class Informer<T extends KubeObject> {
     this.#wakeVersionWaiters();
   }
 
-  #isAt(version: number): boolean {
+  #hasReachedVersion(version: number): boolean {
     return this.#version !== undefined && Number(this.#version) >= version;
   }
 
   #wakeVersionWaiters(): void {
     for (const awaited of this.#versionWaiters) {
-      if (!this.#isAt(awaited.version) && !this.#closing.signal.aborted) continue;
+      if (!this.#hasReachedVersion(awaited.version) && !this.#closing.signal.aborted) continue;
       this.#versionWaiters.delete(awaited);
       awaited.resolve();
     }

@@ -1,6 +1,6 @@
 import { CONFIG_MAPS, isApiError } from "@sagong/api";
 import {
-  type Answer,
+  type MockResponse,
   type AnsweringServer,
   startAnsweringServer,
 } from "@sagong/fixtures/answering-server";
@@ -12,7 +12,9 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-async function callsTo(answer: (path: string) => Answer | undefined): Promise<AnsweringServer> {
+async function startServerAndClient(
+  answer: (path: string) => MockResponse | undefined,
+): Promise<AnsweringServer> {
   const server = await startAnsweringServer(answer);
   servers.push(server);
   return server;
@@ -20,7 +22,7 @@ async function callsTo(answer: (path: string) => Answer | undefined): Promise<An
 
 describe("ApiCalls", () => {
   it("list() joins pages, and sets the kind of the items", async () => {
-    const part = (names: readonly string[], metadata: object): Answer => ({
+    const part = (names: readonly string[], metadata: object): MockResponse => ({
       body: {
         kind: "ConfigMapList",
         apiVersion: "v1",
@@ -28,7 +30,7 @@ describe("ApiCalls", () => {
         items: names.map((name) => ({ metadata: { name } })),
       },
     });
-    const { calls } = await callsTo((path) =>
+    const { calls } = await startServerAndClient((path) =>
       path.endsWith("continue=next")
         ? part(["c"], { resourceVersion: "7" })
         : part(["a", "b"], { resourceVersion: "7", continue: "next" }),
@@ -41,14 +43,16 @@ describe("ApiCalls", () => {
   });
 
   it("tables() treats null rows as empty", async () => {
-    const { calls } = await callsTo(() => ({
+    const { calls } = await startServerAndClient(() => ({
       body: { kind: "Table", metadata: {}, columnDefinitions: [{ name: "Name" }], rows: null },
     }));
     for await (const table of calls.tables(CONFIG_MAPS, {})) expect(table.rows).toEqual([]);
   });
 
   it("tables() fails if the server does not support tables", async () => {
-    const { calls } = await callsTo(() => ({ body: { kind: "ConfigMapList", items: [] } }));
+    const { calls } = await startServerAndClient(() => ({
+      body: { kind: "ConfigMapList", items: [] },
+    }));
     await expect(calls.tables(CONFIG_MAPS, {}).next()).rejects.toThrow(
       "does not answer with tables",
     );
@@ -59,7 +63,7 @@ describe("ApiCalls", () => {
       { type: "ADDED", object: { metadata: { name: "a" } } },
       { type: "ERROR", object: { reason: "Expired", message: "too old", code: 410 } },
     ];
-    const { calls, asked } = await callsTo(() => ({
+    const { calls, asked } = await startServerAndClient(() => ({
       body: events.map((event) => `${JSON.stringify(event)}\n`).join(""),
     }));
     const watch = calls.watch(CONFIG_MAPS, { namespace: "x", resourceVersion: "5" });
@@ -72,13 +76,16 @@ describe("ApiCalls", () => {
 
   it("passes on the server's warnings", async () => {
     const headers = { warning: '299 - "v1 ConfigMap is deprecated"' };
-    const { calls, warnings } = await callsTo(() => ({ headers, body: { metadata: {} } }));
+    const { calls, warnings } = await startServerAndClient(() => ({
+      headers,
+      body: { metadata: {} },
+    }));
     await calls.get(CONFIG_MAPS, { namespace: "x", name: "a" });
     expect(warnings).toEqual(["v1 ConfigMap is deprecated"]);
   });
 
   it("reports a response that is not JSON, and an error that is not a Status", async () => {
-    const { calls } = await callsTo((path) =>
+    const { calls } = await startServerAndClient((path) =>
       path.endsWith("/a") ? { body: "<html>" } : undefined,
     );
     await expect(calls.get(CONFIG_MAPS, { namespace: "x", name: "a" })).rejects.toThrow(
@@ -118,7 +125,7 @@ describe("discover()", () => {
         resources: [{ name: "deployments", kind: "Deployment", namespaced: true, verbs: ["list"] }],
       },
     };
-    const { calls } = await callsTo((path) => {
+    const { calls } = await startServerAndClient((path) => {
       if (path === "/apis/gone.example.com/v1") {
         return {
           code: 503,

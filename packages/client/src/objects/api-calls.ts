@@ -110,7 +110,7 @@ export class ApiCalls {
   }
 
   /** Returns a client for the same server with another path prefix. */
-  below(root: string): ApiCalls {
+  withPathPrefix(root: string): ApiCalls {
     const options = { onWarning: this.#onWarning, signal: this.#signal };
     return new ApiCalls(this.#connection, { ...options, root });
   }
@@ -122,7 +122,7 @@ export class ApiCalls {
   }
 
   /** Returns a client for the same server whose requests are also cancelled by this signal. */
-  until(signal: AbortSignal): ApiCalls {
+  withSignal(signal: AbortSignal): ApiCalls {
     return new ApiCalls(this.#connection, {
       onWarning: this.#onWarning,
       signal: AbortSignal.any([this.#signal, signal]),
@@ -136,7 +136,7 @@ export class ApiCalls {
   }
 
   get(resource: Resource, key: ObjectKey & { readonly subresource?: string }): Promise<Stored> {
-    return this.#object({ method: "GET", path: resourcePath(resource, key) });
+    return this.#requestObject({ method: "GET", path: resourcePath(resource, key) });
   }
 
   /** Reads all pages of a list. */
@@ -193,7 +193,7 @@ export class ApiCalls {
   create(resource: Resource, object: KubeObject, call: WriteCall = {}): Promise<KubeObject> {
     const { namespace } = object.metadata;
     const path = `${resourcePath(resource, { namespace })}${writeQuery(call)}`;
-    return this.#object({ method: "POST", path, body: object });
+    return this.#requestObject({ method: "POST", path, body: object });
   }
 
   patch(
@@ -202,7 +202,7 @@ export class ApiCalls {
     { patch, ...call }: PatchCall & { readonly patch: unknown },
   ): Promise<KubeObject> {
     const place = { ...key, subresource: call.subresource };
-    return this.#object({
+    return this.#requestObject({
       method: "PATCH",
       path: `${resourcePath(resource, place)}${writeQuery(call)}`,
       body: patch,
@@ -221,12 +221,12 @@ export class ApiCalls {
     }: WriteCall & { readonly object: KubeObject; readonly subresource?: string },
   ): Promise<KubeObject> {
     const path = `${resourcePath(resource, { ...key, subresource })}${writeQuery(call)}`;
-    return this.#object({ method: "PUT", path, body: object });
+    return this.#requestObject({ method: "PUT", path, body: object });
   }
 
   /** Resolves with the object, or with a Status if it was deleted immediately. */
   delete(resource: Resource, key: ObjectKey, body: object): Promise<KubeObject> {
-    return this.#object({ method: "DELETE", path: resourcePath(resource, key), body });
+    return this.#requestObject({ method: "DELETE", path: resourcePath(resource, key), body });
   }
 
   /** The body of a GET as a stream, for logs. */
@@ -235,8 +235,8 @@ export class ApiCalls {
   }
 
   /** Opens streams to a pod. */
-  channels(path: string, count: number): Promise<Channels> {
-    return this.#connection.channels({ path, count, signal: this.#signal });
+  openChannels(path: string, count: number): Promise<Channels> {
+    return this.#connection.connectChannels({ path, count, signal: this.#signal });
   }
 
   /** Opens a connection and upgrades it to the protocol that `headers` request. */
@@ -248,7 +248,7 @@ export class ApiCalls {
    * Returns a client for the same server that diverts writes to `take`. Each write resolves with
    * the result of `take`.
    */
-  taking(take: (request: RestRequest) => unknown): ApiCalls {
+  divertWritesTo(take: (request: RestRequest) => unknown): ApiCalls {
     const options = { onWarning: this.#onWarning, signal: this.#signal, root: this.#root };
     return new ApiCalls(this.#connection, { ...options, take });
   }
@@ -297,7 +297,7 @@ export class ApiCalls {
     }
   }
 
-  async #object(request: RestRequest): Promise<Stored> {
+  async #requestObject(request: RestRequest): Promise<Stored> {
     return (await this.json(request)) as Stored; // The response to an object's path is this object.
   }
 
@@ -319,13 +319,13 @@ function withItemType(item: Stored, list: ObjectList): Stored {
 
 function tableOf(value: unknown): Table {
   if (typeof value === "object" && value !== null && "kind" in value && value.kind === "Table") {
-    return { columnDefinitions: [], ...value, rows: [], ...rowsOf(value) } as Table; // The kind determines the type.
+    return { columnDefinitions: [], ...value, rows: [], ...withRowsArray(value) } as Table; // The kind determines the type.
   }
   throw new ConnectionError("Cannot print the answer: the server does not answer with tables");
 }
 
 /** Go encodes an empty list as null. */
-function rowsOf(value: object): object {
+function withRowsArray(value: object): object {
   return "rows" in value && Array.isArray(value.rows) ? { rows: value.rows } : {};
 }
 

@@ -8,7 +8,7 @@ import { LAST_APPLIED, lastApplied, withLastApplied, withSecretData } from "./la
 import type { ManifestTarget } from "./manifest-target.js";
 import { ObjectError, withContext } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";
-import { explainRefusedPatch } from "./refused-patch.js";
+import { explainRejectedPatch } from "./refused-patch.js";
 import { threeWayPatch } from "./three-way-patch.js";
 
 /** Whether the change is only predicted, by the client or by the server. */
@@ -157,6 +157,6 @@ async function change(
       resourceVersion === current.metadata.resourceVersion && options.dryRun === "none";
     return { outcome: isSame ? "unchanged" : "configured", object: patched };
   } catch (error) {
-    throw explainRefusedPatch(withContext(error, `error when patching "${source}"`), target);
+    throw explainRejectedPatch(withContext(error, `error when patching "${source}"`), target);
   }
 }

@@ -15,14 +15,14 @@ import {
 import type { ManifestTarget } from "./manifest-target.js";
 import { ObjectError } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";
-import { ofSagong } from "./past-session.js";
-import { patchFault } from "./refused-patch.js";
+import { explainIfUnsupported } from "./past-session.js";
+import { patchRejectionReason } from "./refused-patch.js";
 
 export type ApplyTogetherOptions =
   | (ApplyOptions & { readonly isServerSide: false })
   | (ServerSideOptions & { readonly isServerSide: true });
 
-interface Answer {
+interface TransactionResponse {
   readonly objects: readonly KubeObject[];
 }
 
@@ -40,7 +40,7 @@ const MAX_ATTEMPTS = 5;
  * Resolves with the results in manifest order. Rejects with the first error, which names the file
  * and line of its manifest.
  */
-export async function applyTogether(
+export async function applyAtomically(
   session: ObjectSession,
   targets: readonly ManifestTarget[],
   options: ApplyTogetherOptions,
@@ -69,7 +69,7 @@ async function applyOnce(
       requests.push({ index, request });
       return target.object;
     };
-    const planning = { ...session, calls: session.calls.taking(take) };
+    const planning = { ...session, calls: session.calls.divertWritesTo(take) };
     planned.push(
       await (options.isServerSide
         ? applyOnServer(planning, target, withoutServerDryRun(options))
@@ -102,7 +102,7 @@ async function send(
   { calls }: ObjectSession,
   planned: readonly PlannedRequest[],
   isDryRun: boolean,
-): Promise<Answer> {
+): Promise<TransactionResponse> {
   const requests = planned.map(({ request: { method, path, contentType, body } }) => ({
     method,
     path,
@@ -112,7 +112,7 @@ async function send(
   const path = `/sagong/transaction${isDryRun ? "?dryRun=All" : ""}`;
   try {
     const answer = calls.json({ method: "POST", path, body: { requests } });
-    return (await ofSagong(answer)) as Answer; // The server's response format.
+    return (await explainIfUnsupported(answer)) as TransactionResponse; // The server's response format.
   } catch (error) {
     throw withManifestIndex(error, planned);
   }
@@ -140,6 +140,6 @@ function withManifestLocation(error: unknown, targets: readonly ManifestTarget[]
   if (!target) return error;
   const { source, place } = target;
   return new ObjectError(
-    `nothing was applied: ${source}, ${place}: ${patchFault(error, target) ?? error.message}`,
+    `nothing was applied: ${source}, ${place}: ${patchRejectionReason(error, target) ?? error.message}`,
   );
 }

@@ -2,7 +2,7 @@ import { DEPLOYMENTS, type KubeObject, PODS, SERVICES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { whyPodsStop } from "./check-pods-keep-running.js";
+import { findCrashReason } from "./check-pods-keep-running.js";
 import { startDeadline } from "./deadline.js";
 import type { ObjectSession } from "./object-session.js";
 
@@ -52,7 +52,7 @@ function pod({
  * Runs the check on pods that have the given states at the first poll and at later polls. Returns
  * the result and the number of polls.
  */
-async function look(
+async function runCheck(
   [first, then = first]: readonly [readonly PodHistory[], (readonly PodHistory[])?],
   resource: typeof DEPLOYMENTS | typeof SERVICES | typeof PODS = DEPLOYMENTS,
 ): Promise<readonly [why: string | undefined, looks: number]> {
@@ -68,7 +68,7 @@ async function look(
   const object = { metadata: { name: "web", namespace: "default" }, spec: { selector } };
   const awaited = { resource: { ...resource, verbs: [], shortNames: [] }, object };
   const limit = startDeadline(clock, { ms: 4_000, signal });
-  const why = await whyPodsStop(
+  const why = await findCrashReason(
     session,
     awaited as unknown as { resource: never; object: KubeObject },
     { waitedMs: 0, limit },
@@ -77,34 +77,37 @@ async function look(
   return [why, looks];
 }
 
-describe("whyPodsStop()", () => {
+describe("findCrashReason()", () => {
   const fallen = "pod web-1 was ready, and did not stay up";
 
   it.each<[string, PodHistory]>([
     ["has restarted", { restarts: 1 }],
     ["is waiting to restart", { isReady: false }],
-  ])("names a pod that %s a moment after it was ready", async (_, then) => {
-    expect(await look([[{}], [then]])).toEqual([fallen, 2]);
+  ])("names a pod that %s shortly after it became ready", async (_, then) => {
+    expect(await runCheck([[{}], [then]])).toEqual([fallen, 2]);
   });
 
   it("reports nothing if the pods are unchanged a moment later", async () => {
-    expect(await look([[{}]])).toEqual([undefined, 2]);
+    expect(await runCheck([[{}]])).toEqual([undefined, 2]);
   });
 
   it.each<[string, PodHistory]>([
     ["a probe has reported the pods as ready", { hasProbe: true }],
     ["the pods have run for a while", { ageMs: 2_000 }],
   ])("does not wait if %s", async (_, life) => {
-    expect(await look([[life]])).toEqual([undefined, 1]);
+    expect(await runCheck([[life]])).toEqual([undefined, 1]);
   });
 
   it("names a standalone pod that has terminated", async () => {
-    expect(await look([[{}], [{ isReady: false, phase: "Failed" }]], PODS)).toEqual([fallen, 2]);
+    expect(await runCheck([[{}], [{ isReady: false, phase: "Failed" }]], PODS)).toEqual([
+      fallen,
+      2,
+    ]);
   });
 
   it("needs only one ready pod for a service, but all pods for a deployment", async () => {
     const pods = [{ hasProbe: true }, { name: "web-2", isReady: false }];
-    expect(await look([pods], SERVICES)).toEqual([undefined, 1]);
-    expect((await look([pods]))[0]).toBe("pod web-2 was ready, and did not stay up");
+    expect(await runCheck([pods], SERVICES)).toEqual([undefined, 1]);
+    expect((await runCheck([pods]))[0]).toBe("pod web-2 was ready, and did not stay up");
   });
 });

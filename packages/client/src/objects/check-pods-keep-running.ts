@@ -32,13 +32,13 @@ const WORKLOADS = [
  * sentence. On a slow machine, a program takes longer to fail. The check therefore waits as long as
  * the object took to become ready (`waitedMs`), within limits.
  */
-export async function whyPodsStop(
+export async function findCrashReason(
   session: ObjectSession,
   { resource, object }: { readonly resource: ServerResource; readonly object: KubeObject },
   { waitedMs, limit }: { readonly waitedMs: number; readonly limit: Deadline },
 ): Promise<string | undefined> {
   const { clock } = session;
-  const before = await countedPods(session, resource, object);
+  const before = await podsToCheck(session, resource, object);
   const isEnough = (isFine: (pod: Pod) => boolean, pods: readonly Pod[]): boolean =>
     // A service needs only one working pod.
     qualifiedResource(resource) === "services" ? pods.some(isFine) : pods.every(isFine);
@@ -49,15 +49,15 @@ export async function whyPodsStop(
   await delay(clock, momentMs, limit.signal).catch((error: unknown) => {
     if (!limit.hasPassed()) throw error;
   });
-  const runs = new Set(before.map(runOf));
-  const isUp = (pod: Pod): boolean => isReady(pod) && runs.has(runOf(pod));
-  const now = await countedPods(session, resource, object);
+  const runs = new Set(before.map(podRunId));
+  const isUp = (pod: Pod): boolean => isReady(pod) && runs.has(podRunId(pod));
+  const now = await podsToCheck(session, resource, object);
   if (now.length > 0 && isEnough(isUp, now)) return undefined;
   const fallen = now.find((pod) => !isUp(pod));
   return `${fallen ? `pod ${fallen.metadata.name}` : "it"} was ready, and did not stay up`;
 }
 
-async function countedPods(
+async function podsToCheck(
   session: ObjectSession,
   resource: ServerResource,
   object: KubeObject,
@@ -93,7 +93,7 @@ function isSettled(pod: Pod, nowMs: number): boolean {
 }
 
 /** Identifies a run of the pod. Changes with each restart of a container. */
-function runOf({ metadata, status }: Pod): string {
+function podRunId({ metadata, status }: Pod): string {
   const counts = (status?.containerStatuses ?? []).map(({ name, restartCount }) => [
     name,
     restartCount,

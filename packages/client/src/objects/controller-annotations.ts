@@ -7,7 +7,7 @@ const OF_CONTROLLERS =
 
 type Annotations = Readonly<Record<string, string>>;
 
-export function annotationsOf({ metadata }: KubeObject): {
+export function splitAnnotations({ metadata }: KubeObject): {
   readonly wanted: Annotations;
   readonly ofControllers: Annotations;
 } {

@@ -166,7 +166,7 @@ export class ResourceMap {
   }
 
   /** All resources that can be listed, each in its preferred version. */
-  listed(): readonly ServerResource[] {
+  listableResources(): readonly ServerResource[] {
     return preferredVersions(this.#resources.filter(({ verbs }) => verbs.includes("list")));
   }
 

@@ -19,10 +19,10 @@ export interface PodCommand {
    * Only for a command with a terminal. Receives a function to report the terminal's size,
    * initially and after each change.
    */
-  readonly terminal?: ((tell: (size: ClientSize) => void) => void) | undefined;
+  readonly terminal?: ((tell: (size: TerminalSize) => void) => void) | undefined;
 }
 
-export interface ClientSize {
+export interface TerminalSize {
   readonly columns: number;
   readonly rows: number;
 }
@@ -43,7 +43,10 @@ export async function execInPod(
   for (const word of command ?? []) query.append("command", word);
   const subresource = command ? "exec" : "attach";
   const path = resourcePath(PODS, { namespace, name: pod, subresource });
-  const { channels, closed, ping } = await calls.channels(`${path}?${query.toString()}`, CHANNELS);
+  const { channels, closed, ping } = await calls.openChannels(
+    `${path}?${query.toString()}`,
+    CHANNELS,
+  );
   const [input, output, errors, status, sizes] = channels;
   output?.on("data", stdout);
   errors?.on("data", stderr);
@@ -58,14 +61,14 @@ export async function execInPod(
     source.pipe(input);
     void closed.then(() => source.destroy());
   }
-  const stopPings = terminal && repeat(ping, clock);
+  const stopPings = terminal && startRepeating(ping, clock);
   await closed;
   stopPings?.();
   return exitCodeOf(text);
 }
 
 /** Calls `action` repeatedly, and returns a function that stops the calls. */
-function repeat(action: () => void, clock: Clock): () => void {
+function startRepeating(action: () => void, clock: Clock): () => void {
   const next = (): Timer =>
     clock.schedule(PING_MS, () => {
       action();

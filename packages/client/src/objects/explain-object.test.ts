@@ -30,7 +30,7 @@ function podWith(status: Partial<ContainerStatus>): KubeObject {
 }
 
 describe("explainObject()", () => {
-  it("shows the log from the error onward if a stack trace fills its end", async () => {
+  it("shows the log from the error line onward if the log ends with a long stack trace", async () => {
     const frames = Array.from({ length: 30 }, (_, i) => `    at step${i} (/app/a.js:${i}:1)`);
     const log = ["ready", "TypeError: no url", ...frames, "", "Node.js v20.20.2"];
     const state = { waiting: { reason: "CrashLoopBackOff" } };

@@ -5,7 +5,7 @@
  */
 import { isApiError, type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import type { ContainerStateTerminated, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import { causeLines } from "@sagong/base";
+import { errorCauseLines } from "@sagong/base";
 import { queryText, resourcePath } from "../rest/rest-path.js";
 import type { ServerResource } from "./discovery.js";
 import { objectEvents } from "./object-events.js";
@@ -56,7 +56,7 @@ async function explainPod(session: ObjectSession, pod: Pod): Promise<readonly st
   const event = await lastEvent(session, pod);
   const messages = unready.map(({ state }) => state?.waiting?.message).filter(Boolean);
   const isRepeated = messages.some((message = "") => event[0]?.includes(message));
-  const logs = await Promise.all(unready.map((container) => lastLines(session, pod, container)));
+  const logs = await Promise.all(unready.map((container) => lastLogLines(session, pod, container)));
   return [
     ...unready.map((container) => `container ${container.name} ${stateText(container)}`),
     ...(isRepeated ? [] : event),
@@ -72,7 +72,7 @@ function hasFailed({ ready, lastState }: ContainerStatus): boolean {
 function stateText({ ready, state, lastState, restartCount }: ContainerStatus): string {
   const { waiting, terminated } = state ?? {};
   const ended = terminated ?? lastState?.terminated;
-  const end = ended ? endText(ended) : undefined;
+  const end = ended ? terminationText(ended) : undefined;
   const present = waiting
     ? `waits (${waiting.reason ?? "no reason given"}${waiting.message ? `: ${waiting.message}` : ""})`
     : terminated
@@ -87,7 +87,7 @@ function stateText({ ready, state, lastState, restartCount }: ContainerStatus): 
 /** Reasons that say no more than the exit code. */
 const PLAIN_REASONS = ["Completed", "Error"];
 
-function endText({ exitCode, reason, message }: ContainerStateTerminated): string {
+function terminationText({ exitCode, reason, message }: ContainerStateTerminated): string {
   const why = reason === undefined || PLAIN_REASONS.includes(reason) ? "" : ` (${reason})`;
   return `ended with exit code ${exitCode}${why}${message ? `: ${message}` : ""}`;
 }
@@ -108,7 +108,7 @@ async function lastEvent(session: ObjectSession, object: KubeObject): Promise<re
 }
 
 /** Returns lines of the container's log, from the previous run if it is waiting for a restart. */
-async function lastLines(
+async function lastLogLines(
   { calls }: ObjectSession,
   { metadata }: Pod,
   { name: container, ready, state, restartCount }: ContainerStatus,
@@ -132,7 +132,7 @@ async function lastLines(
  * Returns the end of a log. If a stack trace would hide the error, the excerpt begins at the error.
  */
 function relevantLines(log: readonly string[]): readonly string[] {
-  const [cause = ""] = causeLines(log);
+  const [cause = ""] = errorCauseLines(log);
   const [end, error] = [Math.max(0, log.length - LOG_LINES), log.lastIndexOf(cause)];
   const from = error < 0 ? end : Math.min(end, error);
   const shown = log.slice(from, from + LOG_LINES);

@@ -28,11 +28,11 @@ it.each([
   ['"1"', "“a: b”", "line 6, column 6: there is a typographic quotation mark (“)"],
   ['"1"', "\n  – 1", "line 7, column 3: there is a long dash (–)"],
   ["  name", "\tname", "line 4, column 1: Tabs are not allowed as indentation: write spaces"],
-])("%j written as %j is refused with its cause", (from, to, why) => {
+])("rejects the character %j written as %j, and explains why", (from, to, why) => {
   expect(resultOf(MANIFEST.replace(from, to))).toContain(`cannot parse web.yaml: ${why}`);
 });
 
-it("accepts such characters inside string values", () => {
+it("accepts the same unusual characters inside string values", () => {
   const note = "Note:\u00A0“one\u00A0– two”";
   for (const text of [note, `"${note}"`, `|-\n    ${note}`])
     expect(resultOf(MANIFEST.replace('"1"', text))).toMatchObject({ data: { a: note } });

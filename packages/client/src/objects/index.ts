@@ -1,7 +1,7 @@
 /** Operations on objects of any kind, with the behaviour of kubectl, for any API server. */
 export { ApiCalls, type ListCall, type RawEvent, type Table, type TableRow } from "./api-calls.js";
 export { type ApplyResult, applyManifest, applyOnServer, type DryRun } from "./apply-manifest.js";
-export { applyTogether, type ApplyTogetherOptions } from "./apply-together.js";
+export { applyAtomically, type ApplyTogetherOptions } from "./apply-together.js";
 export { type Deadline, startDeadline, TimeoutError } from "./deadline.js";
 export { decodeManifest } from "./decode-manifest.js";
 export { defaultContainer } from "./default-container.js";
@@ -13,12 +13,12 @@ export {
   ResourceMap,
   type ServerResource,
 } from "./discovery.js";
-export { type ClientSize, execInPod, type PodCommand } from "./exec-in-pod.js";
+export { type TerminalSize, execInPod, type PodCommand } from "./exec-in-pod.js";
 export { followObject, followObjects } from "./follow-object.js";
 export { openPodPorts, type PodPorts } from "./forward-to-pod.js";
 export { splitJsonStream } from "./json-stream.js";
 export { LAST_APPLIED } from "./last-applied.js";
-export { findLogSources, type LogChoice, type LogSource } from "./log-sources.js";
+export { findLogSources, type LogSelection, type LogSource } from "./log-sources.js";
 export { type ManifestTarget, manifestTarget } from "./manifest-target.js";
 export { ObjectError, UnknownTypeError, withContext } from "./object-error.js";
 export { objectEvents } from "./object-events.js";

@@ -9,7 +9,7 @@ import { ObjectError } from "./object-error.js";
 import { objectPods } from "./object-pods.js";
 import type { ObjectSession } from "./object-session.js";
 
-export interface LogChoice {
+export interface LogSelection {
   /** A pod, an object with pods, or a label selector. */
   readonly of: { readonly resource: ServerResource; readonly name: string } | string;
   /** Default: the container in the pod's annotation, else its first one. */
@@ -29,7 +29,7 @@ export interface LogSource {
 /** Throws `ObjectError` if nothing is found. */
 export async function findLogSources(
   session: ObjectSession,
-  choice: LogChoice,
+  choice: LogSelection,
 ): Promise<readonly LogSource[]> {
   const pods = await findPods(session, choice);
   return pods.flatMap((pod) => containersOf(session, pod, choice));
@@ -37,7 +37,7 @@ export async function findLogSources(
 
 async function findPods(
   session: ObjectSession,
-  choice: LogChoice,
+  choice: LogSelection,
 ): Promise<readonly Stored<Pod>[]> {
   const { calls, namespace } = session;
   const { of, note } = choice;
@@ -70,7 +70,7 @@ async function findPods(
 function containersOf(
   { namespace }: ObjectSession,
   pod: Stored<Pod>,
-  choice: LogChoice,
+  choice: LogSelection,
 ): readonly LogSource[] {
   const { metadata, spec } = pod;
   const place = { namespace: metadata.namespace ?? namespace, pod: metadata.name };

@@ -61,7 +61,7 @@ describe("describeChanges()", () => {
     expect(told).toMatchObject({ what: "changed", fields: [{ before: 1, after: 3 }] });
   });
 
-  it("names no manager if the only changed managedFields entry just lost fields", () => {
+  it("names no author if the only change in managedFields is that an entry lost fields", () => {
     const entry = (fields: object): object => ({
       manager: "kubectl-client-side-apply",
       operation: "Update",

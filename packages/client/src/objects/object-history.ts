@@ -5,14 +5,14 @@ import { changedFields } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";
 import { queryText, resourcePath } from "../rest/rest-path.js";
 import type { ApiCalls } from "./api-calls.js";
-import { annotationsOf } from "./controller-annotations.js";
+import { splitAnnotations } from "./controller-annotations.js";
 import type {
   ObjectChange,
   ObjectDeletion,
   ObjectHistory,
   ToldChange,
 } from "./object-history-types.js";
-import { ofSagong } from "./past-session.js";
+import { explainIfUnsupported } from "./past-session.js";
 
 /** Default number of changes, as in the server. */
 const DEFAULT_CHANGES = 500;
@@ -37,7 +37,7 @@ export async function historyOf(
   for (let before = "latest"; ;) {
     const query = queryText({ limit: wanted - changes.length, before });
     const path = `/sagong/history${resourcePath(resource, key)}${query}`;
-    const answer = await ofSagong(calls.json({ method: "GET", path }));
+    const answer = await explainIfUnsupported(calls.json({ method: "GET", path }));
     const { next, ...page } = answer as HistoryPage; // The server's response format.
     changes = [...page.changes, ...changes];
     if (next === undefined || changes.length >= wanted) return { ...page, changes };
@@ -54,7 +54,7 @@ export async function deletionsOf(
   { namespace, limit }: { readonly namespace?: string | undefined; readonly limit: number },
 ): Promise<readonly ObjectDeletion[]> {
   const path = `/sagong/history${resourcePath(resource, { namespace })}${queryText({ limit })}`;
-  const found = (await ofSagong(calls.json({ method: "GET", path }))) as {
+  const found = (await explainIfUnsupported(calls.json({ method: "GET", path }))) as {
     readonly deletions: readonly ObjectDeletion[];
   }; // The server's response format.
   return found.deletions;
@@ -85,7 +85,7 @@ export function authorText({ user, manager }: Pick<ToldChange, "user" | "manager
 
 /** Removes the annotations in which controllers record their state. They count as status. */
 function withoutControllerAnnotations(object: KubeObject | undefined): KubeObject | undefined {
-  const annotations = object && annotationsOf(object).wanted;
+  const annotations = object && splitAnnotations(object).wanted;
   return object && { ...object, metadata: { ...object.metadata, annotations } };
 }
 
@@ -97,16 +97,23 @@ function managerOf(
   before: KubeObject | undefined,
   after: KubeObject | undefined,
 ): string | undefined {
-  const known = new Map(before?.metadata.managedFields?.map((entry) => [placeOf(entry), entry]));
+  const known = new Map(
+    before?.metadata.managedFields?.map((entry) => [managedEntryKey(entry), entry]),
+  );
   const written = (after?.metadata.managedFields ?? []).filter((entry) => {
-    const old = known.get(placeOf(entry));
+    const old = known.get(managedEntryKey(entry));
     return !old || old.time !== entry.time || fieldsLength(entry) > fieldsLength(old);
   });
   return written.toSorted((a, b) => ((a.time ?? "") < (b.time ?? "") ? -1 : 1)).at(-1)?.manager;
 }
 
 /** Identity of an entry within the managed fields. */
-function placeOf({ manager, operation, apiVersion, subresource }: ManagedFieldsEntry): string {
+function managedEntryKey({
+  manager,
+  operation,
+  apiVersion,
+  subresource,
+}: ManagedFieldsEntry): string {
   return JSON.stringify([manager, operation, apiVersion, subresource]);
 }
 
@@ -132,7 +139,7 @@ function statusOf(object: KubeObject | undefined): Readonly<Record<string, unkno
         ),
       }
     : {};
-  const marks = object ? annotationsOf(object).ofControllers : {};
+  const marks = object ? splitAnnotations(object).ofControllers : {};
   return Object.fromEntries([
     ...Object.entries({ ...status, ...told }).map(([name, value]) => [`status.${name}`, value]),
     ...Object.entries(marks).map(([name, value]) => [`metadata.annotations.${name}`, value]),

@@ -68,7 +68,7 @@ describe("parseManifests()", () => {
     });
   });
 
-  it("merges with <<", () => {
+  it("supports the YAML merge key <<", () => {
     const [found] = parseValidManifests(`${MAP}x: &base {a: 1}\ndata:\n  <<: *base\n  b: 2\n`);
     expect(found?.object).toMatchObject({ data: { a: 1, b: 2 } });
   });

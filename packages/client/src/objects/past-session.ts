@@ -15,7 +15,7 @@ export interface PastMoment {
 /** Resolves a moment: `10m` ago, a time or a revision. Rejects with `ApiError` if it is invalid. */
 export async function momentOf(calls: ApiCalls, when: string): Promise<PastMoment> {
   const path = `/sagong/at/${encodeURIComponent(when)}`;
-  return (await ofSagong(calls.json({ method: "GET", path }))) as PastMoment; // The server's response format.
+  return (await explainIfUnsupported(calls.json({ method: "GET", path }))) as PastMoment; // The server's response format.
 }
 
 export async function openPastSession<S extends ObjectSession>(
@@ -27,7 +27,7 @@ export async function openPastSession<S extends ObjectSession>(
   const ms = Date.parse(time);
   return {
     ...session,
-    calls: session.calls.below(`/sagong/at/${revision}`),
+    calls: session.calls.withPathPrefix(`/sagong/at/${revision}`),
     clock: {
       wallMs: () => ms,
       monotonicMs: () => clock.monotonicMs(),
@@ -39,7 +39,7 @@ export async function openPastSession<S extends ObjectSession>(
 /**
  * Adds an explanation to the error from a non-Sagong API server, which does not know these paths.
  */
-export async function ofSagong<T>(answer: Promise<T>): Promise<T> {
+export async function explainIfUnsupported<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer;
   } catch (error) {

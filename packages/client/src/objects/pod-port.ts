@@ -4,7 +4,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
 import { ObjectError } from "./object-error.js";
 
-export interface PortOwner {
+export interface PodAndOwner {
   readonly pod: Pod;
   /** The object that the user has named: the pod itself, a service or a workload. */
   readonly owner: KubeObject;
@@ -14,7 +14,7 @@ export interface PortOwner {
  * `port` is a number or a name. A service's port is converted to the target port of its pods. Throws
  * `ObjectError`.
  */
-export function podPort(port: string, { pod, owner }: PortOwner): number {
+export function podPort(port: string, { pod, owner }: PodAndOwner): number {
   const target = owner.kind === "Service" ? servicePort(port, owner) : port;
   if (/^\d+$/.test(target)) return Number(target);
   const named = (pod.spec?.containers ?? [])

@@ -4,7 +4,7 @@
  */
 import { isYamlTooDeep, type YamlOptions } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
-import { unifyYamlText, yamlFaultOf } from "@sagong/base/yaml";
+import { normalizeYamlText, findYamlProblem } from "@sagong/base/yaml";
 import { type Document, LineCounter, parseAllDocuments } from "yaml";
 import { splitJsonStream, type TextPart } from "./json-stream.js";
 import { ObjectError } from "./object-error.js";
@@ -26,12 +26,12 @@ export function readDocuments(
 ): readonly (ParsedDocument | ObjectError)[] {
   if (isYamlTooDeep(text))
     return [new ObjectError(`cannot parse ${source}: it is nested too deep`)];
-  const documents = splitJsonStream(unifyYamlText(text)).flatMap((part) =>
+  const documents = splitJsonStream(normalizeYamlText(text)).flatMap((part) =>
     documentsOf(part, options),
   );
   return documents.map(({ document, lineOf, text: part }, at) => {
     const place = documents.length > 1 ? `document ${at + 1}, ` : "";
-    const fault = yamlFaultOf(document, part);
+    const fault = findYamlProblem(document, part);
     if (fault) {
       const { line, col } = lineOf(fault.at);
       return new ObjectError(

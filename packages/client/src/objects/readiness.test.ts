@@ -119,7 +119,7 @@ it.each<[string, ReadinessResource, object, string]>([
     { status: condition("Stalled", "True", "no such host") },
     "failed: it is stalled: no such host",
   ],
-])("readinessOf() of %s", (_, resource, fields, expected) => {
+])("readinessOf() reports the readiness of %s", (_, resource, fields, expected) => {
   const object: KubeObject = { metadata: {}, ...fields };
   const readiness = readinessOf(resource, object);
   const text = "why" in readiness ? `${readiness.state}: ${readiness.why}` : readiness.state;

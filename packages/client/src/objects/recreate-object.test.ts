@@ -8,7 +8,10 @@ const metadata = { name: "migrate", namespace: "shop", annotations: { [RECREATE]
 const job = { apiVersion: "batch/v1", kind: "Job", metadata };
 
 /** Applies a changed job. After each check, another client writes `change` to the job. */
-async function applyDuring(change: { readonly status?: object; readonly uid?: string }) {
+async function applyWithConcurrentChange(change: {
+  readonly status?: object;
+  readonly uid?: string;
+}) {
   let live = { ...job, status: {}, metadata: { ...metadata, uid: "a", resourceVersion: "1" } };
   const deletions: unknown[] = [];
   const calls = {
@@ -36,14 +39,14 @@ async function applyDuring(change: { readonly status?: object; readonly uid?: st
   return { error: String(error), deletions };
 }
 
-it("does not delete a job that starts after the check", async () => {
-  const { error, deletions } = await applyDuring({ status: { active: 1 } });
+it("does not delete a job that starts running between the check and the deletion", async () => {
+  const { error, deletions } = await applyWithConcurrentChange({ status: { active: 1 } });
   expect(deletions).toEqual([{ uid: "a", resourceVersion: "1" }]);
   expect(error).toContain("job/migrate still runs");
 });
 
 it("checks a replaced object again, and gives up if it keeps changing", async () => {
-  const { error, deletions } = await applyDuring({ uid: "b" });
+  const { error, deletions } = await applyWithConcurrentChange({ uid: "b" });
   expect(deletions).toHaveLength(5);
   expect(deletions[1]).toEqual({ uid: "b", resourceVersion: "2" });
   expect(error).toContain("changed");

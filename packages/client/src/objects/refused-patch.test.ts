@@ -1,6 +1,6 @@
 import { ApiError } from "@sagong/api";
 import { expect, it } from "vitest";
-import { explainRefusedPatch } from "./refused-patch.js";
+import { explainRejectedPatch } from "./refused-patch.js";
 
 const target = {
   resource: { group: "apps", version: "v1", kind: "Deployment" },
@@ -16,14 +16,14 @@ it.each([
   'strict decoding error: unknown field "spec.replicsa", unknown field "spec.foo"',
   "json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32",
 ])("a rejected patch is reported as an error in its manifest: %s", (why) => {
-  expect(explainRefusedPatch(ofPatch(why), target)).toHaveProperty(
+  expect(explainRejectedPatch(ofPatch(why), target)).toHaveProperty(
     "message",
     `error when patching "web.yaml": Deployment "web" in version "v1" cannot be handled as a Deployment: ${why}`,
   );
 });
 
-it("a long patch is also omitted from the message", () => {
-  const error = explainRefusedPatch(ofPatch("no", { a: "x".repeat(100_000) }), target);
+it("the error message also omits a long patch", () => {
+  const error = explainRejectedPatch(ofPatch("no", { a: "x".repeat(100_000) }), target);
   expect(error).toHaveProperty("message", expect.stringMatching(/as a Deployment: no$/));
 });
 
@@ -33,5 +33,5 @@ it.each([
   invalid("Required value"),
   new Error("lost"),
 ])("other errors are unchanged: %s", (error) => {
-  expect(explainRefusedPatch(error, target)).toBe(error);
+  expect(explainRejectedPatch(error, target)).toBe(error);
 });

@@ -11,8 +11,8 @@ export interface PatchedManifest extends Pick<ManifestTarget, "name" | "source">
 }
 
 /** Returns the error to show. Only errors for refused patches are rewritten. */
-export function explainRefusedPatch(error: unknown, manifest: PatchedManifest): unknown {
-  const fault = patchFault(error, manifest);
+export function explainRejectedPatch(error: unknown, manifest: PatchedManifest): unknown {
+  const fault = patchRejectionReason(error, manifest);
   if (fault === undefined) return error;
   return new ApiError("Invalid", `error when patching "${manifest.source}": ${fault}`);
 }
@@ -20,7 +20,7 @@ export function explainRefusedPatch(error: unknown, manifest: PatchedManifest): 
 /**
  * The server's reason for refusing a patch, reworded for the manifest. Undefined for other errors.
  */
-export function patchFault(
+export function patchRejectionReason(
   error: unknown,
   { resource: { kind, version }, name }: Omit<PatchedManifest, "source">,
 ): string | undefined {

@@ -41,7 +41,7 @@ describe("deploymentStatus()", () => {
     });
   });
 
-  it("fails past its deadline", () => {
+  it("fails if the progress deadline is exceeded", () => {
     const conditions = [
       { type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded" },
     ];
@@ -56,7 +56,7 @@ describe("daemonSetStatus()", () => {
   const status = { ...counts, desiredNumberScheduled: 2, observedGeneration: 1 };
   const metadata = { name: "d", generation: 1 };
 
-  it("counts pods", () => {
+  it("reports how many pods are updated, and is done when all pods are available", () => {
     expect(
       daemonSetStatus({ metadata, status: { ...status, updatedNumberScheduled: 1 } }).text,
     ).toBe(

@@ -2,12 +2,13 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { strategicMergePatch } from "@sagong/api/patch";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { threeWayPatch, type ThreeWay } from "./three-way-patch.js";
+import { threeWayPatch, type ThreeWayVersions } from "./three-way-patch.js";
 
 const schema = loadSchema();
 const POD_SPEC = "io.k8s.api.core.v1.PodSpec";
 
-const podPatch = (versions: ThreeWay) => threeWayPatch(versions, { schema, typeName: POD_SPEC });
+const podPatch = (versions: ThreeWayVersions) =>
+  threeWayPatch(versions, { schema, typeName: POD_SPEC });
 
 describe("threeWayPatch() of maps", () => {
   it("sets changed fields, removes fields dropped from the manifest, and keeps the rest", () => {
@@ -33,7 +34,7 @@ describe("threeWayPatch() of maps", () => {
     expect(threeWayPatch(versions)).toBeUndefined();
   });
 
-  it("undoes what another writer changed", () => {
+  it("reverts changes that another writer made to the manifest's fields", () => {
     const manifest = { spec: { replicas: 3 } };
     const current = { spec: { replicas: 5 } };
     expect(threeWayPatch({ original: manifest, modified: manifest, current })).toEqual(manifest);
@@ -65,7 +66,7 @@ describe("threeWayPatch() of maps", () => {
 describe("threeWayPatch() of lists with keys", () => {
   const container = (name: string, more: object = {}) => ({ name, image: `${name}:1`, ...more });
 
-  it("changes the item with the same key, and keeps items that others added", () => {
+  it("patches the item with the same key, and keeps items that other writers added", () => {
     const current = {
       containers: [container("a", { terminationMessagePath: "/x" }), container("sidecar")],
     };
@@ -98,7 +99,7 @@ describe("threeWayPatch() of lists with keys", () => {
     });
   });
 
-  it("reorders items without repeating them", () => {
+  it("reorders items without including their content in the patch", () => {
     const current = { containers: [container("a"), container("b")] };
     const modified = { containers: [container("b"), container("a")] };
     expect(podPatch({ original: current, modified, current })).toEqual({
@@ -117,7 +118,7 @@ describe("threeWayPatch() of lists with keys", () => {
     expect(strategicMergePatch(schema, POD_SPEC, { document: current, patch })).toEqual(modified);
   });
 
-  it("resets a manually tuned strategy to the manifest's", () => {
+  it("resets a manually changed strategy to the value in the manifest", () => {
     const typeName = "io.k8s.api.apps.v1.DeploymentSpec";
     const manifest = { strategy: { type: "RollingUpdate" } };
     const current = { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 9 } } };
@@ -134,7 +135,7 @@ describe("threeWayPatch() of lists with keys", () => {
     expect(threeWayPatch(versions, { schema, typeName })).toEqual(selector("b"));
   });
 
-  it("replaces items that share a key together", () => {
+  it("replaces all items with the same merge key as a group", () => {
     const typeName = "io.k8s.api.core.v1.ServiceSpec";
     const ports = (...of: string[]) => of.map((protocol) => ({ port: 53, protocol }));
     const current = { ports: ports("TCP", "UDP").map((port) => ({ ...port, targetPort: 53 })) };

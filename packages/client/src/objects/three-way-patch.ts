@@ -16,7 +16,7 @@ import { type PatchField, patchFieldOf } from "@sagong/api/patch";
 import type { Schema, TypeRef } from "@sagong/api/schema";
 import { isRecord } from "@sagong/base";
 
-export interface ThreeWay {
+export interface ThreeWayVersions {
   /** The last applied manifest; undefined if there is none. */
   readonly original: unknown;
   /** The current manifest, with the annotation that records it. */
@@ -27,11 +27,11 @@ export interface ThreeWay {
 
 /** Undefined if nothing has to be changed. Omit `strategic` for kinds without a schema. */
 export function threeWayPatch(
-  versions: ThreeWay,
+  versions: ThreeWayVersions,
   strategic?: { readonly schema: Schema; readonly typeName: string },
 ): Tree | undefined {
   const differ = new Differ(strategic?.schema);
-  const patch = differ.tree(strategic?.typeName, versions);
+  const patch = differ.diffTree(strategic?.typeName, versions);
   return Object.keys(patch).length === 0 ? undefined : patch;
 }
 
@@ -45,7 +45,7 @@ class Differ {
   }
 
   /** The patch of one map; empty if nothing changes. */
-  tree(type: TypeRef | undefined, { original, modified, current }: ThreeWay): Tree {
+  diffTree(type: TypeRef | undefined, { original, modified, current }: ThreeWayVersions): Tree {
     const before = isRecord(original) ? original : {};
     const after = isRecord(modified) ? modified : {};
     const live = isRecord(current) ? current : {};
@@ -53,7 +53,7 @@ class Differ {
     for (const [key, value] of Object.entries(after)) {
       if (value === undefined) continue;
       const versions = { original: before[key], modified: value, current: live[key] };
-      this.#field(patch, key, { field: patchFieldOf(this.#schema, type, key), ...versions });
+      this.#diffField(patch, key, { field: patchFieldOf(this.#schema, type, key), ...versions });
     }
     for (const key of Object.keys(before)) {
       if (after[key] === undefined && live[key] !== undefined) patch[key] = null;
@@ -61,10 +61,10 @@ class Differ {
     return patch;
   }
 
-  #field(
+  #diffField(
     patch: Record<string, unknown>,
     key: string,
-    { field, ...versions }: ThreeWay & { readonly field: PatchField },
+    { field, ...versions }: ThreeWayVersions & { readonly field: PatchField },
   ): void {
     const { modified, current } = versions;
     if (modified === null) {
@@ -72,20 +72,20 @@ class Differ {
     } else if (current === undefined || current === null) {
       patch[key] = modified;
     } else if (isRecord(modified) && isRecord(current)) {
-      const inner = this.#map(field, { ...versions, modified, current });
+      const inner = this.#diffMap(field, { ...versions, modified, current });
       if (inner) patch[key] = inner;
     } else if (Array.isArray(modified) && Array.isArray(current) && field.strategy === "merge") {
-      this.#list(patch, key, { ...versions, field, modified, current });
+      this.#diffList(patch, key, { ...versions, field, modified, current });
     } else if (!equalTrees(modified, current)) patch[key] = modified;
   }
 
-  #map(
+  #diffMap(
     { type, strategy, retainsKeys }: PatchField,
     versions: { readonly original: unknown; readonly modified: Tree; readonly current: Tree },
   ): Tree | undefined {
     const { modified, current } = versions;
     if (strategy === "replace") return equalTrees(modified, current) ? undefined : modified;
-    const inner = this.tree(type, versions);
+    const inner = this.diffTree(type, versions);
     const isPresent = (tree: Tree, key: string): boolean => (tree[key] ?? null) !== null;
     // Also removes members that other clients have added, because only one member of a union may be set.
     const hasOthers = Object.keys(current).some(
@@ -98,7 +98,7 @@ class Differ {
     return Object.keys(inner).length === 0 ? undefined : inner;
   }
 
-  #list(patch: Record<string, unknown>, key: string, list: ListVersions): void {
+  #diffList(patch: Record<string, unknown>, key: string, list: ListVersions): void {
     const { field, modified, current } = list;
     const { mergeKey } = field;
     const original: readonly unknown[] = Array.isArray(list.original) ? list.original : [];
@@ -115,7 +115,7 @@ class Differ {
       // Items with the same key (ports 53/TCP and 53/UDP) cannot be merged, so the list is replaced.
       const same =
         modified.length === current.length &&
-        modified.every((item, at) => this.#isWithin(field, item, current[at]));
+        modified.every((item, at) => this.#isSubsetOfLive(field, item, current[at]));
       if (!same) patch[key] = [{ $patch: "replace" }, ...modified];
       return;
     }
@@ -135,7 +135,7 @@ class Differ {
         continue;
       }
       const original = find(list.original, value);
-      const inner = this.#map(itemOf(field), { original, modified: item, current: live });
+      const inner = this.#diffMap(itemOf(field), { original, modified: item, current: live });
       if (inner) changes.push({ ...inner, [mergeKey]: value });
     }
     for (const item of list.original.filter(isRecord)) {
@@ -175,9 +175,9 @@ class Differ {
   }
 
   /** Whether the live item already contains everything that the manifest specifies. */
-  #isWithin({ type }: PatchField, modified: unknown, current: unknown): boolean {
+  #isSubsetOfLive({ type }: PatchField, modified: unknown, current: unknown): boolean {
     const versions = { original: undefined, modified, current };
-    return Object.keys(this.tree(type, versions)).length === 0;
+    return Object.keys(this.diffTree(type, versions)).length === 0;
   }
 }
 

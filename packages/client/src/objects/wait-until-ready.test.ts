@@ -1,5 +1,5 @@
 import { VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import type { ApiCalls } from "./api-calls.js";
 import { waitUntilReady } from "./wait-until-ready.js";
@@ -19,6 +19,6 @@ it("reports an unreachable server rather than a missing object", async () => {
   );
   await Promise.all([
     expect(waited).rejects.toThrow(/web is not ready after 4 s: the API server has not answered$/),
-    elapse(clock, 5_000),
+    advanceClock(clock, 5_000),
   ]);
 });

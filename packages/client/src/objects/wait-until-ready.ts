@@ -7,7 +7,7 @@ import {
   type Resource,
 } from "@sagong/api";
 import { isRecord } from "@sagong/base";
-import { whyPodsStop } from "./check-pods-keep-running.js";
+import { findCrashReason } from "./check-pods-keep-running.js";
 import { type Deadline, startDeadline } from "./deadline.js";
 import { keyIn, type ServerResource, formatObjectName } from "./discovery.js";
 import { explainObject } from "./explain-object.js";
@@ -45,7 +45,7 @@ export async function waitUntilReady(
         if (endpoints.readiness.state !== "ready") break;
       }
       const waitedMs = session.clock.monotonicMs() - sinceMs;
-      const why = await whyPodsStop(session, { resource, object }, { waitedMs, limit });
+      const why = await findCrashReason(session, { resource, object }, { waitedMs, limit });
       if (why === undefined) return object;
       seen = { object, readiness: { state: "waiting", why } };
       if (limit.hasPassed()) break;

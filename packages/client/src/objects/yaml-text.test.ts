@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { withoutManagedFields, formatReadableYaml, yamlText } from "./yaml-text.js";
 
 describe("yamlText()", () => {
-  it("orders fields, leaves lists unindented and quotes what would be misread", () => {
+  it("sorts fields, does not indent lists, and quotes ambiguous strings", () => {
     const value = {
       kind: "X",
       apiVersion: "v1",
@@ -79,7 +79,7 @@ describe("yamlText()", () => {
   });
 });
 
-it("withoutManagedFields() strips them from an object and from the items of a list", () => {
+it("withoutManagedFields() strips managedFields from an object and from list items", () => {
   const object = { metadata: { name: "a", managedFields: [{}] } };
   expect(withoutManagedFields(object)).toEqual({ metadata: { name: "a" } });
   expect(withoutManagedFields({ items: [object] })).toEqual({

@@ -60,7 +60,8 @@ function documentOf(value: unknown): Document {
   });
   visit(document, {
     Scalar: (_key, node) => {
-      if (typeof node.value === "string" && isMisread(node.value)) node.type = Scalar.QUOTE_DOUBLE;
+      if (typeof node.value === "string" && needsQuotes(node.value))
+        node.type = Scalar.QUOTE_DOUBLE;
     },
   });
   return document;
@@ -74,7 +75,7 @@ const GO_NUMBER =
   /^[-+]?(?:0x[\da-f]+|0o[0-7]+|0b[-+]?[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
 
 /** Whether YAML 1.1, which Kubernetes' tools use, would read the plain text as another type: yes, 010, 1:30. */
-function isMisread(text: string): boolean {
+function needsQuotes(text: string): boolean {
   if (text === "" || text === "<<") return true; // `<<` is a merge key.
   if (/^[-+.\d]/.test(text) && GO_NUMBER.test(text.replaceAll("_", ""))) return true;
   if (text.length > MAX_MISREAD || !/^[-+.~\d=<eEnNyYtTfFoO]/.test(text)) return false;

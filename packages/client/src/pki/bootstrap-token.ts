@@ -54,12 +54,12 @@ export function usableToken(
     metadata.name === `${NAME_PREFIX}${id}` &&
     text !== "" &&
     dataOf(secret, `usage-bootstrap-${use}`) === "true" &&
-    (bootstrapEndMs(secret) ?? Infinity) > nowMs;
+    (bootstrapExpiryMs(secret) ?? Infinity) > nowMs;
   return isUsable ? { id, secret: text } : undefined;
 }
 
 /** Expiry time; undefined if the token does not expire. An invalid time counts as expired. */
-export function bootstrapEndMs(secret: Secret): number | undefined {
+export function bootstrapExpiryMs(secret: Secret): number | undefined {
   const text = dataOf(secret, "expiration");
   if (text === "") return undefined;
   const endMs = Date.parse(text);
@@ -69,7 +69,7 @@ export function bootstrapEndMs(secret: Secret): number | undefined {
 /** The user of a token; undefined if the token does not match the secret. */
 export function bootstrapUser(token: string, secret: Secret, nowMs: number): User | undefined {
   const known = usableToken(secret, "authentication", nowMs);
-  if (!known || !isSame(token, `${known.id}.${known.secret}`)) return undefined;
+  if (!known || !equalsInConstantTime(token, `${known.id}.${known.secret}`)) return undefined;
   const text = dataOf(secret, "auth-extra-groups");
   const more = text === "" ? [] : text.split(",");
   if (!more.every((group) => MORE_GROUPS.test(group))) return undefined;
@@ -78,7 +78,7 @@ export function bootstrapUser(token: string, secret: Secret, nowMs: number): Use
 }
 
 /** Compares in constant time, so that the duration does not reveal how much is correct. */
-function isSame(given: string, known: string): boolean {
+function equalsInConstantTime(given: string, known: string): boolean {
   const [a, b] = [Buffer.from(given), Buffer.from(known)];
   return a.length === b.length && timingSafeEqual(a, b);
 }

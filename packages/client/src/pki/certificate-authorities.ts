@@ -29,7 +29,7 @@ export class CertificateAuthorities {
     );
   }
 
-  overlap(others: CertificateAuthorities): boolean {
+  sharesAuthorityWith(others: CertificateAuthorities): boolean {
     const theirs = new Set(others.#authorities.map(({ fingerprint256 }) => fingerprint256));
     return this.#authorities.some(({ fingerprint256 }) => theirs.has(fingerprint256));
   }

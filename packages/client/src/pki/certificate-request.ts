@@ -53,7 +53,7 @@ export function readCertificateRequest(der: Uint8Array): CertificateRequest {
     ...nameOf(subject),
     subject: encodeASN1(subject),
     publicKey: key,
-    alternatives: attributes ? alternativesOf(attributes) : [],
+    alternatives: attributes ? alternativeNamesOf(attributes) : [],
   };
 }
 
@@ -66,11 +66,11 @@ const KINDS: Readonly<Record<number, AlternativeName["kind"]>> = {
   7: "address",
 };
 
-function alternativesOf(attributes: ASN1Value): readonly AlternativeName[] {
-  const extensions = partsOf(attributes)
+function alternativeNamesOf(attributes: ASN1Value): readonly AlternativeName[] {
+  const extensions = elementsOf(attributes)
     .map((one) => one.sequence())
     .filter((one) => one.at(0).objectIdentifier().is(EXTENSION_REQUEST))
-    .flatMap((one) => partsOf(one.at(1)))
+    .flatMap((one) => elementsOf(one.at(1)))
     .flatMap((one) => one.sequence().elements)
     .map((one) => one.sequence());
   const found = extensions.find((one) => one.at(0).objectIdentifier().is(SUBJECT_ALTERNATIVES));
@@ -84,7 +84,7 @@ function alternativesOf(attributes: ASN1Value): readonly AlternativeName[] {
 }
 
 /** The elements of a constructed value, even if it has a context-specific tag. */
-function partsOf(value: ASN1Value): readonly ASN1Value[] {
+function elementsOf(value: ASN1Value): readonly ASN1Value[] {
   const parts: ASN1Value[] = [];
   for (let rest = value.contents(); rest.length > 0;) {
     const [part, size] = parseASN1(rest);

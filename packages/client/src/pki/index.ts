@@ -2,7 +2,7 @@
 export {
   BOOTSTRAP_NAMESPACE,
   BOOTSTRAP_TOKEN_TYPE,
-  bootstrapEndMs,
+  bootstrapExpiryMs,
   bootstrapSecretName,
   type BootstrapToken,
   bootstrapUser,
@@ -44,7 +44,7 @@ export {
   REVOCATIONS,
   revokeCertificates,
 } from "./revocations.js";
-export { createBoxReader, sealBox, type SealedBox } from "./sealed-box.js";
+export { createBoxRecipient, sealBox, type SealedBox } from "./sealed-box.js";
 export { ACCOUNT_NAME, ACCOUNT_UID, signSecretToken, TOKEN_SECRET_TYPE } from "./secret-token.js";
 export {
   publicKeysIn,

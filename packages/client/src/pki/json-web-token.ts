@@ -65,7 +65,7 @@ export function readToken(
 ): SecretTokenClaims | TokenClaims | undefined {
   const [head = "", claims = "", signature = "", ...rest] = text.split(".");
   if (rest.length > 0) return undefined;
-  const { alg, kid } = headOf(head);
+  const { alg, kid } = parseTokenHeader(head);
   const named = keys.filter(({ id }) => id === kid);
   const signed = Buffer.from(`${head}.${claims}`);
   const shown = Buffer.from(signature, "base64url");
@@ -80,7 +80,7 @@ function hashOf(algorithm: string): string {
   return `sha${algorithm.slice(-3)}`;
 }
 
-function headOf(text: string): { readonly alg?: unknown; readonly kid?: unknown } {
+function parseTokenHeader(text: string): { readonly alg?: unknown; readonly kid?: unknown } {
   try {
     // The header can be any JSON value.
     return (decodeSegment(text) as { readonly alg?: unknown } | null) ?? {};

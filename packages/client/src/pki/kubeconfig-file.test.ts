@@ -71,14 +71,14 @@ users:
     expect(readFileSync(path, "utf8")).toBe(text);
   });
 
-  it("keeps a file whose lines end with CR", () => {
+  it("keeps the settings in a file with CR line endings", () => {
     writeFileSync(path, "clusters: []\rpreferences: {colors: true}\r");
     renew(1);
     expect(said).toEqual([]);
     expect(parse(readFileSync(path, "utf8")).preferences).toEqual({ colors: true });
   });
 
-  it("refills a file from which kubectl has deleted everything", () => {
+  it("restores the entries in a file that kubectl has emptied", () => {
     writeFileSync(path, 'clusters: []\ncontexts: null\ncurrent-context: ""\nusers: []\n');
     renew(1);
     expect(load().server).toBe("https://127.0.0.1:1");

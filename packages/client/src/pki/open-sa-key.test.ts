@@ -42,7 +42,7 @@ it("openServiceAccountKey() accepts an RSA key from kubeadm", async () => {
   ).toBeUndefined();
 });
 
-it("openServiceAccountKey() names an empty key file", async () => {
+it("openServiceAccountKey() reports an empty key file by name", async () => {
   await writeFile(join(dir, "sa.key"), "");
   expect(() => openServiceAccountKey(dir)).toThrow(
     `Cannot read ${join(dir, "sa.key")}: expected a private key in PEM`,

@@ -165,7 +165,7 @@ describe("openPki()", () => {
   it.each([
     ["is empty", () => ""],
     ["belongs to another certificate", (pki: ClusterPki) => pki.apiServer.key],
-  ])("makes a new pair if a client's key %s", async (_title, damaged) => {
+  ])("creates a new key and certificate if a client's key %s", async (_title, damaged) => {
     const pki = await open();
     await pki.clientCertificate("admin", ADMIN);
     writeFileSync(join(dir, "pki", "admin.key"), damaged(pki));
@@ -212,7 +212,7 @@ describe("makeStoreCertificates()", () => {
     expect(admin.verify(ca.publicKey)).toBe(false);
   });
 
-  it("keeps the store's certificates for as long as a store may run", () => {
+  it("reuses the store's certificates, which are still valid after many years", () => {
     make();
     const first = read("member").fingerprint256;
     clock.advance(3_000 * DAY_MS);

@@ -86,7 +86,7 @@ export async function openPki(
   const apiServer = await leaf("apiserver", {
     subject: { commonName: "kube-apiserver", organization: "" },
     names: [...new Set([...SERVER_NAMES, ...names])],
-    addresses: [...new Set(["127.0.0.1", "::1", ...addresses.filter(isSpecified)])],
+    addresses: [...new Set(["127.0.0.1", "::1", ...addresses.filter(isSpecificAddress)])],
   });
   return {
     ca: authority.pem,
@@ -151,7 +151,7 @@ export function makeStoreCertificates(
 }
 
 /** Clients cannot connect to the "any" address. */
-function isSpecified(address: string): boolean {
+function isSpecificAddress(address: string): boolean {
   return address !== "0.0.0.0" && address !== "::";
 }
 

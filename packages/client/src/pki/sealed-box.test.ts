@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { createBoxReader, sealBox } from "./sealed-box.js";
+import { createBoxRecipient, sealBox } from "./sealed-box.js";
 
 it("only the recipient can open a sealed message", () => {
-  const [reader, other] = [createBoxReader(), createBoxReader()];
+  const [reader, other] = [createBoxRecipient(), createBoxRecipient()];
   const letter = sealBox("the authority's key", reader.publicKey);
   expect(reader.open(letter)).toBe("the authority's key");
   expect(() => other.open(letter)).toThrow("authenticate");
@@ -10,7 +10,7 @@ it("only the recipient can open a sealed message", () => {
 });
 
 it("rejects a message that was modified in transit", () => {
-  const reader = createBoxReader();
+  const reader = createBoxRecipient();
   const letter = sealBox("the authority's key", reader.publicKey);
   const content = Buffer.from(letter.content, "base64");
   content[0] = (content[0] ?? 0) ^ 1;

@@ -22,7 +22,7 @@ export interface SealedBox {
   readonly content: string;
 }
 
-export interface BoxReader {
+export interface BoxRecipient {
   /** Public key for the sender: SPKI in base64. */
   readonly publicKey: string;
   /** Throws if the message is for another recipient or was changed. */
@@ -35,12 +35,12 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const PURPOSE = "sagong sealed letter";
 
-export function createBoxReader(): BoxReader {
+export function createBoxRecipient(): BoxRecipient {
   const { publicKey, privateKey } = generateKeyPairSync("x25519");
   return {
-    publicKey: textOf(publicKey),
+    publicKey: encodePublicKey(publicKey),
     open: ({ publicKey: writer, nonce, content }) => {
-      const key = sharedKey(privateKey, keyOf(writer));
+      const key = sharedKey(privateKey, decodePublicKey(writer));
       const bytes = Buffer.from(content, "base64");
       const decipher = createDecipheriv(CIPHER, key, Buffer.from(nonce, "base64"));
       decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
@@ -56,10 +56,10 @@ export function createBoxReader(): BoxReader {
 export function sealBox(text: string, reader: string): SealedBox {
   const { publicKey, privateKey } = generateKeyPairSync("x25519");
   const nonce = randomBytes(NONCE_BYTES);
-  const cipher = createCipheriv(CIPHER, sharedKey(privateKey, keyOf(reader)), nonce);
+  const cipher = createCipheriv(CIPHER, sharedKey(privateKey, decodePublicKey(reader)), nonce);
   const content = Buffer.concat([cipher.update(text, "utf8"), cipher.final(), cipher.getAuthTag()]);
   return {
-    publicKey: textOf(publicKey),
+    publicKey: encodePublicKey(publicKey),
     nonce: nonce.toString("base64"),
     content: content.toString("base64"),
   };
@@ -70,11 +70,11 @@ function sharedKey(own: KeyObject, others: KeyObject): Buffer {
   return Buffer.from(hkdfSync("sha256", secret, Buffer.alloc(0), PURPOSE, KEY_BYTES));
 }
 
-function textOf(key: KeyObject): string {
+function encodePublicKey(key: KeyObject): string {
   return key.export({ type: "spki", format: "der" }).toString("base64");
 }
 
-function keyOf(text: string): KeyObject {
+function decodePublicKey(text: string): KeyObject {
   const key = createPublicKey({ key: Buffer.from(text, "base64"), type: "spki", format: "der" });
   if (key.asymmetricKeyType === "x25519") return key;
   throw new Error(`the key is of type ${key.asymmetricKeyType}, expected x25519`);

@@ -40,7 +40,7 @@ describe("findKubeconfig()", () => {
     expect(serverOf({})).toBe("https://home");
   });
 
-  it("picks the first of several files that exists and has the context", () => {
+  it("picks the first listed file that exists and contains the context", () => {
     const KUBECONFIG = `${home}/none:${home}/a:${home}/b`;
     expect(serverOf({ KUBECONFIG })).toBe("https://a");
     expect(serverOf({ KUBECONFIG, context: "b" })).toBe("https://b");

@@ -24,7 +24,7 @@ export interface KubeconfigChoice {
 export function findKubeconfig(choice: KubeconfigChoice): Kubeconfig {
   const { context } = choice;
   let refusal: KubeconfigError | undefined;
-  for (const path of candidates(choice)) {
+  for (const path of candidatePaths(choice)) {
     try {
       return loadKubeconfig({ path, context, readFile: (file) => readFileSync(file, "utf8") });
     } catch (error) {
@@ -40,7 +40,7 @@ export function findKubeconfig(choice: KubeconfigChoice): Kubeconfig {
   );
 }
 
-function candidates({ kubeconfig, env }: KubeconfigChoice): readonly string[] {
+function candidatePaths({ kubeconfig, env }: KubeconfigChoice): readonly string[] {
   if (kubeconfig !== undefined) return [kubeconfig];
   const named = (env["KUBECONFIG"] ?? "").split(":").filter((path) => path !== "");
   if (named.length > 0) {

@@ -22,10 +22,10 @@ export function decodeExtraKey(key: string): string {
 }
 
 /** Encodes a text as UTF-8 with one character per byte. */
-export function headerValue(text: string): string {
+export function encodeHeaderValue(text: string): string {
   return Buffer.from(text, "utf8").toString("latin1");
 }
 
-export function headerText(value: string): string {
+export function decodeHeaderValue(value: string): string {
   return Buffer.from(value, "latin1").toString("utf8");
 }

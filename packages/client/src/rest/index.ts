@@ -1,7 +1,12 @@
 /** The object client over Kubernetes REST, and kubeconfig files. */
 export { ConnectionError } from "./connection-error.js";
 export { findKubeconfig } from "./find-kubeconfig.js";
-export { decodeExtraKey, headerText, headerValue, headerValues } from "./header-values.js";
+export {
+  decodeExtraKey,
+  decodeHeaderValue,
+  encodeHeaderValue,
+  headerValues,
+} from "./header-values.js";
 export { apiServerUrl } from "./in-cluster-config.js";
 export { type Kubeconfig, KubeconfigError, loadKubeconfig } from "./kubeconfig.js";
 export { RestConnection } from "./rest-connection.js";

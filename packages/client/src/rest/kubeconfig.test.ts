@@ -8,7 +8,7 @@ const read = (user: string) => () =>
     clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1', extensions: [${EXTENSION}]}}],
     users: [{name: u, user: ${user}}]}`;
 
-it("reads the impersonated user, and disables the object service for it", () => {
+it("reads the impersonated user, and disables the object service when impersonating", () => {
   const user = "{as: ada, as-uid: '7', as-groups: [dev], as-user-extra: {team: [a, b]}}";
   const { impersonated, objectServer } = loadKubeconfig({ path: "k", readFile: read(user) });
   expect(impersonated).toEqual({
@@ -44,6 +44,6 @@ it.each([
   [["```yaml", ...LINES, "```"], "line 1, column 1: there is Markdown's mark of a code block"],
   [[...LINES, "kind:\u00A0Config"], "line 5, column 6: there is a no-break space"],
   [[...LINES, "---", "kind: Config"], "line 5, column 1: a second document begins, expected one"],
-])("reports the error in a pasted file: %#", (lines, sentence) => {
+])("reports the error in a badly pasted file (case %#)", (lines, sentence) => {
   expect(() => loadKubeconfig({ path: "k", readFile: () => lines.join("\n") })).toThrow(sentence);
 });

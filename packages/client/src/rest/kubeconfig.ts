@@ -48,7 +48,7 @@ export interface KubeconfigSource {
 /** Throws `KubeconfigError`. */
 export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
   const file = parseFile(source);
-  const contextName = source.context ?? text(file["current-context"]);
+  const contextName = source.context ?? nonEmptyString(file["current-context"]);
   if (!contextName) throw kubeconfigError(source, "current-context is not set");
   const context = findNamedEntry(source, {
     file,
@@ -60,15 +60,15 @@ export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
     file,
     list: "clusters",
     item: "cluster",
-    name: text(context["cluster"]) ?? "",
+    name: nonEmptyString(context["cluster"]) ?? "",
   });
   const user = findNamedEntry(source, {
     file,
     list: "users",
     item: "user",
-    name: text(context["user"]) ?? "",
+    name: nonEmptyString(context["user"]) ?? "",
   });
-  const server = text(cluster["server"]);
+  const server = nonEmptyString(cluster["server"]);
   if (!server) throw kubeconfigError(source, `cluster of context "${contextName}" has no server`);
   for (const unsupported of ["exec", "auth-provider"]) {
     if (user[unsupported] !== undefined) {
@@ -78,19 +78,19 @@ export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
       );
     }
   }
-  const impersonated = impersonatedBy(source, user);
+  const impersonated = impersonatedUserOf(source, user);
   return {
     path: source.path,
     server: server.replace(/\/+$/, ""),
     // The object service identifies clients only by their certificates.
     objectServer: impersonated ? undefined : objectServerOf(cluster),
-    namespace: text(context["namespace"]) ?? "default",
+    namespace: nonEmptyString(context["namespace"]) ?? "default",
     caData: dataOf(source, cluster, "certificate-authority"),
     skipTlsVerify: cluster["insecure-skip-tls-verify"] === true,
-    tlsServerName: text(cluster["tls-server-name"]),
+    tlsServerName: nonEmptyString(cluster["tls-server-name"]),
     certData: dataOf(source, user, "client-certificate"),
     keyData: dataOf(source, user, "client-key"),
-    token: text(user["token"]),
+    token: nonEmptyString(user["token"]),
     tokenFile: pathOf(source, user["tokenFile"]),
     impersonated,
   };
@@ -127,10 +127,10 @@ function findNamedEntry(
   return item;
 }
 
-function impersonatedBy(source: KubeconfigSource, user: Fields): User | undefined {
-  const name = text(user["as"]);
+function impersonatedUserOf(source: KubeconfigSource, user: Fields): User | undefined {
+  const name = nonEmptyString(user["as"]);
   const [groups, extra] = [user["as-groups"], user["as-user-extra"]];
-  const uid = text(user["as-uid"]);
+  const uid = nonEmptyString(user["as-uid"]);
   if (name === undefined) {
     if (uid === undefined && groups === undefined && extra === undefined) return undefined;
     throw kubeconfigError(
@@ -138,10 +138,10 @@ function impersonatedBy(source: KubeconfigSource, user: Fields): User | undefine
       "users: as-uid, as-groups and as-user-extra expect a user in `as`",
     );
   }
-  if (groups !== undefined && !isTexts(groups))
+  if (groups !== undefined && !isStringArray(groups))
     throw kubeconfigError(source, "users: as-groups: expected a list of texts");
   const values = extra ?? {};
-  if (!isRecord(values) || !Object.values(values).every(isTexts))
+  if (!isRecord(values) || !Object.values(values).every(isStringArray))
     throw kubeconfigError(source, "users: as-user-extra: expected lists of texts by their keys");
   return {
     name,
@@ -157,19 +157,19 @@ function objectServerOf(cluster: Fields): string | undefined {
     (entry: unknown) => isRecord(entry) && entry["name"] === OBJECTS_EXTENSION,
   );
   const extension = isRecord(found) ? found["extension"] : undefined;
-  return isRecord(extension) ? text(extension["server"]) : undefined;
+  return isRecord(extension) ? nonEmptyString(extension["server"]) : undefined;
 }
 
 /** The value of `field-data` (base64), or the content of the file that `field` names. */
 function dataOf(source: KubeconfigSource, fields: Fields, field: string): string | undefined {
-  const data = text(fields[`${field}-data`]);
+  const data = nonEmptyString(fields[`${field}-data`]);
   if (data) return Buffer.from(data, "base64").toString("utf8");
   const path = pathOf(source, fields[field]);
   return path === undefined ? undefined : source.readFile(path);
 }
 
 function pathOf(source: KubeconfigSource, value: unknown): string | undefined {
-  const path = text(value);
+  const path = nonEmptyString(value);
   return path === undefined ? undefined : resolve(dirname(source.path), path);
 }
 
@@ -177,10 +177,10 @@ function kubeconfigError(source: KubeconfigSource, what: string): KubeconfigErro
   return new KubeconfigError(`Cannot use kubeconfig ${source.path}: ${what}`);
 }
 
-function text(value: unknown): string | undefined {
+function nonEmptyString(value: unknown): string | undefined {
   return typeof value === "string" && value !== "" ? value : undefined;
 }
 
-function isTexts(value: unknown): value is readonly string[] {
+function isStringArray(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((one) => typeof one === "string");
 }

@@ -140,7 +140,7 @@ it("channels close after several unanswered pings, and stay open if pings are an
   const other = new RestConnection({ ...config, server: `http://127.0.0.1:${port}` });
   onTestFinished(() => other.close());
   const { signal } = new AbortController();
-  const { channels, closed, ping } = await other.channels({ path: "/", count: 1, signal });
+  const { channels, closed, ping } = await other.connectChannels({ path: "/", count: 1, signal });
   const [socket] = (await accepted) as [WebSocket]; // The server emits the event with this type.
   for (let answered = 0; answered < 5; answered++) {
     const pinged = once(socket, "ping");

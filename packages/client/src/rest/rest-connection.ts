@@ -139,8 +139,8 @@ export class RestConnection {
    * close each channel separately. Aborting `signal` cuts all channels. Rejects with `ApiError` or
    * `ConnectionError`.
    */
-  async channels({ path, count, signal }: ChannelRequest): Promise<Channels> {
-    this.#renew();
+  async connectChannels({ path, count, signal }: ChannelRequest): Promise<Channels> {
+    this.#refreshCertificate();
     const { certData: cert, keyData: key, skipTlsVerify } = this.#config;
     // Loaded on demand, because few commands need it.
     const { WebSocket } = await import("ws");
@@ -160,7 +160,7 @@ export class RestConnection {
     // immediately.
     const channels = openChannels(socket, { count, encoding: "binary", tellsEnds: true });
     return new Promise((resolve, reject) => {
-      socket.once("open", () => resolve({ channels, closed, ping: pingOf(socket) }));
+      socket.once("open", () => resolve({ channels, closed, ping: createPinger(socket) }));
       socket.once("error", (cause) => reject(this.#unreachableError(cause)));
       socket.once("unexpected-response", (_request, response) => {
         this.#readError(response).then(reject, reject);
@@ -170,11 +170,11 @@ export class RestConnection {
 
   /**
    * Resolves with the connection after the server has switched to another protocol (RFC 9110 §7.8).
-   * Rejects like `channels()`.
+   * Rejects like `connectChannels()`.
    */
   async upgrade({ path, headers, signal }: UpgradeRequest): Promise<Duplex> {
     const request: RestRequest = { method: "POST", path, signal };
-    const call = this.#call(request, { ...this.#headers(request, undefined), ...headers });
+    const call = this.#startRequest(request, { ...this.#headers(request, undefined), ...headers });
     const upgraded = once(call, "upgrade");
     const answered = once(call, "response");
     for (const one of [upgraded, answered]) one.catch(() => {}); // An error rejects both promises.
@@ -200,15 +200,15 @@ export class RestConnection {
     this.#agent.destroy();
   }
 
-  #renew(): void {
+  #refreshCertificate(): void {
     const current = this.#currentCertificate?.();
     if (current === undefined || current === this.#lastCertificate) return;
     this.#lastCertificate = current;
     this.renewCertificate(current);
   }
 
-  #call(request: RestRequest, headers: Headers): ClientRequest {
-    this.#renew();
+  #startRequest(request: RestRequest, headers: Headers): ClientRequest {
+    this.#refreshCertificate();
     if (request.signal) setMaxListeners(0, request.signal); // A signal may end any number of requests.
     const send = this.#url.protocol === "https:" ? httpsRequest : httpRequest;
     return send({
@@ -237,7 +237,7 @@ export class RestConnection {
 
   async #send(request: RestRequest, isRepeated = false): Promise<IncomingMessage> {
     const body = request.body === undefined ? undefined : writeJson(request.body);
-    const call = this.#call(request, this.#headers(request, body));
+    const call = this.#startRequest(request, this.#headers(request, body));
     const isUnsent = watchHandshake(call);
     // With a string, Node.js would send the headers in UTF-8 too, and so encode a user's name twice.
     call.end(body === undefined ? undefined : Buffer.from(body));
@@ -294,7 +294,7 @@ function watchHandshake(call: ClientRequest): () => boolean {
   return () => isWaiting;
 }
 
-function pingOf(socket: WebSocket): () => void {
+function createPinger(socket: WebSocket): () => void {
   let unanswered = 0;
   socket.on("pong", () => {
     unanswered = 0;

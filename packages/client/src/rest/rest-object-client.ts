@@ -64,7 +64,7 @@ export class RestObjectClient implements ObjectClient {
     options: RequestOptions = {},
   ): Promise<Stored<T>> {
     const path = resourcePath(resource, key);
-    return this.#object({ method: "GET", path, signal: options.signal });
+    return this.#requestObject({ method: "GET", path, signal: options.signal });
   }
 
   async list<T extends KubeObject>(
@@ -147,7 +147,7 @@ export class RestObjectClient implements ObjectClient {
   ): Promise<Stored<T>> {
     const { namespace } = object.metadata;
     const path = `${resourcePath(resource, { namespace })}${writeQuery(options)}`;
-    return this.#object({
+    return this.#requestObject({
       method: "POST",
       path,
       body: withTypeMeta(resource, object),
@@ -163,7 +163,7 @@ export class RestObjectClient implements ObjectClient {
     const { namespace, name = "" } = object.metadata;
     const place = { namespace, name, subresource: options.subresource };
     const path = `${resourcePath(resource, place)}${writeQuery(options)}`;
-    return this.#object({
+    return this.#requestObject({
       method: "PUT",
       path,
       body: withTypeMeta(resource, object),
@@ -178,7 +178,7 @@ export class RestObjectClient implements ObjectClient {
     options: PatchOptions,
   ): Promise<Stored<T>> {
     const place = { ...key, subresource: options.subresource };
-    return this.#object({
+    return this.#requestObject({
       method: "PATCH",
       path: `${resourcePath(resource, place)}${writeQuery(options)}`,
       body: patch,
@@ -218,7 +218,7 @@ export class RestObjectClient implements ObjectClient {
     options: WriteOptions = {},
   ): Promise<KubeObject> {
     const path = `${resourcePath(resource, { ...key, subresource })}${writeQuery(options)}`;
-    return this.#object({ method: "POST", path, body, signal: options.signal });
+    return this.#requestObject({ method: "POST", path, body, signal: options.signal });
   }
 
   async resources(options: RequestOptions = {}): Promise<readonly Resource[]> {
@@ -280,7 +280,7 @@ export class RestObjectClient implements ObjectClient {
       .map(({ name, kind, namespaced }) => ({ group, version, resource: name, kind, namespaced }));
   }
 
-  async #object<T extends KubeObject>(
+  async #requestObject<T extends KubeObject>(
     request: Parameters<RestConnection["json"]>[0],
   ): Promise<Stored<T>> {
     // The response to an object's path is an object of this resource.

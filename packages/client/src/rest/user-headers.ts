@@ -4,7 +4,7 @@
  * (transport.NewImpersonatingRoundTripper). Pure.
  */
 import type { User } from "@sagong/api";
-import { headerValue } from "./header-values.js";
+import { encodeHeaderValue } from "./header-values.js";
 
 /** Characters that are allowed in header names (RFC 9110 §5.6.2), except the escape character. */
 const PLAIN = /^[\w!#$&'*+.^`|~-]$/;
@@ -14,11 +14,11 @@ export function userHeaders(
   { name, uid, groups, extra = {} }: User,
   prefix: "x-remote-" | "impersonate-",
 ): Record<string, string[] | string> {
-  const headers: Record<string, string[] | string> = { [`${prefix}user`]: headerValue(name) };
-  if (uid) headers[`${prefix}uid`] = headerValue(uid);
-  if (groups.length > 0) headers[`${prefix}group`] = groups.map(headerValue);
+  const headers: Record<string, string[] | string> = { [`${prefix}user`]: encodeHeaderValue(name) };
+  if (uid) headers[`${prefix}uid`] = encodeHeaderValue(uid);
+  if (groups.length > 0) headers[`${prefix}group`] = groups.map(encodeHeaderValue);
   for (const [key, values] of Object.entries(extra))
-    headers[`${prefix}extra-${escapeHeaderKey(key)}`] = values.map(headerValue);
+    headers[`${prefix}extra-${escapeHeaderKey(key)}`] = values.map(encodeHeaderValue);
   return headers;
 }
 

@@ -6,7 +6,7 @@ import { SpdyConnection, type SpdyStream } from "./spdy/spdy-connection.js";
 it.each([
   ["ends the data at once", (data: SpdyStream | undefined) => data?.end()],
   ["closes the data at once", (data: SpdyStream | undefined) => data?.destroy()],
-])("fails if the pod's side reports an error and %s", async (_, end) => {
+])("fails if the pod reports an error and %s", async (_, end) => {
   const [near, far] = duplexPair();
   const streams: SpdyStream[] = [];
   const onStream = (stream: SpdyStream): void => {
@@ -27,7 +27,7 @@ it.each([
 });
 
 it.each(["connection refused", ""])(
-  "waits for the error %j if the pod's side first ends the data",
+  "waits for the error %j if the pod ends the data stream first",
   async (text) => {
     const [near, far] = duplexPair();
     const streams: SpdyStream[] = [];

@@ -14,7 +14,7 @@ export interface WatchedSession {
   close(): void;
 }
 
-export class SessionWatch {
+export class SessionKeepalive {
   readonly #clock: Clock;
   #usedAtMs: number;
   #timer: Timer | undefined;

@@ -10,7 +10,7 @@ export interface UpgradeResponse {
 }
 
 /** Rejects with the connection's error. `signal` also aborts the connection after the response. */
-export async function answerOf(
+export async function waitForResponse(
   request: ClientRequest,
   signal: AbortSignal,
 ): Promise<UpgradeResponse> {

@@ -27,7 +27,7 @@ async function connectPair(
   return { client, channels: openChannels(socket, { count: 3, encoding }) };
 }
 
-function textOf(channel: Duplex | undefined): () => string {
+function collectText(channel: Duplex | undefined): () => string {
   let text = "";
   channel?.setEncoding("utf8").on("data", (part: string) => {
     text += part;
@@ -36,9 +36,9 @@ function textOf(channel: Duplex | undefined): () => string {
 }
 
 describe("openChannels()", () => {
-  it("routes messages by their first byte, and drops those for unknown channels", async () => {
+  it("routes messages by their first byte, and drops messages for unknown channels", async () => {
     const { client, channels } = await connectPair("binary");
-    const texts = channels.map((channel) => textOf(channel));
+    const texts = channels.map((channel) => collectText(channel));
     for (const message of ["\u0000a", "\u0002c", "\u0007x", "", "\u0000b"]) {
       client.send(Buffer.from(message));
     }
@@ -62,7 +62,7 @@ describe("openChannels()", () => {
 
   it("supports base64 with a digit as the channel prefix", async () => {
     const { client, channels } = await connectPair("base64");
-    const text = textOf(channels[0]);
+    const text = collectText(channels[0]);
     client.send(`0${Buffer.from("höre").toString("base64")}`);
     await vi.waitFor(() => expect(text()).toBe("höre"));
     channels[2]?.write("ja");
@@ -71,7 +71,7 @@ describe("openChannels()", () => {
     );
   });
 
-  it("applies backpressure to a client whose messages are not read, and loses none", async () => {
+  it("applies backpressure while a client's messages are unread, and loses no message", async () => {
     const { client, channels } = await connectPair("binary");
     const part = Buffer.alloc(64 * 1024);
     for (let i = 0; i < 400; i++) client.send(part);

@@ -55,7 +55,7 @@ export function openChannels(socket: WebSocket, options: ChannelOptions): readon
     const message = decode(data as Buffer, encoding); // `ws` uses the type `nodebuffer`.
     if (!message) return;
     const { number, bytes } = message;
-    if (number === CLOSE_CHANNEL) return end(channels[bytes[0] ?? count]);
+    if (number === CLOSE_CHANNEL) return endChannel(channels[bytes[0] ?? count]);
     const channel = channels[number];
     if (!channel || channel.readableEnded || channel.destroyed || bytes.length === 0) return;
     onActivity?.();
@@ -67,13 +67,13 @@ export function openChannels(socket: WebSocket, options: ChannelOptions): readon
   socket.once("close", () => {
     for (const channel of channels) {
       if (channel.readableLength === 0) channel.destroy();
-      else end(channel);
+      else endChannel(channel);
     }
   });
   return channels;
 }
 
-function end(channel: Duplex | undefined): void {
+function endChannel(channel: Duplex | undefined): void {
   if (channel && !channel.destroyed && !channel.readableEnded) channel.push(null);
 }
 

@@ -1,6 +1,6 @@
 /** Converts `build` to its canonical form, with resolved paths and maps in place of lists. Pure. */
 import { isRemoteContext } from "../build.js";
-import { memberPath, unexpected } from "../source/fields.js";
+import { memberPath, unexpectedValueError } from "../source/fields.js";
 import {
   isSourceList,
   isSourceMap,
@@ -20,7 +20,7 @@ export function canonicalBuild(
   resolvePath: (path: string) => string,
 ): SourceMap {
   const given = typeof tree === "string" ? { context: tree } : tree;
-  if (!isSourceMap(given)) throw unexpected(path, given, "a folder or a map");
+  if (!isSourceMap(given)) throw unexpectedValueError(path, given, "a folder or a map");
   const resolveContext = (context: SourceTree): SourceTree =>
     typeof context !== "string" || isRemoteContext(context) || context.startsWith(SERVICE_PREFIX)
       ? context
@@ -41,7 +41,7 @@ function pairsToMap(tree: SourceTree, path: string): SourceTree {
   if (!isSourceList(tree)) return tree;
   return Object.fromEntries(
     tree.map((item, index) => {
-      if (typeof item !== "string") throw unexpected(`${path}[${index}]`, item, "a text");
+      if (typeof item !== "string") throw unexpectedValueError(`${path}[${index}]`, item, "a text");
       const [name = "", value = null] = item.split(/=(.*)/s, 2);
       return [name, value];
     }),

@@ -8,23 +8,23 @@ import {
   type SourceMap,
   type SourceTree,
 } from "../source/source-tree.js";
-import { canonicalService, type ServicePlace } from "./canonical-service.js";
+import { canonicalService, type ServiceContext } from "./canonical-service.js";
 
 const PARTS = ["volumes", "networks", "configs", "secrets"] as const;
 const VALID_NAME = /^[\w.-]+$/;
 const UNSUPPORTED_PARTS = { models: "need Docker Model Runner" };
 
-export function canonicalFile(tree: SourceMap, place: ServicePlace): SourceMap {
+export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap {
   const { remarks } = place;
   const isFirstVersion = isInFirstVersion(tree);
   if (isFirstVersion)
-    remarks.note("services", "is missing: the file is read in the first version of the format");
+    remarks.addNote("services", "is missing: the file is read in the first version of the format");
   const fields = new Fields(isFirstVersion ? { services: tree } : tree, "", remarks);
   const section = (part: string, convert: (entry: Fields) => SourceMap | undefined): SourceMap => {
     const entries = fields.fields(part);
     return mapEntries(asMap(fields.tree(part)), (_entry, name) => {
       if (!VALID_NAME.test(name))
-        remarks.lose(
+        remarks.addWarning(
           entries.at(name),
           "has a name that Compose refuses: expected letters, digits, _, . and -",
         );
@@ -36,7 +36,7 @@ export function canonicalFile(tree: SourceMap, place: ServicePlace): SourceMap {
     // Older versions of Compose treated these entries as extensions, where files keep their YAML
     // anchors.
     if (service.path.startsWith("services.x-") && !isRunnable(own)) {
-      remarks.note(service.path, "is ignored: it has neither image nor build");
+      remarks.addNote(service.path, "is ignored: it has neither image nor build");
       return undefined;
     }
     return canonicalService(own, { ...place, path: service.path });
@@ -45,7 +45,7 @@ export function canonicalFile(tree: SourceMap, place: ServicePlace): SourceMap {
   const include = fields.list("include").map((one) => (isSourceMap(one) ? one : { path: one }));
   fields.text("name");
   const hasNoVolumes = fields.text("version") === "1" || isFirstVersion;
-  fields.loseRest(UNSUPPORTED_PARTS);
+  fields.reportUnreadFields(UNSUPPORTED_PARTS);
   return {
     services,
     ...Object.fromEntries(parts),
@@ -59,7 +59,7 @@ function contentOf(fields: Fields): SourceMap {
 }
 
 /** A volume, network, config or secret with resolved paths. */
-function withPaths(entry: Fields, { files, folder }: ServicePlace): SourceMap {
+function withPaths(entry: Fields, { files, folder }: ServiceContext): SourceMap {
   const own = contentOf(entry);
   const { file, driver } = own;
   if (typeof file === "string") return { ...own, file: files.resolve(folder, file) };

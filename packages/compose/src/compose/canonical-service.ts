@@ -3,7 +3,7 @@
  * field by field. Short forms become long forms, and paths are resolved. A list becomes a map if
  * its later entries replace earlier ones. complete-service.ts does the rest after the merge. Pure.
  */
-import { Fields, memberPath, unexpected } from "../source/fields.js";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
 import type { Remarks } from "../source/remarks.js";
 import type { SourceFiles } from "../source/source-files.js";
 import {
@@ -14,9 +14,9 @@ import {
   type SourceTree,
 } from "../source/source-tree.js";
 import { canonicalBuild } from "./canonical-build.js";
-import { longPorts, longVolume } from "./short-forms.js";
+import { expandPortShorthand, expandVolumeShorthand } from "./short-forms.js";
 
-export interface ServicePlace {
+export interface ServiceContext {
   readonly path: string;
   /** Base folder of relative paths. */
   readonly folder: string;
@@ -24,9 +24,9 @@ export interface ServicePlace {
   readonly remarks: Remarks;
 }
 
-type Canonical = (tree: SourceTree, path: string, place: ServicePlace) => SourceTree;
+type Canonical = (tree: SourceTree, path: string, place: ServiceContext) => SourceTree;
 
-export function canonicalService(tree: SourceMap, place: ServicePlace): SourceMap {
+export function canonicalService(tree: SourceMap, place: ServiceContext): SourceMap {
   return mapEntries(tree, (value, key) => {
     const form = Object.hasOwn(FORMS, key) && value !== null ? FORMS[key] : undefined;
     return form ? form(value, memberPath(place.path, key), place) : value;
@@ -67,7 +67,7 @@ const FORMS: Readonly<Record<string, Canonical>> = {
   },
   extra_hosts: hostsToMap,
   healthcheck: (tree, path) => {
-    if (!isSourceMap(tree)) throw unexpected(path, tree, "a map");
+    if (!isSourceMap(tree)) throw unexpectedValueError(path, tree, "a map");
     const { test } = tree;
     if (typeof test !== "string") return tree;
     return { ...tree, test: ["CMD-SHELL", test] };
@@ -84,13 +84,13 @@ const FORMS: Readonly<Record<string, Canonical>> = {
 /** Maximum number of ports listed for one range. Each port becomes an entry in a Service. */
 export const MAX_RANGE = 1_000;
 
-function indexPorts(tree: SourceTree, path: string, { remarks }: ServicePlace): SourceTree {
-  if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
+function indexPorts(tree: SourceTree, path: string, { remarks }: ServiceContext): SourceTree {
+  if (!isSourceList(tree)) throw unexpectedValueError(path, tree, "a list");
   const ports = tree.flatMap((item, index) => {
     const at = `${path}[${index}]`;
-    const long = isSourceMap(item) ? [item] : longPorts(textOf(item, at), at);
+    const long = isSourceMap(item) ? [item] : expandPortShorthand(textOf(item, at), at);
     if (long.length > MAX_RANGE)
-      remarks.lose(at, `has ${long.length} ports: only the first ${MAX_RANGE} are published`);
+      remarks.addWarning(at, `has ${long.length} ports: only the first ${MAX_RANGE} are published`);
     return long.slice(0, MAX_RANGE).map((port) => ({ ...port, at }));
   });
   return indexBy(ports, ({ host_ip = "0.0.0.0", published, target, protocol = "tcp" }) => [
@@ -101,11 +101,11 @@ function indexPorts(tree: SourceTree, path: string, { remarks }: ServicePlace): 
   ]);
 }
 
-function indexVolumes(tree: SourceTree, path: string, place: ServicePlace): SourceTree {
-  if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
+function indexVolumes(tree: SourceTree, path: string, place: ServiceContext): SourceTree {
+  if (!isSourceList(tree)) throw unexpectedValueError(path, tree, "a list");
   const volumes = tree.map((item, index): SourceMap => {
     const at = `${path}[${index}]`;
-    const long = isSourceMap(item) ? item : longVolume(textOf(item, at), at);
+    const long = isSourceMap(item) ? item : expandVolumeShorthand(textOf(item, at), at);
     const { source, type, target = null } = long;
     const volume = { ...long, target: cleanPath(textOf(target, `${at}.target`)), at };
     if (type !== "bind" || typeof source !== "string") return volume;
@@ -125,7 +125,7 @@ function cleanPath(path: string): string {
   return `${path.startsWith("/") ? "/" : ""}${parts.join("/")}`;
 }
 
-function resolvePath(path: string, { files, folder }: ServicePlace): string {
+function resolvePath(path: string, { files, folder }: ServiceContext): string {
   // Accepts backslashes, as used on Windows.
   return files.resolve(folder, /^\.{1,2}\\/.test(path) ? path.replaceAll("\\", "/") : path);
 }
@@ -137,13 +137,17 @@ function listOf(tree: SourceTree): readonly SourceTree[] {
 /** Converts `[db:10.0.0.1, db=::1]` to `{db: [10.0.0.1, ::1]}`. */
 function hostsToMap(tree: SourceTree, path: string): SourceTree {
   if (isSourceMap(tree)) return mapEntries(tree, listOf);
-  if (!isSourceList(tree)) throw unexpected(path, tree, "a list or a map");
+  if (!isSourceList(tree)) throw unexpectedValueError(path, tree, "a list or a map");
   const hosts = new Map<string, readonly string[]>();
   for (const [index, item] of tree.entries()) {
     const text = textOf(item, `${path}[${index}]`);
     const at = text.search(/[=:]/);
     if (at < 1)
-      throw unexpected(`${path}[${index}]`, text, "a name and an address, such as db=10.0.0.1");
+      throw unexpectedValueError(
+        `${path}[${index}]`,
+        text,
+        "a name and an address, such as db=10.0.0.1",
+      );
     const name = text.slice(0, at);
     hosts.set(name, [...(hosts.get(name) ?? []), ...text.slice(at + 1).split(",")]);
   }
@@ -161,7 +165,7 @@ function namesToMap(tree: SourceTree, path: string, entry: SourceTree): SourceTr
  * container.
  */
 function indexReferences(tree: SourceTree, path: string, folder: string): SourceTree {
-  if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
+  if (!isSourceList(tree)) throw unexpectedValueError(path, tree, "a list");
   const found = tree.map((item, index) => ({
     ...(isSourceMap(item) ? item : { source: textOf(item, `${path}[${index}]`) }),
     at: `${path}[${index}]`,
@@ -178,7 +182,7 @@ function indexBy(items: readonly SourceMap[], keyOf: (item: SourceMap) => unknow
 
 function textOf(tree: SourceTree, path: string): string {
   if (typeof tree === "string") return tree;
-  throw unexpected(path, tree, "a text");
+  throw unexpectedValueError(path, tree, "a text");
 }
 
 /** The entries of a map that `indexBy` has created. */
@@ -189,7 +193,7 @@ export function entriesOf(fields: Fields, key: string): readonly Fields[] {
     .map((name) => {
       const at = entries.fields(name).text("at") ?? entries.at(name);
       const entry = new Fields(entries.tree(name), at, fields.remarks);
-      entry.pass("at");
+      entry.markRead("at");
       return entry;
     });
 }

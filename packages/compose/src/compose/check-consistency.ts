@@ -3,13 +3,13 @@
  * refuses such a project. Sagong runs it with a warning, unless the project could never start.
  * Pure.
  */
-import { Fields, unexpected } from "../source/fields.js";
+import { Fields, unexpectedValueError } from "../source/fields.js";
 import { sizeQuantity } from "../source/quantities.js";
 import type { Remarks } from "../source/remarks.js";
 import { asMap, type SourceMap } from "../source/source-tree.js";
 import { entriesOf } from "./canonical-service.js";
 
-interface Parts {
+interface ProjectSections {
   readonly services: SourceMap;
   readonly volumes: SourceMap;
   readonly configs: SourceMap;
@@ -18,8 +18,8 @@ interface Parts {
 
 const DATA_SOURCES = ["file", "environment", "content", "external", "driver"];
 
-export function checkConsistency(project: Parts, remarks: Remarks): void {
-  const each = (part: keyof Parts): readonly (readonly [string, Fields])[] => {
+export function checkConsistency(project: ProjectSections, remarks: Remarks): void {
+  const each = (part: keyof ProjectSections): readonly (readonly [string, Fields])[] => {
     const entries = new Fields(project[part], part, remarks);
     return entries.keys.map((name) => [name, entries.fields(name)]);
   };
@@ -32,37 +32,41 @@ export function checkConsistency(project: Parts, remarks: Remarks): void {
   for (const [, volume] of each("volumes")) {
     const other = ["driver", "driver_opts", "labels"].find((key) => volume.keys.includes(key));
     if (other !== undefined && volume.tree("external") === "true")
-      refuse(volume, other, "is set for an external volume");
+      warnComposeRejects(volume, other, "is set for an external volume");
   }
   for (const [, data] of [...each("configs"), ...each("secrets")]) {
     if (data.tree("file") !== undefined && (data.tree("environment") ?? data.tree("content")))
-      refuse(data, "file", "is set together with environment or content");
+      warnComposeRejects(data, "file", "is set together with environment or content");
     if (!DATA_SOURCES.some((key) => data.keys.includes(key)))
-      refuse(data, "file", "is missing, and nothing else gives a content");
+      warnComposeRejects(data, "file", "is missing, and nothing else gives a content");
   }
   checkCycles(services);
 }
 
-function refuse(fields: Fields, key: string, what: string): void {
-  fields.remarks.lose(fields.at(key), `${what}, which Compose refuses`);
+function warnComposeRejects(fields: Fields, key: string, what: string): void {
+  fields.remarks.addWarning(fields.at(key), `${what}, which Compose refuses`);
 }
 
 function checkService(service: Fields): void {
   if (service.text("network_mode") && service.fields("networks").keys.length > 0)
-    refuse(service, "network_mode", "is set together with networks");
+    warnComposeRejects(service, "network_mode", "is set together with networks");
   const [scale, replicas] = [
     service.integer("scale"),
     service.fields("deploy").integer("replicas"),
   ];
   if (scale !== undefined && replicas !== undefined && scale !== replicas)
-    refuse(service, "scale", `is ${scale} while deploy.replicas is ${replicas}`);
+    warnComposeRejects(service, "scale", `is ${scale} while deploy.replicas is ${replicas}`);
   if (service.text("container_name") && (scale ?? replicas ?? 1) > 1)
-    refuse(service, "container_name", `is one name for ${scale ?? replicas} containers`);
+    warnComposeRejects(
+      service,
+      "container_name",
+      `is one name for ${scale ?? replicas} containers`,
+    );
   const volumes = Object.values(asMap(service.tree("volumes")));
   const targets = new Set(volumes.map((volume) => asMap(volume)["target"]));
   for (const text of new Set(service.texts("tmpfs"))) {
     const [target] = text.split(":", 1);
-    if (targets.has(target)) refuse(service, "tmpfs", `mounts ${target} a second time`);
+    if (targets.has(target)) warnComposeRejects(service, "tmpfs", `mounts ${target} a second time`);
     targets.add(target);
   }
 }
@@ -80,26 +84,27 @@ const UNIQUE_LISTS = [
 
 function checkSpellings(service: Fields): void {
   for (const key of [...LISTS, ...UNIQUE_LISTS]) {
-    if (typeof service.tree(key) === "string") refuse(service, key, "is a text instead of a list");
+    if (typeof service.tree(key) === "string")
+      warnComposeRejects(service, key, "is a text instead of a list");
   }
   for (const key of UNIQUE_LISTS) {
     const repeated = service.texts(key).find((text, at, all) => all.indexOf(text) !== at);
-    if (repeated !== undefined) refuse(service, key, `has ${repeated} twice`);
+    if (repeated !== undefined) warnComposeRejects(service, key, `has ${repeated} twice`);
   }
   if (service.text("container_name")?.length === 1)
-    refuse(service, "container_name", "has only one character");
+    warnComposeRejects(service, "container_name", "has only one character");
   const needed = service.fields("depends_on");
   for (const name of needed.keys) {
     if (needed.fields(name).text("condition") === undefined)
-      refuse(needed, name, "has no condition");
+      warnComposeRejects(needed, name, "has no condition");
   }
   for (const port of entriesOf(service, "ports")) {
     if (port.text("host_ip") === "localhost")
-      refuse(port, "host_ip", "is a name instead of an address");
+      warnComposeRejects(port, "host_ip", "is a name instead of an address");
   }
   for (const volume of entriesOf(service, "volumes")) {
     if (volume.text("type") === "bind" && volume.text("source") === undefined)
-      refuse(volume, "source", "is missing");
+      warnComposeRejects(volume, "source", "is missing");
   }
 }
 
@@ -118,7 +123,7 @@ function checkLimits(service: Fields): void {
     if (!own || Number(own) === 0 || resources.tree(group) === undefined) continue;
     const other = resources.fields(group).text(name);
     if (read(own) !== read(other ?? "0"))
-      refuse(
+      warnComposeRejects(
         service,
         key,
         `is ${own} while deploy.resources.${group}.${name} is ${other ?? "missing"}`,
@@ -135,7 +140,11 @@ function checkCycles(services: ReadonlyMap<string, Fields>): void {
     for (const next of service.fields("depends_on").keys) {
       if (chain.includes(next)) {
         const cycle = [...chain.slice(chain.indexOf(next)), next].join(" → ");
-        throw unexpected(service.at("depends_on"), next, `no cycle of dependencies: ${cycle}`);
+        throw unexpectedValueError(
+          service.at("depends_on"),
+          next,
+          `no cycle of dependencies: ${cycle}`,
+        );
       }
       visit(next, chain);
     }

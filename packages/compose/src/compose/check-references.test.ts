@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { imported } from "../testing/imported.js";
+import { importInMemory } from "../testing/imported.js";
 
 it.each([
   [
@@ -29,11 +29,11 @@ services:
   db: {image: y}
 volumes: {visits: }
 `;
-  expect(() => imported(text)).toThrow(message);
+  expect(() => importInMemory(text)).toThrow(message);
 });
 
 it("checkReferences() allows what Compose allows", () => {
-  const { losses } = imported(`
+  const { losses } = importInMemory(`
 services:
   web:
     image: x
@@ -47,7 +47,7 @@ volumes: {visits: }
 });
 
 it("a dependency on a service in an inactive profile is reported", () => {
-  const { losses } = imported(
+  const { losses } = importInMemory(
     "services: {web: {image: x, depends_on: [debug]}, debug: {image: x, profiles: [dev]}}",
   );
   expect(losses).toEqual([
@@ -56,11 +56,11 @@ it("a dependency on a service in an inactive profile is reported", () => {
 });
 
 it("an unknown field is reported with the intended name", () => {
-  const { losses } = imported("services: {web: {image: x, depend_on: [db]}, db: {image: x}}");
+  const { losses } = importInMemory("services: {web: {image: x, depend_on: [db]}, db: {image: x}}");
   expect(losses).toEqual(["services.web.depend_on: is unknown (did you mean depends_on?)"]);
 });
 
-it("checkReferences() expects no definitions in the first version of the format", () => {
-  const { objects } = imported("web: {image: x, volumes: ['visits:/data']}");
+it("checkReferences() does not require top-level definitions in Compose file format 1", () => {
+  const { objects } = importInMemory("web: {image: x, volumes: ['visits:/data']}");
   expect(Object.keys(objects)).toContain("StatefulSet/web");
 });

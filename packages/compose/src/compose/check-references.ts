@@ -3,7 +3,7 @@
  * Compose also refuses a project with a missing reference. Pure.
  */
 import { didYouMean } from "@sagong/base";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { SourceMap } from "../source/source-tree.js";
 import { entriesOf } from "./canonical-service.js";
 import type { ComposeProject } from "./load-project.js";
@@ -25,7 +25,7 @@ export function checkReferences(services: readonly Fields[], project: ComposePro
       at: `${service.at("links")}[${index}]`,
       name: text.split(":", 1)[0] ?? "",
     }));
-    check(
+    checkNamesExist(
       [...needed, ...linked],
       { ...project.inactiveServices, ...project.services },
       "a service of this project",
@@ -33,14 +33,14 @@ export function checkReferences(services: readonly Fields[], project: ComposePro
     const volumes = entriesOf(service, "volumes")
       .filter((volume) => (volume.text("type") ?? "volume") === "volume")
       .flatMap((volume) => sourceOf(volume));
-    check(volumes, project.volumes, definedIn("volumes"));
+    checkNamesExist(volumes, project.volumes, definedIn("volumes"));
     const networks = service
       .fields("networks")
       .keys.filter((name) => name !== DEFAULT_NETWORK)
       .map((name) => ({ at: service.at("networks"), name }));
-    check(networks, project.networks, definedIn("networks"));
+    checkNamesExist(networks, project.networks, definedIn("networks"));
     for (const part of ["configs", "secrets"] as const)
-      check(entriesOf(service, part).flatMap(sourceOf), project[part], definedIn(part));
+      checkNamesExist(entriesOf(service, part).flatMap(sourceOf), project[part], definedIn(part));
   }
 }
 
@@ -51,9 +51,13 @@ function sourceOf(entry: Fields): readonly Reference[] {
   return name === undefined ? [] : [{ at: entry.path, name }];
 }
 
-function check(references: readonly Reference[], known: SourceMap, expected: string): void {
+function checkNamesExist(
+  references: readonly Reference[],
+  known: SourceMap,
+  expected: string,
+): void {
   for (const { at, name } of references) {
     if (Object.hasOwn(known, name)) continue;
-    throw unexpected(at, name, `${expected}${didYouMean(name, Object.keys(known))}`);
+    throw unexpectedValueError(at, name, `${expected}${didYouMean(name, Object.keys(known))}`);
   }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { imported } from "../testing/imported.js";
+import { importInMemory } from "../testing/imported.js";
 
-const importWith = (fields: string) => imported(`services: {web: {image: x, ${fields}}}`);
+const importWith = (fields: string) => importInMemory(`services: {web: {image: x, ${fields}}}`);
 
 it.each([
   ["restart: alwys", 'services.web.restart is "alwys", expected no, always,'],

@@ -24,7 +24,7 @@ const OVERRIDE_NAMES = [
   "docker-compose.override.yaml",
 ] as const;
 
-export interface FileChoice {
+export interface FileSelection {
   /** Files in the order in which they are merged. A folder stands for the files that Compose uses there. */
   readonly paths: readonly string[];
   readonly files: SourceFiles;
@@ -44,14 +44,14 @@ export interface ChosenFiles {
 }
 
 /** Throws `ImportError` if a folder has no compose file. */
-export function chooseFiles(choice: FileChoice): ChosenFiles {
+export function chooseFiles(choice: FileSelection): ChosenFiles {
   const { files, environment } = choice;
   const [first = "."] = choice.paths;
   const start = isFolder(first, files) ? files.resolve(first, ".") : files.folderOf(first);
   const current = isFolder(first, files) ? start : files.resolve(".", ".");
   const given = choice.envFiles?.length
     ? choice.envFiles
-    : listIn(environment["COMPOSE_ENV_FILES"], ",").map((path) => files.resolve(current, path));
+    : splitList(environment["COMPOSE_ENV_FILES"], ",").map((path) => files.resolve(current, path));
   const usesDefault = (variables: Variables): boolean =>
     given.length === 0 && !/^(?:1|t|true)$/i.test(variables["COMPOSE_DISABLE_ENV_FILE"] ?? "");
   const shell = { ...environment, PWD: environment["PWD"] ?? current };
@@ -78,9 +78,9 @@ export function chooseFiles(choice: FileChoice): ChosenFiles {
 export function withEnvFiles(
   around: Variables,
   paths: readonly string[],
-  { files, remarks }: Pick<FileChoice, "files" | "remarks">,
+  { files, remarks }: Pick<FileSelection, "files" | "remarks">,
 ): Variables {
-  const onWarning = (place: string, text: string): void => remarks.lose(place, text);
+  const onWarning = (place: string, text: string): void => remarks.addWarning(place, text);
   let earlier: Variables = {};
   for (const source of paths) {
     const found = parseDotenv(files.text(source), { source, around, earlier, onWarning });
@@ -98,11 +98,11 @@ export function defaultEnvFile(folder: string, files: SourceFiles): readonly str
 function filesForFolder(
   given: string,
   variables: Variables,
-  { files, remarks }: FileChoice,
+  { files, remarks }: FileSelection,
 ): readonly string[] {
   const start = files.resolve(given, ".");
   const separator = variables["COMPOSE_PATH_SEPARATOR"] || (start.startsWith("/") ? ":" : ";");
-  const named = listIn(variables["COMPOSE_FILE"], separator).map((one) =>
+  const named = splitList(variables["COMPOSE_FILE"], separator).map((one) =>
     files.resolve(start, one),
   );
   const missing = named.find((path) => files.kindOf(path) === undefined);
@@ -114,12 +114,12 @@ function filesForFolder(
       const [path, other] = names
         .map((name) => files.resolve(folder, name))
         .filter((one) => files.kindOf(one) !== undefined);
-      if (other !== undefined) remarks.note(other, `is not read, because there is ${path}`);
+      if (other !== undefined) remarks.addNote(other, `is not read, because there is ${path}`);
       return path === undefined ? [] : [path];
     };
     const [main] = firstOf(COMPOSE_NAMES);
     if (main !== undefined && folder !== start)
-      remarks.note(main, `is read, because ${start} has no compose file`);
+      remarks.addNote(main, `is read, because ${start} has no compose file`);
     if (main !== undefined) return [main, ...firstOf(OVERRIDE_NAMES)];
     if (files.folderOf(folder) === folder) throw new NoComposeFileError(given);
   }
@@ -136,6 +136,6 @@ function isFolder(path: string, files: SourceFiles): boolean {
   return files.kindOf(path) === "folder";
 }
 
-function listIn(text: string | undefined, separator: string): readonly string[] {
+function splitList(text: string | undefined, separator: string): readonly string[] {
   return (text ?? "").split(separator).filter((one) => one !== "");
 }

@@ -9,14 +9,14 @@ export function chooseServices({
   const inactive = new Fields(project.inactiveServices, "services", remarks);
   for (const name of inactive.keys) {
     const profiles = inactive.fields(name).texts("profiles").join(" or ");
-    remarks.note(inactive.at(name), `not converted: only with --profile ${profiles}`);
+    remarks.addNote(inactive.at(name), `not converted: only with --profile ${profiles}`);
   }
   const all = new Fields(project.services, "services", remarks);
   return all.keys
     .map((name) => ({ name, service: all.fields(name) }))
     .filter(({ service }) => {
       if (service.tree("provider") === undefined) return true;
-      remarks.lose(service.at("provider"), "not converted: it is a program outside Compose");
+      remarks.addWarning(service.at("provider"), "not converted: it is a program outside Compose");
       return false;
     });
 }

@@ -3,7 +3,7 @@
  * maps, reads its env files and label files, and adds the dependencies that other fields imply.
  * Pure except for the files that it reads.
  */
-import { Fields, memberPath, unexpected } from "../source/fields.js";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
 import type { Remarks } from "../source/remarks.js";
 import type { SourceFiles } from "../source/source-files.js";
 import {
@@ -19,7 +19,7 @@ import { variableOf, type Variables } from "./interpolate.js";
 import { PAIR_FIELDS } from "./merge-trees.js";
 import { shellWords } from "./shell-words.js";
 
-interface Around {
+interface CompletionContext {
   readonly files: SourceFiles;
   readonly remarks: Remarks;
   readonly variables: Variables;
@@ -30,13 +30,17 @@ interface Around {
 /** Fields that Compose allows to be empty. */
 const NULLABLE = /^(?:command|entrypoint|deploy|develop|pid|x-.*)$/;
 
-export function completeService(merged: SourceMap, path: string, around: Around): SourceMap {
+export function completeService(
+  merged: SourceMap,
+  path: string,
+  around: CompletionContext,
+): SourceMap {
   const { remarks, variables } = around;
   const pairs = withPairMaps(merged, { field: "services.*", path, remarks });
   const service = mapEntries(pairs, (value, key) => {
     const at = memberPath(path, key);
     if (value === null && !NULLABLE.test(key))
-      remarks.lose(at, "is empty, which Compose refuses: remove it");
+      remarks.addWarning(at, "is empty, which Compose refuses: remove it");
     if (value === null || key === "label_file") return undefined;
     if (key === "command" || key === "entrypoint")
       return typeof value === "string" ? shellWords(value, at, remarks) : value;
@@ -68,13 +72,14 @@ function withPairMaps(
       return withPairMaps(value, inner);
     if (!PAIR_FIELDS.has(inner.field) || !isSourceList(value)) return value;
     const entries = value.map((item, index): readonly [string, string | null] => {
-      if (typeof item !== "string") throw unexpected(`${inner.path}[${index}]`, item, "a text");
+      if (typeof item !== "string")
+        throw unexpectedValueError(`${inner.path}[${index}]`, item, "a text");
       const at = item.indexOf("=");
       return at < 0 ? [item, null] : [item.slice(0, at), item.slice(at + 1)];
     });
     for (const [name] of entries) {
       if (key === "environment" && name !== name.trimEnd())
-        place.remarks.lose(
+        place.remarks.addWarning(
           memberPath(inner.path, name),
           "ends with a space, which Compose refuses",
         );
@@ -94,12 +99,15 @@ function lastOfEachDevice(devices: readonly SourceTree[]): readonly SourceTree[]
 }
 
 /** The entries of `env_file`, each with the `variables` that it sets. */
-function withFileVariables(service: Fields, { files, remarks, variables }: Around): SourceMap {
+function withFileVariables(
+  service: Fields,
+  { files, remarks, variables }: CompletionContext,
+): SourceMap {
   const own = Object.entries(service.pairs("environment")).flatMap(([name, value]) =>
     value === null ? [] : [[name, value] as const],
   );
   const around = { ...Object.fromEntries(own), ...variables };
-  const onWarning = (place: string, text: string): void => remarks.lose(place, text);
+  const onWarning = (place: string, text: string): void => remarks.addWarning(place, text);
   let earlier: Variables = {};
   return mapEntries(asMap(service.tree("env_file")), (entry) => {
     const { at = "", ...rest } = asMap(entry);
@@ -107,16 +115,16 @@ function withFileVariables(service: Fields, { files, remarks, variables }: Aroun
     const source = file.text("path") ?? "";
     const isRequired = file.flag("required") ?? true;
     const format = file.text("format") ?? "";
-    file.loseRest();
+    file.reportUnreadFields();
     if (format !== "" && format !== "raw")
-      remarks.lose(
+      remarks.addWarning(
         file.at("format"),
         `is ${JSON.stringify(format)}, which Compose refuses: expected raw`,
       );
     const kind = files.kindOf(source);
     if (kind === undefined || kind === "folder") {
       if (isRequired)
-        remarks.lose(file.path, `${source} does not exist: its variables are missing`);
+        remarks.addWarning(file.path, `${source} does not exist: its variables are missing`);
       return undefined;
     }
     const isRaw = format === "raw";
@@ -126,12 +134,15 @@ function withFileVariables(service: Fields, { files, remarks, variables }: Aroun
   });
 }
 
-function fileLabels(service: Fields, { files, remarks }: Around): SourceMap {
-  const onWarning = (place: string, text: string): void => remarks.lose(place, text);
+function fileLabels(service: Fields, { files, remarks }: CompletionContext): SourceMap {
+  const onWarning = (place: string, text: string): void => remarks.addWarning(place, text);
   let labels: Readonly<Record<string, string>> = {};
   for (const source of service.texts("label_file")) {
     if (files.kindOf(source) !== "file")
-      remarks.lose(service.at("label_file"), `${source} does not exist: its labels are missing`);
+      remarks.addWarning(
+        service.at("label_file"),
+        `${source} does not exist: its labels are missing`,
+      );
     else
       labels = {
         ...labels,
@@ -142,7 +153,10 @@ function fileLabels(service: Fields, { files, remarks }: Around): SourceMap {
 }
 
 /** A service also depends on the services whose names, namespaces or volumes it uses. */
-function withImpliedDependencies(service: Fields, { active, remarks }: Around): SourceMap {
+function withImpliedDependencies(
+  service: Fields,
+  { active, remarks }: CompletionContext,
+): SourceMap {
   const namespaces = ["network_mode", "ipc", "pid", "uts", "cgroup"].flatMap((key) => {
     const name = /^service:(.*)/.exec(service.text(key) ?? "")?.[1];
     return name === undefined ? [] : [{ key, name }];
@@ -158,7 +172,7 @@ function withImpliedDependencies(service: Fields, { active, remarks }: Around): 
     const restart = String(key !== "volumes_from");
     if (active.has(name)) all.set(name, { condition: "service_started", restart });
     else
-      remarks.lose(
+      remarks.addWarning(
         service.at(key),
         `names ${name}, which Compose refuses: expected a service that runs`,
       );

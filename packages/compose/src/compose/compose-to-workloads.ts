@@ -12,21 +12,21 @@ import type { ComposeInput, ComposeProject } from "./load-project.js";
 import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
 import { labelsOf } from "./service-labels.js";
-import { lifeOf } from "./service-life.js";
+import { runPolicyOf } from "./service-life.js";
 import { mountAnnotations, mountsOf } from "./service-mounts.js";
 import { workloadNetworks } from "./service-names.js";
 import { portsOf } from "./service-ports.js";
 import { routesOf } from "./service-routes.js";
-import { containerSettings, podSettings, some } from "./service-settings.js";
+import { containerSettings, podSettings, optionalField } from "./service-settings.js";
 import { userAnnotations } from "./service-user.js";
 import { variablesOf } from "./service-variables.js";
-import { loseUnsupported } from "./unsupported-fields.js";
+import { reportUnsupportedFields } from "./unsupported-fields.js";
 
-export interface ComposeChoice extends ComposeInput {
+export interface ComposeOptions extends ComposeInput {
   readonly live?: LiveSettings | undefined;
 }
 
-export function readCompose(project: ComposeProject, choice: ComposeChoice): readonly Workload[] {
+export function readCompose(project: ComposeProject, choice: ComposeOptions): readonly Workload[] {
   const { files, remarks, live } = choice;
   const context: ComposeContext = {
     project,
@@ -69,13 +69,13 @@ function readService(named: NamedService, context: ComposeContext): Workload {
     name: label,
     sourceName: named.name,
     path: service.path,
-    ...lifeOf(named, ports.length > 0 || readinessProbe !== undefined),
+    ...runPolicyOf(named, ports.length > 0 || readinessProbe !== undefined),
     replicas: deploy.integer("replicas") ?? service.integer("scale"),
     container: {
       image,
       ...containerSettings(service),
-      ...some("resources", resourcesOf(service)),
-      ...some("readinessProbe", readinessProbe),
+      ...optionalField("resources", resourcesOf(service)),
+      ...optionalField("readinessProbe", readinessProbe),
     },
     pod: { ...podSettings(service), ...placementOf(service, label, context.live) },
     variables,
@@ -95,6 +95,6 @@ function readService(named: NamedService, context: ComposeContext): Workload {
     build,
     ...(context.live ? { watch: watchRulesOf(service) } : {}),
   };
-  loseUnsupported(service, context);
+  reportUnsupportedFields(service, context);
   return workload;
 }

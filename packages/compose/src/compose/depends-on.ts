@@ -1,6 +1,6 @@
 /** Reads `depends_on`. The loader has added the entries that `links` and other keys imply. Pure. */
 import type { AwaitedWorkload, WaitCondition } from "@sagong/api/types";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 
 const CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   service_started: "started",
@@ -22,10 +22,14 @@ export function needsOf(services: readonly Fields[]): Needs {
     for (const name of needed.keys) {
       const one = needed.fields(name);
       const condition = one.text("condition") ?? "service_started";
-      one.pass("restart", "required");
-      one.loseRest();
+      one.markRead("restart", "required");
+      one.reportUnreadFields();
       if (!Object.hasOwn(CONDITIONS, condition))
-        throw unexpected(one.at("condition"), condition, Object.keys(CONDITIONS).join(", "));
+        throw unexpectedValueError(
+          one.at("condition"),
+          condition,
+          Object.keys(CONDITIONS).join(", "),
+        );
       addCondition(name, condition);
     }
   }
@@ -48,10 +52,10 @@ export function awaitedWorkloads(
     const condition = CONDITIONS[one.text("condition") ?? "service_started"];
     const isOptional = one.flag("required") === false;
     if (label === undefined && !isOptional)
-      service.remarks.lose(one.path, `${name} is not converted, so nothing waits for it`);
+      service.remarks.addWarning(one.path, `${name} is not converted, so nothing waits for it`);
     return label === undefined || !condition ? [] : [{ name: label, condition, isOptional }];
   });
   if (awaited.length > 0)
-    service.remarks.note("services", "other clusters start them in any order");
+    service.remarks.addNote("services", "other clusters start them in any order");
   return awaited;
 }

@@ -1,30 +1,32 @@
 /** Reads `develop.watch` of a service: what happens when files of the project change. Pure. */
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { WATCH_ACTIONS, type WatchRule } from "../workload.js";
 import { hookCommand } from "./hook-command.js";
 
 export function watchRulesOf(service: Fields): readonly WatchRule[] {
   const develop = service.fields("develop");
-  const rules = develop.each("watch").map(watchRule);
-  develop.loseRest();
+  const rules = develop.mapList("watch").map(watchRule);
+  develop.reportUnreadFields();
   return rules;
 }
 
 function watchRule(rule: Fields): WatchRule {
   const wanted = rule.text("action");
   const action = WATCH_ACTIONS.find((one) => one === wanted);
-  if (!action) throw unexpected(rule.at("action"), wanted, `one of ${WATCH_ACTIONS.join(", ")}`);
+  if (!action)
+    throw unexpectedValueError(rule.at("action"), wanted, `one of ${WATCH_ACTIONS.join(", ")}`);
   const path = rule.text("path") ?? "";
-  if (path === "") throw unexpected(rule.at("path"), path, "a file or folder of the project");
+  if (path === "")
+    throw unexpectedValueError(rule.at("path"), path, "a file or folder of the project");
   const target = rule.text("target");
   const isSync = action.startsWith("sync");
   if (isSync && !target?.startsWith("/")) {
-    throw unexpected(rule.at("target"), target, "an absolute path in the container");
+    throw unexpectedValueError(rule.at("target"), target, "an absolute path in the container");
   }
   const exec = rule.fields("exec");
   const command = hookCommand(exec);
   if (action === "sync+exec" && command.length === 0) {
-    throw unexpected(exec.at("command"), exec.tree("command"), "a command");
+    throw unexpectedValueError(exec.at("command"), exec.tree("command"), "a command");
   }
   const read: WatchRule = {
     action,
@@ -35,6 +37,6 @@ function watchRule(rule: Fields): WatchRule {
     initialSync: rule.flag("initial_sync") ?? false,
     ...(action === "sync+exec" ? { exec: command } : {}),
   };
-  rule.loseRest();
+  rule.reportUnreadFields();
   return read;
 }

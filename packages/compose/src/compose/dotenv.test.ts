@@ -41,7 +41,7 @@ describe("parseDotenv()", () => {
     expect(parse(`\uFEFF${text.join("\r\n")}`)).toEqual({ ...found, E: "two\r\nlines" });
   });
 
-  it("starts a comment only after a value and a space, as Compose does", () => {
+  it("treats # as a comment only if it follows a value and a space, as Compose does", () => {
     expect(parse("A=#a1\nB= # b\nC=c\t#d\nD=d #e")).toEqual({
       A: "#a1",
       B: "# b",
@@ -50,7 +50,7 @@ describe("parseDotenv()", () => {
     });
   });
 
-  it("reads Compose's escapes, and a second entry after a quoted value", () => {
+  it("parses Compose's escape sequences, and a second entry on the line after a quoted value", () => {
     expect(parse(String.raw`A="\a\0101\q" B=2`)).toEqual({ A: "\u0007A\\q", B: "2" });
   });
 

@@ -3,7 +3,7 @@
  * escapes, comments, `export` and references to other variables. Pure.
  */
 import { ImportError } from "../source/import-error.js";
-import { type Inserted, interpolate, variableOf, type Variables } from "./interpolate.js";
+import { type InsertedSize, interpolate, variableOf, type Variables } from "./interpolate.js";
 
 export interface DotenvOptions {
   readonly source: string;
@@ -55,7 +55,7 @@ class DotenvReader {
    * ordinary name.
    */
   readonly #known: Record<string, string | undefined>;
-  readonly #inserted: Inserted = { characters: 0 };
+  readonly #inserted: InsertedSize = { characters: 0 };
   #at = 0;
   #line = 1;
   /** Line on which the last quoted value ended. Another entry may follow there. */

@@ -6,7 +6,7 @@
 import type { Probe } from "@sagong/api/gen/core-v1";
 import { HEALTH_DEFAULTS, type HealthSettings } from "@sagong/api/types";
 import { parseDurationMs } from "@sagong/base";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { NamedService } from "./compose-context.js";
 
 export interface ServiceHealth {
@@ -27,11 +27,11 @@ export function healthOf({ name, service, needs }: NamedService): ServiceHealth 
     startIntervalMs: readMs(check, "start_interval"),
     retries: check.integer("retries") || undefined,
   };
-  check.loseRest();
+  check.reportUnreadFields();
   const isAwaited = needs.get(name)?.has("service_healthy") === true;
   if (isOff) {
     if (isAwaited)
-      check.remarks.lose(
+      check.remarks.addWarning(
         check.path,
         "is turned off, so services that need it healthy only wait until it runs",
       );
@@ -40,7 +40,10 @@ export function healthOf({ name, service, needs }: NamedService): ServiceHealth 
   if (test.length > 0)
     return { health, readinessProbe: probeOf(commandOf(test, check.at("test")), health) };
   if (isAwaited || check.keys.length > 0)
-    check.remarks.note(check.path, "uses the test of the image, which other clusters do not run");
+    check.remarks.addNote(
+      check.path,
+      "uses the test of the image, which other clusters do not run",
+    );
   return { health };
 }
 
@@ -71,7 +74,7 @@ function commandOf(test: readonly string[], path: string): readonly string[] {
   const [kind, ...words] = test;
   if (kind === "CMD" && words.length > 0) return words;
   if (kind === "CMD-SHELL" && words.length > 0) return ["/bin/sh", "-c", ...words];
-  throw unexpected(path, test, `a text, or a list that begins with "CMD" or "CMD-SHELL"`);
+  throw unexpectedValueError(path, test, `a text, or a list that begins with "CMD" or "CMD-SHELL"`);
 }
 
 /** Zero counts as missing, as in Docker. */
@@ -83,7 +86,8 @@ function readMs(fields: Fields, key: string): number | undefined {
 
 function parseMs(text: string, path: string): number {
   const ms = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
-  if (ms === undefined || ms < 0) throw unexpected(path, text, "a duration such as 30s or 1m30s");
+  if (ms === undefined || ms < 0)
+    throw unexpectedValueError(path, text, "a duration such as 30s or 1m30s");
   return ms;
 }
 

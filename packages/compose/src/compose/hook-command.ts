@@ -20,7 +20,10 @@ export function hookCommand(hook: Fields): readonly string[] {
       : hook.texts("command");
   const folder = hook.text("working_dir");
   const variables = variablesOf(hook);
-  hook.loseRest({ user: "is that of the container", privileged: "is that of the container" });
+  hook.reportUnreadFields({
+    user: "is that of the container",
+    privileged: "is that of the container",
+  });
   if (command.length === 0) return command;
   if (folder !== undefined) return ["sh", "-c", IN_FOLDER, folder, ...variables, ...command];
   return variables.length > 0 ? ["env", ...variables, ...command] : command;

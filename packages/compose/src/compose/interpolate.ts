@@ -22,14 +22,14 @@ export function variableOf(variables: Variables, name: string): string | undefin
 const MAX_INSERTED_CHARACTERS = 8 * 1024 * 1024;
 
 /** Counts the characters that variables have inserted into a file. */
-export interface Inserted {
+export interface InsertedSize {
   characters: number;
 }
 
 interface TreeContext {
   readonly path: string;
   readonly remarks: Remarks;
-  readonly inserted?: Inserted;
+  readonly inserted?: InsertedSize;
 }
 
 /** Substitutes variables in all values, but not in field names. */
@@ -43,7 +43,7 @@ export function interpolateTree(
       path,
       inserted,
       onMissing: (name) => {
-        remarks.lose(
+        remarks.addWarning(
           path,
           `uses the variable ${name}, which is not set: it is replaced by an empty text`,
         );
@@ -64,14 +64,18 @@ export function interpolateTree(
   );
 }
 
-interface Context {
+interface InterpolationContext {
   readonly path: string;
   readonly onMissing: (name: string) => void;
   /** The counter that all values of a file share. Default: a new counter for this text. */
-  readonly inserted?: Inserted;
+  readonly inserted?: InsertedSize;
 }
 
-export function interpolate(text: string, variables: Variables, context: Context): string {
+export function interpolate(
+  text: string,
+  variables: Variables,
+  context: InterpolationContext,
+): string {
   if (!text.includes("$")) return text;
   return new Interpolation(variables, context).expand(text, 0);
 }
@@ -85,10 +89,10 @@ const VARIABLE = /\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)?(:?[-+?]|\})?/y;
 
 class Interpolation {
   readonly #variables: Variables;
-  readonly #context: Context;
-  readonly #inserted: Inserted;
+  readonly #context: InterpolationContext;
+  readonly #inserted: InsertedSize;
 
-  constructor(variables: Variables, context: Context) {
+  constructor(variables: Variables, context: InterpolationContext) {
     this.#variables = variables;
     this.#context = context;
     this.#inserted = context.inserted ?? { characters: 0 };

@@ -1,11 +1,11 @@
 /** These tests cover the rules that test/compose-config observes in `docker-compose config`. */
 import { describe, expect, it } from "vitest";
-import { type ImportChoice, importFiles } from "../import-files.js";
-import { container, imported, memoryFiles } from "../testing/imported.js";
+import { type ImportOptions, importFiles } from "../import-files.js";
+import { container, importInMemory, memoryFiles } from "../testing/imported.js";
 
 type Texts = Readonly<Record<string, string>>;
 
-const load = (texts: Texts, choice: Partial<ImportChoice> = {}) =>
+const load = (texts: Texts, choice: Partial<ImportOptions> = {}) =>
   importFiles({
     paths: ["/shop"],
     files: memoryFiles(texts),
@@ -20,7 +20,7 @@ const merged = (base: string, over: string) =>
   }).model?.services["web"];
 
 describe("the choice of files", () => {
-  it("merges the first override file, whatever the main file's name is", () => {
+  it("merges the first override file that it finds, regardless of the main file's name", () => {
     const texts = {
       "compose.yaml": web(""),
       "compose.override.yml": "",
@@ -51,12 +51,12 @@ describe("the choice of files", () => {
     expect(load(texts, { environment, projectName: "flag" }).project.name).toBe("flag");
   });
 
-  it("lets .env refer to one of Compose's own variables that the file sets later", () => {
+  it("lets .env refer to a Compose variable that is set later in the same file", () => {
     const texts = { "compose.yaml": web("hostname: $A"), ".env": "A=$COMPOSE_X\nCOMPOSE_X=x" };
     expect(load(texts).model?.services["web"]).toMatchObject({ hostname: "x" });
   });
 
-  it("enables the empty profile only if no other is enabled", () => {
+  it("enables the profile with the empty name only if no other profile is enabled", () => {
     const texts = { "compose.yaml": "services: {a: {image: x}, b: {image: x, profiles: ['', p]}}" };
     expect(load(texts).workloads).toHaveLength(2);
     expect(load(texts, { profiles: ["q"] }).workloads).toHaveLength(1);
@@ -112,7 +112,7 @@ describe("merging", () => {
 });
 
 describe("variables", () => {
-  it("lets an env file use variables from an earlier file, and lets `environment` unset a variable", () => {
+  it("lets an env file use an earlier file's variables, and lets `environment` unset a variable", () => {
     const [one] = load({
       "compose.yaml": web("env_file: [a, b], environment: {X: , OWN: o}"),
       a: "A=1\nX=old\n",
@@ -122,8 +122,10 @@ describe("variables", () => {
     expect(one?.variables.map(({ name }) => name)).toEqual(["n[0]", "OWN"]);
   });
 
-  it("spells booleans like Compose, and keeps numbers with a warning", () => {
-    const { objects, losses } = imported(web("environment: {A: True, B: 'True', C: 1.10, D: 1.5}"));
+  it("converts booleans to text as Compose does, and keeps numbers with a warning", () => {
+    const { objects, losses } = importInMemory(
+      web("environment: {A: True, B: 'True', C: 1.10, D: 1.5}"),
+    );
     const env = ["true", "True", "1.10", "1.5"].map((value) => ({ value }));
     expect(objects["Deployment/web"]).toMatchObject(container({ env }));
     expect(losses).toEqual([
@@ -132,7 +134,7 @@ describe("variables", () => {
   });
 
   it("cuts a command off at a shell operator, with a warning", () => {
-    const { objects, losses } = imported(web("command: a 'b;' && c"));
+    const { objects, losses } = importInMemory(web("command: a 'b;' && c"));
     expect(objects["Deployment/web"]).toMatchObject(container({ args: ["a", "b;"] }));
     expect(losses).toEqual([expect.stringContaining("services.web.command: ends before &")]);
   });
@@ -152,12 +154,12 @@ describe("files that Compose refuses", () => {
     ],
     ["pid: 'service:db'", "services.web.pid: names db"],
   ])("warns of %s", (fields, warning) => {
-    expect(imported(web(fields)).losses).toContainEqual(expect.stringContaining(warning));
+    expect(importInMemory(web(fields)).losses).toContainEqual(expect.stringContaining(warning));
   });
 
   it("refuses services that wait for each other", () => {
     expect(() =>
-      imported("services: {a: {image: x, depends_on: [b]}, b: {image: x, links: [a]}}"),
+      importInMemory("services: {a: {image: x, depends_on: [b]}, b: {image: x, links: [a]}}"),
     ).toThrow('services.b.depends_on is "a", expected no cycle of dependencies: a → b → a');
   });
 });

@@ -6,13 +6,13 @@
 import { Fields } from "../source/fields.js";
 import { asMap, mapEntries, type SourceMap } from "../source/source-tree.js";
 import { checkConsistency } from "./check-consistency.js";
-import type { ChosenFiles, FileChoice } from "./choose-files.js";
+import type { ChosenFiles, FileSelection } from "./choose-files.js";
 import { completeService } from "./complete-service.js";
 import type { Variables } from "./interpolate.js";
 import { FileMerger } from "./merge-files.js";
 import { projectName } from "./project-name.js";
 
-export interface ComposeInput extends FileChoice {
+export interface ComposeInput extends FileSelection {
   /** Enabled profiles; `*` enables all. If the list is empty, `COMPOSE_PROFILES` is used. */
   readonly profiles: readonly string[];
   /** Has priority over `COMPOSE_PROJECT_NAME` and `name`. */

@@ -3,7 +3,7 @@
  * variables, adds included projects, resolves `extends`, and applies the result on top of the
  * earlier documents. Pure except for the files that it reads.
  */
-import { Fields, memberPath, unexpected } from "../source/fields.js";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import type { Remarks } from "../source/remarks.js";
 import type { SourceFiles } from "../source/source-files.js";
@@ -28,7 +28,7 @@ const MAX_FILES = 1_000;
 const MAX_EXTENDS_DEPTH = 100;
 
 /** The context in which a file is read. An included project has its own context. */
-interface Around {
+interface ReadContext {
   /** Base folder of relative paths. */
   readonly folder: string;
   readonly variables: Variables;
@@ -37,16 +37,16 @@ interface Around {
 }
 
 /** The services that `extends` can name when it gives no file. */
-interface Scope {
+interface ExtendsScope {
   readonly path: string;
   readonly services: SourceMap;
   readonly replaced: readonly SourcePath[];
 }
 
-interface Extending {
+interface ExtendsContext {
   /** Scopes of other files, by path. */
-  readonly scopes: Map<string, Scope>;
-  readonly around: Around;
+  readonly scopes: Map<string, ExtendsScope>;
+  readonly around: ReadContext;
   /** The extending services, to detect cycles. */
   readonly chain: readonly string[];
 }
@@ -68,8 +68,8 @@ export class FileMerger {
     return documents;
   }
 
-  mergeFiles(paths: readonly string[], around: Around): SourceMap {
-    const scopes = new Map<string, Scope>();
+  mergeFiles(paths: readonly string[], around: ReadContext): SourceMap {
+    const scopes = new Map<string, ExtendsScope>();
     let project: SourceMap = {};
     for (const path of paths) {
       if (around.above.includes(path))
@@ -78,11 +78,11 @@ export class FileMerger {
         const { include, ...own } = tree;
         let file: SourceMap = own;
         const inner = { ...around, above: [...around.above, path] };
-        for (const one of new Fields({ include: include ?? null }, "", this.#remarks).each(
+        for (const one of new Fields({ include: include ?? null }, "", this.#remarks).mapList(
           "include",
         ))
           file = mergeMaps(
-            withoutPaths(this.#include(one, inner), shadowed(replaced, file)),
+            withoutPaths(this.#include(one, inner), shadowedPaths(replaced, file)),
             file,
             [],
           );
@@ -99,7 +99,7 @@ export class FileMerger {
   /** The documents of a file, with substituted variables and in canonical form. */
   #read(
     path: string,
-    { folder, variables }: Around,
+    { folder, variables }: ReadContext,
   ): readonly { readonly tree: SourceMap; readonly replaced: readonly SourcePath[] }[] {
     if (++this.#count > MAX_FILES)
       throw new ImportError(`more than ${MAX_FILES} files are included`);
@@ -114,25 +114,25 @@ export class FileMerger {
     });
   }
 
-  #include(entry: Fields, around: Around): SourceMap {
+  #include(entry: Fields, around: ReadContext): SourceMap {
     const [files, remarks] = [this.#files, this.#remarks];
     const resolve = (path: string): string => files.resolve(around.folder, path);
     const written = entry.texts("path");
     const remote = written.find((path) => /^(?:\w+:\/\/|git@)/.test(path));
     if (remote !== undefined || written.length === 0)
-      throw unexpected(entry.at("path"), remote, "a file on this machine");
+      throw unexpectedValueError(entry.at("path"), remote, "a file on this machine");
     const paths = written.map(resolve);
     const given = entry.text("project_directory");
     const folder = given ? resolve(given) : files.folderOf(paths[0] ?? "");
     const named = entry.texts("env_file").map(resolve);
-    entry.loseRest();
+    entry.reportUnreadFields();
     const envFiles = named.length > 0 ? named : defaultEnvFile(folder, files);
     const variables = withEnvFiles(around.variables, envFiles, { files, remarks });
     return this.mergeFiles(paths, { folder, variables, above: around.above });
   }
 
   /** A service, merged with the service that it extends. */
-  #extend(name: string, scope: Scope, extending: Extending): SourceMap {
+  #extend(name: string, scope: ExtendsScope, extending: ExtendsContext): SourceMap {
     const { extends: base, ...own } = asMap(entryOf(scope.services, name));
     if (base === undefined || base === null) return own;
     const path = memberPath("services", name);
@@ -143,7 +143,7 @@ export class FileMerger {
     const from = new Fields(base, `${path}.extends`, this.#remarks);
     const wanted = from.text("service") ?? name;
     const file = from.text("file");
-    from.loseRest();
+    from.reportUnreadFields();
     const other = file === undefined ? scope : this.#scopeOf(file, extending);
     if (entryOf(other.services, wanted) === undefined)
       throw new ImportError(`${from.path}: ${other.path} has no service ${wanted}`);
@@ -153,7 +153,7 @@ export class FileMerger {
     return mergeMaps(kept, own, ["services", name]);
   }
 
-  #scopeOf(path: string, { scopes, around }: Extending): Scope {
+  #scopeOf(path: string, { scopes, around }: ExtendsContext): ExtendsScope {
     const known = scopes.get(path);
     if (known) return known;
     const documents = this.#read(path, { ...around, folder: this.#files.folderOf(path) });
@@ -172,7 +172,7 @@ export class FileMerger {
  * A file's YAML tags affect an included service or volume only if the file defines one with the
  * same name.
  */
-function shadowed(replaced: readonly SourcePath[], file: SourceMap): readonly SourcePath[] {
+function shadowedPaths(replaced: readonly SourcePath[], file: SourceMap): readonly SourcePath[] {
   return replaced.filter(
     ([part = "", name]) =>
       name !== undefined && entryOf(asMap(entryOf(file, String(part))), String(name)) !== undefined,

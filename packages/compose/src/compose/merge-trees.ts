@@ -14,20 +14,22 @@ import {
  * the field's owner.
  */
 export const PAIR_FIELDS: ReadonlySet<string> = new Set([
-  ...["annotations", "environment", "labels", "sysctls", "deploy.labels"].map(ofServices),
-  ...["additional_contexts", "args", "labels"].map((key) => ofServices(`build.${key}`)),
+  ...["annotations", "environment", "labels", "sysctls", "deploy.labels"].map(servicePathPattern),
+  ...["additional_contexts", "args", "labels"].map((key) => servicePathPattern(`build.${key}`)),
   ...["configs", "networks", "secrets", "volumes"].map((part) => `${part}.*.labels`),
 ]);
 
 /** Fields that a later value replaces, even if it is null. */
-const REPLACED_FIELDS = new Set(["command", "entrypoint", "healthcheck.test"].map(ofServices));
+const REPLACED_FIELDS = new Set(
+  ["command", "entrypoint", "healthcheck.test"].map(servicePathPattern),
+);
 
 /** Maps in which a later entry replaces the whole earlier entry with the same key. */
 const INDEXED_FIELDS = new Set(
-  ["configs", "env_file", "ports", "secrets", "ulimits", "volumes"].map(ofServices),
+  ["configs", "env_file", "ports", "secrets", "ulimits", "volumes"].map(servicePathPattern),
 );
 
-function ofServices(key: string): string {
+function servicePathPattern(key: string): string {
   return `services.*.${key}`;
 }
 
@@ -46,11 +48,11 @@ export function mergeMaps(base: SourceMap, over: SourceMap, path: readonly strin
 function mergeTrees(base: SourceTree, over: SourceTree, path: readonly string[]): SourceTree {
   const field = path.map((key, at) => (at === 1 ? "*" : key)).join(".");
   if (REPLACED_FIELDS.has(field)) return over;
-  if (PAIR_FIELDS.has(field)) return [...pairList(base), ...pairList(over)];
+  if (PAIR_FIELDS.has(field)) return [...toPairList(base), ...toPairList(over)];
   if (over === null) return base;
   if (isSourceMap(base) && isSourceMap(over)) {
     if (INDEXED_FIELDS.has(field)) return { ...base, ...over };
-    if (field === ofServices("logging") && hasOtherDriver(base, over)) return over;
+    if (field === servicePathPattern("logging") && hasOtherDriver(base, over)) return over;
     return mergeMaps(base, over, path);
   }
   if (!isSourceList(base) || !isSourceList(over)) return over;
@@ -67,7 +69,7 @@ function hasOtherDriver({ driver: before }: SourceMap, { driver: after }: Source
  * Converts `{A: b, C: null}` to `[A=b, C]`. Merged pairs stay a list, because `!reset` of a single
  * name has no effect on lists in Compose.
  */
-function pairList(tree: SourceTree): readonly SourceTree[] {
+function toPairList(tree: SourceTree): readonly SourceTree[] {
   if (!isSourceMap(tree)) return tree === null ? [] : [tree].flat();
   return Object.entries(tree).map(([name, value]) => {
     if (value === null) return name;

@@ -12,12 +12,12 @@ import {
 } from "../source/source-tree.js";
 import { variableOf, type Variables } from "./interpolate.js";
 
-interface ProjectPlace {
+interface ProjectContext {
   readonly folder: string;
   readonly variables: Variables;
 }
 
-export function withProjectDefaults(project: SourceMap, place: ProjectPlace): SourceMap {
+export function withProjectDefaults(project: SourceMap, place: ProjectContext): SourceMap {
   return mapEntries(project, (entries, part) =>
     mapEntries(asMap(entries), (entry) => {
       if (part === "services") return withServiceDefaults(asMap(entry), place);
@@ -29,7 +29,7 @@ export function withProjectDefaults(project: SourceMap, place: ProjectPlace): So
   );
 }
 
-function withServiceDefaults(service: SourceMap, { folder, variables }: ProjectPlace): SourceMap {
+function withServiceDefaults(service: SourceMap, { folder, variables }: ProjectContext): SourceMap {
   const withValue = (item: SourceTree): SourceTree => {
     if (typeof item !== "string") return item;
     const value = variableOf(variables, item);

@@ -24,12 +24,12 @@ export function projectName(sources: NameSources, remarks: Remarks): string {
   const wanted = chosen || interpolate(written ?? "", variables, { path: "name", onMissing() {} });
   const name = normalize(wanted) || folderProjectName(folder);
   if (chosen && chosen !== name) {
-    remarks.lose(
+    remarks.addWarning(
       given ? "--project-name" : "COMPOSE_PROJECT_NAME",
       `is ${JSON.stringify(chosen)}, which Compose refuses: expected lower-case letters, digits, - and _; the project is named ${name}`,
     );
   } else if (written !== undefined && normalize(wanted) === "") {
-    remarks.lose("name", `is empty, which Compose refuses: the project is named ${name}`);
+    remarks.addWarning("name", `is empty, which Compose refuses: the project is named ${name}`);
   }
   return name;
 }

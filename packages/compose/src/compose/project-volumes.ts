@@ -22,7 +22,7 @@ export function namedStorage(source: string, context: ComposeContext): Storage {
     (key) => options.text(key) || undefined,
   );
   const driver = volume.text("driver") ?? "local";
-  volume.loseRest({ labels: VOLUME_LABELS });
+  volume.reportUnreadFields({ labels: VOLUME_LABELS });
   if (device !== undefined && /(?:^|,)r?bind\b/.test(how)) {
     return { kind: "direct", name: dnsLabel(name), volume: { hostPath: { path: device } } };
   }
@@ -30,17 +30,20 @@ export function namedStorage(source: string, context: ComposeContext): Storage {
     const server = /(?:^|,)addr=([^,]+)/.exec(how)?.[1] ?? device.split(":", 1)[0] ?? "";
     const path = device.replace(/^[^:/]*:/, "");
     if (how.split(",").some((option) => !/^(?:|rw|addr=.*)$/.test(option)))
-      remarks.lose(options.at("o"), "only gives the server: the node chooses the other options");
+      remarks.addWarning(
+        options.at("o"),
+        "only gives the server: the node chooses the other options",
+      );
     return { kind: "direct", name: dnsLabel(name), volume: { nfs: { server, path } } };
   }
   if (kind === "tmpfs") {
-    remarks.lose(options.path, "give each pod its own tmpfs with default options");
+    remarks.addWarning(options.path, "give each pod its own tmpfs with default options");
     return scratchStorage(source, { isMemory: true });
   }
   if (options.keys.length > 0)
-    remarks.lose(options.path, "are ignored, except for bind, nfs and tmpfs");
+    remarks.addWarning(options.path, "are ignored, except for bind, nfs and tmpfs");
   if (driver !== "local")
-    remarks.lose(
+    remarks.addWarning(
       volume.at("driver"),
       `${driver} is a driver of Docker: the default storage is used`,
     );
@@ -52,15 +55,16 @@ export function namedStorage(source: string, context: ComposeContext): Storage {
       external === undefined ? volumeName(label, isShared) : findVolume?.(external || name);
     const path = `${volumesFolder}/${folder ?? label}`;
     if (external !== undefined && context.files.kindOf(path) === undefined)
-      remarks.lose(at, `is external, but ${path} does not exist: it is created`);
+      remarks.addWarning(at, `is external, but ${path} does not exist: it is created`);
     const hostPath = { path, type: "DirectoryOrCreate" };
     return { kind: "direct", name: dnsLabel(name), volume: { hostPath } };
   }
   const isExternal = external !== undefined;
   const claim = claims.take(dnsLabel(external || source, "data"), at);
-  if (isExternal) remarks.note(at, `the PersistentVolumeClaim ${claim} must exist in the cluster`);
+  if (isExternal)
+    remarks.addNote(at, `the PersistentVolumeClaim ${claim} must exist in the cluster`);
   else if (name !== source)
-    remarks.lose(volume.at("name"), `the claim is named after ${source}, in its namespace`);
+    remarks.addWarning(volume.at("name"), `the claim is named after ${source}, in its namespace`);
   return { kind: "claim", name: claim, size: CLAIM_SIZE, isExternal };
 }
 
@@ -73,7 +77,7 @@ export function externalName(fields: Fields): string | undefined {
   if (!isSourceMap(fields.tree("external"))) return fields.flag("external") ? own : undefined;
   const external = fields.fields("external");
   const name = external.text("name") ?? own;
-  external.loseRest();
+  external.reportUnreadFields();
   return name;
 }
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { importFiles } from "../import-files.js";
-import { imported, memoryFiles } from "../testing/imported.js";
+import { importInMemory, memoryFiles } from "../testing/imported.js";
 
 function buildOf(texts: Readonly<Record<string, string>>) {
   const paths = Object.keys(texts).filter((name) => name.endsWith(".yaml"));
@@ -39,7 +39,7 @@ services:
   "key.pem": "",
 };
 
-it("reads every key of build", () => {
+it("reads every key of the `build` section", () => {
   expect(buildOf(ALL_KEYS)).toMatchObject({
     context: "https://example.com/shop.git#main:web",
     dockerfileText: "FROM base",
@@ -68,13 +68,13 @@ it("reads every key of build", () => {
     pullsBases: true,
     isAlwaysBuilt: true,
   });
-  const { losses, notes } = imported(ALL_KEYS);
+  const { losses, notes } = importInMemory(ALL_KEYS);
   expect(losses).toEqual([]);
   expect(notes.join()).toContain("sagong import --build");
   expect(notes.join()).not.toContain("hidden");
 });
 
-it("keeps the context if a later file does not name one", () => {
+it("keeps the build context if an override file does not set a context", () => {
   const build = buildOf({
     "a.yaml": "services: {web: {build: web}}",
     "b.yaml": "services: {web: {build: {target: dev}}}",
@@ -92,7 +92,7 @@ it.each([
   "network: backend",
   "platforms: [linux/amd64, linux/arm64]",
 ])("warns about build.%s", (line) => {
-  const { losses } = imported(`services: {web: {build: {${line}}}}`);
+  const { losses } = importInMemory(`services: {web: {build: {${line}}}}`);
   expect(losses).toEqual([expect.stringContaining(`services.web.build.${line.split(":")[0]}: `)]);
 });
 
@@ -102,5 +102,5 @@ it.each([
   ["additional_contexts: {a: 'service:web'}", "web"],
   ["dockerfile: D, dockerfile_inline: FROM a", "dockerfile_inline"],
 ])("refuses build with %s", (line, message) => {
-  expect(() => imported(`services: {web: {build: {${line}}}}`)).toThrow(message);
+  expect(() => importInMemory(`services: {web: {build: {${line}}}}`)).toThrow(message);
 });

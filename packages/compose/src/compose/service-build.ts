@@ -1,5 +1,5 @@
 /** Converts `image` and `build`. */
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import {
   type Build,
   type BuildArgument,
@@ -7,7 +7,7 @@ import {
   isRemoteContext,
   type ServiceBuild,
 } from "../build.js";
-import { Fields, memberPath, unexpected } from "../source/fields.js";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import { sizeBytes } from "../source/quantities.js";
 import { isSecretValue } from "../source/secret-values.js";
@@ -38,12 +38,13 @@ export function imageOf(
   const image = imageName(named, context);
   if (service.tree("build") === undefined) {
     if (!service.text("image"))
-      remarks.lose(service.path, "has neither image nor build: set an image");
+      remarks.addWarning(service.path, "has neither image nor build: set an image");
     return { image };
   }
   const build = readBuild(named, context, []);
-  const command = commandOf(image, build, service.fields("build")) ?? "sagong import --build";
-  remarks.note(
+  const command =
+    buildCommandLine(image, build, service.fields("build")) ?? "sagong import --build";
+  remarks.addNote(
     service.at("build"),
     `build the image on each node, or push it to a registry: ${command}`,
     { isBuild: true },
@@ -91,7 +92,7 @@ function readBuild(
     pullsBases: fields.flag("pull") ?? false,
     isAlwaysBuilt: service.text("pull_policy") === "build",
   };
-  fields.loseRest(UNSUPPORTED_KEYS);
+  fields.reportUnreadFields(UNSUPPORTED_KEYS);
   return build;
 }
 
@@ -107,13 +108,13 @@ function platformOf(service: Fields): string | undefined {
   const platforms = build.texts("platforms");
   const own = service.text("platform") || undefined;
   if (own !== undefined && platforms.length > 0 && !platforms.includes(own))
-    throw unexpected(
+    throw unexpectedValueError(
       service.at("platform"),
       own,
       `one of build.platforms: ${platforms.join(", ")}`,
     );
   if (platforms.length <= 1) return own ?? platforms[0];
-  build.remarks.lose(
+  build.remarks.addWarning(
     build.at("platforms"),
     `the image is only built for ${own ?? "the platform of this machine"}`,
   );
@@ -129,7 +130,7 @@ function contextsOf(
   const serviceContexts: Record<string, ServiceBuild> = {};
   for (const [key, value] of Object.entries(build.pairs("additional_contexts"))) {
     const at = memberPath(build.at("additional_contexts"), key);
-    if (!value) throw unexpected(at, value, "a folder, a URL or service:NAME");
+    if (!value) throw unexpectedValueError(at, value, "a folder, a URL or service:NAME");
     if (!value.startsWith(SERVICE_PREFIX)) {
       contexts[key] = value;
       continue;
@@ -141,7 +142,7 @@ function contextsOf(
     const tree = entryOf(services, name) ?? entryOf(inactiveServices, name);
     const named = { name, service: new Fields(tree, memberPath("services", name), build.remarks) };
     if (named.service.tree("build") === undefined)
-      throw unexpected(at, value, "a service with build");
+      throw unexpectedValueError(at, value, "a service with build");
     const image = imageName(named, context);
     serviceContexts[key] = { service: name, image, build: readBuild(named, context, users) };
   }
@@ -150,13 +151,17 @@ function contextsOf(
 
 function secretsOf(build: Fields, { project, remarks }: ComposeContext): readonly BuildSecret[] {
   return build.list("secrets").flatMap((item, index): readonly BuildSecret[] => {
-    const reference = build.with(isSourceMap(item) ? item : { source: item }, `secrets[${index}]`);
+    const reference = build.nestedFields(
+      isSourceMap(item) ? item : { source: item },
+      `secrets[${index}]`,
+    );
     const source = reference.text("source") ?? "";
     const id = reference.text("target") || source;
     const inDockerfile = "is ignored: set it in the Dockerfile, with RUN --mount=type=secret";
-    reference.loseRest({ uid: inDockerfile, gid: inDockerfile, mode: inDockerfile });
+    reference.reportUnreadFields({ uid: inDockerfile, gid: inDockerfile, mode: inDockerfile });
     const tree = entryOf(project.secrets, source);
-    if (tree === undefined) throw unexpected(reference.path, source, "a secret of the project");
+    if (tree === undefined)
+      throw unexpectedValueError(reference.path, source, "a secret of the project");
     const secret = new Fields(tree, memberPath("secrets", source), remarks);
     const file = secret.text("file");
     if (file !== undefined) return [{ id, file }];
@@ -164,7 +169,7 @@ function secretsOf(build: Fields, { project, remarks }: ComposeContext): readonl
     const value = variable === undefined ? undefined : project.variables[variable];
     if (value !== undefined) return [{ id, value }];
     const why = variable === undefined ? "it has no file or environment" : `${variable} is not set`;
-    remarks.lose(reference.path, `the build does not get the secret ${source}: ${why}`);
+    remarks.addWarning(reference.path, `the build does not get the secret ${source}: ${why}`);
     return [];
   });
 }
@@ -173,14 +178,18 @@ function networkOf(build: Fields): Build["network"] {
   const network = build.text("network") || "default";
   if (network === "host" || network === "none") return network;
   if (network !== "default")
-    build.remarks.lose(build.at("network"), "is ignored: builds can use default, host or none");
+    build.remarks.addWarning(
+      build.at("network"),
+      "is ignored: builds can use default, host or none",
+    );
   return undefined;
 }
 
 function hostsOf(build: Fields): readonly string[] {
   return build.texts("extra_hosts").map((entry) => {
     const [, host, address] = /^([^=:]+)[=:]\[?([^\]]+)\]?$/.exec(entry) ?? [];
-    if (host === undefined) throw unexpected(build.at("extra_hosts"), entry, "HOST=ADDRESS");
+    if (host === undefined)
+      throw unexpectedValueError(build.at("extra_hosts"), entry, "HOST=ADDRESS");
     return `${host}:${address}`;
   });
 }
@@ -189,7 +198,8 @@ function shmBytesOf(build: Fields): number | undefined {
   const text = build.text("shm_size");
   if (!text) return undefined;
   const bytes = sizeBytes(text);
-  if (bytes === undefined) throw unexpected(build.at("shm_size"), text, "a size such as 256m");
+  if (bytes === undefined)
+    throw unexpectedValueError(build.at("shm_size"), text, "a size such as 256m");
   return bytes;
 }
 
@@ -199,9 +209,9 @@ function ulimitsOf(ulimits: Fields): readonly string[] {
     const [soft, hard] = isSourceMap(tree)
       ? [ulimits.fields(name).number("soft"), ulimits.fields(name).number("hard")]
       : [ulimits.number(name), ulimits.number(name)];
-    if (isSourceMap(tree)) ulimits.fields(name).loseRest();
+    if (isSourceMap(tree)) ulimits.fields(name).reportUnreadFields();
     if (soft === undefined || hard === undefined)
-      throw unexpected(ulimits.at(name), tree, "a number, or soft and hard");
+      throw unexpectedValueError(ulimits.at(name), tree, "a number, or soft and hard");
     return `${name}=${soft}:${hard}`;
   });
 }
@@ -210,7 +220,7 @@ function ulimitsOf(ulimits: Fields): readonly string[] {
  * Returns undefined if no command line can express the build, or if the command would reveal a
  * secret.
  */
-function commandOf(image: string, build: Build, fields: Fields): string | undefined {
+function buildCommandLine(image: string, build: Build, fields: Fields): string | undefined {
   const { context, dockerfile: file, target, platform, args } = build;
   const given = fields.pairs("args");
   const isPlain =
@@ -233,5 +243,5 @@ function commandOf(image: string, build: Build, fields: Fields): string | undefi
     ]),
     context,
   ];
-  return `sagong image build ${words.map(shellWord).join(" ")}`;
+  return `sagong image build ${words.map(quoteIfNeeded).join(" ")}`;
 }

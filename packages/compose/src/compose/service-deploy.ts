@@ -1,7 +1,7 @@
 /** Converts `deploy`, and the older fields for the same settings: replicas, resources, placement and updates. */
 import type { Container } from "@sagong/api/gen/core-v1";
-import { milliOf, qualifiedNameErrors } from "@sagong/api/meta";
-import { type Fields, unexpected } from "../source/fields.js";
+import { toMilliUnits, qualifiedNameErrors } from "@sagong/api/meta";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { NodeRules } from "../source/node-rules.js";
 import { cpuQuantity, sizeQuantity } from "../source/quantities.js";
 import { isLabelValue } from "../source/split-labels.js";
@@ -20,28 +20,37 @@ export function resourcesOf(service: Fields): Container["resources"] {
   const [limits, reservations] = [resources.fields("limits"), resources.fields("reservations")];
   const all = {
     limits: {
-      ...quantities({ cpu: cpuQuota(service) }),
-      ...quantities({ cpu: cpus(service, "cpus"), memory: size(service, "mem_limit") }),
-      ...quantities({ cpu: cpus(limits, "cpus"), memory: size(limits, "memory") }),
-      ...gpus(service, reservations),
+      ...toQuantities({ cpu: cpuQuota(service) }),
+      ...toQuantities({
+        cpu: readCpuQuantity(service, "cpus"),
+        memory: readSizeQuantity(service, "mem_limit"),
+      }),
+      ...toQuantities({
+        cpu: readCpuQuantity(limits, "cpus"),
+        memory: readSizeQuantity(limits, "memory"),
+      }),
+      ...readGpuQuantities(service, reservations),
     },
     requests: {
-      ...quantities({ memory: size(service, "mem_reservation") }),
-      ...quantities({ cpu: cpus(reservations, "cpus"), memory: size(reservations, "memory") }),
+      ...toQuantities({ memory: readSizeQuantity(service, "mem_reservation") }),
+      ...toQuantities({
+        cpu: readCpuQuantity(reservations, "cpus"),
+        memory: readSizeQuantity(reservations, "memory"),
+      }),
     },
   };
   for (const [name, amount] of Object.entries(all.requests)) {
     const limit = all.limits[name];
-    if (limit === undefined || milliOf(amount) <= milliOf(limit)) continue;
+    if (limit === undefined || toMilliUnits(amount) <= toMilliUnits(limit)) continue;
     all.requests[name] = limit;
-    service.remarks.lose(
+    service.remarks.addWarning(
       service.path,
       `reserves ${amount} ${name}: only its limit ${limit} is used`,
     );
   }
-  limits.loseRest({ pids: "is limited by the node" });
-  reservations.loseRest({ generic_resources: "has no equivalent: use a device plug-in" });
-  resources.loseRest();
+  limits.reportUnreadFields({ pids: "is limited by the node" });
+  reservations.reportUnreadFields({ generic_resources: "has no equivalent: use a device plug-in" });
+  resources.reportUnreadFields();
   const said = Object.entries(all).filter(([, amounts]) => Object.keys(amounts).length > 0);
   return said.length === 0 ? undefined : Object.fromEntries(said);
 }
@@ -51,7 +60,7 @@ function cpuQuota(service: Fields): string | undefined {
   return quota > 0 ? cpuQuantity(quota / (service.integer("cpu_period") || CPU_PERIOD)) : undefined;
 }
 
-function quantities(given: Readonly<Record<string, string | undefined>>): Quantities {
+function toQuantities(given: Readonly<Record<string, string | undefined>>): Quantities {
   return Object.fromEntries(
     Object.entries(given).flatMap(([name, amount]) =>
       amount === undefined ? [] : [[name, amount]],
@@ -59,30 +68,30 @@ function quantities(given: Readonly<Record<string, string | undefined>>): Quanti
   );
 }
 
-function cpus(fields: Fields, key: string): string | undefined {
+function readCpuQuantity(fields: Fields, key: string): string | undefined {
   const value = fields.number(key);
   return value === undefined || value <= 0 ? undefined : cpuQuantity(value);
 }
 
-function size(fields: Fields, key: string): string | undefined {
+function readSizeQuantity(fields: Fields, key: string): string | undefined {
   const text = fields.text(key);
   if (text === undefined || /^(?:|0[a-z]*|-1)$/i.test(text)) return undefined;
   const quantity = sizeQuantity(text);
   if (quantity !== undefined) return quantity;
-  throw unexpected(fields.at(key), text, "a size such as 512m or 2g");
+  throw unexpectedValueError(fields.at(key), text, "a size such as 512m or 2g");
 }
 
 /** Uses the resource name of NVIDIA's device plugin. */
-function gpus(service: Fields, reservations: Fields): Quantities {
+function readGpuQuantities(service: Fields, reservations: Fields): Quantities {
   const { remarks } = service;
   const isAll = service.tree("gpus") === "all";
-  if (isAll) remarks.lose(service.at("gpus"), ALL_GPUS);
-  const devices = reservations.each("devices").filter((device) => {
+  if (isAll) remarks.addWarning(service.at("gpus"), ALL_GPUS);
+  const devices = reservations.mapList("devices").filter((device) => {
     if (device.texts("capabilities").includes("gpu")) return true;
-    remarks.lose(device.path, "is not a GPU: use a device plug-in");
+    remarks.addWarning(device.path, "is not a GPU: use a device plug-in");
     return false;
   });
-  const counts = [...devices, ...(isAll ? [] : service.each("gpus"))].map(gpuCount);
+  const counts = [...devices, ...(isAll ? [] : service.mapList("gpus"))].map(gpuCount);
   const count = counts.reduce((sum, one) => sum + one, isAll ? 1 : 0);
   return count > 0 ? { "nvidia.com/gpu": String(count) } : {};
 }
@@ -90,7 +99,7 @@ function gpus(service: Fields, reservations: Fields): Quantities {
 const ALL_GPUS = "gets one GPU, because a pod cannot ask for all: set a count";
 
 function gpuCount(device: Fields): number {
-  const lose = (key: string, why: string): void => device.remarks.lose(device.at(key), why);
+  const lose = (key: string, why: string): void => device.remarks.addWarning(device.at(key), why);
   const ids = device.texts("device_ids").length;
   const isAll = /^(?:|all|-1)$/.test(device.text("count") ?? "");
   if (ids > 0) lose("device_ids", "only give the number of GPUs: the device plug-in chooses them");
@@ -99,7 +108,7 @@ function gpuCount(device: Fields): number {
     lose("driver", "is ignored: the pod asks for nvidia.com/gpu");
   if (device.texts("capabilities").some((name) => name !== "gpu"))
     lose("capabilities", "are ignored, except gpu: set NVIDIA_DRIVER_CAPABILITIES");
-  device.loseRest({ options: "are set by the device plug-in" });
+  device.reportUnreadFields({ options: "are set by the device plug-in" });
   return isAll ? Math.max(1, ids) : (device.integer("count") ?? 0);
 }
 
@@ -112,10 +121,13 @@ export function rolloutOf(deploy: Fields): Rollout | undefined {
   const isStartFirst = update.text("order") === "start-first";
   const failure = update.text("failure_action") ?? "pause"; // Same as in Kubernetes.
   if (failure !== "pause") {
-    deploy.remarks.lose(update.at("failure_action"), "is not automatic: use kubectl rollout undo");
+    deploy.remarks.addWarning(
+      update.at("failure_action"),
+      "is not automatic: use kubectl rollout undo",
+    );
   }
   const manual = "has no equivalent: a failed update is not undone automatically";
-  update.loseRest({ monitor: manual, max_failure_ratio: manual });
+  update.reportUnreadFields({ monitor: manual, max_failure_ratio: manual });
   const minReadySeconds =
     delay === undefined || /^0\w*$/.test(delay)
       ? undefined
@@ -145,7 +157,7 @@ export function placementOf(
   const placement = service.fields("deploy").fields("placement");
   const rules = new NodeRules(app);
   for (const [label, value] of Object.entries(platformLabels(service, live)))
-    rules.equals(label, value);
+    rules.requireEqual(label, value);
   for (const [index, text] of placement.texts("constraints").entries()) {
     const path = `${placement.at("constraints")}[${index}]`;
     const [, field = "", operator = "", value = ""] =
@@ -153,22 +165,29 @@ export function placementOf(
     const label = NODE_FIELDS[field] ?? /^node\.labels\.(.+)$/.exec(field)?.[1];
     if (field === "node.role") {
       if ((value === "manager") === (operator === "==")) rules.exists(CONTROL_PLANE);
-      else rules.isAbsent(CONTROL_PLANE);
+      else rules.forbidLabel(CONTROL_PLANE);
     } else if (label === undefined || !isLabelName(label) || !isLabelValue(value)) {
-      placement.remarks.lose(path, `${text} has no equivalent: label the nodes`);
-    } else if (operator === "==") rules.equals(label, value);
+      placement.remarks.addWarning(path, `${text} has no equivalent: label the nodes`);
+    } else if (operator === "==") rules.requireEqual(label, value);
     else rules.isNot(label, [value]);
   }
-  for (const preference of placement.each("preferences")) {
+  for (const preference of placement.mapList("preferences")) {
     const label = /^node\.labels\.(.+)$/.exec(preference.text("spread") ?? "")?.[1];
-    if (label !== undefined && isLabelName(label)) rules.spread(label);
-    else placement.remarks.lose(preference.at("spread"), "is ignored: expected node.labels.NAME");
-    preference.loseRest();
+    if (label !== undefined && isLabelName(label)) rules.spreadOver(label);
+    else
+      placement.remarks.addWarning(
+        preference.at("spread"),
+        "is ignored: expected node.labels.NAME",
+      );
+    preference.reportUnreadFields();
   }
   const most = placement.integer("max_replicas_per_node") ?? 0;
-  if (most === 1) rules.apart("kubernetes.io/hostname");
+  if (most === 1) rules.addAntiAffinity("kubernetes.io/hostname");
   else if (most > 1)
-    placement.remarks.lose(placement.at("max_replicas_per_node"), "has an equivalent only for 1");
-  placement.loseRest();
+    placement.remarks.addWarning(
+      placement.at("max_replicas_per_node"),
+      "has an equivalent only for 1",
+    );
+  placement.reportUnreadFields();
   return rules.pod;
 }

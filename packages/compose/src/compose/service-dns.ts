@@ -1,6 +1,6 @@
 /** Converts `dns`, `dns_search` and `dns_opt`. They add to the cluster's DNS, which resolves the services. Pure. */
 import { dnsSubdomainError, ipText, parseIp } from "@sagong/api/meta";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { PodSettings } from "../workload.js";
 
 /** Kubernetes refuses longer lists. */
@@ -8,22 +8,27 @@ const MAX_SERVERS = 3;
 const MAX_SEARCHES = 32;
 
 export function dnsOf(service: Fields): PodSettings {
-  const nameservers = entriesUpTo(service, "dns", MAX_SERVERS).map((text) => {
+  const nameservers = readLimitedList(service, "dns", MAX_SERVERS).map((text) => {
     const address = parseIp(text);
     if (address) return ipText(address);
-    throw unexpected(service.at("dns"), text, "an IP address");
+    throw unexpectedValueError(service.at("dns"), text, "an IP address");
   });
   if (nameservers.length > 0)
-    service.remarks.lose(service.at("dns"), "is only asked if the cluster's DNS does not answer");
+    service.remarks.addWarning(
+      service.at("dns"),
+      "is only asked if the cluster's DNS does not answer",
+    );
   // A single dot means that there is no search domain.
-  const searches = entriesUpTo(service, "dns_search", MAX_SEARCHES)
+  const searches = readLimitedList(service, "dns_search", MAX_SEARCHES)
     .map((text) => text.toLowerCase().replace(/\.$/, ""))
     .filter((domain) => domain !== "");
   const wrong = searches.find((domain) => dnsSubdomainError(domain) !== undefined);
-  if (wrong !== undefined) throw unexpected(service.at("dns_search"), wrong, "a domain name");
-  const options = entriesUpTo(service, "dns_opt", Infinity).map((option) => {
+  if (wrong !== undefined)
+    throw unexpectedValueError(service.at("dns_search"), wrong, "a domain name");
+  const options = readLimitedList(service, "dns_opt", Infinity).map((option) => {
     const [name = "", value] = option.split(":", 2);
-    if (name === "") throw unexpected(service.at("dns_opt"), option, "an option such as ndots:2");
+    if (name === "")
+      throw unexpectedValueError(service.at("dns_opt"), option, "an option such as ndots:2");
     return value === undefined ? { name } : { name, value };
   });
   const lists = Object.entries({ nameservers, searches, options });
@@ -32,9 +37,12 @@ export function dnsOf(service: Fields): PodSettings {
 }
 
 /** Skips empty entries, which come from variables that are not set. */
-function entriesUpTo(service: Fields, key: string, max: number): readonly string[] {
+function readLimitedList(service: Fields, key: string, max: number): readonly string[] {
   const entries = [...new Set(service.texts(key))].filter((text) => text !== "");
   if (entries.length > max)
-    service.remarks.lose(service.at(key), `has more than ${max} entries: the others are ignored`);
+    service.remarks.addWarning(
+      service.at(key),
+      `has more than ${max} entries: the others are ignored`,
+    );
   return entries.slice(0, max);
 }

@@ -1,7 +1,7 @@
 /** Converts `configs` and `secrets` of a service to files in its container. */
 import { parseIdOrName } from "@sagong/api/types";
 import { dataKey, readDataFiles } from "../source/data-files.js";
-import { Fields, memberPath, unexpected } from "../source/fields.js";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
 import { dnsLabel } from "../source/object-names.js";
 import type { FileAccess } from "../source/source-files.js";
 import { entryOf } from "../source/source-tree.js";
@@ -46,10 +46,10 @@ function fileMount(reference: Fields, part: Part, context: ComposeContext): Moun
     file === undefined
       ? wanted
       : accessOfFile(reference, set.entries ? files.accessOf?.(file) : undefined);
-  reference.loseRest();
+  reference.reportUnreadFields();
   if (access.owner) {
     const { uid, gid } = access.owner;
-    remarks.note(
+    remarks.addNote(
       reference.path,
       `belongs to ${uid}:${gid} on Sagong, and to root on other clusters`,
     );
@@ -72,11 +72,11 @@ function wantedAccess(reference: Fields): Access {
     const text = reference.text(key) || "0";
     const id = parseIdOrName(text);
     if (typeof id === "number") return id;
-    throw unexpected(reference.at(key), text, "a numeric id");
+    throw unexpectedValueError(reference.at(key), text, "a numeric id");
   });
   const mode = modeOf(reference) ?? COMPOSE_MODE;
   if (mode > PERMISSIONS)
-    reference.remarks.lose(reference.at("mode"), "has setuid, setgid or sticky bits");
+    reference.remarks.addWarning(reference.at("mode"), "has setuid, setgid or sticky bits");
   return { mode: mode & PERMISSIONS, owner: uid + gid === 0 ? undefined : { uid, gid } };
 }
 
@@ -87,7 +87,7 @@ function wantedAccess(reference: Fields): Access {
 function accessOfFile(reference: Fields, found: FileAccess | undefined): Access {
   const why = "is ignored for a file, as by Docker Compose: the file keeps its own owner and mode";
   for (const key of ["uid", "gid", "mode"])
-    if (reference.text(key)) reference.remarks.lose(reference.at(key), why);
+    if (reference.text(key)) reference.remarks.addWarning(reference.at(key), why);
   if (!found) return {};
   const { uid, gid } = found;
   const mode = found.mode & PERMISSIONS;
@@ -104,7 +104,7 @@ function modeOf(reference: Fields): number | undefined {
   if (/^[1-9]\d{0,2}$/.test(text) && /[89]/.test(text)) return Number(text);
   const [, digits] = /^(?:0o)?([0-7]{1,5})$/i.exec(text) ?? [];
   if (digits === undefined)
-    throw unexpected(reference.at("mode"), text, "octal digits such as 0440");
+    throw unexpectedValueError(reference.at("mode"), text, "octal digits such as 0440");
   return Number.parseInt(digits, 8);
 }
 
@@ -124,7 +124,7 @@ function projectData(
   const variable = data.text("environment");
   const content =
     data.text("content") ?? (variable === undefined ? undefined : project.variables[variable]);
-  data.loseRest(UNSUPPORTED_FIELDS);
+  data.reportUnreadFields(UNSUPPORTED_FIELDS);
   if (content !== undefined) return { name, isSecret, entries: { [dataKey(source)]: content } };
   const kind = file === undefined ? undefined : files.kindOf(file);
   const read =
@@ -133,12 +133,12 @@ function projectData(
   if (bytes) return { name, isSecret, entries: { [dataKey(source)]: bytes } };
   if (kind !== undefined) {
     const why = `${file} does not fit into an object, so pods use it from this machine: other nodes need it at the same path`;
-    if (!live) remarks.lose(at, why);
-  } else if (external !== undefined) remarks.note(at, `must exist in the cluster: ${command}`);
+    if (!live) remarks.addWarning(at, why);
+  } else if (external !== undefined) remarks.addNote(at, `must exist in the cluster: ${command}`);
   else {
     const why =
       variable === undefined ? `${file ?? "it"} does not exist` : `${variable} is not set`;
-    remarks.lose(at, `${why}: ${command}`);
+    remarks.addWarning(at, `${why}: ${command}`);
   }
   return { name, isSecret };
 }

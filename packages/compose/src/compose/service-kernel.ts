@@ -10,7 +10,7 @@ export function namespacesOf(service: Fields): PodSettings {
   const [pid = "", ipc = ""] = [service.text("pid"), service.text("ipc")];
   for (const [key, mode] of Object.entries({ pid, ipc })) {
     if (/^(?:|host|private|shareable)$/.test(mode)) continue;
-    remarks.lose(service.at(key), `${mode} is ignored: each pod has its own namespace`);
+    remarks.addWarning(service.at(key), `${mode} is ignored: each pod has its own namespace`);
   }
   // The pod's first process then reaps orphans. With `pid: host`, the machine's first process reaps
   // them.
@@ -29,7 +29,7 @@ export function sysctlsOf(service: Fields): readonly Sysctl[] {
     const isOfHost = service.text(name.startsWith("net.") ? "network_mode" : "ipc") === "host";
     if (SAFE_SYSCTLS.has(name) && !isOfHost) return [{ name, value: value ?? "" }];
     const why = isOfHost ? "it would change the machine" : "nodes refuse pods that set it";
-    service.remarks.lose(sysctls.at(name), `is ignored: ${why}`);
+    service.remarks.addWarning(sysctls.at(name), `is ignored: ${why}`);
     return [];
   });
 }
@@ -38,7 +38,7 @@ export function runtimeClassOf(service: Fields): string | undefined {
   const name = service.text("runtime") ?? "";
   if (/^(?:|runc|crun|io\.containerd\.runc\.v2)$/.test(name)) return undefined;
   const isValid = dnsSubdomainError(name) === undefined;
-  service.remarks.lose(
+  service.remarks.addWarning(
     service.at("runtime"),
     isValid
       ? `pods start only if the cluster has a RuntimeClass named ${name}`

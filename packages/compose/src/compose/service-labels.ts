@@ -13,11 +13,11 @@ export function labelsOf(service: Fields): Pick<Workload, "labels" | "annotation
   const split = splitLabels(Object.fromEntries(own), { path: service.at("labels"), remarks });
   const annotations = Object.entries(textPairs(service, "annotations")).filter(([key]) => {
     if (qualifiedNameErrors(key).length === 0) return true;
-    remarks.lose(service.at("annotations"), `${key} is not a valid name for an annotation`);
+    remarks.addWarning(service.at("annotations"), `${key} is not a valid name for an annotation`);
     return false;
   });
   if (!Object.keys(textPairs(deploy, "labels")).every(isTraefikLabel))
-    remarks.lose(deploy.at("labels"), "are for Docker Swarm: use the labels of the service");
+    remarks.addWarning(deploy.at("labels"), "are for Docker Swarm: use the labels of the service");
   return { ...split, annotations: { ...split.annotations, ...Object.fromEntries(annotations) } };
 }
 

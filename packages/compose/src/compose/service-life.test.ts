@@ -1,11 +1,12 @@
 import { HEALTH_CHECK, RESTART_POLICY, WAIT_FOR } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
-import { container, imported } from "../testing/imported.js";
+import { container, importInMemory } from "../testing/imported.js";
 
 const annotationsOf = (object: object | undefined): Readonly<Record<string, string>> =>
   (object as { spec: { template: { metadata: { annotations: Record<string, string> } } } }).spec
     .template.metadata.annotations;
-const importOne = (keys: string) => imported(`services: {a: {image: i, expose: [80], ${keys}}}`);
+const importOne = (keys: string) =>
+  importInMemory(`services: {a: {image: i, expose: [80], ${keys}}}`);
 
 describe("restart policies", () => {
   it.each([
@@ -28,8 +29,8 @@ describe("restart policies", () => {
     );
   });
 
-  it("runs a migration in one pod, which the node restarts only if its policy says so", () => {
-    const { objects } = imported(`
+  it("runs a migration as a single pod that restarts only if its restart policy says so", () => {
+    const { objects } = importInMemory(`
 services:
   migrate: {image: i}
   web: {image: i, depends_on: {migrate: {condition: service_completed_successfully}}}`);
@@ -66,8 +67,8 @@ describe("health checks", () => {
   });
 });
 
-it("waits for optional dependencies, and for those that other keys imply", () => {
-  const { objects } = imported(`
+it("waits for optional dependencies, and for dependencies that other keys imply", () => {
+  const { objects } = importInMemory(`
 services:
   db: {image: i}
   cache: {image: i}

@@ -1,6 +1,6 @@
 /** Converts the restart policy of a service. Pure. */
 import { parseRestartPolicy, type RestartPolicy } from "@sagong/api/types";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { Workload } from "../workload.js";
 import type { NamedService } from "./compose-context.js";
 
@@ -19,7 +19,7 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
  * Returns the service's restart policy, and whether the service becomes a Job. The Job decision
  * depends on the conditions of dependent services and on an explicit `restart: "no"`.
  */
-export function lifeOf(
+export function runPolicyOf(
   { name, service, needs }: NamedService,
   isServer: boolean,
 ): Pick<Workload, "runs" | "restart"> {
@@ -34,16 +34,19 @@ export function lifeOf(
     (given?.when === "no" && !isServer && conditions.size === 0);
   if (!isOnce) {
     if (restart.when !== "always")
-      remarks.note(
+      remarks.addNote(
         "services",
         "other clusters restart each one that ends, whatever its restart policy",
       );
     return { runs: mode === "global" ? "on-every-node" : "always", restart };
   }
   if (restart.when !== "no")
-    remarks.note(service.at("restart"), "other clusters do not try this Job again after a failure");
+    remarks.addNote(
+      service.at("restart"),
+      "other clusters do not try this Job again after a failure",
+    );
   if (restart.when !== "always") return { runs: "once", restart };
-  remarks.lose(
+  remarks.addWarning(
     service.at("restart"),
     "the service has to complete, so it only restarts after a failure",
   );
@@ -57,19 +60,22 @@ function policyOf(service: Fields): RestartPolicy | undefined {
   if (fields.keys.length === 0) return plain;
   const policy = readPolicy(fields, "condition");
   if (!policy)
-    fields.remarks.note(
+    fields.remarks.addNote(
       fields.path,
       "has no condition, so the service does not restart, as with Docker Compose",
     );
   const retries = fields.integer("max_attempts") || undefined;
   for (const key of ["delay", "window"]) {
     if (fields.text(key) !== undefined)
-      fields.remarks.note(fields.at(key), "has no effect, as with Docker Compose");
+      fields.remarks.addNote(fields.at(key), "has no effect, as with Docker Compose");
   }
-  fields.loseRest();
+  fields.reportUnreadFields();
   if (policy?.when === "on-failure") return { ...policy, retries };
   if (policy?.when === "always" && retries !== undefined)
-    fields.remarks.lose(fields.at("max_attempts"), "only applies to the condition on-failure");
+    fields.remarks.addWarning(
+      fields.at("max_attempts"),
+      "only applies to the condition on-failure",
+    );
   return policy;
 }
 
@@ -82,5 +88,5 @@ function readPolicy(fields: Fields, key: string): RestartPolicy | undefined {
     key === "restart"
       ? "no, always, unless-stopped, on-failure or on-failure:N"
       : "none, on-failure or any";
-  throw unexpected(fields.at(key), text, expected);
+  throw unexpectedValueError(fields.at(key), text, expected);
 }

@@ -7,7 +7,7 @@
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { IMAGE_VOLUMES } from "@sagong/api/types";
 import { dataKey, dataSetOf, readDataFiles } from "../source/data-files.js";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { dnsLabel } from "../source/object-names.js";
 import { sizeQuantity } from "../source/quantities.js";
 import type { Mount, Storage } from "../workload.js";
@@ -15,7 +15,7 @@ import { entriesOf } from "./canonical-service.js";
 import type { ComposeContext, NamedService } from "./compose-context.js";
 import { CLAIM_SIZE, namedStorage, scratchStorage, VOLUME_LABELS } from "./project-volumes.js";
 import { fileMounts } from "./service-files.js";
-import { isLender, lendersOf } from "./volumes-from.js";
+import { isVolumeSource, volumeSourcesOf } from "./volumes-from.js";
 
 type Service = Pick<NamedService, "name" | "service">;
 
@@ -24,10 +24,10 @@ export function mountsOf(named: Service, context: ComposeContext): readonly Moun
   const mounts = [
     ...volumeMounts(named, context, []),
     ...service.texts("tmpfs").map((text) => tmpfsMount(text, service)),
-    ...memoryMount(service),
+    ...sharedMemoryMount(service),
   ];
   if (mounts.some(({ copiesImage }) => copiesImage)) {
-    context.remarks.note(
+    context.remarks.addNote(
       "volumes",
       "new volumes begin with the image's files on Sagong, and are empty on other clusters",
     );
@@ -67,7 +67,7 @@ function volumeMounts(
     // Without that mount, the volume is not needed.
     .filter(({ path, storage }) => !(isScratch(storage) && left.some((at) => isBelow(path, at))));
   const chain = [...borrowers, named.name];
-  const borrowed = lendersOf(named.service, context, chain).flatMap((lender) =>
+  const borrowed = volumeSourcesOf(named.service, context, chain).flatMap((lender) =>
     volumeMounts(lender, context, chain)
       .filter(({ storage }) => !isScratch(storage))
       .map((mount) => ({
@@ -99,36 +99,47 @@ function volumeMount(volume: Fields, named: Service, context: ComposeContext): M
   const bindOptions = readBindOptions(bind, named.service);
   const mayCreate = bind.flag("create_host_path") ?? true;
   // Docker ignores `consistency` on Linux.
-  volume.pass("consistency");
-  options.loseRest({ labels: VOLUME_LABELS });
-  for (const fields of [volume, volume.fields("image")]) fields.loseRest();
-  volume.fields("tmpfs").loseRest({ mode: "is always 0777" });
-  bind.loseRest({ recursive: "is always enabled", selinux: "changes no labels of files" });
+  volume.markRead("consistency");
+  options.reportUnreadFields({ labels: VOLUME_LABELS });
+  for (const fields of [volume, volume.fields("image")]) fields.reportUnreadFields();
+  volume.fields("tmpfs").reportUnreadFields({ mode: "is always 0777" });
+  bind.reportUnreadFields({
+    recursive: "is always enabled",
+    selinux: "changes no labels of files",
+  });
   if (subPath !== undefined && /^\/|(?:^|\/)\.\.(?:$|\/)/.test(subPath))
-    throw unexpected(volume.fields(type).at("subpath"), subPath, "a relative path without ..");
+    throw unexpectedValueError(
+      volume.fields(type).at("subpath"),
+      subPath,
+      "a relative path without ..",
+    );
   const mount = { path, isReadOnly, ...(subPath === undefined ? {} : { subPath }) };
   if (type === "tmpfs")
     return { ...mount, storage: scratchStorage(path, { isMemory: true, size }) };
   if (source === undefined) {
     // Only a named volume can be shared with other pods.
-    const storage = isLender(named.name, context)
+    const storage = isVolumeSource(named.name, context)
       ? namedStorage(`${named.name}${path.replaceAll("/", "-")}`, context)
       : scratchStorage(path, {});
     return { ...mount, storage, copiesImage };
   }
   if (type === "bind") {
     if (context.live && !mayCreate && context.files.kindOf(source) === undefined)
-      throw unexpected(volume.at("source"), source, "an existing path: create_host_path is false");
+      throw unexpectedValueError(
+        volume.at("source"),
+        source,
+        "an existing path: create_host_path is false",
+      );
     const built = named.service.fields("build").text("context");
     const binding = { ...context, at: volume.path, isReadOnly, isOfProject, built };
-    const found = boundStorage(source, binding);
+    const found = storageForBind(source, binding);
     return found ? { ...mount, ...bindOptions, ...found } : path;
   }
   if (type === "volume") return { ...mount, storage: namedStorage(source, context), copiesImage };
   const image: Omit<Volume, "name"> = { image: { reference: source } };
   if (type === "image")
     return { ...mount, storage: { kind: "direct", name: "image", volume: image } };
-  context.remarks.lose(volume.path, `is a volume of type ${type}, which has no equivalent`);
+  context.remarks.addWarning(volume.path, `is a volume of type ${type}, which has no equivalent`);
   return path;
 }
 
@@ -136,10 +147,10 @@ function readBindOptions(bind: Fields, service: Fields): Pick<Mount, "propagatio
   const propagation = bind.text("propagation") ?? "private";
   if (/^r?private$/.test(propagation)) return {};
   if (!/^r?(?:slave|shared)$/.test(propagation))
-    throw unexpected(bind.at("propagation"), propagation, "rprivate, rslave or rshared");
+    throw unexpectedValueError(bind.at("propagation"), propagation, "rprivate, rslave or rshared");
   if (propagation.endsWith("slave")) return { propagation: "HostToContainer" };
   if (service.flag("privileged")) return { propagation: "Bidirectional" };
-  bind.remarks.lose(bind.at("propagation"), "works as rslave: rshared needs privileged");
+  bind.remarks.addWarning(bind.at("propagation"), "works as rslave: rshared needs privileged");
   return { propagation: "HostToContainer" };
 }
 
@@ -152,7 +163,7 @@ function tmpfsMount(text: string, service: Fields): Mount {
   const ignored = options.filter((one) => !sizeOf(one) && !TMPFS_OPTION.test(one));
   if (ignored.length > 0) {
     const why = `${ignored.join(",")} is ignored: every user can write and run files in ${path}`;
-    service.remarks.lose(service.at("tmpfs"), why);
+    service.remarks.addWarning(service.at("tmpfs"), why);
   }
   const size = options.map(sizeOf).findLast(Boolean)?.replace(/i$/, "");
   const storage = scratchStorage(path, { isMemory: true, size });
@@ -162,17 +173,17 @@ function tmpfsMount(text: string, service: Fields): Mount {
 /** Options, other than the size, that are already in effect for a pod's tmpfs. */
 const TMPFS_OPTION = /^(?:|ro|rw|exec|suid|dev|mode=0?1?777)$/;
 
-function memoryMount(service: Fields): readonly Mount[] {
+function sharedMemoryMount(service: Fields): readonly Mount[] {
   const size = service.text("shm_size") ?? "";
   // Zero means Docker's default size, which is also a pod's default.
   if (/^(?:|0[a-z]*)$/i.test(size)) return [];
   if (sizeQuantity(size) === undefined)
-    throw unexpected(service.at("shm_size"), size, "a size such as 512m or 2g");
+    throw unexpectedValueError(service.at("shm_size"), size, "a size such as 512m or 2g");
   const path = "/dev/shm";
   return [{ path, isReadOnly: false, storage: scratchStorage(path, { isMemory: true, size }) }];
 }
 
-interface Binding extends ComposeContext {
+interface BindOptions extends ComposeContext {
   readonly at: string;
   readonly isReadOnly: boolean;
   /** Whether the compose file uses a relative path. */
@@ -182,9 +193,9 @@ interface Binding extends ComposeContext {
 }
 
 /** The replacement for a path of this machine; undefined if none is needed. */
-function boundStorage(
+function storageForBind(
   source: string,
-  { at, isReadOnly, isOfProject, built, ...context }: Binding,
+  { at, isReadOnly, isOfProject, built, ...context }: BindOptions,
 ): Pick<Mount, "storage" | "subPath"> | undefined {
   const { files, remarks, configMaps, claims, live } = context;
   const kind = files.kindOf(source);
@@ -199,26 +210,29 @@ function boundStorage(
   if (!isOfProject) return { storage: host() };
   if (kind === undefined || (kind === "folder" && files.namesIn(source).length === 0)) {
     if (isReadOnly || /\.\w+$/.test(source)) {
-      remarks.lose(at, `${source} does not exist here: it must exist on each node`);
+      remarks.addWarning(at, `${source} does not exist here: it must exist on each node`);
       return { storage: host() };
     }
     const name = claims.take(dnsLabel(dataKey(source), "data"), source);
     return { storage: { kind: "claim", name, size: CLAIM_SIZE, isExternal: false } };
   }
   if (built !== undefined && kind === "folder" && isBelow(source, built)) {
-    remarks.lose(at, "not converted: the image is built from this folder, and contains its files");
+    remarks.addWarning(
+      at,
+      "not converted: the image is built from this folder, and contains its files",
+    );
     return undefined;
   }
   const found = readDataFiles(source, files);
   if (!found) {
-    remarks.lose(
+    remarks.addWarning(
       at,
       `${source} is too large for a ConfigMap, so pods use it from this machine: they see later edits, and other nodes need it at the same path`,
     );
     return { storage: host() };
   }
   const set = dataSetOf(source, found, { names: configMaps, isSecret: false });
-  remarks.note(
+  remarks.addNote(
     at,
     `${source} is copied into the ConfigMap ${set.name}, which pods cannot change: import again after an edit`,
   );

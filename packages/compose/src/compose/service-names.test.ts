@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { container, imported, pod } from "../testing/imported.js";
+import { container, importInMemory, pod } from "../testing/imported.js";
 
 const LABEL = "sagong.dev/network-policy";
 const annotated = (annotations: object): object => ({
@@ -9,8 +9,8 @@ const ofKind = (objects: object, kind: string): readonly string[] =>
   Object.keys(objects).filter((name) => name.startsWith(`${kind}/`));
 
 describe("importFiles() of names", () => {
-  it("lists all names by network, and rewrites no value", () => {
-    const { objects, notes, losses } = imported(`
+  it("lists each service's host names per network, and does not rewrite any value", () => {
+    const { objects, notes, losses } = importInMemory(`
 services:
   My_API:
     image: x
@@ -47,8 +47,8 @@ networks: {front: , back: {name: inner}}
     );
   });
 
-  it("puts published ports into a second Service, and guesses no port", () => {
-    const { objects } = imported(`
+  it("puts published ports into a second Service, and does not guess undeclared ports", () => {
+    const { objects } = importInMemory(`
 services:
   web: {image: nginx, ports: ["8080:80", "127.0.0.1:9229:9229", {target: 53, protocol: udp, name: "My DNS"}]}
   web-public: {image: redis, environment: {A: "web:3000"}}
@@ -71,7 +71,7 @@ services:
   });
 
   it("passes host-gateway to the node, and reports names that cannot resolve", () => {
-    const { objects, losses } = imported(`
+    const { objects, losses } = importInMemory(`
 services:
   web:
     image: x
@@ -93,7 +93,7 @@ services:
 });
 
 describe("importFiles() of networks", () => {
-  const { objects, losses } = imported(`
+  const { objects, losses } = importInMemory(`
 services:
   proxy: {image: x, networks: [front], ports: ["80:80"]}
   app: {image: x, networks: [front, back]}
@@ -107,7 +107,7 @@ networks: {front: , back: {internal: true}}
     from: [{ podSelector: { matchExpressions: [{ key: LABEL, operator: "NotIn", values }] } }],
   });
 
-  it("separates services that share no network, except at published ports", () => {
+  it("isolates services that share no network, except on their published ports", () => {
     expect(objects["NetworkPolicy/proxy"]).toMatchObject({
       spec: {
         policyTypes: ["Ingress"],
@@ -135,7 +135,7 @@ networks: {front: , back: {internal: true}}
     expect(objects["Service/alone"]).toBeUndefined();
   });
 
-  it("runs a service in the network of the service that it names", () => {
+  it("runs a service in another service's network if network_mode names that service", () => {
     const offered = JSON.stringify(objects["Deployment/db"]).match(
       /offer-network":"(db\.\w+)"/,
     )?.[1];
@@ -148,8 +148,8 @@ networks: {front: , back: {internal: true}}
     expect(losses).toEqual([]);
   });
 
-  it("follows a chain to the machine's network, and warns about a foreign container", () => {
-    const other = imported(`
+  it("follows network_mode references to the host network, and warns about an unknown container", () => {
+    const other = importInMemory(`
 services:
   a: {image: x, network_mode: host, container_name: first}
   b: {image: x, network_mode: "container:first"}

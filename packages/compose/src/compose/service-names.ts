@@ -16,13 +16,13 @@ import {
   PEER_NAME_FORM,
   REPLICA_SUFFIX,
 } from "@sagong/api/types";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import { isSourceList } from "../source/source-tree.js";
 import type { PodSettings, WorkloadNetwork } from "../workload.js";
 import type { ComposeContext } from "./compose-context.js";
-import { type Membership, networksOf } from "./service-networks.js";
+import { type NetworkMembership, networksOf } from "./service-networks.js";
 import { networkOwners, type Service, sharingAnnotations } from "./shared-network.js";
 
 /** The address in `extra_hosts` that stands for the machine. */
@@ -50,10 +50,10 @@ export function workloadNetworks(
       const others = services.filter(({ name }) => networks.get(name)?.length !== 0);
       const network: WorkloadNetwork = {
         annotations: {
-          ...(owner ? joinedAnnotations(one, owner, own) : annotationsOf(one, own, context)),
+          ...(owner ? joinedNetworkAnnotations(one, owner, own) : annotationsOf(one, own, context)),
           ...sharingAnnotations(one, owners, context),
         },
-        pod: podOf(owner, own),
+        pod: networkModeSettings(owner, own),
         isJoined: owner !== undefined,
         publicName: objectNames.take(`${one.label.slice(0, 56)}-public`, `ports of ${one.label}`),
         reach: reachOf(own),
@@ -65,7 +65,7 @@ export function workloadNetworks(
 }
 
 /** The fields of the pod that come from `hostname` and `extra_hosts`. */
-export function namesSettings(service: Fields): PodSettings {
+export function hostNameSettings(service: Fields): PodSettings {
   const hostname = service.text("hostname");
   const hostAliases = extraHosts(service)
     .filter(({ ip }) => ip !== GATEWAY)
@@ -77,13 +77,13 @@ export function namesSettings(service: Fields): PodSettings {
 }
 
 /** The fields of the pod that come from `network_mode`. */
-function podOf(
+function networkModeSettings(
   owner: Service | undefined,
-  networks: readonly Membership[] | undefined,
+  networks: readonly NetworkMembership[] | undefined,
 ): PodSettings {
   if (!networks) return { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" };
   if (!owner) return {};
-  const { hostAliases } = namesSettings(owner.service);
+  const { hostAliases } = hostNameSettings(owner.service);
   const labelSelector = { matchLabels: { app: owner.label } };
   const sameNode = { labelSelector, topologyKey: "kubernetes.io/hostname" };
   return {
@@ -96,17 +96,20 @@ function podOf(
  * A service that joins another service's network resolves the same peers, but has no names of its
  * own.
  */
-function joinedAnnotations(
+function joinedNetworkAnnotations(
   { service }: Service,
   owner: Service,
-  networks: readonly Membership[] | undefined,
+  networks: readonly NetworkMembership[] | undefined,
 ): Readonly<Record<string, string>> {
   if (!networks) return {};
   const { remarks } = service;
   const apart = `other clusters give it a network of its own, without the localhost and routes of ${owner.name}`;
-  remarks.note(service.at("network_mode"), apart);
+  remarks.addNote(service.at("network_mode"), apart);
   for (const key of ["ports", "hostname", "links"].filter((one) => service.tree(one) !== undefined))
-    remarks.lose(service.at(key), `has no effect in the network of ${owner.name}: set it there`);
+    remarks.addWarning(
+      service.at(key),
+      `has no effect in the network of ${owner.name}: set it there`,
+    );
   const gateways = extraHosts(owner.service).filter(({ ip }) => ip === GATEWAY);
   const texts = {
     [LINKS]: linksText(linksOf(owner.service)),
@@ -118,27 +121,27 @@ function joinedAnnotations(
   };
 }
 
-function reachOf(networks: readonly Membership[] | undefined): WorkloadNetwork["reach"] {
+function reachOf(networks: readonly NetworkMembership[] | undefined): WorkloadNetwork["reach"] {
   if (networks?.length === 0) return "nothing";
   return networks?.every(({ isInternal }) => isInternal) ? "namespace" : "everything";
 }
 
 function annotationsOf(
   named: Service,
-  networks: readonly Membership[] | undefined,
+  networks: readonly NetworkMembership[] | undefined,
   { project, remarks }: ComposeContext,
 ): Readonly<Record<string, string>> {
   const { name, label, service } = named;
   const hostname = service.text("hostname") ?? "";
   if (hostname !== "" && (!networks || !isHostname(hostname))) {
     const why = networks ? `${hostname} is not a valid host name` : "is that of the machine";
-    remarks.lose(service.at("hostname"), why);
+    remarks.addWarning(service.at("hostname"), why);
   }
   const container = service.text("container_name") || `${project.name}-${name}${REPLICA_SUFFIX}`;
   const names = new Map(
     networks?.map(({ name: network, settings }) => {
       const all = new Set([name, container, ...(settings?.texts("aliases") ?? [])]);
-      return [network, [...all].filter((one) => isUsable(one, service))];
+      return [network, [...all].filter((one) => checkDnsName(one, service))];
     }),
   );
   const gateways = extraHosts(service).filter(({ ip }) => ip === GATEWAY);
@@ -153,7 +156,7 @@ function annotationsOf(
     ...new Set([...own, ...linksOf(service).keys(), ...gateways.map((one) => one.name)]),
   ].filter((one) => one.toLowerCase() !== label);
   if (lost.length > 0)
-    remarks.note(service.path, `other clusters resolve only ${label}, not ${lost.join(", ")}`);
+    remarks.addNote(service.path, `other clusters resolve only ${label}, not ${lost.join(", ")}`);
   // An empty list of networks is kept: it means that the pod has no peers.
   const entries = Object.entries(texts).filter(
     ([key, text]) => text || (key === NAMES && networks),
@@ -166,13 +169,13 @@ function annotationsOf(
 }
 
 /** Whether the name is usable. Adds a remark if the name is not valid in DNS. */
-function isUsable(name: string, service: Fields): boolean {
+function checkDnsName(name: string, service: Fields): boolean {
   const plain = name.endsWith(REPLICA_SUFFIX) ? name.slice(0, -REPLICA_SUFFIX.length) : name;
   if (isPeerName(plain)) return true;
   // Docker cannot resolve the generated name either, if it is too long.
   if (plain !== name) return false;
   const text = `${JSON.stringify(name)} does not resolve: expected ${PEER_NAME_FORM}`;
-  service.remarks.lose(service.path, text);
+  service.remarks.addWarning(service.path, text);
   return false;
 }
 
@@ -181,7 +184,7 @@ function linksOf(service: Fields): ReadonlyMap<string, string> {
   return new Map(
     service.texts("links").flatMap((link) => {
       const [name = "", alias = name] = link.split(":");
-      const isNeeded = alias !== name && isUsable(alias, service) && isPeerName(name);
+      const isNeeded = alias !== name && checkDnsName(alias, service) && isPeerName(name);
       return isNeeded ? [[alias, name]] : [];
     }),
   );
@@ -193,9 +196,10 @@ function extraHosts(service: Fields): readonly { readonly name: string; readonly
     const addresses = isSourceList(hosts.tree(name)) ? hosts.texts(name) : [hosts.text(name) ?? ""];
     return addresses.flatMap((address) => {
       const ip = address.replaceAll(/^\[|\]$/g, "");
-      if (ip !== GATEWAY && !parseIp(ip)) throw unexpected(hosts.at(name), ip, "an IP address");
+      if (ip !== GATEWAY && !parseIp(ip))
+        throw unexpectedValueError(hosts.at(name), ip, "an IP address");
       if (ip === GATEWAY ? isPeerName(name) : HOST_ALIAS.test(name)) return [{ name, ip }];
-      hosts.remarks.lose(hosts.at(name), "is not a host name that Kubernetes accepts");
+      hosts.remarks.addWarning(hosts.at(name), "is not a host name that Kubernetes accepts");
       return [];
     });
   });

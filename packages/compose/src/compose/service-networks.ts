@@ -1,7 +1,7 @@
 /** Finds the networks of a project's services, and the services that cannot reach each other. Pure. */
 import { isPeerName, PEER_NAME_FORM } from "@sagong/api/types";
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import { Fields, unexpected } from "../source/fields.js";
+import { Fields, unexpectedValueError } from "../source/fields.js";
 import type { ComposeContext } from "./compose-context.js";
 import type { Service } from "./shared-network.js";
 
@@ -11,7 +11,7 @@ export interface Network {
   readonly isInternal: boolean;
 }
 
-export interface Membership extends Network {
+export interface NetworkMembership extends Network {
   /** The service's settings for this network. Undefined with `network_mode`. */
   readonly settings?: Fields;
 }
@@ -38,22 +38,22 @@ export function networksOf(
   services: readonly Service[],
   owners: ReadonlyMap<Service, Service>,
   context: ComposeContext,
-): ReadonlyMap<string, readonly Membership[] | undefined> {
-  const find = ({ service }: Service): readonly Membership[] | undefined => {
+): ReadonlyMap<string, readonly NetworkMembership[] | undefined> {
+  const find = ({ service }: Service): readonly NetworkMembership[] | undefined => {
     const mode = service.text("network_mode") ?? "";
     if (mode === "host") return undefined;
     if (mode === "none") return [];
     if (mode === "bridge") return [{ name: mode, isInternal: false }];
     if (mode === "" || mode === "default") return ownNetworks(service, context);
     const text = `${mode} is not part of the project: the service runs in the default network`;
-    service.remarks.lose(service.at("network_mode"), text);
+    service.remarks.addWarning(service.at("network_mode"), text);
     return [readNetwork("default", context)];
   };
   return new Map(services.map((one) => [one.name, find(owners.get(one) ?? one)]));
 }
 
 /** Networks with a higher priority come first. */
-function ownNetworks(service: Fields, context: ComposeContext): readonly Membership[] {
+function ownNetworks(service: Fields, context: ComposeContext): readonly NetworkMembership[] {
   const networks = service.fields("networks");
   const priorityOf = (key: string): number => networks.fields(key).number("priority") ?? 0;
   const keys = networks.keys.length === 0 ? ["default"] : networks.keys.toSorted();
@@ -61,8 +61,8 @@ function ownNetworks(service: Fields, context: ComposeContext): readonly Members
     .toSorted((one, other) => priorityOf(other) - priorityOf(one))
     .map((key) => {
       const settings = networks.fields(key);
-      settings.pass("aliases", "priority");
-      settings.loseRest(MEMBERSHIP_FIELDS);
+      settings.markRead("aliases", "priority");
+      settings.reportUnreadFields(MEMBERSHIP_FIELDS);
       return { ...readNetwork(key, context), settings };
     });
 }
@@ -75,25 +75,25 @@ function readNetwork(key: string, { project, remarks, live }: ComposeContext): N
   const name = shortName(
     network.text("name") || given || (isExternal ? key : `${project.name}_${key}`),
   );
-  if (!isPeerName(name)) throw unexpected(network.at("name"), name, PEER_NAME_FORM);
+  if (!isPeerName(name)) throw unexpectedValueError(network.at("name"), name, PEER_NAME_FORM);
   if (isExternal) {
     const text = "connects only services in the same namespace: other names do not resolve";
-    if (live) remarks.lose(network.at("external"), text);
-    else remarks.note(network.at("external"), text);
+    if (live) remarks.addWarning(network.at("external"), text);
+    else remarks.addNote(network.at("external"), text);
   }
   const driver = network.text("driver") ?? "";
   if (!/^(?:|bridge|overlay)$/.test(driver))
-    remarks.lose(
+    remarks.addWarning(
       network.at("driver"),
       `${driver} is not used: all pods are in the cluster's network`,
     );
   if (network.flag("enable_ipv4") === false)
-    remarks.lose(network.at("enable_ipv4"), "has no effect: pods have IPv4 addresses");
+    remarks.addWarning(network.at("enable_ipv4"), "has no effect: pods have IPv4 addresses");
   const isInternal = network.flag("internal") === true;
   // Every pod can join a network.
-  network.pass("attachable");
-  if (isOldForm) network.fields("external").loseRest();
-  network.loseRest(NETWORK_FIELDS);
+  network.markRead("attachable");
+  if (isOldForm) network.fields("external").reportUnreadFields();
+  network.reportUnreadFields(NETWORK_FIELDS);
   return { name, isInternal };
 }
 

@@ -23,7 +23,7 @@ export function platformLabels(
 ): Readonly<Record<string, string>> {
   const text = service.text("platform")?.toLowerCase() ?? "";
   if (text === "") return {};
-  const lose = (why: string): void => service.remarks.lose(service.at("platform"), why);
+  const lose = (why: string): void => service.remarks.addWarning(service.at("platform"), why);
   const parts = text.split("/");
   const [system, machine, variant] = ARCHITECTURES.has(text) ? ["linux", text] : parts;
   const architecture = ARCHITECTURES.get(machine ?? "");

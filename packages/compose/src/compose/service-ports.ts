@@ -1,9 +1,9 @@
 /** Converts `ports` and `expose`. */
 import { parseIp } from "@sagong/api/meta";
-import { unexpected, type Fields } from "../source/fields.js";
+import { unexpectedValueError, type Fields } from "../source/fields.js";
 import type { WorkloadPort } from "../workload.js";
 import { entriesOf, MAX_RANGE } from "./canonical-service.js";
-import { longPorts } from "./short-forms.js";
+import { expandPortShorthand } from "./short-forms.js";
 
 const PROTOCOLS: Readonly<Record<string, WorkloadPort["protocol"]>> = {
   tcp: "TCP",
@@ -18,9 +18,10 @@ export function portsOf(service: Fields): readonly WorkloadPort[] {
     ...entriesOf(service, "ports").flatMap(publishedPorts),
     ...service.texts("expose").flatMap((text, index) => {
       const path = `${service.at("expose")}[${index}]`;
-      if (text.includes(":")) throw unexpected(path, text, "a port of the container, such as 80");
+      if (text.includes(":"))
+        throw unexpectedValueError(path, text, "a port of the container, such as 80");
       // Other containers reach all ports, whether they are listed or not.
-      const listed = longPorts(text, path).slice(0, MAX_RANGE);
+      const listed = expandPortShorthand(text, path).slice(0, MAX_RANGE);
       return listed.map(({ target, protocol }): WorkloadPort => ({
         number: Number(target),
         protocol: protocolOf(typeof protocol === "string" ? protocol : "tcp", path),
@@ -37,22 +38,28 @@ function publishedPorts(port: Fields): readonly WorkloadPort[] {
   const published = publishedNumber(port);
   const host = port.text("host_ip") ?? "";
   if (host !== "" && host !== "localhost" && !parseIp(host))
-    throw unexpected(port.at("host_ip"), host, "an IP address of this machine");
+    throw unexpectedValueError(port.at("host_ip"), host, "an IP address of this machine");
   if (!LOOPBACK.test(host) && !/^(?:|0\.0\.0\.0|::)$/.test(host))
-    port.remarks.lose(port.at("host_ip"), "is ignored: the port is not limited to this address");
+    port.remarks.addWarning(
+      port.at("host_ip"),
+      "is ignored: the port is not limited to this address",
+    );
   // The modes differ only in Docker Swarm.
-  port.pass("mode");
+  port.markRead("mode");
   const name = port.text("name");
-  port.loseRest({ app_protocol: "is ignored: set appProtocol in the Service" });
+  port.reportUnreadFields({ app_protocol: "is ignored: set appProtocol in the Service" });
   const onMachine = {
     ...(published === undefined ? {} : { number: published }),
     isLoopback: LOOPBACK.test(host),
     ...(LOOPBACK.test(host) && !["127.0.0.1", "localhost"].includes(host) ? { address: host } : {}),
   };
   if (!LOOPBACK.test(host) && !["", "0.0.0.0", "::"].includes(host))
-    port.remarks.lose(port.at("host_ip"), `${host} is not used: the cluster chooses the addresses`);
+    port.remarks.addWarning(
+      port.at("host_ip"),
+      `${host} is not used: the cluster chooses the addresses`,
+    );
   if (LOOPBACK.test(host)) {
-    port.remarks.note(
+    port.remarks.addNote(
       port.path,
       `is for this machine only: use kubectl port-forward to reach port ${number}`,
     );
@@ -67,7 +74,7 @@ function publishedNumber(port: Fields): number | undefined {
   if (text === "" || text === "0") return undefined;
   const [first = "", last = first, ...more] = text.split("-");
   const at = port.at("published");
-  if (more.length > 0) throw unexpected(at, text, "a port, or a range such as 8000-8010");
+  if (more.length > 0) throw unexpectedValueError(at, text, "a port, or a range such as 8000-8010");
   portNumber(last, at);
   return portNumber(first, at);
 }
@@ -75,11 +82,11 @@ function publishedNumber(port: Fields): number | undefined {
 function portNumber(text: string, path: string): number {
   const value = /^\d+$/.test(text) ? Number(text) : 0;
   if (value > 0 && value <= MAX_PORT) return value;
-  throw unexpected(path, text, "a port from 1 to 65535");
+  throw unexpectedValueError(path, text, "a port from 1 to 65535");
 }
 
 function protocolOf(text: string, path: string): WorkloadPort["protocol"] {
   const protocol = PROTOCOLS[text.toLowerCase()];
   if (protocol) return protocol;
-  throw unexpected(path, text, "tcp or udp");
+  throw unexpectedValueError(path, text, "tcp or udp");
 }

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { imported } from "../testing/imported.js";
+import { importInMemory } from "../testing/imported.js";
 import { parseTraefikRule } from "./traefik-rule.js";
 
-function withLabels(labels: Readonly<Record<string, string>>): ReturnType<typeof imported> {
+function withLabels(labels: Readonly<Record<string, string>>): ReturnType<typeof importInMemory> {
   const named = Object.entries(labels).map(([key, value]) => `traefik.${key}=${value}`);
-  return imported(
+  return importInMemory(
     JSON.stringify({ services: { web: { image: "a", expose: [81], labels: named } } }),
   );
 }
@@ -15,7 +15,7 @@ const rule = (host: string, path: string, number: number): object => ({
 });
 
 describe("labels for Traefik", () => {
-  it("lead each router to the port of its own service", () => {
+  it("route each router to the port of its own Traefik service", () => {
     const { objects, losses } = withLabels({
       enable: "true",
       "http.routers.api.rule": "Host(`API.example`)",
@@ -31,7 +31,7 @@ describe("labels for Traefik", () => {
     });
   });
 
-  it("close a protected route, even if another router has the same rule", () => {
+  it("block a route that needs authentication, even if an unprotected router has the same rule", () => {
     const { objects, losses } = withLabels({
       "http.routers.all.rule": "Host(`a`)",
       "http.routers.admin.rule": "Host(`a`) && PathPrefix(`/admin`)",

@@ -23,7 +23,7 @@ export function routesOf(
   const numbers = workload.ports.flatMap((port) => (port.protocol === "TCP" ? [port.number] : []));
   const defaultPort = (): number => {
     if (numbers.length > 0) return Math.min(...numbers);
-    remarks.lose(service.path, `names no port, so its Ingress uses ${HTTP}: set expose`);
+    remarks.addWarning(service.path, `names no port, so its Ingress uses ${HTTP}: set expose`);
     return HTTP;
   };
   const routes = [
@@ -52,7 +52,7 @@ function nginxProxyRoutes(service: Fields, { variables, ports }: Reachable): rea
   const port = parseRoutePort(valueOf("VIRTUAL_PORT") ?? String(ports[0]?.number ?? HTTP));
   return hosts.flatMap((host) => {
     if (isRouteHost(host) && isRoutePath(path) && port !== undefined) return [{ host, path, port }];
-    service.remarks.lose(
+    service.remarks.addWarning(
       memberPath(service.at("environment"), "VIRTUAL_HOST"),
       `${host} gets no Ingress: expected a host name, a plain VIRTUAL_PATH and a number in VIRTUAL_PORT`,
     );

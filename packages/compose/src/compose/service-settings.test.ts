@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { container, imported, pod } from "../testing/imported.js";
+import { container, importInMemory, pod } from "../testing/imported.js";
 
 const project = (settings: string): string => `services: {web: {image: a, ${settings}}}`;
 
@@ -16,8 +16,8 @@ describe("the settings of a service", () => {
     ["gpus: [{count: 2}]", container({ resources: { limits: { "nvidia.com/gpu": "2" } } })],
     ["dns_search: ['', A.example.]", pod({ dnsConfig: { searches: ["a.example"] } })],
     ["tmpfs: '/a:ro,size=1g'", pod({ volumes: [{ emptyDir: { sizeLimit: "1Gi" } }] })],
-  ])("carry out %s", (settings, expected) => {
-    const { objects, losses } = imported(project(settings));
+  ])("are converted for %s", (settings, expected) => {
+    const { objects, losses } = importInMemory(project(settings));
     expect(objects["Deployment/web"]).toMatchObject(expected);
     expect(losses).toEqual([]);
   });
@@ -26,15 +26,15 @@ describe("the settings of a service", () => {
     ["sysctls: {net.core.somaxconn: 9}", "securityContext", "nodes refuse pods that set it"],
     ["platform: wasi/wasm", "nodeSelector", "no node runs wasi/wasm"],
     ["platform: linux/amd64", "nodeSelector", "the image for arm64 is used"],
-  ])("omit %s, which would keep the pod from starting", (settings, field, warning) => {
+  ])("omit %s, because the pod could not start with it", (settings, field, warning) => {
     const live = { volumesFolder: "/volumes", architecture: "arm64" };
-    const { objects, losses } = imported(project(settings), { live });
+    const { objects, losses } = importInMemory(project(settings), { live });
     expect(objects["Deployment/web"]).not.toHaveProperty(`spec.template.spec.${field}`);
     expect(losses).toEqual([expect.stringContaining(warning)]);
   });
 
   it("report an update order that a StatefulSet ignores", () => {
-    const { losses } = imported(
+    const { losses } = importInMemory(
       `${project("volumes: ['data:/v'], deploy: {update_config: {order: start-first}}")}\nvolumes: {data: }`,
     );
     expect(losses).toEqual([
@@ -43,7 +43,7 @@ describe("the settings of a service", () => {
   });
 
   it("keep variables whose names are not valid keys", () => {
-    const { objects } = imported({
+    const { objects } = importInMemory({
       "compose.yaml": project("env_file: a.env"),
       "a.env": "A=1\nhosts[0]=b\nx[0]_TOKEN=c",
     });
@@ -59,8 +59,8 @@ describe("the settings of a service", () => {
     );
   });
 
-  it("mount files from this machine if apply cannot record their objects", () => {
-    const { objects, losses } = imported({
+  it("mount files from the host if they are too large for apply to store as objects", () => {
+    const { objects, losses } = importInMemory({
       "compose.yaml": `${project("volumes: ['./big:/a', './fits:/b'], secrets: [s]")}\nsecrets: {s: {file: fits}}`,
       big: "a".repeat(300_000),
       fits: "a".repeat(250_000),

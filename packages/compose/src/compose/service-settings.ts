@@ -1,11 +1,11 @@
 /** Converts the settings of a service that have a direct equivalent in containers and pods. */
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { ContainerSettings, PodSettings } from "../workload.js";
 import { hookCommand } from "./hook-command.js";
 import { durationSeconds } from "./healthcheck.js";
 import { dnsOf } from "./service-dns.js";
 import { namespacesOf, runtimeClassOf, sysctlsOf } from "./service-kernel.js";
-import { namesSettings } from "./service-names.js";
+import { hostNameSettings } from "./service-names.js";
 import { groupIdsOf, userIdsOf } from "./service-user.js";
 import { stopSignalOf } from "./stop-signal.js";
 
@@ -24,17 +24,20 @@ export function containerSettings(service: Fields): ContainerSettings {
   const policy =
     service.text("pull_policy") ?? (service.tree("build") === undefined ? "" : "build");
   if (policy !== "" && !Object.hasOwn(PULL_POLICIES, policy))
-    service.remarks.lose(service.at("pull_policy"), `${policy} is ignored: use always or missing`);
+    service.remarks.addWarning(
+      service.at("pull_policy"),
+      `${policy} is ignored: use always or missing`,
+    );
   const security = securityOf(service);
   return {
-    ...some("imagePullPolicy", PULL_POLICIES[policy]),
-    ...some("command", command),
-    ...some("args", args),
-    ...some("workingDir", service.text("working_dir")),
+    ...optionalField("imagePullPolicy", PULL_POLICIES[policy]),
+    ...optionalField("command", command),
+    ...optionalField("args", args),
+    ...optionalField("workingDir", service.text("working_dir")),
     ...(service.flag("stdin_open") ? { stdin: true } : {}),
     ...(service.flag("tty") ? { tty: true } : {}),
-    ...some("lifecycle", lifecycleOf(service)),
-    ...some("securityContext", Object.keys(security).length > 0 ? security : undefined),
+    ...optionalField("lifecycle", lifecycleOf(service)),
+    ...optionalField("securityContext", Object.keys(security).length > 0 ? security : undefined),
   };
 }
 
@@ -49,12 +52,12 @@ function programOf(service: Fields): Pick<ContainerSettings, "command" | "args">
   if (isEmptied("entrypoint")) {
     if (command.length > 0 && !isEmptied("command")) return { command };
     const why = "removes the image's entrypoint: set the program in command";
-    service.remarks.lose(service.at("entrypoint"), why);
+    service.remarks.addWarning(service.at("entrypoint"), why);
     return {};
   }
   if (isEmptied("command") && entrypoint.length === 0) {
     const why = "removes the image's command: set the image's program in entrypoint";
-    service.remarks.lose(service.at("command"), why);
+    service.remarks.addWarning(service.at("command"), why);
   }
   return {
     ...(entrypoint.length > 0 ? { command: entrypoint } : {}),
@@ -65,16 +68,19 @@ function programOf(service: Fields): Pick<ContainerSettings, "command" | "args">
 function lifecycleOf(service: Fields): ContainerSettings["lifecycle"] {
   const hooks = { postStart: "post_start", preStop: "pre_stop" };
   const found = Object.entries(hooks).flatMap(([name, key]) => {
-    const [hook, ...others] = service.each(key);
+    const [hook, ...others] = service.mapList(key);
     for (const other of others)
-      service.remarks.lose(other.path, "is an additional one: a container can have only one");
+      service.remarks.addWarning(other.path, "is an additional one: a container can have only one");
     if (!hook) return [];
     const command = hookCommand(hook);
     if (command.length === 0)
-      throw unexpected(hook.at("command"), hook.tree("command"), "a command");
+      throw unexpectedValueError(hook.at("command"), hook.tree("command"), "a command");
     return [[name, { exec: { command } }]];
   });
-  const lifecycle = { ...Object.fromEntries(found), ...some("stopSignal", stopSignalOf(service)) };
+  const lifecycle = {
+    ...Object.fromEntries(found),
+    ...optionalField("stopSignal", stopSignalOf(service)),
+  };
   return Object.keys(lifecycle).length > 0 ? lifecycle : undefined;
 }
 
@@ -91,7 +97,7 @@ function securityOf(service: Fields): SecurityContext {
     const isRefused = isPrivileged && NO_NEW_PRIVILEGES.test(option);
     if (SECURITY_OPTION.test(option) && !isRefused) return [option];
     const why = isRefused ? "a privileged container cannot have it" : "set it in securityContext";
-    service.remarks.lose(service.at("security_opt"), `${text} is ignored: ${why}`);
+    service.remarks.addWarning(service.at("security_opt"), `${text} is ignored: ${why}`);
     return [];
   });
   return {
@@ -114,12 +120,12 @@ export function podSettings(service: Fields): PodSettings {
   const groups = groupIdsOf(service);
   const sysctls = sysctlsOf(service);
   return {
-    ...namesSettings(service),
+    ...hostNameSettings(service),
     ...namespacesOf(service),
-    ...some("runtimeClassName", runtimeClassOf(service)),
+    ...optionalField("runtimeClassName", runtimeClassOf(service)),
     // Kubernetes accepts a stop signal only in a pod that names its operating system.
     ...(stopSignalOf(service) === undefined ? {} : { os: { name: "linux" } }),
-    ...some(
+    ...optionalField(
       "terminationGracePeriodSeconds",
       grace === undefined ? undefined : durationSeconds(grace, service.at("stop_grace_period")),
     ),
@@ -136,6 +142,9 @@ export function podSettings(service: Fields): PodSettings {
 }
 
 /** An object with the field, or without it if the value is undefined. */
-export function some<K extends string, V>(key: K, value: V | undefined): { readonly [_ in K]?: V } {
+export function optionalField<K extends string, V>(
+  key: K,
+  value: V | undefined,
+): { readonly [_ in K]?: V } {
   return value === undefined ? {} : ({ [key]: value } as { readonly [_ in K]?: V }); // A computed key widens to string.
 }

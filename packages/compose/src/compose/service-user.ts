@@ -3,7 +3,7 @@
  * annotations, because only the node can read the image's /etc/passwd and /etc/group.
  */
 import { GROUP_ADD, parseIdOrName, RUN_AS, type UserAndGroup } from "@sagong/api/types";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 
 /** Returns the ids for the container's securityContext. */
 export function userIdsOf(service: Fields): { runAsUser?: number; runAsGroup?: number } {
@@ -24,8 +24,8 @@ export function userAnnotations(service: Fields): Readonly<Record<string, string
   const names = readGroups(service).filter((one) => typeof one === "string");
   const why = "a name that Sagong looks up in the image: other clusters ignore it, and need an id";
   if (typeof user === "string" || typeof group === "string")
-    service.remarks.note(service.at("user"), `has ${why}`);
-  if (names.length > 0) service.remarks.note(service.at("group_add"), `has ${why}`);
+    service.remarks.addNote(service.at("user"), `has ${why}`);
+  if (names.length > 0) service.remarks.addNote(service.at("group_add"), `has ${why}`);
   return {
     ...(typeof user === "string" ? { [RUN_AS]: user } : {}),
     // If a group is given, even a numeric one, Docker ignores the user's groups in /etc/group.
@@ -43,14 +43,18 @@ function readUser(service: Fields): UserAndGroup | undefined {
   const group = parseId(groupText);
   if (user !== undefined && (group !== undefined || groupText === "") && rest.length === 0)
     return { user, group };
-  throw unexpected(service.at("user"), text, "a name or an id, optionally with :group");
+  throw unexpectedValueError(service.at("user"), text, "a name or an id, optionally with :group");
 }
 
 function readGroups(service: Fields): readonly (number | string)[] {
   return service.texts("group_add").map((text, index) => {
     const group = parseId(text);
     if (group !== undefined) return group;
-    throw unexpected(`${service.at("group_add")}[${index}]`, text, "the name or id of a group");
+    throw unexpectedValueError(
+      `${service.at("group_add")}[${index}]`,
+      text,
+      "the name or id of a group",
+    );
   });
 }
 

@@ -26,12 +26,12 @@ export function variablesOf(
       if (value !== null && own[name] !== null)
         (DATA_KEY.test(name) ? shared : single).set(name, value);
     }
-    return setsOf(file.text("path") ?? "", shared, context);
+    return dataSetsOf(file.text("path") ?? "", shared, context);
   });
   for (const [name, value] of Object.entries(own)) {
     if (value !== null) single.set(name, value);
     else {
-      context.remarks.note(
+      context.remarks.addNote(
         memberPath(service.at("environment"), name),
         "has no value in the file, and is not set in the shell",
       );
@@ -46,7 +46,7 @@ export function variablesOf(
 }
 
 /** Converts an env file to a ConfigMap for plain variables and a Secret for secret variables. */
-function setsOf(
+function dataSetsOf(
   path: string,
   variables: ReadonlyMap<string, string>,
   { configMaps, secrets }: ComposeContext,

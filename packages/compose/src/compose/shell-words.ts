@@ -17,7 +17,7 @@ export function shellWords(text: string, path: string, remarks: Remarks): readon
     PART.lastIndex = at;
     const { space, single, double, operator, plain } = PART.exec(text)?.groups ?? {};
     if (operator !== undefined) {
-      remarks.lose(
+      remarks.addWarning(
         path,
         `ends before ${operator}, as in Compose, because no shell runs it: write sh -c "…" to run all of it`,
       );
@@ -31,7 +31,7 @@ export function shellWords(text: string, path: string, remarks: Remarks): readon
       continue;
     }
     if (plain === "(" || plain === ")" || plain === "`")
-      remarks.lose(path, `has ${plain} outside of quotes, which Compose refuses`);
+      remarks.addWarning(path, `has ${plain} outside of quotes, which Compose refuses`);
     const piece =
       single ??
       (double ?? plain)?.replaceAll(/\\([\s\S])/g, (_all, char: string) => ESCAPES[char] ?? char);

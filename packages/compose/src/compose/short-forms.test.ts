@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { cpuQuantity, sizeQuantity } from "../source/quantities.js";
 import { Remarks } from "../source/remarks.js";
-import { longPorts, longVolume } from "./short-forms.js";
+import { expandPortShorthand, expandVolumeShorthand } from "./short-forms.js";
 import { shellWords } from "./shell-words.js";
 
-describe("longPorts()", () => {
+describe("expandPortShorthand()", () => {
   it.each([
     ["80", [{ target: "80" }]],
     ["8080:80/udp", [{ target: "80", published: "8080", protocol: "udp" }]],
@@ -21,7 +21,7 @@ describe("longPorts()", () => {
     ["9000-9010:80", [{ target: "80", published: "9000-9010" }]],
     ["::1:6000:6000", [{ target: "6000", published: "6000", host_ip: "::1" }]],
   ])("reads %s", (text, ports) => {
-    expect(longPorts(text, "p")).toEqual(ports);
+    expect(expandPortShorthand(text, "p")).toEqual(ports);
   });
 
   it.each([
@@ -36,13 +36,13 @@ describe("longPorts()", () => {
     "80a:80",
     "127.0.0.1:80",
   ])("refuses %j", (text) => {
-    expect(() => longPorts(text, "services.web.ports[0]")).toThrow(
+    expect(() => expandPortShorthand(text, "services.web.ports[0]")).toThrow(
       /^services\.web\.ports\[0\] is ".*", expected ports such as/,
     );
   });
 });
 
-describe("longVolume()", () => {
+describe("expandVolumeShorthand()", () => {
   it.each([
     ["/data", { type: "volume", target: "/data" }],
     ["data:/data", { type: "volume", source: "data", target: "/data" }],
@@ -53,7 +53,7 @@ describe("longVolume()", () => {
     ["~/a:/a", { type: "bind", source: "~/a", target: "/a" }],
     ["C:\\a:/a", { type: "bind", source: "C:\\a", target: "/a" }],
   ])("reads %s", (text, volume) => {
-    expect(longVolume(text, "v")).toEqual(volume);
+    expect(expandVolumeShorthand(text, "v")).toEqual(volume);
   });
 });
 

@@ -7,7 +7,7 @@ const PORT =
   /^(?:(?:(?<host>\[[^\]]+\]|[^:[\]]*|[\da-f.]*:[\da-f.]*:[\da-f:.]*):)?(?<published>(?:\d+(?:-\d+)?)?):)?(?<target>\d+(?:-\d+)?)(?:\/(?<protocol>\w*))?$/i;
 
 /** Parses `8080:80` or `127.0.0.1:5000-5001:5000-5001/udp`. A range results in one entry per port. */
-export function longPorts(text: string, path: string): readonly SourceMap[] {
+export function expandPortShorthand(text: string, path: string): readonly SourceMap[] {
   const { host, published = "", target = "", protocol } = PORT.exec(text.trim())?.groups ?? {};
   const targets = rangeOf(target);
   const isAnyPort = Number(published) === 0;
@@ -40,7 +40,7 @@ function rangeOf(text: string): readonly number[] {
  * Parses `./data:/data:ro`, `cache:/cache` or `/only/target`. A Windows drive letter may precede
  * the first colon.
  */
-export function longVolume(text: string, path: string): SourceMap {
+export function expandVolumeShorthand(text: string, path: string): SourceMap {
   const parts = text.split(":");
   if (/^[A-Za-z]$/.test(parts[0] ?? "") && /^[\\/]/.test(parts[1] ?? "")) {
     parts.splice(0, 2, `${parts[0]}:${parts[1]}`);

@@ -1,5 +1,5 @@
 /** Converts `stop_signal`. Pure. */
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 
 /** Linux's signals in the order of their numbers, from 1. */
 const SIGNALS =
@@ -15,11 +15,11 @@ export function stopSignalOf(service: Fields): string | undefined {
   const name = text.toUpperCase().replace(/^SIG/, "");
   const known = SIGNALS.find((one, index) => one === name || String(index + 1) === name);
   if (known !== undefined) {
-    service.remarks.note(at, "other clusters need the feature gate ContainerStopSignals for it");
+    service.remarks.addNote(at, "other clusters need the feature gate ContainerStopSignals for it");
     return `SIG${known}`;
   }
   if (!/^(?:RTM(?:IN|AX)(?:[-+]\d+)?|\d+)$/.test(name))
-    throw unexpected(at, text, "a signal such as SIGINT");
-  service.remarks.lose(at, `${text} is ignored: nodes send no real-time signals`);
+    throw unexpectedValueError(at, text, "a signal such as SIGINT");
+  service.remarks.addWarning(at, `${text} is ignored: nodes send no real-time signals`);
   return undefined;
 }

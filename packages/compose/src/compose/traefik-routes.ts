@@ -5,7 +5,7 @@ import type { Route } from "../workload.js";
 import { isRouteHost, isRoutePath, parseRoutePort } from "./route-parts.js";
 import { parseTraefikRule } from "./traefik-rule.js";
 
-export interface TraefikPlace {
+export interface TraefikContext {
   /** Path of the labels in the source. */
   readonly path: string;
   readonly remarks: Remarks;
@@ -27,48 +27,58 @@ export function isTraefikLabel(name: string): boolean {
 
 export function traefikRoutes(
   given: Readonly<Record<string, string>>,
-  place: TraefikPlace,
+  place: TraefikContext,
 ): readonly Route[] {
   const labels = new TraefikLabels(given, place);
   if (/^(?:false|f|0)$/i.test(labels.take("traefik.enable") ?? "")) return [];
   // The Ingress reaches the pods on every network.
   labels.take("traefik.docker.network");
-  const routers = labels.namesIn(ROUTER_RULE);
+  const routers = labels.matchLabelNames(ROUTER_RULE);
   if (routers.length === 0 && labels.take("traefik.enable") !== undefined)
-    labels.lose("traefik.enable", "gives no Ingress, because no router has a rule");
+    labels.reportUnsupported("traefik.enable", "gives no Ingress, because no router has a rule");
   const routes = routers.flatMap((router) => routerRoutes(router, labels, place));
-  labels.loseRest();
+  labels.reportUnusedLabels();
   return routes;
 }
 
-function routerRoutes(name: string, labels: TraefikLabels, place: TraefikPlace): readonly Route[] {
+function routerRoutes(
+  name: string,
+  labels: TraefikLabels,
+  place: TraefikContext,
+): readonly Route[] {
   const router = `traefik.http.routers.${name}`;
   const matches = parseTraefikRule(labels.take(`${router}.rule`) ?? "")?.map(
     ({ host, path = "/", isExact }) => ({ host: host?.toLowerCase(), path, isExact }),
   );
   if (!matches?.every(({ host, path }) => isRouteHost(host ?? "any") && isRoutePath(path))) {
-    labels.lose(`${router}.rule`, "gives no Ingress, which can only match host names and paths");
+    labels.reportUnsupported(
+      `${router}.rule`,
+      "gives no Ingress, which can only match host names and paths",
+    );
     return [];
   }
   const port = portOf(router, labels, place);
   if (port === undefined) return [];
   const entryPoints = listOf(labels.take(`${router}.entrypoints`));
   if (entryPoints.length > 0 && !entryPoints.some((one) => /^(?:web|http)$/.test(one)))
-    labels.lose(`${router}.entrypoints`, "is ignored: the Ingress answers HTTP and HTTPS");
-  const guards = guardsOf(`${router}.middlewares`, labels, place);
+    labels.reportUnsupported(
+      `${router}.entrypoints`,
+      "is ignored: the Ingress answers HTTP and HTTPS",
+    );
+  const guards = protectingMiddlewares(`${router}.middlewares`, labels, place);
   return matches.map((match) => ({ ...match, port, guards }));
 }
 
 /** Undefined if the router does not lead to this container. */
-function portOf(router: string, labels: TraefikLabels, place: TraefikPlace): number | undefined {
-  const services = labels.namesIn(SERVICE_PORT);
+function portOf(router: string, labels: TraefikLabels, place: TraefikContext): number | undefined {
+  const services = labels.matchLabelNames(SERVICE_PORT);
   const named = labels.take(`${router}.service`)?.toLowerCase();
   if (named === undefined && services.length === 0) return place.defaultPort();
   const service =
     named?.replace(/@docker$/, "") ?? (services.length === 1 ? services[0] : undefined);
   if (service === undefined || !services.includes(service)) {
     const key = `${router}.${named === undefined ? "rule" : "service"}`;
-    labels.lose(
+    labels.reportUnsupported(
       key,
       "gives no Ingress: the router must name a service with a port in these labels",
     );
@@ -76,12 +86,17 @@ function portOf(router: string, labels: TraefikLabels, place: TraefikPlace): num
   }
   const key = `traefik.http.services.${service}.loadbalancer.server.port`;
   const port = parseRoutePort(labels.take(key) ?? "");
-  if (port === undefined) labels.lose(key, "gives no Ingress: expected a port from 1 to 65535");
+  if (port === undefined)
+    labels.reportUnsupported(key, "gives no Ingress: expected a port from 1 to 65535");
   return port;
 }
 
 /** Returns the middlewares that may protect the route. The route must not be open without them. */
-function guardsOf(key: string, labels: TraefikLabels, place: TraefikPlace): readonly string[] {
+function protectingMiddlewares(
+  key: string,
+  labels: TraefikLabels,
+  place: TraefikContext,
+): readonly string[] {
   const middlewares = listOf(labels.take(key));
   const guards = middlewares.filter((name) => {
     const start = `traefik.http.middlewares.${name.toLowerCase().replace(/@docker$/, "")}.`;
@@ -93,9 +108,9 @@ function guardsOf(key: string, labels: TraefikLabels, place: TraefikPlace): read
   });
   if (guards.length > 0) {
     const why = `${guards.join(", ")} may restrict access and is not converted, so the Ingress refuses these requests`;
-    labels.lose(key, why);
+    labels.reportUnsupported(key, why);
   } else if (middlewares.length > 0) {
-    labels.lose(key, `is ignored: requests skip ${middlewares.join(", ")}`);
+    labels.reportUnsupported(key, `is ignored: requests skip ${middlewares.join(", ")}`);
   }
   return guards;
 }
@@ -111,9 +126,9 @@ function listOf(text = ""): readonly string[] {
 class TraefikLabels {
   readonly #labels: ReadonlyMap<string, { readonly name: string; readonly value: string }>;
   readonly #taken = new Set<string>();
-  readonly #place: TraefikPlace;
+  readonly #place: TraefikContext;
 
-  constructor(given: Readonly<Record<string, string>>, place: TraefikPlace) {
+  constructor(given: Readonly<Record<string, string>>, place: TraefikContext) {
     const own = Object.entries(given).filter(([name]) => isTraefikLabel(name));
     this.#labels = new Map(own.map(([name, value]) => [name.toLowerCase(), { name, value }]));
     this.#place = place;
@@ -122,7 +137,7 @@ class TraefikLabels {
   /**
    * Matches the label names against `pattern`, and returns the first capture group of each match.
    */
-  namesIn(pattern: RegExp): readonly string[] {
+  matchLabelNames(pattern: RegExp): readonly string[] {
     return [...this.#labels.keys()].flatMap((key) => pattern.exec(key)?.[1] ?? []);
   }
 
@@ -132,16 +147,16 @@ class TraefikLabels {
     return this.#labels.get(key)?.value;
   }
 
-  lose(key: string, why: string): void {
+  reportUnsupported(key: string, why: string): void {
     const { remarks, path } = this.#place;
-    remarks.lose(memberPath(path, this.#labels.get(key)?.name ?? key), why);
+    remarks.addWarning(memberPath(path, this.#labels.get(key)?.name ?? key), why);
   }
 
-  loseRest(): void {
+  reportUnusedLabels(): void {
     for (const key of this.#labels.keys()) {
       if (this.#taken.has(key)) continue;
       const isTls = /^traefik\.http\.routers\.[^.]+\.tls\b/.test(key);
-      this.lose(
+      this.reportUnsupported(
         key,
         isTls ? "is ignored: add a certificate to the Ingress" : "has no equivalent in an Ingress",
       );

@@ -30,10 +30,15 @@ export function readUnquotedValues(document: SourceDocument, remarks: Remarks): 
   for (const path of document.unquoted) {
     const text = valueAt(document.tree, path);
     const isVersion = path.length === 1 && path[0] === "version";
-    if (!(path[0] === "services" || isVersion) || typeof text !== "string" || !isTyped(text))
+    if (
+      !(path[0] === "services" || isVersion) ||
+      typeof text !== "string" ||
+      !isNonStringScalar(text)
+    )
       continue;
     const field = path.slice(2).join(".");
-    const warn = (why: string): void => remarks.lose(pathText(path), `${why}: put it in quotes`);
+    const warn = (why: string): void =>
+      remarks.addWarning(pathText(path), `${why}: put it in quotes`);
     if (isVersion || ONLY_TEXT.test(field))
       warn(`is ${text}, which Compose refuses because it expects a text`);
     else if (BOOLEAN.test(text)) changes.set(JSON.stringify(path), text.toLowerCase());
@@ -45,7 +50,7 @@ export function readUnquotedValues(document: SourceDocument, remarks: Remarks): 
   return withChanges(document.tree, [], changes);
 }
 
-function isTyped(text: string): boolean {
+function isNonStringScalar(text: string): boolean {
   if (!/^[-+.\d]/.test(text)) return BOOLEAN.test(text);
   return DATE.test(text) || NUMBER.test(text.replaceAll("_", ""));
 }

@@ -3,28 +3,31 @@ import type { Fields } from "../source/fields.js";
 import type { ComposeContext } from "./compose-context.js";
 
 /** Must be called after all readers. */
-export function loseUnsupported(service: Fields, { live, remarks }: ComposeContext): void {
+export function reportUnsupportedFields(service: Fields, { live, remarks }: ComposeContext): void {
   const deploy = service.fields("deploy");
   // A Compose service becomes a headless Service, which behaves like `dnsrr`.
   if (deploy.text("endpoint_mode") === "vip")
-    remarks.lose(deploy.at("endpoint_mode"), "is ignored: the name leads directly to the pods");
-  deploy.loseRest({ rollback_config: "has no equivalent: use kubectl rollout undo" });
+    remarks.addWarning(
+      deploy.at("endpoint_mode"),
+      "is ignored: the name leads directly to the pods",
+    );
+  deploy.reportUnreadFields({ rollback_config: "has no equivalent: use kubectl rollout undo" });
   // Nodes keep logs in files, like these two drivers.
   const logging = service.fields("logging");
   if (!/^(?:|json-file|local)$/.test(logging.text("driver") ?? ""))
-    remarks.lose(logging.at("driver"), "is ignored: nodes keep logs in files");
-  logging.loseRest({ options: "are ignored: nodes rotate logs by their own settings" });
-  loseRestarts(service);
+    remarks.addWarning(logging.at("driver"), "is ignored: nodes keep logs in files");
+  logging.reportUnreadFields({ options: "are ignored: nodes rotate logs by their own settings" });
+  reportUnsupportedRestarts(service);
   // Only `sagong dev` follows logs.
   if (service.flag("attach") === false && live)
-    remarks.lose(service.at("attach"), "is ignored: the log shows all services");
+    remarks.addWarning(service.at("attach"), "is ignored: the log shows all services");
   // The profiles have already chosen the services.
-  service.pass("profiles");
-  service.loseRest(UNSUPPORTED_FIELDS);
+  service.markRead("profiles");
+  service.reportUnreadFields(UNSUPPORTED_FIELDS);
 }
 
 /** Skips the dependencies that `links` and shared namespaces imply, because the file has no such key. */
-function loseRestarts(service: Fields): void {
+function reportUnsupportedRestarts(service: Fields): void {
   const needed = service.fields("depends_on");
   const implied = ["links", "network_mode", "ipc", "pid"]
     .flatMap((key) => service.texts(key))
@@ -32,7 +35,7 @@ function loseRestarts(service: Fields): void {
   for (const name of needed.keys) {
     const one = needed.fields(name);
     if (one.flag("restart") && !implied.includes(name))
-      service.remarks.lose(
+      service.remarks.addWarning(
         one.at("restart"),
         `is ignored: the service does not restart with ${name}`,
       );

@@ -3,11 +3,11 @@ import { configKeyErrors, variableNameErrors } from "@sagong/api/meta";
 import type { Remarks } from "../source/remarks.js";
 import type { Mount, Workload } from "../workload.js";
 
-export function fitWorkload(workload: Workload, remarks: Remarks): Workload {
+export function dropInvalidSettings(workload: Workload, remarks: Remarks): Workload {
   const variables = workload.variables.filter(({ name }) => {
     if (name !== "" && variableNameErrors(name).length === 0) return true;
     const why = `the variable ${JSON.stringify(name)} is left out: names must be printable ASCII`;
-    remarks.lose(workload.path, why);
+    remarks.addWarning(workload.path, why);
     return false;
   });
   return {
@@ -32,7 +32,7 @@ export function secretKeyOf(name: string): string {
 function distinctMounts({ mounts, path }: Workload, remarks: Remarks): readonly Mount[] {
   return mounts.filter((mount, at) => {
     if (mounts.findIndex((other) => other.path === mount.path) === at) return true;
-    remarks.lose(path, `${mount.path} is mounted twice: only the first mount is used`);
+    remarks.addWarning(path, `${mount.path} is mounted twice: only the first mount is used`);
     return false;
   });
 }

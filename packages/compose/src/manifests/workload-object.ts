@@ -20,7 +20,7 @@ import { claimTemplate } from "./data-objects.js";
 import { secretKeyOf } from "./fit-workload.js";
 import { policyLabels } from "./network-policy.js";
 
-export interface WorkloadNeeds {
+export interface WorkloadDependencies {
   /** Name of the Secret that holds the workload's secret variables. */
   readonly secretName: string;
   /** Claims that are created from templates of the workload. */
@@ -29,7 +29,7 @@ export interface WorkloadNeeds {
 
 export function workloadObject(
   workload: Workload,
-  needs: WorkloadNeeds,
+  needs: WorkloadDependencies,
 ): Deployment | StatefulSet | DaemonSet | Job {
   const { name, runs, replicas = 1, rollout = {} } = workload;
   const { minReadySeconds, path: _path, ...steps } = rollout;
@@ -48,7 +48,7 @@ export function workloadObject(
             { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
           ],
         },
-        template: { ...template, spec: { restartPolicy: "Never", ...podOf(template) } },
+        template: { ...template, spec: { restartPolicy: "Never", ...podSpecOf(template) } },
       },
     };
   }
@@ -87,11 +87,11 @@ export function workloadObject(
   };
 }
 
-function podOf({ spec }: PodTemplateSpec): NonNullable<PodTemplateSpec["spec"]> {
+function podSpecOf({ spec }: PodTemplateSpec): NonNullable<PodTemplateSpec["spec"]> {
   return spec ?? { containers: [] };
 }
 
-function templateOf(workload: Workload, needs: WorkloadNeeds): PodTemplateSpec {
+function templateOf(workload: Workload, needs: WorkloadDependencies): PodTemplateSpec {
   const { name, labels, pod, mounts, restart, health, waitsFor = [] } = workload;
   const annotations: Record<string, string> = {
     ...workload.annotations,
@@ -144,7 +144,11 @@ interface PodVolume {
   readonly isMade: boolean;
 }
 
-function volumeOf(storage: Storage, names: ObjectNames, { ownClaims }: WorkloadNeeds): PodVolume {
+function volumeOf(
+  storage: Storage,
+  names: ObjectNames,
+  { ownClaims }: WorkloadDependencies,
+): PodVolume {
   if (storage.kind === "claim") {
     const name = names.take(storage.name, `claim ${storage.name}`);
     const volume = { name, persistentVolumeClaim: { claimName: storage.name } };
@@ -172,7 +176,7 @@ function itemsOf({
   return { items: Object.keys(entries).map((key) => ({ key, path: paths[key] ?? key })) };
 }
 
-function containerOf(workload: Workload, { secretName }: WorkloadNeeds): Container {
+function containerOf(workload: Workload, { secretName }: WorkloadDependencies): Container {
   const { name, container, variables, variableSets, ports } = workload;
   const { image, imagePullPolicy, command, args, workingDir, resources, readinessProbe, ...rest } =
     container;
@@ -180,7 +184,7 @@ function containerOf(workload: Workload, { secretName }: WorkloadNeeds): Contain
     ...variables.map((variable) => variable.name),
     ...variableSets.flatMap(({ entries = {} }) => Object.keys(entries)),
   ]);
-  const literal = (text: string): string => withoutReferences(text, known);
+  const literal = (text: string): string => escapeVariableReferences(text, known);
   const env = variables.map(({ isSecret, value, ...variable }): EnvVar => {
     if (isSecret) {
       return {
@@ -216,12 +220,12 @@ function containerOf(workload: Workload, { secretName }: WorkloadNeeds): Contain
     ...(env.length > 0 ? { env } : {}),
     ...(resources ? { resources } : {}),
     ...rest,
-    ...(readinessProbe ? { readinessProbe: literalProbe(readinessProbe, literal) } : {}),
+    ...(readinessProbe ? { readinessProbe: escapeProbeCommand(readinessProbe, literal) } : {}),
   };
 }
 
 /** Also escapes variable references in the commands of probes. */
-function literalProbe(probe: Probe, literal: (text: string) => string): Probe {
+function escapeProbeCommand(probe: Probe, literal: (text: string) => string): Probe {
   const command = probe.exec?.command?.map(literal);
   return command ? { ...probe, exec: { command } } : probe;
 }
@@ -230,7 +234,7 @@ function literalProbe(probe: Probe, literal: (text: string) => string): Probe {
  * Escapes dollar signs that Kubernetes would interpret. Kubernetes expands `$(NAME)` and turns `$$`
  * into `$`.
  */
-function withoutReferences(text: string, names: ReadonlySet<string>): string {
+function escapeVariableReferences(text: string, names: ReadonlySet<string>): string {
   return text.replaceAll(/\$\$+|\$(?=\(([^)]*)\))/g, (signs, name?: string) =>
     signs.length > 1 || (name !== undefined && names.has(name)) ? signs + signs : signs,
   );

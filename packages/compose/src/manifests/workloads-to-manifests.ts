@@ -67,7 +67,7 @@ export function writeManifests(
       keep(claimId(claim), claimObject(claim, isWide));
     }
     const object = workloadObject(workload, { secretName, ownClaims });
-    loseUnusedScaling(workload, object, remarks);
+    reportUnusedScaling(workload, object, remarks);
     const services = servicesOf(workload, ownClaims.length > 0);
     return {
       name: workload.name,
@@ -96,15 +96,15 @@ export function writeManifests(
  * Reports the replica count and the update order as lost if the object's kind has no field for
  * them.
  */
-function loseUnusedScaling(
+function reportUnusedScaling(
   { path, rollout, replicas = 1 }: Workload,
   { kind }: KubeObject,
   remarks: Remarks,
 ): void {
   if (rollout?.path !== undefined && kind !== "Deployment")
-    remarks.lose(rollout.path, `applies only to a Deployment, and this is a ${kind}`);
+    remarks.addWarning(rollout.path, `applies only to a Deployment, and this is a ${kind}`);
   if (replicas !== 1 && (kind === "Job" || kind === "DaemonSet"))
-    remarks.lose(path, `has ${replicas} replicas, which a ${kind} ignores`);
+    remarks.addWarning(path, `has ${replicas} replicas, which a ${kind} ignores`);
 }
 
 const isAbout = (path: string, owner: string): boolean =>

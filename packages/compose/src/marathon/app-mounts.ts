@@ -14,13 +14,13 @@ export interface MountOwner {
 export function mountsOf(app: Fields, { name, claims, id }: MountOwner): readonly Mount[] {
   return app
     .fields("container")
-    .each("volumes")
+    .mapList("volumes")
     .flatMap((volume): readonly Mount[] => {
       const given = volume.text("containerPath") ?? "";
       const path = given.startsWith("/") ? given : `/mnt/mesos/sandbox/${given}`;
       const isReadOnly = /^RO$/i.test(volume.text("mode") ?? "RW");
       const storage = storageOf(volume, (wanted) => claims.take(wanted, `${id} ${path}`), name);
-      volume.loseRest();
+      volume.reportUnreadFields();
       return storage ? [{ path, isReadOnly, storage }] : [];
     });
 }
@@ -36,13 +36,13 @@ function storageOf(
   const external = volume.fields("external");
   const secret = volume.text("secret");
   if (secret !== undefined) {
-    volume.remarks.note(volume.path, `the Secret ${dnsLabel(secret)} must exist in the cluster`);
+    volume.remarks.addNote(volume.path, `the Secret ${dnsLabel(secret)} must exist in the cluster`);
     return { kind: "data", set: { name: dnsLabel(secret), isSecret: true } };
   }
   if (persistent.keys.length > 0) {
     const size = persistent.number("size") ?? 0;
-    persistent.pass("type", "constraints");
-    persistent.loseRest();
+    persistent.markRead("type", "constraints");
+    persistent.reportUnreadFields();
     return {
       kind: "claim",
       name: claimName(target),
@@ -54,7 +54,7 @@ function storageOf(
   if (external.keys.length > 0) {
     const size = sizeQuantity(`${external.text("size") ?? "1"}g`) ?? "1Gi";
     const name = dnsLabel(external.text("name") ?? `${app}-${target}`);
-    volume.remarks.lose(
+    volume.remarks.addWarning(
       external.path,
       "belongs to another driver: the claim gets a new volume of the default storage class",
     );

@@ -21,10 +21,10 @@ export interface AppPorts {
 export function appPorts(app: Fields, isTold: boolean): AppPorts {
   const container = app.fields("container");
   const docker = container.fields("docker");
-  const mappings = [...container.each("portMappings"), ...docker.each("portMappings")];
-  const definitions = [...app.each("portDefinitions"), ...plainPorts(app)];
+  const mappings = [...container.mapList("portMappings"), ...docker.mapList("portMappings")];
+  const definitions = [...app.mapList("portDefinitions"), ...legacyPorts(app)];
   const found = mappings.length > 0 ? mappings.map(mappedPort) : definitions.map(definedPort);
-  if (mappings.length > 0) app.pass("portDefinitions", "ports", "requirePorts");
+  if (mappings.length > 0) app.markRead("portDefinitions", "ports", "requirePorts");
   const isAssigned = found.some(({ port }) => port === 0);
   const numbers = found.map(({ port }, index) => (port === 0 ? FIRST_FREE_PORT + index : port));
   const ports = found.flatMap(({ protocols, name, servicePort, field }, index) => {
@@ -67,20 +67,20 @@ function mappedPort(field: Fields): FoundPort {
   const hostPort = field.integer("hostPort") ?? 0;
   const port = field.integer("containerPort") ?? 0;
   const servicePort = field.integer("servicePort") ?? 0;
-  field.pass("networkNames");
+  field.markRead("networkNames");
   if (hostPort > 0)
-    field.remarks.note(
+    field.remarks.addNote(
       field.at("hostPort"),
       "is not converted: a Service forwards to the app on any node",
     );
-  return { port: port === 0 ? hostPort : port, servicePort, ...commonOf(field) };
+  return { port: port === 0 ? hostPort : port, servicePort, ...commonPortFields(field) };
 }
 
 function definedPort(field: Fields): FoundPort {
-  return { port: field.integer("port") ?? 0, servicePort: 0, ...commonOf(field) };
+  return { port: field.integer("port") ?? 0, servicePort: 0, ...commonPortFields(field) };
 }
 
-function commonOf(field: Fields): Pick<FoundPort, "protocols" | "name" | "field"> {
+function commonPortFields(field: Fields): Pick<FoundPort, "protocols" | "name" | "field"> {
   const protocols = (field.text("protocol") ?? "tcp")
     .split(",")
     .map((one) => one.trim().toLowerCase());
@@ -89,8 +89,8 @@ function commonOf(field: Fields): Pick<FoundPort, "protocols" | "name" | "field"
     ?.toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, "-")
     .replaceAll(/^-|-$/g, "");
-  field.pass("labels");
-  field.loseRest();
+  field.markRead("labels");
+  field.reportUnreadFields();
   return {
     protocols: protocols.map((one) => (one === "udp" ? "UDP" : "TCP")),
     name: name === undefined || name === "" ? undefined : name.slice(0, 63),
@@ -99,12 +99,12 @@ function commonOf(field: Fields): Pick<FoundPort, "protocols" | "name" | "field"
 }
 
 /** Reads the older form `ports: [8080, 0]`. */
-function plainPorts(app: Fields): readonly Fields[] {
+function legacyPorts(app: Fields): readonly Fields[] {
   if (app.list("portDefinitions").length > 0) {
-    app.pass("ports");
+    app.markRead("ports");
     return [];
   }
-  return app.texts("ports").map((port, index) => app.with({ port }, `ports[${index}]`));
+  return app.texts("ports").map((port, index) => app.nestedFields({ port }, `ports[${index}]`));
 }
 
 /** The port of a virtual IP: with `VIP_0: /web:80`, other apps use port 80. */

@@ -1,5 +1,5 @@
 /** Converts `constraints`: `[["hostname", "UNIQUE"], ["rack", "LIKE", "a|b"]]`. */
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { NodeRules } from "../source/node-rules.js";
 import { isSourceList } from "../source/source-tree.js";
 import type { PodSettings } from "../workload.js";
@@ -19,7 +19,7 @@ export function placementOf(app: Fields, name: string): PodSettings {
     // `hostname:UNIQUE` is the short form of the command line.
     const words = typeof tree === "string" ? tree.split(":") : tree;
     if (!isSourceList(words) || !words.every((word) => typeof word === "string")) {
-      throw unexpected(path, tree, `a list such as ["hostname", "UNIQUE"]`);
+      throw unexpectedValueError(path, tree, `a list such as ["hostname", "UNIQUE"]`);
     }
     const [field = "", operator = "", value = ""] = words;
     const label = KNOWN_FIELDS[field] ?? field;
@@ -27,28 +27,32 @@ export function placementOf(app: Fields, name: string): PodSettings {
     const isPlain = value !== "" && choices.every((choice) => /^[\w.-]+$/.test(choice));
     switch (operator.toUpperCase()) {
       case "UNIQUE":
-        rules.apart(label);
+        rules.addAntiAffinity(label);
         break;
       case "GROUP_BY":
-        rules.spread(label);
+        rules.spreadOver(label);
         break;
       case "MAX_PER":
-        if (value === "1") rules.apart(label);
-        else app.remarks.lose(path, "has an equivalent only for 1");
+        if (value === "1") rules.addAntiAffinity(label);
+        else app.remarks.addWarning(path, "has an equivalent only for 1");
         break;
       case "CLUSTER":
       case "IS":
-        if (value === "") app.remarks.lose(path, "has no value: use the label of a node");
-        else rules.equals(label, value);
+        if (value === "") app.remarks.addWarning(path, "has no value: use the label of a node");
+        else rules.requireEqual(label, value);
         break;
       case "LIKE":
       case "UNLIKE":
-        if (!isPlain) app.remarks.lose(path, `${value} is a pattern: list the values`);
+        if (!isPlain) app.remarks.addWarning(path, `${value} is a pattern: list the values`);
         else if (operator.toUpperCase() === "UNLIKE") rules.isNot(label, choices);
-        else rules.isOneOf(label, choices);
+        else rules.requireOneOf(label, choices);
         break;
       default:
-        throw unexpected(path, operator, "UNIQUE, CLUSTER, GROUP_BY, LIKE, UNLIKE, MAX_PER or IS");
+        throw unexpectedValueError(
+          path,
+          operator,
+          "UNIQUE, CLUSTER, GROUP_BY, LIKE, UNLIKE, MAX_PER or IS",
+        );
     }
   }
   return rules.pod;

@@ -1,6 +1,6 @@
 /** Converts `healthChecks` and `readinessChecks` to probes. */
 import type { Probe } from "@sagong/api/gen/core-v1";
-import { type Fields, unexpected } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { ContainerSettings } from "../workload.js";
 import type { AppPorts } from "./app-ports.js";
 
@@ -10,10 +10,10 @@ type Probes = Pick<ContainerSettings, "livenessProbe" | "readinessProbe">;
 const DEFAULTS = { grace: 300, interval: 60, timeout: 20, failures: 3 } as const;
 
 export function probesOf(app: Fields, ports: AppPorts): Probes {
-  const [check, ...others] = app.each("healthChecks");
-  const [ready, ...moreReady] = app.each("readinessChecks");
+  const [check, ...others] = app.mapList("healthChecks");
+  const [ready, ...moreReady] = app.mapList("readinessChecks");
   for (const other of [...others, ...moreReady]) {
-    app.remarks.lose(
+    app.remarks.addWarning(
       other.path,
       "is an additional check: a container can have only one of each kind",
     );
@@ -26,9 +26,9 @@ export function probesOf(app: Fields, ports: AppPorts): Probes {
 function healthProbes(check: Fields, ports: AppPorts): Probes {
   const grace = check.integer("gracePeriodSeconds") ?? DEFAULTS.grace;
   const failures = check.integer("maxConsecutiveFailures") ?? DEFAULTS.failures;
-  const probe: Probe = { ...actionOf(check, ports), ...timesOf(check) };
-  check.pass("ignoreHttp1xx", "delaySeconds", "ipProtocol");
-  check.loseRest();
+  const probe: Probe = { ...actionOf(check, ports), ...probeTimingsOf(check) };
+  check.markRead("ignoreHttp1xx", "delaySeconds", "ipProtocol");
+  check.reportUnreadFields();
   if (failures === 0) return { readinessProbe: probe };
   return {
     readinessProbe: probe,
@@ -45,14 +45,14 @@ function readinessProbe(check: Fields, ports: AppPorts): Probe {
   const index = name === undefined ? 0 : ports.names.indexOf(name);
   const probe = {
     httpGet: httpGet(check, ports.numbers[Math.max(0, index)] ?? 80),
-    ...timesOf(check),
+    ...probeTimingsOf(check),
   };
-  check.pass("name", "preserveLastResponse");
-  check.loseRest({ httpStatusCodesForReady: "are 200 to 399 in Kubernetes" });
+  check.markRead("name", "preserveLastResponse");
+  check.reportUnreadFields({ httpStatusCodesForReady: "are 200 to 399 in Kubernetes" });
   return probe;
 }
 
-function timesOf(check: Fields): Probe {
+function probeTimingsOf(check: Fields): Probe {
   return {
     periodSeconds: Math.max(1, check.integer("intervalSeconds") ?? DEFAULTS.interval),
     timeoutSeconds: Math.max(1, check.integer("timeoutSeconds") ?? DEFAULTS.timeout),
@@ -66,15 +66,15 @@ function actionOf(check: Fields, ports: AppPorts): Probe {
   if (protocol === "COMMAND") {
     const command = check.fields("command");
     const line = command.text("value") ?? "";
-    command.loseRest();
+    command.reportUnreadFields();
     return { exec: { command: ["/bin/sh", "-c", line] } };
   }
   if (port === undefined) {
-    throw unexpected(check.at("portIndex"), String(index), "one of the app's ports");
+    throw unexpectedValueError(check.at("portIndex"), String(index), "one of the app's ports");
   }
   if (protocol === "TCP") return { tcpSocket: { port } };
   if (protocol === "HTTP" || protocol === "HTTPS") return { httpGet: httpGet(check, port) };
-  throw unexpected(check.at("protocol"), protocol, "HTTP, HTTPS, TCP or COMMAND");
+  throw unexpectedValueError(check.at("protocol"), protocol, "HTTP, HTTPS, TCP or COMMAND");
 }
 
 function httpGet(check: Fields, port: number): NonNullable<Probe["httpGet"]> {

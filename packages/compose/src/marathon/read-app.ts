@@ -27,7 +27,7 @@ const OWN_VARIABLES = /\$\{?(?:PORTS?\d*|HOST|MARATHON_APP_ID)\b/;
 export function readApp(source: AppSource): Workload {
   const { id, name, path, tree, remarks } = source;
   const app = new Fields(tree, path, remarks);
-  app.pass("id", ...STATUS_FIELDS, ...fieldsAtDefault(tree));
+  app.markRead("id", ...STATUS_FIELDS, ...fieldsAtDefault(tree));
   const command = app.text("cmd") ?? "";
   const isTold = OWN_VARIABLES.test(
     JSON.stringify([command, tree["args"] ?? [], tree["env"] ?? {}]),
@@ -62,19 +62,19 @@ export function readApp(source: AppSource): Workload {
     routes: routesOf(labels, ports.numbers),
   };
   if (app.texts("dependencies").length > 0) {
-    remarks.note(
+    remarks.addNote(
       app.at("dependencies"),
       "pods start at the same time: this one must retry until they are ready",
     );
   }
   if (
     app
-      .each("networks")
+      .mapList("networks")
       .every((network) => /^(?:host|container\/bridge)$/.test(network.text("mode") ?? ""))
   ) {
-    app.pass("networks");
+    app.markRead("networks");
   }
-  app.loseRest(REASONS);
+  app.reportUnreadFields(REASONS);
   return workload;
 }
 
@@ -84,30 +84,30 @@ function containerOf(app: Fields, command: string): ContainerSettings {
   const image = docker.text("image");
   const args = app.texts("args");
   if (image === undefined) {
-    app.remarks.lose(
+    app.remarks.addWarning(
       app.at("container"),
       "has no image: with `host`, Sagong's nodes run the command; for other clusters, set an image that contains it",
     );
   }
   const user = app.text("user");
   if (user !== undefined && !/^\d+$/.test(user) && user !== "root") {
-    app.remarks.lose(app.at("user"), `${user} is a name: use the numeric id`);
+    app.remarks.addWarning(app.at("user"), `${user} is a name: use the numeric id`);
   }
   const security = {
     ...(user !== undefined && /^\d+$/.test(user) ? { runAsUser: Number(user) } : {}),
     ...(user === "root" ? { runAsUser: 0 } : {}),
     ...(docker.flag("privileged") ? { privileged: true } : {}),
   };
-  for (const parameter of docker.each("parameters")) {
-    app.remarks.lose(parameter.path, `--${parameter.text("key")} is a flag of Docker`);
+  for (const parameter of docker.mapList("parameters")) {
+    app.remarks.addWarning(parameter.path, `--${parameter.text("key")} is a flag of Docker`);
   }
-  docker.pass("network", "portMappings", "parameters");
-  docker.loseRest({
+  docker.markRead("network", "portMappings", "parameters");
+  docker.reportUnreadFields({
     pullConfig: "is a Secret in imagePullSecrets",
     credential: "is a Secret in imagePullSecrets",
   });
-  container.pass("type", "volumes", "portMappings", "docker");
-  container.loseRest({ linuxInfo: "is securityContext of a container" });
+  container.markRead("type", "volumes", "portMappings", "docker");
+  container.reportUnreadFields({ linuxInfo: "is securityContext of a container" });
   return {
     image: image ?? "host",
     ...(docker.flag("forcePullImage") ? { imagePullPolicy: "Always" } : {}),
@@ -137,7 +137,7 @@ function variablesOf(app: Fields): readonly Variable[] {
     const secret = env.fields(name).text("secret") ?? "";
     const from = secrets.fields(secret).text("source") ?? secret;
     const object = dnsLabel(from, "secret");
-    app.remarks.note(
+    app.remarks.addNote(
       memberPath(app.at("secrets"), secret),
       `must exist in the cluster: kubectl create secret generic ${object} --from-literal=value=…`,
     );
@@ -149,7 +149,7 @@ function rolloutOf(app: Fields): Rollout | undefined {
   const strategy = app.fields("upgradeStrategy");
   const least = strategy.number("minimumHealthCapacity") ?? 1;
   const more = strategy.number("maximumOverCapacity") ?? 1;
-  strategy.loseRest();
+  strategy.reportUnreadFields();
   // Marathon's default: starts all new instances before it stops the old ones.
   if (strategy.keys.length === 0 || (least === 1 && more === 1)) return undefined;
   const percent = (part: number): string | number => (part <= 0 ? 0 : `${Math.round(part * 100)}%`);
@@ -224,7 +224,7 @@ function resourcesOf(app: Fields): Pick<ContainerSettings, "resources"> {
   const most = app.fields("resourceLimits");
   const cpuLimit = most.text("cpus");
   const memoryLimit = most.text("mem");
-  most.loseRest();
+  most.reportUnreadFields();
   const limits = {
     ...(cpuLimit === undefined || cpuLimit === "unlimited"
       ? {}

@@ -5,7 +5,7 @@ import { parseSourceDocuments } from "../parse-source-documents.js";
 import { Remarks } from "../source/remarks.js";
 import { readMarathon } from "./read-marathon.js";
 
-function imported(source: unknown): {
+function importMarathon(source: unknown): {
   readonly objects: Readonly<Record<string, object>>;
   readonly losses: readonly string[];
 } {
@@ -27,7 +27,7 @@ const docker = (image: string) => ({ type: "DOCKER", docker: { image } });
 
 describe("readMarathon()", () => {
   it("converts an app to a Deployment with its address, host and health checks", () => {
-    const { objects, losses } = imported({
+    const { objects, losses } = importMarathon({
       id: "/shop/basket",
       instances: 3,
       cpus: 0.5,
@@ -97,8 +97,8 @@ describe("readMarathon()", () => {
     });
   });
 
-  it("passes an app its ports in the variables that it references", () => {
-    const { objects } = imported({
+  it("sets the port variables that an app references", () => {
+    const { objects } = importMarathon({
       id: "web",
       cmd: "serve --port $PORT0",
       portDefinitions: [{ port: 0, name: "http" }],
@@ -129,7 +129,7 @@ describe("readMarathon()", () => {
 
   it("names apps in groups by the shortest unique part of their IDs", () => {
     const container = docker("x");
-    const { objects, losses } = imported({
+    const { objects, losses } = importMarathon({
       id: "/prod",
       groups: [
         {
@@ -151,7 +151,7 @@ describe("readMarathon()", () => {
   });
 
   it("converts persistent volumes per instance, and placement constraints", () => {
-    const { objects, losses } = imported([
+    const { objects, losses } = importMarathon([
       {
         id: "db",
         instances: 2,
@@ -221,6 +221,6 @@ describe("readMarathon()", () => {
     ],
     [[1], '[0] is "1", expected an app or a group'],
   ])("rejects %j with a clear error", (source, message) => {
-    expect(() => imported(source)).toThrow(message);
+    expect(() => importMarathon(source)).toThrow(message);
   });
 });

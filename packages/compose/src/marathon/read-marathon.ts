@@ -1,5 +1,5 @@
 /** Converts a Marathon app, a group, or a list of them to workloads. Pure. */
-import { unexpected } from "../source/fields.js";
+import { unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import type { Remarks } from "../source/remarks.js";
@@ -28,14 +28,14 @@ export function readMarathon(tree: SourceTree, remarks: Remarks): readonly Workl
   return apps.map((app) => readApp({ ...app, name: names.get(app.id) ?? "app", claims, remarks }));
 }
 
-interface Place {
+interface GroupContext {
   readonly path: string;
   readonly group: string;
   readonly remarks: Remarks;
   readonly depth: number;
 }
 
-function appsIn(tree: SourceTree, place: Place): readonly FoundApp[] {
+function appsIn(tree: SourceTree, place: GroupContext): readonly FoundApp[] {
   const { path, group, remarks, depth } = place;
   if (depth > MAX_DEPTH) throw new ImportError(`${path} is in more than ${MAX_DEPTH} groups`);
   const inner = { ...place, depth: depth + 1 };
@@ -43,25 +43,26 @@ function appsIn(tree: SourceTree, place: Place): readonly FoundApp[] {
     return tree.flatMap((item, index) => appsIn(item, { ...inner, path: `${path}[${index}]` }));
   }
   if (!isSourceMap(tree))
-    throw unexpected(path === "" ? "the file" : path, tree, "an app or a group");
+    throw unexpectedValueError(path === "" ? "the file" : path, tree, "an app or a group");
   const { id, apps, groups, pods, app } = tree;
   const prefix = path === "" ? "" : `${path}.`;
   // The response format of `GET /v2/apps/web`.
   if (isSourceMap(app)) return appsIn(app, { ...inner, path: `${prefix}app` });
   const own = typeof id === "string" ? absoluteId(id, group) : group;
   if (isSourceList(tree["containers"])) {
-    remarks.lose(
+    remarks.addWarning(
       path === "" ? own : path,
       "is a pod, which is not converted: only apps are supported",
     );
     return [];
   }
   if (apps === undefined && groups === undefined && pods === undefined) {
-    if (typeof id !== "string" || id === "") throw unexpected(`${prefix}id`, id, "the app's id");
+    if (typeof id !== "string" || id === "")
+      throw unexpectedValueError(`${prefix}id`, id, "the app's id");
     return [{ id: own, path, tree }];
   }
   if (isSourceList(pods) && pods.length > 0) {
-    remarks.lose(`${prefix}pods`, "are not converted: only apps are supported");
+    remarks.addWarning(`${prefix}pods`, "are not converted: only apps are supported");
   }
   return Object.entries({ apps, groups }).flatMap(([key, list]) =>
     list === undefined || list === null

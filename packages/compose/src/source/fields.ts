@@ -28,7 +28,7 @@ export class Fields {
   /** A null `tree` means no fields. */
   constructor(tree: SourceTree | undefined, path: string, remarks: Remarks) {
     if (tree !== undefined && tree !== null && !isSourceMap(tree)) {
-      throw unexpected(path, tree, "a map");
+      throw unexpectedValueError(path, tree, "a map");
     }
     this.#map = tree ?? {};
     this.path = path;
@@ -61,14 +61,14 @@ export class Fields {
       ? Number(text)
       : Number.NaN;
     if (Number.isFinite(value)) return value;
-    throw unexpected(this.at(key), text, "a number");
+    throw unexpectedValueError(this.at(key), text, "a number");
   }
 
   /** A non-negative integer. */
   integer(key: string): number | undefined {
     const value = this.number(key);
     if (value === undefined || (Number.isSafeInteger(value) && value >= 0)) return value;
-    throw unexpected(this.at(key), String(value), "a whole number");
+    throw unexpectedValueError(this.at(key), String(value), "a whole number");
   }
 
   flag(key: string): boolean | undefined {
@@ -76,7 +76,7 @@ export class Fields {
     if (text === undefined || text === "") return undefined;
     if (/^(?:true|yes|on|y|1)$/i.test(text)) return true;
     if (/^(?:false|no|off|n|0)$/i.test(text)) return false;
-    throw unexpected(this.at(key), text, "true or false");
+    throw unexpectedValueError(this.at(key), text, "true or false");
   }
 
   /** A list of texts. A single text counts as a list with one element. */
@@ -86,14 +86,14 @@ export class Fields {
     if (typeof tree === "string") return [tree];
     return this.list(key).map((item, index) => {
       if (typeof item === "string") return item;
-      throw unexpected(`${this.at(key)}[${index}]`, item, "a text");
+      throw unexpectedValueError(`${this.at(key)}[${index}]`, item, "a text");
     });
   }
 
   list(key: string): readonly SourceTree[] {
     const tree = this.tree(key) ?? [];
     if (isSourceList(tree)) return tree;
-    throw unexpected(this.at(key), tree, "a list");
+    throw unexpectedValueError(this.at(key), tree, "a list");
   }
 
   /** Texts by name. Null for a name without a value. */
@@ -114,7 +114,7 @@ export class Fields {
   }
 
   /** The maps in the list at `key`. */
-  each(key: string): readonly Fields[] {
+  mapList(key: string): readonly Fields[] {
     return this.list(key).map(
       (item, index) => new Fields(item, `${this.at(key)}[${index}]`, this.remarks),
     );
@@ -123,40 +123,40 @@ export class Fields {
   /**
    * Returns a reader for another map. Errors refer to that map as `place` below this map's path.
    */
-  with(tree: SourceTree, place: string): Fields {
+  nestedFields(tree: SourceTree, place: string): Fields {
     return new Fields(tree, this.path === "" ? place : `${this.path}.${place}`, this.remarks);
   }
 
   /**
    * Marks fields as read. Use it only for fields that can be dropped without changing the behavior.
    */
-  pass(...keys: readonly string[]): void {
+  markRead(...keys: readonly string[]): void {
     for (const key of keys) this.#read.add(key);
   }
 
   /** Reports each field that was never read, with a reason if there is one. */
-  loseRest(reasons: Readonly<Record<string, string>> = {}): void {
+  reportUnreadFields(reasons: Readonly<Record<string, string>> = {}): void {
     for (const key of this.keys) {
       const tree = this.#map[key];
-      if (this.#read.has(key) || key.startsWith("x-") || isNothing(tree)) continue;
+      if (this.#read.has(key) || key.startsWith("x-") || isEmptyValue(tree)) continue;
       const reason = entryReason(reasons, key);
       const known = [...this.#read, ...Object.keys(reasons)];
       const suggestion = reason === undefined ? didYouMean(key, known) : "";
       // A flag that is set to false needs no equivalent, so it is reported only if its name looks
       // misspelled.
       if (tree === "false" && suggestion === "") continue;
-      this.remarks.lose(this.at(key), reason ?? `is unknown${suggestion}`);
+      this.remarks.addWarning(this.at(key), reason ?? `is unknown${suggestion}`);
     }
   }
 
   #scalar(key: string, expected: string): string | undefined {
     const tree = this.tree(key);
     if (tree === undefined || typeof tree === "string") return tree;
-    throw unexpected(this.at(key), tree, expected);
+    throw unexpectedValueError(this.at(key), tree, expected);
   }
 }
 
-export function unexpected(
+export function unexpectedValueError(
   path: string,
   found: SourceTree | undefined,
   expected: string,
@@ -170,7 +170,7 @@ export function memberPath(path: string, key: string): string {
   return path === "" ? key : `${path}.${key}`;
 }
 
-function isNothing(tree: SourceTree | undefined): boolean {
+function isEmptyValue(tree: SourceTree | undefined): boolean {
   if (tree === undefined || tree === null || tree === "") return true;
   return typeof tree === "object" && Object.keys(tree).length === 0;
 }

@@ -18,11 +18,11 @@ export class NodeRules {
     this.#app = { app };
   }
 
-  equals(label: string, value: string): void {
+  requireEqual(label: string, value: string): void {
     this.#selector[label] = value;
   }
 
-  isOneOf(label: string, values: readonly string[]): void {
+  requireOneOf(label: string, values: readonly string[]): void {
     this.#requirements.push({ key: label, operator: "In", values });
   }
 
@@ -34,12 +34,12 @@ export class NodeRules {
     this.#requirements.push({ key: label, operator: "Exists" });
   }
 
-  isAbsent(label: string): void {
+  forbidLabel(label: string): void {
     this.#requirements.push({ key: label, operator: "DoesNotExist" });
   }
 
   /** Spreads pods over the values of a label as evenly as possible. */
-  spread(label: string): void {
+  spreadOver(label: string): void {
     this.#spread.push({
       maxSkew: 1,
       topologyKey: label,
@@ -49,7 +49,7 @@ export class NodeRules {
   }
 
   /** Never places two pods on nodes that have the same value for the label. */
-  apart(label: string): void {
+  addAntiAffinity(label: string): void {
     this.#apart.push(label);
   }
 

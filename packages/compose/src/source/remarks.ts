@@ -16,11 +16,11 @@ export class Remarks {
     return [...this.#all.values()];
   }
 
-  lose(path: string, text: string): void {
+  addWarning(path: string, text: string): void {
     this.#add({ path, text, isLoss: true });
   }
 
-  note(path: string, text: string, more: Pick<Remark, "isBuild"> = {}): void {
+  addNote(path: string, text: string, more: Pick<Remark, "isBuild"> = {}): void {
     this.#add({ path, text, isLoss: false, ...more });
   }
 

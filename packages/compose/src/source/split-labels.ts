@@ -16,7 +16,7 @@ export function splitLabels(
   for (const [key, value] of Object.entries(given)) {
     // The label `app` is reserved: workloads select their pods by it.
     if (qualifiedNameErrors(key).length > 0 || key === "app")
-      remarks.lose(path, `${key} is not a valid name for a label`);
+      remarks.addWarning(path, `${key} is not a valid name for a label`);
     else (isLabelValue(value) ? labels : annotations)[key] = value;
   }
   return { labels, annotations };

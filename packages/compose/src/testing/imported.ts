@@ -1,6 +1,6 @@
 /** Runs `importFiles()` on files in memory, for its tests. */
 import { encodeUtf8 } from "@sagong/base";
-import { type ImportChoice, importFiles } from "../import-files.js";
+import { type ImportOptions, importFiles } from "../import-files.js";
 import { parseSourceDocuments } from "../parse-source-documents.js";
 import type { SourceFiles } from "../source/source-files.js";
 
@@ -33,7 +33,7 @@ export function memoryFiles(texts: Readonly<Record<string, string>>): SourceFile
   };
 }
 
-export interface Imported {
+export interface TestImportResult {
   /** Objects by `Deployment/web`. */
   readonly objects: Readonly<Record<string, object>>;
   readonly losses: readonly string[];
@@ -41,10 +41,10 @@ export interface Imported {
 }
 
 /** Imports files in memory. The first one is named on the command line. */
-export function imported(
+export function importInMemory(
   texts: Readonly<Record<string, string>> | string,
-  choice: Partial<ImportChoice> = {},
-): Imported {
+  choice: Partial<ImportOptions> = {},
+): TestImportResult {
   const all = typeof texts === "string" ? { "compose.yaml": texts } : texts;
   const { files, remarks } = importFiles({
     paths: [Object.keys(all)[0] ?? ""],

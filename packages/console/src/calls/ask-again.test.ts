@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { repeatQuestion } from "./ask-again.js";
+import { createRepeatedCall } from "./ask-again.js";
 
-it("repeatQuestion() coalesces changes, and asks once more at the end", async () => {
+it("createRepeatedCall() coalesces calls during a running request into one follow-up request", async () => {
   const answers: (() => void)[] = [];
-  const question = repeatQuestion(() => new Promise((resolve) => answers.push(resolve)));
+  const question = createRepeatedCall(() => new Promise((resolve) => answers.push(resolve)));
   question.askAgain();
   question.askAgain();
   question.askAgain();

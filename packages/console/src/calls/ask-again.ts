@@ -10,7 +10,7 @@ export interface RepeatedCall {
 }
 
 /** `ask` must not reject. */
-export function repeatQuestion(ask: () => Promise<void>): RepeatedCall {
+export function createRepeatedCall(ask: () => Promise<void>): RepeatedCall {
   let isAsking = false;
   let isStale = false;
   const again = (): void => {

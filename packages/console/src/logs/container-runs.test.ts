@@ -12,7 +12,7 @@ const runs = (restartCount: number, state: ContainerStatus["state"]) =>
     },
   }).map(({ key, isPrevious }) => [key, isPrevious]);
 
-it("containerRuns() keeps the key of a run after the container restarts", () => {
+it("containerRuns() keeps a run's key stable after the container restarts", () => {
   expect(runs(0, { waiting: {} })).toEqual([]);
   expect(runs(0, { running: {} })).toEqual([["1/main/0", false]]);
   expect(runs(1, { running: {} })).toEqual([

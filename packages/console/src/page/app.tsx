@@ -25,7 +25,7 @@ const types = signal<readonly ObjectType[]>([]);
 const failure = signal<unknown>(undefined);
 
 /** Reads the data of the frame. Call it once. */
-export async function loadFrame(): Promise<void> {
+export async function loadFrameData(): Promise<void> {
   try {
     [cluster.value, types.value] = await Promise.all([call("cluster", {}), call("types", {})]);
   } catch (error) {

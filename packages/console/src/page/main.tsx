@@ -1,6 +1,6 @@
 /** Entry of the page: signs in, and shows the console. */
 import { render } from "preact";
-import { App, loadFrame } from "./app.js";
+import { App, loadFrameData } from "./app.js";
 import { listenToKeys } from "./keys.js";
 import { CallFailure, signIn } from "./session.js";
 import { SignInHelp } from "./sign-in-help.js";
@@ -11,7 +11,7 @@ try {
     render(<App />, document.body);
     listenToKeys();
     connect();
-    await loadFrame();
+    await loadFrameData();
   } else {
     render(<SignInHelp />, document.body);
   }

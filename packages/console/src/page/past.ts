@@ -27,7 +27,7 @@ let choices = 0;
  * Shows the whole console as it was at this time. Rejects if the time is before the start of the
  * history.
  */
-export async function goTo(atMs: number): Promise<void> {
+export async function goToTime(atMs: number): Promise<void> {
   const choice = ++choices;
   const found = await call("moment", { atMs });
   if (choice === choices) moment.value = found;

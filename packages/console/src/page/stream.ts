@@ -11,12 +11,12 @@ import { call, CallFailure, currentToken } from "./session.js";
 
 export type ConnectionState = "connecting" | "open" | "lost" | "signed-out";
 
-interface Part {
+interface Subscription {
   request: StreamRequest;
   readonly take: (update: StreamUpdate) => void;
 }
 
-export interface OpenPart {
+export interface SubscriptionHandle {
   /** Has no effect if the request is the same as before. */
   change(request: (id: number) => StreamRequest): void;
   /** Sets the request that is repeated after an interruption, without sending it now. */
@@ -31,12 +31,15 @@ const RETRY_MS = 1_000;
 const state = signal<ConnectionState>("connecting");
 export const connectionState: ReadonlySignal<ConnectionState> = state;
 
-const parts = new Map<number, Part>();
+const parts = new Map<number, Subscription>();
 let socket: WebSocket | undefined;
 let lastId = 0;
 
 /** Opens a part of the page. `take` gets its updates. */
-export function openPart(request: (id: number) => StreamRequest, take: Part["take"]): OpenPart {
+export function openSubscription(
+  request: (id: number) => StreamRequest,
+  take: Subscription["take"],
+): SubscriptionHandle {
   const id = ++lastId;
   const part = { request: request(id), take };
   parts.set(id, part);

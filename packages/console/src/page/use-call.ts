@@ -1,6 +1,6 @@
 import { type ReadonlySignal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { type RepeatedCall, repeatQuestion } from "../calls/ask-again.js";
+import { type RepeatedCall, createRepeatedCall } from "../calls/ask-again.js";
 import type { CallInput, CallName, CallOutput } from "../protocol/calls.js";
 import { past } from "./past.js";
 import { call } from "./session.js";
@@ -26,7 +26,7 @@ export function useCall<N extends CallName>(
   useEffect(() => {
     const stop = new AbortController();
     const { signal } = stop;
-    question.current = repeatQuestion(async () => {
+    question.current = createRepeatedCall(async () => {
       try {
         const output = await call(name, input, { signal, at: past.value?.revision });
         if (!signal.aborted) state.value = { output, error: undefined };

@@ -11,9 +11,9 @@ import type {
   OwnerTreeNode,
   ObjectAction,
   ObjectEvent,
-  ObjectPlace,
+  ObjectLocation,
 } from "./objects.js";
-import type { OfferedPort, PortChoice } from "./ports.js";
+import type { OfferedPort, PortSelection } from "./ports.js";
 import type { FieldList, FieldQuery } from "./schema.js";
 import type { KeyChange, KeyPage, KeyQuery, StoredValue, StoreMember } from "./store.js";
 import type {
@@ -31,43 +31,43 @@ export interface ConsoleCalls {
   /** Lists the types of objects, custom ones too. */
   readonly types: { readonly input: object; readonly output: readonly ObjectType[] };
   /** Says why an object is in its state, and what helps. */
-  readonly why: { readonly input: ObjectPlace; readonly output: Explanation };
+  readonly why: { readonly input: ObjectLocation; readonly output: Explanation };
   /** Latest first. */
-  readonly events: { readonly input: ObjectPlace; readonly output: readonly ObjectEvent[] };
+  readonly events: { readonly input: ObjectLocation; readonly output: readonly ObjectEvent[] };
   /** Finds an object's top-level owner, and everything below that owner. */
-  readonly family: { readonly input: ObjectPlace; readonly output: OwnerTreeNode };
+  readonly family: { readonly input: ObjectLocation; readonly output: OwnerTreeNode };
   /**
    * Previews what saving would change, including the effects on pods and nodes. Changes nothing.
    */
   readonly plan: { readonly input: EditedObject; readonly output: EditPlan };
   readonly act: {
-    readonly input: ObjectPlace & { readonly action: ObjectAction };
+    readonly input: ObjectLocation & { readonly action: ObjectAction };
     readonly output: object;
   };
   readonly save: { readonly input: EditedObject; readonly output: object };
   /** Lists the fields that are allowed at a path in an object. Empty without OpenAPI documents. */
   readonly fields: { readonly input: FieldQuery; readonly output: FieldList };
   /** Reports how much of a node's resources its pods request and use. */
-  readonly nodeUse: { readonly input: ObjectPlace; readonly output: NodeUsage };
+  readonly nodeUse: { readonly input: ObjectLocation; readonly output: NodeUsage };
   /** Predicts the effects of draining a node. Changes nothing. */
-  readonly drain: { readonly input: ObjectPlace; readonly output: Outcome };
+  readonly drain: { readonly input: ObjectLocation; readonly output: Outcome };
   /** Lists the running containers of a pod. For other objects, uses the object's healthiest pod. */
-  readonly containers: { readonly input: ObjectPlace; readonly output: readonly string[] };
+  readonly containers: { readonly input: ObjectLocation; readonly output: readonly string[] };
   /** Lists the ports of a service, or of the pods of an object. */
-  readonly ports: { readonly input: ObjectPlace; readonly output: readonly OfferedPort[] };
+  readonly ports: { readonly input: ObjectLocation; readonly output: readonly OfferedPort[] };
   /** Forwards a local port to a pod. Resolves with the local URL. */
   readonly forwardPort: {
-    readonly input: PortChoice;
+    readonly input: PortSelection;
     readonly output: { readonly address: string };
   };
-  readonly closePort: { readonly input: PortChoice; readonly output: object };
+  readonly closePort: { readonly input: PortSelection; readonly output: object };
   readonly timeline: { readonly input: TimelineQuery; readonly output: Timeline };
   /** Finds the state of the cluster at a time. */
   readonly moment: { readonly input: { readonly atMs: number }; readonly output: PastMoment };
   /** Finds the earliest state that can be shown. */
   readonly firstMoment: { readonly input: object; readonly output: PastMoment };
   /** Lists the changes of an object, latest first. Changes of its status are omitted. */
-  readonly changes: { readonly input: ObjectPlace; readonly output: readonly ChangeMark[] };
+  readonly changes: { readonly input: ObjectLocation; readonly output: readonly ChangeMark[] };
   /** Lists objects that somebody has deleted, latest first. */
   readonly deleted: { readonly input: object; readonly output: readonly DeletedObject[] };
   /** Undoes a change of an object and all later ones. Returns a line for each difference. */

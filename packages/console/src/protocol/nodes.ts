@@ -3,14 +3,14 @@ import type { Health } from "./table.js";
 
 export interface NodeUsage {
   /** Amounts that the node can give to pods. */
-  readonly allocatable: Amounts;
+  readonly allocatable: ResourceAmounts;
   /** Pods that have not terminated, sorted by usage, highest first. */
   readonly pods: readonly PodUsage[];
   /** Reason why the present use is unknown. */
   readonly unknown?: string | undefined;
 }
 
-export interface Amounts {
+export interface ResourceAmounts {
   /** Thousandths of a CPU. */
   readonly cpu: number;
   readonly memoryBytes: number;
@@ -20,7 +20,7 @@ export interface PodUsage {
   readonly namespace: string;
   readonly name: string;
   readonly health: Health;
-  readonly requested: Amounts;
+  readonly requested: ResourceAmounts;
   /** Undefined if the node does not report its usage. */
-  readonly used?: Amounts | undefined;
+  readonly used?: ResourceAmounts | undefined;
 }

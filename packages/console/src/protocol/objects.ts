@@ -4,7 +4,7 @@ import type { Outcome } from "@sagong/insight/fork";
 import type { Answer } from "@sagong/insight/why";
 import type { Health } from "./table.js";
 
-export interface ObjectPlace {
+export interface ObjectLocation {
   /** Type as for kubectl: `deployments.apps`. */
   readonly type: string;
   /** Undefined for objects without namespaces. */
@@ -15,7 +15,7 @@ export interface ObjectPlace {
 export interface Explanation {
   readonly answer: Answer;
   /** Objects mentioned in the answer, keyed by display text such as `pod/web-1`. */
-  readonly places: Readonly<Record<string, ObjectPlace>>;
+  readonly places: Readonly<Record<string, ObjectLocation>>;
   /** Advice collected from all causes, most helpful first. */
   readonly help: readonly string[];
   /** Resources that the user may not read. The answer may be incomplete. */
@@ -31,14 +31,14 @@ export interface ObjectEvent {
 }
 
 /** An object and the objects that it owns. */
-export interface OwnerTreeNode extends ObjectPlace {
+export interface OwnerTreeNode extends ObjectLocation {
   readonly kind: string;
   readonly health?: Health | undefined;
   readonly owned: readonly OwnerTreeNode[];
 }
 
 /** An edited object, as YAML. */
-export interface EditedObject extends ObjectPlace {
+export interface EditedObject extends ObjectLocation {
   /**
    * The object as it was when the edit began. Used to preserve concurrent changes by other clients.
    */

@@ -1,7 +1,7 @@
 /** Ports of pods, and the addresses on this machine that lead to them. */
-import type { ObjectPlace } from "./objects.js";
+import type { ObjectLocation } from "./objects.js";
 
-export interface PortChoice extends ObjectPlace {
+export interface PortSelection extends ObjectLocation {
   /** Port of the pod, or of the service. */
   readonly port: number;
 }

@@ -2,7 +2,7 @@
  * Messages about the members and keys of the API server's store, or of any other etcd. Keys are
  * strings in the format of `keyText()`.
  */
-import type { ObjectPlace } from "./objects.js";
+import type { ObjectLocation } from "./objects.js";
 
 export interface StoreMember {
   /** Hexadecimal, as in etcdctl. */
@@ -69,7 +69,7 @@ export interface StoredValue {
 export type ValueContent =
   | { readonly kind: "text" | "JSON"; readonly text: string }
   /** An object of the API server. `place` is undefined if the API server does not serve its type. */
-  | { readonly kind: "object"; readonly yaml: string; readonly place?: ObjectPlace | undefined }
+  | { readonly kind: "object"; readonly yaml: string; readonly place?: ObjectLocation | undefined }
   /**
    * The beginning of a value that is binary or too long. `reason` says why the value is not shown
    * in full.

@@ -3,7 +3,7 @@
  * and receives updates for each part until it closes that part.
  */
 import type { LogLine } from "./logs.js";
-import type { ObjectPlace } from "./objects.js";
+import type { ObjectLocation } from "./objects.js";
 import type { KeyEvent, KeyRange } from "./store.js";
 import type { TableQuery, TableUpdate } from "./table.js";
 import type { ShellRequest, ShellUpdate } from "./terminal.js";
@@ -14,9 +14,9 @@ export type StreamRequest = { readonly id: number; readonly at?: number | undefi
   (
     | { readonly kind: "table"; readonly query: TableQuery }
     /** Follows an object. The values of a secret are hidden unless the user asks for them. */
-    | { readonly kind: "object"; readonly place: ObjectPlace; readonly revealsSecrets?: boolean }
+    | { readonly kind: "object"; readonly place: ObjectLocation; readonly revealsSecrets?: boolean }
     /** Follows the logs of a pod, or of all pods that an object selects. */
-    | { readonly kind: "logs"; readonly place: ObjectPlace }
+    | { readonly kind: "logs"; readonly place: ObjectLocation }
     /** Follows the changes of a range of the store. */
     | { readonly kind: "keys"; readonly range: KeyRange }
     /** Opens a shell, or continues one. */

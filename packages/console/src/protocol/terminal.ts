@@ -1,9 +1,9 @@
 /** Shells in containers. They survive a short interruption of the page's connection. */
-import type { ObjectPlace } from "./objects.js";
+import type { ObjectLocation } from "./objects.js";
 
 export interface ShellRequest {
   /** A pod, or an object with pods. */
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   /** Default: the container that kubectl exec takes. */
   readonly container?: string | undefined;
   /** Continues an open shell after an interruption. */
@@ -22,4 +22,4 @@ export type ShellUpdate =
   /** `position` is the position in the output after this text. */
   | { readonly kind: "output"; readonly text: string; readonly position: ShellPosition }
   /** `next`: where a new shell can be opened. The pod may have been replaced. */
-  | { readonly kind: "ended"; readonly message: string; readonly next: ObjectPlace };
+  | { readonly kind: "ended"; readonly message: string; readonly next: ObjectLocation };

@@ -1,5 +1,5 @@
 /** The events of a period: the health of workloads, and the changes with their authors. */
-import type { ObjectPlace } from "./objects.js";
+import type { ObjectLocation } from "./objects.js";
 import type { Health } from "./table.js";
 
 export interface TimelineQuery {
@@ -17,7 +17,7 @@ export interface Timeline {
   readonly omitted: number;
 }
 
-export interface TimelineRow extends ObjectPlace {
+export interface TimelineRow extends ObjectLocation {
   readonly kind: string;
   /** Empty for objects without health, such as config maps. */
   readonly periods: readonly HealthPeriod[];
@@ -80,7 +80,7 @@ export interface RestartMark extends Mark {
 }
 
 /** The object that a warning or a restart is about, such as a pod of the row's workload. */
-export interface MarkedObject extends ObjectPlace {
+export interface MarkedObject extends ObjectLocation {
   readonly kind: string;
 }
 
@@ -99,7 +99,7 @@ export interface PastMoment {
   readonly time: string;
 }
 
-export interface UndoRequest extends ObjectPlace {
+export interface UndoRequest extends ObjectLocation {
   /** The undo restores the object's state from before this revision. */
   readonly revision: number;
   /** Whether to only preview the change. */

@@ -26,7 +26,7 @@ export interface RequestContext {
   readonly cluster: ClusterAccess;
 }
 
-interface Answer {
+interface JsonResponse {
   readonly status: number;
   readonly body: unknown;
 }
@@ -48,7 +48,7 @@ export async function answerRequest(
 ): Promise<void> {
   for (const [name, value] of Object.entries(SECURITY_HEADERS)) response.setHeader(name, value);
   const refusal = refusalOf(request.headers);
-  if (refusal !== undefined) return sendJson(response, failure(403, refusal));
+  if (refusal !== undefined) return sendJson(response, errorResponse(403, refusal));
   const path = request.url.split("?", 1)[0] ?? "";
   if (path === CONSOLE_PATHS.stream) return answerStream(request, response, context);
   const file = request.method === "GET" ? pageFile(path) : undefined;
@@ -73,9 +73,10 @@ async function answerStream(
   const offered = (request.headers["sec-websocket-protocol"] ?? "").split(/ *, */);
   const token = offered.find((one) => one.startsWith(TOKEN_PROTOCOL_PREFIX));
   if (!context.signIn.isValid(token?.slice(TOKEN_PROTOCOL_PREFIX.length) ?? "")) {
-    return sendJson(response, failure(401, NO_TOKEN));
+    return sendJson(response, errorResponse(401, NO_TOKEN));
   }
-  if (!request.takeConnection) return sendJson(response, failure(400, "expected a WebSocket"));
+  if (!request.takeConnection)
+    return sendJson(response, errorResponse(400, "expected a WebSocket"));
   const options = { protocol: STREAM_PROTOCOL, maxMessageBytes: MAX_MESSAGE_BYTES };
   const socket = await acceptWebsocket(request, options);
   if (socket) await serveStream(socket, context.cluster);
@@ -85,20 +86,20 @@ async function answerCall(
   request: HttpRequest,
   path: string,
   context: RequestContext,
-): Promise<Answer> {
+): Promise<JsonResponse> {
   const { signIn, cluster } = context;
-  if (request.method !== "POST") return failure(404, `there is no page ${path}`);
+  if (request.method !== "POST") return errorResponse(404, `there is no page ${path}`);
   if (path === CONSOLE_PATHS.signIn) {
     const input = await readInput(request);
     const token = "code" in input ? signIn.redeem(String(input.code)) : undefined;
     return token === undefined
-      ? failure(401, "this address was already used, or is older than ten minutes")
+      ? errorResponse(401, "this address was already used, or is older than ten minutes")
       : { status: 200, body: { token } };
   }
   const [, token = ""] = /^Bearer (\S+)$/.exec(request.headers["authorization"] ?? "") ?? [];
-  if (!signIn.isValid(token)) return failure(401, NO_TOKEN);
+  if (!signIn.isValid(token)) return errorResponse(401, NO_TOKEN);
   const call = findCall(path);
-  if (!call) return failure(404, `there is no call ${path}`);
+  if (!call) return errorResponse(404, `there is no call ${path}`);
   const [, at] = /\?at=(\d+)$/.exec(request.url) ?? [];
   const then = await cluster.at(at === undefined ? undefined : Number(at));
   return { status: 200, body: await call(await readInput(request), then) };
@@ -121,17 +122,17 @@ async function readInput(request: HttpRequest): Promise<object> {
   throw new ObjectError(`expected a JSON object, found ${text.slice(0, 100)}`);
 }
 
-function answerOfError(error: unknown): Answer {
-  if (isApiError(error)) return failure(error.code, error.message);
-  if (error instanceof ConnectionError) return failure(502, error.message);
-  return failure(error instanceof ObjectError ? 400 : 500, errorText(error));
+function answerOfError(error: unknown): JsonResponse {
+  if (isApiError(error)) return errorResponse(error.code, error.message);
+  if (error instanceof ConnectionError) return errorResponse(502, error.message);
+  return errorResponse(error instanceof ObjectError ? 400 : 500, errorText(error));
 }
 
-function failure(status: number, message: string): Answer {
+function errorResponse(status: number, message: string): JsonResponse {
   return { status, body: { message } satisfies CallError };
 }
 
-function sendJson(response: HttpResponse, { status, body }: Answer): void {
+function sendJson(response: HttpResponse, { status, body }: JsonResponse): void {
   response.statusCode = status;
   response.setHeader("content-type", "application/json");
   response.end(Buffer.from(JSON.stringify(body)));

@@ -10,7 +10,7 @@ import {
   type ServerResource,
   UnknownTypeError,
 } from "@sagong/client/objects";
-import type { ObjectPlace } from "../protocol/objects.js";
+import type { ObjectLocation } from "../protocol/objects.js";
 import type { PortForwards } from "./forward/port-forwards.js";
 import type { Shells } from "./terminal/shells.js";
 import type { StoreAccess } from "./store/store-access.js";
@@ -120,7 +120,7 @@ export class ClusterAccess {
   }
 
   /** Finds the type of an object, and its key. Rejects with `ObjectError` if there is no such type. */
-  async locate({ type, namespace, name }: ObjectPlace): Promise<LocatedObject> {
+  async locate({ type, namespace, name }: ObjectLocation): Promise<LocatedObject> {
     if (typeof type !== "string" || typeof name !== "string") {
       throw new ObjectError("expected the type and the name of an object");
     }

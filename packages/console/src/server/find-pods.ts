@@ -1,7 +1,7 @@
 import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { objectPods } from "@sagong/client/objects";
-import type { ObjectPlace } from "../protocol/objects.js";
+import type { ObjectLocation } from "../protocol/objects.js";
 import type { ClusterAccess } from "./cluster-access.js";
 
 export interface FoundPods {
@@ -11,7 +11,7 @@ export interface FoundPods {
 }
 
 /** Reads an object and its pods. For a pod, the result contains only that pod. */
-export async function findPods(place: ObjectPlace, cluster: ClusterAccess): Promise<FoundPods> {
+export async function findPods(place: ObjectLocation, cluster: ClusterAccess): Promise<FoundPods> {
   const { session } = cluster;
   const { resource, key } = await cluster.locate(place);
   const object = await session.calls.get(resource, key);

@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { CODE_LIFE_MS, SignIn } from "./sign-in.js";
 
-function open() {
+function createSignIn() {
   const clock = new VirtualClock();
   let count = 0;
   return { clock, signIn: new SignIn({ clock, newSecret: () => `secret-${++count}` }) };
@@ -10,7 +10,7 @@ function open() {
 
 describe("SignIn", () => {
   it("redeem() exchanges a code for a valid token, only once", () => {
-    const { signIn } = open();
+    const { signIn } = createSignIn();
     const code = signIn.newCode();
     const token = signIn.redeem(code) ?? "";
     expect(signIn.isValid(token)).toBe(true);
@@ -19,29 +19,29 @@ describe("SignIn", () => {
   });
 
   it("does not accept a code as a token, or a token as a code", () => {
-    const { signIn } = open();
+    const { signIn } = createSignIn();
     const code = signIn.newCode();
     expect(signIn.isValid(code)).toBe(false);
     expect(signIn.redeem(signIn.redeem(code) ?? "")).toBeUndefined();
   });
 
   it("redeem() refuses an expired code", () => {
-    const { clock, signIn } = open();
+    const { clock, signIn } = createSignIn();
     const code = signIn.newCode();
     clock.advance(CODE_LIFE_MS);
     expect(signIn.redeem(code)).toBeUndefined();
   });
 
-  it("accept() registers a single-use code that never expires", () => {
-    const { clock, signIn } = open();
-    signIn.accept("printed");
+  it("registerCode() registers a single-use code that never expires", () => {
+    const { clock, signIn } = createSignIn();
+    signIn.registerCode("printed");
     clock.advance(100 * CODE_LIFE_MS);
     expect(signIn.isValid(signIn.redeem("printed") ?? "")).toBe(true);
     expect(signIn.redeem("printed")).toBeUndefined();
   });
 
   it("forgets the oldest of many unused codes", () => {
-    const { signIn } = open();
+    const { signIn } = createSignIn();
     const codes = Array.from({ length: 101 }, () => signIn.newCode());
     expect(signIn.redeem(codes[0] ?? "")).toBeUndefined();
     expect(signIn.redeem(codes[1] ?? "")).toBeDefined();

@@ -39,7 +39,7 @@ export class SignIn {
   }
 
   /** Accepts a code that a user has already seen. It does not expire before its use. */
-  accept(code: string): void {
+  registerCode(code: string): void {
     this.#codes.set(digest(code), Number.POSITIVE_INFINITY);
   }
 

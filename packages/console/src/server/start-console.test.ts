@@ -33,13 +33,16 @@ beforeAll(async () => {
 
 afterAll(() => server.close());
 
-interface Sent {
+interface RequestOptions {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: unknown;
 }
 
-async function send(path: string, { method = "POST", headers = {}, body = {} }: Sent = {}) {
+async function send(
+  path: string,
+  { method = "POST", headers = {}, body = {} }: RequestOptions = {},
+) {
   const call = httpRequest(new URL(path, base), { method, headers });
   call.end(method === "GET" ? undefined : JSON.stringify(body));
   const [response] = (await once(call, "response")) as [IncomingMessage];

@@ -41,7 +41,7 @@ const SECRET_BYTES = 32;
 export async function startConsole(options: ConsoleOptions): Promise<ConsoleServer> {
   const newSecret = (): string => randomBytes(SECRET_BYTES).toString("base64url");
   const signIn = new SignIn({ clock: options.clock, newSecret });
-  if (options.firstCode !== undefined) signIn.accept(options.firstCode);
+  if (options.firstCode !== undefined) signIn.registerCode(options.firstCode);
   const store = new StoreAccess(options.store, options.clock);
   const [forwards, shells] = [new PortForwards(), new Shells()];
   const cluster = new ClusterAccess(options.session, {

@@ -12,7 +12,7 @@ const PODS = [
 
 const visibleColumns = (totalPx: number) => fitColumns(PODS, totalPx).map(({ name }) => name);
 
-it("fitColumns() omits empty columns, and the less important ones if there is no room", () => {
+it("fitColumns() omits empty columns, and omits less important columns if space is short", () => {
   expect(visibleColumns(1_200)).toEqual(["Name", "Ready", "Status", "Node", "Age"]);
   expect(visibleColumns(400)).toEqual(["Name", "Ready", "Status"]);
   expect(visibleColumns(300)).toEqual(["Name", "Status"]);

@@ -42,7 +42,9 @@ export function fitColumns(columns: readonly Column[], totalPx: number): readonl
   if (!first) return [];
   let restPx = totalPx - Math.min(first.widthPx, totalPx * FIRST_SHARE);
   const fitting: FittedColumn[] = [];
-  for (const { name, index, widthPx: wantedPx } of others.toSorted((a, b) => rank(a) - rank(b))) {
+  for (const { name, index, widthPx: wantedPx } of others.toSorted(
+    (a, b) => columnRank(a) - columnRank(b),
+  )) {
     const widthPx = restPx < wantedPx && restPx >= MIN_CUT_PX ? Math.floor(restPx) : wantedPx;
     if (columns[index]?.width === 0 || widthPx > restPx) continue;
     restPx -= widthPx;
@@ -62,7 +64,7 @@ function widthOf({ name, width }: Column): number {
   return Math.ceil(Math.max(textPx, headingPx) + PADDING_PX);
 }
 
-function rank({ name, isExtra }: Column): number {
+function columnRank({ name, isExtra }: Column): number {
   const place = IMPORTANT.indexOf(name);
   return place >= 0 ? place : IMPORTANT.length + Number(isExtra);
 }

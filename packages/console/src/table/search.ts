@@ -17,13 +17,13 @@ export function matchesSearch(search: string): (row: SearchableRow) => boolean {
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== "" && word !== "-")
-    .map((word) => (word.startsWith("-") ? not(matchesWord(word.slice(1))) : matchesWord(word)));
+    .map((word) => (word.startsWith("-") ? negate(matchesWord(word.slice(1))) : matchesWord(word)));
   return (row) => tests.every((test) => test(row));
 }
 
 type Test = (row: SearchableRow) => boolean;
 
-function not(test: Test): Test {
+function negate(test: Test): Test {
   return (row) => !test(row);
 }
 

@@ -23,13 +23,13 @@ function viewOf(query: ViewQuery, rows: readonly ViewedRow[]): TableView {
 }
 
 const names = (view: TableView): readonly string[] =>
-  view.window(0, 100).rows.map(({ name }) => name);
+  view.rowsInWindow(0, 100).rows.map(({ name }) => name);
 
 describe("TableView", () => {
   it("sorts by name in natural order, and returns the visible window", () => {
     const view = viewOf(ALL, [row("web-10"), row("web-2"), row("api-1")]);
     expect(names(view)).toEqual(["api-1", "web-2", "web-10"]);
-    expect(view.window(1, 1)).toEqual({ rows: [row("web-2")], matching: 3 });
+    expect(view.rowsInWindow(1, 1)).toEqual({ rows: [row("web-2")], matching: 3 });
   });
 
   it("sorts by a column in both directions, and breaks ties by name", () => {
@@ -90,7 +90,7 @@ describe("TableView", () => {
   it("sorts everything at once after many changes", () => {
     const many = Array.from({ length: 2_000 }, (_, index) => row(`pod-${(index * 7) % 2_000}`));
     const view = viewOf(ALL, many);
-    expect(view.window(1_998, 10)).toMatchObject({
+    expect(view.rowsInWindow(1_998, 10)).toMatchObject({
       rows: [{ name: "pod-1998" }, { name: "pod-1999" }],
       matching: 2_000,
     });

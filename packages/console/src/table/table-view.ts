@@ -48,13 +48,13 @@ export class TableView {
     const found = now && this.#matches(now) ? now : undefined;
     if (before === found) return;
     if (!this.#changed.has(key)) this.#changed.set(key, before);
-    this.#troubled += Number(isTroubled(found)) - Number(isTroubled(before));
+    this.#troubled += Number(isUnhealthy(found)) - Number(isUnhealthy(before));
     if (found) this.#found.set(key, found);
     else this.#found.delete(key);
   }
 
   /** Returns the rows from `first` on, and the number of all shown rows. */
-  window(first: number, count: number): { rows: readonly ViewedRow[]; matching: number } {
+  rowsInWindow(first: number, count: number): { rows: readonly ViewedRow[]; matching: number } {
     this.#applyChanges();
     return { rows: this.#sorted.slice(first, first + count), matching: this.#sorted.length };
   }
@@ -74,7 +74,7 @@ export class TableView {
   }
 
   #isVisible(row: ViewedRow | undefined): row is ViewedRow {
-    return row !== undefined && (!this.#isTroubleOnly || isTroubled(row));
+    return row !== undefined && (!this.#isTroubleOnly || isUnhealthy(row));
   }
 
   /** Index of the first row that is not before this one. */
@@ -90,7 +90,7 @@ export class TableView {
   }
 }
 
-function isTroubled(row: TableRow | undefined): boolean {
+function isUnhealthy(row: TableRow | undefined): boolean {
   return row?.health === "bad" || row?.health === "busy";
 }
 

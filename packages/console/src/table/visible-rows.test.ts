@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { TableRow } from "../protocol/table.js";
 import { applyRowChanges, rowChanges } from "./visible-rows.js";
 
-it("applyRowChanges() rebuilds all rows when only the new ones are sent", () => {
+it("applyRowChanges() rebuilds the full row list from the old rows and the changes", () => {
   const rows: readonly TableRow[] = Array.from({ length: 20 }, (_, index) => ({
     name: `pod-${index}`,
     cells: [index],

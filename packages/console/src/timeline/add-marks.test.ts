@@ -19,7 +19,7 @@ const restartOf = (namespace: string, name: string, atMs: number): RestartMark =
   text: "exit code 1",
 });
 
-it("addMarks() adds marks to their pod's workload, or to a new row", () => {
+it("addMarks() adds a pod's marks to its workload's row, or creates a new row", () => {
   const rows = addMarks(
     [web],
     [

@@ -21,7 +21,7 @@ const warning = (atMs: number): TimelineMark => ({
   count: 1,
 });
 
-it("groupMarks() merges overlapping marks, but not long chains of them", () => {
+it("groupMarks() merges overlapping marks, but does not merge a long chain into one group", () => {
   const marks = [restart(0), restart(9), restart(18), restart(27), restart(50)];
   const groups = groupMarks(marks, 10);
   expect(groups.map((group) => [group.atMs, group.marks.length])).toEqual([

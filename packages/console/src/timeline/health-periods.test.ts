@@ -8,7 +8,7 @@ const web = (replicas: number, readyReplicas?: number) => ({
 });
 const RANGE = { fromMs: 100, toMs: 200 };
 
-it("healthPeriods() merges equal states, and clips them to the range", () => {
+it("healthPeriods() merges adjacent periods with the same state, and clips them to the range", () => {
   const states = [
     { fromMs: 0, object: web(2, 2) },
     { fromMs: 120, object: web(2, 2) },

@@ -14,7 +14,7 @@ const change = (revision: number, user: string, object?: KubeObject): ToldChange
 const SHOP = { metadata: { name: "shop" } };
 const ENDING = { metadata: { name: "shop", deletionTimestamp: "2026-01-01T00:00:00Z" } };
 
-it("names who requested a deletion, not the controller that completed it", () => {
+it("names the user who requested a deletion, not the controller that completed it", () => {
   const changes = [
     change(2, "ann", SHOP),
     change(3, "dave", ENDING),

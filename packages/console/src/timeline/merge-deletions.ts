@@ -13,13 +13,13 @@ export function mergeDeletions(
 ): readonly ToldChange[] {
   return changes.flatMap((change, index) => {
     const before = index === 0 ? first : changes[index - 1]?.object;
-    if (isEnding(before)) return [];
-    if (!isEnding(change.object)) return [change];
+    if (isTerminating(before)) return [];
+    if (!isTerminating(change.object)) return [change];
     const { object: _object, ...request } = change;
     return [{ ...request, what: "deleted", fields: [] }];
   });
 }
 
-function isEnding(object: KubeObject | undefined): boolean {
+function isTerminating(object: KubeObject | undefined): boolean {
   return object?.metadata.deletionTimestamp !== undefined;
 }

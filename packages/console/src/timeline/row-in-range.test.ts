@@ -13,7 +13,7 @@ const change = (atMs: number, rollout?: ChangeMark["rollout"]): ChangeMark => ({
   rollout,
 });
 
-it("rowInRange() drops entries before the range, and extends unfinished ones", () => {
+it("rowInRange() drops entries before the range, and extends unfinished entries", () => {
   const row: TimelineRow = {
     type: "deployments.apps",
     kind: "Deployment",

@@ -1,7 +1,7 @@
 /** Adapts a previously read timeline row to another period. Pure. */
 import type { TimelineMark, TimelineRow } from "../protocol/timeline.js";
 
-interface Range {
+interface TimeRange {
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -10,7 +10,11 @@ interface Range {
  * `readMs`: end of the period for which the row was read. States that lasted until then are assumed
  * to continue.
  */
-export function rowInRange(row: TimelineRow, readMs: number, { fromMs, toMs }: Range): TimelineRow {
+export function rowInRange(
+  row: TimelineRow,
+  readMs: number,
+  { fromMs, toMs }: TimeRange,
+): TimelineRow {
   const end = (ms: number): number => (ms === readMs ? toMs : ms);
   const withRollout = (mark: TimelineMark): TimelineMark => {
     if (mark.kind !== "change" || !mark.rollout || mark.rollout.isDone) return mark;

@@ -10,7 +10,7 @@ it("sliderRange() steps by seconds for a short history, and by minutes for a lon
   expect(sliderRange(NOW_MS + 500, NOW_MS)).toEqual({ min: -1, step: 1 });
 });
 
-it("positionOf() clamps past times between the start and one step before now", () => {
+it("positionOf() clamps a past time to the range from the start to one step before now", () => {
   const range = sliderRange(NOW_MS - 100 * MINUTE_MS, NOW_MS);
   expect(positionOf(NOW_MS - 2 * MINUTE_MS - 9_000, NOW_MS, range)).toBe(-120);
   expect(positionOf(NOW_MS - 1_000, NOW_MS, range)).toBe(-60);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { findPosition, pathOfField, type YamlPosition } from "./find-position.js";
 
 /** Finds the position of `▮` in a text. */
-function at(text: string): YamlPosition | undefined {
+function positionAtMarker(text: string): YamlPosition | undefined {
   return findPosition(text.replace("▮", ""), text.indexOf("▮"));
 }
 
@@ -25,8 +25,8 @@ spec:
 const CONTAINER = ["spec", "containers", "[]"];
 
 describe("findPosition()", () => {
-  it("finds the list item that contains an empty line, and the item's fields above and below that line", () => {
-    expect(at(POD)).toEqual({
+  it("finds the list item around an empty line, and the item's fields before and after that line", () => {
+    expect(positionAtMarker(POD)).toEqual({
       parent: CONTAINER,
       expects: "entry",
       from: POD.indexOf("▮"),
@@ -48,8 +48,8 @@ describe("findPosition()", () => {
     ["spec:\n  list:\n  - - a: 1\n    - ▮", ["spec", "list", "[]", "[]"], []],
     ["\"a b\":\n  'c:d':\n    ▮", ["a b", "c:d"], []],
   ])("finds the path and the existing names in %j", (text, parent, siblings) => {
-    expect(at(text)).toMatchObject({ parent, siblings, expects: "entry" });
-    expect(at(text)?.field).toBeUndefined();
+    expect(positionAtMarker(text)).toMatchObject({ parent, siblings, expects: "entry" });
+    expect(positionAtMarker(text)?.field).toBeUndefined();
   });
 
   it.each([
@@ -58,32 +58,35 @@ describe("findPosition()", () => {
     ["spec:\n  replicas:▮", "nothing", "replicas"],
     ["spec:\n  re▮plicas: 1", "nothing", "replicas"],
     ["spec:\n  text: |▮", "nothing", "text"],
-  ])("finds the field and what it expects in %j", (text, expects, field) => {
-    expect(at(text)).toMatchObject({ parent: ["spec"], expects, field });
+  ])("finds the field and its expected value in %j", (text, expects, field) => {
+    expect(positionAtMarker(text)).toMatchObject({ parent: ["spec"], expects, field });
   });
 
   it("finds the start of the word that is being typed", () => {
-    expect(at("spec:\n  - nam▮")?.from).toBe(10);
-    expect(at("a:   tr▮ue")?.from).toBe(5);
-    expect(at("a:  ▮")?.from).toBe(4);
+    expect(positionAtMarker("spec:\n  - nam▮")?.from).toBe(10);
+    expect(positionAtMarker("a:   tr▮ue")?.from).toBe(5);
+    expect(positionAtMarker("a:  ▮")?.from).toBe(4);
   });
 
   it("suggests nothing inside a multi-line string", () => {
-    expect(at("data:\n  run: |\n    if:\n      then: ▮\n  b: 1")).toMatchObject({
+    expect(positionAtMarker("data:\n  run: |\n    if:\n      then: ▮\n  b: 1")).toMatchObject({
       parent: ["data", "run"],
       expects: "nothing",
     });
-    expect(at("args:\n- |\n  a:\n    ▮")).toMatchObject({
+    expect(positionAtMarker("args:\n- |\n  a:\n    ▮")).toMatchObject({
       parent: ["args", "[]"],
       expects: "nothing",
     });
-    expect(at("args:\n- |\n  a:\n- ▮")).toMatchObject({ parent: ["args", "[]"], expects: "entry" });
+    expect(positionAtMarker("args:\n- |\n  a:\n- ▮")).toMatchObject({
+      parent: ["args", "[]"],
+      expects: "entry",
+    });
   });
 
   it.each(["a: 1 # b▮", "a: it's # b▮", "# ▮", "a: {b: ▮}", "a: [▮]", "a: {\n  b: ▮\n}", "- {▮}"])(
     "refuses comments and flow style: %j",
     (text) => {
-      expect(at(text)).toBeUndefined();
+      expect(positionAtMarker(text)).toBeUndefined();
     },
   );
 });
@@ -95,7 +98,7 @@ describe("pathOfField()", () => {
     ["spec:\n  ▮", ["spec"]],
     ["▮", []],
   ])("finds the innermost field in %j", (text, path) => {
-    const position = at(text);
+    const position = positionAtMarker(text);
     expect(position && pathOfField(position)).toEqual(path);
   });
 });

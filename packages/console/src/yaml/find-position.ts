@@ -33,7 +33,7 @@ export function findPosition(text: string, position: number): YamlPosition | und
   const isEmpty = field === undefined && value === "";
   // On an empty line, the cursor decides which map is meant.
   const column = isEmpty ? Math.max(cursor, (dashes.at(-1) ?? -2) + 2) : line.column;
-  const around = findAround(above, dashes, column);
+  const around = findEnclosingContext(above, dashes, column);
   if (!around) return undefined;
   const place = {
     parent: around.path,
@@ -69,7 +69,7 @@ interface YamlContext {
  * Follows the indentation upwards. `dashes` are the list dashes before the position on the same
  * line.
  */
-function findAround(
+function findEnclosingContext(
   above: readonly string[],
   dashes: readonly number[],
   column: number,

@@ -23,7 +23,7 @@ const QUOTED_OR_COMMENT = /(?<!\w)(?:"(?:[^"\\]|\\.)*(?:"|$)|'(?:[^']|'')*(?:'|$
 const FIELD = /^("(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|[^\s"'#[\]{},&*!|>%@`].*?)\s*:(?=\s|$)/;
 
 export function readLine(text: string): YamlLine {
-  const commentColumn = commentIn(text);
+  const commentColumn = commentColumnOf(text);
   const code = text.slice(0, commentColumn).trimEnd();
   const dashes: number[] = [];
   let column = indentOf(text);
@@ -45,7 +45,7 @@ export function readLine(text: string): YamlLine {
   };
 }
 
-function commentIn(text: string): number | undefined {
+function commentColumnOf(text: string): number | undefined {
   if (!text.includes("#")) return undefined;
   return [...text.matchAll(QUOTED_OR_COMMENT)].find(([found]) => found === "#")?.index;
 }

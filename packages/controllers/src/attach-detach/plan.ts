@@ -43,10 +43,11 @@ export function planAttachments(observation: AttachObservation): readonly Attach
   // One node at a time: the next node gets the volume after the previous attachment is gone.
   const [next, ...others] = missing;
   if (next === undefined) return detach;
-  if (attachments.length === 0) return [{ kind: "attach", nodeName: next }, ...waiting(others)];
-  return [...detach, ...waiting(missing)];
+  if (attachments.length === 0)
+    return [{ kind: "attach", nodeName: next }, ...multiAttachWarnings(others)];
+  return [...detach, ...multiAttachWarnings(missing)];
 
-  function waiting(nodes: readonly string[]): readonly AttachAction[] {
+  function multiAttachWarnings(nodes: readonly string[]): readonly AttachAction[] {
     const message = `Multi-Attach error for volume "${volume.metadata.name}" Volume is already exclusively attached to one node and can't be attached to another`;
     return pods
       .filter(({ spec }) => nodes.includes(spec?.nodeName ?? ""))

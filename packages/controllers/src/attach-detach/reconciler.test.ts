@@ -38,7 +38,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-async function run(name: string, nodeName: string): Promise<Pod> {
+async function createPodOnNode(name: string, nodeName: string): Promise<Pod> {
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
   const spec = { nodeName, containers: [{ name: "c", image: "i" }], volumes };
   const pod = await cluster.client.create(PODS, { metadata: { namespace: "default", name }, spec });
@@ -46,13 +46,13 @@ async function run(name: string, nodeName: string): Promise<Pod> {
   return pod;
 }
 
-async function end(name: string): Promise<void> {
+async function endPod(name: string): Promise<void> {
   const key = { namespace: "default", name };
   await cluster.client.delete(PODS, key, { gracePeriodSeconds: 0 });
   await cluster.elapse(100);
 }
 
-async function tellInUse(name: string, volumesInUse: readonly string[]): Promise<void> {
+async function setVolumesInUse(name: string, volumesInUse: readonly string[]): Promise<void> {
   const options = { type: "merge", subresource: "status" } as const;
   await cluster.client.patch(NODES, { name }, { status: { volumesInUse } }, options);
   await cluster.elapse(100);
@@ -62,8 +62,8 @@ const listAttachedNodes = async (): Promise<readonly string[]> =>
   (await cluster.client.list(ATTACHMENTS)).items.map(({ spec }) => spec.nodeName);
 
 describe("AttachDetachController", () => {
-  it("attaches a volume to its pod's node, and to no other node while the volume is mounted", async () => {
-    await run("one", "n1");
+  it("attaches a volume to its pod's node, and never to a second node while it is mounted", async () => {
+    await createPodOnNode("one", "n1");
     const [attachment] = (await cluster.client.list(ATTACHMENTS)).items;
     expect(attachment?.spec).toEqual({
       attacher: DRIVER,
@@ -74,15 +74,15 @@ describe("AttachDetachController", () => {
     const options = { type: "merge", subresource: "status" } as const;
     const { name = "" } = attachment?.metadata ?? {};
     await cluster.client.patch(ATTACHMENTS, { name }, { status }, options);
-    await tellInUse("n1", [UNIQUE]);
+    await setVolumesInUse("n1", [UNIQUE]);
     const node = await cluster.client.get(NODES, { name: "n1" });
     expect(node.status?.volumesAttached).toEqual([{ name: UNIQUE, devicePath: "" }]);
-    await run("two", "n2");
-    await end("one");
+    await createPodOnNode("two", "n2");
+    await endPod("one");
     expect(await listAttachedNodes()).toEqual(["n1"]);
-    await tellInUse("n1", []);
+    await setVolumesInUse("n1", []);
     expect(await listAttachedNodes()).toEqual(["n2"]);
-    await end("two");
+    await endPod("two");
     expect(await listAttachedNodes()).toEqual([]);
     const events = await cluster.events();
     expect(events).toContain(
@@ -97,7 +97,7 @@ describe("AttachDetachController", () => {
     const spec = { attachRequired: false };
     await cluster.client.create(CSI_DRIVERS, { metadata: { name: DRIVER }, spec });
     await cluster.elapse(100);
-    await run("one", "n1");
+    await createPodOnNode("one", "n1");
     expect(await listAttachedNodes()).toEqual([]);
   });
 });

@@ -66,11 +66,11 @@ export class AttachDetachController implements Controller {
     this.#attachments = context.informer(VOLUME_ATTACHMENTS);
     this.#volumeQueue = new WorkQueue(
       (name) => this.#reconcileVolume(name),
-      context.queue("attached_volumes"),
+      context.queueDependencies("attached_volumes"),
     );
     this.#nodeQueue = new WorkQueue(
       (name) => this.#reconcileNode(name),
-      context.queue("attached_nodes"),
+      context.queueDependencies("attached_nodes"),
     );
   }
 
@@ -118,7 +118,7 @@ export class AttachDetachController implements Controller {
     const actions = planAttachments({
       volume,
       uniqueName: uniqueVolumeName(id),
-      pods: this.#podsWith(volume),
+      pods: this.#podsUsingVolume(volume),
       attachments,
       findNode: (node) => this.#nodes.get(node),
     });
@@ -164,7 +164,7 @@ export class AttachDetachController implements Controller {
     await writeStatus(this.#context.client, NODES, { object: node, wanted });
   }
 
-  #podsWith({ spec }: PersistentVolume): readonly Pod[] {
+  #podsUsingVolume({ spec }: PersistentVolume): readonly Pod[] {
     const { namespace, name = "" } = spec?.claimRef ?? {};
     return this.#pods.index(BY_CLAIM).get(keyText({ namespace, name }));
   }
@@ -175,7 +175,7 @@ export class AttachDetachController implements Controller {
     if (!volume) return;
     const why = now.status?.attachError?.message;
     if (!now.status?.attached && (!why || why === before?.status?.attachError?.message)) return;
-    for (const pod of this.#podsWith(volume)) {
+    for (const pod of this.#podsUsingVolume(volume)) {
       if (pod.spec?.nodeName !== nodeName) continue;
       const about = `for volume "${volume.metadata.name}"`;
       if (now.status?.attached)

@@ -1,6 +1,6 @@
 import { createHmac } from "node:crypto";
 import { CONFIG_MAPS, ifFound, NAMESPACES, SECRETS } from "@sagong/api";
-import { BootstrapTokens } from "@sagong/apiserver";
+import { BootstrapTokenAuthenticator } from "@sagong/apiserver";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { BootstrapTokenCleaner } from "../bootstrap-token-cleaner/reconciler.js";
@@ -37,7 +37,7 @@ async function makeToken(more: Readonly<Record<string, string>> = {}): Promise<v
 
 async function userOf(token: string): Promise<unknown> {
   const { client, clock } = cluster;
-  return new BootstrapTokens({ client, clock }).authenticate(token);
+  return new BootstrapTokenAuthenticator({ client, clock }).authenticate(token);
 }
 
 describe("a bootstrap token", () => {

@@ -1,7 +1,7 @@
 /** Deletes bootstrap tokens when they expire (kube-controller-manager's token-cleaner). */
 import { isApiError, keyOf, keyText, SECRETS } from "@sagong/api";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
-import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapEndMs } from "@sagong/client/pki";
+import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapExpiryMs } from "@sagong/client/pki";
 
 /**
  * Maximum time until a token is checked again. A timer in Node.js cannot be longer than 24 days.
@@ -33,7 +33,7 @@ export class BootstrapTokenCleaner implements Controller {
 
   async #reconcile(key: string): Promise<void> {
     const secret = this.#secrets.get(key);
-    const endMs = secret && bootstrapEndMs(secret);
+    const endMs = secret && bootstrapExpiryMs(secret);
     if (!secret || endMs === undefined) return;
     const { clock, client } = this.#context;
     const waitMs = endMs - clock.wallMs();

@@ -17,7 +17,7 @@ export interface KnownAddresses {
   readonly servers: readonly string[];
 }
 
-export interface RequestedServer {
+export interface ServingRequest {
   readonly nodeName: string;
   /** Addresses as hexadecimal digits. */
   readonly addresses: readonly string[];
@@ -32,7 +32,7 @@ const USER = "system:node:";
 export function parseServingRequest({
   spec,
   status,
-}: CertificateSigningRequest): RequestedServer | undefined {
+}: CertificateSigningRequest): ServingRequest | undefined {
   const isOpen = !status?.certificate && (status?.conditions ?? []).length === 0;
   if (!isOpen || spec.signerName !== KUBELET_SERVING_SIGNER) return undefined;
   const request = certificateRequestOf(spec);
@@ -45,7 +45,7 @@ export function parseServingRequest({
 }
 
 export function ownsAddresses(
-  { nodeName, addresses }: RequestedServer,
+  { nodeName, addresses }: ServingRequest,
   { nodes, servers }: KnownAddresses,
 ): boolean {
   const own = nodes.find(({ metadata }) => metadata.name === nodeName);

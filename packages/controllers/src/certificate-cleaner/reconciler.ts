@@ -2,7 +2,7 @@
 import { CERTIFICATE_SIGNING_REQUESTS, isApiError, type Stored } from "@sagong/api";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
 import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
-import { requestEndMs } from "./plan.js";
+import { requestExpiryMs } from "./plan.js";
 
 export class CertificateCleaner implements Controller {
   readonly name: string = "certificatesigningrequest-cleaner";
@@ -26,7 +26,7 @@ export class CertificateCleaner implements Controller {
   }
 
   async #reconcile(request: Stored<CertificateSigningRequest>): Promise<void> {
-    const endMs = requestEndMs(request);
+    const endMs = requestExpiryMs(request);
     if (endMs === undefined) return;
     const { clock, client } = this.#context;
     const waitMs = endMs - clock.wallMs();

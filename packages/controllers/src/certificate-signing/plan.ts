@@ -65,7 +65,7 @@ export function kubeletClientError(
 ): string | undefined {
   return (
     groupError(request) ??
-    alternativeError(request, ["dns", "email", "address", "uri"]) ??
+    alternativeNameError(request, ["dns", "email", "address", "uri"]) ??
     nodeNameError(request) ??
     usageError(usages, "client auth")
   );
@@ -79,7 +79,7 @@ export function kubeletServingError(
   return (
     groupError(request) ??
     (isReached ? undefined : "DNS or IP subjectAltName is required") ??
-    alternativeError(request, ["email", "uri"]) ??
+    alternativeNameError(request, ["email", "uri"]) ??
     usageError(usages, "server auth") ??
     nodeNameError(request)
   );
@@ -103,7 +103,7 @@ const WORDS: Readonly<Record<AlternativeName["kind"], string>> = {
   uri: "URI",
 };
 
-function alternativeError(
+function alternativeNameError(
   { alternatives }: CertificateRequest,
   refused: readonly AlternativeName["kind"][],
 ): string | undefined {

@@ -110,16 +110,19 @@ describe("CertificateSigningController", () => {
     ],
     ["kubelet-serving", SERVER, NODE_REQUEST, "DNS or IP subjectAltName is required"],
     ["kubelet-serving", SERVER, MAIL_REQUEST, "Email subjectAltNames are not allowed"],
-  ])("reports why it does not sign for %s with %j", async (signer, usages, request, message) => {
-    const signerName = `kubernetes.io/${signer}`;
-    const status = await waitForDecision("Approved", { signerName, usages, request });
-    expect(status?.certificate).toBeUndefined();
-    expect(status?.conditions?.at(-1)).toMatchObject({
-      type: "Failed",
-      reason: "SignerValidationFailure",
-      message,
-    });
-  });
+  ])(
+    "reports why it refuses to sign a request for %s with %j",
+    async (signer, usages, request, message) => {
+      const signerName = `kubernetes.io/${signer}`;
+      const status = await waitForDecision("Approved", { signerName, usages, request });
+      expect(status?.certificate).toBeUndefined();
+      expect(status?.conditions?.at(-1)).toMatchObject({
+        type: "Failed",
+        reason: "SignerValidationFailure",
+        message,
+      });
+    },
+  );
 
   it("ignores denied requests and requests for other signers", async () => {
     const signerName = "kubernetes.io/kube-apiserver-client";
@@ -153,7 +156,7 @@ describe("CertificateApprovalController", () => {
     });
   });
 
-  it("approves a serving certificate only for an address unique to the node", async () => {
+  it("approves a serving certificate only for an address that no other node has", async () => {
     const subject = { commonName: "system:node:node-9", organization: "system:nodes" };
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const node = cluster.clientOf({ name: "system:node:node-9", groups: ["system:nodes"] });

@@ -23,7 +23,7 @@ const make = (name: string, labels: Record<string, string>, rules: readonly Poli
 
 const rulesOf = async (name: string) => (await cluster.client.get(CLUSTER_ROLES, { name })).rules;
 
-it("ClusterRoleAggregationController merges the selected roles' rules, each once", async () => {
+it("ClusterRoleAggregationController merges the rules of the selected roles without duplicates", async () => {
   await make("b", { to: "all" }, [rule("pods"), rule("secrets")]);
   await make("a", { to: "all" }, [rule("pods")]);
   await make("other", {}, [rule("nodes")]);

@@ -46,14 +46,17 @@ export class ConfigRestartController implements Controller {
       const resource = one as Resource<Workload>; // Each is one of the three kinds.
       return { resource, informer: context.informer(resource) };
     });
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("config_restart"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("config_restart"),
+    );
   }
 
   start(): void {
     for (const { resource, informer } of this.#workloads) {
       informer.onChange((workload) => {
-        if (!workload || !isWanted(workload)) return;
-        this.#follow(workload.metadata.namespace ?? "");
+        if (!workload || !wantsRestartOnChange(workload)) return;
+        this.#watchNamespace(workload.metadata.namespace ?? "");
         this.#queue.add(`${resource.resource}/${keyText(keyOf(workload))}`);
       });
     }
@@ -63,14 +66,14 @@ export class ConfigRestartController implements Controller {
     return this.#queue.close();
   }
 
-  #follow(namespace: string): void {
+  #watchNamespace(namespace: string): void {
     if (this.#followed.has(namespace)) return;
     this.#followed.add(namespace);
-    for (const informer of this.#configuration(namespace)) {
+    for (const informer of this.#configInformers(namespace)) {
       informer.onChange(() => {
         for (const { resource, informer: workloads } of this.#workloads) {
           for (const workload of workloads.list()) {
-            if (workload.metadata.namespace === namespace && isWanted(workload))
+            if (workload.metadata.namespace === namespace && wantsRestartOnChange(workload))
               this.#queue.add(`${resource.resource}/${keyText(keyOf(workload))}`);
           }
         }
@@ -78,7 +81,7 @@ export class ConfigRestartController implements Controller {
     }
   }
 
-  #configuration(namespace: string) {
+  #configInformers(namespace: string) {
     const configMaps = this.#context.informer(CONFIG_MAPS, { namespace });
     return [configMaps, this.#context.informer(SECRETS, { namespace })] as const;
   }
@@ -87,9 +90,9 @@ export class ConfigRestartController implements Controller {
     const [kind, ...rest] = key.split("/");
     const found = this.#workloads.find(({ resource }) => resource.resource === kind);
     const workload = found?.informer.get(rest.join("/"));
-    if (!found || !workload?.spec || !isWanted(workload)) return;
+    if (!found || !workload?.spec || !wantsRestartOnChange(workload)) return;
     const { namespace = "", annotations = {} } = workload.metadata;
-    const [configMaps, secrets] = this.#configuration(namespace);
+    const [configMaps, secrets] = this.#configInformers(namespace);
     await Promise.all([configMaps.synced(), secrets.synced()]);
     const names = configNames(workload.spec.template);
     const used = {
@@ -107,6 +110,6 @@ export class ConfigRestartController implements Controller {
   }
 }
 
-function isWanted({ metadata }: Workload): boolean {
+function wantsRestartOnChange({ metadata }: Workload): boolean {
   return metadata.annotations?.[RESTART_ON_CHANGE] === "true";
 }

@@ -55,7 +55,7 @@ describe("planCronJob()", () => {
     expect(plan(cronJob(spec, status)).due).toBeUndefined();
   });
 
-  it("runs only the last missed schedule, and warns if more than 100 were missed", () => {
+  it("runs only the latest missed run, and warns if more than 100 runs were missed", () => {
     const planSince = (lastScheduleTime: string) => plan(cronJob({}, { lastScheduleTime }));
     const some = planSince("2026-01-01T10:20:00Z");
     expect([some.due?.job.metadata.name, some.notes]).toEqual([`sum-${MINUTE}`, []]);

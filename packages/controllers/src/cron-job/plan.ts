@@ -24,7 +24,7 @@ export interface CronJobObservation {
   readonly nowMs: number;
 }
 
-export interface CronJobNote {
+export interface CronJobEvent {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
@@ -38,7 +38,7 @@ export interface CronJobPlan {
   readonly replace: readonly Job[];
   /** Finished jobs beyond the history limits. */
   readonly forget: readonly Job[];
-  readonly notes: readonly CronJobNote[];
+  readonly notes: readonly CronJobEvent[];
   readonly wakeAtMs: number | undefined;
 }
 
@@ -66,15 +66,15 @@ export function planCronJob(observation: CronJobObservation): CronJobPlan {
     due: undefined,
     wakeAtMs: undefined,
   };
-  const notes = notesOf(status, jobs);
+  const notes = jobEventsOf(status, jobs);
   if (!spec || spec.suspend || metadata.deletionTimestamp !== undefined) return { ...rest, notes };
   const times = cronTimes(spec.schedule, spec.timeZone);
   const { dueMs, isLate, isMany } = latestDue(observation, times);
-  const wakeAtMs = times.nextMs(dueMs ?? sinceMs(observation));
+  const wakeAtMs = times.nextMs(dueMs ?? missedRunsStartMs(observation));
   const next = dueMs === undefined ? undefined : jobAt(cronJob, dueMs);
   const isMade = jobs.some(({ metadata: { name } }) => name === next?.metadata.name);
   if (dueMs === undefined || next === undefined || isMade) return { ...rest, notes, wakeAtMs };
-  const warn = (reason: string, message: string): CronJobNote => ({
+  const warn = (reason: string, message: string): CronJobEvent => ({
     type: "Warning",
     reason,
     message,
@@ -111,7 +111,7 @@ export function activeReference(job: Job): ObjectReference {
 }
 
 /** Start of the period in which missed runs count. */
-function sinceMs(observation: CronJobObservation): number {
+function missedRunsStartMs(observation: CronJobObservation): number {
   const { creationTimestamp = "" } = observation.cronJob.metadata;
   return Math.max(
     Date.parse(lastSchedule(observation) ?? creationTimestamp),
@@ -139,7 +139,7 @@ function latestDue(
   const { cronJob, nowMs } = observation;
   const deadlineMs =
     Number(cronJob.spec?.startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1_000;
-  const fromMs = sinceMs(observation);
+  const fromMs = missedRunsStartMs(observation);
   const dueMs = times.lastMs(fromMs, nowMs);
   let missed = 0;
   let at = times.nextMs(Math.max(fromMs, nowMs - deadlineMs));
@@ -199,9 +199,9 @@ function byStart(a: Stored<Job>, b: Stored<Job>): number {
 }
 
 /** Events about jobs that were active when the status was last written. */
-function notesOf({ active = [] }: CronJobStatus, jobs: readonly Job[]): CronJobNote[] {
+function jobEventsOf({ active = [] }: CronJobStatus, jobs: readonly Job[]): CronJobEvent[] {
   const known = new Map(jobs.map((job) => [job.metadata.uid, job]));
-  const notes: CronJobNote[] = [];
+  const notes: CronJobEvent[] = [];
   for (const { uid, name } of active) {
     const job = known.get(uid);
     const end = finishedConditionOf(job?.status);

@@ -10,7 +10,7 @@ import { CronJobController } from "./reconciler.js";
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());
 
-async function open(through?: (client: ObjectClient) => ObjectClient): Promise<void> {
+async function openCluster(through?: (client: ObjectClient) => ObjectClient): Promise<void> {
   cluster = await openControllerCluster({
     controllers: (context, events) => [
       new CronJobController(context, events),
@@ -23,7 +23,7 @@ async function open(through?: (client: ObjectClient) => ObjectClient): Promise<v
 const KEY = { namespace: "default", name: "sum" };
 const MINUTE_MS = 60_000;
 
-function make(spec: Partial<CronJobSpec> = {}): Promise<CronJob> {
+function createCronJob(spec: Partial<CronJobSpec> = {}): Promise<CronJob> {
   const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
   return cluster.client.create(CRON_JOBS, {
     metadata: KEY,
@@ -38,8 +38,8 @@ const countCreatedJobs = async (): Promise<number> =>
 
 describe("CronJobController", () => {
   it("creates a job each minute, and reports active jobs and the last schedule time", async () => {
-    await open();
-    await make();
+    await openCluster();
+    await createCronJob();
     await cluster.elapse(2.5 * MINUTE_MS);
     const names = (await listJobs()).map(({ metadata }) => metadata.name);
     expect(names).toHaveLength(2);
@@ -50,8 +50,8 @@ describe("CronJobController", () => {
 
   it("creates no duplicate job when its status update fails", async () => {
     let link: UnreliableClient | undefined;
-    await open((client) => (link = createUnreliableClient(client)));
-    await make({ schedule: "1 0 * * *" });
+    await openCluster((client) => (link = createUnreliableClient(client)));
+    await createCronJob({ schedule: "1 0 * * *" });
     await cluster.elapse(10_000);
     link?.hold(JOBS);
     link?.refuse("patch", CRON_JOBS, new ApiError("Conflict", "it was changed"));
@@ -62,9 +62,9 @@ describe("CronJobController", () => {
     expect((await getCronJob()).status?.active).toHaveLength(1);
   });
 
-  it("Replace: deletes the running job", async () => {
-    await open();
-    await make({ concurrencyPolicy: "Replace" });
+  it("deletes the running job if the concurrency policy is Replace", async () => {
+    await openCluster();
+    await createCronJob({ concurrencyPolicy: "Replace" });
     await cluster.elapse(2.5 * MINUTE_MS);
     expect((await listJobs()).length).toBe(1);
     expect(await countCreatedJobs()).toBe(2);
@@ -72,8 +72,8 @@ describe("CronJobController", () => {
   });
 
   it("waits for the next scheduled time after the schedule changes", async () => {
-    await open();
-    await make({ schedule: "0 12 * * *" });
+    await openCluster();
+    await createCronJob({ schedule: "0 12 * * *" });
     await cluster.elapse(5.5 * MINUTE_MS);
     await cluster.client.patch(
       CRON_JOBS,

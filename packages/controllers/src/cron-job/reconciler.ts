@@ -21,7 +21,7 @@ import {
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
-import { activeReference, type CronJobNote, planCronJob } from "./plan.js";
+import { activeReference, type CronJobEvent, planCronJob } from "./plan.js";
 
 export class CronJobController implements Controller {
   readonly name: string = "cronjob";
@@ -47,7 +47,10 @@ export class CronJobController implements Controller {
     this.#jobs = context.informer(JOBS);
     this.#writtenCronJobs = new MutationCache(this.#cronJobs);
     this.#writtenJobs = new MutationCache(this.#jobs);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("cronjob"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("cronjob"),
+    );
   }
 
   start(): void {
@@ -148,7 +151,7 @@ export class CronJobController implements Controller {
     }
   }
 
-  #recordEvent(cronJob: CronJob, note: CronJobNote): void {
+  #recordEvent(cronJob: CronJob, note: CronJobEvent): void {
     this.#events.record({ about: referenceTo(CRON_JOBS, cronJob), ...note });
   }
 }

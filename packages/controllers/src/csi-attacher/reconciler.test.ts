@@ -8,7 +8,7 @@ import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/cs
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import { registerLoneDriver } from "../testing/lone-driver.js";
+import { registerSidecarlessDriver } from "../testing/lone-driver.js";
 import { CsiAttacher } from "./reconciler.js";
 
 const DRIVER = "disks.example.com";
@@ -35,7 +35,7 @@ beforeEach(async () => {
     controllers: (context) => [new CsiAttacher(context, calls)],
   });
   const { client } = cluster;
-  await registerLoneDriver(client, DRIVER, ["n", "other"]);
+  await registerSidecarlessDriver(client, DRIVER, ["n", "other"]);
   const secret = { name: "keys", namespace: "default" };
   await client.create(SECRETS, { metadata: secret, stringData: { key: "k" } });
   await client.create(VOLUMES, {
@@ -57,7 +57,7 @@ async function attach(): Promise<void> {
 const statusOf = async () => (await cluster.client.get(ATTACHMENTS, NAME)).status;
 const listAttachments = async () => (await cluster.client.list(ATTACHMENTS)).items;
 
-it("attaches a volume, and detaches it even after node and volume are deleted", async () => {
+it("attaches a volume, and detaches it even after the node and the volume are deleted", async () => {
   const { client } = cluster;
   await attach();
   expect(await statusOf()).toEqual({ attached: true, attachmentMetadata: { device: "/dev/xvdb" } });

@@ -41,7 +41,10 @@ export class CsiAttacher implements Controller {
     this.#drivers = new DriverAccess(context, calls);
     this.#attachments = context.informer(ATTACHMENTS);
     this.#volumes = context.informer(PERSISTENT_VOLUMES);
-    this.#queue = new WorkQueue((name) => this.#reconcile(name), context.queue("csi_attachments"));
+    this.#queue = new WorkQueue(
+      (name) => this.#reconcile(name),
+      context.queueDependencies("csi_attachments"),
+    );
   }
 
   start(): void {
@@ -63,12 +66,12 @@ export class CsiAttacher implements Controller {
 
   async #reconcile(name: string): Promise<void> {
     const attachment = this.#attachments.get(name);
-    if (!attachment || !this.#drivers.isAsked(attachment.spec.attacher)) return;
+    if (!attachment || !this.#drivers.isManagedDriver(attachment.spec.attacher)) return;
     const isOver = isBeingDeleted(attachment);
     if (isOver ? !hasAttacherFinalizer(attachment) : attachment.status?.attached) return;
     try {
       if (isOver) await this.#detach(attachment);
-      else await this.#write(attachment, await this.#attach(attachment));
+      else await this.#updateStatus(attachment, await this.#attach(attachment));
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       await this.#recordFailure(attachment, error.message);
@@ -142,10 +145,10 @@ export class CsiAttacher implements Controller {
     const { status = { attached: false } } = attachment;
     if (status[field]?.message === message) return;
     const failure = { time: this.#context.nowText(), message };
-    await this.#write(attachment, { ...status, [field]: failure });
+    await this.#updateStatus(attachment, { ...status, [field]: failure });
   }
 
-  async #write(
+  async #updateStatus(
     attachment: Stored<VolumeAttachment>,
     wanted: VolumeAttachmentStatus,
   ): Promise<void> {

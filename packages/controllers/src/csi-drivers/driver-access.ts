@@ -11,7 +11,7 @@ import {
   runsWithoutSidecars,
   DriverError,
   type DriverLocation,
-  nodesWith,
+  nodesWithDriver,
   type StorageDrivers,
 } from "./storage-drivers.js";
 
@@ -41,7 +41,7 @@ export class DriverAccess {
     this.#csiNodes.onChange(tell);
   }
 
-  isAsked(driver: string | undefined): boolean {
+  isManagedDriver(driver: string | undefined): boolean {
     return driver !== undefined && runsWithoutSidecars(this.#drivers.get(driver));
   }
 
@@ -72,7 +72,7 @@ export class DriverAccess {
   ): Promise<FoundDriver> {
     const lists = { csiNodes: this.#csiNodes.list(), nodes: this.#nodes.list() };
     let why = new DriverError(`CSI driver ${driver} is not registered on any ready node`);
-    for (const node of nodesWith(driver, lists, isPreferred)) {
+    for (const node of nodesWithDriver(driver, lists, isPreferred)) {
       const place = { driver, node };
       try {
         const { controllerGetCapabilities } = ControllerService.methods;

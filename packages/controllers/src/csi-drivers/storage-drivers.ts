@@ -59,7 +59,7 @@ export function runsWithoutSidecars(driver: CSIDriver | undefined): boolean {
 }
 
 /** The ready nodes on which the driver is registered. Preferred nodes come first. */
-export function nodesWith(
+export function nodesWithDriver(
   driver: string,
   {
     csiNodes,

@@ -8,8 +8,8 @@ import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/co
 import { ControllerCapability, VolumeContentSource } from "@sagong/api/gen/grpc/csi";
 import type { VolumeSnapshot, VolumeSnapshotContent } from "@sagong/api/gen/snapshot-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { unitsOf } from "@sagong/api/meta";
-import { isHeldBy } from "@sagong/api/types";
+import { toWholeUnits } from "@sagong/api/meta";
+import { isBoundTo } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
 
 export interface ContentObservation {
@@ -98,7 +98,7 @@ function snapshotHandle(
   if (!readyToUse) return { why: `snapshot ${name} is not Ready` };
   const handle = content.status?.snapshotHandle;
   if (handle === undefined) return { why: `snapshot handle ${name} is not available` };
-  const [wanted, least] = [sizeOf(claim), unitsOf(restoreSize ?? "0")];
+  const [wanted, least] = [sizeOf(claim), toWholeUnits(restoreSize ?? "0")];
   if (wanted < least)
     return {
       why: `requested volume size ${wanted} is less than the size ${least} for the source snapshot ${name}`,
@@ -134,7 +134,7 @@ function volumeHandle(
   const { csi } = sourceVolume?.spec ?? {};
   if (
     !sourceVolume ||
-    !isHeldBy(sourceVolume, sourceClaim) ||
+    !isBoundTo(sourceVolume, sourceClaim) ||
     csi?.driver !== storageClass.provisioner
   )
     return { why: "claim in dataSource not bound or invalid" };
@@ -147,7 +147,7 @@ function volumeHandle(
 }
 
 function sizeOf({ spec }: PersistentVolumeClaim): number {
-  return unitsOf(spec?.resources?.requests?.["storage"] ?? "0");
+  return toWholeUnits(spec?.resources?.requests?.["storage"] ?? "0");
 }
 
 function modeOf({ spec }: PersistentVolume | PersistentVolumeClaim): string {

@@ -17,7 +17,7 @@ import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/
 import { StatusCode } from "@sagong/rpc";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import { registerLoneDriver } from "../testing/lone-driver.js";
+import { registerSidecarlessDriver } from "../testing/lone-driver.js";
 import { CLONE_PROTECTION, CsiProvisioner } from "./reconciler.js";
 
 const { CREATE_DELETE_VOLUME, CLONE_VOLUME } = ControllerCapability;
@@ -56,7 +56,7 @@ beforeEach(async () => {
     controllers: (context, events) => [new CsiProvisioner(context, events, calls)],
   });
   const { client } = cluster;
-  await registerLoneDriver(client, DRIVER, ["n"]);
+  await registerSidecarlessDriver(client, DRIVER, ["n"]);
   await client.create(STORAGE_CLASSES, { metadata: { name: "disks" }, provisioner: DRIVER });
 });
 afterEach(() => cluster.close());
@@ -81,7 +81,7 @@ async function claim(
   return `pvc-${metadata.uid}`;
 }
 
-async function forget(): Promise<void> {
+async function forceDeleteClaim(): Promise<void> {
   await cluster.client.patch(CLAIMS, DATA, { metadata: { finalizers: [] } }, { type: "merge" });
   await cluster.client.delete(CLAIMS, DATA).catch(() => {}); // The claim may already be gone.
 }
@@ -92,7 +92,7 @@ const listVolumeNames = async () =>
 it("retries provisioning for a deleted claim until the driver gives a final result", async () => {
   failure = StatusCode.deadlineExceeded;
   const first = await claim();
-  await forget();
+  await forceDeleteClaim();
   const second = await claim();
   expect(new Set(asked)).toEqual(new Set([first]));
   failure = undefined;
@@ -104,7 +104,7 @@ it("stops retrying for a deleted claim after a final error from the driver", asy
   failure = StatusCode.invalidArgument;
   const first = await claim();
   expect(asked).toContain(first);
-  await forget();
+  await forceDeleteClaim();
   await cluster.elapse(1_000);
   [failure, asked] = [undefined, []];
   await cluster.elapse(15_000);

@@ -45,7 +45,13 @@ import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers
 import { SecretTemplateError } from "../volume-snapshot/secret-reference.js";
 import { type ContentPlan, planContent } from "./content-source.js";
 import { VolumeRemover } from "./volume-remover.js";
-import { errorOf, volumeNameOf, volumeOf, volumeRequest, volumeSecrets } from "./volume-request.js";
+import {
+  validateCreatedVolume,
+  volumeNameOf,
+  volumeOf,
+  volumeRequest,
+  volumeSecrets,
+} from "./volume-request.js";
 
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: ({ spec }) => (spec?.volumeName ? [] : [""]),
@@ -53,7 +59,7 @@ const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
 /** Pending claims, indexed by the source claim that they clone. */
 const COPIES: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: (claim) => {
-    const key = copiedClaimOf(claim);
+    const key = cloneSourceKey(claim);
     return key !== undefined && claim.status?.phase === "Pending" ? [key] : [];
   },
 };
@@ -97,7 +103,10 @@ export class CsiProvisioner implements Controller {
     this.#classes = context.informer(STORAGE_CLASSES);
     this.#snapshots = context.informer(VOLUME_SNAPSHOTS);
     this.#contents = context.informer(VOLUME_SNAPSHOT_CONTENTS);
-    this.#claimQueue = new WorkQueue((key) => this.#provision(key), context.queue("csi_claims"));
+    this.#claimQueue = new WorkQueue(
+      (key) => this.#provision(key),
+      context.queueDependencies("csi_claims"),
+    );
     this.#remover = new VolumeRemover(context, events, this.#drivers);
   }
 
@@ -125,7 +134,7 @@ export class CsiProvisioner implements Controller {
 
   async #provision(key: string): Promise<void> {
     await this.#removeCloneFinalizer(key);
-    await this.#forgetNodesWithoutRoom(key);
+    await this.#resetFullNodes(key);
     const open = this.#open.get(key);
     const wish = open ?? this.#provisionInputOf(this.#claims.get(key));
     if (!wish) return;
@@ -136,7 +145,7 @@ export class CsiProvisioner implements Controller {
       this.#recordFailure(wish, error.message);
       return this.#claimQueue.addAfter(key, RETRY_MS);
     }
-    const copied = copiedClaimOf(wish.claim);
+    const copied = cloneSourceKey(wish.claim);
     if (copied !== undefined) this.#claimQueue.add(copied);
     // A new claim may have the same name by now.
     if (open) this.#claimQueue.add(key);
@@ -147,7 +156,7 @@ export class CsiProvisioner implements Controller {
     const claim = this.#claims.get(key);
     const { finalizers = [] } = claim?.metadata ?? {};
     if (!claim || !isBeingDeleted(claim) || !finalizers.includes(CLONE_PROTECTION)) return;
-    const isCopied = [...this.#open.values()].some((wish) => copiedClaimOf(wish.claim) === key);
+    const isCopied = [...this.#open.values()].some((wish) => cloneSourceKey(wish.claim) === key);
     if (isCopied || this.#claims.index(COPIES).get(key).length > 0) return;
     await this.#setFinalizers(
       claim,
@@ -176,7 +185,7 @@ export class CsiProvisioner implements Controller {
     const { annotations = {} } = claim.metadata;
     const isPlaced = !waitsForConsumer(storageClass) || annotations[SELECTED_NODE] !== undefined;
     const isAsked = annotations[STORAGE_PROVISIONER[0]] === provisioner && isPlaced;
-    if (!isAsked || !this.#drivers.isAsked(provisioner)) return undefined;
+    if (!isAsked || !this.#drivers.isManagedDriver(provisioner)) return undefined;
     if (this.#volumes.get(volumeNameOf(claim))) return undefined;
     const content = this.#contentOf(claim, storageClass);
     if (content.kind === "wait") this.#recordFailure({ claim, storageClass }, content.why);
@@ -219,7 +228,7 @@ export class CsiProvisioner implements Controller {
       topology: this.#drivers.topologyOf(selected ? { ...driver, node: selected } : driver),
     };
     const request = volumeRequest(wish, await this.#drivers.secret(secrets.provisioner));
-    const copied = copiedClaimOf(claim);
+    const copied = cloneSourceKey(claim);
     if (copied !== undefined) await this.#addCloneFinalizer(copied);
     this.#open.set(key, asked);
     const { volume: made } = await this.#drivers
@@ -234,7 +243,7 @@ export class CsiProvisioner implements Controller {
         throw error;
       });
     if (!made) throw new DriverError("the driver's answer to CreateVolume has no volume");
-    const error = errorOf(made, request);
+    const error = validateCreatedVolume(made, request);
     if (error !== undefined) {
       // The retry uses the same volume name, so the wrong volume must be deleted first.
       const { volumeId } = made;
@@ -291,7 +300,7 @@ export class CsiProvisioner implements Controller {
   }
 
   /** Nodes without room may be tried again after some time, or after a restart of this controller. */
-  async #forgetNodesWithoutRoom(key: string): Promise<void> {
+  async #resetFullNodes(key: string): Promise<void> {
     const claim = this.#claims.get(key);
     const restMs = (this.#avoidedUntilMs.get(key) ?? 0) - this.#context.clock.monotonicMs();
     if (claim && restMs > 0) return this.#claimQueue.addAfter(key, restMs);
@@ -310,7 +319,7 @@ export class CsiProvisioner implements Controller {
 }
 
 /** Key of the source claim that this claim clones. */
-function copiedClaimOf({ metadata, spec }: PersistentVolumeClaim): string | undefined {
+function cloneSourceKey({ metadata, spec }: PersistentVolumeClaim): string | undefined {
   const { kind, apiGroup = "", name = "" } = spec?.dataSource ?? {};
   const isClaim = kind === CLAIMS.kind && apiGroup === CLAIMS.group;
   return isClaim ? keyText({ namespace: metadata.namespace, name }) : undefined;

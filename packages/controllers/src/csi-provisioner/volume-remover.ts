@@ -6,7 +6,7 @@ import { PERSISTENT_VOLUMES as VOLUMES, VOLUME_ATTACHMENTS } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { ControllerService } from "@sagong/api/gen/grpc/csi";
 import type { VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { isWithinReach, PROVISIONED_BY } from "@sagong/api/types";
+import { isAccessibleFromNode, PROVISIONED_BY } from "@sagong/api/types";
 import {
   type Controller,
   type ControllerContext,
@@ -41,7 +41,10 @@ export class VolumeRemover implements Controller {
     this.#drivers = drivers;
     this.#volumes = context.informer(VOLUMES);
     this.#attachments = context.informer(VOLUME_ATTACHMENTS);
-    this.#queue = new WorkQueue((name) => this.#reconcile(name), context.queue("csi_volumes"));
+    this.#queue = new WorkQueue(
+      (name) => this.#reconcile(name),
+      context.queueDependencies("csi_volumes"),
+    );
   }
 
   start(): void {
@@ -69,7 +72,8 @@ export class VolumeRemover implements Controller {
     const { csi, persistentVolumeReclaimPolicy: policy } = volume?.spec ?? {};
     const { annotations = {}, finalizers = [], uid } = volume?.metadata ?? {};
     if (!volume || !csi || !finalizers.includes(REMOVAL)) return;
-    if (annotations[PROVISIONED_BY] !== csi.driver || !this.#drivers.isAsked(csi.driver)) return;
+    if (annotations[PROVISIONED_BY] !== csi.driver || !this.#drivers.isManagedDriver(csi.driver))
+      return;
     const { client } = this.#context;
     const { phase } = volume.status ?? {};
     if (!isBeingDeleted(volume)) {
@@ -101,7 +105,7 @@ export class VolumeRemover implements Controller {
     }: { readonly driver: string; readonly volumeHandle: string },
   ): Promise<void> {
     const { annotations = {} } = volume.metadata;
-    const driver = await this.#drivers.find(name, (node) => isWithinReach(volume, node));
+    const driver = await this.#drivers.find(name, (node) => isAccessibleFromNode(volume, node));
     const secrets = await this.#drivers.secret({
       name: annotations[REMOVAL_SECRET.name],
       namespace: annotations[REMOVAL_SECRET.namespace],

@@ -19,7 +19,7 @@ import {
   type VolumeContentSource,
 } from "@sagong/api/gen/grpc/csi";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { bytesText, unitsOf } from "@sagong/api/meta";
+import { bytesText, toWholeUnits } from "@sagong/api/meta";
 import {
   capabilityOf,
   classNameOf,
@@ -115,7 +115,7 @@ export function volumeRequest(
   return CreateVolumeRequest.create({
     name: volumeNameOf(claim),
     capacityRange: CapacityRange.create({
-      requiredBytes: unitsOf(resources?.requests?.["storage"] ?? "0"),
+      requiredBytes: toWholeUnits(resources?.requests?.["storage"] ?? "0"),
     }),
     volumeCapabilities: accessModes.map((accessMode) =>
       capabilityOf({ ...volume, accessMode }, { isExact: false }),
@@ -137,7 +137,7 @@ function fsTypeOf({ parameters = {} }: StorageClass): string {
  * Checks a volume that a driver has created. Drivers ignore unknown request fields, so the volume
  * may be empty or too small.
  */
-export function errorOf(
+export function validateCreatedVolume(
   { capacityBytes, contentSource }: Volume,
   { capacityRange, volumeContentSource }: CreateVolumeRequest,
 ): string | undefined {

@@ -11,7 +11,7 @@ import {
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import { registerLoneDriver } from "../testing/lone-driver.js";
+import { registerSidecarlessDriver } from "../testing/lone-driver.js";
 import { CsiResizer } from "./reconciler.js";
 
 const DRIVER = "disks.example.com";
@@ -41,7 +41,7 @@ beforeEach(async () => {
     controllers: (context, events) => [new CsiResizer(context, events, calls)],
   });
   const { client } = cluster;
-  await registerLoneDriver(client, DRIVER, ["n"]);
+  await registerSidecarlessDriver(client, DRIVER, ["n"]);
   const capacity = { storage: "1Gi" };
   const accessModes = ["ReadWriteOnce"];
   const csi = { driver: DRIVER, volumeHandle: "h" };

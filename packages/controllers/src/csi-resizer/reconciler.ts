@@ -20,13 +20,13 @@ import {
   type ControllerExpandVolumeResponse,
   ControllerService,
 } from "@sagong/api/gen/grpc/csi";
-import { bytesText, unitsOf } from "@sagong/api/meta";
+import { bytesText, toWholeUnits } from "@sagong/api/meta";
 import {
   capabilityOf,
   type CsiVolume,
   csiVolumeOf,
-  isWithinReach,
-  withoutResizes,
+  isAccessibleFromNode,
+  withoutResizeStatus,
 } from "@sagong/api/types";
 import {
   type Controller,
@@ -70,7 +70,10 @@ export class CsiResizer implements Controller {
     this.#drivers = new DriverAccess(context, calls);
     this.#claims = context.informer(CLAIMS);
     this.#volumes = context.informer(VOLUMES);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("csi_expansions"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("csi_expansions"),
+    );
   }
 
   start(): void {
@@ -92,8 +95,8 @@ export class CsiResizer implements Controller {
     const { claim, asked, storage } = expansion;
     try {
       const { capacityBytes, nodeExpansionRequired } = await this.#expand(expansion);
-      const capacity = capacityBytes > unitsOf(storage) ? bytesText(capacityBytes) : storage;
-      await this.#finish(expansion, { storage: capacity, isNodeNext: nodeExpansionRequired });
+      const capacity = capacityBytes > toWholeUnits(storage) ? bytesText(capacityBytes) : storage;
+      await this.#writeNewSize(expansion, { storage: capacity, isNodeNext: nodeExpansionRequired });
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       const why = `resize volume "${asked.name}" by resizer "${asked.driver}" failed: ${error.message}`;
@@ -106,12 +109,13 @@ export class CsiResizer implements Controller {
   #expansionOf(claim: Stored<PersistentVolumeClaim> | undefined): Expansion | undefined {
     const volume = this.#volumes.get(claim?.spec?.volumeName ?? "");
     const asked = volume && csiVolumeOf(volume);
-    if (!claim || !asked || isBeingDeleted(claim) || !this.#drivers.isAsked(asked.driver))
+    if (!claim || !asked || isBeingDeleted(claim) || !this.#drivers.isManagedDriver(asked.driver))
       return undefined;
     const { phase, capacity, conditions = [] } = claim.status ?? {};
     const storage = claim.spec?.resources?.requests?.["storage"] ?? "0";
-    if (phase !== "Bound" || unitsOf(storage) <= unitsOf(capacity?.["storage"])) return undefined;
-    const isGrown = unitsOf(storage) <= unitsOf(volume.spec?.capacity?.["storage"]);
+    if (phase !== "Bound" || toWholeUnits(storage) <= toWholeUnits(capacity?.["storage"]))
+      return undefined;
+    const isGrown = toWholeUnits(storage) <= toWholeUnits(volume.spec?.capacity?.["storage"]);
     const isNodeNext = conditions.some(({ type }) => type === NODE_IS_NEXT);
     return isGrown && isNodeNext ? undefined : { claim, volume, asked, storage };
   }
@@ -119,8 +123,10 @@ export class CsiResizer implements Controller {
   /** Lets the driver expand the volume. Rejects with `DriverError`. */
   async #expand(expansion: Expansion): Promise<ControllerExpandVolumeResponse> {
     const { claim, volume, asked, storage } = expansion;
-    const driver = await this.#drivers.find(asked.driver, (node) => isWithinReach(volume, node));
-    const requiredBytes = unitsOf(storage);
+    const driver = await this.#drivers.find(asked.driver, (node) =>
+      isAccessibleFromNode(volume, node),
+    );
+    const requiredBytes = toWholeUnits(storage);
     // Without this capability only the file system needs to grow.
     if (!driver.capabilities.has(ControllerCapability.CONTROLLER_EXPAND_VOLUME))
       return { capacityBytes: requiredBytes, nodeExpansionRequired: true };
@@ -138,13 +144,13 @@ export class CsiResizer implements Controller {
    * Writes the new size. The volume is updated first, so that it is never smaller than its claim
    * says.
    */
-  async #finish(
+  async #writeNewSize(
     { claim, volume }: Expansion,
     { storage, isNodeNext }: { readonly storage: string; readonly isNodeNext: boolean },
   ): Promise<void> {
     const { client } = this.#context;
     await patchIfUnchanged(client, VOLUMES, volume, { spec: { capacity: { storage } } });
-    const done = withoutResizes(claim.status ?? {});
+    const done = withoutResizeStatus(claim.status ?? {});
     const wanted: PersistentVolumeClaimStatus = isNodeNext
       ? { ...done, conditions: [...(done.conditions ?? []), this.#resizePendingCondition()] }
       : { ...done, capacity: { ...done.capacity, storage } };

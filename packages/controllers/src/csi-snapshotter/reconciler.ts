@@ -29,7 +29,7 @@ import {
   BEING_DELETED,
   CONTENT_PROTECTION,
   entriesOf,
-  isWithinReach,
+  isAccessibleFromNode,
   MANAGED_BY,
   SECRET_NAME,
   SECRET_NAMESPACE,
@@ -77,7 +77,10 @@ export class CsiSnapshotter implements Controller {
     this.#contents = context.informer(CONTENTS);
     this.#classes = context.informer(CLASSES);
     this.#volumes = context.informer(PERSISTENT_VOLUMES);
-    this.#queue = new WorkQueue((name) => this.#reconcile(name), context.queue("csi_snapshots"));
+    this.#queue = new WorkQueue(
+      (name) => this.#reconcile(name),
+      context.queueDependencies("csi_snapshots"),
+    );
   }
 
   start(): void {
@@ -95,7 +98,7 @@ export class CsiSnapshotter implements Controller {
 
   async #reconcile(name: string): Promise<void> {
     const content = this.#contents.get(name);
-    if (!content || !this.#drivers.isAsked(content.spec.driver)) return;
+    if (!content || !this.#drivers.isManagedDriver(content.spec.driver)) return;
     const { annotations = {} } = content.metadata;
     if (isBeingDeleted(content)) {
       const isUnbound = content.spec.source.snapshotHandle && !content.spec.volumeSnapshotRef.uid;
@@ -128,7 +131,10 @@ export class CsiSnapshotter implements Controller {
     const sourceVolumeId = source.volumeHandle ?? "";
     const parameters = this.#classes.get(volumeSnapshotClassName ?? "")?.parameters ?? {};
     const [volume] = this.#volumes.index(BY_HANDLE).get(`${name} ${sourceVolumeId}`);
-    const driver = await this.#drivers.find(name, (node) => !volume || isWithinReach(volume, node));
+    const driver = await this.#drivers.find(
+      name,
+      (node) => !volume || isAccessibleFromNode(volume, node),
+    );
     if (!driver.capabilities.has(ControllerCapability.CREATE_DELETE_SNAPSHOT))
       throw new DriverError(
         `CSI driver ${name} does not support snapshots: controller CREATE_DELETE_SNAPSHOT capability is not reported`,

@@ -2,10 +2,10 @@
 import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { compareText, groupBy } from "@sagong/base";
-import { HASH_LABEL, type Placement } from "./placement.js";
+import { HASH_LABEL, type NodePlacement } from "./placement.js";
 import { nodeNameOf } from "./placement.js";
 
-export interface NodePods extends Placement {
+export interface NodePods extends NodePlacement {
   readonly name: string;
   /**
    * All pods of the node, oldest first. Pods that are bound to the node come before pods that still
@@ -18,7 +18,7 @@ export interface NodePods extends Placement {
 export function podsByNode(
   nodes: readonly Node[],
   pods: readonly Stored<Pod>[],
-  placementOn: (node: Node) => Placement,
+  placementOn: (node: Node) => NodePlacement,
 ): readonly NodePods[] {
   const byName = groupBy(pods.toSorted(byAge), (pod) => nodeNameOf(pod) ?? "");
   return nodes.map((node) => {

@@ -5,7 +5,7 @@
 import { tolerates } from "@sagong/api";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Node, Pod, PodSpec, PodTemplateSpec, Toleration } from "@sagong/api/gen/core-v1";
-import { isKeptAway, requiredNodeAffinity } from "@sagong/scheduler/plugins";
+import { hasBlockingTaint, requiredNodeAffinity } from "@sagong/scheduler/plugins";
 
 /** Pod label: the hash of the revision from which the pod was created. */
 export const HASH_LABEL = "controller-revision-hash";
@@ -26,7 +26,7 @@ const TOLERATED: readonly (readonly [condition: string, effect: string])[] = [
 ];
 const TOLERATED_ON_HOST_NETWORK = ["network-unavailable", "NoSchedule"] as const;
 
-export interface Placement {
+export interface NodePlacement {
   /** Whether a pod should be created on the node if the node has none. */
   readonly shouldRun: boolean;
   /** Whether an existing pod may stay, even if no new pod would be created on this node. */
@@ -76,7 +76,7 @@ export function nodeNameOf({ spec }: Pod): string | undefined {
     ?.values?.[0];
 }
 
-export function placementOf({ spec }: DaemonSet): (node: Node) => Placement {
+export function placementOf({ spec }: DaemonSet): (node: Node) => NodePlacement {
   const pod: Pod = {
     metadata: {},
     spec: withTolerations(spec?.template.spec ?? { containers: [] }),
@@ -89,7 +89,7 @@ export function placementOf({ spec }: DaemonSet): (node: Node) => Placement {
     const isEvicted = (node.spec?.taints ?? []).some(
       (taint) => taint.effect === "NoExecute" && !tolerates(pod, taint),
     );
-    return { shouldRun: !isKeptAway(pod, node), mayStay: !isEvicted };
+    return { shouldRun: !hasBlockingTaint(pod, node), mayStay: !isEvicted };
   };
 }
 

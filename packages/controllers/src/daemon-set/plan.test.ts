@@ -7,7 +7,7 @@ import { type DaemonSetPlan, planDaemonSet } from "./plan.js";
 
 const NOW = Date.parse("2026-01-01T00:10:00Z");
 
-interface Setting {
+interface PlanOptions {
   readonly strategy?: DaemonSetUpdateStrategy;
   readonly minReadySeconds?: number;
   readonly waits?: Readonly<Record<string, number>>;
@@ -36,7 +36,7 @@ function pod(text: string): Stored<Pod> {
   });
 }
 
-function plan(pods: readonly string[], setting: Setting = {}): DaemonSetPlan {
+function plan(pods: readonly string[], setting: PlanOptions = {}): DaemonSetPlan {
   const { strategy, minReadySeconds = 0, waits = {}, nodes = ["n1", "n2", "n3"] } = setting;
   const daemonSet: DaemonSet = {
     metadata: { name: "d", generation: 4 },
@@ -59,15 +59,15 @@ function plan(pods: readonly string[], setting: Setting = {}): DaemonSetPlan {
 
 const names = (pods: readonly Pod[]): (string | undefined)[] =>
   pods.map((one) => one.metadata.name);
-const surge = (maxSurge: number | string): Setting => ({
+const surge = (maxSurge: number | string): PlanOptions => ({
   strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge, maxUnavailable: 0 } },
 });
-const unavailable = (maxUnavailable: number | string): Setting => ({
+const unavailable = (maxUnavailable: number | string): PlanOptions => ({
   strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable, maxSurge: 0 } },
 });
 
 describe("planDaemonSet()", () => {
-  it.each<[string, readonly string[], Setting, readonly string[], readonly string[]]>([
+  it.each<[string, readonly string[], PlanOptions, readonly string[], readonly string[]]>([
     ["creates pods on nodes that have none", ["n2 new"], {}, ["n1", "n3"], []],
     ["waits for a terminating pod", ["n1 old going", "n2 new", "n3 new"], {}, [], []],
     [

@@ -8,7 +8,7 @@ import type { Stored } from "@sagong/api";
 import type { DaemonSet, DaemonSetStatus } from "@sagong/api/gen/apps-v1";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
-  type Availability,
+  type AvailabilityOptions,
   hasEnded,
   isAvailable,
   isReady,
@@ -21,7 +21,7 @@ import {
   type DaemonChange,
   maxSurgeOf,
   NO_CHANGE,
-  rollOn,
+  planRolloutStep,
   type Rollout,
 } from "./rolling-update.js";
 
@@ -54,9 +54,9 @@ export function planDaemonSet(observation: DaemonSetObservation): DaemonSetPlan 
   const availability = { minReadyMs: (daemonSet.spec?.minReadySeconds ?? 0) * 1000, nowMs };
   const nodes = podsByNode(observation.nodes, pods, placementOf(daemonSet));
   const rollout = { hash, availability };
-  const kept = keepAll(observation, nodes, rollout);
+  const kept = planPodsForNodes(observation, nodes, rollout);
   const isKept = kept.create.length + kept.remove.length === 0;
-  const { create, remove } = isKept ? rollOn(daemonSet, nodes, rollout) : kept;
+  const { create, remove } = isKept ? planRolloutStep(daemonSet, nodes, rollout) : kept;
   const failing = nodes.filter((node) => node.pods.some(isFailed));
   const waits = failing.map(({ name }) => failureWaitMs(name)).filter((waitMs) => waitMs > 0);
   const wakes = [nextAvailableAtMs(pods, availability), ...waits.map((waitMs) => nowMs + waitMs)];
@@ -69,7 +69,7 @@ export function planDaemonSet(observation: DaemonSetObservation): DaemonSetPlan 
   };
 }
 
-function keepAll(
+function planPodsForNodes(
   { daemonSet, pods, nodes: present, failureWaitMs }: DaemonSetObservation,
   nodes: readonly NodePods[],
   rollout: Rollout,
@@ -77,7 +77,7 @@ function keepAll(
   const maySurge = maxSurgeOf(daemonSet, 1) > 0;
   const changes = nodes.map((node) => {
     const keep = maySurge ? keepNewest : keepOldest;
-    return keepOne(node, { mustWait: failureWaitMs(node.name) > 0, keep, rollout });
+    return planPodsForNode(node, { mustWait: failureWaitMs(node.name) > 0, keep, rollout });
   });
   // Pods that are pinned to a deleted node would stay pending forever.
   const names = new Set(present.map(({ metadata }) => metadata.name));
@@ -97,7 +97,7 @@ type SurplusSelector = (
   rollout: Rollout,
 ) => readonly Stored<Pod>[];
 
-function keepOne(
+function planPodsForNode(
   { name, pods, shouldRun, mayStay }: NodePods,
   {
     mustWait,
@@ -132,7 +132,7 @@ export function isFailed({ status }: Pod): boolean {
 function statusOf(
   { metadata, status }: DaemonSet,
   nodes: readonly NodePods[],
-  { hash, availability }: { readonly hash: string; readonly availability: Availability },
+  { hash, availability }: { readonly hash: string; readonly availability: AvailabilityOptions },
 ): DaemonSetStatus {
   const wanted = nodes.filter(({ shouldRun }) => shouldRun);
   const first = wanted.flatMap(({ pods }) => pods.slice(0, 1));

@@ -14,7 +14,7 @@ afterEach(() => cluster.close());
 
 const KEY = { namespace: "default", name: "agent" };
 
-async function open(nodes: readonly string[] = ["n1", "n2"]): Promise<void> {
+async function openCluster(nodes: readonly string[] = ["n1", "n2"]): Promise<void> {
   cluster = await openControllerCluster({
     controllers: (context, events) => [new DaemonSetController(context, events)],
     through: (client: ObjectClient) => (link = createUnreliableClient(client)),
@@ -73,14 +73,14 @@ async function rollOut(image: string): Promise<void> {
   await cluster.markPodsReady();
 }
 
-async function fail(pod: Pod): Promise<void> {
+async function failPod(pod: Pod): Promise<void> {
   const options = { type: "merge", subresource: "status" } as const;
   await cluster.client.patch(PODS, keyOf(pod), { status: { phase: "Failed" } }, options);
 }
 
 describe("DaemonSetController", () => {
   it("creates a pod on each node, including nodes that join later", async () => {
-    await open();
+    await openCluster();
     await make();
     await cluster.elapse(100);
     expect(new Set((await cluster.pods()).map(nodeNameOf))).toEqual(new Set(["n1", "n2"]));
@@ -100,7 +100,7 @@ describe("DaemonSetController", () => {
   });
 
   it("rolls out a template, and renumbers the old revision on a rollback", async () => {
-    await open();
+    await openCluster();
     await make("i:1");
     await rollOut("i:1");
     await turnTo("i:2");
@@ -120,7 +120,7 @@ describe("DaemonSetController", () => {
   });
 
   it("backs off when it replaces a pod that keeps failing", async () => {
-    await open(["n1"]);
+    await openCluster(["n1"]);
     await make();
     const seen = new Set<string | undefined>();
     const times: number[] = [];
@@ -132,7 +132,7 @@ describe("DaemonSetController", () => {
       });
       seen.add(fresh?.metadata.uid);
       times.push(cluster.clock.wallMs());
-      if (fresh) await fail(fresh);
+      if (fresh) await failPod(fresh);
     }
     const [first = 0, second = 0, third = 0, fourth = 0] = times;
     expect(second - first).toBeLessThan(500);
@@ -142,7 +142,7 @@ describe("DaemonSetController", () => {
   });
 
   it("keeps an adopted pod that is not pinned to any node", async () => {
-    await open(["n1"]);
+    await openCluster(["n1"]);
     const labels = { app: "agent" };
     await cluster.client.create(PODS, {
       metadata: { namespace: "default", name: "guest", labels },
@@ -155,7 +155,7 @@ describe("DaemonSetController", () => {
   });
 
   it("picks another revision name after a name collision", async () => {
-    await open();
+    await openCluster();
     await make("i:1");
     await cluster.elapse(100);
     const [taken] = await revisions();
@@ -174,7 +174,7 @@ describe("DaemonSetController", () => {
   });
 
   it("creates no duplicate pod when a response is lost and the informer lags", async () => {
-    await open(["n1"]);
+    await openCluster(["n1"]);
     link.hold(PODS);
     link.loseAnswer("create", PODS);
     await make();
@@ -187,7 +187,7 @@ describe("DaemonSetController", () => {
   });
 
   it("retries when the creation of a pod or revision is rejected", async () => {
-    await open(["n1"]);
+    await openCluster(["n1"]);
     link.refuse("create", CONTROLLER_REVISIONS, new ApiError("Forbidden", "not now"));
     link.refuse("create", PODS, new ApiError("Forbidden", "exceeded quota"));
     await make();

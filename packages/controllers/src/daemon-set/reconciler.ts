@@ -48,14 +48,17 @@ export class DaemonSetController implements Controller {
     });
     this.#history = new RevisionHistory(context, { resource: DAEMON_SETS, hashLabel: HASH_LABEL });
     this.#backoff = new FailureBackoff(context.clock);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("daemonset"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("daemonset"),
+    );
   }
 
   start(): void {
     this.#pods.watch((key) => this.#queue.add(key));
     this.#nodes.onChange((now, before) => {
       // Nodes update their status all the time. Only changes that affect pod placement matter here.
-      if (now && before && equalTrees(placeOf(now), placeOf(before))) return;
+      if (now && before && equalTrees(placementFieldsOf(now), placementFieldsOf(before))) return;
       for (const daemonSet of this.#daemonSets.list()) this.#queue.add(keyText(keyOf(daemonSet)));
     });
   }
@@ -124,7 +127,7 @@ export class DaemonSetController implements Controller {
 }
 
 /** The parts of a node that decide whether pods may run on it. */
-function placeOf({ metadata, spec }: Node): unknown {
+function placementFieldsOf({ metadata, spec }: Node): unknown {
   return { labels: metadata.labels, taints: spec?.taints };
 }
 

@@ -11,7 +11,7 @@ import type { Stored } from "@sagong/api";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { resolvePercent } from "@sagong/api/meta";
-import { type Availability, isAvailable } from "@sagong/api/types";
+import { type AvailabilityOptions, isAvailable } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
 import { isUpdated, type NodePods } from "./node-pods.js";
 
@@ -25,7 +25,7 @@ export const NO_CHANGE: DaemonChange = { create: [], remove: [] };
 
 export interface Rollout {
   readonly hash: string;
-  readonly availability: Availability;
+  readonly availability: AvailabilityOptions;
 }
 
 export function maxSurgeOf({ spec }: DaemonSet, nodeCount: number): number {
@@ -36,7 +36,7 @@ export function maxSurgeOf({ spec }: DaemonSet, nodeCount: number): number {
 /**
  * The next step of the update. Expects that every node already has the pods that it should have.
  */
-export function rollOn(
+export function planRolloutStep(
   daemonSet: DaemonSet,
   nodes: readonly NodePods[],
   rollout: Rollout,
@@ -48,7 +48,7 @@ export function rollOn(
   const states = nodes
     .filter(({ shouldRun, pods }) => shouldRun || pods.length > 0)
     .map((node) => stateOf(node, rollout));
-  if (maxSurge > 0) return surge(states, maxSurge);
+  if (maxSurge > 0) return planSurge(states, maxSurge);
   const maxUnavailable = resolvePercent(rollingUpdate?.maxUnavailable ?? 1, wanted, "up");
   return replace(states, Math.max(1, maxUnavailable));
 }
@@ -87,7 +87,7 @@ function replace(states: readonly NodeState[], maxUnavailable: number): DaemonCh
   return { create: [], remove: remove.flatMap((state) => state.old ?? []) };
 }
 
-function surge(states: readonly NodeState[], maxSurge: number): DaemonChange {
+function planSurge(states: readonly NodeState[], maxSurge: number): DaemonChange {
   const old = states.filter((state) => state.old);
   const surging = old.filter(({ hasNew, isNewAvailable }) => hasNew && !isNewAvailable).length;
   const waiting = old.filter(({ hasNew }) => !hasNew);

@@ -6,7 +6,7 @@
 import type { Stored } from "@sagong/api";
 import { equalTrees, type Integer, parseInteger } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
-import { completePod } from "@sagong/api/kinds";
+import { applyPodDefaults } from "@sagong/api/kinds";
 import { REVISION_ANNOTATION } from "@sagong/api/types";
 import { compareText } from "@sagong/base";
 import { templateHash } from "@sagong/client/controller";
@@ -94,5 +94,5 @@ type Template = NonNullable<Deployment["spec"]>["template"] | undefined;
 function podOf(template: Template): unknown {
   if (!template) return undefined;
   const { [HASH_LABEL]: _hash, ...labels } = template.metadata?.labels ?? {};
-  return completePod({ ...template, metadata: { ...template.metadata, labels } });
+  return applyPodDefaults({ ...template, metadata: { ...template.metadata, labels } });
 }

@@ -38,14 +38,14 @@ function deployment(
 
 const template = (version: number) => ({ metadata: { annotations: { version: `${version}` } } });
 
-interface SetOptions {
+interface ReplicaSetOptions {
   readonly size?: number;
   readonly revision?: number;
   readonly annotations?: Record<string, string>;
   readonly conditions?: NonNullable<ReplicaSet["status"]>["conditions"];
 }
 
-function replicaSet(version: number, options: SetOptions = {}): Stored<ReplicaSet> {
+function replicaSet(version: number, options: ReplicaSetOptions = {}): Stored<ReplicaSet> {
   const { size = 0, revision = version, annotations = {}, conditions } = options;
   return asStored({
     metadata: {
@@ -149,7 +149,7 @@ describe("planDeployment()", () => {
     ]);
   });
 
-  it("keeps the newest revisionHistoryLimit old replica sets after a rollout", () => {
+  it("deletes the oldest replica sets beyond revisionHistoryLimit after a rollout", () => {
     const owned = [1, 2, 3].map((version) => replicaSet(version));
     const limited = deployment(4, { revisionHistoryLimit: 1 });
     expect(plan(limited, [...owned, replicaSet(4, { size: 2 })]).actions.map(textOf)).toEqual([

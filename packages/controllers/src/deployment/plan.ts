@@ -5,11 +5,11 @@
  * calculates the status.
  */
 import type { Stored } from "@sagong/api";
-import { compareIntegers, equalTrees, type Integer, successor } from "@sagong/api/codec";
+import { compareIntegers, equalTrees, type Integer, increment } from "@sagong/api/codec";
 import type { Deployment, DeploymentStatus, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { revisionOf } from "@sagong/api/types";
 import { copiedAnnotations, findNewReplicaSet, nameOf } from "./new-replica-set.js";
-import { isRecreate, type ReplicaSets, type Scaling, sizeOf } from "./replica-set-sizes.js";
+import { isRecreate, type ReplicaSets, type ScalingPlan, sizeOf } from "./replica-set-sizes.js";
 import { surplusReplicaSets } from "./revision-history-limit.js";
 import { rolloutRecreate, rolloutRolling } from "./rolling-update.js";
 import { isScalingEvent, scale, sizeAnnotations } from "./scaling.js";
@@ -63,7 +63,7 @@ export function planDeployment(observation: DeploymentObservation): DeploymentPl
   }
   const newest = old.map(revisionOf).toSorted(compareIntegers).at(-1) ?? 0;
   const known = fresh ? revisionOf(fresh) : 0;
-  const revision = known > newest ? known : successor(newest);
+  const revision = known > newest ? known : increment(newest);
   const tidy = outlook.isComplete || deployment.spec?.paused === true;
   return {
     actions: [
@@ -82,7 +82,7 @@ export function planDeployment(observation: DeploymentObservation): DeploymentPl
 function scalingOf(
   { deployment, withLivePods }: DeploymentObservation,
   replicaSets: ReplicaSets,
-): Scaling {
+): ScalingPlan {
   if (deployment.spec?.paused) return scale(deployment, replicaSets);
   if (!isRecreate(deployment)) {
     const scaled = isScalingEvent(deployment, replicaSets);
@@ -94,7 +94,7 @@ function scalingOf(
 
 function createAction(
   deployment: Deployment,
-  { create }: Scaling,
+  { create }: ScalingPlan,
   revision: Integer,
 ): readonly DeploymentAction[] {
   if (create === undefined) return [];
@@ -108,7 +108,7 @@ function createAction(
 /** One action for each replica set that differs from its desired state. */
 function updateActions(
   deployment: Deployment,
-  plan: ReplicaSets & { readonly scaling: Scaling; readonly revision: Integer },
+  plan: ReplicaSets & { readonly scaling: ScalingPlan; readonly revision: Integer },
 ): DeploymentAction[] {
   const { fresh, old, scaling, revision } = plan;
   const minReady = deployment.spec?.minReadySeconds ?? 0;

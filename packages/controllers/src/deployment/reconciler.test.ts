@@ -72,7 +72,9 @@ async function rollOut(): Promise<string[][]> {
 const deploymentWithDefaults = (): Promise<Deployment> =>
   cluster.client.create(DEPLOYMENTS, deployment(), { dryRun: true });
 
-async function start(spec: Partial<NonNullable<Deployment["spec"]>> = {}): Promise<void> {
+async function createDeployment(
+  spec: Partial<NonNullable<Deployment["spec"]>> = {},
+): Promise<void> {
   await cluster.client.create(DEPLOYMENTS, deployment(spec));
   await cluster.elapse(100);
   await cluster.markPodsReady();
@@ -81,7 +83,7 @@ async function start(spec: Partial<NonNullable<Deployment["spec"]>> = {}): Promi
 
 describe("DeploymentController", () => {
   it("creates a replica set with the template's hash, and completes the rollout", async () => {
-    await start();
+    await createDeployment();
     expect((await cluster.pods()).map(imageOf)).toEqual(["v1", "v1", "v1"]);
     const [only] = await listReplicaSets();
     const { name, hash } = nameOf(await getDeployment());
@@ -105,7 +107,7 @@ describe("DeploymentController", () => {
   });
 
   it("rolls out a new template in steps, and rolls back as a new revision", async () => {
-    await start({ strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } });
+    await createDeployment({ strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } });
     await rollOutImage("v2");
     const steps = await rollOut();
     expect(steps.length).toBeGreaterThan(3); // One pod at a time.
@@ -130,7 +132,7 @@ describe("DeploymentController", () => {
   });
 
   it("Recreate creates no new pod until the last old one has terminated", async () => {
-    await start({ strategy: { type: "Recreate" } });
+    await createDeployment({ strategy: { type: "Recreate" } });
     await rollOutImage("v2");
     await cluster.elapse(5_000);
     expect((await cluster.pods()).map((pod) => [imageOf(pod), isGoing(pod)])).toEqual([
@@ -150,7 +152,7 @@ describe("DeploymentController", () => {
   });
 
   it("scales while it is paused, but does not roll out a new template", async () => {
-    await start();
+    await createDeployment();
     await change({ paused: true, template: template("v2"), replicas: 4 });
     await cluster.elapse(1_000);
     expect((await listActivePods()).map(imageOf)).toEqual(["v1", "v1", "v1", "v1"]);
@@ -160,8 +162,11 @@ describe("DeploymentController", () => {
     expect((await listReplicaSets()).length).toBe(2);
   });
 
-  it("scales the old and new replica sets of a stuck rollout, then continues it", async () => {
-    await start({ replicas: 4, strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } } });
+  it("scales the old and new replica sets of a stuck rollout, then continues the rollout", async () => {
+    await createDeployment({
+      replicas: 4,
+      strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } },
+    });
     await rollOutImage("broken");
     await cluster.elapse(100);
     const count = async (image: string): Promise<number> =>
@@ -174,7 +179,7 @@ describe("DeploymentController", () => {
   });
 
   it("reports a rollout that exceeds its progress deadline", async () => {
-    await start({ progressDeadlineSeconds: 30 });
+    await createDeployment({ progressDeadlineSeconds: 30 });
     await rollOutImage("broken");
     await cluster.elapse(25_000);
     expect(await reasonOf()).toBe("ReplicaSetUpdated");
@@ -193,7 +198,7 @@ describe("DeploymentController", () => {
       },
     });
     await cluster.elapse(100);
-    await start();
+    await createDeployment();
     const [only, ...others] = await listReplicaSets();
     expect(others).toEqual([]);
     expect(only?.metadata.ownerReferences).toMatchObject([{ kind: "Deployment", name: "web" }]);
@@ -210,7 +215,7 @@ describe("DeploymentController", () => {
         template: { ...template("v1"), metadata: { labels: { app: "other" } } },
       },
     });
-    await start();
+    await createDeployment();
     expect(await getDeployment()).toMatchObject({
       status: { collisionCount: 1, availableReplicas: 3 },
     });

@@ -21,7 +21,7 @@ import {
   type ControllerContext,
   controllerOf,
   controllerRef,
-  countCollision,
+  incrementCollisionCount,
   type EventRecorder,
   MutationCache,
   PendingWrites,
@@ -61,7 +61,10 @@ export class DeploymentController implements Controller {
     this.#pods = context.informer(PODS);
     this.#written = new MutationCache(this.#replicaSets);
     this.#pendingWrites = new PendingWrites(context.clock);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("deployment"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("deployment"),
+    );
   }
 
   start(): void {
@@ -240,7 +243,7 @@ export class DeploymentController implements Controller {
     const there = await client.get(REPLICA_SETS, { namespace, name });
     this.#written.cacheWrite(there);
     if (controllerOf(there)?.uid === uid && hasTemplateOf(deployment, there)) return;
-    await countCollision(client, DEPLOYMENTS, deployment);
+    await incrementCollisionCount(client, DEPLOYMENTS, deployment);
   }
 
   async #setRevision(deployment: Deployment, revision: Integer | undefined): Promise<void> {

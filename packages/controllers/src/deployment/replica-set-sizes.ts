@@ -9,13 +9,13 @@ export interface ReplicaSets {
   readonly old: readonly Stored<ReplicaSet>[];
 }
 
-export interface Scaling {
+export interface ScalingPlan {
   /** Size of the replica set to create; undefined if none is needed. */
   readonly create: number | undefined;
   readonly sizes: ReadonlyMap<ReplicaSet, number>;
 }
 
-export const NO_CHANGE: Scaling = { create: undefined, sizes: new Map() };
+export const NO_CHANGE: ScalingPlan = { create: undefined, sizes: new Map() };
 
 export const wantedOf = (deployment: Deployment): number => deployment.spec?.replicas ?? 1;
 export const sizeOf = (replicaSet: ReplicaSet): number => replicaSet.spec?.replicas ?? 1;
@@ -66,10 +66,10 @@ export function allReplicaSets(
   return fresh ? [...old, fresh] : [...old];
 }
 
-export function resize(sizes: readonly (readonly [ReplicaSet, number])[]): Scaling {
+export function resize(sizes: readonly (readonly [ReplicaSet, number])[]): ScalingPlan {
   return { create: undefined, sizes: new Map(sizes) };
 }
 
-export function growTo(fresh: ReplicaSet | undefined, replicas: number): Scaling {
+export function growTo(fresh: ReplicaSet | undefined, replicas: number): ScalingPlan {
   return fresh ? resize([[fresh, replicas]]) : { create: replicas, sizes: new Map() };
 }

@@ -21,7 +21,7 @@ import {
   type ReplicaSets,
   resize,
   resolveFenceposts,
-  type Scaling,
+  type ScalingPlan,
   sizeOf,
   sum,
   wantedOf,
@@ -36,7 +36,7 @@ export function rolloutRecreate(
   deployment: Deployment,
   { fresh, old }: ReplicaSets,
   oldPodsLive: boolean,
-): Scaling {
+): ScalingPlan {
   const shrinking = old.filter((replicaSet) => sizeOf(replicaSet) > 0);
   if (shrinking.length > 0) return resize(shrinking.map((replicaSet) => [replicaSet, 0]));
   // A controller that is behind may still be creating pods for an earlier size.
@@ -45,7 +45,7 @@ export function rolloutRecreate(
 }
 
 /** One step of a rolling update: first the new replica set grows, then old ones shrink. */
-export function rolloutRolling(deployment: Deployment, { fresh, old }: ReplicaSets): Scaling {
+export function rolloutRolling(deployment: Deployment, { fresh, old }: ReplicaSets): ScalingPlan {
   const replicas = wantedOf(deployment);
   const { maxSurge, maxUnavailable } = resolveFenceposts(deployment);
   const size = fresh ? sizeOf(fresh) : 0;
@@ -65,7 +65,7 @@ function scaleDownOld(
   fresh: ReplicaSet,
   old: readonly Stored<ReplicaSet>[],
   { replicas, maxUnavailable }: { readonly replicas: number; readonly maxUnavailable: number },
-): Scaling {
+): ScalingPlan {
   const least = replicas - maxUnavailable;
   const unavailableNew = Math.max(0, sizeOf(fresh) - availableOf(fresh));
   let room = sum([fresh, ...old], sizeOf) - least - unavailableNew;

@@ -3,21 +3,24 @@ import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { asStored } from "@sagong/api/testing";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { resolveFenceposts, type Scaling, sizeOf } from "./replica-set-sizes.js";
+import { resolveFenceposts, type ScalingPlan, sizeOf } from "./replica-set-sizes.js";
 import { DESIRED_ANNOTATION, findNewReplicaSet, MAX_ANNOTATION } from "./new-replica-set.js";
 import { rolloutRecreate, rolloutRolling } from "./rolling-update.js";
 import { isScalingEvent, scale } from "./scaling.js";
 
 type Bound = number | string;
 
-interface Shape {
+interface DeploymentOptions {
   readonly replicas: number;
   readonly maxSurge?: Bound;
   readonly maxUnavailable?: Bound;
   readonly type?: string;
 }
 
-function deployment({ type = "RollingUpdate", ...shape }: Shape, version = 1): Deployment {
+function deployment(
+  { type = "RollingUpdate", ...shape }: DeploymentOptions,
+  version = 1,
+): Deployment {
   const { replicas, maxSurge, maxUnavailable } = shape;
   return {
     metadata: { name: "d", uid: "d" },
@@ -58,7 +61,7 @@ function replicaSet(
   });
 }
 
-function sizes({ create, sizes: changed }: Scaling): Record<string, number> {
+function sizes({ create, sizes: changed }: ScalingPlan): Record<string, number> {
   const named = [...changed].map(([one, size]) => [one.metadata.name ?? "", size] as const);
   return Object.fromEntries(create === undefined ? named : [...named, ["new", create]]);
 }
@@ -71,10 +74,13 @@ describe("resolveFenceposts()", () => {
     [0, 0, 3, [0, 1]],
     [2, 9, 3, [2, 3]],
     ["25%", "25%", 0, [0, 0]],
-  ])("resolves surge %s and unavailable %s of %i", (maxSurge, maxUnavailable, replicas, wanted) => {
-    const resolved = resolveFenceposts(deployment({ replicas, maxSurge, maxUnavailable }));
-    expect([resolved.maxSurge, resolved.maxUnavailable]).toEqual(wanted);
-  });
+  ])(
+    "resolves maxSurge %s and maxUnavailable %s for %i replicas",
+    (maxSurge, maxUnavailable, replicas, wanted) => {
+      const resolved = resolveFenceposts(deployment({ replicas, maxSurge, maxUnavailable }));
+      expect([resolved.maxSurge, resolved.maxUnavailable]).toEqual(wanted);
+    },
+  );
 });
 
 describe("rolloutRecreate()", () => {
@@ -115,7 +121,7 @@ describe("scale()", () => {
     expect(sizes(scale(at(15), { fresh, old }))).toEqual({ "rs-1": 11, "rs-2": 7 });
   });
 
-  it("waits for a replica set to remove its surplus pods before another grows", () => {
+  it("waits until one replica set has removed its surplus pods before it scales up another set", () => {
     const fresh = replicaSet(2, { size: 5, max: 13 });
     const shrinking = replicaSet(1, { size: 1, pods: 3 });
     expect(sizes(scale(at(10), { fresh, old: [shrinking] }))).toEqual({});
@@ -139,7 +145,7 @@ describe("scale()", () => {
     expect(sizes(scale(at(3), { fresh, old }))).toEqual({ "rs-1": 0 });
   });
 
-  it("keeps the total at replicas + maxSurge, scales all sets in one direction, and never goes below 0", () => {
+  it("keeps the total at replicas + maxSurge, and scales all sets in one direction, never below 0", () => {
     const counts = fc.record({ size: fc.integer({ min: 1, max: 40 }), max: fc.option(fc.nat(60)) });
     const property = fc.property(
       fc.array(counts, { minLength: 2, maxLength: 5 }),
@@ -189,14 +195,14 @@ describe("isScalingEvent()", () => {
 
 /** Simulates replica sets whose pods start, become ready and end at their own pace. */
 class Rollout {
-  readonly wanted: Shape;
+  readonly wanted: DeploymentOptions;
   version = 1;
   /**
    * Replica sets by version: the object that the deployment controller sees, and the actual pods.
    */
   readonly sets = new Map<number, { object: Stored<ReplicaSet>; ready: number; unready: number }>();
 
-  constructor(wanted: Shape) {
+  constructor(wanted: DeploymentOptions) {
     this.wanted = wanted;
     const object = withGeneration(replicaSet(1, { size: wanted.replicas }), 1, 1);
     this.sets.set(1, { object, ready: wanted.replicas, unready: 0 });
@@ -243,7 +249,7 @@ class Rollout {
    * One reconciliation of the replica set controller: writes the status that it sees, then creates
    * or deletes pods.
    */
-  control(version: number): void {
+  reconcileReplicaSet(version: number): void {
     this.writeStatus(version);
     const set = this.sets.get(version);
     if (!set) return;
@@ -319,7 +325,7 @@ describe("rolloutRolling()", () => {
         const versions = [...rollout.sets.keys()];
         const version = versions[which % versions.length] ?? 1;
         if (what === "plan") rollout.plan();
-        else if (what === "control") rollout.control(version);
+        else if (what === "control") rollout.reconcileReplicaSet(version);
         else if (what === "tell") rollout.writeStatus(version);
         else if (what === "ready") rollout.becomeReady(version);
         else if (what === "back") rollout.version = version;
@@ -330,9 +336,9 @@ describe("rolloutRolling()", () => {
         expect(round, "rounds without an end").toBeLessThan(200);
         rollout.plan();
         for (const version of rollout.sets.keys()) {
-          rollout.control(version);
+          rollout.reconcileReplicaSet(version);
           rollout.becomeReady(version);
-          rollout.control(version);
+          rollout.reconcileReplicaSet(version);
           check();
         }
       }

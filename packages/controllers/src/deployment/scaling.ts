@@ -13,7 +13,7 @@ import {
   type ReplicaSets,
   resize,
   resolveFenceposts,
-  type Scaling,
+  type ScalingPlan,
   sizeOf,
   sum,
   wantedOf,
@@ -44,9 +44,9 @@ export function isScalingEvent(deployment: Deployment, { fresh, old }: ReplicaSe
  * Scales a deployment while its rollout is paused or in progress. The replica sets change in
  * proportion to their sizes, so that the share of a bad rollout does not grow.
  */
-export function scale(deployment: Deployment, replicaSets: ReplicaSets): Scaling {
+export function scale(deployment: Deployment, replicaSets: ReplicaSets): ScalingPlan {
   const { fresh, old } = replicaSets;
-  const scaling = sharesOf(deployment, replicaSets);
+  const scaling = scaleProportionally(deployment, replicaSets);
   const sizeAfter = (one: ReplicaSet): number => scaling.sizes.get(one) ?? sizeOf(one);
   const all = allReplicaSets(fresh, old);
   if (!all.some((one) => sizeAfter(one) > sizeOf(one))) return scaling;
@@ -56,7 +56,7 @@ export function scale(deployment: Deployment, replicaSets: ReplicaSets): Scaling
   return pods > wantedOf(deployment) + resolveFenceposts(deployment).maxSurge ? NO_CHANGE : scaling;
 }
 
-function sharesOf(deployment: Deployment, { fresh, old }: ReplicaSets): Scaling {
+function scaleProportionally(deployment: Deployment, { fresh, old }: ReplicaSets): ScalingPlan {
   const wanted = wantedOf(deployment);
   const active = allReplicaSets(fresh, old).filter((replicaSet) => sizeOf(replicaSet) > 0);
   const [only = fresh ?? old.toSorted(compareByAge).at(-1)] = active;

@@ -25,7 +25,7 @@ export interface StatusInput extends ReplicaSets {
   readonly nowMs: number;
 }
 
-export interface DeploymentOutlook {
+export interface StatusResult {
   readonly status: DeploymentStatus;
   /**
    * Whether all replicas have the current template and are available, and no old replicas are left.
@@ -45,7 +45,7 @@ interface Counts {
 /** Value of progressDeadlineSeconds that means "no deadline" in apps/v1. */
 const NO_DEADLINE = 2 ** 31 - 1;
 
-export function calculateStatus(deployment: Deployment, input: StatusInput): DeploymentOutlook {
+export function calculateStatus(deployment: Deployment, input: StatusInput): StatusResult {
   const { fresh, old, nowMs } = input;
   const all = fresh ? [...old, fresh] : [...old];
   const counts: Counts = {

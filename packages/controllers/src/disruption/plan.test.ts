@@ -9,13 +9,13 @@ const NOW = Date.parse("2026-01-01T01:00:00Z");
 const ago = (seconds: number): string =>
   `${new Date(NOW - seconds * 1000).toISOString().slice(0, 19)}Z`;
 
-interface PodFacts {
+interface PodOptions {
   readonly owner?: string;
   readonly ready?: boolean;
   readonly going?: boolean;
 }
 
-function pod(name: string, { owner, ready = true, going = false }: PodFacts = {}): Stored<Pod> {
+function pod(name: string, { owner, ready = true, going = false }: PodOptions = {}): Stored<Pod> {
   const reference = {
     apiVersion: "apps/v1",
     kind: "ReplicaSet",
@@ -32,7 +32,7 @@ function pod(name: string, { owner, ready = true, going = false }: PodFacts = {}
   });
 }
 
-const pods = (count: number, facts: PodFacts): Stored<Pod>[] =>
+const pods = (count: number, facts: PodOptions): Stored<Pod>[] =>
   Array.from({ length: count }, (_, i) => pod(`${facts.owner}-${i}`, facts));
 
 function plan(
@@ -96,7 +96,7 @@ describe("planBudget()", () => {
     });
   });
 
-  it("allows no disruption if a pod's controller has no scale, and reports it", () => {
+  it("reports an error and allows no disruption if a pod's controller has no scale subresource", () => {
     const { status } = plan({ maxUnavailable: 1 }, [pod("x", { owner: "gone" })]);
     expect(status.disruptionsAllowed).toBe(0);
     expect(status.conditions).toMatchObject([

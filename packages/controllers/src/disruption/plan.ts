@@ -45,7 +45,7 @@ export const DELETION_LIMIT_MS = 120_000;
 
 export function planBudget(observation: BudgetObservation): BudgetPlan {
   const { budget, pods, nowMs } = observation;
-  const { disruptedPods, wakeAtMs } = stillDisrupted(observation);
+  const { disruptedPods, wakeAtMs } = pendingDisruptions(observation);
   const before = budget.status ?? NOTHING;
   const expected = countExpectedPods(observation);
   const nowText = timeText(nowMs);
@@ -121,7 +121,7 @@ function countExpectedPods(
 }
 
 /** Pods whose eviction was allowed and whose deletion is not observed yet. */
-function stillDisrupted({ budget, pods, nowMs }: BudgetObservation): {
+function pendingDisruptions({ budget, pods, nowMs }: BudgetObservation): {
   readonly disruptedPods: Readonly<Record<string, string>>;
   readonly wakeAtMs: number | undefined;
 } {

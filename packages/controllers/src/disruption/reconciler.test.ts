@@ -13,7 +13,7 @@ const KEY = { namespace: "default", name: "web" };
 const SELECTOR = { matchLabels: { app: "web" } };
 
 /** Creates a deployment of four pods, and a budget that allows one of them to be unavailable. */
-async function open(): Promise<void> {
+async function createDeploymentAndBudget(): Promise<void> {
   cluster = await openControllerCluster({
     controllers: (context, events) => [
       new DeploymentController(context, events),
@@ -44,7 +44,7 @@ const status = async (): Promise<PodDisruptionBudgetStatus | undefined> =>
 
 describe("DisruptionController", () => {
   it("uses the deployment's scale, and follows its changes", async () => {
-    await open();
+    await createDeploymentAndBudget();
     expect(await status()).toMatchObject({ expectedPods: 4, desiredHealthy: 3, currentHealthy: 4 });
     const spec = { replicas: 6 };
     await cluster.client.patch(DEPLOYMENTS, KEY, { spec }, { type: "merge" });
@@ -54,7 +54,7 @@ describe("DisruptionController", () => {
   });
 
   it("allows the next eviction when the evicted pod's replacement is ready", async () => {
-    await open();
+    await createDeploymentAndBudget();
     const [first, second] = await cluster.pods();
     if (!first || !second) throw new Error("pods are missing");
     const evict = (pod: typeof first) =>
@@ -70,7 +70,7 @@ describe("DisruptionController", () => {
   });
 
   it("reports unmanaged pods when the budget needs a controller's scale", async () => {
-    await open();
+    await createDeploymentAndBudget();
     const metadata = { ...KEY, name: "bare", labels: SELECTOR.matchLabels };
     const spec = { containers: [{ name: "c", image: "i" }] };
     await cluster.client.create(PODS, { metadata, spec });
@@ -81,7 +81,7 @@ describe("DisruptionController", () => {
   });
 
   it("restores an allowed disruption if the pod is not deleted within two minutes", async () => {
-    await open();
+    await createDeploymentAndBudget();
     const [pod] = await cluster.pods();
     const disruptedPods = {
       [pod?.metadata.name ?? ""]: new Date(cluster.clock.wallMs())

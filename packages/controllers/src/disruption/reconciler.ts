@@ -64,7 +64,10 @@ export class DisruptionController implements Controller {
         context.informer<WithReplicas>(resource),
       ]),
     );
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("disruption"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("disruption"),
+    );
   }
 
   start(): void {
@@ -77,7 +80,7 @@ export class DisruptionController implements Controller {
     for (const owners of this.#owners.values()) {
       owners.onChange((now, before) => {
         if (now?.spec?.replicas === before?.spec?.replicas) return;
-        for (const budget of this.#budgetsBeside(now ?? before)) this.#enqueue(budget);
+        for (const budget of this.#budgetsInNamespace(now ?? before)) this.#enqueue(budget);
       });
     }
   }
@@ -91,12 +94,12 @@ export class DisruptionController implements Controller {
   }
 
   #enqueueBudgetsOf(pod: Pod): void {
-    for (const budget of this.#budgetsBeside(pod)) {
+    for (const budget of this.#budgetsInNamespace(pod)) {
       if (matchesLabels(budget.spec?.selector, pod.metadata.labels)) this.#enqueue(budget);
     }
   }
 
-  #budgetsBeside(object: KubeObject | undefined): readonly PodDisruptionBudget[] {
+  #budgetsInNamespace(object: KubeObject | undefined): readonly PodDisruptionBudget[] {
     return this.#budgets.index(BY_NAMESPACE).get(object?.metadata.namespace ?? "");
   }
 

@@ -28,7 +28,7 @@ export class StaleTargetController implements Controller {
     this.#pods = context.informer(PODS);
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
-      context.queue("stale_pod_disruption"),
+      context.queueDependencies("stale_pod_disruption"),
     );
   }
 

@@ -55,14 +55,14 @@ export function planMirror(
       const own = kept.filter(({ address }) => ipFamilyOf(address.ip) === family);
       if (own.length === 0) continue;
       const slicePorts = ports.map(({ name = "", ...port }) => ({ name, ...port }));
-      const head = sliceHead(endpoints, family, slicePorts);
+      const head = sliceWithoutEndpoints(endpoints, family, slicePorts);
       slices.push({ ...head, endpoints: own.map(endpointOf) });
     }
   }
   return { slices, skipped };
 }
 
-function sliceHead(
+function sliceWithoutEndpoints(
   endpoints: Stored<Endpoints>,
   addressType: IpFamily,
   ports: readonly EndpointPort[],

@@ -29,7 +29,7 @@ export class EndpointSliceMirroringController implements Controller {
     this.#control = new SliceControl(context, MIRRORED_BY);
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
-      context.queue("endpoint_slice_mirroring"),
+      context.queueDependencies("endpoint_slice_mirroring"),
     );
   }
 

@@ -22,7 +22,7 @@ export function planEndpoints(service: Service, slices: readonly EndpointSlice[]
   // An Endpoints object supports one address family only.
   const [family] = familiesOf(service);
   const own = slices.filter(({ addressType }) => addressType === family);
-  const all = repackSubsets(own.map(subset));
+  const all = repackSubsets(own.map(toSubset));
   const some = truncateSubsets(all);
   const subsets = some ?? all;
   return {
@@ -40,15 +40,19 @@ export function planEndpoints(service: Service, slices: readonly EndpointSlice[]
   };
 }
 
-function subset({ endpoints, ports }: EndpointSlice): EndpointSubset {
+function toSubset({ endpoints, ports }: EndpointSlice): EndpointSubset {
   // Endpoints have no "terminating" condition. Terminating pods are therefore omitted, as before
   // EndpointSlices existed.
   const lasting = endpoints.filter(
     ({ conditions }) => !conditions?.terminating || conditions.ready === true,
   );
   return {
-    addresses: lasting.filter(({ conditions }) => conditions?.ready === true).map(address),
-    notReadyAddresses: lasting.filter(({ conditions }) => conditions?.ready !== true).map(address),
+    addresses: lasting
+      .filter(({ conditions }) => conditions?.ready === true)
+      .map(toEndpointAddress),
+    notReadyAddresses: lasting
+      .filter(({ conditions }) => conditions?.ready !== true)
+      .map(toEndpointAddress),
     ports: (ports ?? []).map(({ name, port = 0, protocol, appProtocol }) => ({
       ...(name ? { name } : {}),
       port,
@@ -58,7 +62,7 @@ function subset({ endpoints, ports }: EndpointSlice): EndpointSubset {
   };
 }
 
-function address(one: Endpoint): EndpointAddress {
+function toEndpointAddress(one: Endpoint): EndpointAddress {
   const { hostname, nodeName, targetRef } = one;
   return {
     ip: one.addresses[0] ?? "",

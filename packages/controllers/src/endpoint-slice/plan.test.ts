@@ -18,7 +18,7 @@ function service(spec: Partial<NonNullable<Service["spec"]>> = {}): Stored<Servi
   });
 }
 
-interface PodTraits {
+interface PodOptions {
   readonly ip?: string;
   /** Address in the second IP family. */
   readonly second?: string;
@@ -30,7 +30,7 @@ interface PodTraits {
   readonly hostname?: string;
 }
 
-function pod(name: string, traits: PodTraits = {}): Stored<Pod> {
+function pod(name: string, traits: PodOptions = {}): Stored<Pod> {
   const { ip = "10.0.0.1", ready = true, going = false, phase = "Running", app = "web" } = traits;
   const { port, hostname, second } = traits;
   const ports = port === undefined ? [] : [{ name: "serve", containerPort: port }];
@@ -111,7 +111,7 @@ describe("planEndpointSlices()", () => {
     });
   });
 
-  it("creates slices for each IP family, with the pods that have such an address", () => {
+  it("creates slices per IP family, each with the pods that have an address in that family", () => {
     const pods = [pod("a", { second: "fd00::1" }), pod("b", { ip: "10.0.0.2" })];
     const shown = (ipFamilies: readonly string[]): unknown =>
       slicesOf(service({ ipFamilies }), pods).map(({ addressType, endpoints }) => [
@@ -228,7 +228,7 @@ describe("planEndpointSlices()", () => {
     expect(after?.[0]?.endpoints.at(-1)?.targetRef?.name).toBe("a-new-one");
   });
 
-  it("creates slices when the others are full, and deletes empty ones", () => {
+  it("creates a slice when the existing slices are full, and deletes empty slices", () => {
     const pods = Array.from({ length: 250 }, (_, i) => pod(`p${String(i).padStart(3, "0")}`));
     const present = slicesOf(service(), pods);
     const [first, second, third] = present.map(({ metadata }) => metadata.name);

@@ -84,7 +84,7 @@ function slicesOfFamily(
       ports: place.ports,
       endpoints: place.pods.map((pod) => ({
         addresses: [addressOf(pod, family) ?? ""], // The pod was selected because it has an address of this family.
-        ...endpoint(service, pod, nodeOf(pod.spec?.nodeName ?? "")),
+        ...buildEndpoint(service, pod, nodeOf(pod.spec?.nodeName ?? "")),
       })),
     });
     const old = present.find(({ metadata }) => metadata.name === name);
@@ -147,7 +147,11 @@ function slice(
   };
 }
 
-function endpoint(service: Service, pod: Pod, node: Node | undefined): Omit<Endpoint, "addresses"> {
+function buildEndpoint(
+  service: Service,
+  pod: Pod,
+  node: Node | undefined,
+): Omit<Endpoint, "addresses"> {
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const serving = isReady(pod);
   // A terminating pod is never "ready", unless the service publishes all addresses (KEP-1672).

@@ -135,7 +135,7 @@ describe("EndpointSliceController", () => {
     expect(await slices()).toHaveLength(2);
   });
 
-  it("deletes only the Endpoints of a deleted service, regardless of their creator", async () => {
+  it("deletes a deleted service's Endpoints, whoever created them, and keeps other Endpoints", async () => {
     await cluster.client.create(SERVICES, service);
     const written = { ...KEY, name: "written" };
     await cluster.client.create(SERVICES, { metadata: written, spec: { ports: [{ port: 80 }] } });

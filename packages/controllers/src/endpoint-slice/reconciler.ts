@@ -23,7 +23,7 @@ import {
   BY_NODE,
   type Controller,
   type ControllerContext,
-  createMissing,
+  createIfMissing,
   deleteByUid,
   type EventRecorder,
   labelKey,
@@ -65,7 +65,10 @@ export class EndpointSliceController implements Controller {
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#endpoints = context.informer(ENDPOINTS);
     this.#control = new SliceControl(context, MANAGED_BY);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("endpoint_slice"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("endpoint_slice"),
+    );
   }
 
   start(): void {
@@ -152,8 +155,8 @@ export class EndpointSliceController implements Controller {
     const client = this.#client;
     const wanted = planEndpoints(service, slices);
     const old = this.#endpoints.get(keyText(keyOf(service)));
-    if (!old) return createMissing(client, ENDPOINTS, wanted);
-    if (equalTrees(partsOf(old), partsOf(wanted))) return;
+    if (!old) return createIfMissing(client, ENDPOINTS, wanted);
+    if (equalTrees(comparedFields(old), comparedFields(wanted))) return;
     const { [OVER_CAPACITY]: _capacity, ...others } = old.metadata.annotations ?? {};
     const annotations = { ...others, ...wanted.metadata.annotations };
     const metadata = { ...old.metadata, labels: wanted.metadata.labels, annotations };
@@ -169,6 +172,6 @@ export class EndpointSliceController implements Controller {
   }
 }
 
-function partsOf({ metadata: { labels, annotations }, subsets }: Endpoints): unknown {
+function comparedFields({ metadata: { labels, annotations }, subsets }: Endpoints): unknown {
   return [subsets, labels, annotations?.[OVER_CAPACITY]];
 }

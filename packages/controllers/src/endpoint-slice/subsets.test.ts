@@ -21,7 +21,7 @@ describe("repackSubsets()", () => {
     expect(repackSubsets(subsets)).toEqual([{ addresses: [a, b], ports: [http, https] }]);
   });
 
-  it("separates ports that only some addresses serve, and keeps their readiness", () => {
+  it("puts ports that only some addresses serve into separate subsets, and keeps readiness", () => {
     const subsets = [
       { addresses: [a], notReadyAddresses: [b], ports: [http] },
       { addresses: [a], ports: [https] },

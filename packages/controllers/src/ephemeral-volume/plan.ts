@@ -3,7 +3,7 @@
  */
 import type { Stored } from "@sagong/api";
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { notForPod, volumeClaimName } from "@sagong/api/types";
+import { claimOwnerError, volumeClaimName } from "@sagong/api/types";
 import { controllerRef, isBeingDeleted } from "@sagong/client/controller";
 
 export type EphemeralPlan =
@@ -22,7 +22,7 @@ export function planEphemeral(
     const name = volumeClaimName(pod, volume) ?? "";
     const there = find(name);
     if (there) {
-      const why = notForPod(there, pod);
+      const why = claimOwnerError(there, pod);
       return why === undefined ? [] : [{ kind: "taken", volume: volume.name, why }];
     }
     const metadata = {

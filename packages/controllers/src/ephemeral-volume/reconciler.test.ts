@@ -42,7 +42,7 @@ describe("EphemeralVolumeController", () => {
     expect(next.metadata.uid).not.toBe(claim.metadata.uid);
   });
 
-  it("reports an existing claim of that name that the pod does not own, and keeps it", async () => {
+  it("reports and keeps an existing claim with the same name if the pod does not own it", async () => {
     await cluster.client.create(CLAIMS, { metadata: claimKey("web"), spec });
     await cluster.elapse(100);
     await runPod("web");

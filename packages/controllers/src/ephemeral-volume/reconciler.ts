@@ -38,7 +38,10 @@ export class EphemeralVolumeController implements Controller {
     this.#events = events;
     this.#pods = context.informer(PODS);
     this.#claims = context.informer(CLAIMS);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("ephemeral_volume"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("ephemeral_volume"),
+    );
   }
 
   start(): void {

@@ -11,7 +11,7 @@ import { CUSTOM_RESOURCE_DEFINITIONS, isConditionTrue } from "@sagong/api/kinds"
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type Controller, ControllerContext, EventRecorder } from "@sagong/client/controller";
-import { openDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
+import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { NamespaceController } from "../namespace/reconciler.js";
@@ -41,7 +41,7 @@ beforeAll(async () => {
     new NamespaceController(context),
     new ResourceQuotaController(context),
   ];
-  await context.synced();
+  await context.waitForSync();
   for (const controller of controllers) controller.start();
 });
 afterAll(async () => {
@@ -52,9 +52,9 @@ afterAll(async () => {
   await cluster.close();
 });
 
-async function define(plural: string, kind: string): Promise<Resource> {
+async function defineCustomResource(plural: string, kind: string): Promise<Resource> {
   const { client } = cluster;
-  await client.create(CUSTOM_RESOURCE_DEFINITIONS, openDefinition(plural, kind));
+  await client.create(CUSTOM_RESOURCE_DEFINITIONS, schemalessDefinition(plural, kind));
   await vi.waitFor(async () => {
     const key = { name: `${plural}.example.com` };
     const definition = await client.get(CUSTOM_RESOURCE_DEFINITIONS, key);
@@ -84,7 +84,7 @@ const ownerReferencesTo = ({
 
 it("a custom resource's dependents are deleted when the resource or its definition is deleted", async () => {
   const { client } = cluster;
-  const owners = await define("owners", "Owner");
+  const owners = await defineCustomResource("owners", "Owner");
   for (const name of ["a", "b"]) {
     const key = { namespace: "default", name };
     const owner = await client.create(owners, { metadata: key });
@@ -101,7 +101,7 @@ it("a custom resource's dependents are deleted when the resource or its definiti
 
 it("a custom resource is deleted with its owner or namespace, and quotas count it", async () => {
   const { client } = cluster;
-  const parts = await define("parts", "Part");
+  const parts = await defineCustomResource("parts", "Part");
   const namespace = "shop";
   await client.create(NAMESPACES, { metadata: { name: namespace } });
   const map = await client.create(CONFIG_MAPS, { metadata: { namespace, name: "owner" } });

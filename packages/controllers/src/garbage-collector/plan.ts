@@ -46,7 +46,7 @@ export function planCollection({ object, stateOf, dependents }: CollectorInput):
   const owned = isWaitedFor ? dependents() : [];
   if (owned.length > 0) {
     // The owner waits for this object, so this object must in turn wait for its own dependents.
-    if (!owned.some(isInForeground)) return { kind: "delete", policy: "Foreground" };
+    if (!owned.some(isForegroundDeleting)) return { kind: "delete", policy: "Foreground" };
     const unblocked = owners.map((owner) => ({ ...owner, blockOwnerDeletion: false }));
     return { kind: "delete", policy: "Foreground", unblocked };
   }
@@ -56,7 +56,7 @@ export function planCollection({ object, stateOf, dependents }: CollectorInput):
   return { kind: "delete", policy: "Background" };
 }
 
-export function isInForeground({ metadata }: KubeObject): boolean {
+export function isForegroundDeleting({ metadata }: KubeObject): boolean {
   const { deletionTimestamp, finalizers = [] } = metadata;
   return deletionTimestamp !== undefined && finalizers.includes(FOREGROUND);
 }

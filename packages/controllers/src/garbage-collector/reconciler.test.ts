@@ -36,7 +36,7 @@ function interceptClient(client: ObjectClient): ObjectClient {
   return { ...rest, patch, delete: remove } as unknown as ObjectClient; // All methods that it calls.
 }
 
-interface Traits {
+interface OwnershipOptions {
   readonly block?: boolean;
   readonly finalizers?: readonly string[];
 }
@@ -45,7 +45,11 @@ interface Traits {
  * Creates a config map with the given owners. The garbage collector only reads metadata, so any
  * kind works.
  */
-function make(name: string, owners: readonly ConfigMap[] = [], traits: Traits = {}) {
+function createOwnedConfigMap(
+  name: string,
+  owners: readonly ConfigMap[] = [],
+  traits: OwnershipOptions = {},
+) {
   const { block = false, finalizers = [] } = traits;
   const ownerReferences = owners.map((owner) => refTo(owner, { block }));
   return cluster.client.create(CONFIG_MAPS, {
@@ -78,18 +82,18 @@ const release = (object: ConfigMap) =>
 
 describe("GarbageCollector", () => {
   it("Background: deletes dependents after their owner, recursively", async () => {
-    const owner = await make("a");
-    const child = await make("b", [owner]);
-    await make("c", [child]);
-    await make("free");
+    const owner = await createOwnedConfigMap("a");
+    const child = await createOwnedConfigMap("b", [owner]);
+    await createOwnedConfigMap("c", [child]);
+    await createOwnedConfigMap("free");
     expect(await settleAndListNames()).toEqual(["a", "b", "c", "free"]);
     await remove(owner, "Background");
     expect(await settleAndListNames()).toEqual(["free"]);
   });
 
   it("keeps an object that has another owner, and removes the dangling reference", async () => {
-    const [first, second] = [await make("a"), await make("b")];
-    await make("c", [first, second]);
+    const [first, second] = [await createOwnedConfigMap("a"), await createOwnedConfigMap("b")];
+    await createOwnedConfigMap("c", [first, second]);
     await remove(first, "Background");
     expect(await settleAndListNames()).toEqual(["b", "c"]);
     expect((await get("c")).metadata.ownerReferences).toEqual([refTo(second)]);
@@ -98,8 +102,8 @@ describe("GarbageCollector", () => {
   });
 
   it("Orphan: keeps dependents, and removes their owner reference", async () => {
-    const owner = await make("a");
-    await make("b", [owner]);
+    const owner = await createOwnedConfigMap("a");
+    await createOwnedConfigMap("b", [owner]);
     await cluster.elapse(100);
     await remove(owner, "Orphan");
     expect(await settleAndListNames()).toEqual(["b"]);
@@ -107,10 +111,13 @@ describe("GarbageCollector", () => {
   });
 
   it("Foreground: the owner waits for blocking dependents, recursively", async () => {
-    const owner = await make("a");
-    const child = await make("b", [owner], { block: true });
-    const grandchild = await make("c", [child], { block: true, finalizers: ["example.com/x"] });
-    await make("d", [owner], { finalizers: ["example.com/x"] });
+    const owner = await createOwnedConfigMap("a");
+    const child = await createOwnedConfigMap("b", [owner], { block: true });
+    const grandchild = await createOwnedConfigMap("c", [child], {
+      block: true,
+      finalizers: ["example.com/x"],
+    });
+    await createOwnedConfigMap("d", [owner], { finalizers: ["example.com/x"] });
     await cluster.elapse(100);
     await remove(owner, "Foreground");
     expect(await settleAndListNames()).toEqual(["a", "b", "c", "d"]);
@@ -122,8 +129,11 @@ describe("GarbageCollector", () => {
   });
 
   it("Foreground: the owner is deleted once a dependent stops blocking it", async () => {
-    const owner = await make("a");
-    const child = await make("b", [owner], { block: true, finalizers: ["example.com/x"] });
+    const owner = await createOwnedConfigMap("a");
+    const child = await createOwnedConfigMap("b", [owner], {
+      block: true,
+      finalizers: ["example.com/x"],
+    });
     await cluster.elapse(100);
     await remove(owner, "Foreground");
     expect(await settleAndListNames()).toEqual(["a", "b"]);
@@ -133,8 +143,8 @@ describe("GarbageCollector", () => {
   });
 
   it("Foreground: deletes two objects that own each other", async () => {
-    const a = await make("a");
-    const b = await make("b", [a], { block: true });
+    const a = await createOwnedConfigMap("a");
+    const b = await createOwnedConfigMap("b", [a], { block: true });
     const metadata = { ownerReferences: [refTo(b, { block: true })] };
     await cluster.client.patch(CONFIG_MAPS, keyOf(a), { metadata }, { type: "merge" });
     await cluster.elapse(100);
@@ -143,12 +153,12 @@ describe("GarbageCollector", () => {
   });
 
   it("deletes a new object whose owner was already deleted or replaced", async () => {
-    const owner = await make("a");
+    const owner = await createOwnedConfigMap("a");
     await remove(owner, "Background");
-    await make("late", [owner]);
+    await createOwnedConfigMap("late", [owner]);
     expect(await settleAndListNames()).toEqual([]);
-    await make("a"); // A new object with the same name.
-    await make("later", [owner]);
+    await createOwnedConfigMap("a"); // A new object with the same name.
+    await createOwnedConfigMap("later", [owner]);
     expect(await settleAndListNames()).toEqual(["a"]);
   });
 
@@ -162,7 +172,7 @@ describe("GarbageCollector", () => {
   });
 
   it("treats an owner in another namespace as missing", async () => {
-    const owner = await make("a");
+    const owner = await createOwnedConfigMap("a");
     await cluster.client.create(NAMESPACES, { metadata: { name: "other" } });
     await cluster.client.create(CONFIG_MAPS, {
       metadata: { namespace: "other", name: "b", ownerReferences: [refTo(owner)] },
@@ -176,7 +186,7 @@ describe("GarbageCollector", () => {
   });
 
   it("follows owner references across kinds", async () => {
-    const owner = await make("a");
+    const owner = await createOwnedConfigMap("a");
     const metadata = { namespace: "default", name: "s", ownerReferences: [refTo(owner)] };
     await cluster.client.create(SECRETS, { metadata });
     await remove(owner, "Background");
@@ -185,8 +195,8 @@ describe("GarbageCollector", () => {
   });
 
   it("G1: keeps an object that got another owner while it was being checked", async () => {
-    const [first, second] = [await make("a"), await make("b")];
-    await make("c", [first]);
+    const [first, second] = [await createOwnedConfigMap("a"), await createOwnedConfigMap("b")];
+    await createOwnedConfigMap("c", [first]);
     await cluster.elapse(100);
     let adopted = false;
     beforeWrite = async (client) => {

@@ -21,7 +21,7 @@ import { type GraphNode, OwnerGraph } from "./owner-graph.js";
 import {
   blocksOwnerDeletion,
   FOREGROUND,
-  isInForeground,
+  isForegroundDeleting,
   ORPHAN,
   type OwnerState,
   planCollection,
@@ -43,20 +43,20 @@ export class GarbageCollector implements Controller {
     const context = shared.as("generic-garbage-collector");
     this.#context = context;
     this.#events = events;
-    this.#resources = resources.filter(isCollected);
+    this.#resources = resources.filter(isMonitored);
     for (const resource of this.#resources) context.informer(resource);
     this.#served = new ServedResources(context, resources, (change) =>
       this.#resyncMonitors(change),
     );
     this.#queue = new WorkQueue(
       (uid) => this.#reconcile(uid),
-      context.queue("garbage_collector_attempt_to_delete"),
+      context.queueDependencies("garbage_collector_attempt_to_delete"),
       WORKERS,
     );
   }
 
   start(): void {
-    for (const resource of this.#resources) this.#follow(resource);
+    for (const resource of this.#resources) this.#watchResource(resource);
     this.#served.start();
   }
 
@@ -65,7 +65,7 @@ export class GarbageCollector implements Controller {
     await this.#queue.close();
   }
 
-  #follow(resource: Resource): void {
+  #watchResource(resource: Resource): void {
     this.#context.informer(resource).onChange((now, before) => {
       if (!now) return before && this.#forget(before);
       const { uid, ownerReferences = [], deletionTimestamp } = now.metadata;
@@ -85,11 +85,11 @@ export class GarbageCollector implements Controller {
    */
   async #resyncMonitors({ added, removed }: ResourcesChange): Promise<void> {
     const others = this.#resources.filter((one) => !removed.includes(one));
-    this.#resources = [...others, ...added.filter(isCollected)];
-    for (const resource of added.filter(isCollected)) this.#follow(resource);
-    for (const resource of removed.filter(isCollected)) {
+    this.#resources = [...others, ...added.filter(isMonitored)];
+    for (const resource of added.filter(isMonitored)) this.#watchResource(resource);
+    for (const resource of removed.filter(isMonitored)) {
       const left = this.#context.informer(resource).list();
-      await this.#context.forget(resource);
+      await this.#context.closeInformers(resource);
       for (const object of left) this.#forget(object);
     }
   }
@@ -131,7 +131,8 @@ export class GarbageCollector implements Controller {
         return this.#setOwners(known, action.owners);
       case "delete":
         // The informer reports the new version, which is then deleted.
-        if (action.unblocked && blocksAny(known)) return this.#setOwners(known, action.unblocked);
+        if (action.unblocked && blocksAnyOwner(known))
+          return this.#setOwners(known, action.unblocked);
         await this.#context.client.delete(resource, keyOf(object), {
           propagationPolicy: action.policy,
           preconditions: { uid, resourceVersion },
@@ -150,7 +151,7 @@ export class GarbageCollector implements Controller {
         this.#recordInvalidOwner(owner, dependent);
         return namespace === undefined ? "solid" : "dangling";
       }
-      return isInForeground(known.object) ? "waiting" : "solid";
+      return isForegroundDeleting(known.object) ? "waiting" : "solid";
     }
     // The reference and the informer may use different versions of the API group.
     const group = owner.apiVersion.includes("/") ? owner.apiVersion.split("/")[0] : "";
@@ -162,7 +163,7 @@ export class GarbageCollector implements Controller {
       const key = resource.namespaced ? { namespace, name: owner.name } : { name: owner.name };
       const there = await this.#context.client.get(resource, key);
       if (there.metadata.uid !== owner.uid) return "dangling";
-      return isInForeground(there) ? "waiting" : "solid";
+      return isForegroundDeleting(there) ? "waiting" : "solid";
     } catch (error) {
       if (isApiError(error, "NotFound")) return "dangling";
       throw error;
@@ -224,11 +225,11 @@ export class GarbageCollector implements Controller {
  * Whether the collector follows the resource. Events are excluded: they have no owners or
  * dependents, and there are many of them.
  */
-function isCollected({ resource }: Resource): boolean {
+function isMonitored({ resource }: Resource): boolean {
   return resource !== "events";
 }
 
-function blocksAny({ object }: GraphNode): boolean {
+function blocksAnyOwner({ object }: GraphNode): boolean {
   return (object.metadata.ownerReferences ?? []).some(
     ({ blockOwnerDeletion }) => blockOwnerDeletion === true,
   );

@@ -10,7 +10,7 @@ type Past = readonly (readonly [secondsAgo: number, replicas: number])[];
 const pastRecommendations = (entries: Past = []) =>
   entries.map(([seconds, replicas]) => ({ replicas, atMs: NOW - seconds * 1_000 }));
 
-interface Case {
+interface BehaviorCase {
   readonly current: number;
   readonly wanted: number;
   readonly recommended?: Past;
@@ -18,7 +18,7 @@ interface Case {
   readonly behavior?: HorizontalPodAutoscalerBehavior;
 }
 
-function allow({ current, wanted, recommended, changes, behavior }: Case) {
+function runLimitReplicas({ current, wanted, recommended, changes, behavior }: BehaviorCase) {
   const history: ScalingHistory = {
     recommended: pastRecommendations(recommended),
     changes: pastRecommendations(changes),
@@ -64,8 +64,8 @@ describe("limitReplicas() without a behaviour", () => {
       { current: 8, wanted: 3, recommended: [[301, 8]] },
       [3, READY, FREE],
     ],
-  ] satisfies [string, Case, unknown[]][])("%s", (_name, given, expected) => {
-    expect(allow(given)).toEqual(expected);
+  ] satisfies [string, BehaviorCase, unknown[]][])("%s", (_name, given, expected) => {
+    expect(runLimitReplicas(given)).toEqual(expected);
   });
 });
 
@@ -120,7 +120,7 @@ describe("limitReplicas() with a behaviour", () => {
       { current: 8, wanted: 3, recommended: [[299, 7]], behavior: up(both) },
       [7, "ScaleDownStabilized=True", FREE],
     ],
-  ] satisfies [string, Case, unknown[]][])("%s", (_name, given, expected) => {
-    expect(allow(given)).toEqual(expected);
+  ] satisfies [string, BehaviorCase, unknown[]][])("%s", (_name, given, expected) => {
+    expect(runLimitReplicas(given)).toEqual(expected);
   });
 });

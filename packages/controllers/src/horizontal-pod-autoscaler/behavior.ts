@@ -4,7 +4,7 @@
  * of recommendations and changes is passed in and returned.
  */
 import type { HPAScalingRules, HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
-import type { Finding } from "./conditions.js";
+import type { ConditionUpdate } from "./conditions.js";
 
 interface Recommendation {
   readonly replicas: number;
@@ -31,7 +31,7 @@ export interface ScalingInput {
 
 export interface LimitedReplicas {
   readonly replicas: number;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ConditionUpdate[];
 }
 
 /** Default of --horizontal-pod-autoscaler-downscale-stabilization. */
@@ -50,7 +50,7 @@ const MS_PER_SECOND = 1_000;
  * The initial history. The current size counts as a recommendation, so that a restart of the
  * controller does not remove pods.
  */
-export function openHistory(replicas: number, nowMs: number): ScalingHistory {
+export function initialHistory(replicas: number, nowMs: number): ScalingHistory {
   return { recommended: [{ replicas, atMs: nowMs }], changes: [] };
 }
 
@@ -75,7 +75,7 @@ export function limitReplicas(wish: ScalingInput): LimitedReplicas {
     status: isLimited ? "True" : "False",
     ...limit,
   } as const;
-  return { replicas, findings: [stabilizationFinding(wish, steady), limited] };
+  return { replicas, findings: [stabilizationCondition(wish, steady), limited] };
 }
 
 /**
@@ -94,7 +94,7 @@ function stabilize({ spec: { behavior }, history, current, wanted, nowMs }: Scal
   return Math.min(Math.max(current, least), most);
 }
 
-function stabilizationFinding({ wanted }: ScalingInput, steady: number): Finding {
+function stabilizationCondition({ wanted }: ScalingInput, steady: number): ConditionUpdate {
   const able = { type: "AbleToScale", status: "True" } as const;
   if (steady === wanted)
     return {
@@ -112,16 +112,16 @@ function stabilizationFinding({ wanted }: ScalingInput, steady: number): Finding
   return { ...able, reason: "ScaleDownStabilized", message };
 }
 
-interface Bound {
+interface ReplicaLimit {
   readonly replicas: number;
   readonly reason: string;
   readonly message: string;
 }
 
-function applyLimits(wish: ScalingInput): Bound {
+function applyLimits(wish: ScalingInput): ReplicaLimit {
   const { current, wanted, spec } = wish;
   const { minReplicas = 1, maxReplicas } = spec;
-  const up = Math.max(current, fastestUp(wish));
+  const up = Math.max(current, scaleUpLimit(wish));
   if (wanted > Math.min(maxReplicas, up)) {
     return maxReplicas > up
       ? { replicas: up, reason: "ScaleUpLimit", message: rateLimitMessage("increasing") }
@@ -131,7 +131,7 @@ function applyLimits(wish: ScalingInput): Bound {
           message: replicaLimitMessage("more", "maximum"),
         };
   }
-  const down = Math.min(current, fastestDown(wish));
+  const down = Math.min(current, scaleDownLimit(wish));
   if (wanted < Math.max(minReplicas, down)) {
     return minReplicas < down
       ? { replicas: down, reason: "ScaleDownLimit", message: rateLimitMessage("decreasing") }
@@ -153,18 +153,18 @@ function replicaLimitMessage(comparison: string, end: string): string {
   return `the desired replica count is ${comparison} than the ${end} replica count`;
 }
 
-function fastestUp(wish: ScalingInput): number {
+function scaleUpLimit(wish: ScalingInput): number {
   const { current, spec } = wish;
   const rules = spec.behavior?.scaleUp;
   if (!rules) return Math.max(GROWTH * current, MIN_GROWN);
-  const ends = endsOf(rules, wish, { direction: 1, round: Math.ceil });
+  const ends = policyLimitsOf(rules, wish, { direction: 1, round: Math.ceil });
   return rules.selectPolicy === "Min" ? Math.min(...ends) : Math.max(...ends);
 }
 
-function fastestDown(wish: ScalingInput): number {
+function scaleDownLimit(wish: ScalingInput): number {
   const rules = wish.spec.behavior?.scaleDown;
   if (!rules) return 0;
-  const ends = endsOf(rules, wish, { direction: -1, round: Math.trunc });
+  const ends = policyLimitsOf(rules, wish, { direction: -1, round: Math.trunc });
   return rules.selectPolicy === "Min" ? Math.max(...ends) : Math.min(...ends);
 }
 
@@ -177,7 +177,7 @@ interface ScalingDirection {
  * The limit of each policy, calculated from the number of replicas at the start of the policy's
  * period.
  */
-function endsOf(
+function policyLimitsOf(
   { selectPolicy, policies = [] }: HPAScalingRules,
   { history, current, nowMs }: ScalingInput,
   { direction, round }: ScalingDirection,

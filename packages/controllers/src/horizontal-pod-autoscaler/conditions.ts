@@ -1,7 +1,7 @@
 /** Conditions in the status of an autoscaler. Pure. */
 import type { HorizontalPodAutoscalerCondition } from "@sagong/api/gen/autoscaling-v2";
 
-export interface Finding {
+export interface ConditionUpdate {
   readonly type: "AbleToScale" | "ScalingActive" | "ScalingLimited";
   readonly status: "True" | "False";
   readonly reason: string;
@@ -12,9 +12,9 @@ export interface Finding {
  * Merges findings into the conditions. A later finding replaces an earlier one of the same type.
  * The transition time only changes with the condition's status.
  */
-export function withFindings(
+export function mergeConditions(
   before: readonly HorizontalPodAutoscalerCondition[],
-  findings: readonly Finding[],
+  findings: readonly ConditionUpdate[],
   nowText: string,
 ): readonly HorizontalPodAutoscalerCondition[] {
   const conditions = new Map(before.map((one) => [one.type, one]));

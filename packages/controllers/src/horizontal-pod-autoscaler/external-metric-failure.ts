@@ -29,7 +29,7 @@ export function externalMetricFailure(
   }
   if (type === "External" && external) {
     const { name, selector } = external.metric;
-    const which = `${namespace}/${name}/${goText(selector)}`;
+    const which = `${namespace}/${name}/${goSelectorText(selector)}`;
     return {
       reason: "FailedGetExternalMetric",
       what: "external metric value",
@@ -41,7 +41,7 @@ export function externalMetricFailure(
 }
 
 /** Formats a selector as Go prints it. */
-function goText(selector: LabelSelector | undefined): string {
+function goSelectorText(selector: LabelSelector | undefined): string {
   if (!selector) return "nil";
   const { matchLabels = {}, matchExpressions = [] } = selector;
   const labels = Object.entries(matchLabels)

@@ -1,9 +1,9 @@
 /** Calculates the number of replicas for custom and external metrics. Pure. */
 import type { MetricSpec, MetricTarget, MetricValueStatus } from "@sagong/api/gen/autoscaling-v2";
-import { canonicalQuantity, milliOf } from "@sagong/api/meta";
+import { canonicalQuantity, toMilliUnits } from "@sagong/api/meta";
 import { externalMetricFailure } from "./external-metric-failure.js";
 import type { ExternalReading } from "./external-metrics.js";
-import type { MetricFailure, Observation, Proposal } from "./metric-proposals.js";
+import type { MetricFailure, MetricsObservation, Proposal } from "./metric-proposals.js";
 import type { Failure } from "./pod-groups.js";
 import { replicasByUsage, type Tolerance } from "./replica-calculator.js";
 
@@ -19,7 +19,7 @@ export function externalMetricProposal(
     tolerance,
     reading,
   }: {
-    readonly observation: Observation;
+    readonly observation: MetricsObservation;
     readonly tolerance: Tolerance;
     readonly reading: ExternalReading | undefined;
   },
@@ -32,14 +32,14 @@ export function externalMetricProposal(
   if ("failure" in reading) return refuse(reading);
   const sum = reading.values.reduce((total, { milli }) => total + milli, 0);
   if (type === "Pods" && pods) {
-    const found = byPods(pods.target, { reading, observation, tolerance });
+    const found = proposeByPodsMetric(pods.target, { reading, observation, tolerance });
     if ("failure" in found) return refuse(found);
     const status = { type, pods: { metric: pods.metric, current: found.current } };
     return { replicas: found.replicas, by: `pods metric ${pods.metric.name}`, status };
   }
   const { target, metric: identifier } = object ?? external ?? {};
   if (!target || !identifier) return refuse({ failure: "" });
-  const found = byValue(target, { milli: sum, observation, tolerance });
+  const found = proposeByValueMetric(target, { milli: sum, observation, tolerance });
   if ("failure" in found) return refuse(found);
   const { replicas, current } = found;
   if (object) {
@@ -53,7 +53,7 @@ export function externalMetricProposal(
 
 interface PodsMetricInput {
   readonly reading: Exclude<ExternalReading, Failure>;
-  readonly observation: Observation;
+  readonly observation: MetricsObservation;
   readonly tolerance: Tolerance;
 }
 
@@ -61,7 +61,7 @@ interface PodsMetricInput {
  * Calculates replicas from one value per pod, in the same way as for the usage of a resource
  * without requests.
  */
-function byPods(
+function proposeByPodsMetric(
   { averageValue }: MetricTarget,
   { reading, observation, tolerance }: PodsMetricInput,
 ): MetricProposal | Failure {
@@ -72,7 +72,7 @@ function byPods(
     window: "0s",
     containers: [{ name: "", usage: { cpu: "0", memory: `${milli}m` } }],
   }));
-  const target = { averageMilli: milliOf(averageValue) };
+  const target = { averageMilli: toMilliUnits(averageValue) };
   const found = replicasByUsage({ ...observation, metrics, resource: "memory", target, tolerance });
   if ("failure" in found) return found;
   const current = { averageValue: canonicalQuantity(`${found.averageMilli}m`) };
@@ -81,11 +81,11 @@ function byPods(
 
 interface ValueMetricInput {
   readonly milli: number;
-  readonly observation: Observation;
+  readonly observation: MetricsObservation;
   readonly tolerance: Tolerance;
 }
 
-function byValue(
+function proposeByValueMetric(
   { value, averageValue }: MetricTarget,
   { milli, observation, tolerance }: ValueMetricInput,
 ): MetricProposal | Failure {
@@ -93,7 +93,7 @@ function byValue(
   const isWithin = (ratio: number): boolean =>
     1 - tolerance.down <= ratio && ratio <= 1 + tolerance.up;
   if (value !== undefined) {
-    const ratio = milli / milliOf(value);
+    const ratio = milli / toMilliUnits(value);
     const ready = pods.filter(isReady).length;
     const wanted = Math.ceil(replicas === 0 ? ratio : ratio * ready);
     const current = { value: canonicalQuantity(`${milli}m`) };
@@ -103,14 +103,14 @@ function byValue(
     return {
       failure: "invalid metric source: neither a value target nor an average value target was set",
     };
-  const target = milliOf(averageValue);
+  const target = toMilliUnits(averageValue);
   const isEnough = replicas > 0 && isWithin(milli / (target * replicas));
   const average = Math.ceil(milli / Math.max(replicas, 1));
   const current = { averageValue: canonicalQuantity(`${average}m`) };
   return { replicas: isEnough ? replicas : Math.ceil(milli / target), current };
 }
 
-function isReady({ status }: Observation["pods"][number]): boolean {
+function isReady({ status }: MetricsObservation["pods"][number]): boolean {
   const isRunning = status?.phase === "Running";
   return (
     isRunning &&

@@ -2,9 +2,9 @@
  * Reads metrics from add-on servers behind an APIService: custom.metrics.k8s.io for metrics of pods
  * and other objects, external.metrics.k8s.io for all other metrics (k8s.io/metrics, pkg/client).
  */
-import { isApiError, type KubeObject, notServed, type Resource } from "@sagong/api";
+import { isApiError, type KubeObject, notServedError, type Resource } from "@sagong/api";
 import type { MetricIdentifier, MetricSpec } from "@sagong/api/gen/autoscaling-v2";
-import { milliOf } from "@sagong/api/meta";
+import { toMilliUnits } from "@sagong/api/meta";
 import { selectorText } from "@sagong/api/selectors";
 import { errorText } from "@sagong/base";
 import type { ListOptions, ObjectClient } from "@sagong/client";
@@ -75,7 +75,7 @@ export class ExternalMetrics {
       return await this.#list(resource, { namespace, labelSelector: selectorText(selector ?? {}) });
     } catch (error) {
       if (!isApiError(error)) throw error;
-      const isUnserved = errorText(error) === errorText(notServed());
+      const isUnserved = errorText(error) === errorText(notServedError());
       const which = isUnserved ? ` (get ${name}.${EXTERNAL.group})` : "";
       return fetchFailure("external", errorText(error) + which);
     }
@@ -89,7 +89,7 @@ export class ExternalMetrics {
       } catch (error) {
         if (!isApiError(error)) throw error;
         // The server may support only the other version.
-        if (errorText(error) !== errorText(notServed()))
+        if (errorText(error) !== errorText(notServedError()))
           return fetchFailure("custom", errorText(error));
       }
     }
@@ -102,7 +102,7 @@ export class ExternalMetrics {
     return {
       values: items.map(({ describedObject, value }) => ({
         name: describedObject?.name ?? "",
-        milli: milliOf(value),
+        milli: toMilliUnits(value),
       })),
     };
   }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { openHistory } from "./behavior.js";
-import { idleAtMs, type IdleWorkload, planByUse, stopsWhenIdle } from "./idle-plan.js";
+import { initialHistory } from "./behavior.js";
+import { idleAtMs, type IdleWorkload, planByTraffic, stopsWhenIdle } from "./idle-plan.js";
 
 const NOW = 1_000_000;
 const RUNNING: IdleWorkload = {
@@ -23,8 +23,8 @@ it.each([
   ["starts when a client is waiting", { replicas: 0, lastUseMs: NOW }, 1],
   ["stays stopped while it is unused", { replicas: 0, lastUseMs: undefined }, 0],
   ["starts if its traffic cannot be observed", { replicas: 0, obstacle: "UDP" }, 1],
-])("planByUse(): a workload %s", (_name, change, expected) => {
-  expect(planByUse({ ...RUNNING, ...change }, openHistory(2, NOW))?.replicas).toBe(expected);
+])("planByTraffic() decides that a workload %s", (_name, change, expected) => {
+  expect(planByTraffic({ ...RUNNING, ...change }, initialHistory(2, NOW))?.replicas).toBe(expected);
 });
 
 it("idleAtMs() is the time of the next decision, if there is one", () => {
@@ -32,7 +32,7 @@ it("idleAtMs() is the time of the next decision, if there is one", () => {
   expect(idleAtMs({ ...RUNNING, replicas: 0 })).toBeUndefined();
 });
 
-it("stopsWhenIdle() defers to metrics that have a value even when no pod runs", () => {
+it("stopsWhenIdle() is false if a metric has a value even when no pod runs", () => {
   const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, maxReplicas: 3 };
   expect(stopsWhenIdle({ ...spec, minReplicas: 0, metrics: [{ type: "Resource" }] })).toBe(true);
   expect(stopsWhenIdle({ ...spec, minReplicas: 0, metrics: [{ type: "External" }] })).toBe(false);

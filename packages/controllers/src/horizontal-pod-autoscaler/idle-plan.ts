@@ -5,10 +5,10 @@
  */
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
 import type { ScalingHistory } from "./behavior.js";
-import type { Finding } from "./conditions.js";
+import type { ConditionUpdate } from "./conditions.js";
 import type { ScalingPlan } from "./plan.js";
 
-export interface ServiceUse {
+export interface ServiceTraffic {
   /**
    * Time of the last traffic to any of the workload's Services. Undefined if no traffic is known.
    */
@@ -17,7 +17,7 @@ export interface ServiceUse {
   readonly obstacle: string | undefined;
 }
 
-export interface IdleWorkload extends ServiceUse {
+export interface IdleWorkload extends ServiceTraffic {
   readonly replicas: number;
   readonly maxReplicas: number;
   /** The time since which the workload has had pods. A new workload gets the full idle timeout. */
@@ -42,13 +42,13 @@ export function idleAtMs(workload: IdleWorkload): number | undefined {
 }
 
 /** The plan that starts or stops the workload. Undefined if its other metrics decide. */
-export function planByUse(
+export function planByTraffic(
   workload: IdleWorkload,
   history: ScalingHistory,
 ): ScalingPlan | undefined {
   const { replicas, maxReplicas, lastUseMs, timeoutMs, nowMs, obstacle } = workload;
   const plan = (count: number, reason: string, message: string): ScalingPlan => {
-    const finding: Finding = { type: "ScalingActive", status: "True", reason, message };
+    const finding: ConditionUpdate = { type: "ScalingActive", status: "True", reason, message };
     return {
       replicas: count,
       reason: message,

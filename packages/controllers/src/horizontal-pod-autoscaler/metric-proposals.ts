@@ -11,13 +11,13 @@ import type {
 } from "@sagong/api/gen/autoscaling-v2";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodMetrics } from "@sagong/api/kinds";
-import { canonicalQuantity, milliOf } from "@sagong/api/meta";
+import { canonicalQuantity, toMilliUnits } from "@sagong/api/meta";
 import { externalMetricProposal } from "./external-metric-proposal.js";
 import type { ExternalReading } from "./external-metrics.js";
 import type { Failure } from "./pod-groups.js";
 import { replicasByUsage, toleranceOf, type UsageTarget } from "./replica-calculator.js";
 
-export interface Observation {
+export interface MetricsObservation {
   readonly spec: HorizontalPodAutoscalerSpec;
   readonly namespace: string;
   /** Current number of replicas. */
@@ -44,11 +44,14 @@ export interface MetricFailure extends Failure {
   readonly what: string;
 }
 
-export function proposalOf(metric: MetricSpec, observation: Observation): Proposal | MetricFailure {
+export function proposalOf(
+  metric: MetricSpec,
+  observation: MetricsObservation,
+): Proposal | MetricFailure {
   const { type, resource, containerResource } = metric;
   if (type === "Resource" && resource) {
     const { name, target } = resource;
-    const found = byUse({ name, target }, observation);
+    const found = proposeByResourceUsage({ name, target }, observation);
     const [reason, what] = ["FailedGetResourceMetric", `${name} resource metric value`];
     if ("failure" in found) return { ...found, reason, what };
     const { replicas, current, unit } = found;
@@ -57,7 +60,7 @@ export function proposalOf(metric: MetricSpec, observation: Observation): Propos
   }
   if (type === "ContainerResource" && containerResource) {
     const { name, container, target } = containerResource;
-    const found = byUse({ name, container, target }, observation);
+    const found = proposeByResourceUsage({ name, container, target }, observation);
     const [reason, what] = ["FailedGetContainerResourceMetric", `${name} container metric value`];
     if ("failure" in found) return { ...found, reason, what };
     const { replicas, current, unit } = found;
@@ -85,12 +88,15 @@ interface ResourceProposal {
   readonly unit: string;
 }
 
-function byUse(use: ResourceMetric, observation: Observation): ResourceProposal | Failure {
+function proposeByResourceUsage(
+  use: ResourceMetric,
+  observation: MetricsObservation,
+): ResourceProposal | Failure {
   const { name: resource, container } = use;
   const { averageValue, averageUtilization } = use.target;
   const target: UsageTarget | undefined =
     averageValue !== undefined
-      ? { averageMilli: milliOf(averageValue) }
+      ? { averageMilli: toMilliUnits(averageValue) }
       : averageUtilization !== undefined
         ? { utilizationPercent: averageUtilization }
         : undefined;

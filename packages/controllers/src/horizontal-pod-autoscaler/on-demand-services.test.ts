@@ -45,7 +45,7 @@ async function autoscale(spec: Partial<HorizontalPodAutoscalerSpec> = {}): Promi
 }
 
 /** Reports the use of the Service, as a proxy does. */
-async function use(name: string): Promise<void> {
+async function reportTraffic(name: string): Promise<void> {
   const lastTimestamp = new Date(cluster.clock.wallMs()).toISOString().replace(/\.\d+/, "");
   await cluster.client.create(EVENTS, {
     metadata: { namespace: "default", name },
@@ -63,18 +63,18 @@ it("a workload stops after the idle timeout, and starts when its Service is used
   await autoscale();
   await cluster.until(async () => (await mark()) === "web");
   await cluster.elapse(50_000);
-  await use("first");
+  await reportTraffic("first");
   await cluster.elapse(50_000);
   expect(await getReplicas()).toBe(1);
   await cluster.until(async () => (await getReplicas()) === 0);
   await cluster.elapse(200_000);
   expect(await getReplicas()).toBe(0);
-  await use("second");
+  await reportTraffic("second");
   await cluster.elapse(1_000);
   expect(await getReplicas()).toBe(1);
 });
 
-it("the on-demand mark is removed with the autoscaler, or when minReplicas is not 0", async () => {
+it("the on-demand mark is removed when the autoscaler is deleted or minReplicas is not 0", async () => {
   await autoscale();
   await cluster.until(async () => (await mark()) === "web");
   await cluster.client.patch(HORIZONTAL_POD_AUTOSCALERS, KEY, { spec: { minReplicas: 1 } }, MERGE);

@@ -18,7 +18,7 @@ import { matchesLabels } from "@sagong/api/selectors";
 import { ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/types";
 import { BY_NAMESPACE, type ControllerContext } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import type { ServiceUse } from "./idle-plan.js";
+import type { ServiceTraffic } from "./idle-plan.js";
 
 export class OnDemandServices {
   readonly #context: ControllerContext;
@@ -50,10 +50,10 @@ export class OnDemandServices {
    * Marks the Services that select pods with these labels, and reports when the Services were last
    * used.
    */
-  async follow(
+  async trackTraffic(
     autoscaler: HorizontalPodAutoscaler,
     labels: Readonly<Record<string, string>>,
-  ): Promise<ServiceUse> {
+  ): Promise<ServiceTraffic> {
     const policies = this.#context.informer(NETWORK_POLICIES);
     await Promise.all([this.#followEvents().synced(), policies.synced()]);
     const { namespace = "" } = autoscaler.metadata;
@@ -65,7 +65,7 @@ export class OnDemandServices {
       .index(BY_NAMESPACE)
       .get(namespace)
       .find(({ spec }) => matchesLabels(spec?.podSelector, labels));
-    const obstacle = obstacleOf(services, policy);
+    const obstacle = findOnDemandBlocker(services, policy);
     await this.#mark(keyText(keyOf(autoscaler)), obstacle === undefined ? services : []);
     const times = services.flatMap((one) => this.#lastUseMs.get(keyText(keyOf(one))) ?? []);
     return { obstacle, lastUseMs: times.length > 0 ? Math.max(...times) : undefined };
@@ -139,7 +139,7 @@ function selects(
 }
 
 /** Explains why some traffic to the pods would go unnoticed or would bypass a network policy. */
-function obstacleOf(
+function findOnDemandBlocker(
   services: readonly Service[],
   policy: KubeObject | undefined,
 ): string | undefined {

@@ -1,6 +1,6 @@
 import type { MetricSpec, MetricTarget } from "@sagong/api/gen/autoscaling-v2";
 import { describe, expect, it } from "vitest";
-import { openHistory } from "./behavior.js";
+import { initialHistory } from "./behavior.js";
 import { proposalOf } from "./metric-proposals.js";
 import type { ExternalReading } from "./external-metrics.js";
 import { planByBounds, planByMetrics } from "./plan.js";
@@ -56,13 +56,13 @@ function observationWith(
 }
 
 const plan = (...given: Parameters<typeof observationWith>) =>
-  planByMetrics(observationWith(...given), openHistory(2, NOW));
+  planByMetrics(observationWith(...given), initialHistory(2, NOW));
 
 describe("planByBounds()", () => {
   const at = (replicas: number) =>
     planByBounds(
       { scaleTargetRef, minReplicas: 2, maxReplicas: 5 },
-      { replicas, history: openHistory(replicas, NOW) },
+      { replicas, history: initialHistory(replicas, NOW) },
     );
 
   it("ignores a target that was scaled to zero", () => {
@@ -77,7 +77,7 @@ describe("planByBounds()", () => {
 });
 
 describe("planByMetrics()", () => {
-  it("uses the largest proposal, and reports each metric beside its target", () => {
+  it("uses the highest proposed replica count, and reports each metric with its target", () => {
     expect(plan([cpu(50), memory("32Mi")])).toMatchObject({
       replicas: 4,
       reason: "cpu resource utilization (percentage of request) above target",

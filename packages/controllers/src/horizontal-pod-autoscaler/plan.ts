@@ -4,10 +4,10 @@
  */
 import type { HorizontalPodAutoscalerSpec, MetricStatus } from "@sagong/api/gen/autoscaling-v2";
 import { limitReplicas, type ScalingHistory, withRecommendation } from "./behavior.js";
-import type { Finding } from "./conditions.js";
+import type { ConditionUpdate } from "./conditions.js";
 import {
   type MetricFailure,
-  type Observation,
+  type MetricsObservation,
   type Proposal,
   proposalOf,
 } from "./metric-proposals.js";
@@ -20,7 +20,7 @@ export interface ScalingPlan {
   readonly replicas: number | undefined;
   /** Reason for a change of the number of replicas. */
   readonly reason: string;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ConditionUpdate[];
   /**
    * Status of each metric, in the order of the autoscaler's metrics. Empty if no metric was read.
    */
@@ -55,7 +55,10 @@ export function planByBounds(
   return undefined;
 }
 
-export function planByMetrics(observation: Observation, history: ScalingHistory): ScalingPlan {
+export function planByMetrics(
+  observation: MetricsObservation,
+  history: ScalingHistory,
+): ScalingPlan {
   const { spec, replicas: current, nowMs } = observation;
   const answers = (spec.metrics ?? []).map((metric) => proposalOf(metric, observation));
   const proposals = answers.filter((one): one is Proposal => !("failure" in one));
@@ -102,7 +105,7 @@ export function planByMetrics(observation: Observation, history: ScalingHistory)
  * The plan for several autoscalers that share a target. No autoscaler scales the target, because
  * they would work against each other.
  */
-export function planAmongRivals(
+export function planForSharedTarget(
   selector: string,
   { rivals, history }: { readonly rivals: readonly string[]; readonly history: ScalingHistory },
 ): ScalingPlan {

@@ -1,7 +1,7 @@
 /** Selects the pods whose resource usage represents the load. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodMetrics } from "@sagong/api/kinds";
-import { milliOf } from "@sagong/api/meta";
+import { toMilliUnits } from "@sagong/api/meta";
 import { parseDurationMs } from "@sagong/base";
 
 export interface MeasuredPods {
@@ -82,7 +82,7 @@ function samplesOf({
       resource === "cpu" || resource === "memory" ? usage[resource] : undefined,
     );
     if (amounts.some((one) => one === undefined)) continue;
-    const milli = amounts.reduce((sum, one) => sum + milliOf(one), 0);
+    const milli = amounts.reduce((sum, one) => sum + toMilliUnits(one), 0);
     const atMs = Date.parse(timestamp);
     samples.set(name, { milli, atMs, windowMs: parseDurationMs(window) ?? 0 });
   }

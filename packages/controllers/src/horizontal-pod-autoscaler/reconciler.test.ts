@@ -40,7 +40,7 @@ function clientWithMetrics(client: ObjectClient): ObjectClient {
   };
 }
 
-async function open(replicas = 1): Promise<void> {
+async function openCluster(replicas = 1): Promise<void> {
   usedMilli = undefined;
   cluster = await openControllerCluster({
     through: clientWithMetrics,
@@ -95,7 +95,7 @@ const listConditionReasons = async () =>
 
 describe("HorizontalPodAutoscalerController", () => {
   it("scales a busy deployment to its maximum, and scales it down five minutes after the load ends", async () => {
-    await open();
+    await openCluster();
     await cluster.elapse(60_000);
     usedMilli = 200;
     await autoscale();
@@ -132,7 +132,7 @@ describe("HorizontalPodAutoscalerController", () => {
   });
 
   it("reports why it cannot scale, and scales when the cause is fixed", async () => {
-    await open();
+    await openCluster();
     await autoscale("web", "later");
     await cluster.until(
       async () => (await listConditionReasons())?.[0] === "AbleToScale=False FailedGetScale",
@@ -152,7 +152,7 @@ describe("HorizontalPodAutoscalerController", () => {
   });
 
   it("does not undo a scale to zero that happens while it reads metrics", async () => {
-    await open();
+    await openCluster();
     await cluster.elapse(60_000);
     usedMilli = 200;
     const none = { spec: { replicas: 0 } };
@@ -168,7 +168,7 @@ describe("HorizontalPodAutoscalerController", () => {
   });
 
   it("does not scale while two autoscalers have the same target", async () => {
-    await open();
+    await openCluster();
     await cluster.elapse(60_000);
     usedMilli = 200;
     await autoscale("other");
@@ -186,7 +186,7 @@ describe("HorizontalPodAutoscalerController", () => {
   });
 
   it("has no timer without autoscalers", async () => {
-    await open();
+    await openCluster();
     await cluster.elapse(200_000); // Now the API server's next timer is later than that of an autoscaler.
     const idle = cluster.clock.nextAtMs();
     await autoscale();

@@ -30,12 +30,12 @@ import {
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
-import { openHistory, type ScalingHistory, withChange } from "./behavior.js";
-import { type Finding, withFindings } from "./conditions.js";
+import { initialHistory, type ScalingHistory, withChange } from "./behavior.js";
+import { type ConditionUpdate, mergeConditions } from "./conditions.js";
 import { ExternalMetrics } from "./external-metrics.js";
-import { idleAtMs, planByUse, stopsWhenIdle } from "./idle-plan.js";
+import { idleAtMs, planByTraffic, stopsWhenIdle } from "./idle-plan.js";
 import { OnDemandServices } from "./on-demand-services.js";
-import { planAmongRivals, planByBounds, planByMetrics, type ScalingPlan } from "./plan.js";
+import { planForSharedTarget, planByBounds, planByMetrics, type ScalingPlan } from "./plan.js";
 import type { Failure } from "./pod-groups.js";
 import { findTarget, podLabels, type ScaleTarget, setScale } from "./scale-target.js";
 
@@ -70,7 +70,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     });
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
-      context.queue("horizontalpodautoscaler"),
+      context.queueDependencies("horizontalpodautoscaler"),
     );
   }
 
@@ -114,7 +114,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     const target = await findTarget(this.#context.client, autoscaler);
     if ("failure" in target) {
       const reason = "FailedGetScale";
-      this.#record(autoscaler, { type: "Warning", reason, message: target.failure });
+      this.#recordEvent(autoscaler, { type: "Warning", reason, message: target.failure });
       const message = `the HPA controller was unable to get the target's current scale: ${target.failure}`;
       await this.#updateStatus(autoscaler, [
         { type: "AbleToScale", status: "False", reason, message },
@@ -123,7 +123,8 @@ export class HorizontalPodAutoscalerController implements Controller {
     }
     const plan = await this.#plan(autoscaler, autoscaler.spec, target);
     this.#histories.set(key, plan.history);
-    for (const failure of plan.failures) this.#record(autoscaler, { type: "Warning", ...failure });
+    for (const failure of plan.failures)
+      this.#recordEvent(autoscaler, { type: "Warning", ...failure });
     const scaled = await this.#scale(autoscaler, target, plan);
     const isDone = plan.replicas !== undefined && scaled?.status !== "False";
     await this.#updateStatus(autoscaler, [FOUND, ...plan.findings, ...(scaled ? [scaled] : [])], {
@@ -142,9 +143,10 @@ export class HorizontalPodAutoscalerController implements Controller {
     const { namespace = "" } = autoscaler.metadata;
     const { replicas, selector } = target;
     const nowMs = this.#context.clock.wallMs();
-    const history = this.#histories.get(keyText(keyOf(autoscaler))) ?? openHistory(replicas, nowMs);
+    const history =
+      this.#histories.get(keyText(keyOf(autoscaler))) ?? initialHistory(replicas, nowMs);
     const isOnDemand = stopsWhenIdle(wanted);
-    const idle = isOnDemand ? await this.#planByUse(autoscaler, target, history) : undefined;
+    const idle = isOnDemand ? await this.#planByTraffic(autoscaler, target, history) : undefined;
     if (idle) return idle;
     // While the workload has traffic, it keeps one pod. Metrics decide only about additional pods.
     const spec = isOnDemand ? { ...wanted, minReplicas: 1 } : wanted;
@@ -156,7 +158,7 @@ export class HorizontalPodAutoscalerController implements Controller {
       .filter((one) => equalTrees(one.spec?.scaleTargetRef, spec.scaleTargetRef))
       .map((one) => keyText(keyOf(one)));
     const text = selectorText(selector);
-    if (rivals.length > 1) return planAmongRivals(text, { rivals, history });
+    if (rivals.length > 1) return planForSharedTarget(text, { rivals, history });
     const metrics = await this.#readPodMetrics(namespace, text);
     const place = { namespace, labelSelector: text };
     const readings = await Promise.all(
@@ -167,13 +169,13 @@ export class HorizontalPodAutoscalerController implements Controller {
   }
 
   /** Stops or starts a target according to the traffic to its Services. */
-  async #planByUse(
+  async #planByTraffic(
     autoscaler: HorizontalPodAutoscaler,
     { replicas, object }: ScaleTarget,
     history: ScalingHistory,
   ): Promise<ScalingPlan | undefined> {
     const key = keyText(keyOf(autoscaler));
-    const use = await this.#services.follow(autoscaler, podLabels(object));
+    const use = await this.#services.trackTraffic(autoscaler, podLabels(object));
     const nowMs = this.#context.clock.wallMs();
     const runningSinceMs = this.#runningSinceMs.get(key) ?? nowMs;
     if (replicas > 0) this.#runningSinceMs.set(key, runningSinceMs);
@@ -181,12 +183,12 @@ export class HorizontalPodAutoscalerController implements Controller {
     const timeoutMs = parseIdleTimeoutMs(autoscaler.metadata.annotations?.[IDLE_TIMEOUT]);
     const { maxReplicas = 1 } = autoscaler.spec ?? {};
     const workload = { ...use, replicas, maxReplicas, runningSinceMs, timeoutMs, nowMs };
-    const plan = planByUse(workload, history);
+    const plan = planByTraffic(workload, history);
     if (plan?.replicas === 0) this.#runningSinceMs.delete(key);
     const idleMs = idleAtMs(workload);
     if (idleMs !== undefined && idleMs > nowMs) this.#queue.addAfter(key, idleMs - nowMs);
     if (use.obstacle !== undefined)
-      this.#record(autoscaler, {
+      this.#recordEvent(autoscaler, {
         type: "Warning",
         reason: "CannotScaleToZero",
         message: use.obstacle,
@@ -217,7 +219,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     autoscaler: HorizontalPodAutoscaler,
     target: ScaleTarget,
     { replicas, reason, history }: ScalingPlan,
-  ): Promise<Finding | undefined> {
+  ): Promise<ConditionUpdate | undefined> {
     const { client, clock } = this.#context;
     if (replicas === undefined || replicas === target.replicas) return undefined;
     const what = `New size: ${replicas}; reason: ${reason}`;
@@ -228,7 +230,7 @@ export class HorizontalPodAutoscalerController implements Controller {
       if (!isApiError(error) || isApiError(error, "Conflict")) throw error;
       const why = errorText(error);
       const message = `${what}; error: ${why}`;
-      this.#record(autoscaler, { type: "Warning", reason: "FailedRescale", message });
+      this.#recordEvent(autoscaler, { type: "Warning", reason: "FailedRescale", message });
       return {
         type: "AbleToScale",
         status: "False",
@@ -238,7 +240,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     }
     const change = { replicas: replicas - target.replicas, atMs: clock.wallMs() };
     this.#histories.set(keyText(keyOf(autoscaler)), withChange(history, change));
-    this.#record(autoscaler, { type: "Normal", reason: "SuccessfulRescale", message: what });
+    this.#recordEvent(autoscaler, { type: "Normal", reason: "SuccessfulRescale", message: what });
     return {
       type: "AbleToScale",
       status: "True",
@@ -247,7 +249,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     };
   }
 
-  #record(
+  #recordEvent(
     autoscaler: HorizontalPodAutoscaler,
     event: Omit<Parameters<EventRecorder["record"]>[0], "about">,
   ): void {
@@ -256,18 +258,18 @@ export class HorizontalPodAutoscalerController implements Controller {
 
   async #updateStatus(
     autoscaler: Stored<HorizontalPodAutoscaler>,
-    findings: readonly Finding[],
+    findings: readonly ConditionUpdate[],
     counts: Partial<NonNullable<HorizontalPodAutoscaler["status"]>> = {},
   ): Promise<void> {
     const before = autoscaler.status ?? { desiredReplicas: 0 };
-    const conditions = withFindings(before.conditions ?? [], findings, this.#context.nowText());
+    const conditions = mergeConditions(before.conditions ?? [], findings, this.#context.nowText());
     const wanted = { ...before, ...counts, conditions };
     const change = { object: autoscaler, wanted };
     await writeStatus(this.#context.client, HORIZONTAL_POD_AUTOSCALERS, change);
   }
 }
 
-const FOUND: Finding = {
+const FOUND: ConditionUpdate = {
   type: "AbleToScale",
   status: "True",
   reason: "SucceededGetScale",

@@ -6,7 +6,7 @@ import { replicasByUsage, type UsageInput } from "./replica-calculator.js";
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 const before = (seconds: number) => new Date(NOW - seconds * 1_000).toISOString();
 
-interface Shape {
+interface PodOptions {
   readonly phase?: string;
   readonly ready?: "True" | "False";
   /** Seconds since the pod started. */
@@ -16,7 +16,7 @@ interface Shape {
   readonly requests?: Record<string, string>;
 }
 
-function pod(name: string, shape: Shape = {}): Pod {
+function pod(name: string, shape: PodOptions = {}): Pod {
   const { phase = "Running", ready = "True", started = 900, changed = 890, going } = shape;
   const { requests = { cpu: "100m" } } = shape;
   return {
@@ -39,8 +39,8 @@ function metrics(used: Record<string, string>): readonly PodMetrics[] {
   }));
 }
 
-function ask(
-  shapes: Record<string, Shape>,
+function calculateReplicas(
+  shapes: Record<string, PodOptions>,
   used: Record<string, string>,
   more: Partial<UsageInput> = {},
 ) {
@@ -108,23 +108,26 @@ describe("replicasByUsage()", () => {
       4,
     ],
   ] as const)("%s", (_name, shapes, used, replicas) => {
-    expect(ask(shapes, used)).toMatchObject({ replicas });
+    expect(calculateReplicas(shapes, used)).toMatchObject({ replicas });
   });
 
   it("reports usage as a percentage of requests and as an average", () => {
-    const found = ask({ a: {}, b: { requests: { cpu: "300m" } } }, { a: "50m", b: "51m" });
+    const found = calculateReplicas(
+      { a: {}, b: { requests: { cpu: "300m" } } },
+      { a: "50m", b: "51m" },
+    );
     expect(found).toMatchObject({ utilizationPercent: 25, averageMilli: 50 });
   });
 
-  it("ignores requests for an average value target", () => {
+  it("ignores resource requests if the target is an average value", () => {
     const target = { averageMilli: 25 };
-    const found = ask({ a: { requests: {} } }, { a: "100m" }, { target });
+    const found = calculateReplicas({ a: { requests: {} } }, { a: "100m" }, { target });
     expect(found).toEqual({ replicas: 4, averageMilli: 100, utilizationPercent: undefined });
   });
 
   it("uses the memory metric of a starting pod", () => {
     const shapes = { a: { ready: "False", started: 5, requests: { memory: "32Mi" } } } as const;
-    const found = ask(shapes, { a: "1m" }, { resource: "memory" });
+    const found = calculateReplicas(shapes, { a: "1m" }, { resource: "memory" });
     expect(found).toMatchObject({ replicas: 4, utilizationPercent: 200 });
   });
 
@@ -139,6 +142,6 @@ describe("replicasByUsage()", () => {
       "container d not present in metrics for pod default/a",
     ],
   ])("fails for %j with metrics %j", (shapes, used, more, failure) => {
-    expect(ask(shapes, used, more)).toEqual({ failure });
+    expect(calculateReplicas(shapes, used, more)).toEqual({ failure });
   });
 });

@@ -5,7 +5,7 @@
  */
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { milliOf } from "@sagong/api/meta";
+import { toMilliUnits } from "@sagong/api/meta";
 import { type Failure, groupPods, type MeasuredPods } from "./pod-groups.js";
 
 /** Target usage. Amounts are in thousandths of a unit (CPU or byte). */
@@ -26,7 +26,7 @@ export interface Tolerance {
 const DEFAULT_TOLERANCE = "0.1";
 
 export function toleranceOf({ behavior }: HorizontalPodAutoscalerSpec): Tolerance {
-  const share = (text = DEFAULT_TOLERANCE): number => milliOf(text) / 1_000;
+  const share = (text = DEFAULT_TOLERANCE): number => toMilliUnits(text) / 1_000;
   return { up: share(behavior?.scaleUp?.tolerance), down: share(behavior?.scaleDown?.tolerance) };
 }
 
@@ -56,7 +56,7 @@ export function replicasByUsage(question: UsageInput): UsageResult | Failure {
     "utilizationPercent" in target ? requestsOf(question) : new Map<string, number>();
   if ("failure" in requests) return requests;
   if (groups.ready.size === 0) return { failure: "did not receive metrics for any ready pods" };
-  const first = measure(groups.ready, { target, requests });
+  const first = usageRatioOf(groups.ready, { target, requests });
   if ("failure" in first) return first;
   const { ratio, ...found } = first;
   const isWithin = (one: number): boolean => 1 - tolerance.down <= one && one <= 1 + tolerance.up;
@@ -72,7 +72,7 @@ export function replicasByUsage(question: UsageInput): UsageResult | Failure {
     for (const name of groups.missing)
       all.set(name, ratio > 1 ? 0 : assumedBusyUsage(target, requests.get(name)));
   }
-  const second = measure(all, { target, requests });
+  const second = usageRatioOf(all, { target, requests });
   if ("failure" in second) return second;
   const wanted = Math.ceil(second.ratio * all.size);
   // Pods without metrics may reduce the change, but never reverse its direction.
@@ -90,15 +90,15 @@ function requestsOf({
   for (const { metadata, spec } of pods) {
     const { name = "" } = metadata;
     const ofPod = container === undefined ? spec?.resources?.requests?.[resource] : undefined;
-    let milli = milliOf(ofPod);
-    for (const one of ofPod === undefined ? lastingContainers(spec) : []) {
+    let milli = toMilliUnits(ofPod);
+    for (const one of ofPod === undefined ? longRunningContainers(spec) : []) {
       if (container !== undefined && one.name !== container) continue;
       const request = one.resources?.requests?.[resource];
       if (request === undefined)
         return {
           failure: `missing request for ${resource} in container ${one.name} of Pod ${name}`,
         };
-      milli += milliOf(request);
+      milli += toMilliUnits(request);
     }
     requests.set(name, milli);
   }
@@ -106,12 +106,12 @@ function requestsOf({
 }
 
 /** Containers that run as long as the pod, including sidecars. */
-function lastingContainers(spec: Pod["spec"]): readonly Container[] {
+function longRunningContainers(spec: Pod["spec"]): readonly Container[] {
   const sidecars = spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always");
   return [...(spec?.containers ?? []), ...(sidecars ?? [])];
 }
 
-interface Measure {
+interface UsageRatio {
   /** Ratio of usage to target. */
   readonly ratio: number;
   readonly averageMilli: number;
@@ -127,10 +127,10 @@ interface UsageBaseline {
  * Compares usage with the target. Percentages are rounded down, as in Kubernetes: 50.9 % becomes 50
  * %.
  */
-function measure(
+function usageRatioOf(
   used: ReadonlyMap<string, number>,
   { target, requests }: UsageBaseline,
-): Measure | Failure {
+): UsageRatio | Failure {
   const total = sum(used.values());
   const averageMilli = Math.floor(total / used.size);
   if ("averageMilli" in target)

@@ -25,7 +25,7 @@ export function matchPodFailurePolicy({ spec }: Job, pod: Pod): FailurePolicyMat
 }
 
 /** Whether the failure counts towards the job's limits. */
-export function isCounted(job: Job, pod: Pod): boolean {
+export function countsAsFailure(job: Job, pod: Pod): boolean {
   return matchPodFailurePolicy(job, pod)?.action !== "Ignore";
 }
 

@@ -1,5 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { countCommon, firstFree, indexesOf, indexesText, parseIndexes, union } from "./indexes.js";
+import {
+  countCommon,
+  firstFreeIndexes,
+  indexesOf,
+  indexesText,
+  parseIndexes,
+  union,
+} from "./indexes.js";
 
 describe("indexesText()", () => {
   it.each([
@@ -27,10 +34,10 @@ describe("union() and countCommon()", () => {
   });
 });
 
-describe("firstFree()", () => {
+describe("firstFreeIndexes()", () => {
   it("skips used indexes, and stops at the number of completions", () => {
     const taken = parseIndexes("0,2-3", 6);
-    expect(firstFree(taken, { count: 2, completions: 6 })).toEqual([1, 4]);
-    expect(firstFree(taken, { count: 9, completions: 6 })).toEqual([1, 4, 5]);
+    expect(firstFreeIndexes(taken, { count: 2, completions: 6 })).toEqual([1, 4]);
+    expect(firstFreeIndexes(taken, { count: 9, completions: 6 })).toEqual([1, 4, 5]);
   });
 });

@@ -60,7 +60,7 @@ export function indexesText(indexes: Indexes): string {
 }
 
 /** The first `count` indexes that are not taken. */
-export function firstFree(
+export function firstFreeIndexes(
   taken: Indexes,
   { count, completions }: { readonly count: number; readonly completions: number },
 ): readonly number[] {

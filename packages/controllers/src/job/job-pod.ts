@@ -36,7 +36,7 @@ export function indexesIn(job: Job, pods: readonly Pod[]): Indexes {
 }
 
 /** Whether the pod counts for the job. A pod of an indexed job needs a valid index. */
-export function isValid(pod: Pod, job: Job): boolean {
+export function hasValidIndex(pod: Pod, job: Job): boolean {
   return !isIndexed(job) || indexOf(pod, job) !== undefined;
 }
 

@@ -6,8 +6,8 @@ import { isActive, isTerminating } from "@sagong/api/types";
 import type { DesiredPod } from "@sagong/client/controller";
 import { sortForDeletion } from "../replica-set/deletion-order.js";
 import { type Failures, retryAtMs } from "./backoff.js";
-import { isCounted } from "./failure-policy.js";
-import { firstFree, hasIndex, type Indexes, union } from "./indexes.js";
+import { countsAsFailure } from "./failure-policy.js";
+import { firstFreeIndexes, hasIndex, type Indexes, union } from "./indexes.js";
 import {
   COMPLETION_INDEX,
   countAnnotation,
@@ -31,7 +31,7 @@ export interface PodChanges {
   readonly wakeAtMs: number | undefined;
 }
 
-export interface PodChangesView {
+export interface PodChangesInput {
   readonly pods: readonly Stored<Pod>[];
   readonly tally: PodCounts;
   readonly failures: Failures;
@@ -46,11 +46,11 @@ const MAX_AT_ONCE = 500;
 /** Maximum length of a generated name without its random suffix. */
 const MAX_PREFIX_CHARACTERS = 58;
 
-export function managePods(job: Job, view: PodChangesView): PodChanges {
+export function managePods(job: Job, view: PodChangesInput): PodChanges {
   const { pods, tally, nowMs } = view;
   const active = pods.filter(isActive);
   const wanted = wantedCount(job, active.length, tally);
-  const drop = surplus(job, active, { count: active.length - wanted, nowMs });
+  const drop = surplusPods(job, active, { count: active.length - wanted, nowMs });
   // One step never both deletes and creates pods. A pod that is about to be deleted may still block
   // a new pod, for example by holding its index.
   if (drop.length > 0 || job.spec?.suspend)
@@ -67,7 +67,7 @@ export function managePods(job: Job, view: PodChangesView): PodChanges {
       view,
       Array.from({ length: missing }, () => plainPod(job)),
     );
-  const free = firstFree(union(takenIndexes(tally), indexesIn(job, [...active, ...going])), {
+  const free = firstFreeIndexes(union(takenIndexes(tally), indexesIn(job, [...active, ...going])), {
     count: missing,
     completions: job.spec?.completions ?? 0,
   });
@@ -98,7 +98,7 @@ export function managePods(job: Job, view: PodChangesView): PodChanges {
  */
 export function lastFailures(
   job: Job,
-  { pods, tally }: Pick<PodChangesView, "pods" | "tally">,
+  { pods, tally }: Pick<PodChangesInput, "pods" | "tally">,
 ): ReadonlyMap<number, Pod> {
   const last = new Map<number, Pod>();
   if (tally.failedIndexes === undefined) return last;
@@ -107,7 +107,7 @@ export function lastFailures(
     const index = indexOf(pod, job);
     if (index === undefined || hasIndex(settled, index) || !hasFailed(pod, job)) continue;
     const known = last.get(index);
-    if (!known || isLater(pod, known)) last.set(index, pod);
+    if (!known || isLaterFailure(pod, known)) last.set(index, pod);
   }
   return last;
 }
@@ -117,7 +117,7 @@ function takenIndexes({ succeededIndexes, failedIndexes = [] }: PodCounts): Inde
   return union(succeededIndexes, failedIndexes);
 }
 
-function isLater(pod: Pod, other: Pod): boolean {
+function isLaterFailure(pod: Pod, other: Pod): boolean {
   return indexFailures(pod) >= indexFailures(other) && endedAtMs(pod) >= endedAtMs(other);
 }
 
@@ -129,7 +129,7 @@ function wantedCount({ spec }: Job, active: number, { succeeded }: PodCounts): n
   return Math.max(0, Math.min(completions - succeeded, parallelism));
 }
 
-function surplus(
+function surplusPods(
   job: Job,
   active: readonly Stored<Pod>[],
   { count, nowMs }: { readonly count: number; readonly nowMs: number },
@@ -146,7 +146,7 @@ function surplus(
 }
 
 function createAfterBackoff(
-  { failures, nowMs }: PodChangesView,
+  { failures, nowMs }: PodChangesInput,
   create: readonly DesiredPod[],
 ): PodChanges {
   const atMs = retryAtMs(failures);
@@ -174,13 +174,15 @@ function indexedPod(job: Job, index: number, before?: Pod): DesiredPod {
       metadata: {
         ...metadata,
         labels: { ...metadata?.labels, ...mark },
-        annotations: { ...metadata?.annotations, ...mark, ...failureMarks(job, before) },
+        annotations: { ...metadata?.annotations, ...mark, ...failureAnnotations(job, before) },
       },
       spec: spec && {
         ...spec,
         hostname: `${name}-${index}`,
-        containers: spec.containers.map(withIndex),
-        ...(spec.initContainers ? { initContainers: spec.initContainers.map(withIndex) } : {}),
+        containers: spec.containers.map(withIndexVariable),
+        ...(spec.initContainers
+          ? { initContainers: spec.initContainers.map(withIndexVariable) }
+          : {}),
       },
     },
   };
@@ -189,10 +191,11 @@ function indexedPod(job: Job, index: number, before?: Pod): DesiredPod {
 /**
  * Annotations with the failure count of the index, including the failed pod that is being replaced.
  */
-function failureMarks(job: Job, before: Pod | undefined): Record<string, string> {
+function failureAnnotations(job: Job, before: Pod | undefined): Record<string, string> {
   if (job.spec?.backoffLimitPerIndex === undefined) return {};
   const marks = [INDEX_FAILURES, IGNORED_INDEX_FAILURES].map((name) => {
-    const isIts = before !== undefined && isCounted(job, before) === (name === INDEX_FAILURES);
+    const isIts =
+      before !== undefined && countsAsFailure(job, before) === (name === INDEX_FAILURES);
     return [name, (before ? countAnnotation(before, name) : 0) + Number(isIts)] as const;
   });
   const shown = marks.filter(([name, count]) => count > 0 || name === INDEX_FAILURES);
@@ -201,7 +204,7 @@ function failureMarks(job: Job, before: Pod | undefined): Record<string, string>
 
 const INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
 
-function withIndex(container: Container): Container {
+function withIndexVariable(container: Container): Container {
   const { env = [] } = container;
   if (env.some(({ name }) => name === INDEX_VARIABLE)) return container;
   const fieldRef = { fieldPath: `metadata.labels['${COMPLETION_INDEX}']` };

@@ -14,7 +14,7 @@ import {
   WorkQueue,
 } from "@sagong/client/controller";
 import { isTracked } from "./job-pod.js";
-import { releasePod } from "./release-pod.js";
+import { removeTrackingFinalizer } from "./release-pod.js";
 
 export class OrphanedPods {
   readonly #context: ControllerContext;
@@ -26,17 +26,20 @@ export class OrphanedPods {
     this.#context = context;
     this.#jobs = context.informer(JOBS);
     this.#pods = context.informer(PODS);
-    this.#queue = new WorkQueue((key) => this.#syncOrphan(key), context.queue("job_orphan_pod"));
+    this.#queue = new WorkQueue(
+      (key) => this.#syncOrphan(key),
+      context.queueDependencies("job_orphan_pod"),
+    );
   }
 
   start(): void {
     this.#pods.onChange((pod) => {
-      if (pod) this.#addOrphan(pod);
+      if (pod) this.#enqueueIfOrphan(pod);
     });
     this.#jobs.onChange((now, before) => {
       if (now || !before) return;
       const pods = this.#pods.index(BY_CONTROLLER);
-      for (const pod of pods.get(before.metadata.uid)) this.#addOrphan(pod);
+      for (const pod of pods.get(before.metadata.uid)) this.#enqueueIfOrphan(pod);
     });
   }
 
@@ -44,7 +47,7 @@ export class OrphanedPods {
     return this.#queue.close();
   }
 
-  #addOrphan(pod: Pod): void {
+  #enqueueIfOrphan(pod: Pod): void {
     if (isTracked(pod) && !this.#ownerOf(pod)) this.#queue.add(keyText(keyOf(pod)));
   }
 
@@ -68,7 +71,7 @@ export class OrphanedPods {
   async #syncOrphan(key: string): Promise<void> {
     const pod = this.#pods.get(key);
     if (!pod || !isTracked(pod) || this.#ownerOf(pod) || (await this.#hasOwner(pod))) return;
-    await releasePod(this.#context.client, pod);
+    await removeTrackingFinalizer(this.#context.client, pod);
   }
 
   /**

@@ -47,13 +47,13 @@ export function outcomeOf(
     }
   }
   return (
-    byFailurePolicy(job, pods) ??
-    byBackoffLimit(spec, pods, tally) ??
+    failurePolicyOutcome(job, pods) ??
+    backoffLimitOutcome(spec, pods, tally) ??
     (hasPassedDeadline(job, nowMs)
       ? failure("DeadlineExceeded", "Job was active longer than specified deadline")
       : undefined) ??
-    byFailedIndexes(spec, tally) ??
-    bySuccessPolicy(spec, tally)
+    failedIndexesOutcome(spec, tally) ??
+    successPolicyOutcome(spec, tally)
   );
 }
 
@@ -75,7 +75,7 @@ function failure(reason: string, message: string): Outcome {
   return { isSuccess: false, reason, message };
 }
 
-function byFailurePolicy(job: Job, pods: readonly Pod[]): Outcome | undefined {
+function failurePolicyOutcome(job: Job, pods: readonly Pod[]): Outcome | undefined {
   if (!job.spec?.podFailurePolicy) return undefined;
   for (const pod of pods) {
     const judgement = hasFailed(pod, job) ? matchPodFailurePolicy(job, pod) : undefined;
@@ -84,7 +84,7 @@ function byFailurePolicy(job: Job, pods: readonly Pod[]): Outcome | undefined {
   return undefined;
 }
 
-function byBackoffLimit(
+function backoffLimitOutcome(
   spec: JobSpec,
   pods: readonly Pod[],
   { failed }: PodCounts,
@@ -93,7 +93,7 @@ function byBackoffLimit(
   return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
 }
 
-function byFailedIndexes(
+function failedIndexesOutcome(
   { completions = 0, maxFailedIndexes = Number.POSITIVE_INFINITY }: JobSpec,
   { failedIndexes, succeededIndexes }: PodCounts,
 ): Outcome | undefined {
@@ -106,7 +106,7 @@ function byFailedIndexes(
   return failure("FailedIndexes", "Job has failed indexes");
 }
 
-function bySuccessPolicy(
+function successPolicyOutcome(
   { successPolicy, completions = 0 }: JobSpec,
   { succeededIndexes }: PodCounts,
 ): Outcome | undefined {

@@ -19,7 +19,7 @@ function job(spec: Partial<JobSpec>, status: JobStatus = {}): Job {
   };
 }
 
-interface Traits {
+interface PodOptions {
   readonly phase?: string;
   readonly index?: number;
   readonly failures?: number;
@@ -30,7 +30,7 @@ interface Traits {
   readonly isReleased?: boolean;
 }
 
-function pod(name: string, traits: Traits = {}): Stored<Pod> {
+function pod(name: string, traits: PodOptions = {}): Stored<Pod> {
   const { phase = "Running", index, failures = 0, exitCode, restarts = 0, condition } = traits;
   const marks = { [COMPLETION_INDEX]: String(index), [INDEX_FAILURES]: String(failures) };
   return asStored({
@@ -71,7 +71,7 @@ const decision = (of: Job, pods: readonly Stored<Pod>[]): string | undefined => 
 const INDEXED = { completionMode: "Indexed" } as const;
 
 describe("planJob()", () => {
-  it.each<[string, Partial<JobSpec>, Traits[], number, number]>([
+  it.each<[string, Partial<JobSpec>, PodOptions[], number, number]>([
     ["as many pods as parallelism allows", { completions: 5, parallelism: 3 }, [], 3, 0],
     ["no more pods than completions", { completions: 2, parallelism: 3 }, [{}], 1, 0],
     ["no pods for succeeded completions", { completions: 2 }, [{ phase: "Succeeded" }, {}], 0, 0],
@@ -88,7 +88,7 @@ describe("planJob()", () => {
     expect([wanted.create.length, wanted.remove.length]).toEqual([create, remove]);
   });
 
-  it("waits for a terminating pod to fail if only failed pods are replaced", () => {
+  it("waits for a terminating pod to fail if the policy replaces only failed pods", () => {
     const spec = { completions: 1, podReplacementPolicy: "Failed" };
     const waiting = plan(job(spec), [pod("a", { isGoing: true })]);
     expect(waiting).toMatchObject({ create: [], release: [], wakeAtMs: undefined });
@@ -133,7 +133,7 @@ describe("planJob()", () => {
     expect(status.uncountedTerminatedPods?.succeeded).toHaveLength(500);
   });
 
-  it.each<[string, Partial<JobSpec>, Traits[], string | undefined]>([
+  it.each<[string, Partial<JobSpec>, PodOptions[], string | undefined]>([
     [
       "fails when backoffLimit is exceeded",
       { backoffLimit: 0 },

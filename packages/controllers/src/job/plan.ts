@@ -14,9 +14,9 @@ import { hasEnded, isActive, isReady, isTerminating } from "@sagong/api/types";
 import type { DesiredPod } from "@sagong/client/controller";
 import { type Failures, failuresAfter } from "./backoff.js";
 import { conditionsOf, timesOf } from "./conditions.js";
-import { isCounted } from "./failure-policy.js";
+import { countsAsFailure } from "./failure-policy.js";
 import { indexesText } from "./indexes.js";
-import { hasFailed, hasSucceeded, isIndexed, isTracked, isValid } from "./job-pod.js";
+import { hasFailed, hasSucceeded, isIndexed, isTracked, hasValidIndex } from "./job-pod.js";
 import { lastFailures, type PodChanges, managePods } from "./manage-pods.js";
 import { COMPLETED, deadlineMs, type Outcome, outcomeOf } from "./outcome.js";
 import { type PodCounts, countPods } from "./pod-counts.js";
@@ -55,7 +55,7 @@ export function planJob(observation: JobObservation): JobPlan {
   const tally = countPods(job, pods);
   const failures = failuresAfter(
     observation.failures,
-    observation.failures ? tally.fresh : allEnded(job, pods),
+    observation.failures ? tally.fresh : groupEndedPods(job, pods),
   );
   const decided = outcomeOf(job, { pods, tally, nowMs });
   const isGoing = job.metadata.deletionTimestamp !== undefined;
@@ -73,11 +73,11 @@ export function planJob(observation: JobObservation): JobPlan {
   const status: JobStatus = {
     ...before,
     ...timesOf(job, conditions, nowMs),
-    active: orNone(count),
+    active: positiveOrUndefined(count),
     ready: staying.filter(isReady).length,
     terminating: pods.filter(isTerminating).length + remove.length,
-    succeeded: orNone(tally.counted.succeeded),
-    failed: orNone(tally.counted.failed),
+    succeeded: positiveOrUndefined(tally.counted.succeeded),
+    failed: positiveOrUndefined(tally.counted.failed),
     ...(isIndexed(job)
       ? { completedIndexes: indexesText(tally.succeededIndexes) || undefined }
       : {}),
@@ -97,7 +97,7 @@ export function planJob(observation: JobObservation): JobPlan {
   };
 }
 
-function allEnded(job: Job, pods: readonly Pod[]): PodCounts["fresh"] {
+function groupEndedPods(job: Job, pods: readonly Pod[]): PodCounts["fresh"] {
   return {
     succeeded: pods.filter(hasSucceeded),
     failed: pods.filter((pod) => hasFailed(pod, job)),
@@ -127,10 +127,12 @@ function selectPodsToRelease(
   const isKnown = ({ metadata }: Stored<Pod>): boolean => known.has(metadata.uid);
   const fresh = tally.held.filter((pod) => !isKnown(pod) && isFree(pod));
   const next = fresh.slice(0, Math.max(0, MAX_NAMED - known.size));
-  const valid = next.filter((pod) => isValid(pod, job));
+  const valid = next.filter((pod) => hasValidIndex(pod, job));
   // Indexed jobs record successful pods by their index, not by UID.
   const succeeded = isIndexed(job) ? [] : uidsOf(valid.filter(hasSucceeded));
-  const failed = valid.filter((pod) => !hasSucceeded(pod) && isFailure(pod) && isCounted(job, pod));
+  const failed = valid.filter(
+    (pod) => !hasSucceeded(pod) && isFailure(pod) && countsAsFailure(job, pod),
+  );
   const names = {
     succeeded: [...tally.named.succeeded, ...succeeded],
     failed: [...tally.named.failed, ...uidsOf(failed)],
@@ -145,6 +147,6 @@ function uidsOf(pods: readonly Stored<Pod>[]): string[] {
   return pods.map(({ metadata }) => metadata.uid);
 }
 
-function orNone(count: number): number | undefined {
+function positiveOrUndefined(count: number): number | undefined {
   return count > 0 ? count : undefined;
 }

@@ -13,7 +13,7 @@
 import type { Stored } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isCounted, matchPodFailurePolicy } from "./failure-policy.js";
+import { countsAsFailure, matchPodFailurePolicy } from "./failure-policy.js";
 import { countOf, type Indexes, parseIndexes, union } from "./indexes.js";
 import {
   countAnnotation,
@@ -23,7 +23,7 @@ import {
   indexesIn,
   isIndexed,
   isTracked,
-  isValid,
+  hasValidIndex,
 } from "./job-pod.js";
 
 export interface PodCounts {
@@ -53,7 +53,7 @@ export function countPods(job: Job, pods: readonly Stored<Pod>[]): PodCounts {
     failed: badUids.filter((uid) => heldUids.has(uid)),
   };
   const known = new Set([...goodUids, ...badUids]);
-  const unnamed = held.filter((pod) => !known.has(pod.metadata.uid) && isValid(pod, job));
+  const unnamed = held.filter((pod) => !known.has(pod.metadata.uid) && hasValidIndex(pod, job));
   const fresh = {
     succeeded: unnamed.filter(hasSucceeded),
     failed: unnamed.filter((pod) => hasFailed(pod, job)),
@@ -77,7 +77,7 @@ export function countPods(job: Job, pods: readonly Stored<Pod>[]): PodCounts {
       failed: failed - named.failed.length,
     },
     succeeded: isIndexed(job) ? indexes : succeeded + fresh.succeeded.length,
-    failed: failed + fresh.failed.filter((pod) => isCounted(job, pod)).length,
+    failed: failed + fresh.failed.filter((pod) => countsAsFailure(job, pod)).length,
     succeededIndexes,
     failedIndexes:
       spec?.backoffLimitPerIndex === undefined

@@ -11,7 +11,7 @@ import { JobController } from "./reconciler.js";
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());
 
-async function open(
+async function openCluster(
   through?: (client: ObjectClient) => ObjectClient,
   before?: (client: ObjectClient) => Promise<void>,
 ): Promise<void> {
@@ -41,7 +41,7 @@ const listActivePods = async (): Promise<Pod[]> =>
       status?.phase !== "Succeeded",
   );
 
-async function end(phase: "Succeeded" | "Failed", pods?: readonly Pod[]): Promise<void> {
+async function endPods(phase: "Succeeded" | "Failed", pods?: readonly Pod[]): Promise<void> {
   for (const pod of pods ?? (await listActivePods())) {
     const options = { type: "merge", subresource: "status" } as const;
     await cluster.client.patch(PODS, keyOf(pod), { status: { phase } }, options);
@@ -56,7 +56,7 @@ const EXCEEDED = ["FailureTarget=True BackoffLimitExceeded", "Failed=True Backof
 
 describe("JobController", () => {
   it("runs a pod to completion, and reports each step", async () => {
-    await open();
+    await openCluster();
     await make();
     await cluster.elapse(0);
     const [pod] = await cluster.pods();
@@ -65,7 +65,7 @@ describe("JobController", () => {
     await cluster.markPodsReady();
     await cluster.elapse(0);
     expect((await getJob()).status).toMatchObject({ active: 1, ready: 1 });
-    await end("Succeeded");
+    await endPods("Succeeded");
     const done = await getJob();
     expect(done.status).toMatchObject({ succeeded: 1, ready: 0, uncountedTerminatedPods: {} });
     expect(done.status?.active).toBeUndefined();
@@ -79,19 +79,19 @@ describe("JobController", () => {
   });
 
   it("retries after 10 s, 20 s, … and fails when backoffLimit is exceeded", async () => {
-    await open();
+    await openCluster();
     await make({ backoffLimit: 2 });
     await cluster.elapse(0);
-    await end("Failed");
+    await endPods("Failed");
     await cluster.elapse(8_000);
     expect(await listActivePods()).toHaveLength(0);
     await cluster.elapse(2_000);
     expect(await listActivePods()).toHaveLength(1);
-    await end("Failed");
+    await endPods("Failed");
     await cluster.elapse(18_000);
     expect(await listActivePods()).toHaveLength(0);
     await cluster.elapse(2_000);
-    await end("Failed");
+    await endPods("Failed");
     const done = await getJob();
     expect([done.status?.failed, conditionsOf(done)]).toEqual([3, EXCEEDED]);
     await cluster.elapse(600_000);
@@ -102,7 +102,7 @@ describe("JobController", () => {
   });
 
   it("runs one pod per index, tells each pod its index, and completes each index once", async () => {
-    await open();
+    await openCluster();
     await make({ completions: 3, parallelism: 2, completionMode: "Indexed" });
     await cluster.elapse(0);
     const [first, second] = await cluster.pods();
@@ -116,9 +116,9 @@ describe("JobController", () => {
       spec: { hostname: "sum-1", containers: [{ env: [{ name: "JOB_COMPLETION_INDEX" }] }] },
     });
     if (!first || !second) throw new Error("pods are missing");
-    await end("Succeeded", [second]);
+    await endPods("Succeeded", [second]);
     expect((await getJob()).status).toMatchObject({ completedIndexes: "1", succeeded: 1 });
-    await end("Succeeded");
+    await endPods("Succeeded");
     const done = await getJob();
     expect(done.status).toMatchObject({ completedIndexes: "0-2", succeeded: 3 });
     expect(conditionsOf(done)).toEqual(COMPLETE);
@@ -126,21 +126,21 @@ describe("JobController", () => {
   });
 
   it("counts failures per index across pods, and fails the index at its limit", async () => {
-    await open();
+    await openCluster();
     const limits = { backoffLimitPerIndex: 1, maxFailedIndexes: 2 };
     await make({ completions: 2, parallelism: 2, completionMode: "Indexed", ...limits });
     await cluster.elapse(0);
     const [first, second] = await cluster.pods();
     if (!first || !second) throw new Error("pods are missing");
-    await end("Succeeded", [second]);
-    await end("Failed", [first]);
+    await endPods("Succeeded", [second]);
+    await endPods("Failed", [first]);
     expect((await getJob()).status?.failed).toBeUndefined();
     await cluster.until(async () => (await listActivePods()).length === 1);
     const [next] = await listActivePods();
     expect(next?.metadata.annotations).toMatchObject({
       "batch.kubernetes.io/job-index-failure-count": "1",
     });
-    await end("Failed");
+    await endPods("Failed");
     const done = await getJob();
     expect(done.status).toMatchObject({ completedIndexes: "1", failedIndexes: "0", failed: 2 });
     expect(conditionsOf(done)).toEqual([
@@ -150,7 +150,7 @@ describe("JobController", () => {
   });
 
   it("deletes its pods when suspended, and starts again when resumed", async () => {
-    await open();
+    await openCluster();
     await make({ parallelism: 2, completions: 2 });
     await cluster.elapse(0);
     await cluster.markPodsReady();
@@ -176,7 +176,7 @@ describe("JobController", () => {
   });
 
   it("deletes its pods after the deadline, and fails once they have terminated", async () => {
-    await open();
+    await openCluster();
     await make({ activeDeadlineSeconds: 30 });
     await cluster.elapse(0);
     await cluster.markPodsReady();
@@ -195,14 +195,14 @@ describe("JobController", () => {
   });
 
   it("ignores a job that another controller manages", async () => {
-    await open();
+    await openCluster();
     await make({ managedBy: "example.com/queue" });
     await cluster.elapse(1_000);
     expect([await cluster.pods(), (await getJob()).status]).toEqual([[], {}]);
   });
 
   it("removes the finalizers from the pods of a deleted job", async () => {
-    await open();
+    await openCluster();
     await make();
     await cluster.elapse(0);
     await cluster.client.delete(JOBS, KEY, { propagationPolicy: "Background" });
@@ -214,7 +214,7 @@ describe("JobController", () => {
   });
 
   it("counts pods that finished while no controller was running", async () => {
-    await open(undefined, async (client) => {
+    await openCluster(undefined, async (client) => {
       const { metadata, spec } = await client.create(JOBS, job({ completions: 1 }));
       const owner = { apiVersion: "batch/v1", kind: "Job", controller: true };
       const ownerReferences = [{ ...owner, name: "sum", uid: metadata.uid ?? "" }];
@@ -237,7 +237,7 @@ describe("JobController", () => {
   });
 
   it("stops without an error in a terminating namespace", async () => {
-    await open();
+    await openCluster();
     await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
     const key = { namespace: "going", name: "sum" };
     await cluster.client.create(JOBS, { ...job({ suspend: true }), metadata: key });
@@ -251,7 +251,7 @@ describe("JobController", () => {
   describe("with a lagging informer and lost responses", () => {
     let link: UnreliableClient;
     const openUnreliable = (): Promise<void> =>
-      open((client) => (link = createUnreliableClient(client)));
+      openCluster((client) => (link = createUnreliableClient(client)));
 
     it("creates no duplicate pod", async () => {
       await openUnreliable();
@@ -266,13 +266,13 @@ describe("JobController", () => {
     });
 
     it.each([JOBS, PODS])(
-      "counts a pod once, and creates no other, while the informer of $resource lags",
+      "counts a pod once, and creates no extra pod, while the $resource informer lags",
       async (late) => {
         await openUnreliable();
         await make({ completions: 1 });
         await cluster.elapse(0);
         link.onPatch = () => link.hold(late);
-        await end("Succeeded");
+        await endPods("Succeeded");
         await cluster.elapse(5_000);
         link.onPatch = undefined;
         link.release();
@@ -290,7 +290,7 @@ describe("JobController", () => {
       await make();
       await cluster.elapse(0);
       link.hold(PODS);
-      await end("Succeeded");
+      await endPods("Succeeded");
       await cluster.elapse(2_000);
       link.release();
       await cluster.elapse(100);
@@ -307,11 +307,11 @@ describe("JobController", () => {
         await make({ completions: 2 });
         await cluster.elapse(0);
         link.loseAnswer(verb, resource);
-        await end("Succeeded");
+        await endPods("Succeeded");
         await cluster.elapse(2_000);
         expect((await getJob()).status).toMatchObject({ succeeded: 1, active: 1 });
         link.refuse(verb, resource, new ApiError("Forbidden", "not today"));
-        await end("Succeeded");
+        await endPods("Succeeded");
         await cluster.elapse(2_000);
         const done = await getJob();
         expect([done.status?.succeeded, conditionsOf(done)]).toEqual([2, COMPLETE]);

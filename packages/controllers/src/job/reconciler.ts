@@ -17,7 +17,7 @@ import { finishedConditionOf, isFinished, suspensionOf } from "./conditions.js";
 import { isTracked, TRACKING } from "./job-pod.js";
 import { OrphanedPods } from "./orphaned-pods.js";
 import { type JobPlan, planJob } from "./plan.js";
-import { releasePod } from "./release-pod.js";
+import { removeTrackingFinalizer } from "./release-pod.js";
 
 export class JobController implements Controller {
   readonly name: string = "job";
@@ -56,7 +56,7 @@ export class JobController implements Controller {
       finalizer: TRACKING,
     });
     this.#orphans = new OrphanedPods(context);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("job"));
+    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queueDependencies("job"));
   }
 
   start(): void {
@@ -82,7 +82,7 @@ export class JobController implements Controller {
     this.#queue.throttle(key, pods.length);
     if (isFinished(job)) {
       this.#failures.delete(uid);
-      return this.#release(pods.filter(isTracked));
+      return this.#removePodFinalizers(pods.filter(isTracked));
     }
     // A pod that was created but not reported by the informer yet would be missing in every count.
     const waitMs = this.#pods.waitMs(job);
@@ -94,7 +94,7 @@ export class JobController implements Controller {
     const active = (plan.status.active ?? 0) - (refusal ? plan.create.length : 0);
     await this.#writeStatus(job, { ...plan.status, active: active > 0 ? active : undefined });
     this.#failures.set(uid, plan.failures);
-    await this.#release(plan.release);
+    await this.#removePodFinalizers(plan.release);
     if (plan.remove.length > 0) await this.#pods.remove(job, plan.remove);
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (refusal) throw refusal.error;
@@ -124,7 +124,7 @@ export class JobController implements Controller {
     this.#recordEvents(written, job);
   }
 
-  async #release(pods: readonly Stored<Pod>[]): Promise<void> {
+  async #removePodFinalizers(pods: readonly Stored<Pod>[]): Promise<void> {
     const held = pods.filter(({ metadata }) => !this.#released.has(metadata.uid));
     const outcomes = await Promise.allSettled(
       held.map(async (pod) => {
@@ -133,7 +133,7 @@ export class JobController implements Controller {
         // arrives.
         this.#released.add(uid);
         try {
-          await releasePod(this.#context.client, pod);
+          await removeTrackingFinalizer(this.#context.client, pod);
         } catch (error) {
           this.#released.delete(uid);
           throw error;

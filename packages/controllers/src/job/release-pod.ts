@@ -4,7 +4,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { TRACKING } from "./job-pod.js";
 
-export async function releasePod(client: ObjectClient, pod: Pod): Promise<void> {
+export async function removeTrackingFinalizer(client: ObjectClient, pod: Pod): Promise<void> {
   const { uid } = pod.metadata;
   const metadata = { uid, "$deleteFromPrimitiveList/finalizers": [TRACKING] };
   try {

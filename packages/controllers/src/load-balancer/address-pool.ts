@@ -1,5 +1,5 @@
 /** Allocates load balancer addresses from one range per address family. Pure. */
-import { lastHostOf, serviceIpAt } from "@sagong/api";
+import { lastHostOffset, serviceIpAt } from "@sagong/api";
 import { type IpFamily, type IpRange, parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
 
 /**
@@ -15,7 +15,7 @@ export class AddressPool {
   constructor(ranges: readonly string[]) {
     this.#ranges = ranges.map((text) => {
       const range = parseRange(text.trim());
-      if (range && lastHostOf(range) >= 1n) return range;
+      if (range && lastHostOffset(range) >= 1n) return range;
       throw new RangeError(
         `load balancer pool ${JSON.stringify(text)}: expected an address range such as 127.64.64.0/18`,
       );
@@ -36,7 +36,7 @@ export class AddressPool {
   findFreeAddress(family: IpFamily, isTaken: (ip: string) => boolean): string | undefined {
     const range = this.#ranges.find(({ address }) => address.family === family);
     if (!range) return undefined;
-    const last = lastHostOf(range);
+    const last = lastHostOffset(range);
     for (let host = 1; host <= MAX_HOSTS && host <= last; host++) {
       const ip = serviceIpAt(range, host);
       if (!isTaken(ip)) return ip;

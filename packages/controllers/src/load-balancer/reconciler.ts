@@ -40,7 +40,11 @@ export class LoadBalancerController implements Controller {
     this.#pool = new AddressPool(pool);
     this.#services = context.informer(SERVICES);
     // One worker only, so that two services never get the same free address.
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("service"), 1);
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("service"),
+      1,
+    );
   }
 
   start(): void {
@@ -49,9 +53,11 @@ export class LoadBalancerController implements Controller {
       if (!service) return;
       const key = keyText(keyOf(service));
       const had =
-        before !== undefined && isOurs(before) && addressesOf(before).some(this.#isOfPool);
-      if (had && !(now && isOurs(now))) this.#recordDeletion(service);
-      if (now && isOurs(now)) this.#queue.add(key);
+        before !== undefined &&
+        isManagedService(before) &&
+        addressesOf(before).some(this.#isOfPool);
+      if (had && !(now && isManagedService(now))) this.#recordDeletion(service);
+      if (now && isManagedService(now)) this.#queue.add(key);
       else this.#promised.delete(key);
     });
   }
@@ -64,7 +70,8 @@ export class LoadBalancerController implements Controller {
 
   async #reconcile(key: string): Promise<void> {
     const service = this.#services.get(key);
-    if (!service || !isOurs(service) || service.metadata.deletionTimestamp !== undefined) return;
+    if (!service || !isManagedService(service) || service.metadata.deletionTimestamp !== undefined)
+      return;
     if (addressesOf(service).length > 0) {
       this.#promised.delete(key);
       return;
@@ -121,7 +128,7 @@ export class LoadBalancerController implements Controller {
   }
 }
 
-function isOurs({ spec = {} }: Service): boolean {
+function isManagedService({ spec = {} }: Service): boolean {
   return spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
 }
 

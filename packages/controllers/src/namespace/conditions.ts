@@ -6,7 +6,7 @@ import type { KubeObject, Resource } from "@sagong/api";
 import type { NamespaceCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 
-export interface Content {
+export interface ContentDeletionResult {
   /** Objects that existed at the last check, per resource. */
   readonly left: { readonly resource: Resource; readonly items: readonly KubeObject[] }[];
   readonly failures: string[];
@@ -19,18 +19,18 @@ type ConditionFields = Pick<NamespaceCondition, "status" | "reason" | "message">
 /** Updates the conditions of this controller and keeps all others. */
 export function contentConditions(
   before: readonly NamespaceCondition[],
-  { left, failures, unknown }: Content,
+  { left, failures, unknown }: ContentDeletionResult,
   nowMs: number,
 ): NamespaceCondition[] {
   const wanted = new Map<string, ConditionFields>([
-    ["NamespaceDeletionDiscoveryFailure", discovery(unknown)],
+    ["NamespaceDeletionDiscoveryFailure", discoveryCondition(unknown)],
     ["NamespaceDeletionGroupVersionParsingFailure", PARSED],
     [
       "NamespaceDeletionContentFailure",
       failures.length === 0 ? DELETED : deletionFailure(failures),
     ],
     ["NamespaceContentRemaining", left.length === 0 ? REMOVED : remainingContent(left)],
-    ["NamespaceFinalizersRemaining", finalizers(left)],
+    ["NamespaceFinalizersRemaining", finalizersCondition(left)],
   ]);
   const now = timeText(nowMs);
   const own = [...wanted].map(([type, words]): NamespaceCondition => {
@@ -67,7 +67,7 @@ const NO_FINALIZERS: ConditionFields = {
   message: "All content-preserving finalizers finished",
 };
 
-function discovery(unknown: Content["unknown"]): ConditionFields {
+function discoveryCondition(unknown: ContentDeletionResult["unknown"]): ConditionFields {
   const message = discoveryFailure(unknown);
   if (message === undefined) return DISCOVERED;
   const count = Object.keys(unknown).length;
@@ -79,7 +79,7 @@ function discovery(unknown: Content["unknown"]): ConditionFields {
 }
 
 /** The message about unknown APIs, worded as in client-go. Undefined if all APIs are known. */
-export function discoveryFailure(unknown: Content["unknown"]): string | undefined {
+export function discoveryFailure(unknown: ContentDeletionResult["unknown"]): string | undefined {
   const texts = Object.entries(unknown).map(([place, why]) => `${place}: ${why}`);
   if (texts.length === 0) return undefined;
   return `unable to retrieve the complete list of server APIs: ${texts.toSorted().join(", ")}`;
@@ -93,7 +93,7 @@ function deletionFailure(failures: readonly string[]): ConditionFields {
   };
 }
 
-function remainingContent(left: Content["left"]): ConditionFields {
+function remainingContent(left: ContentDeletionResult["left"]): ConditionFields {
   const counts = left.map(({ resource, items }) => {
     const name =
       resource.group === "" ? `${resource.resource}.` : `${resource.resource}.${resource.group}`;
@@ -106,7 +106,7 @@ function remainingContent(left: Content["left"]): ConditionFields {
   };
 }
 
-function finalizers(left: Content["left"]): ConditionFields {
+function finalizersCondition(left: ContentDeletionResult["left"]): ConditionFields {
   const counts = new Map<string, number>();
   for (const { items } of left) {
     for (const finalizer of items.flatMap(({ metadata }) => metadata.finalizers ?? [])) {

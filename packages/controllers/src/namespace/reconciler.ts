@@ -17,7 +17,7 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Namespace, NamespaceCondition } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
-import { type Content, contentConditions, discoveryFailure } from "./conditions.js";
+import { type ContentDeletionResult, contentConditions, discoveryFailure } from "./conditions.js";
 
 /**
  * Time until the next check while content is still terminating, for example pods in their grace
@@ -37,7 +37,10 @@ export class NamespaceController implements Controller {
     const context = shared.as("namespace-controller");
     this.#context = context;
     this.#namespaces = context.informer(NAMESPACES);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("namespace"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("namespace"),
+    );
   }
 
   start(): void {
@@ -55,7 +58,7 @@ export class NamespaceController implements Controller {
     if (namespace?.metadata.deletionTimestamp === undefined) return;
     if (!namespace.spec?.finalizers?.includes(FINALIZER)) return; // Our finalizer is already removed, others remain.
     const { client } = this.#context;
-    const content: Content = { left: [], failures: [], unknown: {} };
+    const content: ContentDeletionResult = { left: [], failures: [], unknown: {} };
     await this.#deleteAllOf(name, PODS, content);
     if (content.left.length === 0 && content.failures.length === 0) {
       const others = await client.otherResources();
@@ -91,7 +94,11 @@ export class NamespaceController implements Controller {
    * Deletes all objects of one resource and records what remains. A failure does not stop the
    * deletion of other resources.
    */
-  async #deleteAllOf(namespace: string, resource: Resource, content: Content): Promise<void> {
+  async #deleteAllOf(
+    namespace: string,
+    resource: Resource,
+    content: ContentDeletionResult,
+  ): Promise<void> {
     const { client } = this.#context;
     try {
       const { items } = await client.list(resource, { namespace });
@@ -118,7 +125,10 @@ export class NamespaceController implements Controller {
     }
   }
 
-  async #updateConditions(namespace: Stored<Namespace>, content: Content): Promise<void> {
+  async #updateConditions(
+    namespace: Stored<Namespace>,
+    content: ContentDeletionResult,
+  ): Promise<void> {
     const nowMs = this.#context.clock.wallMs();
     const before = namespace.status?.conditions ?? [];
     const conditions: readonly NamespaceCondition[] = contentConditions(before, content, nowMs);

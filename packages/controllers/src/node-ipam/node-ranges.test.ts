@@ -11,7 +11,7 @@ describe("NodeRanges", () => {
     expect(dual.allocate()).toEqual(["10.244.1.0/24", "fd00:244:0:1::/64"]);
   });
 
-  it("skips wider and narrower ranges that nodes and services use", () => {
+  it("skips ranges that overlap a larger or smaller range of a node or service", () => {
     const pool = ranges(["10.0.0.0/21"], ["10.0.0.0/23"]);
     pool.occupy(["10.0.3.128/25", "192.168.0.0/16", "fd00::/64"]);
     expect(pool.allocate()).toEqual(["10.0.2.0/24"]);

@@ -90,11 +90,11 @@ class RangePool {
   }
 
   occupy(cidr: string): void {
-    for (const part of this.#partsOf(cidr)) this.#used.add(part);
+    for (const part of this.#overlappingIndexes(cidr)) this.#used.add(part);
   }
 
   release(cidr: string): void {
-    for (const part of this.#partsOf(cidr)) this.#used.delete(part);
+    for (const part of this.#overlappingIndexes(cidr)) this.#used.delete(part);
   }
 
   /** Allocates the parts in turn, so that a released range is not reused immediately. */
@@ -119,7 +119,7 @@ class RangePool {
    * Indexes of the parts that overlap with the given range. Empty for another address family or a
    * range outside this one.
    */
-  *#partsOf(cidr: string): Iterable<number> {
+  *#overlappingIndexes(cidr: string): Iterable<number> {
     const range = parseRange(cidr);
     if (range?.address.family !== this.family) return;
     const isWider = range.prefix <= this.#range.prefix;

@@ -37,7 +37,11 @@ export class NodeIpamController implements Controller {
     this.#ranges = new NodeRanges(settings);
     this.#nodes = context.informer(NODES);
     // One worker only, so that nodes get their ranges in the order in which they joined.
-    this.#queue = new WorkQueue((name) => this.#assign(name), context.queue("node_ipam"), 1);
+    this.#queue = new WorkQueue(
+      (name) => this.#assign(name),
+      context.queueDependencies("node_ipam"),
+      1,
+    );
   }
 
   start(): void {

@@ -40,13 +40,13 @@ describe("EvictionRateLimiter", () => {
     expect(countEvictableAfter(100_000, nodes)).toBe(10);
   });
 
-  it("stops evicting in a small zone with 55 % unready nodes, and slows down in a large zone", () => {
+  it("stops evicting in a small zone with 55 % unready nodes, and only slows down in a large zone", () => {
     expect(countEvictableAfter(600_000, zoneOf("a", 9, 11))).toBe(0);
     expect(countEvictableAfter(60_000, zoneOf("a", 10, 10))).toBe(6);
     expect(countEvictableAfter(600_000, zoneOf("a", 20, 31))).toBe(6);
   });
 
-  it("evicts from two unreachable nodes even if they are most of the zone", () => {
+  it("evicts pods from two unreachable nodes even if they are the majority of the zone", () => {
     expect(countEvictableAfter(60_000, zoneOf("a", 1, 2))).toBe(2);
     expect(countEvictableAfter(60_000, zoneOf("a", 1, 3))).toBe(0);
   });
@@ -55,7 +55,7 @@ describe("EvictionRateLimiter", () => {
     expect(countEvictableAfter(60_000, [...zoneOf("a", 0, 20), ...zoneOf("b", 1, 0)])).toBe(6);
   });
 
-  it("does not evict the first unreachable node before a wider outage is detected", () => {
+  it("does not evict pods from the first unreachable node before a wider outage can be detected", () => {
     const pace = new EvictionRateLimiter(EVICTION_RATE_DEFAULTS);
     pace.observe(zoneOf("a", 4, 0), 0);
     pace.observe(zoneOf("a", 3, 1), 5_000);
@@ -64,7 +64,7 @@ describe("EvictionRateLimiter", () => {
     expect(zoneOf("a", 0, 4).some(({ uid }) => pace.isAdmitted(uid))).toBe(false);
   });
 
-  it("cancels evictions when all nodes are unreachable, and resumes when one is back", () => {
+  it("cancels evictions when all nodes are unreachable, and resumes when one node returns", () => {
     const pace = new EvictionRateLimiter(EVICTION_RATE_DEFAULTS);
     const nodes = zoneOf("a", 1, 1);
     const silent = zoneOf("a", 0, 2);

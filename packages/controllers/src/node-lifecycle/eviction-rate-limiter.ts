@@ -98,9 +98,9 @@ export class EvictionRateLimiter {
     for (const name of this.#zones.keys()) if (!counts.has(name)) this.#zones.delete(name);
     for (const [name, zone] of counts) {
       const perSecond = this.#isNoneReady ? 0 : this.#rateOf(zone);
-      this.#setPace(name, { intervalMs: 1000 / perSecond, elapsedMs });
+      this.#setEvictionRate(name, { intervalMs: 1000 / perSecond, elapsedMs });
     }
-    this.#keepUnready(nodes, nowMs);
+    this.#trackUnreadyNodes(nodes, nowMs);
     if (this.#isNoneReady) this.#admitted.clear();
     else this.#admit(nodes, nowMs);
   }
@@ -118,7 +118,7 @@ export class EvictionRateLimiter {
    * Sets a zone's eviction rate. After a rate change, the next node is admitted immediately only if
    * the old rate would have admitted it.
    */
-  #setPace(
+  #setEvictionRate(
     name: string,
     { intervalMs, elapsedMs }: { readonly intervalMs: number; readonly elapsedMs: number },
   ): void {
@@ -135,7 +135,7 @@ export class EvictionRateLimiter {
     zone.intervalMs = intervalMs;
   }
 
-  #keepUnready(nodes: readonly NodeHealth[], nowMs: number): void {
+  #trackUnreadyNodes(nodes: readonly NodeHealth[], nowMs: number): void {
     const unready = new Set(nodes.filter(({ isReady }) => !isReady).map(({ uid }) => uid));
     for (const uid of this.#unready.keys()) {
       if (unready.has(uid)) continue;

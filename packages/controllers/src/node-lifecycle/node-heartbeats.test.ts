@@ -12,7 +12,7 @@ const leaseRenewedAt = (renewTime: string): Lease => ({
 });
 
 describe("NodeHeartbeats", () => {
-  it("measures silence from when a lease or status change was observed, not from its timestamp", () => {
+  it("measures missed heartbeats from when it observed the last update, not from the timestamp", () => {
     const heartbeats = new NodeHeartbeats(5_000);
     expect(heartbeats.silentMs(node, leaseRenewedAt("1999"), 1_000)).toBe(0);
     expect(heartbeats.silentMs(node, leaseRenewedAt("1999"), 41_000)).toBe(40_000);
@@ -25,7 +25,7 @@ describe("NodeHeartbeats", () => {
   it("does not count a pause of the controller as missed heartbeats", () => {
     const heartbeats = new NodeHeartbeats(5_000);
     const silentMs = (nowMs: number): number => {
-      heartbeats.look(nowMs);
+      heartbeats.startCheck(nowMs);
       return heartbeats.silentMs(node, undefined, nowMs);
     };
     expect([0, 5_000, 10_000].map(silentMs)).toEqual([0, 5_000, 10_000]);

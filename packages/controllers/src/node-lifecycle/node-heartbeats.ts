@@ -27,7 +27,7 @@ export class NodeHeartbeats {
   }
 
   /** Starts a check of all nodes. Call it before `silentMs`. */
-  look(nowMs: number): void {
+  startCheck(nowMs: number): void {
     if (nowMs - this.#checkedMs > MISSED_LOOKS * this.#periodMs) this.restart(nowMs);
     this.#checkedMs = nowMs;
   }

@@ -7,7 +7,7 @@ const BEFORE = "2026-01-01T00:00:00Z";
 const UNREACHABLE = "node.kubernetes.io/unreachable";
 const NOT_READY = "node.kubernetes.io/not-ready";
 
-interface NodeTraits {
+interface NodeOptions {
   readonly ready?: string;
   readonly taints?: readonly Taint[];
   readonly unschedulable?: boolean;
@@ -19,7 +19,7 @@ function node({
   taints = [],
   unschedulable = false,
   memoryPressure = false,
-}: NodeTraits): Node {
+}: NodeOptions): Node {
   const times = { lastHeartbeatTime: BEFORE, lastTransitionTime: BEFORE };
   return {
     metadata: { name: "n", creationTimestamp: BEFORE },

@@ -54,7 +54,7 @@ const STARTUP_GRACE_MS = 60_000;
 export function planNode(observation: NodeObservation): NodePlan {
   const { node, nowMs } = observation;
   const before = node.status?.conditions ?? [];
-  const isSilent = isSilentFor(observation);
+  const isSilent = isHeartbeatOverdue(observation);
   const conditions = isSilent ? markConditionsUnknown(node, before, nowMs) : before;
   return {
     conditions: conditions.every((condition, i) => condition === before[i])
@@ -68,14 +68,14 @@ export function planNode(observation: NodeObservation): NodePlan {
 type Silence = Pick<NodeObservation, "node" | "silentMs" | "graceMs">;
 
 export function isReadyNode(silence: Silence): boolean {
-  return readyOf(silence.node)?.status === "True" && !isSilentFor(silence);
+  return readyConditionOf(silence.node)?.status === "True" && !isHeartbeatOverdue(silence);
 }
 
-function isSilentFor({ node, silentMs, graceMs }: Silence): boolean {
-  return silentMs > (readyOf(node) ? graceMs : Math.max(graceMs, STARTUP_GRACE_MS));
+function isHeartbeatOverdue({ node, silentMs, graceMs }: Silence): boolean {
+  return silentMs > (readyConditionOf(node) ? graceMs : Math.max(graceMs, STARTUP_GRACE_MS));
 }
 
-function readyOf({ status }: Node): NodeCondition | undefined {
+function readyConditionOf({ status }: Node): NodeCondition | undefined {
   return status?.conditions?.find(({ type }) => type === "Ready");
 }
 

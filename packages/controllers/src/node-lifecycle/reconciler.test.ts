@@ -29,14 +29,14 @@ beforeEach(async () => {
       return running;
     },
   });
-  for (const name of ["node-1", "node-2"]) await report(name);
+  for (const name of ["node-1", "node-2"]) await postReadyCondition(name);
 });
 afterEach(() => cluster.close());
 
 const nowText = (): string => new Date(cluster.clock.wallMs()).toISOString();
 
 /** Posts a node's Ready condition, as its agent does. */
-async function report(name: string, status = "True"): Promise<void> {
+async function postReadyCondition(name: string, status = "True"): Promise<void> {
   const conditions = [{ type: "Ready", status, lastHeartbeatTime: nowText() }];
   await cluster.client.patch(
     NODES,
@@ -148,7 +148,7 @@ describe("NodeLifecycleController", () => {
     const pod = await runPod("p", "node-1", unreachableFor(300));
     await advanceTime(120_000, "node-2");
     expect(await listTaints("node-1")).toEqual(TAINTED);
-    await report("node-1");
+    await postReadyCondition("node-1");
     await advanceTime(600_000, "node-1", "node-2");
     expect([await listTaints("node-1"), await isGoing(pod)]).toEqual([[], false]);
   });
@@ -165,7 +165,7 @@ describe("NodeLifecycleController", () => {
     expect(await isGoing(pod)).toBe(true);
   });
 
-  it("no pod is evicted when all nodes become unreachable, or when one returns", async () => {
+  it("no pod is evicted when all nodes become unreachable, or when the first node returns", async () => {
     const pods = [
       await runPod("a", "node-1", unreachableFor(5)),
       await runPod("b", "node-2", unreachableFor(5)),
@@ -183,26 +183,26 @@ describe("NodeLifecycleController", () => {
       TAINTED.slice(0, 1),
     ]);
     expect(await areTerminating()).toEqual([false, false]);
-    await report("node-1");
+    await postReadyCondition("node-1");
     await advanceTime(10_000, "node-1");
     expect(await areTerminating()).toEqual([false, false]);
-    await report("node-2");
+    await postReadyCondition("node-2");
     await advanceTime(600_000, "node-1", "node-2");
     expect(await areTerminating()).toEqual([false, false]);
     expect([await listTaints("node-1"), await listTaints("node-2")]).toEqual([[], []]);
   });
 
-  it("tolerations on an unreachable node start again when other nodes return", async () => {
+  it("toleration timers on an unreachable node restart when other nodes return", async () => {
     const pod = await runPod("a", "node-1", unreachableFor(300));
     await advanceTime(3_600_000);
-    await report("node-2");
+    await postReadyCondition("node-2");
     await advanceTime(300_000, "node-2");
     expect([await isGoing(pod), await listTaints("node-1")]).toEqual([false, TAINTED]);
     await advanceTime(30_000, "node-2");
     expect(await isGoing(pod)).toBe(true);
   });
 
-  it("tolerations on an unreachable node start again after the controller restarts", async () => {
+  it("toleration timers on an unreachable node restart after the controller restarts", async () => {
     const pod = await runPod("a", "node-1", unreachableFor(300));
     const [first] = running;
     await advanceTime(80_000, "node-2");

@@ -74,13 +74,13 @@ export class NodeLifecycleController implements Controller {
     this.#nodePods = new NodePods(context, events);
     this.#queue = new WorkQueue(
       (name) => this.#check(name),
-      context.queue("node_lifecycle_controller"),
+      context.queueDependencies("node_lifecycle_controller"),
     );
   }
 
   start(): void {
     const { metrics } = this.#context;
-    if (metrics) registerZoneMetrics(metrics, () => this.#observed());
+    if (metrics) registerZoneMetrics(metrics, () => this.#observedNodes());
     this.#nodes.onChange((now, before) => {
       if (now) this.#queue.add(now.metadata.name);
       if (now && !before) {
@@ -97,7 +97,7 @@ export class NodeLifecycleController implements Controller {
     await this.#queue.close();
   }
 
-  #observed(): readonly ObservedNode[] {
+  #observedNodes(): readonly ObservedNode[] {
     const nodes = this.#closed ? [] : this.#nodes.list();
     return nodes.map((node) => ({ node, isReady: isReadyNode(this.#silenceOf(node)) }));
   }
@@ -113,7 +113,7 @@ export class NodeLifecycleController implements Controller {
     const nodes = this.#nodes.list();
     const { monitorMs } = this.#options;
     const nowMs = this.#context.clock.monotonicMs();
-    this.#heartbeats.look(nowMs);
+    this.#heartbeats.startCheck(nowMs);
     const wasNoneReady = this.#pace.isNoneReady;
     this.#pace.observe(
       nodes.map((node) => this.#healthOf(node)),
@@ -188,18 +188,23 @@ export class NodeLifecycleController implements Controller {
         { type: "merge", subresource: "status" },
       );
       const message = `Node ${name} status is now: NodeNotReady`;
-      this.#events.record({ about: about(node), type: "Normal", reason: "NodeNotReady", message });
+      this.#events.record({
+        about: nodeReference(node),
+        type: "Normal",
+        reason: "NodeNotReady",
+        message,
+      });
     }
     if (taints) await patchIfUnchanged(client, NODES, present, { spec: { taints } });
   }
 
   #recordNodeEvent(node: Node, reason: string, text: string): void {
     const message = `Node ${node.metadata.name} event: ${text}`;
-    this.#events.record({ about: about(node), type: "Normal", reason, message });
+    this.#events.record({ about: nodeReference(node), type: "Normal", reason, message });
   }
 }
 
-function about({ metadata }: Node): ObjectReference {
+function nodeReference({ metadata }: Node): ObjectReference {
   const { name, uid } = metadata;
   return { apiVersion: "v1", kind: "Node", name, uid };
 }

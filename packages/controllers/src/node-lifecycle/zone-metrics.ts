@@ -34,7 +34,7 @@ export function registerZoneMetrics(
   nodes: () => readonly ObservedNode[],
 ): void {
   for (const [name, help, value] of GAUGES) {
-    registry.readEach({ name: `node_collector_${name}`, help, kind: "gauge" }, () =>
+    registry.registerMultiCallback({ name: `node_collector_${name}`, help, kind: "gauge" }, () =>
       [...countByZone(nodes())].map(([zone, counts]) => [{ zone }, value(counts)] as const),
     );
   }

@@ -7,7 +7,12 @@ import type {
   PersistentVolumeClaim,
   PersistentVolumeClaimStatus,
 } from "@sagong/api/gen/core-v1";
-import { amountOf, LOCAL_PROVISIONER, PROVISIONED_BY, withoutResizes } from "@sagong/api/types";
+import {
+  amountOf,
+  LOCAL_PROVISIONER,
+  PROVISIONED_BY,
+  withoutResizeStatus,
+} from "@sagong/api/types";
 import type { ClaimEvent } from "./plan.js";
 
 export type ExpansionPlan =
@@ -39,7 +44,7 @@ export function planExpansion(
   if (volume.metadata.annotations?.[PROVISIONED_BY] === LOCAL_PROVISIONER) {
     if (!isGrown) return { kind: "grow-volume", storage };
     const capacity = { ...status.capacity, storage };
-    return { kind: "grow-claim", status: { ...withoutResizes(status), capacity } };
+    return { kind: "grow-claim", status: { ...withoutResizeStatus(status), capacity } };
   }
   // The node has to do the rest.
   if (isGrown) return { kind: "nothing" };

@@ -12,7 +12,7 @@ import {
   classNameOf,
   findVolume,
   hasProvisioner,
-  isHeldBy,
+  isBoundTo,
   isVolumeReservedFor,
   LOCAL_PROVISIONER,
   PROVISIONED_BY,
@@ -103,7 +103,7 @@ function volumeFor(observation: ClaimObservation): PersistentVolume | undefined 
   const { claim, volumes, storageClass, node } = observation;
   const { volumeName } = claim.spec ?? {};
   const held = volumes.find(
-    (volume) => volume.metadata.name === volumeName && isHeldBy(volume, claim),
+    (volume) => volume.metadata.name === volumeName && isBoundTo(volume, claim),
   );
   if (held || claim.status?.phase === "Bound") return held;
   const isEarly = waitsForConsumer(storageClass) && !node && !volumeName;

@@ -39,7 +39,7 @@ const listPhases = async (): Promise<readonly unknown[]> => {
 };
 
 describe("PersistentVolumeController", () => {
-  it("binds a volume to one of two claims, and the next volume to the other", async () => {
+  it("binds a volume to only one of two claims, and binds the next volume to the second claim", async () => {
     await Promise.all([claim("a"), claim("b")]);
     await cluster.elapse(100);
     await volume("v1");

@@ -20,7 +20,7 @@ import {
   bindingPatch,
   classNameOf,
   hasEnded,
-  isHeldBy,
+  isBoundTo,
   SELECTED_NODE,
   VOLUME_PROTECTION,
   volumeClaimNames,
@@ -74,10 +74,13 @@ export class PersistentVolumeController implements Controller {
     this.#classes = context.informer(STORAGE_CLASSES);
     this.#pods = context.informer(PODS);
     this.#nodes = context.informer(NODES);
-    this.#claimQueue = new WorkQueue((key) => this.#reconcileClaim(key), context.queue("claims"));
+    this.#claimQueue = new WorkQueue(
+      (key) => this.#reconcileClaim(key),
+      context.queueDependencies("claims"),
+    );
     this.#volumeQueue = new WorkQueue(
       (name) => this.#reconcileVolume(name),
-      context.queue("volumes"),
+      context.queueDependencies("volumes"),
     );
   }
 
@@ -92,9 +95,9 @@ export class PersistentVolumeController implements Controller {
       const claim = (now ?? before)?.spec?.claimRef;
       if (claim)
         this.#claimQueue.add(keyText({ namespace: claim.namespace, name: claim.name ?? "" }));
-      else this.#tryUnbound();
+      else this.#enqueueUnboundClaims();
     });
-    this.#classes.onChange(() => this.#tryUnbound());
+    this.#classes.onChange(() => this.#enqueueUnboundClaims());
     this.#pods.onChange((now, before) => {
       if (before && (!now || hasEnded(now)))
         for (const key of claimKeys(before)) this.#claimQueue.add(key);
@@ -105,7 +108,7 @@ export class PersistentVolumeController implements Controller {
     await Promise.all([this.#claimQueue.close(), this.#volumeQueue.close()]);
   }
 
-  #tryUnbound(): void {
+  #enqueueUnboundClaims(): void {
     for (const claim of this.#claims.index(UNBOUND).get(""))
       this.#claimQueue.add(keyText(keyOf(claim)));
   }
@@ -157,7 +160,7 @@ export class PersistentVolumeController implements Controller {
 
   async #bind(claim: Stored<PersistentVolumeClaim>, volume: PersistentVolume): Promise<void> {
     const { client } = this.#context;
-    if (!isHeldBy(volume, claim)) {
+    if (!isBoundTo(volume, claim)) {
       const { finalizers = [] } = volume.metadata;
       const others = finalizers.filter((one) => one !== VOLUME_PROTECTION);
       const metadata = {

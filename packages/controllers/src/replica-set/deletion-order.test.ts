@@ -7,7 +7,7 @@ import { sortForDeletion } from "./deletion-order.js";
 const NOW = Date.parse("2026-01-02T00:00:00Z");
 const HOUR = 3_600_000;
 
-interface Traits {
+interface PodOptions {
   readonly node?: string;
   readonly phase?: string;
   readonly readyMs?: number;
@@ -16,7 +16,7 @@ interface Traits {
   readonly ageMs?: number;
 }
 
-function pod(name: string, traits: Traits = {}): Stored<Pod> {
+function pod(name: string, traits: PodOptions = {}): Stored<Pod> {
   const {
     node = "n",
     phase = "Running",
@@ -55,7 +55,7 @@ const order = (
 
 describe("sortForDeletion()", () => {
   // In each pair the first pod must go first, although all later rules prefer the second.
-  it.each<[string, Traits, Traits]>([
+  it.each<[string, PodOptions, PodOptions]>([
     ["unassigned before assigned", { node: "" }, { phase: "Pending", readyMs: -1 }],
     ["Pending before Running", { phase: "Pending" }, { readyMs: -1, cost: "-5" }],
     ["Unknown before Running", { phase: "Unknown" }, { readyMs: -1, cost: "-5" }],
@@ -78,7 +78,7 @@ describe("sortForDeletion()", () => {
     expect(sorted).toEqual([fresh, available]);
   });
 
-  it("prefers pods on nodes with more related pods, including other replica sets", () => {
+  it("deletes pods on nodes with more related pods first, including pods of other replica sets", () => {
     const crowded = pod("z", { node: "crowded" });
     const alone = pod("b", { node: "alone", readyMs: 1_000 });
     const other = pod("other", { node: "crowded" });

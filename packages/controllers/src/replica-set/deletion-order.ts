@@ -9,7 +9,7 @@
  */
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isAvailable, isReady, readyText } from "@sagong/api/types";
+import { isAvailable, isReady, readyTimeOf } from "@sagong/api/types";
 import { compareText } from "@sagong/base";
 
 export interface DeletionContext {
@@ -40,9 +40,9 @@ export function sortForDeletion(
       Number(available(a)) - Number(available(b)) ||
       costOf(a) - costOf(b) ||
       siblings(b) - siblings(a) ||
-      byTime(readyText(a), readyText(b), nowMs) ||
+      compareAgeBuckets(readyTimeOf(a), readyTimeOf(b), nowMs) ||
       restartsOf(b) - restartsOf(a) ||
-      byTime(a.metadata.creationTimestamp, b.metadata.creationTimestamp, nowMs) ||
+      compareAgeBuckets(a.metadata.creationTimestamp, b.metadata.creationTimestamp, nowMs) ||
       compareText(a.metadata.uid, b.metadata.uid),
   );
 }
@@ -66,14 +66,14 @@ function restartsOf({ status }: Pod): number {
  * Puts the younger pod first, but only if their ages differ by an order of magnitude. Among pods of
  * similar age the order is random, so that scaling down spreads over failure domains (KEP-2185).
  */
-function byTime(a: string | undefined, b: string | undefined, nowMs: number): number {
+function compareAgeBuckets(a: string | undefined, b: string | undefined, nowMs: number): number {
   if (a === b) return 0;
   if (a === undefined || b === undefined) return a === undefined ? -1 : 1;
-  return magnitude(a, nowMs) - magnitude(b, nowMs);
+  return ageBucket(a, nowMs) - ageBucket(b, nowMs);
 }
 
 /** Logarithm of the age in nanoseconds, with the same buckets as Kubernetes. */
-function magnitude(time: string, nowMs: number): number {
+function ageBucket(time: string, nowMs: number): number {
   const ageNs = (nowMs - Date.parse(time)) * 1e6;
   return ageNs > 0 ? Math.floor(Math.log2(ageNs)) : -1;
 }

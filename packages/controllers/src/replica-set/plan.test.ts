@@ -64,7 +64,7 @@ describe("planReplicaSet()", () => {
     expect(plan(going, [])).toMatchObject({ create: 0, remove: [] });
   });
 
-  it("counts pods as available after minReadySeconds, and requeues for the next one", () => {
+  it("counts pods as available after minReadySeconds, and requeues for the next pod", () => {
     const pods = [
       pod("a", { readyForMs: 40_000 }),
       pod("b", { readyForMs: 10_000 }),

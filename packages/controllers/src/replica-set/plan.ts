@@ -4,7 +4,7 @@ import type { ReplicaSetCondition, ReplicaSetStatus } from "@sagong/api/gen/apps
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import {
-  type Availability,
+  type AvailabilityOptions,
   isActive,
   isAvailable,
   isReady,
@@ -101,7 +101,7 @@ export function withFailure(
 function statusOf(
   replicaSet: ReplicatedWorkload,
   active: readonly Pod[],
-  availability: Availability,
+  availability: AvailabilityOptions,
 ): ReplicaSetStatus {
   const labels = Object.entries(replicaSet.spec?.template?.metadata?.labels ?? {});
   const counts = {

@@ -10,7 +10,7 @@ import { ReplicaSetController } from "./reconciler.js";
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());
 
-async function open(
+async function openCluster(
   through?: (client: ObjectClient) => ObjectClient,
   before?: (client: ObjectClient) => Promise<void>,
 ): Promise<void> {
@@ -59,7 +59,7 @@ function clientWithCreateHook(
   client: ObjectClient,
   create: (pod: Pod, go: () => Promise<Pod>) => Promise<Pod>,
 ): ObjectClient {
-  return instead(client, {
+  return overrideMethods(client, {
     create: async (resource, object, options) => {
       if (resource.resource !== "pods") return client.create(resource, object, options);
       const go = (): Promise<Pod> => client.create(PODS, object as Pod, options); // Checked above.
@@ -69,7 +69,7 @@ function clientWithCreateHook(
 }
 
 /** The client with some of its methods replaced. */
-function instead(client: ObjectClient, own: Partial<ObjectClient>): ObjectClient {
+function overrideMethods(client: ObjectClient, own: Partial<ObjectClient>): ObjectClient {
   const methods = [
     "get",
     "list",
@@ -86,7 +86,7 @@ function instead(client: ObjectClient, own: Partial<ObjectClient>): ObjectClient
 
 describe("ReplicaSetController", () => {
   it("creates pods with an owner and an event, and reports total and ready replicas", async () => {
-    await open();
+    await openCluster();
     await make(3);
     await cluster.elapse(100);
     const pods = await cluster.pods();
@@ -105,7 +105,7 @@ describe("ReplicaSetController", () => {
   });
 
   it("replaces a pod that was deleted or has failed", async () => {
-    await open();
+    await openCluster();
     await make(2);
     await cluster.elapse(100);
     const [first, second] = await cluster.pods();
@@ -122,7 +122,7 @@ describe("ReplicaSetController", () => {
   });
 
   it("deletes unready pods first", async () => {
-    await open();
+    await openCluster();
     await make(4);
     await cluster.elapse(100);
     const ready = (await cluster.pods()).slice(1, 3);
@@ -134,7 +134,7 @@ describe("ReplicaSetController", () => {
   });
 
   it("reports the number of terminating pods", async () => {
-    await open();
+    await openCluster();
     await make(3);
     await cluster.until(async () => (await listActivePods()).length === 3);
     await cluster.markPodsReady();
@@ -148,13 +148,13 @@ describe("ReplicaSetController", () => {
 
   it("batches status updates when many pods change at once", async () => {
     const counts: (number | undefined)[] = [];
-    await open((client) => {
+    await openCluster((client) => {
       const patch: ObjectClient["patch"] = async (...request) => {
         const object = await client.patch(...request);
         counts.push((object as ReplicaSet).status?.readyReplicas); // Only replica sets are patched here.
         return object;
       };
-      return instead(client, { patch });
+      return overrideMethods(client, { patch });
     });
     await make(120);
     await cluster.until(async () => (await getReplicaSet()).status?.replicas === 120);
@@ -167,7 +167,7 @@ describe("ReplicaSetController", () => {
   });
 
   it("adopts matching orphans, and creates only the missing pods", async () => {
-    await open(undefined, async (client) => {
+    await openCluster(undefined, async (client) => {
       await client.create(PODS, orphan("mine"));
       await client.create(PODS, orphan("other", { app: "else" }));
     });
@@ -180,7 +180,7 @@ describe("ReplicaSetController", () => {
   });
 
   it("adopts an orphan that appears later, and deletes the surplus", async () => {
-    await open();
+    await openCluster();
     await make(1);
     await cluster.elapse(100);
     await cluster.client.create(PODS, orphan("late"));
@@ -190,7 +190,7 @@ describe("ReplicaSetController", () => {
   });
 
   it("releases a pod that no longer matches, and creates a replacement", async () => {
-    await open();
+    await openCluster();
     await make(1);
     await cluster.elapse(100);
     const [pod] = await cluster.pods();
@@ -205,7 +205,7 @@ describe("ReplicaSetController", () => {
   });
 
   it("does not adopt pods while it is being deleted", async () => {
-    await open();
+    await openCluster();
     await cluster.client.create(REPLICA_SETS, {
       ...replicaSet(0),
       metadata: { ...KEY, finalizers: ["example.com/hold"] },
@@ -219,7 +219,7 @@ describe("ReplicaSetController", () => {
   it("slow start: stops after one rejected pod, and reports the failure", async () => {
     let asked = 0;
     let refusing = true;
-    await open((client) =>
+    await openCluster((client) =>
       clientWithCreateHook(client, (_pod, go) => {
         asked++;
         if (!refusing) return go();
@@ -241,9 +241,9 @@ describe("ReplicaSetController", () => {
     expect(await cluster.events()).toContain("FailedCreate: Error creating: exceeded quota");
   });
 
-  it("creates no more pods until the informer has seen those it created", async () => {
+  it("creates no more pods until the informer has seen the pods that it created", async () => {
     let asked = 0;
-    await open((client) =>
+    await openCluster((client) =>
       clientWithCreateHook(client, async (pod) => {
         asked++; // The response says "created", but the pod never appears.
         const { namespace } = pod.metadata;
@@ -262,7 +262,7 @@ describe("ReplicaSetController", () => {
 
   it("does not wait for a pod that was deleted before its create response arrived", async () => {
     let made = 0;
-    await open((client) =>
+    await openCluster((client) =>
       clientWithCreateHook(client, async (_pod, go) => {
         const pod = await go();
         if (++made > 1) return pod;
@@ -277,7 +277,7 @@ describe("ReplicaSetController", () => {
   });
 
   it("stops without an error in a terminating namespace", async () => {
-    await open();
+    await openCluster();
     await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
     await cluster.client.create(REPLICA_SETS, {
       ...replicaSet(0),
@@ -293,7 +293,7 @@ describe("ReplicaSetController", () => {
   describe("with lost responses and a lagging informer", () => {
     let link: UnreliableClient;
     const openUnreliable = (): Promise<void> =>
-      open((client) => (link = createUnreliableClient(client)));
+      openCluster((client) => (link = createUnreliableClient(client)));
 
     it("creates no duplicate pod, and continues when the informer catches up", async () => {
       await openUnreliable();
@@ -323,7 +323,7 @@ describe("ReplicaSetController", () => {
 
     it("retries after one second if the pod was not created", async () => {
       let tries = 0;
-      await open((client) =>
+      await openCluster((client) =>
         clientWithCreateHook(client, async (_pod, go) => {
           if (++tries === 1) throw new ApiError("ServiceUnavailable", "the connection is gone");
           return go();

@@ -15,7 +15,7 @@ import {
   type EventRecorder,
   keepObservedGeneration,
   PodControl,
-  type PodOwners,
+  type PodOwnerKind,
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
@@ -28,7 +28,7 @@ import {
   withFailure,
 } from "./plan.js";
 
-export interface ReplicatedKind<O extends ReplicatedWorkload> extends PodOwners<O> {
+export interface ReplicatedKind<O extends ReplicatedWorkload> extends PodOwnerKind<O> {
   readonly queue: string;
   /** Whether the status has a field for terminating pods. */
   readonly tellsTerminating: boolean;
@@ -48,7 +48,10 @@ export class ReplicatedController<O extends ReplicatedWorkload> implements Contr
     this.#kind = kind;
     this.#replicaSets = context.informer(kind.resource);
     this.#pods = new PodControl(context, events, kind);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue(kind.queue));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies(kind.queue),
+    );
   }
 
   start(): void {

@@ -39,7 +39,7 @@ describe("findMissingClaims()", () => {
 });
 
 describe("claimFromTemplate()", () => {
-  it("names the claim after the pod and the entry, and makes the pod its owner", () => {
+  it("names the claim after the pod and the pod's claim entry, and makes the pod its owner", () => {
     expect(made.metadata).toMatchObject({
       generateName: "web-gpu-",
       labels: { a: "1" },
@@ -48,7 +48,7 @@ describe("claimFromTemplate()", () => {
     });
   });
 
-  it("truncates both names when they are long", () => {
+  it("truncates the pod name and the entry name if they are long", () => {
     const long = pod({ metadata: { name: "p".repeat(90), uid: "u1" } });
     const { generateName } = claimFromTemplate(long, { name: "c".repeat(10) }, template).metadata;
     expect(generateName).toBe(`${"p".repeat(50)}-${"c".repeat(5)}`);
@@ -64,12 +64,12 @@ describe("planClaim()", () => {
   };
   const ended = pod({ status: { phase: "Succeeded" } });
 
-  it("removes a deleted consumer, and keeps the devices for the remaining one", () => {
+  it("removes a deleted consumer, and keeps the devices allocated for the remaining consumer", () => {
     const plan = planClaim(used, { isUsing: ({ uid }) => uid === "u2", owner: pod() });
     expect(plan).toEqual({ status: { allocation: {}, reservedFor: [users[1]] }, isDeleted: false });
   });
 
-  it("deallocates after the last consumer, and deletes a finished pod's claim", () => {
+  it("deallocates a claim when its last consumer is gone, and deletes a finished pod's claim", () => {
     const plan = planClaim(used, { isUsing: () => false, owner: ended });
     expect(plan).toEqual({ status: {}, finalizers: [], isDeleted: true });
   });

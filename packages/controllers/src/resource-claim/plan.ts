@@ -12,8 +12,8 @@ import {
   CLAIM_FINALIZER,
   claimNameOf,
   consumerOf,
-  isDoneWithClaims,
-  isMadeFor,
+  noLongerNeedsClaims,
+  isClaimOwnedBy,
   isReservedFor,
 } from "@sagong/api/types";
 import { controllerOf, controllerRef, isBeingDeleted } from "@sagong/client/controller";
@@ -43,7 +43,7 @@ export function findMissingClaims(
   /** Existing claims that the pod owns. */
   owned: readonly ResourceClaim[],
 ): readonly MissingClaim[] {
-  if (isBeingDeleted(pod) || isDoneWithClaims(pod)) return [];
+  if (isBeingDeleted(pod) || noLongerNeedsClaims(pod)) return [];
   return (pod.spec?.resourceClaims ?? []).flatMap((entry) => {
     if (!entry.resourceClaimTemplateName) return [];
     const known = claimNameOf(pod, entry);
@@ -96,7 +96,7 @@ export function claimStatuses(
 /** The claim's status with the pod added to `reservedFor`. Undefined if no change is needed. */
 export function reserveForPod(claim: ResourceClaim, pod: Pod): ResourceClaimStatus | undefined {
   // For a pod without a node the scheduler makes the reservation.
-  if (!pod.spec?.nodeName || isBeingDeleted(pod) || isDoneWithClaims(pod)) return undefined;
+  if (!pod.spec?.nodeName || isBeingDeleted(pod) || noLongerNeedsClaims(pod)) return undefined;
   if (!claim.status?.allocation || isReservedFor(claim, pod) || !canBeReserved(claim))
     return undefined;
   const { reservedFor = [] } = claim.status;
@@ -135,7 +135,8 @@ export function planClaim(
     finalizers.includes(CLAIM_FINALIZER) &&
     (reservedFor.length > 0 || isBeingDeleted(claim));
   const isMade = controllerOf(claim)?.kind === "Pod";
-  const isOwnerDone = owner !== undefined && (!isMadeFor(claim, owner) || isDoneWithClaims(owner));
+  const isOwnerDone =
+    owner !== undefined && (!isClaimOwnedBy(claim, owner) || noLongerNeedsClaims(owner));
   const hasChanged = users.length < reservedFor.length || (isDeallocated && allocation);
   return {
     ...(hasChanged ? { status: isDeallocated ? {} : { ...claim.status, reservedFor: users } } : {}),

@@ -33,7 +33,7 @@ const makePod = (name: string, source: object, nodeName?: string): Promise<Pod> 
 const claims = async (): Promise<readonly ResourceClaim[]> =>
   (await cluster.client.list(CLAIMS)).items;
 
-async function allocate(claim: ResourceClaim, users: readonly Pod[]): Promise<void> {
+async function allocateClaim(claim: ResourceClaim, users: readonly Pod[]): Promise<void> {
   const metadata = { finalizers: [CLAIM_FINALIZER] };
   const key = keyOf(claim.metadata.name ?? "");
   await cluster.client.patch(CLAIMS, key, { metadata }, { type: "merge" });
@@ -57,7 +57,7 @@ describe("ResourceClaimController", () => {
     const name = claim?.metadata.name;
     expect(name).toMatch(/^web-gpu-.{5}$/);
     expect(status?.resourceClaimStatuses).toEqual([{ name: "gpu", resourceClaimName: name }]);
-    if (claim) await allocate(claim, [pod]);
+    if (claim) await allocateClaim(claim, [pod]);
     const ended = { status: { phase: "Succeeded" } };
     const options = { type: "merge", subresource: "status" } as const;
     await cluster.client.patch(PODS, keyOf("web"), ended, options);
@@ -71,7 +71,7 @@ describe("ResourceClaimController", () => {
       await makePod("a", { resourceClaimName: "shared" }, "n"),
       await makePod("b", { resourceClaimName: "shared" }, "n"),
     ];
-    await allocate(claim, pods);
+    await allocateClaim(claim, pods);
     const remove = async (name: string): Promise<ResourceClaim | undefined> => {
       await cluster.client.delete(PODS, keyOf(name), { gracePeriodSeconds: 0 });
       await cluster.elapse(100);
@@ -85,7 +85,7 @@ describe("ResourceClaimController", () => {
 
   it("reserves a claim for a pod that bypassed the scheduler", async () => {
     const claim = await cluster.client.create(CLAIMS, { metadata: keyOf("shared"), spec: SPEC });
-    await allocate(claim, []);
+    await allocateClaim(claim, []);
     await makePod("a", { resourceClaimName: "shared" }, "n");
     await cluster.elapse(100);
     expect((await claims())[0]?.status?.reservedFor).toMatchObject([{ name: "a" }]);

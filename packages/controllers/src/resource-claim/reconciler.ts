@@ -14,7 +14,7 @@ import {
 } from "@sagong/api";
 import type { Pod, PodResourceClaim, PodResourceClaimStatus } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim, ResourceClaimConsumerReference } from "@sagong/api/gen/resource-v1";
-import { claimNameOf, isDoneWithClaims } from "@sagong/api/types";
+import { claimNameOf, noLongerNeedsClaims } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import {
   type Controller,
@@ -65,10 +65,13 @@ export class ResourceClaimController implements Controller {
     this.#pods = context.informer(PODS);
     this.#claims = context.informer(CLAIMS);
     this.#templates = context.informer(TEMPLATES);
-    this.#podQueue = new WorkQueue((key) => this.#reconcilePod(key), context.queue("pod_claims"));
+    this.#podQueue = new WorkQueue(
+      (key) => this.#reconcilePod(key),
+      context.queueDependencies("pod_claims"),
+    );
     this.#claimQueue = new WorkQueue(
       (key) => this.#reconcileClaim(key),
-      context.queue("resource_claim"),
+      context.queueDependencies("resource_claim"),
     );
   }
 
@@ -77,7 +80,7 @@ export class ResourceClaimController implements Controller {
       const pod = now ?? before;
       if (!pod?.spec?.resourceClaims?.length) return;
       if (now) this.#podQueue.add(keyText(keyOf(now)));
-      if (!now || isDoneWithClaims(now) || now.metadata.uid !== before?.metadata.uid)
+      if (!now || noLongerNeedsClaims(now) || now.metadata.uid !== before?.metadata.uid)
         for (const key of [...claimKeys(pod), ...(before ? claimKeys(before) : [])])
           this.#claimQueue.add(key);
     });
@@ -207,7 +210,7 @@ export class ResourceClaimController implements Controller {
       known?.metadata.uid === uid
         ? known
         : await ifFound(this.#context.client.get(PODS, { namespace, name }));
-    return pod !== undefined && pod.metadata.uid === uid && !isDoneWithClaims(pod);
+    return pod !== undefined && pod.metadata.uid === uid && !noLongerNeedsClaims(pod);
   }
 }
 

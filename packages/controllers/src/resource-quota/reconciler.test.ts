@@ -9,7 +9,7 @@ const KEY = { namespace: "default", name: "team" };
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());
 
-async function open(spec: ResourceQuotaSpec): Promise<void> {
+async function openCluster(spec: ResourceQuotaSpec): Promise<void> {
   cluster = await openControllerCluster({
     controllers: (context) => [new ResourceQuotaController(context)],
   });
@@ -20,7 +20,7 @@ async function open(spec: ResourceQuotaSpec): Promise<void> {
 const quota = (): Promise<ResourceQuota> => cluster.client.get(RESOURCE_QUOTAS, KEY);
 const getQuotaUsage = async () => (await quota()).status?.used;
 
-function run(name: string, cpu = "500m"): Promise<Pod> {
+function createPodWithCpu(name: string, cpu = "500m"): Promise<Pod> {
   const resources = { requests: { cpu } };
   const spec = { containers: [{ name: "main", image: "i", resources }] };
   return cluster.client.create(PODS, { metadata: { namespace: "default", name }, spec });
@@ -28,7 +28,7 @@ function run(name: string, cpu = "500m"): Promise<Pod> {
 
 describe("ResourceQuotaController", () => {
   it("reports the usage of a new quota, and follows changes of its limits", async () => {
-    await open({ hard: { "count/configmaps": "5", "count/deployments.apps": "3" } });
+    await openCluster({ hard: { "count/configmaps": "5", "count/deployments.apps": "3" } });
     expect(await getQuotaUsage()).toEqual({
       "count/configmaps": "0",
       "count/deployments.apps": "0",
@@ -46,21 +46,21 @@ describe("ResourceQuotaController", () => {
   });
 
   it("releases quota as soon as a pod is deleted or finished", async () => {
-    await open({ hard: { pods: "2", "requests.cpu": "1" } });
-    await run("a");
-    await run("b");
+    await openCluster({ hard: { pods: "2", "requests.cpu": "1" } });
+    await createPodWithCpu("a");
+    await createPodWithCpu("b");
     expect(await getQuotaUsage()).toEqual({ pods: "2", "requests.cpu": "1" });
-    await expect(run("c")).rejects.toThrow(
+    await expect(createPodWithCpu("c")).rejects.toThrow(
       'pods "c" is forbidden: exceeded quota: team, requested: pods=1,requests.cpu=500m, used: pods=2,requests.cpu=1, limited: pods=2,requests.cpu=1',
     );
     const key = { namespace: "default", name: "a" };
     await cluster.client.delete(PODS, key, { gracePeriodSeconds: 0 });
     await cluster.until(async () => (await getQuotaUsage())?.["pods"] === "1");
-    await run("c");
+    await createPodWithCpu("c");
     const ended = { status: { phase: "Succeeded" } };
     const how = { type: "merge", subresource: "status" } as const;
     await cluster.client.patch(PODS, { ...key, name: "b" }, ended, how);
     await cluster.until(async () => (await getQuotaUsage())?.["requests.cpu"] === "500m");
-    await run("d");
+    await createPodWithCpu("d");
   });
 });

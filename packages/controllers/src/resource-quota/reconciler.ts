@@ -63,7 +63,7 @@ export class ResourceQuotaController implements Controller {
     this.#quotas = context.informer(RESOURCE_QUOTAS);
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
-      context.queue("resourcequota_primary"),
+      context.queueDependencies("resourcequota_primary"),
     );
   }
 
@@ -113,7 +113,7 @@ export class ResourceQuotaController implements Controller {
   async #count(kind: CountedKind, quota: ResourceQuota): Promise<CountedObjects> {
     const { resource, counter } = kind;
     const { namespace = "", resourceVersion } = quota.metadata;
-    const informer = this.#follow(kind);
+    const informer = this.#watchKind(kind);
     await informer.synced();
     if (Number(informer.version) >= Number(resourceVersion))
       return { counter, objects: informer.index(BY_NAMESPACE).get(namespace) };
@@ -121,7 +121,7 @@ export class ResourceQuotaController implements Controller {
     return { counter, objects: items };
   }
 
-  #follow(kind: CountedKind): Informer<KubeObject> {
+  #watchKind(kind: CountedKind): Informer<KubeObject> {
     const name = qualifiedResource(kind.resource);
     // The informer is a new one if the resource was removed and added again.
     const informer = this.#context.informer(kind.resource);

@@ -34,7 +34,7 @@ export class RootCaPublisher implements Controller {
     this.#maps = context.informer(CONFIG_MAPS, { fieldSelector: `metadata.name=${ROOT_CA_NAME}` });
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
-      context.queue("root_ca_cert_publisher"),
+      context.queueDependencies("root_ca_cert_publisher"),
     );
   }
 

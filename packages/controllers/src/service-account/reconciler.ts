@@ -14,7 +14,10 @@ export class ServiceAccountController implements Controller {
     this.#context = context;
     this.#namespaces = context.informer(NAMESPACES);
     this.#accounts = context.informer(SERVICE_ACCOUNTS);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("serviceaccount"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("serviceaccount"),
+    );
   }
 
   start(): void {

@@ -39,7 +39,9 @@ export function isFulfilled(
   // Only a Job can be complete.
   if (condition === "complete") return job !== undefined;
   return (
-    areReady(deployment) && areReady(statefulSet) && (!daemonSet || isDaemonSetReady(daemonSet))
+    areReplicasReady(deployment) &&
+    areReplicasReady(statefulSet) &&
+    (!daemonSet || isDaemonSetReady(daemonSet))
   );
 }
 
@@ -52,7 +54,7 @@ function hasCondition(job: Job | undefined, wanted: string): boolean {
   return conditions.some(({ type, status }) => type === wanted && status === "True");
 }
 
-function areReady(workload: Deployment | StatefulSet | undefined): boolean {
+function areReplicasReady(workload: Deployment | StatefulSet | undefined): boolean {
   if (!workload) return true;
   const { metadata, spec, status } = workload;
   const isSeen = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);

@@ -52,12 +52,15 @@ export class StartOrderController implements Controller {
     this.#statefulSets = context.informer(STATEFUL_SETS);
     this.#daemonSets = context.informer(DAEMON_SETS);
     this.#jobs = context.informer(JOBS);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("start_order"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("start_order"),
+    );
   }
 
   start(): void {
     const changed = (now: KubeObject | undefined, before: KubeObject | undefined): void =>
-      this.#check((now ?? before)?.metadata.namespace);
+      this.#checkWaitingPods((now ?? before)?.metadata.namespace);
     this.#pods.onChange((now, before) => {
       this.#onPodChange(now, before);
       changed(now, before);
@@ -85,7 +88,7 @@ export class StartOrderController implements Controller {
   }
 
   /** Checks all waiting pods of a namespace. */
-  #check(namespace: string = ""): void {
+  #checkWaitingPods(namespace: string = ""): void {
     for (const key of this.#waiting.get(namespace) ?? []) this.#queue.add(key);
   }
 
@@ -99,7 +102,7 @@ export class StartOrderController implements Controller {
       .filter(({ metadata }) => metadata.namespace === namespace && !metadata.deletionTimestamp);
     const failures = findDependencyFailures(awaited, pod, peers);
     const isOver = (one: AwaitedWorkload): boolean =>
-      failures.has(one) ? one.isOptional === true : this.#isSettled(one, pod, peers);
+      failures.has(one) ? one.isOptional === true : this.#isWaitOver(one, pod, peers);
     if (!awaited.every(isOver)) return;
     const schedulingGates = (pod.spec?.schedulingGates ?? []).filter(
       ({ name }) => name !== WAIT_FOR,
@@ -112,7 +115,7 @@ export class StartOrderController implements Controller {
   }
 
   /** Whether the pod need not wait for the workload any more. `peers` are the pods of its namespace. */
-  #isSettled(awaited: AwaitedWorkload, pod: Pod, peers: readonly Pod[]): boolean {
+  #isWaitOver(awaited: AwaitedWorkload, pod: Pod, peers: readonly Pod[]): boolean {
     const key = keyText({ namespace: pod.metadata.namespace, name: awaited.name });
     const workloads = {
       deployment: this.#deployments.get(key),

@@ -4,7 +4,7 @@ import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { type ControllerContext, patchIfUnchanged } from "@sagong/client/controller";
-import { claimsOf, isClaimGoing, newOwnersOf } from "./claims.js";
+import { claimsOf, willClaimBeDeleted, newOwnersOf } from "./claims.js";
 import { ordinalOf } from "./identity.js";
 
 export type RecordSetEvent = (set: StatefulSet, reason: string, message: string) => void;
@@ -28,7 +28,7 @@ export class ClaimControl {
   async prepare(set: Stored<StatefulSet>, ordinal: number): Promise<boolean> {
     for (const wanted of claimsOf(set, ordinal)) {
       const claim = this.#claims.get(keyText(keyOf(wanted)));
-      if (claim && isClaimGoing(set, { claim, ordinal })) return false;
+      if (claim && willClaimBeDeleted(set, { claim, ordinal })) return false;
       if (claim) continue;
       try {
         await this.#context.client.create(PERSISTENT_VOLUME_CLAIMS, wanted);

@@ -29,7 +29,7 @@ export function claimsOf(
         namespace: metadata.namespace,
         labels: { ...labels, ...spec?.selector.matchLabels },
         ...(annotations ? { annotations } : {}),
-        ownerReferences: ownersOfPresent(set),
+        ownerReferences: ownersForActivePod(set),
       },
       spec: template.spec,
     };
@@ -46,7 +46,9 @@ export function newOwnersOf(
   { claim, pod, ordinal }: { claim: PersistentVolumeClaim; pod: Stored<Pod>; ordinal: number },
 ): readonly OwnerReference[] | undefined {
   const before = claim.metadata.ownerReferences ?? [];
-  const others = before.filter((one) => !isSet(one, set) && !isPod(one, pod.metadata.name));
+  const others = before.filter(
+    (one) => !refersToSet(one, set) && !refersToPod(one, pod.metadata.name),
+  );
   const ours = before.filter((one) => !others.includes(one));
   const uids = new Set([set.metadata.uid, pod.metadata.uid]);
   // The owner is an earlier set or pod with the same name. The claim will be deleted with that
@@ -56,7 +58,7 @@ export function newOwnersOf(
   const first = firstOrdinalOf(set);
   const isPresent = ordinal >= first && ordinal < first + (set.spec?.replicas ?? 1);
   const goesWithPod = !isPresent && policyOf(set).whenScaled === "Delete";
-  const wanted = goesWithPod ? [controllerRef(pod, POD_KIND)] : ownersOfPresent(set);
+  const wanted = goesWithPod ? [controllerRef(pod, POD_KIND)] : ownersForActivePod(set);
   const isSame =
     ours.length === wanted.length &&
     wanted.every(({ uid }) => ours.some((one) => one.uid === uid && one.controller === true));
@@ -67,7 +69,7 @@ export function newOwnersOf(
  * Whether the claim is being deleted, or will be deleted with an earlier pod of the same name. The
  * next pod must not use it.
  */
-export function isClaimGoing(
+export function willClaimBeDeleted(
   set: StatefulSet,
   { claim, ordinal }: { readonly claim: PersistentVolumeClaim; readonly ordinal: number },
 ): boolean {
@@ -75,11 +77,11 @@ export function isClaimGoing(
   if (deletionTimestamp !== undefined) return true;
   return (
     policyOf(set).whenScaled === "Delete" &&
-    ownerReferences.some((one) => isPod(one, podNameOf(set, ordinal)))
+    ownerReferences.some((one) => refersToPod(one, podNameOf(set, ordinal)))
   );
 }
 
-function ownersOfPresent(set: Stored<StatefulSet>): readonly OwnerReference[] {
+function ownersForActivePod(set: Stored<StatefulSet>): readonly OwnerReference[] {
   return policyOf(set).whenDeleted === "Delete" ? [controllerRef(set, SET_KIND)] : [];
 }
 
@@ -87,10 +89,10 @@ function policyOf({ spec }: StatefulSet): StatefulSetPersistentVolumeClaimRetent
   return spec?.persistentVolumeClaimRetentionPolicy ?? {};
 }
 
-function isSet({ kind, name }: OwnerReference, { metadata }: StatefulSet): boolean {
+function refersToSet({ kind, name }: OwnerReference, { metadata }: StatefulSet): boolean {
   return kind === SET_KIND.kind && name === metadata.name;
 }
 
-function isPod({ kind, name }: OwnerReference, podName: string | undefined): boolean {
+function refersToPod({ kind, name }: OwnerReference, podName: string | undefined): boolean {
   return kind === POD_KIND.kind && name === podName;
 }

@@ -1,6 +1,6 @@
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import { asStored } from "@sagong/api/testing";
-import { dataOf } from "@sagong/client/controller";
+import { templatePatchOf } from "@sagong/client/controller";
 import { describe, expect, it } from "vitest";
 import { ordinalOf, podOf } from "./identity.js";
 
@@ -36,7 +36,7 @@ describe("podOf()", () => {
     const revision = asStored({
       metadata: { name: "db-abc" },
       revision: 1,
-      data: dataOf(template),
+      data: templatePatchOf(template),
     });
     expect(podOf(SET, { ordinal: 3, revision })).toEqual({
       name: "db-3",

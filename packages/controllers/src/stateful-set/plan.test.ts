@@ -46,7 +46,7 @@ function plan(pods: readonly string[], spec: Partial<StatefulSetSpec> = {}): Sta
 }
 
 /** Formats a plan: `+0 new` for a new pod, `-0` for a deleted one. */
-function changes({ create, remove }: StatefulSetPlan): readonly string[] {
+function formatChanges({ create, remove }: StatefulSetPlan): readonly string[] {
   return [
     ...create.map((one) => `+${one.ordinal} ${one.revision.metadata.name}`),
     ...remove.map(({ metadata }) => `-${metadata.name?.replace("db-", "")}`),
@@ -127,10 +127,10 @@ describe("planStatefulSet()", () => {
       "creates at most 500 pods at once",
       [],
       { ...PARALLEL, replicas: 2_000_000_000 },
-      firstFiveHundred(),
+      firstFiveHundredCreations(),
     ],
   ])("%s", (_what, pods, spec, expected) => {
-    expect(changes(plan(pods, spec))).toEqual(expected);
+    expect(formatChanges(plan(pods, spec))).toEqual(expected);
   });
 
   it("reports replica counts during an update", () => {
@@ -156,11 +156,11 @@ describe("planStatefulSet()", () => {
   });
 });
 
-function firstFiveHundred(): readonly string[] {
+function firstFiveHundredCreations(): readonly string[] {
   return Array.from({ length: 500 }, (_, i) => `+${i} new`);
 }
 
 it("planStatefulSet() replaces an old, unready pod that has Docker's restart policy", () => {
-  expect(changes(plan(["0 old docker"], { replicas: 1 }))).toEqual(["-0"]);
-  expect(changes(plan(["0 new docker"], { replicas: 1 }))).toEqual([]);
+  expect(formatChanges(plan(["0 old docker"], { replicas: 1 }))).toEqual(["-0"]);
+  expect(formatChanges(plan(["0 new docker"], { replicas: 1 }))).toEqual([]);
 });

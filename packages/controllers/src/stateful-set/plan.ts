@@ -16,7 +16,7 @@ import type { ControllerRevision, StatefulSet, StatefulSetStatus } from "@sagong
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { resolvePercent } from "@sagong/api/meta";
 import {
-  type Availability,
+  type AvailabilityOptions,
   hasEnded,
   isAvailable,
   isReady,
@@ -60,9 +60,9 @@ const NO_CHANGE: StatefulSetChange = { create: [], remove: [] };
 export function planStatefulSet(observation: StatefulSetObservation): StatefulSetPlan {
   const { set, pods, nowMs } = observation;
   const availability = { minReadyMs: (set.spec?.minReadySeconds ?? 0) * 1000, nowMs };
-  const members = membersOf(observation, availability);
+  const members = replicasOf(observation, availability);
   const isParallel = set.spec?.podManagementPolicy === "Parallel";
-  const change = isParallel ? allAtOnce(members) : oneByOne(members);
+  const change = isParallel ? planParallel(members) : planOrderedReady(members);
   return {
     ...change,
     status: statusOf(observation, availability),
@@ -70,34 +70,37 @@ export function planStatefulSet(observation: StatefulSetObservation): StatefulSe
   };
 }
 
-interface Member {
+interface Replica {
   readonly ordinal: number;
   readonly pod: Stored<Pod>;
   /** Whether the pod is available and not terminating. Other pods wait for this. */
   readonly isWell: boolean;
 }
 
-interface Members {
+interface Replicas {
   readonly observation: StatefulSetObservation;
   readonly first: number;
   /** First ordinal after the last pod. */
   readonly end: number;
-  readonly byOrdinal: ReadonlyMap<number, Member>;
+  readonly byOrdinal: ReadonlyMap<number, Replica>;
   /** Pods whose ordinals the set no longer has, highest first. */
-  readonly surplus: readonly Member[];
+  readonly surplus: readonly Replica[];
 }
 
-function membersOf(observation: StatefulSetObservation, availability: Availability): Members {
+function replicasOf(
+  observation: StatefulSetObservation,
+  availability: AvailabilityOptions,
+): Replicas {
   const { set, pods } = observation;
   const first = firstOrdinalOf(set);
   const end = first + (set.spec?.replicas ?? 1);
-  const all = pods.flatMap((pod): Member[] => {
+  const all = pods.flatMap((pod): Replica[] => {
     const ordinal = ordinalOf(set, pod);
     const isWell = !isBeingDeleted(pod) && isAvailable(pod, availability);
     return ordinal === undefined ? [] : [{ ordinal, pod, isWell }];
   });
   const sorted = all.toSorted((a, b) => b.ordinal - a.ordinal);
-  const isPresent = ({ ordinal }: Member): boolean => ordinal >= first && ordinal < end;
+  const isPresent = ({ ordinal }: Replica): boolean => ordinal >= first && ordinal < end;
   return {
     observation,
     first,
@@ -107,7 +110,7 @@ function membersOf(observation: StatefulSetObservation, availability: Availabili
   };
 }
 
-function oneByOne(members: Members): StatefulSetChange {
+function planOrderedReady(members: Replicas): StatefulSetChange {
   const { first, end, byOrdinal, surplus } = members;
   for (let ordinal = first; ordinal < end; ordinal++) {
     const member = byOrdinal.get(ordinal);
@@ -128,7 +131,7 @@ function oneByOne(members: Members): StatefulSetChange {
   return { create: [], remove: mayGo ? nonTerminatingPods([last]) : [] };
 }
 
-function allAtOnce(members: Members): StatefulSetChange {
+function planParallel(members: Replicas): StatefulSetChange {
   const { first, end, byOrdinal, surplus } = members;
   const create: NumberedPod[] = [];
   for (let ordinal = first; ordinal < end && create.length < MAX_AT_ONCE; ordinal++) {
@@ -142,7 +145,7 @@ function allAtOnce(members: Members): StatefulSetChange {
   return { create, remove: [...remove].slice(0, MAX_AT_ONCE) };
 }
 
-function nonTerminatingPods(members: readonly Member[]): readonly Stored<Pod>[] {
+function nonTerminatingPods(members: readonly Replica[]): readonly Stored<Pod>[] {
   return members.map(({ pod }) => pod).filter((pod) => !isBeingDeleted(pod));
 }
 
@@ -150,7 +153,7 @@ function nonTerminatingPods(members: readonly Member[]): readonly Stored<Pod>[] 
  * The pod to create for an ordinal. Pods below the partition get the old revision, even during an
  * update.
  */
-function podForOrdinal({ observation, first }: Members, ordinal: number): NumberedPod {
+function podForOrdinal({ observation, first }: Replicas, ordinal: number): NumberedPod {
   const { set, current, update } = observation;
   const { partition = 0 } = set.spec?.updateStrategy?.rollingUpdate ?? {};
   return { ordinal, revision: ordinal < first + partition ? current : update };
@@ -162,12 +165,12 @@ function selectPodsToUpdate({
   first,
   end,
   byOrdinal,
-}: Members): readonly Stored<Pod>[] {
+}: Replicas): readonly Stored<Pod>[] {
   const { set, update } = observation;
   const { type, rollingUpdate } = set.spec?.updateStrategy ?? {};
   if (type === "OnDelete") return [];
   const from = first + (rollingUpdate?.partition ?? 0);
-  const isOld = ({ pod }: Member): boolean => revisionOf(pod) !== update.metadata.name;
+  const isOld = ({ pod }: Replica): boolean => revisionOf(pod) !== update.metadata.name;
   if (rollingUpdate?.maxUnavailable !== undefined) {
     const count = end - first;
     const most = Math.max(1, resolvePercent(rollingUpdate.maxUnavailable, count, "down"));
@@ -185,7 +188,7 @@ function selectPodsToUpdate({
 
 function statusOf(
   { set, pods, current, update }: StatefulSetObservation,
-  availability: Availability,
+  availability: AvailabilityOptions,
 ): StatefulSetStatus {
   const [before, after] = [current.metadata.name, update.metadata.name];
   const lasting = pods.filter((pod) => !isBeingDeleted(pod));

@@ -21,7 +21,7 @@ afterEach(() => cluster.close());
 
 const KEY = { namespace: "default", name: "db" };
 
-async function open(): Promise<void> {
+async function openCluster(): Promise<void> {
   cluster = await openControllerCluster({
     controllers: (context, events) => [new StatefulSetController(context, events)],
     through: (client: ObjectClient) => (link = createUnreliableClient(client)),
@@ -33,7 +33,7 @@ const template = (image: string) => ({
   spec: { containers: [{ name: "c", image }] },
 });
 
-function make(spec: Partial<StatefulSetSpec> = {}): Promise<StatefulSet> {
+function createStatefulSet(spec: Partial<StatefulSetSpec> = {}): Promise<StatefulSet> {
   const selector = { matchLabels: { app: "db" } };
   const whole = { replicas: 2, selector, template: template("i:1"), ...spec };
   return cluster.client.create(STATEFUL_SETS, { metadata: KEY, spec: whole });
@@ -76,8 +76,8 @@ async function runNodesUntil(expected: readonly string[]): Promise<void> {
 
 describe("StatefulSetController", () => {
   it("creates pods in order, updates them, and rolls back", async () => {
-    await open();
-    await make();
+    await openCluster();
+    await createStatefulSet();
     await cluster.elapse(1_000);
     expect(await describeActivePods()).toEqual(["db-0 i:1"]);
     await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
@@ -97,8 +97,8 @@ describe("StatefulSetController", () => {
   });
 
   it("blocks the update on a pod that never becomes ready, until that pod is deleted", async () => {
-    await open();
-    await make();
+    await openCluster();
+    await createStatefulSet();
     await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     await cluster.elapse(100);
     await change({ template: template("bad") });
@@ -115,8 +115,8 @@ describe("StatefulSetController", () => {
   });
 
   it("creates a claim for each pod, and keeps it when the pod is deleted", async () => {
-    await open();
-    await make(CLAIMS);
+    await openCluster();
+    await createStatefulSet(CLAIMS);
     await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     await change({ replicas: 0 });
     await runNodesUntil([]);
@@ -128,9 +128,9 @@ describe("StatefulSetController", () => {
   });
 
   it("sets claim owners by retention policy, and waits for a terminating claim", async () => {
-    await open();
+    await openCluster();
     const policy = { whenDeleted: "Delete", whenScaled: "Delete" };
-    await make({ ...CLAIMS, persistentVolumeClaimRetentionPolicy: policy });
+    await createStatefulSet({ ...CLAIMS, persistentVolumeClaimRetentionPolicy: policy });
     await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     const owners = async (): Promise<(string | undefined)[]> =>
       (await claims()).map(({ metadata }) =>
@@ -153,8 +153,8 @@ describe("StatefulSetController", () => {
   });
 
   it("creates nothing for a set that is being deleted", async () => {
-    await open();
-    await make();
+    await openCluster();
+    await createStatefulSet();
     await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     const hold = { metadata: { finalizers: ["example.com/hold"] } };
     await cluster.client.patch(STATEFUL_SETS, KEY, hold, { type: "merge" });
@@ -169,8 +169,8 @@ describe("StatefulSetController", () => {
   });
 
   it("adopts the orphaned pods of a deleted set", async () => {
-    await open();
-    await make();
+    await openCluster();
+    await createStatefulSet();
     await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     const before = (await listActivePods()).map(({ metadata }) => metadata.uid);
     await cluster.client.delete(STATEFUL_SETS, KEY);
@@ -182,7 +182,7 @@ describe("StatefulSetController", () => {
     for (const one of revisions.items) {
       await cluster.client.patch(CONTROLLER_REVISIONS, keyOf(one), patch, { type: "merge" });
     }
-    await make();
+    await createStatefulSet();
     await cluster.elapse(100);
     const after = await listActivePods();
     expect(after.map(({ metadata }) => metadata.uid)).toEqual(before);
@@ -191,8 +191,8 @@ describe("StatefulSetController", () => {
   });
 
   it("does not delete a second pod for an update while the informer lags", async () => {
-    await open();
-    await make({ replicas: 3, podManagementPolicy: "Parallel" });
+    await openCluster();
+    await createStatefulSet({ replicas: 3, podManagementPolicy: "Parallel" });
     await runNodesUntil(["db-0 i:1", "db-1 i:1", "db-2 i:1"]);
     await cluster.elapse(100);
     link.hold(PODS);
@@ -205,10 +205,10 @@ describe("StatefulSetController", () => {
   });
 
   it("reports a rejected pod or claim, and retries", async () => {
-    await open();
+    await openCluster();
     link.refuse("create", PERSISTENT_VOLUME_CLAIMS, new ApiError("Forbidden", "no storage"));
     link.refuse("create", PODS, new ApiError("Forbidden", "exceeded quota"));
-    await make(CLAIMS);
+    await createStatefulSet(CLAIMS);
     await cluster.elapse(1_000);
     expect(await describeActivePods()).toEqual(["db-0 i:1"]);
     expect(await cluster.events()).toEqual(

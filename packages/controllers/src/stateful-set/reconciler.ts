@@ -18,7 +18,7 @@ import {
 import { ClaimControl } from "./claim-control.js";
 import { ordinalOf, podOf, revisionOf } from "./identity.js";
 import { type NumberedPod, planStatefulSet, type StatefulSetChange } from "./plan.js";
-import { SuccessorDelay } from "./successor-delay.js";
+import { ReplacementDelay } from "./successor-delay.js";
 
 /** Time until the next check whether a terminating claim is gone. */
 const CLAIM_RETRY_MS = 1_000;
@@ -31,7 +31,7 @@ export class StatefulSetController implements Controller {
   readonly #pods: PodControl<StatefulSet>;
   readonly #claims: ClaimControl;
   readonly #history: RevisionHistory<StatefulSet>;
-  readonly #successors = new SuccessorDelay();
+  readonly #successors = new ReplacementDelay();
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("statefulset-controller");
@@ -49,7 +49,10 @@ export class StatefulSetController implements Controller {
       resource: STATEFUL_SETS,
       hashLabel: "controller.kubernetes.io/hash",
     });
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("statefulset"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("statefulset"),
+    );
   }
 
   start(): void {

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { SuccessorDelay } from "./successor-delay.js";
+import { ReplacementDelay } from "./successor-delay.js";
 
-it("SuccessorDelay waits half a second between two pods with the same name", () => {
-  const delay = new SuccessorDelay();
+it("ReplacementDelay waits half a second before it recreates a pod with the same name", () => {
+  const delay = new ReplacementDelay();
   const waitMs = (nowMs: number, present: readonly number[], wanted: readonly number[]) =>
     delay.waitMs("default/db", { present, wanted, nowMs });
   expect(waitMs(0, [], [0, 1])).toBe(0);

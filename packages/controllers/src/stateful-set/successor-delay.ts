@@ -7,7 +7,7 @@
 /** Longer than the gap between kubectl's read and its watch, even on a busy machine. */
 const DELAY_MS = 500;
 
-export class SuccessorDelay {
+export class ReplacementDelay {
   /**
    * Time at which each pod was first found missing, by set and ordinal. Infinity while the pod
    * exists.

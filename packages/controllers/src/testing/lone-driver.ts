@@ -3,7 +3,7 @@ import { CSI_DRIVERS, CSI_NODES, NODES } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
 
 /** Registers the driver. Its ID for each node is `id-of-NAME`. */
-export async function registerLoneDriver(
+export async function registerSidecarlessDriver(
   client: ObjectClient,
   driver: string,
   nodes: readonly string[],

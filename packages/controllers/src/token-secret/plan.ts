@@ -7,7 +7,7 @@ import type { Stored } from "@sagong/api";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import { ACCOUNT_NAME, ACCOUNT_UID, signSecretToken } from "@sagong/client/pki";
 
-export interface TokenSecretParts {
+export interface TokenSecretDependencies {
   /** Returns the current CA of the API server in PEM format. */
   readonly rootCa?: (() => string | undefined) | undefined;
   readonly openTokenKey: () => KeyObject;
@@ -19,7 +19,7 @@ export interface TokenSecretParts {
 export function planTokenSecret(
   secret: Stored<Secret>,
   account: Stored<ServiceAccount>,
-  { rootCa, openTokenKey }: TokenSecretParts,
+  { rootCa, openTokenKey }: TokenSecretDependencies,
 ): Secret | undefined {
   const { data = {}, metadata } = secret;
   const latest = rootCa?.();

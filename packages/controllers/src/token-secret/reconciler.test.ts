@@ -33,7 +33,7 @@ const textOf = (secret: Secret | undefined, key: string): string =>
   Buffer.from(secret?.data?.[key] ?? "", "base64").toString("utf8");
 
 describe("TokenSecretController", () => {
-  it("populates a secret with a token that is valid until the secret or the account is deleted", async () => {
+  it("fills a secret with a token that is valid until the secret or the account is deleted", async () => {
     await cluster.client.create(SERVICE_ACCOUNTS, { metadata: ACCOUNT });
     const secret = await createFilledSecret();
     expect([textOf(secret, "ca.crt"), textOf(secret, "namespace")]).toEqual([

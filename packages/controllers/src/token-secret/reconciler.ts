@@ -20,7 +20,7 @@ import {
   renewCertificates,
   TOKEN_SECRET_TYPE,
 } from "@sagong/client/pki";
-import { planTokenSecret, type TokenSecretParts } from "./plan.js";
+import { planTokenSecret, type TokenSecretDependencies } from "./plan.js";
 
 /** Secrets, indexed by the `namespace/name` of their service account. */
 const BY_ACCOUNT: IndexDefinition<Secret> = { keysOf: (secret) => [keyText(accountOf(secret))] };
@@ -28,13 +28,13 @@ const BY_ACCOUNT: IndexDefinition<Secret> = { keysOf: (secret) => [keyText(accou
 export class TokenSecretController implements Controller {
   readonly name: string = "serviceaccount-token";
   readonly #context: ControllerContext;
-  readonly #parts: TokenSecretParts;
+  readonly #parts: TokenSecretDependencies;
   readonly #queue: WorkQueue;
   readonly #secrets;
   readonly #accounts;
   #stopRenewal: () => Promise<void> = () => Promise.resolve();
 
-  constructor(context: ControllerContext, parts: TokenSecretParts) {
+  constructor(context: ControllerContext, parts: TokenSecretDependencies) {
     this.#context = context;
     this.#parts = parts;
     this.#secrets = context.informer(SECRETS, { fieldSelector: `type=${TOKEN_SECRET_TYPE}` });

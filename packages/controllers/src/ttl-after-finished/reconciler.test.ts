@@ -14,7 +14,7 @@ const open = async (): Promise<void> => {
   });
 };
 
-async function makeEnded(name: string, ttlSecondsAfterFinished?: number): Promise<Job> {
+async function createFinishedJob(name: string, ttlSecondsAfterFinished?: number): Promise<Job> {
   const key = { namespace: "default", name };
   const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
   await cluster.client.create(JOBS, { metadata: key, spec: { template, ttlSecondsAfterFinished } });
@@ -39,9 +39,9 @@ async function listActiveJobNames(): Promise<(string | undefined)[]> {
 describe("TtlAfterFinishedController", () => {
   it("deletes a finished job after its TTL, and keeps jobs without a TTL", async () => {
     await open();
-    await makeEnded("kept");
-    await makeEnded("soon", 10);
-    await makeEnded("later", 20);
+    await createFinishedJob("kept");
+    await createFinishedJob("soon", 10);
+    await createFinishedJob("later", 20);
     await cluster.elapse(9_000);
     expect(await listActiveJobNames()).toEqual(["kept", "later", "soon"]);
     await cluster.elapse(1_000);
@@ -52,7 +52,7 @@ describe("TtlAfterFinishedController", () => {
 
   it("honours a TTL that is set or changed after the job has finished", async () => {
     await open();
-    const { metadata } = await makeEnded("job", 10);
+    const { metadata } = await createFinishedJob("job", 10);
     await cluster.elapse(5_000);
     const key = { namespace: "default", name: "job" };
     const change = { metadata: { uid: metadata.uid }, spec: { ttlSecondsAfterFinished: 100 } };

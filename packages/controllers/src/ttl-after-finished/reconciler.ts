@@ -14,7 +14,10 @@ export class TtlAfterFinishedController implements Controller {
     const context = shared.as("ttl-after-finished-controller");
     this.#context = context;
     this.#jobs = context.informer(JOBS);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("ttl_jobs_to_delete"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("ttl_jobs_to_delete"),
+    );
   }
 
   start(): void {

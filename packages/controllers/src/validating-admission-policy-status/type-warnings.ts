@@ -9,7 +9,7 @@ import {
   compileVariables,
   schemaTypes,
   structType,
-  writeEnvironment,
+  createWriteEnvironment,
 } from "@sagong/api/cel";
 import type {
   ExpressionWarning,
@@ -28,7 +28,7 @@ export function typeWarnings(
   const hasParams = spec.paramKind !== undefined;
   const environments = kinds.map((kind) => {
     const object = structType(schema.typeNameOf(kind) ?? "");
-    const base = writeEnvironment({ hasParams, object, types });
+    const base = createWriteEnvironment({ hasParams, object, types });
     return { kind, environment: compileVariables(base, spec.variables ?? []).environment };
   });
   return (spec.validations ?? []).flatMap((validation, i) =>

@@ -20,7 +20,7 @@ import {
   CONTENT_PROTECTION,
   contentNameOf,
   DEFAULT_CLASS,
-  isHeldBy,
+  isBoundTo,
   SECRET_NAME,
   SECRET_NAMESPACE,
   SOURCE_PROTECTION,
@@ -79,7 +79,7 @@ export function planSnapshot(observation: SnapshotObservation): SnapshotPlan {
   const classes = isReady ? undefined : planClass(observation);
   if (classes) return classes;
   if (!content && (isGiven || isKnown))
-    return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
+    return failurePlan("SnapshotContentMissing", "VolumeSnapshotContent is missing");
   const error = content && contentError(snapshot, content);
   if (error) return error;
   const kept = [
@@ -93,7 +93,7 @@ export function planSnapshot(observation: SnapshotObservation): SnapshotPlan {
   if (!content) return planCreation(observation);
   return (
     (isGiven ? planBinding(snapshot, content) : undefined) ??
-    planReport(snapshot, content) ??
+    planStatusUpdate(snapshot, content) ??
     planRelease(observation)
   );
 }
@@ -107,11 +107,14 @@ function planClass({
   if (name !== undefined) {
     if (classes.some(({ metadata }) => metadata.name === name)) return undefined;
     const why = `volumesnapshotclass.snapshot.storage.k8s.io "${name}" not found`;
-    return fail("GetSnapshotClassFailed", `Failed to get snapshot class with error ${why}`);
+    return failurePlan("GetSnapshotClassFailed", `Failed to get snapshot class with error ${why}`);
   }
   if (from.volumeSnapshotContentName !== undefined) return undefined;
   const refuse = (why: string): SnapshotPlan =>
-    fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${why}`);
+    failurePlan(
+      "SetDefaultSnapshotClassFailed",
+      `Failed to set default snapshot class with error ${why}`,
+    );
   const volume = volumeOf(snapshot, source);
   if (typeof volume === "string") return refuse(volume);
   const { namespace, name: own } = snapshot.metadata;
@@ -140,7 +143,7 @@ function volumeOf(
   const { volumeName = "" } = claim.spec ?? {};
   if (!volume)
     return `failed to retrieve PV ${volumeName} from the API server: "persistentvolumes \\"${volumeName}\\" not found"`;
-  return isHeldBy(volume, claim) ? volume : "claim in dataSource not bound or invalid";
+  return isBoundTo(volume, claim) ? volume : "claim in dataSource not bound or invalid";
 }
 
 /** Checks that the content belongs to this snapshot and has the right kind of source. */
@@ -152,23 +155,23 @@ function contentError(
   const { volumeSnapshotRef: owner, source } = content.spec;
   const { name } = content.metadata;
   if (isGiven && source.snapshotHandle === undefined)
-    return fail(
+    return failurePlan(
       "SnapshotContentMismatch",
       "VolumeSnapshotContent is dynamically provisioned while expecting a pre-provisioned one",
     );
   if (!isGiven && source.volumeHandle === undefined)
-    return fail(
+    return failurePlan(
       "SnapshotContentMismatch",
       `VolumeSnapshotContent ${name} is pre-provisioned while expecting a dynamically provisioned one`,
     );
   const isNamed = owner.name === metadata.name && owner.namespace === metadata.namespace;
   if (isNamed && (owner.uid === metadata.uid || (isGiven && !owner.uid))) return undefined;
   if (status?.readyToUse)
-    return fail(
+    return failurePlan(
       "SnapshotMisbound",
       "VolumeSnapshotContent is not bound to the VolumeSnapshot correctly",
     );
-  return fail(
+  return failurePlan(
     "SnapshotContentMisbound",
     `VolumeSnapshotContent [${name}] is bound to a different snapshot`,
   );
@@ -178,7 +181,10 @@ function planCreation(observation: SnapshotObservation): SnapshotPlan {
   const { snapshot, claim, classes } = observation;
   const { name = "", namespace } = snapshot.metadata;
   const refuse = (why: string): SnapshotPlan =>
-    fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${why}`);
+    failurePlan(
+      "SnapshotContentCreationFailed",
+      `Failed to create snapshot content with error ${why}`,
+    );
   const updating = "snapshot controller failed to update";
   if (!claim) return refuse(`${updating} ${name} on API server: cannot get claim from snapshot`);
   const { finalizers = [] } = claim.metadata;
@@ -254,7 +260,7 @@ function planBinding(
 }
 
 /** The next update of the snapshot's status. Undefined if the status is already up to date. */
-function planReport(
+function planStatusUpdate(
   { metadata, status }: VolumeSnapshot,
   { metadata: { name }, status: contentStatus }: VolumeSnapshotContent,
 ): SnapshotPlan | undefined {
@@ -283,13 +289,13 @@ function planReport(
     events: [
       ...(isMade
         ? [
-            happened(
+            normalEvent(
               "SnapshotCreated",
               `Snapshot ${about} was successfully created by the CSI driver.`,
             ),
           ]
         : []),
-      ...(isNewlyReady ? [happened("SnapshotReady", `Snapshot ${about} is ready to use.`)] : []),
+      ...(isNewlyReady ? [normalEvent("SnapshotReady", `Snapshot ${about} is ready to use.`)] : []),
     ],
   };
 }
@@ -346,10 +352,10 @@ export function contentFinalizers({
   return isKept || !spec.volumeSnapshotRef.uid ? undefined : [...finalizers, CONTENT_PROTECTION];
 }
 
-function fail(reason: string, message: string): SnapshotPlan {
+function failurePlan(reason: string, message: string): SnapshotPlan {
   return { kind: "fail", reason, message };
 }
 
-function happened(reason: string, message: string): SnapshotEvent {
+function normalEvent(reason: string, message: string): SnapshotEvent {
   return { type: "Normal", reason, message };
 }

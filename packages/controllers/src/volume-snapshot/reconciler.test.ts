@@ -52,7 +52,7 @@ async function addClass(deletionPolicy = "Delete"): Promise<void> {
   });
 }
 
-async function take(source: VolumeSnapshot["spec"]["source"]): Promise<void> {
+async function createSnapshot(source: VolumeSnapshot["spec"]["source"]): Promise<void> {
   await cluster.client.create(SNAPSHOTS, { metadata: SNAP, spec: { source } });
   await cluster.elapse(1_000);
 }
@@ -62,7 +62,7 @@ const contents = async (): Promise<readonly VolumeSnapshotContent[]> =>
   (await cluster.client.list(CONTENTS)).items;
 
 /** Writes the status of the content, as the driver's sidecar does. */
-async function report(status: VolumeSnapshotContent["status"]): Promise<void> {
+async function writeContentStatus(status: VolumeSnapshotContent["status"]): Promise<void> {
   const [content] = await contents();
   const { name = "" } = content?.metadata ?? {};
   await cluster.client.patch(CONTENTS, { name }, { status }, STATUS);
@@ -73,7 +73,7 @@ async function report(status: VolumeSnapshotContent["status"]): Promise<void> {
  * Removes the content's finalizer, as the driver's sidecar does after the storage has deleted the
  * snapshot.
  */
-async function release(): Promise<void> {
+async function removeContentFinalizer(): Promise<void> {
   const [content] = await contents();
   const { name = "", deletionTimestamp, annotations } = content?.metadata ?? {};
   expect(deletionTimestamp).toBeDefined();
@@ -85,9 +85,9 @@ async function release(): Promise<void> {
 }
 
 describe("VolumeSnapshotController", () => {
-  it("creates a content with the default class, and reports the driver's status", async () => {
+  it("creates a VolumeSnapshotContent with the default class, and reports the driver's status", async () => {
     await addClass();
-    await take({ persistentVolumeClaimName: "data" });
+    await createSnapshot({ persistentVolumeClaimName: "data" });
     const { metadata, spec } = await snapshot();
     expect(spec.volumeSnapshotClassName).toBe("fast");
     const [content] = await contents();
@@ -108,12 +108,17 @@ describe("VolumeSnapshotController", () => {
     expect(content?.status).toBeUndefined();
     const claim = await cluster.client.get(CLAIMS, DATA);
     expect(claim.metadata.finalizers).toContain(CLAIM_AS_SOURCE);
-    await report({ readyToUse: false, error: { message: "the storage is full" } });
+    await writeContentStatus({ readyToUse: false, error: { message: "the storage is full" } });
     expect((await snapshot()).status).toMatchObject({
       readyToUse: false,
       error: { message: "the storage is full" },
     });
-    await report({ readyToUse: true, restoreSize: 2 ** 30, creationTime: NANOS, error: undefined });
+    await writeContentStatus({
+      readyToUse: true,
+      restoreSize: 2 ** 30,
+      creationTime: NANOS,
+      error: undefined,
+    });
     await cluster.client.patch(
       CONTENTS,
       { name: content?.metadata.name ?? "" },
@@ -137,7 +142,7 @@ describe("VolumeSnapshotController", () => {
   });
 
   it("reports a missing dependency, and continues when it exists", async () => {
-    await take({ persistentVolumeClaimName: "data" });
+    await createSnapshot({ persistentVolumeClaimName: "data" });
     expect((await snapshot()).status?.error?.message).toBe(
       "Failed to set default snapshot class with error cannot find default snapshot class",
     );
@@ -149,10 +154,10 @@ describe("VolumeSnapshotController", () => {
     expect(await contents()).toHaveLength(1);
   });
 
-  it("keeps a terminating snapshot until its content is gone and no claim restores it", async () => {
+  it("keeps a terminating snapshot until its content is deleted and no claim is restoring from it", async () => {
     await addClass();
-    await take({ persistentVolumeClaimName: "data" });
-    await report({ readyToUse: true, creationTime: NANOS, snapshotHandle: "s" });
+    await createSnapshot({ persistentVolumeClaimName: "data" });
+    await writeContentStatus({ readyToUse: true, creationTime: NANOS, snapshotHandle: "s" });
     const copy = { namespace: "default", name: "copy" };
     await cluster.client.create(CLAIMS, {
       metadata: copy,
@@ -168,7 +173,7 @@ describe("VolumeSnapshotController", () => {
     await cluster.client.patch(CLAIMS, copy, { status: { phase: "Bound" } }, STATUS);
     await cluster.elapse(1_000);
     await snapshot();
-    await release();
+    await removeContentFinalizer();
     expect((await cluster.client.list(SNAPSHOTS)).items).toEqual([]);
     expect(await cluster.events()).toContain(
       "SnapshotDeletePending: Snapshot is being used to restore a PVC",
@@ -177,8 +182,8 @@ describe("VolumeSnapshotController", () => {
 
   it("keeps the content if its deletion policy is Retain", async () => {
     await addClass("Retain");
-    await take({ persistentVolumeClaimName: "data" });
-    await report({ readyToUse: true, creationTime: NANOS, snapshotHandle: "s" });
+    await createSnapshot({ persistentVolumeClaimName: "data" });
+    await writeContentStatus({ readyToUse: true, creationTime: NANOS, snapshotHandle: "s" });
     await cluster.client.delete(SNAPSHOTS, SNAP);
     await cluster.elapse(1_000);
     expect((await cluster.client.list(SNAPSHOTS)).items).toEqual([]);
@@ -186,7 +191,7 @@ describe("VolumeSnapshotController", () => {
   });
 
   it("binds a snapshot to the content that it names", async () => {
-    await take({ volumeSnapshotContentName: "old" });
+    await createSnapshot({ volumeSnapshotContentName: "old" });
     expect((await snapshot()).status?.error?.message).toBe("VolumeSnapshotContent is missing");
     await cluster.client.create(CONTENTS, {
       metadata: { name: "old" },
@@ -198,7 +203,7 @@ describe("VolumeSnapshotController", () => {
       },
     });
     await cluster.elapse(1_000);
-    await report({ readyToUse: true, snapshotHandle: "s", creationTime: NANOS });
+    await writeContentStatus({ readyToUse: true, snapshotHandle: "s", creationTime: NANOS });
     const { metadata, status } = await snapshot();
     expect(status).toMatchObject({ boundVolumeSnapshotContentName: "old", readyToUse: true });
     expect(status?.error).toBeUndefined();

@@ -70,11 +70,11 @@ export class VolumeSnapshotController implements Controller {
     this.#volumes = context.informer(VOLUMES);
     this.#snapshotQueue = new WorkQueue(
       (key) => this.#reconcileSnapshot(key),
-      context.queue("volume_snapshots"),
+      context.queueDependencies("volume_snapshots"),
     );
     this.#contentQueue = new WorkQueue(
       (name) => this.#reconcileContent(name),
-      context.queue("volume_snapshot_contents"),
+      context.queueDependencies("volume_snapshot_contents"),
     );
   }
 
@@ -82,7 +82,7 @@ export class VolumeSnapshotController implements Controller {
     this.#snapshots.onChange((now, before) => {
       if (now) this.#snapshotQueue.add(keyText(keyOf(now)));
       // The deleted snapshot may have been the last one that needed the claim.
-      else if (before) this.#addOfClaim(BY_CLAIM.keysOf(before)[0]);
+      else if (before) this.#enqueueSnapshotsOfClaim(BY_CLAIM.keysOf(before)[0]);
     });
     this.#contents.onChange((now, before) => {
       if (now) this.#contentQueue.add(now.metadata.name);
@@ -96,7 +96,7 @@ export class VolumeSnapshotController implements Controller {
     this.#claims.onChange((now, before) => {
       const claim = now ?? before;
       if (!claim) return;
-      this.#addOfClaim(keyText(keyOf(claim)));
+      this.#enqueueSnapshotsOfClaim(keyText(keyOf(claim)));
       for (const key of before ? RESTORED.keysOf(before) : []) this.#snapshotQueue.add(key);
     });
   }
@@ -105,7 +105,7 @@ export class VolumeSnapshotController implements Controller {
     await Promise.all([this.#snapshotQueue.close(), this.#contentQueue.close()]);
   }
 
-  #addOfClaim(key: string | undefined): void {
+  #enqueueSnapshotsOfClaim(key: string | undefined): void {
     for (const one of key === undefined ? [] : this.#snapshots.index(BY_CLAIM).get(key))
       this.#snapshotQueue.add(keyText(keyOf(one)));
   }

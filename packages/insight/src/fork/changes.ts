@@ -18,7 +18,7 @@ import { restoreJob } from "@sagong/client/objects";
 import { type Answer, nameOf, problemAnswer } from "../why/answer.js";
 import type { ClusterFork } from "./cluster-fork.js";
 import type { Change } from "./predict-change.js";
-import { whileElapsing } from "./virtual-time.js";
+import { advanceUntilSettled } from "./virtual-time.js";
 
 export interface NewNode {
   readonly name: string;
@@ -28,7 +28,7 @@ export interface NewNode {
 }
 
 /** Applies several changes one after the other. */
-export function inOrder(changes: readonly Change[]): Change {
+export function chainChanges(changes: readonly Change[]): Change {
   return async (fork) => {
     const blocked: Answer[] = [];
     for (const change of changes) blocked.push(...(await change(fork)));
@@ -140,7 +140,7 @@ export function drain(name: string): Change {
     for (let before = Number.POSITIVE_INFINITY; ;) {
       const refused: Answer[] = [];
       for (const pod of podsToEvict(fork, name)) {
-        const why = await whileElapsing(clock, evict(fork, pod));
+        const why = await advanceUntilSettled(clock, evict(fork, pod));
         if (why !== undefined) refused.push(why);
       }
       if (refused.length === 0) return [];

@@ -53,7 +53,7 @@ import type { SchedulerSettings } from "@sagong/scheduler/config";
 import { runAssumedScheduler } from "./assumed-scheduler.js";
 import { type MemoryCluster, openMemoryCluster } from "./memory-cluster.js";
 import { SimulatedKubelet } from "./simulated-kubelet.js";
-import { elapseUntil, whileElapsing } from "./virtual-time.js";
+import { advanceClockUntil, advanceUntilSettled } from "./virtual-time.js";
 
 export interface CopiedObjects {
   readonly resource: Resource;
@@ -131,7 +131,7 @@ export class ClusterFork {
     const cluster = await openMemoryCluster({
       clock,
       objects,
-      admission: admissionWithout(unseen),
+      admission: admissionWithoutUnreadable(unseen),
     });
     const random: Random = seededRandom(1);
     const dependencies = { client: cluster.client, clock, random, logger: silentLogger };
@@ -147,13 +147,13 @@ export class ClusterFork {
     }
     const pods = context.informer(PODS);
     const kubelet = new SimulatedKubelet({ ...dependencies, pods, canStart });
-    await whileElapsing(clock, context.synced());
+    await advanceUntilSettled(clock, context.waitForSync());
     for (const controller of controllers) controller.start();
     kubelet.start();
     const stop = new AbortController();
     const scheduler = unseen.includes(NODES.resource)
       ? runAssumedScheduler({ ...dependencies, pods })
-      : await whileElapsing(clock, runScheduler({ settings }, dependencies, stop.signal));
+      : await advanceUntilSettled(clock, runScheduler({ settings }, dependencies, stop.signal));
     const parts: readonly RunningComponent[] = [
       scheduler,
       kubelet,
@@ -184,10 +184,10 @@ export class ClusterFork {
   }
 
   async close(): Promise<void> {
-    await whileElapsing(this.clock, this.#closeParts());
+    await advanceUntilSettled(this.clock, this.#closeComponents());
   }
 
-  async #closeParts(): Promise<void> {
+  async #closeComponents(): Promise<void> {
     for (const part of this.#parts) await part.close();
     this.#closing.abort(new Error("the fork is closed"));
     await this.#counting;
@@ -228,7 +228,7 @@ async function serveDefinitions(
   const parts = { ...cluster, webhooks, newUid: randomUUID, clock, logger: silentLogger };
   const served = new CustomResources(parts);
   for (const one of definitions) await cluster.client.create(CUSTOM_RESOURCE_DEFINITIONS, one);
-  await elapseUntil(clock, () =>
+  await advanceClockUntil(clock, () =>
     definitions.every(({ spec: { group, names } }) =>
       cluster.registry.resources.some(
         (one) => one.group === group && one.resource === names.plural,
@@ -250,7 +250,7 @@ const PLUGINS_OF_CLASSES: Readonly<Record<string, string>> = {
   storageclasses: "PersistentVolumeClaimResize",
 };
 
-function admissionWithout(unseen: readonly string[]): AdmissionChain {
+function admissionWithoutUnreadable(unseen: readonly string[]): AdmissionChain {
   const disabled = unseen.flatMap((resource) => PLUGINS_OF_CLASSES[resource] ?? []);
   return createAdmission({ disabled }, { logger: silentLogger });
 }

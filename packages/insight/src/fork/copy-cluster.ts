@@ -99,7 +99,7 @@ export async function copyCluster(
     if (listed.kind === "some") unseen.add(OTHER_NAMESPACES);
     copied.set(resource, listed.kind === "refused" ? [] : listed.items);
   }
-  if (unseen.has(NODES.resource)) copied.set(NODES, standInNodes(copied.get(PODS) ?? []));
+  if (unseen.has(NODES.resource)) copied.set(NODES, placeholderNodes(copied.get(PODS) ?? []));
   if (unseen.has(NAMESPACES.resource)) {
     const used = [...copied.values()].flat().flatMap(({ metadata }) => metadata.namespace ?? []);
     const names = [...new Set([...namespaces, ...used])];
@@ -157,7 +157,7 @@ async function listReadable(
  *
  * Each node is ready, and has the labels that its pods' selectors imply.
  */
-function standInNodes(pods: readonly Pod[]): readonly Node[] {
+function placeholderNodes(pods: readonly Pod[]): readonly Node[] {
   const labels = new Map<string, Readonly<Record<string, string>>>();
   for (const { spec } of pods) {
     if (spec?.nodeName)

@@ -67,7 +67,7 @@ export class FailingContainers {
   }
 }
 
-interface RunContainer {
+interface ContainerWithStatus {
   readonly container: Container;
   readonly status: ContainerStatus | undefined;
 }
@@ -75,7 +75,7 @@ interface RunContainer {
 function containersOf(
   { spec, status }: Pod,
   isMeant: (status: ContainerStatus | undefined) => boolean,
-): readonly RunContainer[] {
+): readonly ContainerWithStatus[] {
   return (spec?.containers ?? [])
     .map((container) => ({
       container,
@@ -97,10 +97,10 @@ function failureOf(
  * pod.
  */
 function isAlike(a: Container, b: Container): boolean {
-  return equalTrees(comparable(a), comparable(b));
+  return equalTrees(withoutTokenMount(a), withoutTokenMount(b));
 }
 
-function comparable({ volumeMounts = [], ...container }: Container): object {
+function withoutTokenMount({ volumeMounts = [], ...container }: Container): object {
   const own = volumeMounts.filter(({ mountPath }) => !mountPath.startsWith(TOKEN_FOLDER));
   return { ...container, volumeMounts: own };
 }

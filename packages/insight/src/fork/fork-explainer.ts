@@ -16,18 +16,18 @@ import { type Question, questionKey, type Reply } from "../why/facts.js";
 import { gatherFacts } from "../why/gather-facts.js";
 import { explainMissingReferences } from "../why/pods/missing-references.js";
 import { mergeSimilarAnswers } from "../why/similar-answers.js";
-import { creationFailure } from "../why/workloads/owned-pods.js";
+import { explainCreationFailure } from "../why/workloads/owned-pods.js";
 import type { ClusterFork } from "./cluster-fork.js";
 import { type ClusterCopy, COPIED } from "./copy-cluster.js";
 import type { Workload } from "./outcome/workload.js";
 import { ownerOf } from "./outcome/workload-outcome.js";
-import { podsToCome } from "./workloads.js";
+import { currentAndFuturePods } from "./workloads.js";
 
 /**
  * Key for grouping. Equal for pods of one owner that are in the same state (with or without a node)
  * and use the same claims.
  */
-function stateOf(object: KubeObject): string {
+function groupingKeyOf(object: KubeObject): string {
   const { spec } = object as Pod; // Other objects have no owner, so each one is a group of its own.
   const owner = ownerOf(object);
   const claims = spec?.volumes?.map((volume) => volume.persistentVolumeClaim?.claimName);
@@ -53,10 +53,10 @@ export class ForkExplainer {
    * fork's clock stands still.
    */
   async prepare(client: ObjectClient): Promise<void> {
-    const pods = await podsToCome(client);
+    const pods = await currentAndFuturePods(client);
     await gatherFacts(
       (facts) => pods.map((pod) => explainMissingReferences(facts, pod)),
-      this.#asked((question) => this.#readOriginalCluster(question)),
+      this.#gatherContext((question) => this.#readOriginalCluster(question)),
     );
   }
 
@@ -66,11 +66,11 @@ export class ForkExplainer {
   explainMissingObjects(pod: Stored<Pod>): Promise<readonly Answer[]> {
     const read = async (question: Question): Promise<Reply> =>
       this.#live.get(questionKey(question)) ?? { kind: "refused", why: "it was not read" };
-    return gatherFacts((facts) => explainMissingReferences(facts, pod), this.#asked(read));
+    return gatherFacts((facts) => explainMissingReferences(facts, pod), this.#gatherContext(read));
   }
 
   /** Explains why pods could not be created, for example because of a quota or policy. */
-  async refusals(workloads: readonly Workload[]): Promise<readonly Answer[]> {
+  async explainCreationFailures(workloads: readonly Workload[]): Promise<readonly Answer[]> {
     const client = this.#fork()?.client;
     if (!client) return [];
     const read = async (question: Question): Promise<Reply> =>
@@ -81,7 +81,9 @@ export class ForkExplainer {
     for (const { resource, object } of workloads) {
       const about = nameOf(resource.kind.toLowerCase(), object);
       const asked = { read, about: { nowMs: this.#copy.wallMs } };
-      answers.push(...(await gatherFacts((facts) => creationFailure(facts, object, about), asked)));
+      answers.push(
+        ...(await gatherFacts((facts) => explainCreationFailure(facts, object, about), asked)),
+      );
     }
     return answers;
   }
@@ -92,9 +94,9 @@ export class ForkExplainer {
    */
   async explain(resource: Resource, objects: readonly Stored[]): Promise<readonly Answer[]> {
     const ofCluster = (question: Question) => this.#readOriginalCluster(question);
-    const asked = { ...this.#asked(ofCluster), replies: new Map<string, Reply>() };
+    const asked = { ...this.#gatherContext(ofCluster), replies: new Map<string, Reply>() };
     const answers: Answer[] = [];
-    for (const [first, ...others] of groupBy(objects, stateOf).values()) {
+    for (const [first, ...others] of groupBy(objects, groupingKeyOf).values()) {
       if (!first) continue;
       const answer = await gatherFacts((facts) => explain(facts, resource, first), asked);
       const alike = others.map((one) => nameOf(resource.kind.toLowerCase(), one));
@@ -103,7 +105,7 @@ export class ForkExplainer {
     return mergeSimilarAnswers(answers);
   }
 
-  #asked(outside: (question: Question) => Promise<Reply>) {
+  #gatherContext(outside: (question: Question) => Promise<Reply>) {
     const nowMs = this.#fork()?.clock.wallMs() ?? this.#copy.wallMs;
     const read = (question: Question): Promise<Reply> => this.#read(question, outside);
     return { read, about: { nowMs, profiles: this.#copy.scheduler?.profiles } };

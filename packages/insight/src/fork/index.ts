@@ -1,9 +1,9 @@
 /** Predicts the effects of changes, with a copy of the cluster in memory. */
-export { addNode, drain, inOrder, type NewNode, put, removeNode, scale } from "./changes.js";
+export { addNode, drain, chainChanges, type NewNode, put, removeNode, scale } from "./changes.js";
 export { ClusterFork } from "./cluster-fork.js";
 export { checkNode, copyCluster } from "./copy-cluster.js";
 export { type MemoryCluster, openMemoryCluster } from "./memory-cluster.js";
 export type { NodeOutcome } from "./outcome/node-outcome.js";
 export type { PlacedPod, WorkloadOutcome } from "./outcome/workload-outcome.js";
 export { type Change, isComplete, type Outcome, predictChange } from "./predict-change.js";
-export { elapse, elapseUntil, settle, whileElapsing } from "./virtual-time.js";
+export { advanceClock, advanceClockUntil, settle, advanceUntilSettled } from "./virtual-time.js";

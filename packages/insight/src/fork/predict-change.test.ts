@@ -13,7 +13,7 @@ import {
 } from "@sagong/api";
 import { nodeOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { addNode, drain, inOrder, put, removeNode, scale } from "./changes.js";
+import { addNode, drain, chainChanges, put, removeNode, scale } from "./changes.js";
 import { ClusterFork } from "./cluster-fork.js";
 import type { ClusterCopy } from "./copy-cluster.js";
 import { type Change, predictChange, isComplete, type Outcome } from "./predict-change.js";
@@ -91,7 +91,7 @@ function createSlowReader(cluster: ClusterCopy): ClusterCopy["read"] {
 }
 
 async function outcomeOf(cluster: ClusterCopy, ...changes: readonly Change[]): Promise<Outcome> {
-  return predictChange(cluster, inOrder(changes));
+  return predictChange(cluster, chainChanges(changes));
 }
 
 describe("predictChange()", () => {
@@ -149,7 +149,7 @@ describe("predictChange()", () => {
     ["CrashLoopBackOff", { cpu: "2" }, false],
     ["ContainerCreating", { spec: { hostname: "new" } }, false],
   ])(
-    "predicts whether new pods fail like the current ones: %s, %j",
+    "predicts whether new pods will fail like the current pods: %s, %j",
     async (reason, change, fails) => {
       const cluster = await clusterWith([DEPLOYMENTS, deployment(1)]);
       const objects = cluster.objects.map(({ resource, items }) => ({
@@ -209,7 +209,7 @@ describe("predictChange()", () => {
     expect(blocked[0]?.text).toMatch(/^does not leave node\/a: .*disruption budget web needs 2/);
   });
 
-  it("loses all pods of a node at once when it is removed", async () => {
+  it("predicts that a removed node loses all its pods at once", async () => {
     const cluster = await clusterWith([DEPLOYMENTS, deployment(4)]);
     const { workloads, nodes } = await outcomeOf(cluster, removeNode("a"));
     expect(workloads[0]?.ready).toEqual({ before: 4, least: 2, after: 4 });
@@ -264,7 +264,7 @@ describe("predictChange()", () => {
     expect(JSON.stringify(waiting)).toMatch(/exceeded quota: web, requested: pods=1, used: pods=3/);
   });
 
-  it("reuses an evicted pod's share of a full quota for its replacement", async () => {
+  it("lets a replacement pod use the quota that the evicted pod has freed", async () => {
     const { metadata, spec } = deployment(1) as KubeObject & { spec: object };
     const set = { metadata, spec: { ...spec, serviceName: "web" } } as KubeObject;
     const quota = { metadata: place, spec: { hard: { pods: "1" } } } as KubeObject;
@@ -303,7 +303,7 @@ describe("predictChange()", () => {
     expect(isComplete(outcome)).toBe(true);
   });
 
-  it("skips an object whose kind only its operator understands", async () => {
+  it("skips an object whose kind is handled only by an operator", async () => {
     const raft = {
       group: "example.com",
       version: "v1",

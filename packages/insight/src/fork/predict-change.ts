@@ -69,7 +69,7 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
     await fork.runUntilStable();
     const workloadsBefore = await workloadsOf(fork.client);
     const nodesBefore = (await fork.client.list(NODES)).items;
-    const strictBefore = new Set(await strictBudgets(fork));
+    const strictBefore = new Set(await exhaustedBudgets(fork));
     const log = new PodChanges(fork.pods.list());
     fork.pods.onChange(log.add);
     const startMs = fork.clock.monotonicMs();
@@ -87,12 +87,12 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
     });
     const pending = waiting.map(([, pod]) => pod);
     const known = pending.filter((pod) => pod.spec?.nodeName && failures.explainFailure(pod));
-    const strict = (await strictBudgets(fork)).filter((name) => !strictBefore.has(name));
+    const strict = (await exhaustedBudgets(fork)).filter((name) => !strictBefore.has(name));
     return {
       blocked,
       workloads,
       waiting: [
-        ...(await explainer.refusals(
+        ...(await explainer.explainCreationFailures(
           workloadsWithMissingPods({ before: workloadsBefore, after }, workloads),
         )),
         ...mergeSimilarAnswers(known.flatMap((pod) => failures.explainFailure(pod) ?? [])),
@@ -158,7 +158,7 @@ function workloadsWithMissingPods(
 }
 
 /** UIDs of disruption budgets that allow no disruptions. */
-async function strictBudgets({ client }: ClusterFork): Promise<readonly string[]> {
+async function exhaustedBudgets({ client }: ClusterFork): Promise<readonly string[]> {
   const { items } = await client.list(POD_DISRUPTION_BUDGETS);
   return items
     .filter(({ status }) => (status?.expectedPods ?? 0) > 0 && status?.disruptionsAllowed === 0)

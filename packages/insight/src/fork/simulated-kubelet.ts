@@ -92,7 +92,7 @@ export class SimulatedKubelet {
       conditions,
       containerStatuses,
     };
-    await unlessGone(
+    await ignoreIfGone(
       client.patch(PODS, keyOf(pod), { status }, { type: "merge", subresource: "status" }),
     );
   }
@@ -100,7 +100,7 @@ export class SimulatedKubelet {
   async #stop(pod: Stored<Pod>): Promise<void> {
     const preconditions = { uid: uidOf(pod) };
     const options = { gracePeriodSeconds: 0, preconditions };
-    await unlessGone(this.#dependencies.client.delete(PODS, keyOf(pod), options));
+    await ignoreIfGone(this.#dependencies.client.delete(PODS, keyOf(pod), options));
   }
 }
 
@@ -108,7 +108,7 @@ function uidOf({ metadata }: Stored<Pod>): string {
   return metadata.uid;
 }
 
-async function unlessGone(written: Promise<unknown>): Promise<void> {
+async function ignoreIfGone(written: Promise<unknown>): Promise<void> {
   try {
     await written;
   } catch (error) {

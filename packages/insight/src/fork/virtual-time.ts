@@ -16,7 +16,7 @@ export async function settle(): Promise<void> {
 /**
  * Advances the clock by `durationMs`, timer by timer. After each timer all resulting work is done.
  */
-export async function elapse(clock: VirtualClock, durationMs: number): Promise<void> {
+export async function advanceClock(clock: VirtualClock, durationMs: number): Promise<void> {
   const untilMs = clock.monotonicMs() + durationMs;
   await settle();
   for (;;) {
@@ -33,7 +33,7 @@ export async function elapse(clock: VirtualClock, durationMs: number): Promise<v
  * Advances the clock until `condition` is true. Rejects if that takes longer than `limitMs` of
  * virtual time.
  */
-export async function elapseUntil(
+export async function advanceClockUntil(
   clock: VirtualClock,
   condition: () => boolean | Promise<boolean>,
   limitMs = 60_000,
@@ -53,12 +53,12 @@ export async function elapseUntil(
 }
 
 /** Advances the clock until `promise` settles, and returns its result. */
-export async function whileElapsing<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
+export async function advanceUntilSettled<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
   let done = false;
   const settled = promise.finally(() => {
     done = true;
   });
   settled.catch(() => {}); // The caller receives the error below.
-  await elapseUntil(clock, () => done);
+  await advanceClockUntil(clock, () => done);
   return settled;
 }

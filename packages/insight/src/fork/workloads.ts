@@ -34,7 +34,7 @@ export async function workloadsOf(client: ObjectClient): Promise<readonly Worklo
 }
 
 /** All existing pods, and one pod for each template from which more may be created. */
-export async function podsToCome(client: ObjectClient): Promise<readonly Stored<Pod>[]> {
+export async function currentAndFuturePods(client: ObjectClient): Promise<readonly Stored<Pod>[]> {
   const { items } = await client.list(PODS);
   const templates = (await workloadsOf(client)).flatMap(
     ({ resource, object }): readonly Stored<Pod>[] => {

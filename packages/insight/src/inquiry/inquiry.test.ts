@@ -5,7 +5,10 @@ import type { ContainerLog } from "../why/facts.js";
 import { readReply } from "./inquiry.js";
 
 /** Reads the log of a container whose runs have printed these texts. */
-function read(runs: ContainerLog["runs"], printed: readonly string[]): Promise<unknown> {
+function readContainerLog(
+  runs: ContainerLog["runs"],
+  printed: readonly string[],
+): Promise<unknown> {
   const stream = async (path: string): Promise<Iterable<Buffer>> => {
     const text = printed.at(path.includes("previous=true") ? -2 : -1);
     if (text === undefined) throw badRequest("previous terminated container not found");
@@ -23,8 +26,8 @@ it.each([
   [["current"], ["crash", ""], []],
   [["current"], [], []],
 ] as const)(
-  "readReply() chooses among the logs %j when the runs printed %j",
+  "readReply() picks the right log from the runs %j if they printed %j",
   async (runs, printed, lines) => {
-    expect(await read(runs, printed)).toEqual({ kind: "lines", lines });
+    expect(await readContainerLog(runs, printed)).toEqual({ kind: "lines", lines });
   },
 );

@@ -17,7 +17,7 @@ import { explain } from "../why/explain.js";
 import type { ContainerLog, Listener, Question, Reply } from "../why/facts.js";
 import { gatherFacts } from "../why/gather-facts.js";
 import type { InquirySession } from "./inquiry-session.js";
-import { readNodeRoom } from "./read-node-room.js";
+import { readNodeHeadroom } from "./read-node-room.js";
 
 export interface InquiryResult {
   readonly answer: Answer;
@@ -58,7 +58,7 @@ export class Inquiry {
       about: {
         nowMs: clock.wallMs(),
         profiles: scheduler?.profiles,
-        resources: resources.listed(),
+        resources: resources.listableResources(),
       },
       replies: this.#replies,
     });
@@ -105,7 +105,7 @@ async function read(session: ObjectSession, question: Question): Promise<Reply> 
     case "log":
       return { kind: "lines", lines: await readLog(calls, question.of) };
     case "room":
-      return { kind: "room", room: await readNodeRoom(calls, question.node) };
+      return { kind: "room", room: await readNodeHeadroom(calls, question.node) };
     case "changes": {
       const { resource, key } = question;
       const told = describeChanges(await historyOf(calls, resource, key, { limit: MAX_CHANGES }));

@@ -3,21 +3,21 @@
  * kubelets.
  */
 import { isApiError, NODES } from "@sagong/api";
-import { unitsOf } from "@sagong/api/meta";
+import { toWholeUnits } from "@sagong/api/meta";
 import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
 import type { ApiCalls } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
 import type { NodeHeadroom, HeadroomSignal } from "../why/facts.js";
 
 /** Reads the free resources. Rejects with `ApiError` if the node does not respond. */
-export async function readNodeRoom(calls: ApiCalls, node: string): Promise<NodeHeadroom> {
+export async function readNodeHeadroom(calls: ApiCalls, node: string): Promise<NodeHeadroom> {
   const proxy = resourcePath(NODES, { name: node, subresource: "proxy" });
   // The kubelet responds with its stats summary.
   const summary = (await calls.json({
     method: "GET",
     path: `${proxy}/stats/summary`,
   })) as StatsSummary;
-  return roomOf(summary, await readThresholds(calls, proxy));
+  return headroomOf(summary, await readThresholds(calls, proxy));
 }
 
 type Thresholds = NonNullable<KubeletConfiguration["evictionHard"]>;
@@ -37,7 +37,7 @@ async function readThresholds(calls: ApiCalls, proxy: string): Promise<Threshold
   }
 }
 
-function roomOf({ node, pods }: StatsSummary, thresholds: Thresholds): NodeHeadroom {
+function headroomOf({ node, pods }: StatsSummary, thresholds: Thresholds): NodeHeadroom {
   const { fs, memory, rlimit } = node;
   const signals: Record<string, HeadroomSignal> = {};
   const add = (name: string, available: number | undefined, capacity = 0): void => {
@@ -63,5 +63,5 @@ function roomOf({ node, pods }: StatsSummary, thresholds: Thresholds): NodeHeadr
 }
 
 function amountOf(text: string, capacity: number): number {
-  return text.endsWith("%") ? (Number(text.slice(0, -1)) / 100) * capacity : unitsOf(text);
+  return text.endsWith("%") ? (Number(text.slice(0, -1)) / 100) * capacity : toWholeUnits(text);
 }

@@ -1,7 +1,7 @@
 import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, type KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
 import { CRASHING, NODE, READY, object, pod, sentencesOf } from "./testing/given-objects.js";
-import { whyOf } from "./testing/why-of.js";
+import { explainFirstObject } from "./testing/why-of.js";
 
 it("explains what an autoscaler is missing", () => {
   const scaler = object(HORIZONTAL_POD_AUTOSCALERS, "web", {
@@ -11,7 +11,7 @@ it("explains what an autoscaler is missing", () => {
       conditions: [{ type: "ScalingActive", status: "False", message: "missing request for cpu" }],
     },
   });
-  expect(whyOf(HORIZONTAL_POD_AUTOSCALERS, { objects: [scaler] })).toMatchObject({
+  expect(explainFirstObject(HORIZONTAL_POD_AUTOSCALERS, { objects: [scaler] })).toMatchObject({
     text: "does not scale deployment/web: missing request for cpu",
     help: [
       "resources.requests in all containers of deployment/web: utilization is a percentage of them",
@@ -32,9 +32,11 @@ describe("an autoscaler whose target has no metrics", () => {
   });
   const running = { ...READY, containerStatuses: [{ name: "main", state: { running: {} } }] };
   const ask = (said: string, ...pods: readonly KubeObject[]) =>
-    whyOf(HORIZONTAL_POD_AUTOSCALERS, { objects: [scaler(said), deployment, NODE, ...pods] });
+    explainFirstObject(HORIZONTAL_POD_AUTOSCALERS, {
+      objects: [scaler(said), deployment, NODE, ...pods],
+    });
 
-  it("blames the pods, not the metrics server, if none of them is running", () => {
+  it("blames the pods, not the metrics server, if no pod is running", () => {
     const answer = ask(message, pod("web-1", "web"));
     expect(sentencesOf(answer)).toEqual([
       "horizontalpodautoscaler/web does not scale deployment/web: none of its pods runs, and only running pods have metrics",

@@ -11,7 +11,7 @@ import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import { type Answer, nameOf, problemAnswer, healthyAnswer, withNamespace } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
@@ -75,7 +75,7 @@ function explainIdle(
   const all = selector && facts.list(PODS, scaler.metadata.namespace);
   if (!all) return undefined;
   const pods = all.filter(({ metadata }) => matchesLabels(selector, metadata.labels));
-  if (pods.some(runs)) return undefined;
+  if (pods.some(hasRunningContainer)) return undefined;
   const none = pods.length === 0 ? "it has no pods" : "none of its pods runs";
   return problemAnswer(
     about,
@@ -83,7 +83,7 @@ function explainIdle(
     {
       field: "spec.scaleTargetRef",
       ...(pods.length === 0
-        ? { help: [`sagong why ${withNamespace(shellWord(target), scaler)}`] }
+        ? { help: [`sagong why ${withNamespace(quoteIfNeeded(target), scaler)}`] }
         : { causes: explainPodProblems(facts, pods) }),
     },
   );
@@ -111,7 +111,7 @@ function targetSelector(
   }
 }
 
-function runs({ status }: Pod): boolean {
+function hasRunningContainer({ status }: Pod): boolean {
   return (status?.containerStatuses ?? []).some(({ state }) => state?.running !== undefined);
 }
 

@@ -13,7 +13,7 @@ import {
   volumeClaimNames,
   waitsForConsumer,
 } from "@sagong/api/types";
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import {
   withNamespace,
   type Answer,
@@ -43,7 +43,7 @@ export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>)
   if (status?.phase === "Bound")
     return healthyAnswer(about, `is bound to volume ${spec?.volumeName ?? ""}`);
   if (status?.phase === "Lost") {
-    return missingVolume(claim, "has lost its volume");
+    return explainMissingVolume(claim, "has lost its volume");
   }
   const classes = facts.list(STORAGE_CLASSES);
   const volumes = facts.list(PERSISTENT_VOLUMES);
@@ -52,14 +52,14 @@ export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>)
   return explainUnbound(facts, claim, { classes, volumes });
 }
 
-function missingVolume(claim: Stored<PersistentVolumeClaim>, what: string): Answer {
+function explainMissingVolume(claim: Stored<PersistentVolumeClaim>, what: string): Answer {
   const { volumeName = "" } = claim.spec ?? {};
   const about = nameOf("persistentvolumeclaim", claim);
   const text = `${what}: persistentvolume/${volumeName}, which it names, does not exist`;
   return problemAnswer(about, text, {
     field: "spec.volumeName",
     help: [
-      `if its storage still exists: sagong undo persistentvolume/${shellWord(volumeName)}`,
+      `if its storage still exists: sagong undo persistentvolume/${quoteIfNeeded(volumeName)}`,
       "otherwise delete the claim, and create it again without spec.volumeName: it gets an empty volume",
     ],
   });
@@ -85,7 +85,7 @@ function deletedClaimHelp(
   ];
 }
 
-interface Storage {
+interface StorageObjects {
   readonly classes: readonly Stored<StorageClass>[];
   readonly volumes: readonly Stored<PersistentVolume>[];
 }
@@ -93,7 +93,7 @@ interface Storage {
 function explainUnbound(
   facts: Facts,
   claim: Stored<PersistentVolumeClaim>,
-  storage: Storage,
+  storage: StorageObjects,
 ): Answer {
   const about = nameOf("persistentvolumeclaim", claim);
   const className = classNameOf(claim);
@@ -104,7 +104,7 @@ function explainUnbound(
     return problemAnswer(about, `is being bound to persistentvolume/${found.metadata.name}`);
   const { volumeName } = claim.spec ?? {};
   if (volumeName && !storage.volumes.some(({ metadata }) => metadata.name === volumeName))
-    return missingVolume(claim, "has no volume");
+    return explainMissingVolume(claim, "has no volume");
   const names = storage.classes.map(({ metadata }) => metadata.name);
   if (className !== undefined && className !== "" && !storageClass) {
     return problemAnswer(about, `has no volume: storageclass/${className} does not exist`, {
@@ -122,7 +122,7 @@ function explainUnbound(
       "has no volume: no provisioner creates one, and no free volume matches",
       {
         field: className ? field : "spec.resources.requests.storage",
-        help: [volumeWanted(claim)],
+        help: [requestedVolumeText(claim)],
       },
     );
   }
@@ -145,7 +145,7 @@ function explainUnbound(
   });
 }
 
-function volumeWanted(claim: PersistentVolumeClaim): string {
+function requestedVolumeText(claim: PersistentVolumeClaim): string {
   const { accessModes = [], resources } = claim.spec ?? {};
   const size = resources?.requests?.["storage"] ?? "";
   const className = classNameOf(claim);

@@ -5,7 +5,7 @@
 import { PERSISTENT_VOLUME_CLAIMS, type Stored, VOLUME_SNAPSHOTS } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { unitsOf } from "@sagong/api/meta";
+import { toWholeUnits } from "@sagong/api/meta";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { type Answer, nameOf, problemAnswer, withNamespace } from "./answer.js";
 import { explainSnapshot } from "./explain-snapshot.js";
@@ -46,10 +46,10 @@ function explainRestoring(
   const { namespace } = claim.metadata;
   const snapshot = facts.find(VOLUME_SNAPSHOTS, { namespace, name });
   if (!snapshot) return undefined;
-  if (snapshot === "absent") return missing(about, source);
+  if (snapshot === "absent") return explainMissingSource(about, source);
   const { readyToUse, restoreSize } = snapshot.status ?? {};
   if (snapshot.metadata.deletionTimestamp !== undefined) return explainDeletedSource(about, source);
-  if (readyToUse) return tooSmall(claim, source, restoreSize);
+  if (readyToUse) return explainTooSmall(claim, source, restoreSize);
   const causes = [explainSnapshot(facts, snapshot)];
   return problemAnswer(about, `waits for its data source ${source}`, { field: FIELD, causes });
 }
@@ -64,17 +64,17 @@ function explainCopying(
   const { namespace } = claim.metadata;
   const copied = facts.find(PERSISTENT_VOLUME_CLAIMS, { namespace, name });
   if (!copied) return undefined;
-  if (copied === "absent") return missing(about, source);
+  if (copied === "absent") return explainMissingSource(about, source);
   if (copied.metadata.deletionTimestamp !== undefined) return explainDeletedSource(about, source);
   if (copied.status?.phase === "Bound")
-    return tooSmall(claim, source, copied.spec?.resources?.requests?.["storage"]);
+    return explainTooSmall(claim, source, copied.spec?.resources?.requests?.["storage"]);
   return problemAnswer(about, `waits for the volume of ${source}, which it copies`, {
     field: FIELD,
     help: [`sagong why ${withNamespace(source, claim)}`],
   });
 }
 
-function missing(about: string, source: string): Answer {
+function explainMissingSource(about: string, source: string): Answer {
   const text = `has no volume: its data source ${source} does not exist`;
   return problemAnswer(about, text, { field: FIELD, help: [`create ${source}`] });
 }
@@ -84,13 +84,13 @@ function explainDeletedSource(about: string, source: string): Answer {
   return problemAnswer(about, text, { field: FIELD, help: ["name another one in a new claim"] });
 }
 
-function tooSmall(
+function explainTooSmall(
   claim: Stored<PersistentVolumeClaim>,
   source: string,
   least = "0",
 ): Answer | undefined {
   const wanted = claim.spec?.resources?.requests?.["storage"] ?? "0";
-  if (unitsOf(wanted) >= unitsOf(least)) return undefined;
+  if (toWholeUnits(wanted) >= toWholeUnits(least)) return undefined;
   const text = `has no volume: it requests ${wanted}, but its data source ${source} has ${least}`;
   return problemAnswer(nameOf("persistentvolumeclaim", claim), text, {
     field: "spec.resources.requests.storage",

@@ -2,7 +2,7 @@
 import { type KubeObject, PODS, REPLICA_SETS, type Resource } from "@sagong/api";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { ageOf } from "@sagong/api/meta";
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import { withNamespace, type Answer, problemAnswer } from "./answer.js";
 import type { Facts } from "./facts.js";
 
@@ -77,8 +77,8 @@ export function explainFinalizers(
     `was deleted ${ageOf(deletionTimestamp, facts.nowMs)} ago, but is blocked by the finalizer ${waits.join(", and by ")}`,
     {
       field: `metadata.finalizers[${Math.max(0, finalizers.indexOf(foreign[0] ?? ""))}]`,
-      help: foreign.flatMap((name) => releaseHelp(name, { about, object })),
-      causes: finalizers.includes("foregroundDeletion") ? dependents(facts, object) : [],
+      help: foreign.flatMap((name) => removeFinalizerHelp(name, { about, object })),
+      causes: finalizers.includes("foregroundDeletion") ? explainDependents(facts, object) : [],
     },
   );
 }
@@ -87,18 +87,18 @@ export function explainFinalizers(
  * Advice for a finalizer that an unknown program has set. The command removes only this finalizer,
  * because the other finalizers protect other things.
  */
-function releaseHelp(name: string, { about, object }: DeletedObject): readonly string[] {
+function removeFinalizerHelp(name: string, { about, object }: DeletedObject): readonly string[] {
   const others = (object.metadata.finalizers ?? []).filter((one) => one !== name);
   const patch = JSON.stringify({ metadata: { finalizers: others.length > 0 ? others : null } });
   const program = name.includes("/") ? name.slice(0, name.indexOf("/")) : name;
   return [
     `check that the program for ${program} is running`,
-    `if that program no longer exists (nothing will be cleaned up then): kubectl patch ${withNamespace(shellWord(about), object)} --type=merge -p ${shellWord(patch)}`,
+    `if that program no longer exists (nothing will be cleaned up then): kubectl patch ${withNamespace(quoteIfNeeded(about), object)} --type=merge -p ${quoteIfNeeded(patch)}`,
   ];
 }
 
 /** Objects that belong to this one. Only checks the kinds that are usually owned. */
-function dependents(facts: Facts, { metadata }: KubeObject): readonly Answer[] {
+function explainDependents(facts: Facts, { metadata }: KubeObject): readonly Answer[] {
   const owned = (resource: Resource, kind: string): readonly string[] =>
     (facts.list(resource, metadata.namespace) ?? [])
       .filter((one) => ownersOf(one).some(({ uid }) => uid === metadata.uid))
@@ -109,7 +109,7 @@ function dependents(facts: Facts, { metadata }: KubeObject): readonly Answer[] {
   return [
     problemAnswer(first, "belongs to it and still exists", {
       ...(names.length > 1 ? { alike: names.slice(1) } : {}),
-      help: [`sagong why ${withNamespace(shellWord(first), { metadata })}`],
+      help: [`sagong why ${withNamespace(quoteIfNeeded(first), { metadata })}`],
     }),
   ];
 }

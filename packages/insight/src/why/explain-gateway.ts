@@ -24,15 +24,15 @@ export function explainGateway(facts: Facts, gateway: Stored<Gateway>): Answer {
   }
   const listeners = status?.listeners ?? [];
   const errors = listeners.flatMap((listener) => {
-    const bad = falseOf(listener.conditions);
+    const bad = firstFalseCondition(listener.conditions);
     const place = `status.listeners[name=${listener.name}]`;
     return bad ? [explainCondition(about, `has a listener ${listener.name} that`, bad, place)] : [];
   });
-  const own = falseOf(status?.conditions);
+  const own = firstFalseCondition(status?.conditions);
   const all = errors.length > 0 || !own ? errors : [explainCondition(about, "", own, "status")];
   if (all.length > 0) return combineProblems(about, all);
   if (!isAccepted(status?.conditions))
-    return explainNoReport(about, `the controller of its class ${name}`);
+    return explainMissingStatus(about, `the controller of its class ${name}`);
   const routes = listeners.reduce((sum, { attachedRoutes }) => sum + attachedRoutes, 0);
   return healthyAnswer(about, `accepts requests for ${formatCount(routes, "route")}`);
 }
@@ -61,12 +61,12 @@ export function explainHttpRoute(facts: Facts, route: Stored<HTTPRoute>): Answer
   }
   const parents = route.status?.parents ?? [];
   const errors = parents.flatMap(({ parentRef, conditions }, i) => {
-    const bad = falseOf(conditions);
+    const bad = firstFalseCondition(conditions);
     const start = `is at gateway/${parentRef.name}, which`;
     return bad ? [explainCondition(about, start, bad, `status.parents[${i}]`)] : [];
   });
   if (errors.length > 0) return combineProblems(about, errors);
-  if (parents.length === 0) return explainNoReport(about, "the controller of its gateway");
+  if (parents.length === 0) return explainMissingStatus(about, "the controller of its gateway");
   return healthyAnswer(about, `is used by ${formatCount(parents.length, "gateway")}`);
 }
 
@@ -88,7 +88,7 @@ function explainCondition(
 }
 
 /** The first condition with the status False. Unknown means that no controller has checked it. */
-function falseOf(conditions: readonly Condition[] = []): Condition | undefined {
+function firstFalseCondition(conditions: readonly Condition[] = []): Condition | undefined {
   return conditions.find(({ status }) => status === "False");
 }
 
@@ -96,7 +96,7 @@ function isAccepted(conditions: readonly Condition[] = []): boolean {
   return conditions.some(({ type, status }) => type === "Accepted" && status === "True");
 }
 
-function explainNoReport(about: string, who: string): Answer {
+function explainMissingStatus(about: string, who: string): Answer {
   return problemAnswer(about, `waits for ${who}, which has not reported on it yet`, {
     field: "status",
     help: [`check that ${who} is running`],

@@ -14,7 +14,7 @@ import {
 } from "@sagong/api";
 import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { whyOf } from "./testing/why-of.js";
+import { explainFirstObject } from "./testing/why-of.js";
 
 function object(resource: Resource, name: string, parts: object = {}): KubeObject {
   const place = resource.namespaced ? { namespace: "default" } : {};
@@ -37,15 +37,15 @@ const BACKEND = "spec.rules[0].http.paths[0].backend";
 
 describe("explain() of ingresses", () => {
   it("finds no problem with an ingress that routes to a service", () => {
-    const answer = whyOf(INGRESSES, { objects: [ingress("web", 80), CLASS, BY_HAND] });
+    const answer = explainFirstObject(INGRESSES, { objects: [ingress("web", 80), CLASS, BY_HAND] });
     expect(answer).toMatchObject({ isWell: true, text: "forwards 1 path to services" });
   });
 
-  it("reports annotations that block an ingress or have no effect, if Sagong serves the ingress", () => {
+  it("reports blocking or ineffective annotations on an ingress that Sagong serves", () => {
     const explainWithClass = (key: string, ingressClassName = "sagong") => {
       const one = ingress("web", 80, { ingressClassName });
       const annotated = { ...one, metadata: { ...one.metadata, annotations: { [key]: "a" } } };
-      return whyOf(INGRESSES, { objects: [annotated, CLASS, BY_HAND] });
+      return explainFirstObject(INGRESSES, { objects: [annotated, CLASS, BY_HAND] });
     };
     const key = "nginx.ingress.kubernetes.io/auth-url";
     expect(explainWithClass(key)).toMatchObject({
@@ -65,7 +65,9 @@ describe("explain() of ingresses", () => {
       labels: { "pod-security.kubernetes.io/enforce": "baseline" },
     };
     const objects = [ingress("web", 80), CLASS, BY_HAND, object(NAMESPACES, "", { metadata })];
-    expect(whyOf(INGRESSES, { objects }).text).toContain("whose type ExternalName is refused");
+    expect(explainFirstObject(INGRESSES, { objects }).text).toContain(
+      "whose type ExternalName is refused",
+    );
   });
 
   it.each([
@@ -127,7 +129,7 @@ describe("explain() of ingresses", () => {
     ],
   ])("reports %s", (_name, asked, text, field, help) => {
     const objects = [asked, CLASS, BY_HAND, object(SECRETS, "opaque", { data: { a: "" } })];
-    expect(whyOf(INGRESSES, { objects })).toMatchObject({
+    expect(explainFirstObject(INGRESSES, { objects })).toMatchObject({
       isWell: false,
       text,
       field,
@@ -136,7 +138,9 @@ describe("explain() of ingresses", () => {
   });
 
   it("explains why a path has no working backend", () => {
-    expect(whyOf(INGRESSES, { objects: [ingress("web", 80), CLASS, WEB] })).toMatchObject({
+    expect(
+      explainFirstObject(INGRESSES, { objects: [ingress("web", 80), CLASS, WEB] }),
+    ).toMatchObject({
       text: "forwards web.test/api to service/web, which has no pod that answers",
       causes: [{ about: "service/web", text: "selects app=web, but no pod has that" }],
     });
@@ -149,7 +153,7 @@ describe("explain() of ingresses", () => {
       return { ...one, apiVersion: "v1", kind: "Pod", status: { conditions } };
     };
     const objects = [ingress("web", 80), CLASS, WEB, pod("a", true), pod("b", false)];
-    expect(whyOf(INGRESSES, { objects })).toMatchObject({
+    expect(explainFirstObject(INGRESSES, { objects })).toMatchObject({
       isWell: false,
       text: "forwards web.test/api to service/web, which has only 1 of 2 pods ready",
       causes: [{ about: "pod/b" }],
@@ -175,7 +179,10 @@ describe("explain() of gateways and routes", () => {
       "has a listener tls that reports ResolvedRefs=False: no secret",
     ],
   ])("explains a gateway's status from its controller: %#", (gateway, text) => {
-    expect(whyOf(GATEWAYS, { objects: [gateway, classes] })).toMatchObject({ isWell: false, text });
+    expect(explainFirstObject(GATEWAYS, { objects: [gateway, classes] })).toMatchObject({
+      isWell: false,
+      text,
+    });
   });
 
   it.each([
@@ -196,6 +203,6 @@ describe("explain() of gateways and routes", () => {
   ])("explains the status of a route on the gateway %s: %#", (name, status, text) => {
     const route = object(HTTP_ROUTES, "web", { spec: { parentRefs: [{ name }] }, status });
     const objects = [route, edge({}), classes];
-    expect(whyOf(HTTP_ROUTES, { objects })).toMatchObject({ isWell: false, text });
+    expect(explainFirstObject(HTTP_ROUTES, { objects })).toMatchObject({ isWell: false, text });
   });
 });

@@ -12,7 +12,7 @@ import {
   findForeignSettings,
   isOurIngress,
 } from "@sagong/api/kinds";
-import { formatCount, shellWord } from "@sagong/base";
+import { formatCount, quoteIfNeeded } from "@sagong/base";
 import {
   type Answer,
   formatList,
@@ -22,11 +22,11 @@ import {
   withNamespace,
 } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
-import { explainAnswers, explainUnready } from "./explain-service.js";
+import { explainNoEndpoints, explainUnready } from "./explain-service.js";
 import type { Facts } from "./facts.js";
 import { mergeSimilarAnswers } from "./similar-answers.js";
 
-interface PlacedBackend {
+interface LocatedBackend {
   readonly backend: IngressBackend | undefined;
   /** Host and path of the backend, for example `web.example.com/api`. */
   readonly place: string;
@@ -60,7 +60,7 @@ export function explainIngress(facts: Facts, ingress: Stored<Ingress>): Answer {
   });
 }
 
-function backendsOf({ spec = {} }: Ingress): readonly PlacedBackend[] {
+function backendsOf({ spec = {} }: Ingress): readonly LocatedBackend[] {
   const { defaultBackend, rules = [] } = spec;
   const paths = rules.flatMap(({ host = "*", http }, i) =>
     (http?.paths ?? []).map(({ path = "/", backend }, j) => ({
@@ -126,7 +126,9 @@ function certificateErrors(facts: Facts, ingress: Stored<Ingress>): readonly Ans
         `needs ${whose} from secret/${name}, which ${error}`,
         {
           field: `spec.tls[${i}].secretName`,
-          help: [`kubectl create secret tls ${shellWord(name)} -n ${namespace} --cert=… --key=…`],
+          help: [
+            `kubectl create secret tls ${quoteIfNeeded(name)} -n ${namespace} --cert=… --key=…`,
+          ],
         },
       ),
     ];
@@ -136,7 +138,7 @@ function certificateErrors(facts: Facts, ingress: Stored<Ingress>): readonly Ans
 function backendError(
   facts: Facts,
   ingress: Stored<Ingress>,
-  { backend, place, field }: PlacedBackend,
+  { backend, place, field }: LocatedBackend,
 ): readonly Answer[] {
   const about = nameOf("ingress", ingress);
   const { namespace = "" } = ingress.metadata;
@@ -174,7 +176,7 @@ function backendError(
       }),
     ];
   }
-  const behind = explainAnswers(facts, service);
+  const behind = explainNoEndpoints(facts, service);
   // A missing external address does not matter for an ingress.
   if (!behind.isWell && behind.field !== "status.loadBalancer.ingress") {
     return [
@@ -198,7 +200,7 @@ interface AnnotationAnswers {
  */
 function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationAnswers {
   const { closedBy, ignored } = findForeignSettings(ingress);
-  if (closedBy.length + ignored.length === 0 || !isServed(facts, ingress))
+  if (closedBy.length + ignored.length === 0 || !isServedBySagong(facts, ingress))
     return { errors: [], notes: [] };
   const about = nameOf("ingress", ingress);
   const errors = closedBy.map(({ key, why }) =>
@@ -215,7 +217,7 @@ function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationA
 }
 
 function isForbiddenBackend(facts: Facts, ingress: Ingress, { spec }: Service): boolean {
-  if (spec?.type !== "ExternalName" || !isServed(facts, ingress)) return false;
+  if (spec?.type !== "ExternalName" || !isServedBySagong(facts, ingress)) return false;
   const namespace = facts.get(NAMESPACES, { name: ingress.metadata.namespace ?? "" });
   return namespace !== undefined && !allowsExternalBackends(namespace);
 }
@@ -224,7 +226,7 @@ function isForbiddenBackend(facts: Facts, ingress: Ingress, { spec }: Service): 
  * Whether Sagong's ingress controller serves this ingress. If the user may not list ingress
  * classes, checks for the default class name.
  */
-function isServed(facts: Facts, ingress: Ingress): boolean {
+function isServedBySagong(facts: Facts, ingress: Ingress): boolean {
   const classes = facts.list(INGRESS_CLASSES);
   return classes ? isOurIngress(ingress, classes) : ingress.spec?.ingressClassName === "sagong";
 }

@@ -1,6 +1,6 @@
 import { type KubeObject, NODES } from "@sagong/api";
 import { expect, it } from "vitest";
-import { whyOf } from "./testing/why-of.js";
+import { explainFirstObject } from "./testing/why-of.js";
 
 function lostNode(timeAdded: string): KubeObject {
   const taint = { key: "node.kubernetes.io/unreachable", effect: "NoExecute", timeAdded };
@@ -24,7 +24,7 @@ it("suggests removing a lost control plane machine together with its store membe
   const { metadata, ...node } = lostNode("2026-01-01T00:08:50Z");
   const labels = { "node-role.kubernetes.io/control-plane": "" };
   const gone = (annotations: Record<string, string>): string | undefined =>
-    whyOf(NODES, {
+    explainFirstObject(NODES, {
       objects: [{ ...node, metadata: { ...metadata, labels, annotations } }],
     }).help?.at(-1);
   expect(gone({})).toBe("if the machine is gone for good: kubectl delete node b");
@@ -36,15 +36,17 @@ it("suggests removing a lost control plane machine together with its store membe
 it("says how to restart a stopped node", () => {
   const conditions = [{ type: "Ready", status: "False", message: "node is shutting down" }];
   const node = { ...lostNode(""), status: { conditions } } as KubeObject;
-  expect(whyOf(NODES, { objects: [node] }).help?.[0]).toMatch(/^check that the machine b runs/);
+  expect(explainFirstObject(NODES, { objects: [node] }).help?.[0]).toMatch(
+    /^check that the machine b runs/,
+  );
 });
 
 it("says since when a node is unreachable, and when its pods are replaced", () => {
   const node = lostNode("2026-01-01T00:08:50Z");
-  expect(whyOf(NODES, { objects: [node, LEASE] }).text).toBe(
+  expect(explainFirstObject(NODES, { objects: [node, LEASE] }).text).toBe(
     "is not ready: its kubelet has not reported its status for 119s, since 2026-01-01T00:08:00Z; its pods are replaced on other nodes in 3m50s",
   );
-  expect(whyOf(NODES, { objects: [lostNode("2026-01-01T00:04:00Z")] }).text).toBe(
+  expect(explainFirstObject(NODES, { objects: [lostNode("2026-01-01T00:04:00Z")] }).text).toBe(
     "is not ready: its kubelet has not reported its status for over 70s; its pods have been replaced on other nodes, except those of stateful sets",
   );
 });

@@ -22,7 +22,7 @@ export function explainNode(facts: Facts, node: Stored<Node>): Answer {
     explainPodCheck(node),
     explainClock(facts, node),
     explainCordon(node),
-    ...foreignTaints(node),
+    ...explainCustomTaints(node),
   ].filter((one) => one !== undefined);
   const [first, ...others] = causes;
   if (!first) return healthyAnswer(about, "is ready and accepts pods");
@@ -63,7 +63,7 @@ function explainCordon(node: Stored<Node>): Answer | undefined {
  * Taints that do not come from conditions or cordoning. Conditions and cordoning are explained
  * separately.
  */
-function foreignTaints(node: Stored<Node>): readonly Answer[] {
+function explainCustomTaints(node: Stored<Node>): readonly Answer[] {
   return (node.spec?.taints ?? []).flatMap((taint, i) => {
     const isCondition = taint.key.startsWith("node.kubernetes.io/");
     if (isCondition || taint.effect === "PreferNoSchedule") return [];

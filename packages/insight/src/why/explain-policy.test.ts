@@ -3,7 +3,7 @@ import type { NetworkPolicySpec } from "@sagong/api/gen/networking-v1";
 import { namespaceObject, podObject, policyObject } from "@sagong/network/testing";
 import { describe, expect, it } from "vitest";
 import type { Answer } from "./answer.js";
-import { whyOf } from "./testing/why-of.js";
+import { explainFirstObject } from "./testing/why-of.js";
 
 const pod = (key: string, address: string, ports: readonly number[] = []): KubeObject => {
   const own = podObject(key, {
@@ -45,7 +45,7 @@ const explainAsSentences = (
   resource: Resource,
   ...objects: readonly KubeObject[]
 ): readonly string[] =>
-  sentencesOf(whyOf(resource, { objects: [...objects, ...NAMESPACES, NODE] }));
+  sentencesOf(explainFirstObject(resource, { objects: [...objects, ...NAMESPACES, NODE] }));
 
 const podSelector = (name: string): { matchLabels: Record<string, string> } => ({
   matchLabels: { pod: name },
@@ -72,7 +72,7 @@ describe("explainPolicy()", () => {
     ],
   });
 
-  it("reports the selected pods, the rules, and the access that all policies allow", () => {
+  it("reports the selected pods, the policy's rules, and the combined effect of all policies", () => {
     expect(explainAsSentences(NETWORK_POLICIES, clients, ...PODS_OF_ALL)).toEqual([
       "networkpolicy/clients applies to pod/a; it lets in pods with pod=b of its namespace and pods with pod=c of all namespaces at TCP port 80 and the UDP port named dns, and 10.0.0.0/8 without 10.0.0.0/24",
       "pod/a is reached at TCP port 80 by pod/b and pod/c (2 of 3 other pods); at TCP port 443 by none of 3 other pods",
@@ -91,7 +91,7 @@ describe("explainPolicy()", () => {
     ]);
   });
 
-  it("applies to no pod if no pod has the labels, or if pods share the node's network", () => {
+  it("reports that a policy has no effect if no pod matches, or if pods share the node's network", () => {
     const spec = { podSelector: podSelector("z"), policyTypes: ["Egress"] };
     expect(explainAsSentences(NETWORK_POLICIES, policy("x/nobody", spec), ...PODS_OF_ALL)).toEqual([
       "networkpolicy/nobody applies to no pod: no pod of its namespace has pod=z; it lets nothing out",
@@ -110,7 +110,7 @@ describe("explainPolicy()", () => {
   it.each([
     ["waits for a node", undefined],
     ["has a node, and no address yet", "a"],
-  ])("does not apply to a pod that %s if pods share their node's network", (_, nodeName) => {
+  ])("reports no effect on a pod that %s, if pods share the node's network", (_, nodeName) => {
     const waiting = {
       ...pod("x/a", ""),
       spec: { containers: [], nodeName },
@@ -118,7 +118,7 @@ describe("explainPolicy()", () => {
     };
     const nodeWith = (podCIDR: string) => ({ ...NODE, spec: { podCIDR } });
     const explainOnRange = (podCIDR: string) =>
-      whyOf(NETWORK_POLICIES, {
+      explainFirstObject(NETWORK_POLICIES, {
         objects: [policy("x/all", { podSelector: {} }), waiting, nodeWith(podCIDR)],
       }).text;
     expect(explainOnRange("127.64.0.0/16")).toBe(
@@ -127,7 +127,7 @@ describe("explainPolicy()", () => {
     expect(explainOnRange("10.1.0.0/24")).toMatch(/^applies to pod\/a; /);
   });
 
-  it("is mentioned in the explanation of a pod that it selects", () => {
+  it("mentions the policy when it explains a pod that the policy selects", () => {
     const [a, b, ...others] = PODS_OF_ALL as [KubeObject, KubeObject, ...KubeObject[]];
     const out = policy("x/out", {
       podSelector: {},

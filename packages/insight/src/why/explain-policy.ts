@@ -22,7 +22,7 @@ import {
   policyRules,
   type PortRange,
   type Protocol,
-  sharesItsNodesNetwork,
+  usesHostNetwork,
   TrafficPlan,
 } from "@sagong/network/network-policy/plan";
 import { type Answer, formatList, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
@@ -48,7 +48,7 @@ export function explainPolicy(facts: Facts, policy: Stored<NetworkPolicy>): Answ
     return problemAnswer(about, `applies to no pod: ${none}; it ${says}`, { field });
   }
   const [held, free] = [true, false].map((isHeld) =>
-    pods.filter((pod) => hasNodesNetwork(facts, pod) !== isHeld),
+    pods.filter((pod) => usesNodeNetwork(facts, pod) !== isHeld),
   ) as [Stored<Pod>[], Stored<Pod>[]]; // One list for each value.
   if (held.length === 0) {
     const text = `applies to no pod: no pod that it selects has its own network (${namesOf(free)})`;
@@ -60,14 +60,13 @@ export function explainPolicy(facts: Facts, policy: Stored<NetworkPolicy>): Answ
   const others = free.length === 0 ? "" : ` (not ${namesOf(free)}: no own network)`;
   return {
     ...healthyAnswer(about, `applies to ${namesOf(held)}${others}; it ${says}`),
-    causes: reachOf(facts, { policy, held }),
+    causes: explainAllowedPeers(facts, { policy, held }),
   };
 }
 
 /** The policies that apply to a pod, each with the connections that it allows. */
 export function policiesOf(facts: Facts, pod: Pod): readonly Answer[] {
-  if ((pod.status?.podIPs ?? []).length === 0 || hasEnded(pod) || sharesItsNodesNetwork(pod))
-    return [];
+  if ((pod.status?.podIPs ?? []).length === 0 || hasEnded(pod) || usesHostNetwork(pod)) return [];
   return (facts.list(NETWORK_POLICIES, pod.metadata.namespace) ?? [])
     .filter((policy) => selects(policy, pod))
     .map((policy) =>
@@ -86,8 +85,8 @@ function selects({ spec }: NetworkPolicy, pod: Pod): boolean {
  * Whether the pod will use its node's network. If the pod has no address yet, the address ranges of
  * its candidate nodes decide.
  */
-function hasNodesNetwork(facts: Facts, pod: Pod): boolean {
-  if (sharesItsNodesNetwork(pod)) return true;
+function usesNodeNetwork(facts: Facts, pod: Pod): boolean {
+  if (usesHostNetwork(pod)) return true;
   if (addressOf(pod) !== "") return false;
   const { nodeName } = pod.spec ?? {};
   const nodes = (facts.list(NODES) ?? []).filter(
@@ -104,13 +103,13 @@ function namesOf(pods: readonly Stored<Pod>[]): string {
  * Peers that can reach the pods. Pods that all policies treat alike are grouped, and the first one
  * represents its group.
  */
-function reachOf(
+function explainAllowedPeers(
   facts: Facts,
   { policy, held }: { readonly policy: NetworkPolicy; readonly held: readonly Stored<Pod>[] },
 ): readonly Answer[] {
   const { ingress } = policyRules(policy);
-  const all = (facts.list(PODS) ?? []).filter((pod) => !hasNodesNetwork(facts, pod));
-  const known = knownOf(facts, all);
+  const all = (facts.list(PODS) ?? []).filter((pod) => !usesNodeNetwork(facts, pod));
+  const known = buildPolicyLookup(facts, all);
   const named = (ingress ?? []).flatMap(({ ports = [] }) =>
     ports.filter((port) => port.kind === "range"),
   );
@@ -125,8 +124,8 @@ function reachOf(
       (one) => keyText(keyOf(one)) !== keyText(keyOf(pod)) && !hasEnded(one),
     );
     const reached = ports.map((port) => {
-      const reaching = senders.filter((from) => reaches(known, { from, to: pod, port }));
-      return `at ${portText(port)} by ${reachersText(reaching, { senders, pod })}`;
+      const reaching = senders.filter((from) => canReach(known, { from, to: pod, port }));
+      return `at ${portText(port)} by ${allowedPeersText(reaching, { senders, pod })}`;
     });
     const answer = healthyAnswer(nameOf("pod", pod), `is reached ${reached.join("; ")}`);
     return alike.length === 0
@@ -135,7 +134,7 @@ function reachOf(
   });
 }
 
-function reachersText(
+function allowedPeersText(
   reaching: readonly Stored<Pod>[],
   { senders, pod }: { readonly senders: readonly Pod[]; readonly pod: Pod },
 ): string {
@@ -149,7 +148,7 @@ function reachersText(
   return `${formatList(names)} (${reaching.length} of ${others})`;
 }
 
-function knownOf(facts: Facts, pods: readonly Pod[]): PolicyLookup {
+function buildPolicyLookup(facts: Facts, pods: readonly Pod[]): PolicyLookup {
   const plan = new TrafficPlan();
   for (const one of facts.list(NAMESPACES) ?? []) plan.setNamespace(one.metadata.name, one);
   for (const one of facts.list(NETWORK_POLICIES) ?? []) plan.setPolicy(keyText(keyOf(one)), one);
@@ -161,7 +160,7 @@ function knownOf(facts: Facts, pods: readonly Pod[]): PolicyLookup {
   };
 }
 
-function reaches(
+function canReach(
   known: PolicyLookup,
   { from, to, port }: { readonly from: Pod; readonly to: Pod; readonly port: PortRange },
 ): boolean {

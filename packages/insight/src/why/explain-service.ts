@@ -21,7 +21,7 @@ import { explainFinished, explainPodProblems } from "./workloads/owned-pods.js";
 export function explainService(facts: Facts, service: Stored<Service>): Answer {
   const finished = explainFinished(nameOf("service", service), matchedPods(facts, service));
   if (finished && service.metadata.deletionTimestamp === undefined) return finished;
-  const answer = explainAnswers(facts, service);
+  const answer = explainNoEndpoints(facts, service);
   return answer.isWell ? (explainUnready(facts, service) ?? answer) : answer;
 }
 
@@ -50,7 +50,7 @@ function matchedPods(facts: Facts, { metadata, spec }: Service): readonly Stored
 }
 
 /** Explains why nobody answers at the service. One ready pod is enough to answer. */
-export function explainAnswers(facts: Facts, service: Stored<Service>): Answer {
+export function explainNoEndpoints(facts: Facts, service: Stored<Service>): Answer {
   const about = nameOf("service", service);
   const { spec, metadata } = service;
   const held = explainFinalizers(facts, { about, object: service });
@@ -58,7 +58,7 @@ export function explainAnswers(facts: Facts, service: Stored<Service>): Answer {
   if (spec?.type === "ExternalName")
     return healthyAnswer(about, `is an alias of ${spec.externalName ?? ""}`);
   const selector = Object.entries(spec?.selector ?? {});
-  if (selector.length === 0) return explainByHand(facts, service);
+  if (selector.length === 0) return explainManualEndpoints(facts, service);
   const matched = matchedPods(facts, service);
   if (matched.length === 0) {
     return explainSelector(about, selector, facts.list(PODS, metadata.namespace) ?? []);
@@ -74,7 +74,7 @@ export function explainAnswers(facts: Facts, service: Stored<Service>): Answer {
   return (
     explainPort(about, service, ready) ??
     explainTargetPorts(facts, service, ready) ??
-    explainOutside(about, service) ??
+    explainPendingLoadBalancer(about, service) ??
     explainProxy(facts, service) ??
     healthyAnswer(about, `has ${ready.length} of ${formatCount(staying.length, "pod")} ready`)
   );
@@ -99,7 +99,7 @@ function explainProxy(facts: Facts, service: Stored<Service>): Answer | undefine
   });
 }
 
-function explainByHand(facts: Facts, service: Stored<Service>): Answer {
+function explainManualEndpoints(facts: Facts, service: Stored<Service>): Answer {
   const about = nameOf("service", service);
   const slices = (facts.list(ENDPOINT_SLICES, service.metadata.namespace) ?? []).filter(
     ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === service.metadata.name,
@@ -128,7 +128,9 @@ function explainSelector(about: string, selector: SelectorPairs, pods: readonly 
   if (!missing) return problemAnswer(about, none, { field });
   const [key, value] = missing;
   const values = new Set(pods.flatMap(({ metadata }) => metadata.labels?.[key] ?? []));
-  const near = [...values].toSorted((a, b) => commonStart(b, value) - commonStart(a, value));
+  const near = [...values].toSorted(
+    (a, b) => commonPrefixLength(b, value) - commonPrefixLength(a, value),
+  );
   return problemAnswer(about, none, {
     field,
     help:
@@ -138,7 +140,7 @@ function explainSelector(about: string, selector: SelectorPairs, pods: readonly 
   });
 }
 
-function commonStart(a: string, b: string): number {
+function commonPrefixLength(a: string, b: string): number {
   let length = 0;
   while (length < a.length && a[length] === b[length]) length++;
   return length;
@@ -172,7 +174,7 @@ function explainPort(about: string, { spec }: Service, pods: readonly Pod[]): An
   );
 }
 
-function explainOutside(about: string, { spec, status }: Service): Answer | undefined {
+function explainPendingLoadBalancer(about: string, { spec, status }: Service): Answer | undefined {
   if (spec?.type !== "LoadBalancer" || (status?.loadBalancer?.ingress ?? []).length > 0)
     return undefined;
   return problemAnswer(

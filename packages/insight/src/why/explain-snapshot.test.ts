@@ -10,7 +10,7 @@ import {
   VOLUME_SNAPSHOTS as SNAPSHOTS,
 } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { whyOf } from "./testing/why-of.js";
+import { explainFirstObject } from "./testing/why-of.js";
 
 const DRIVER = "disks.example.com";
 
@@ -44,7 +44,7 @@ const snapshot = (spec: object = {}, more: object = {}) =>
 const READY = { readyToUse: true, boundVolumeSnapshotContentName: "c", restoreSize: "2Gi" };
 
 describe("explainSnapshot()", () => {
-  const why = (...objects: readonly KubeObject[]) => whyOf(SNAPSHOTS, { objects });
+  const why = (...objects: readonly KubeObject[]) => explainFirstObject(SNAPSHOTS, { objects });
   const waiting = object(CLAIMS, "data", { status: { phase: "Pending" } });
   const local = object(VOLUMES, "v", { spec: { local: { path: "/v" } } });
   const unnamed = { volumeSnapshotClassName: undefined };
@@ -95,7 +95,7 @@ describe("explainSnapshot()", () => {
     });
   });
 
-  it("finds no problem with a ready snapshot, and names the claims that block a deleted snapshot", () => {
+  it("finds no problem with a ready snapshot, and names the claims that block a snapshot's deletion", () => {
     expect(why(snapshot({}, { status: READY }))).toMatchObject({
       isWell: true,
       text: "is ready, with 2Gi",
@@ -125,7 +125,7 @@ describe("explainClaim() of a claim with a data source", () => {
   const restored = of(SNAPSHOTS.kind, SNAPSHOTS.group);
   const copied = of(CLAIMS.kind);
   const why = (...objects: readonly KubeObject[]) =>
-    whyOf(CLAIMS, { objects: [...objects, storageClass(DRIVER)] });
+    explainFirstObject(CLAIMS, { objects: [...objects, storageClass(DRIVER)] });
 
   it("points to an unready snapshot, and to its cause", () => {
     expect(why(restored, snapshot())).toMatchObject({
@@ -159,7 +159,7 @@ describe("explainClaim() of a claim with a data source", () => {
 
   it("says that local volumes start empty", () => {
     const objects = [restored, snapshot({}, { status: READY }), storageClass("sagong.dev/local")];
-    expect(whyOf(CLAIMS, { objects }).text).toContain(
+    expect(explainFirstObject(CLAIMS, { objects }).text).toContain(
       "volumes of storageclass/disks always start empty",
     );
   });

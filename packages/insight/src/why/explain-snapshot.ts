@@ -28,7 +28,7 @@ export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>):
   const about = nameOf("volumesnapshot", snapshot);
   const { status, spec } = snapshot;
   const held = explainFinalizers(facts, { about, object: snapshot });
-  if (held) return restoredBy(facts, snapshot) ?? held;
+  if (held) return explainPendingRestores(facts, snapshot) ?? held;
   if (status?.readyToUse) {
     const size = status.restoreSize === undefined ? "" : `, with ${status.restoreSize}`;
     return healthyAnswer(about, `is ready${size}`);
@@ -63,7 +63,10 @@ export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>):
 }
 
 /** Explains that a deleted snapshot is still needed by claims that restore it. */
-function restoredBy(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer | undefined {
+function explainPendingRestores(
+  facts: Facts,
+  snapshot: Stored<VolumeSnapshot>,
+): Answer | undefined {
   const isMadeOfIt = ({ spec, status }: PersistentVolumeClaim): boolean =>
     status?.phase === "Pending" &&
     spec?.dataSource?.kind === VOLUME_SNAPSHOTS.kind &&

@@ -2,7 +2,7 @@ import { SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import type { Listener } from "./facts.js";
-import { whyOf } from "./testing/why-of.js";
+import { explainFirstObject } from "./testing/why-of.js";
 
 const POD: Pod = {
   apiVersion: "v1",
@@ -26,7 +26,7 @@ function explainTargetPort(port: object, listeners?: readonly Listener[]): reado
     text,
     field = "",
     help = [],
-  } = whyOf(SERVICES, {
+  } = explainFirstObject(SERVICES, {
     objects: [service, POD],
     ...(listeners ? { listeners } : {}),
   });

@@ -46,7 +46,7 @@ function explainPod(
     if (same.some((one) => one.port === target.port && isReached(one))) continue;
     const own = same.filter(({ isPresumed }) => !isPresumed);
     const reached = distinct(own.filter(isReached).map((one) => String(one.port)));
-    const closed = distinct(own.filter((one) => !isReached(one)).map(placeText));
+    const closed = distinct(own.filter((one) => !isReached(one)).map(listenerAddressText));
     const instead = [...reached, ...closed];
     const what =
       instead.length === 0 ? "it listens on no port" : `it listens on ${formatList(instead)}`;
@@ -65,7 +65,7 @@ function explainPod(
   return undefined;
 }
 
-function placeText({ address, port }: Listener): string {
+function listenerAddressText({ address, port }: Listener): string {
   return hostAndPort(address, port);
 }
 

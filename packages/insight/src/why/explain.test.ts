@@ -28,14 +28,15 @@ import {
   pod,
   sentencesOf,
 } from "./testing/given-objects.js";
-import { whyOf } from "./testing/why-of.js";
+import { explainFirstObject } from "./testing/why-of.js";
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
 const explainAsSentences = (
   resource: Resource,
   ...objects: readonly KubeObject[]
-): readonly string[] => sentencesOf(whyOf(resource, { objects, resources: [CONFIG_MAPS, PODS] }));
+): readonly string[] =>
+  sentencesOf(explainFirstObject(resource, { objects, resources: [CONFIG_MAPS, PODS] }));
 
 describe("explain()", () => {
   it("follows a Deployment through its ReplicaSet to crashing pods, and groups them", () => {
@@ -102,7 +103,7 @@ describe("explain()", () => {
       reason: "FailedCreate",
       message: 'pods "web-1" is forbidden: exceeded quota: small, requested: pods=1',
     };
-    const answer = whyOf(
+    const answer = explainFirstObject(
       { ...DEPLOYMENTS, resource: "replicasets" },
       { objects: [set, refusal as KubeObject] },
     );
@@ -111,7 +112,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("names the pod of a StatefulSet that blocks the next one", () => {
+  it("names the StatefulSet pod that blocks the next pod", () => {
     const set = object(STATEFUL_SETS, "db", { spec: { replicas: 3 }, status: {} });
     expect(explainAsSentences(STATEFUL_SETS, set, pod("db-0", "db"), NODE)[0]).toBe(
       "statefulset/db has 0 of 3 pods ready; 2 more wait for pod/db-0",
@@ -149,7 +150,9 @@ describe("explain()", () => {
     const spec = { completions: 4, backoffLimit: 2_147_483_647, backoffLimitPerIndex: 1 };
     const failed = pod("import-2", "import", { ...CRASHING, phase: "Failed" });
     const explainJob = (status: object) =>
-      whyOf(JOBS, { objects: [object(JOBS, "import", { spec, status }), failed, NODE] });
+      explainFirstObject(JOBS, {
+        objects: [object(JOBS, "import", { spec, status }), failed, NODE],
+      });
     expect(explainJob({ succeeded: 3, failed: 1 })).toMatchObject({
       text: "is not done: 3 of 4 done, 1 pod failed where 1 may for each index",
       field: "spec.backoffLimitPerIndex",
@@ -180,10 +183,10 @@ describe("explain()", () => {
     ];
     const metadata = kind === undefined ? {} : { ownerReferences };
     const job = object(JOBS, "nightly-1", { metadata, status });
-    expect(whyOf(JOBS, { objects: [job] }).help).toEqual(help);
+    expect(explainFirstObject(JOBS, { objects: [job] }).help).toEqual(help);
   });
 
-  it("says how to resume a suspended Job, and how to fix a template that suspends future Jobs", () => {
+  it("says how to resume a suspended Job, and how to fix a template that creates suspended Jobs", () => {
     const ownerReferences = [
       { apiVersion: "batch/v1", kind: "CronJob", name: "nightly", uid: "x", controller: true },
     ];
@@ -194,8 +197,8 @@ describe("explain()", () => {
     const cron = (suspend: boolean) =>
       object(CRON_JOBS, "nightly", { spec: { jobTemplate: { spec: { suspend } } } });
     const one = `kubectl patch job/nightly-1 -n default -p '{"spec":{"suspend":false}}'`;
-    expect(whyOf(JOBS, { objects: [job, cron(false)] }).help).toEqual([one]);
-    expect(whyOf(JOBS, { objects: [job, cron(true)] }).help).toEqual([
+    expect(explainFirstObject(JOBS, { objects: [job, cron(false)] }).help).toEqual([one]);
+    expect(explainFirstObject(JOBS, { objects: [job, cron(true)] }).help).toEqual([
       one,
       `for the next ones: kubectl patch cronjob/nightly -n default -p '{"spec":{"jobTemplate":{"spec":{"suspend":false}}}}'`,
     ]);
@@ -224,7 +227,7 @@ describe("explain()", () => {
     ).toEqual([`service/shop ${text}`]);
   });
 
-  it("follows a partly ready Service to the cause", () => {
+  it("traces a partly ready Service to the root cause", () => {
     const service = object(SERVICES, "shop", { spec: { selector: { app: "web" }, ports: [] } });
     const gone = pod("gone", "y");
     const leaving = {
@@ -249,7 +252,9 @@ describe("explain()", () => {
     const message = `Cannot listen on 127.64.128.9:80/TCP: ports below 1024 need root; "sysctl -w net.ipv4.ip_unprivileged_port_start=80", as root, allows them for all users`;
     const told = { reason: "FailedToProxy", message, lastTimestamp: "2026-01-01T00:05:00Z" };
     const event = { ...object(EVENTS, "e"), involvedObject: { name: "shop" }, ...told };
-    expect(whyOf(SERVICES, { objects: [service, pod("x", "y", READY), event] })).toMatchObject({
+    expect(
+      explainFirstObject(SERVICES, { objects: [service, pod("x", "y", READY), event] }),
+    ).toMatchObject({
       text: "has ready pods, but one of its addresses does not work",
       evidence: [`5m ago: ${message}`],
       help: [
@@ -311,7 +316,7 @@ describe("explain()", () => {
       spec: { volumes: [{ name: "d", persistentVolumeClaim: { claimName: "disk" } }] },
     });
     const objects = [claim, volume, object(PODS, "web", user)];
-    expect(whyOf(PERSISTENT_VOLUME_CLAIMS, { objects }).help).toEqual([
+    expect(explainFirstObject(PERSISTENT_VOLUME_CLAIMS, { objects }).help).toEqual([
       `to keep the data, first: kubectl patch persistentvolume/v -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
       "then, or if nobody needs the data: kubectl delete pod/web -n default",
     ]);
@@ -319,7 +324,7 @@ describe("explain()", () => {
 
   it("reports that a claim's volume no longer exists, and how to get one", () => {
     const claim = object(PERSISTENT_VOLUME_CLAIMS, "disk", { spec: { volumeName: "v" } });
-    expect(whyOf(PERSISTENT_VOLUME_CLAIMS, { objects: [claim] })).toMatchObject({
+    expect(explainFirstObject(PERSISTENT_VOLUME_CLAIMS, { objects: [claim] })).toMatchObject({
       text: "has no volume: persistentvolume/v, which it names, does not exist",
       help: [
         "if its storage still exists: sagong undo persistentvolume/v",
@@ -328,15 +333,15 @@ describe("explain()", () => {
     });
   });
 
-  it("suggests a patch that removes one finalizer and keeps the others", () => {
+  it("suggests a patch that removes one finalizer and keeps the other finalizers", () => {
     const metadata = {
       deletionTimestamp: "2026-01-01T00:05:00Z",
       finalizers: ["kubernetes.io/pvc-protection", "example.com/backup"],
     };
     const claim = object(PERSISTENT_VOLUME_CLAIMS, "disk", { metadata });
-    expect(whyOf(PERSISTENT_VOLUME_CLAIMS, { objects: [claim] }).help?.at(-1)).toContain(
-      `{"metadata":{"finalizers":["kubernetes.io/pvc-protection"]}}`,
-    );
+    expect(
+      explainFirstObject(PERSISTENT_VOLUME_CLAIMS, { objects: [claim] }).help?.at(-1),
+    ).toContain(`{"metadata":{"finalizers":["kubernetes.io/pvc-protection"]}}`);
   });
 
   it.each([
@@ -359,7 +364,7 @@ describe("explain()", () => {
       "find the program that starts so many processes",
     ],
   ])(
-    "reports the free resources of a node with %s, and their largest users",
+    "reports the free resources of a node with %s, and the pods that use the most",
     (type, text, evidence, help) => {
       const conditions = [
         { type: "Ready", status: "True" },
@@ -378,11 +383,13 @@ describe("explain()", () => {
         { ...use, name: "c", diskBytes: 0 },
       ];
       const full = { ...NODE, status: { conditions } };
-      const answer = whyOf(NODES, { objects: [full], room: { signals, pods } });
+      const answer = explainFirstObject(NODES, { objects: [full], room: { signals, pods } });
       expect(answer.text).toBe(text);
       expect(answer.evidence).toEqual(evidence);
       expect(answer.help?.[0]).toContain(help);
-      expect(whyOf(NODES, { objects: [full] }).text).toContain(": kubelet has pressure");
+      expect(explainFirstObject(NODES, { objects: [full] }).text).toContain(
+        ": kubelet has pressure",
+      );
     },
   );
 
@@ -408,7 +415,9 @@ describe("explain()", () => {
       object(PODS, "web", { metadata: ownerMetadata("docs"), ...failed }),
       object(PODS, "other", failed),
     ];
-    const answer = whyOf(site, { objects: [object(site, "docs", { status }), ...pods] });
+    const answer = explainFirstObject(site, {
+      objects: [object(site, "docs", { status }), ...pods],
+    });
     expect(answer.text).toBe("reports Ready=False: 0 pods answer");
     expect(answer.causes?.map(({ about }) => about)).toEqual(["pod/web"]);
   });

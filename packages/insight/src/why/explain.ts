@@ -53,33 +53,36 @@ import {
 type Explain = (facts: Facts, object: Stored) => Answer;
 
 const BY_RESOURCE: ReadonlyMap<string, Explain> = new Map([
-  rule(PODS, explainPod),
-  rule(DEPLOYMENTS, explainDeployment),
-  rule(REPLICA_SETS, (facts, set) => explainReplicaSet(facts, set)),
-  rule(REPLICATION_CONTROLLERS, (facts, one) =>
+  explainerEntry(PODS, explainPod),
+  explainerEntry(DEPLOYMENTS, explainDeployment),
+  explainerEntry(REPLICA_SETS, (facts, set) => explainReplicaSet(facts, set)),
+  explainerEntry(REPLICATION_CONTROLLERS, (facts, one) =>
     explainReplicaSet(facts, one, "replicationcontroller"),
   ),
-  rule(STATEFUL_SETS, explainStatefulSet),
-  rule(DAEMON_SETS, explainDaemonSet),
-  rule(JOBS, explainJob),
-  rule(CRON_JOBS, explainCronJob),
-  rule(SERVICES, explainService),
-  rule(PERSISTENT_VOLUME_CLAIMS, explainClaim),
-  rule(VOLUME_SNAPSHOTS, explainSnapshot),
-  rule(NAMESPACES, explainNamespace),
-  rule(NODES, explainNode),
-  rule(HORIZONTAL_POD_AUTOSCALERS, explainAutoscaler),
-  rule(POD_DISRUPTION_BUDGETS, explainBudget),
-  rule(NETWORK_POLICIES, explainPolicy),
-  rule(INGRESSES, explainIngress),
-  rule(GATEWAYS, explainGateway),
-  rule(HTTP_ROUTES, explainHttpRoute),
+  explainerEntry(STATEFUL_SETS, explainStatefulSet),
+  explainerEntry(DAEMON_SETS, explainDaemonSet),
+  explainerEntry(JOBS, explainJob),
+  explainerEntry(CRON_JOBS, explainCronJob),
+  explainerEntry(SERVICES, explainService),
+  explainerEntry(PERSISTENT_VOLUME_CLAIMS, explainClaim),
+  explainerEntry(VOLUME_SNAPSHOTS, explainSnapshot),
+  explainerEntry(NAMESPACES, explainNamespace),
+  explainerEntry(NODES, explainNode),
+  explainerEntry(HORIZONTAL_POD_AUTOSCALERS, explainAutoscaler),
+  explainerEntry(POD_DISRUPTION_BUDGETS, explainBudget),
+  explainerEntry(NETWORK_POLICIES, explainPolicy),
+  explainerEntry(INGRESSES, explainIngress),
+  explainerEntry(GATEWAYS, explainGateway),
+  explainerEntry(HTTP_ROUTES, explainHttpRoute),
 ]);
 
 export function explain(facts: Facts, resource: Resource, object: Stored): Answer {
   const known = BY_RESOURCE.get(qualifiedResource(resource));
   if (known) return known(facts, object);
-  return explainOther(facts, resource, { object, owned: () => ownedTroubles(facts, object) });
+  return explainOther(facts, resource, {
+    object,
+    owned: () => explainOwnedProblems(facts, object),
+  });
 }
 
 /** Kinds that run something or wait for something. Other owned objects cannot have problems. */
@@ -93,7 +96,7 @@ const WORKING: readonly Resource[] = [
 ];
 
 /** Explains the objects that a custom object owns, except for those without problems. */
-function ownedTroubles(
+function explainOwnedProblems(
   facts: Facts,
   { metadata: { uid, namespace } }: KubeObject,
 ): readonly Answer[] {
@@ -107,7 +110,7 @@ function ownedTroubles(
   return mergeSimilarAnswers(answers.filter(({ isWell }) => !isWell));
 }
 
-function rule<T extends KubeObject>(
+function explainerEntry<T extends KubeObject>(
   resource: Resource<T>,
   judge: (facts: Facts, object: Stored<T>) => Answer,
 ): readonly [string, Explain] {

@@ -34,7 +34,7 @@ export async function gatherFacts<T>(
     if (facts.open.size === 0 || round === MAX_ROUNDS) return answer;
     const open = [...facts.open];
     // Checking devices requires CEL conditions.
-    if (open.some(([, question]) => isOfDevices(question))) await loadDeviceSelectors();
+    if (open.some(([, question]) => isDeviceQuestion(question))) await loadDeviceSelectors();
     const reader = async (): Promise<void> => {
       for (let next = open.pop(); next; next = open.pop())
         replies.set(next[0], await read(next[1]));
@@ -43,6 +43,6 @@ export async function gatherFacts<T>(
   }
 }
 
-function isOfDevices(question: Question): boolean {
+function isDeviceQuestion(question: Question): boolean {
   return question.kind === "list" && question.resource.resource === RESOURCE_SLICES.resource;
 }

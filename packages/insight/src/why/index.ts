@@ -2,5 +2,5 @@
 export { allHelp, type Answer } from "./answer.js";
 export { amountText } from "./placement/amount-text.js";
 export type { NodeFit } from "./placement/check-placement.js";
-export { portHolder } from "./pods/port-help.js";
+export { parsePortHolder } from "./pods/port-help.js";
 export { mergeSimilarAnswers } from "./similar-answers.js";

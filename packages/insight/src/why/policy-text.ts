@@ -15,8 +15,8 @@ import { formatList } from "./answer.js";
 
 export function policyText({ subjects, ingress, egress }: PolicyRules): string {
   const rule = ({ peers, ports }: TrafficRule): string => {
-    const who = peers ? all(peers.map((peer) => peerText(peer, subjects))) : "everyone";
-    return ports ? `${who} at ${all(ports.map(portText))}` : who;
+    const who = peers ? formatFullList(peers.map((peer) => peerText(peer, subjects))) : "everyone";
+    return ports ? `${who} at ${formatFullList(ports.map(portText))}` : who;
   };
   const some = (rules: readonly TrafficRule[]): string => rules.map(rule).join(", and ");
   return [
@@ -28,7 +28,7 @@ export function policyText({ subjects, ingress, egress }: PolicyRules): string {
 function peerText(peer: Peer, subjects: PodSelection): string {
   if (peer.kind === "block") {
     const except = peer.except.map(rangeText);
-    return `${rangeText(peer.range)}${except.length > 0 ? ` without ${all(except)}` : ""}`;
+    return `${rangeText(peer.range)}${except.length > 0 ? ` without ${formatFullList(except)}` : ""}`;
   }
   const { namespaces, pods } = peer.selection;
   const labels = selectorText(pods);
@@ -48,6 +48,6 @@ export function portText(port: PortMatch): string {
   return first === last ? `${protocol} port ${first}` : `${protocol} ports ${first} to ${last}`;
 }
 
-function all(texts: readonly string[]): string {
+function formatFullList(texts: readonly string[]): string {
   return formatList(texts, texts.length);
 }

@@ -7,7 +7,7 @@ import type { Answer } from "./answer.js";
  * objects.
  */
 export function mergeSimilarAnswers(answers: readonly Answer[]): readonly Answer[] {
-  return [...groupBy(answers, withoutName).values()].flatMap(([first, ...others]) => {
+  return [...groupBy(answers, mergeKeyOf).values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     if (others.length === 0) return first;
     const alike = others.map(({ about }) => about);
@@ -25,7 +25,7 @@ function helpForAll({ about, help = [] }: Answer, alike: readonly string[]): rea
  * Key for merging. Ignores the differences between pods with the same problem: names, logs, ages
  * and numbers of restarts.
  */
-function withoutName({ about, evidence: _evidence, ...rest }: Answer): string {
+function mergeKeyOf({ about, evidence: _evidence, ...rest }: Answer): string {
   const [kind = "", name = ""] = about.split("/");
   const text = JSON.stringify({ kind, ...rest }, (key, value: unknown) =>
     key === "evidence" ? undefined : value,

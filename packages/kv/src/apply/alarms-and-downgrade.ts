@@ -79,7 +79,7 @@ export class AlarmsAndDowngrade {
     return [raised];
   }
 
-  changeDamaged({ damaged, repaired }: DamageReport): void {
+  updateDamagedMembers({ damaged, repaired }: DamageReport): void {
     const all = new Set([...this.#damaged, ...damaged]);
     for (const id of repaired) all.delete(id);
     this.#damaged = [...all];

@@ -22,7 +22,7 @@ const DELETE_ALL: RequestOp = {
 };
 
 describe("AnswerCursor", () => {
-  it("returns what each read of a transaction saw, despite later writes and a compaction", () => {
+  it("returns each read's result as of its transaction, despite later writes and a compaction", () => {
     const fixture = createFilledFixture();
     const reads = vi.spyOn(fixture.store, "bytesAt");
     const nested: RequestOp = {

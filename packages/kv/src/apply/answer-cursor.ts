@@ -5,7 +5,7 @@
  * Open the cursor in the same event loop turn that created the response. The cursor pins all
  * revisions at once, before a clean-up can remove their versions.
  */
-import { bytesOf } from "@sagong/base";
+import { totalByteLength } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc/message";
 import { DeleteRangeResponse, RangeResponse, ResponseOp, TxnResponse } from "../gen/rpc.js";
 import { writeVarint } from "../mvcc/version-bytes.js";
@@ -17,7 +17,7 @@ import { RangeCursor, type RangeRead, type ReadableState, TAG_KVS } from "./rang
 /** Returns the parts of an encoded message, after all its ranges have been read. */
 type Encoder = () => readonly Uint8Array[];
 
-interface Read {
+interface OpenRead {
   readonly cursor: RangeCursor;
   pairs: readonly Uint8Array[];
 }
@@ -35,7 +35,7 @@ const STEP_RANGES = 8;
 export class AnswerCursor {
   readonly #state: ReadableState;
   readonly #writer: PairWriter;
-  readonly #reads: Read[] = [];
+  readonly #reads: OpenRead[] = [];
   readonly #encode: Encoder;
   /** Index of the read that the next step continues. */
   #next = 0;
@@ -75,7 +75,7 @@ export class AnswerCursor {
     const ops = response.responses.map((op) => this.#openOp(op));
     return () => [
       TxnResponse.encode({ ...response, responses: [] }),
-      ...ops.flatMap((encode) => field(TAG_RESPONSES, encode())),
+      ...ops.flatMap((encode) => encodeField(TAG_RESPONSES, encode())),
     ];
   }
 
@@ -83,11 +83,11 @@ export class AnswerCursor {
     const { response } = op;
     switch (response?.kind) {
       case "responseRange":
-        return inField(TAG_RANGE, this.#openRange(response.value));
+        return wrapInField(TAG_RANGE, this.#openRange(response.value));
       case "responseDeleteRange":
-        return inField(TAG_DELETE_RANGE, this.#openDeletion(response.value));
+        return wrapInField(TAG_DELETE_RANGE, this.#openDeletion(response.value));
       case "responseTxn":
-        return inField(TAG_TXN, this.#openTxn(response.value));
+        return wrapInField(TAG_TXN, this.#openTxn(response.value));
       case "responsePut":
       case undefined:
         return () => [ResponseOp.encode(op)];
@@ -105,7 +105,7 @@ export class AnswerCursor {
     return () => [DeleteRangeResponse.encode(response), ...(read?.pairs ?? [])];
   }
 
-  #open(range: RangeRead, tag: number): Read {
+  #open(range: RangeRead, tag: number): OpenRead {
     const cursor = new RangeCursor(this.#state, range, { writer: this.#writer, tag });
     cursor.pin();
     const read = { cursor, pairs: [] };
@@ -114,13 +114,13 @@ export class AnswerCursor {
   }
 }
 
-function inField(tag: number, encode: Encoder): Encoder {
-  return () => field(tag, encode());
+function wrapInField(tag: number, encode: Encoder): Encoder {
+  return () => encodeField(tag, encode());
 }
 
 /** Encodes a message as a field of an enclosing message. */
-function field(tag: number, parts: readonly Uint8Array[]): readonly Uint8Array[] {
+function encodeField(tag: number, parts: readonly Uint8Array[]): readonly Uint8Array[] {
   const head = new Uint8Array(FIELD_BYTES_MAX);
   head[0] = tag;
-  return [head.subarray(0, writeVarint(bytesOf(parts), head, 1)), ...parts];
+  return [head.subarray(0, writeVarint(totalByteLength(parts), head, 1)), ...parts];
 }

@@ -124,7 +124,7 @@ describe("Applier", () => {
     });
   });
 
-  it("a put keeps, sets or drops its lease, and a revoke deletes keys in one revision", () => {
+  it("a put can keep, set or drop a key's lease, and a revoke deletes its keys in one revision", () => {
     const fixture = new StateFixture();
     expect(fixture.put("a", "1", { lease: 7n })).toMatchObject({
       error: { code: "leaseNotFound" },
@@ -150,7 +150,7 @@ describe("Applier", () => {
     expect(fixture.apply(request, 3)).toHaveProperty("response");
   });
 
-  it("grants the TTL in the entry up to etcd's maximum, and rejects a duplicate lease ID", () => {
+  it("grants the log entry's TTL up to etcd's maximum, and rejects a duplicate lease ID", () => {
     const fixture = new StateFixture();
     expect(fixture.grant(1n, 1)).toMatchObject({ response: { ttl: 1 } });
     expect(fixture.grant(1n, 5)).toMatchObject({ error: { code: "leaseExists" } });
@@ -181,7 +181,7 @@ describe("range()", () => {
     });
   });
 
-  it("limits before sorting by a non-key target if no order is given, as etcd does", () => {
+  it("applies the limit before a non-key sort if no sort order is given, as etcd does", () => {
     const fixture = new StateFixture();
     for (const key of ["d", "c", "b", "a"]) fixture.put(key, key);
     const request = rangeRequest("a", {
@@ -228,7 +228,7 @@ describe("validation", () => {
     expect(codeOf(() => validatePut(put({ ignoreLease: true, lease: 1n })))).toBe("leaseProvided");
   });
 
-  it("detects duplicate writes on any path, but not in mutually exclusive branches", () => {
+  it("detects duplicate writes on any execution path, but allows them in mutually exclusive branches", () => {
     const check = (success: RequestOp[]) =>
       codeOf(() => validateTxn(TxnRequest.create({ success }), 128));
     const either = txnOp(
@@ -243,7 +243,7 @@ describe("validation", () => {
     expect(check([{ request: undefined }])).toBe("keyNotFound");
   });
 
-  it("allows a put with an open-ended delete, or with a later nested delete, as etcd does", () => {
+  it("allows a put that overlaps an open-ended delete or a later nested delete, as etcd does", () => {
     const check = (success: RequestOp[]) =>
       codeOf(() => validateTxn(TxnRequest.create({ success }), 128));
     const nested = (op: RequestOp): RequestOp => txnOp(TxnRequest.create({ success: [op] }));
@@ -255,7 +255,7 @@ describe("validation", () => {
     expect(check([nested(deleteOp("a")), putOp("a", "1")])).toBe("duplicateKey");
   });
 
-  it("a transaction that deletes all keys and writes does both in one revision", () => {
+  it("a transaction can delete all keys and write new keys in one revision", () => {
     const fixture = new StateFixture();
     for (const key of ["a", "b"]) fixture.put(key, "old");
     const success = [deleteOp("\0", "\0"), putOp("b", "new"), putOp("c", "new")];

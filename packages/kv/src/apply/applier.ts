@@ -17,7 +17,7 @@ import {
   type Requests,
   type Responses,
 } from "./request-types.js";
-import { ServedRecords } from "./served-records.js";
+import { ChecksumRecords } from "./served-records.js";
 
 export type ApplyResponse = Responses[RequestKind];
 
@@ -32,7 +32,7 @@ export type ApplyResult =
 
 export class Applier {
   readonly declarations: AlarmsAndDowngrade = new AlarmsAndDowngrade();
-  readonly served: ServedRecords = new ServedRecords();
+  readonly served: ChecksumRecords = new ChecksumRecords();
   readonly keys: KeyOperations;
   readonly #state: ReplicatedState;
   readonly #rights: Authorization;

@@ -14,7 +14,7 @@ const guarded = new GuardedKeys("/registry/");
 const keyRange = (key: string, rangeEnd = "") => ({ key: text(key), rangeEnd: text(rangeEnd) });
 const DENIED = "etcdserver: permission denied";
 
-describe("GuardedKeys.hiddenFrom()", () => {
+describe("GuardedKeys.hiddenRangeFor()", () => {
   it.each([
     ["greeting", ""],
     ["/registry", ""],
@@ -26,7 +26,7 @@ describe("GuardedKeys.hiddenFrom()", () => {
     ["/registry-mirror/", "/registry-mirror0"],
     ["z", "a"],
   ])("does not affect a request for %j to %j", (key, rangeEnd) => {
-    expect(guarded.hiddenFrom(keyRange(key, rangeEnd))).toBeUndefined();
+    expect(guarded.hiddenRangeFor(keyRange(key, rangeEnd))).toBeUndefined();
   });
 
   it.each([
@@ -37,7 +37,7 @@ describe("GuardedKeys.hiddenFrom()", () => {
     ["/registry", "\0"],
   ])("hides guarded keys from a range that spans them, %j to %j", (key, rangeEnd) => {
     const range = { start: "/registry/", end: "/registry0" };
-    expect(guarded.hiddenFrom(keyRange(key, rangeEnd))).toEqual(range);
+    expect(guarded.hiddenRangeFor(keyRange(key, rangeEnd))).toEqual(range);
   });
 
   it.each([
@@ -48,12 +48,12 @@ describe("GuardedKeys.hiddenFrom()", () => {
     // Users type this range to get all objects. An empty answer would be misleading.
     ["/registry", "/registrz"],
   ])("rejects a range that targets guarded keys, %j to %j", (key, rangeEnd) => {
-    expect(() => guarded.hiddenFrom(keyRange(key, rangeEnd))).toThrow(DENIED);
+    expect(() => guarded.hiddenRangeFor(keyRange(key, rangeEnd))).toThrow(DENIED);
     expect(guarded.names(keyRange(key, rangeEnd))).toBe(true);
   });
 });
 
-describe("GuardedKeys.hiddenFromTxn()", () => {
+describe("GuardedKeys.hiddenRangeForTxn()", () => {
   const put = (key: string, lease = 0n): RequestOp => ({
     request: { kind: "requestPut", value: PutRequest.create({ key: text(key), lease }) },
   });
@@ -71,7 +71,7 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
   });
 
   it("detects an operation that spans guarded keys, at any depth", () => {
-    const hidden = (txn: Partial<TxnRequest>) => guarded.hiddenFromTxn(TxnRequest.create(txn));
+    const hidden = (txn: Partial<TxnRequest>) => guarded.hiddenRangeForTxn(TxnRequest.create(txn));
     expect(hidden({ success: [put("a"), range("b")], failure: [remove("c")] })).toBeUndefined();
     expect(hidden({ success: [range("/", "0")], failure: [put("a")] })).toBeDefined();
     expect(
@@ -95,12 +95,12 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
       { success: [nestedTxn({ compare: [Compare.create(keyRange("/registry/a"))] })] },
     ],
   ])("refuses %s", (_what, txn) => {
-    expect(() => guarded.hiddenFromTxn(TxnRequest.create(txn))).toThrow(DENIED);
+    expect(() => guarded.hiddenRangeForTxn(TxnRequest.create(txn))).toThrow(DENIED);
   });
 });
 
 describe("GuardedKeys.checkLease()", () => {
-  it("denies reserved leases and leases with a guarded key attached", () => {
+  it("denies access to reserved leases and to leases that have a guarded key attached", () => {
     expect(() => guarded.checkLease(5n, ["a", "/registry"])).not.toThrow();
     expect(() => guarded.checkLease(5n, ["a", "/registry/events/b"])).toThrow(DENIED);
     expect(() => guarded.checkLease(-5n)).toThrow(DENIED);

@@ -35,8 +35,8 @@ export class GuardedKeys {
 
   /** `prefix` must not be empty. */
   constructor(prefix: string) {
-    this.#keys = withPrefix(prefix);
-    this.#namedInterval = withPrefix(prefix.replace(/(.)\/$/s, "$1"));
+    this.#keys = prefixInterval(prefix);
+    this.#namedInterval = prefixInterval(prefix.replace(/(.)\/$/s, "$1"));
     const { start, end } = this.#keys;
     this.range = { start: toBinaryString(start), end: toBinaryString(end) };
   }
@@ -45,7 +45,7 @@ export class GuardedKeys {
    * Returns the keys that the answer must leave out, or undefined if the request does not cover
    * guarded keys. Throws `StoreError` if the request names guarded keys.
    */
-  hiddenFrom(asked: RequestedKeys): KeyRange | undefined {
+  hiddenRangeFor(asked: RequestedKeys): KeyRange | undefined {
     switch (this.#classifyRange(asked)) {
       case "none":
         return undefined;
@@ -73,13 +73,13 @@ export class GuardedKeys {
 
   /**
    * Returns the keys to leave out if any operation in any branch covers guarded keys, otherwise
-   * undefined. Throws like `hiddenFrom`.
+   * undefined. Throws like `hiddenRangeFor`.
    */
-  hiddenFromTxn({ compare, success, failure }: TxnRequest): KeyRange | undefined {
+  hiddenRangeForTxn({ compare, success, failure }: TxnRequest): KeyRange | undefined {
     for (const one of compare) this.#checkCompare(one);
     let hidden: KeyRange | undefined;
-    for (const op of success) hidden = this.#hiddenFromOp(op) ?? hidden;
-    for (const op of failure) hidden = this.#hiddenFromOp(op) ?? hidden;
+    for (const op of success) hidden = this.#hiddenRangeForOp(op) ?? hidden;
+    for (const op of failure) hidden = this.#hiddenRangeForOp(op) ?? hidden;
     return hidden;
   }
 
@@ -99,19 +99,19 @@ export class GuardedKeys {
    * absence of a key affects the result.
    */
   #checkCompare(compare: Compare): void {
-    if (this.hiddenFrom(compare)) throw new StoreError("permissionDenied");
+    if (this.hiddenRangeFor(compare)) throw new StoreError("permissionDenied");
   }
 
-  #hiddenFromOp({ request }: RequestOp): KeyRange | undefined {
+  #hiddenRangeForOp({ request }: RequestOp): KeyRange | undefined {
     switch (request?.kind) {
       case "requestPut":
         this.checkPut(request.value);
         return undefined;
       case "requestRange":
       case "requestDeleteRange":
-        return this.hiddenFrom(request.value);
+        return this.hiddenRangeFor(request.value);
       case "requestTxn":
-        return this.hiddenFromTxn(request.value);
+        return this.hiddenRangeForTxn(request.value);
       case undefined:
         return undefined;
     }
@@ -130,7 +130,7 @@ export function reservedLease(id: bigint): bigint {
   return -id;
 }
 
-function withPrefix(prefix: string): ByteInterval {
+function prefixInterval(prefix: string): ByteInterval {
   const start = encodeUtf8(prefix);
   return { start, end: prefixEnd(start) };
 }

@@ -29,10 +29,10 @@ import {
   isLargeTxn,
   type PostponedResponse,
   postponeRange,
-  readOfDeleted,
+  postponeDeletedRead,
 } from "./postponed-reads.js";
 import { range, type RangeOptions } from "./range.js";
-import { chooseTxnPath, isReadOnlyTxn, operationsOn, runTxn, type TxnPath } from "./txn.js";
+import { chooseTxnPath, isReadOnlyTxn, flattenChosenOps, runTxn, type TxnPath } from "./txn.js";
 
 export class KeyOperations {
   readonly #store: MvccStore;
@@ -59,7 +59,8 @@ export class KeyOperations {
     this.#store.forEachAt(keys, this.#store.writeRevision, (key, history, position) => {
       found.push([key, history, position]);
     });
-    const postponed = request.prevKv && postpones ? readOfDeleted(this.#store, request) : undefined;
+    const postponed =
+      request.prevKv && postpones ? postponeDeletedRead(this.#store, request) : undefined;
     const prevKvs =
       request.prevKv && !postpones
         ? found.map(([, history, position]) => this.#store.valueAt(history, position))
@@ -73,7 +74,7 @@ export class KeyOperations {
   }
 
   txn(request: TxnRequest): TxnResponse {
-    if (isReadOnlyTxn(request)) return this.evaluate(request);
+    if (isReadOnlyTxn(request)) return this.evaluateReadOnly(request);
     const path = chooseTxnPath(this.#store, request);
     this.#checkTxn(request, path);
     const postpones = isLargeTxn(request);
@@ -81,7 +82,7 @@ export class KeyOperations {
   }
 
   /** Answers a read-only transaction from the current state, without the log. */
-  evaluate(request: TxnRequest, options: Pick<RangeOptions, "hidden"> = {}): TxnResponse {
+  evaluateReadOnly(request: TxnRequest, options: Pick<RangeOptions, "hidden"> = {}): TxnResponse {
     const path = chooseTxnPath(this.#store, request);
     const postpones = isLargeTxn(request);
     return runTxn(request, path, (op) => this.#runRead(op, postpones, options));
@@ -122,7 +123,7 @@ export class KeyOperations {
    * run. If there are several errors, reports the one that etcd finds first.
    */
   #checkTxn(request: TxnRequest, path: TxnPath): void {
-    const ops = [...operationsOn(request, path)];
+    const ops = [...flattenChosenOps(request, path)];
     if (ops.length > 1) this.#store.operations.txns++;
     // The first operation with an error determines the answer, as in etcd 3.6.
     for (const op of ops) {

@@ -50,7 +50,10 @@ export function postponeRange(
 }
 
 /** Returns a postponed read of the pairs that a deletion is about to remove. */
-export function readOfDeleted(store: MvccStore, { key, rangeEnd }: DeleteRangeRequest): RangeRead {
+export function postponeDeletedRead(
+  store: MvccStore,
+  { key, rangeEnd }: DeleteRangeRequest,
+): RangeRead {
   const upTo = store.hasChanges ? lastChange(store) : { main: store.revision, sub: Infinity };
   return { request: RangeRequest.create({ key, rangeEnd }), upTo };
 }

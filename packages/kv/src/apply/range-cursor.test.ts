@@ -35,7 +35,11 @@ function createFilledFixture(keys: number, valueBytes: number): StateFixture {
 }
 
 /** Runs the cursor to its end. `between` is called before each step except the first. */
-function run(fixture: StateFixture, request: RangeRequest, between: () => void): RangeResponse {
+function runCursor(
+  fixture: StateFixture,
+  request: RangeRequest,
+  between: () => void,
+): RangeResponse {
   const cursor = openRange(fixture, request);
   let steps = 1;
   while (!cursor.step()) {
@@ -99,7 +103,7 @@ describe("openRange()", () => {
     );
   });
 
-  it("loads no values for keys-only reads, counts, filters or sorting at the current revision", () => {
+  it("loads no values for keys-only reads or counts at the current revision, even if filtered or sorted", () => {
     const fixture = createFilledFixture(600, 100);
     const reads = vi.spyOn(fixture.store, "bytesAt");
     for (const sortTarget of [
@@ -136,7 +140,7 @@ describe("openRange()", () => {
     expect(kvs.map((kv) => kv.key.length)).toEqual(sizes);
   });
 
-  it("keeps the lease of a pair whose value is omitted", () => {
+  it("keeps the lease ID of a key whose value is omitted", () => {
     const fixture = new StateFixture();
     fixture.grant(9n, 60);
     fixture.put("a", "value", { lease: 9n });
@@ -195,7 +199,7 @@ describe("RangeCursor", () => {
     const request = rangeRequest("key", { ...ALL, ...more });
     const before = range(fixture.store, request);
     let i = 0;
-    const response = run(fixture, request, () => {
+    const response = runCursor(fixture, request, () => {
       fixture.delete(`key ${i}`, `key ${i}9`);
       fixture.put(`key ${1_999 - i}`, "changed");
       fixture.put(`key ${i}+`, "new");
@@ -211,7 +215,7 @@ describe("RangeCursor", () => {
     const request = rangeRequest("key", { ...ALL, revision });
     const before = range(fixture.store, request);
     let isHeld = false;
-    const response = run(fixture, request, () => {
+    const response = runCursor(fixture, request, () => {
       if (fixture.store.compactRevision === 0) fixture.compact(3_500);
       isHeld ||= fixture.store.isCleanUpHeld;
       expect(fixture.store.compactStep(10_000)).toBe(false);
@@ -227,7 +231,7 @@ describe("RangeCursor", () => {
     const fixture = createFilledFixture(2_000, 10);
     const before = range(fixture.store, rangeRequest("key", ALL));
     const twin = createFilledFixture(2_000, 10);
-    const response = run(fixture, rangeRequest("key", ALL), () =>
+    const response = runCursor(fixture, rangeRequest("key", ALL), () =>
       fixture.store.replaceWith(twin.store),
     );
     expect(response.kvs).toEqual(before.kvs);
@@ -235,7 +239,7 @@ describe("RangeCursor", () => {
     ahead.put("key", "ahead");
     ahead.compact(2_002);
     expect(() =>
-      run(fixture, rangeRequest("key", ALL), () => fixture.store.replaceWith(ahead.store)),
+      runCursor(fixture, rangeRequest("key", ALL), () => fixture.store.replaceWith(ahead.store)),
     ).toThrow("mvcc: required revision has been compacted");
     expect(fixture.store.isCleanUpHeld).toBe(false);
   });

@@ -26,7 +26,7 @@ import {
 } from "../gen/rpc.js";
 import type { Lessor } from "../lease/lessor.js";
 import type { KeyHistory } from "../mvcc/key-history.js";
-import { isSingleKey, type KeyRange, keyRange, without } from "../mvcc/key-index.js";
+import { isSingleKey, type KeyRange, keyRange, subtractRange } from "../mvcc/key-index.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { Revision } from "../mvcc/revision.js";
 import { type Version, versionBytesMax, VersionHead, writeVersion } from "../mvcc/version-bytes.js";
@@ -128,7 +128,7 @@ export class RangeCursor {
     if (needsSort(request)) this.#sorter = new KeySorter({ isDescending, limit: this.#limit });
     this.#fetch = this.#sorter || this.#isFiltered ? fetchCount(request) : this.#limit;
     this.#loads = store.loads;
-    const isPresent = upTo.sub === Infinity && store.isPresent(upTo.main);
+    const isPresent = upTo.sub === Infinity && store.isCurrentRevision(upTo.main);
     this.#knownCount =
       isPresent && !isSingleKey(this.#range)
         ? index.countLive(this.#range) + (this.#rest ? index.countLive(this.#rest) : 0)
@@ -136,7 +136,7 @@ export class RangeCursor {
   }
 
   #excludeHidden(hidden: KeyRange): void {
-    const [first, second] = without(this.#range, hidden);
+    const [first, second] = subtractRange(this.#range, hidden);
     this.#range = first ?? { start: "", end: "" };
     this.#next = first?.start;
     this.#rest = second;
@@ -237,7 +237,7 @@ export class RangeCursor {
       }
       const at = history.positionOf(this.#upTo);
       if (at < 0 || history.isDeleteAt(at)) return false;
-      if (this.#count++ < this.#fetch) this.#consider(history, at);
+      if (this.#count++ < this.#fetch) this.#filterAndCollect(history, at);
       return this.#hasEnough;
     });
     if (this.#next !== undefined || !this.#rest || this.#hasEnough) return;
@@ -246,8 +246,12 @@ export class RangeCursor {
     this.#next = this.#range.start;
   }
 
-  #consider(history: KeyHistory, position: number): void {
-    if (this.#isFiltered && !matchesFilters(this.#request, this.#headAt(history, position))) return;
+  #filterAndCollect(history: KeyHistory, position: number): void {
+    if (
+      this.#isFiltered &&
+      !matchesFilters(this.#request, this.#pairWithoutValueAt(history, position))
+    )
+      return;
     this.#matching++;
     if (this.#sorter) this.#sorter.add(history.key, this.#rankAt(history, position));
     else if (this.#taken < this.#limit) this.#take(history, position);
@@ -256,9 +260,9 @@ export class RangeCursor {
   #rankAt(history: KeyHistory, position: number): Rank {
     switch (this.#request.sortTarget) {
       case SortTarget.VERSION:
-        return this.#headAt(history, position).version;
+        return this.#pairWithoutValueAt(history, position).version;
       case SortTarget.CREATE:
-        return this.#headAt(history, position).createRevision;
+        return this.#pairWithoutValueAt(history, position).createRevision;
       case SortTarget.MOD:
         return history.mainAt(position);
       case SortTarget.VALUE:
@@ -287,7 +291,7 @@ export class RangeCursor {
     this.#taken++;
     if (!this.#request.keysOnly)
       return this.#writer.add(this.#tag, this.#bytesAt(history, position));
-    const head = this.#headAt(history, position);
+    const head = this.#pairWithoutValueAt(history, position);
     const bytesMax = versionBytesMax(head);
     const into = bytesMax <= SCRATCH.length ? SCRATCH : new Uint8Array(bytesMax);
     this.#writer.addCopy(this.#tag, into.subarray(0, writeVersion(head, into, 0)));
@@ -295,7 +299,7 @@ export class RangeCursor {
   }
 
   /** Returns the pair without its value. Only an older version must be read for that. */
-  #headAt(history: KeyHistory, position: number): Version {
+  #pairWithoutValueAt(history: KeyHistory, position: number): Version {
     const { key } = history;
     const modRevision = history.mainAt(position);
     if (position === history.count - 1) {

@@ -7,7 +7,7 @@ import { compareBytes } from "@sagong/base";
 import type { KeyValue } from "../gen/kv.js";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange, without } from "../mvcc/key-index.js";
+import { type KeyRange, keyRange, subtractRange } from "../mvcc/key-index.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 
 export interface RangeOptions {
@@ -32,10 +32,10 @@ export function range(
   const fetch = fetchCount(request);
   const found: KeyValue[] = [];
   let count = 0;
-  for (const part of hidden ? without(keys, hidden) : [keys]) {
+  for (const part of hidden ? subtractRange(keys, hidden) : [keys]) {
     // The index knows the number of keys in the current state. For an older revision, each key must
     // be visited.
-    const known = store.isPresent(revision) ? store.index.countLive(part) : undefined;
+    const known = store.isCurrentRevision(revision) ? store.index.countLive(part) : undefined;
     count += known ?? 0;
     if (known !== undefined && found.length >= fetch) continue;
     store.forEachAt(part, revision, (_key, history, position) => {

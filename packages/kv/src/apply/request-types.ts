@@ -49,7 +49,7 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
 import type { KeyOperations } from "./key-operations.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
-import type { ServedRecords } from "./served-records.js";
+import type { ChecksumRecords } from "./served-records.js";
 import { LEASE_COST_BYTES, putCostBytes, putHeapBytes, txnCostBytes } from "./space-cost.js";
 
 type AnyRequest = NonNullable<InternalRequest["request"]>;
@@ -83,7 +83,7 @@ export interface ReplicatedState {
   readonly lessor: Lessor;
   readonly auth: AuthStore;
   readonly declarations: AlarmsAndDowngrade;
-  readonly served: ServedRecords;
+  readonly served: ChecksumRecords;
   readonly members: { apply(attributes: MemberAttributes): void };
   readonly backend: Backend;
 }
@@ -275,7 +275,7 @@ export const REQUEST_TYPES: {
     changesData: false,
     costBytes: needsNoSpace,
     apply: (state, request) => {
-      state.declarations.changeDamaged(request);
+      state.declarations.updateDamagedMembers(request);
       if (request.comparisonId !== 0) state.served.record(request.comparisonId, state);
       return { header: undefined };
     },

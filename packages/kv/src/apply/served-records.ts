@@ -21,20 +21,20 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 const RECORDS_MAX = 32;
 
 /** The keys themselves can be read later, at `revision`. */
-export interface ServedRecord extends Omit<ServedChecksums, "keys"> {
+export interface ChecksumRecord extends Omit<ServedChecksums, "keys"> {
   readonly keyCount: number;
 }
 
-interface ServedState {
+interface ChecksummedState {
   readonly store: MvccStore;
   readonly lessor: Lessor;
   readonly auth: AuthStore;
 }
 
-export class ServedRecords {
-  readonly #records = new Map<number, ServedRecord>();
+export class ChecksumRecords {
+  readonly #records = new Map<number, ChecksumRecord>();
 
-  record(comparisonId: number, { store, lessor, auth }: ServedState): void {
+  record(comparisonId: number, { store, lessor, auth }: ChecksummedState): void {
     this.#records.set(comparisonId, {
       revision: store.revision,
       keyCount: store.index.countLive({ start: "", end: undefined }),
@@ -46,7 +46,7 @@ export class ServedRecords {
   }
 
   /** Returns undefined if this member has not applied the entry itself, for example after a snapshot. */
-  get(comparisonId: number): ServedRecord | undefined {
+  get(comparisonId: number): ChecksumRecord | undefined {
     return this.#records.get(comparisonId);
   }
 }

@@ -3,7 +3,7 @@ import { PutRequest, TxnRequest } from "../gen/rpc.js";
 import { putCostBytes, txnCostBytes } from "./space-cost.js";
 
 describe("txnCostBytes()", () => {
-  it("is the cost of the more expensive branch, including nested ones, and 0 without a put", () => {
+  it("returns the cost of the more expensive branch, including nested branches, or 0 without a put", () => {
     const put = PutRequest.create({ key: new Uint8Array(4), value: new Uint8Array(100) });
     const op = { request: { kind: "requestPut", value: put } } as const;
     const inner = TxnRequest.create({ failure: [op] });

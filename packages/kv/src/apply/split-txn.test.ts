@@ -43,7 +43,7 @@ function expectedAnswer(fixture: StateFixture, request: RangeRequest): RangeResp
   return sortAndLimit(request, { found: kvs.slice(0, fetchCount(request)), count: kvs.length });
 }
 
-function byCursor(fixture: StateFixture, request: RangeRequest): RangeResponse {
+function answerByCursor(fixture: StateFixture, request: RangeRequest): RangeResponse {
   const cursor = openRange(fixture, request, { hidden: HIDDEN });
   while (!cursor.step());
   const header = { clusterId: 0n, memberId: 0n, revision: 0, raftTerm: 0 };
@@ -66,7 +66,7 @@ describe("a Range around hidden keys", () => {
     maxCreateRevision: fc.constantFrom(0, 0, 9),
   });
 
-  it("returns the same result alone, in a read-only txn and in a writing txn", () => {
+  it("returns the same result as a plain request, in a read-only txn and in a write txn", () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 25 }), asked, (changes, fields) => {
         const fixture = new StateFixture();
@@ -83,7 +83,7 @@ describe("a Range around hidden keys", () => {
         });
         const answer = expectedAnswer(fixture, request);
         expect(range(fixture.store, request, { hidden: HIDDEN })).toEqual(answer);
-        expect(byCursor(fixture, request)).toEqual(answer);
+        expect(answerByCursor(fixture, request)).toEqual(answer);
         const read: RequestOp = { request: { kind: "requestRange", value: request } };
         const write = PutRequest.create({ key: text("zz") });
         const [joined] = run(fixture, [read, { request: { kind: "requestPut", value: write } }]);
@@ -109,7 +109,7 @@ describe("splitTxn()", () => {
       toBinaryString(key),
     );
 
-  it("deletes around hidden keys in one revision, and responds as for a single delete", () => {
+  it("skips hidden keys in a range delete, and still uses one revision and one response", () => {
     const fixture = new StateFixture();
     for (const key of KEYS) fixture.put(key, key);
     const before = fixture.store.revision;

@@ -16,7 +16,7 @@ import {
   type TxnResponse,
 } from "../gen/rpc.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange, overlaps, without } from "../mvcc/key-index.js";
+import { type KeyRange, keyRange, overlaps, subtractRange } from "../mvcc/key-index.js";
 import type { RequestedKeys } from "./guarded-keys.js";
 import { fetchCount, sortAndLimit } from "./range.js";
 
@@ -70,7 +70,7 @@ function splitKeys(
 ): RequestOp {
   const range = keyRange(toBinaryString(asked.key), toBinaryString(asked.rangeEnd));
   if (!overlaps(range, hidden)) return op;
-  const parts = without(range, hidden).map(({ start, end }) => ({
+  const parts = subtractRange(range, hidden).map(({ start, end }) => ({
     request: make({
       key: fromBinaryString(start),
       rangeEnd: fromBinaryString(end ?? TO_THE_END),

@@ -43,13 +43,13 @@ export function chooseTxnPath(store: MvccStore, request: TxnRequest): TxnPath {
 }
 
 /** The operations that will run, in order. A nested transaction is replaced by its operations. */
-export function* operationsOn(
+export function* flattenChosenOps(
   request: TxnRequest,
   path: TxnPath,
 ): Generator<NonNullable<RequestOp["request"]>> {
   for (const [i, { request: op }] of chosenOps(request, path).entries()) {
     const inner = path.nested.get(i);
-    if (op?.kind === "requestTxn" && inner) yield* operationsOn(op.value, inner);
+    if (op?.kind === "requestTxn" && inner) yield* flattenChosenOps(op.value, inner);
     else if (op) yield op;
   }
 }

@@ -8,7 +8,7 @@ import { Role, User } from "../gen/auth.js";
 import { AuthState } from "../gen/store.js";
 import { type Backend, SPACE_AUTH } from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { openSealed, sealValue } from "../mvcc/checksummed-value.js";
+import { decodeWithChecksum, sealValue } from "../mvcc/checksummed-value.js";
 
 /** The second byte of the key. */
 const USER = 0x75; // "u": name → authpb.User
@@ -104,11 +104,14 @@ function keyOf(kind: number, name: Uint8Array): Uint8Array {
 function read(pair: readonly [key: Uint8Array, value: Uint8Array]): AuthRecord {
   switch (pair[0][1]) {
     case USER:
-      return { kind: "user", value: openSealed(pair, () => "a user", User) };
+      return { kind: "user", value: decodeWithChecksum(pair, () => "a user", User) };
     case ROLE:
-      return { kind: "role", value: openSealed(pair, () => "a role", Role) };
+      return { kind: "role", value: decodeWithChecksum(pair, () => "a role", Role) };
     default:
-      return { kind: "state", value: openSealed(pair, () => "the state of users", AuthState) };
+      return {
+        kind: "state",
+        value: decodeWithChecksum(pair, () => "the state of users", AuthState),
+      };
   }
 }
 

@@ -213,7 +213,7 @@ export class AuthStore {
     this.#existingUser(name);
     this.#users.delete(name);
     this.#records.deleteUser(name);
-    this.tokens.forget(name);
+    this.tokens.revokeTokensOf(name);
     return true;
   }
 
@@ -221,7 +221,7 @@ export class AuthStore {
     const user = this.#existingUser(name);
     const password = user.options?.noPassword ? user.password : encodeUtf8(hashedPassword);
     this.#putUser({ ...user, password });
-    this.tokens.forget(name);
+    this.tokens.revokeTokensOf(name);
     return true;
   }
 
@@ -265,7 +265,7 @@ export class AuthStore {
 
   #grantPermission({ name, perm }: AuthRoleGrantPermissionRequest): boolean {
     if (!perm) throw new StoreError("permissionNotGiven");
-    if (!isRange(perm)) throw new StoreError("invalidAuthManagement");
+    if (!isNonEmptyRange(perm)) throw new StoreError("invalidAuthManagement");
     const role = this.#existingRole(name);
     const others = role.keyPermission.filter((other) => !isSameRange(other, perm));
     const keyPermission = [...others, copyOf(perm)].toSorted((a, b) =>
@@ -322,7 +322,7 @@ function isSameRange(a: PermissionRange, b: PermissionRange): boolean {
 }
 
 /** Whether the range can contain any key. */
-function isRange({ key, rangeEnd }: PermissionRange): boolean {
+function isNonEmptyRange({ key, rangeEnd }: PermissionRange): boolean {
   if (key.length === 0) return false;
   const end = toBinaryString(rangeEnd);
   return end === "" || end === "\0" || end > toBinaryString(key);

@@ -31,7 +31,7 @@ interface Grant {
   readonly end: string;
 }
 
-class Users extends StateFixture {
+class AuthFixture extends StateFixture {
   readonly authorization = new Authorization(this.auth, this.lessor);
 
   change(change: AuthChange): void {
@@ -66,14 +66,14 @@ class Users extends StateFixture {
   }
 
   /** Returns "ok", or the reason for the refusal. */
-  try(user: string | undefined, request: Request): string {
+  tryRequest(user: string | undefined, request: Request): string {
     const result = this.apply(request, 1, user === undefined ? undefined : this.as(user));
     return "error" in result ? result.error.code : "ok";
   }
 }
 
-function withAlice(grants: readonly Grant[]): Users {
-  const users = new Users();
+function withAlice(grants: readonly Grant[]): AuthFixture {
+  const users = new AuthFixture();
   users.put("secret", "hidden");
   users.put("open", "seen");
   users.add("alice");
@@ -103,13 +103,15 @@ const READ_OPEN = { type: PermissionType.READ, key: "open", end: "" };
 describe("a log entry", () => {
   it("without a user is rejected once auth is enabled, even if it was proposed earlier", () => {
     const users = withAlice([WRITE_OPEN]);
-    expect(users.try(undefined, { kind: "put", value: put({ at: "open" }) })).toBe("userEmpty");
-    expect(users.try("alice", { kind: "put", value: put({ at: "open" }) })).toBe("ok");
-    expect(users.try("nobody", { kind: "put", value: put({ at: "open" }) })).toBe(
+    expect(users.tryRequest(undefined, { kind: "put", value: put({ at: "open" }) })).toBe(
+      "userEmpty",
+    );
+    expect(users.tryRequest("alice", { kind: "put", value: put({ at: "open" }) })).toBe("ok");
+    expect(users.tryRequest("nobody", { kind: "put", value: put({ at: "open" }) })).toBe(
       "permissionDenied",
     );
     users.change({ kind: "disable", value: {} });
-    expect(users.try(undefined, { kind: "put", value: put({ at: "open" }) })).toBe("ok");
+    expect(users.tryRequest(undefined, { kind: "put", value: put({ at: "open" }) })).toBe("ok");
   });
 
   it("is checked against the permissions at apply time, not at proposal time", () => {
@@ -125,14 +127,16 @@ describe("a log entry", () => {
     const users = withAlice([WRITE_OPEN, READ_OPEN]);
     const compare = [Compare.create({ key: text("secret") })];
     for (const inner of [{ success: [get("secret")] }, { failure: [get("secret")] }, { compare }]) {
-      expect(users.try("alice", txn({ failure: [nestedTxn(inner)] }))).toBe("permissionDenied");
+      expect(users.tryRequest("alice", txn({ failure: [nestedTxn(inner)] }))).toBe(
+        "permissionDenied",
+      );
       expect(
-        users.try("alice", txn({ success: [nestedTxn({ success: [nestedTxn(inner)] })] })),
+        users.tryRequest("alice", txn({ success: [nestedTxn({ success: [nestedTxn(inner)] })] })),
       ).toBe("permissionDenied");
     }
-    expect(users.try("alice", txn({ success: [nestedTxn({ success: [get("open")] })] }))).toBe(
-      "ok",
-    );
+    expect(
+      users.tryRequest("alice", txn({ success: [nestedTxn({ success: [get("open")] })] })),
+    ).toBe("ok");
   });
 
   it("CVE-2026-44283: checks prev_kv and lease permissions of a put in a transaction", () => {
@@ -145,31 +149,31 @@ describe("a log entry", () => {
     users.apply({ kind: "put", value: put({ at: "secret", lease: 7n }) }, 1, MEMBER);
     for (const value of [put({ at: "open", prevKv: true }), put({ at: "open", lease: 7n })]) {
       const op: RequestOp = { request: { kind: "requestPut", value } };
-      expect(users.try("alice", { kind: "put", value })).toBe("permissionDenied");
-      expect(users.try("alice", txn({ success: [op] }))).toBe("permissionDenied");
-      expect(users.try("alice", txn({ success: [nestedTxn({ failure: [op] })] }))).toBe(
+      expect(users.tryRequest("alice", { kind: "put", value })).toBe("permissionDenied");
+      expect(users.tryRequest("alice", txn({ success: [op] }))).toBe("permissionDenied");
+      expect(users.tryRequest("alice", txn({ success: [nestedTxn({ failure: [op] })] }))).toBe(
         "permissionDenied",
       );
     }
     const revocation = { kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 0 } } as const;
-    expect(users.try("alice", revocation)).toBe("permissionDenied");
-    expect(users.try("root", revocation)).toBe("ok");
+    expect(users.tryRequest("alice", revocation)).toBe("permissionDenied");
+    expect(users.tryRequest("root", revocation)).toBe("ok");
   });
 
   it("CVE-2026-33413: only root may compact history or change users", () => {
     const users = withAlice([{ type: PermissionType.READWRITE, key: "a", end: "\0" }]);
     const compact = { kind: "compact", value: CompactionRequest.create({ revision: 2 }) } as const;
     const disable = { kind: "auth", value: { request: { kind: "disable", value: {} } } } as const;
-    expect([undefined, "alice", "root"].map((user) => users.try(user, compact))).toEqual([
+    expect([undefined, "alice", "root"].map((user) => users.tryRequest(user, compact))).toEqual([
       "userEmpty",
       "permissionDenied",
       "ok",
     ]);
-    expect(users.try("alice", disable)).toBe("permissionDenied");
+    expect(users.tryRequest("alice", disable)).toBe("permissionDenied");
     expect(users.auth.isEnabled).toBe(true);
   });
 
-  it("that revokes an expired lease needs no permissions", () => {
+  it("needs no permissions to revoke an expired lease", () => {
     const users = withAlice([]);
     users.apply(
       { kind: "leaseGrant", value: LeaseGrantRequest.create({ id: 7n, ttl: 9 }) },
@@ -177,7 +181,7 @@ describe("a log entry", () => {
       MEMBER,
     );
     const found = { kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 1 } } as const;
-    expect(users.try(undefined, found)).toBe("ok");
+    expect(users.tryRequest(undefined, found)).toBe("ok");
   });
 });
 
@@ -203,7 +207,7 @@ describe("Authorization", () => {
     );
   });
 
-  it("shows a user only to that user and to root, never to anonymous callers", () => {
+  it("shows a user's details only to that user and to root, never to anonymous callers", () => {
     const users = withAlice([]);
     const { authorization } = users;
     const see = (requester: Requester | undefined, name: string) => () =>
@@ -216,7 +220,7 @@ describe("Authorization", () => {
   });
 
   it("rejects a permission without a key before looking up its role, as etcd does", () => {
-    const users = new Users();
+    const users = new AuthFixture();
     const perm = { permType: PermissionType.READ, key: text("b"), rangeEnd: text("a") };
     const value = AuthRoleGrantPermissionRequest.create({ name: "nobody", perm });
     expect(() => users.change({ kind: "roleGrantPermission", value })).toThrow(
@@ -224,7 +228,7 @@ describe("Authorization", () => {
     );
   });
 
-  it("matches a plain list of grants for any users, ranges and requests", () => {
+  it("makes the same decisions as a simple list of grants, for any users, ranges and requests", () => {
     const key = fc.constantFrom("a", "b", "c", "d", "e");
     const end = fc.constantFrom("", "b", "c", "d", "e", "f", "\0");
     const grant = fc.record({ type: fc.nat(2), key, end });
@@ -246,8 +250,8 @@ describe("Authorization", () => {
         ];
         const users = withAlice(valid);
         for (const asked of requests) {
-          const isAllowed = allows(valid, asked);
-          expect({ asked, isAllowed: ask(users, asked) }).toEqual({ asked, isAllowed });
+          const isAllowed = modelAllows(valid, asked);
+          expect({ asked, isAllowed: storeAllows(users, asked) }).toEqual({ asked, isAllowed });
         }
       }),
       { numRuns: 200 },
@@ -266,17 +270,17 @@ interface PlainRequest {
  * Lists the keys of a range: `a` is the key itself, and `a…` stands for all longer keys that begin
  * with it. An empty range counts as its start key.
  */
-function letters({ key, end }: { readonly key: string; readonly end: string }): string[] {
+function keysInRange({ key, end }: { readonly key: string; readonly end: string }): string[] {
   if (end === "") return [key];
   const all = ["a", "b", "c", "d", "e", "f+"].flatMap((one) => [one, `${one}…`]);
   const found = all.filter((one) => one >= key && (end === "\0" || one < end));
   return found.length === 0 ? [key] : found;
 }
 
-function allows(grants: readonly Grant[], { kind, prevKv, key, end }: PlainRequest): boolean {
-  const asked = letters({ key, end: kind === "put" ? "" : end });
+function modelAllows(grants: readonly Grant[], { kind, prevKv, key, end }: PlainRequest): boolean {
+  const asked = keysInRange({ key, end: kind === "put" ? "" : end });
   const isOpen = (types: readonly number[]): boolean => {
-    const open = new Set(grants.filter(({ type }) => types.includes(type)).flatMap(letters));
+    const open = new Set(grants.filter(({ type }) => types.includes(type)).flatMap(keysInRange));
     return asked.every((one) => open.has(one));
   };
   const isReadable = isOpen([PermissionType.READ, PermissionType.READWRITE]);
@@ -284,14 +288,14 @@ function allows(grants: readonly Grant[], { kind, prevKv, key, end }: PlainReque
   return isOpen([PermissionType.WRITE, PermissionType.READWRITE]) && (!prevKv || isReadable);
 }
 
-function ask(users: Users, { kind, prevKv, key, end }: PlainRequest): boolean {
+function storeAllows(users: AuthFixture, { kind, prevKv, key, end }: PlainRequest): boolean {
   const range = { key: text(key), rangeEnd: text(end) };
   if (kind === "put") {
-    return users.try("alice", { kind: "put", value: put({ at: key, prevKv }) }) === "ok";
+    return users.tryRequest("alice", { kind: "put", value: put({ at: key, prevKv }) }) === "ok";
   }
   if (kind === "deleteRange") {
     const value = DeleteRangeRequest.create({ ...range, prevKv });
-    return users.try("alice", { kind: "deleteRange", value }) === "ok";
+    return users.tryRequest("alice", { kind: "deleteRange", value }) === "ok";
   }
   try {
     users.authorization.checkRange(users.as("alice"), range);

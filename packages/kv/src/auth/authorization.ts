@@ -83,7 +83,7 @@ export class Authorization {
   checkReadable(requester: Requester | undefined, keys: Iterable<string>): void {
     const rights = this.#rightsOf(requester);
     if (!rights) return;
-    for (const key of keys) if (!rights.readable.cover(keyRange(key, ""))) deny();
+    for (const key of keys) if (!rights.readable.covers(keyRange(key, ""))) deny();
   }
 
   /** Every user may see their own roles. */
@@ -119,14 +119,14 @@ export class Authorization {
 
   #checkPut(rights: KeyRights, request: PutRequest): void {
     const key = rangeOf({ key: request.key, rangeEnd: EMPTY_BYTES });
-    if (!rights.writable.cover(key)) deny();
+    if (!rights.writable.covers(key)) deny();
     if (request.lease !== 0n) this.#checkLease(rights, request.lease);
-    if (request.prevKv && !rights.readable.cover(key)) deny();
+    if (request.prevKv && !rights.readable.covers(key)) deny();
   }
 
   #checkLease(rights: KeyRights, id: bigint): void {
     for (const key of this.#lessor.get(id)?.keys ?? []) {
-      if (!rights.writable.cover(keyRange(key, ""))) deny();
+      if (!rights.writable.covers(keyRange(key, ""))) deny();
     }
   }
 
@@ -155,13 +155,13 @@ export class Authorization {
 }
 
 function checkReadable(rights: KeyRights, asked: RequestedKeys): void {
-  if (!rights.readable.cover(rangeOf(asked))) deny();
+  if (!rights.readable.covers(rangeOf(asked))) deny();
 }
 
 function checkDeletable(rights: KeyRights, request: DeleteRangeRequest): void {
   const range = rangeOf(request);
-  if (!rights.writable.cover(range)) deny();
-  if (request.prevKv && !rights.readable.cover(range)) deny();
+  if (!rights.writable.covers(range)) deny();
+  if (request.prevKv && !rights.readable.covers(range)) deny();
 }
 
 function rangeOf({ key, rangeEnd }: RequestedKeys): KeyRange {

@@ -15,7 +15,7 @@ const edgesIn = ({ start, end }: KeyRange): string[] =>
   EDGES.filter((key) => key >= start && (end === undefined || key < end));
 
 describe("KeySpans", () => {
-  it("cover() is true if the spans contain every possible key of the range", () => {
+  it("covers() is true if the spans contain every possible key of the range", () => {
     const range = fc
       .tuple(fc.constantFrom(...KEYS), fc.constantFrom("", "\0", ...KEYS))
       .map(([key, end]) => keyRange(key, end))
@@ -24,17 +24,17 @@ describe("KeySpans", () => {
       fc.property(fc.array(range, { maxLength: 6 }), range, (ranges, asked) => {
         const open = new Set(ranges.flatMap(edgesIn));
         const isOpen = edgesIn(asked).every((key) => open.has(key));
-        expect(new KeySpans(ranges).cover(asked)).toBe(isOpen);
+        expect(new KeySpans(ranges).covers(asked)).toBe(isOpen);
       }),
     );
   });
 
-  it("cover() checks only the start of an empty or inverted range, as etcd does", () => {
+  it("covers() checks only the start of an empty or inverted range, as etcd does", () => {
     const spans = new KeySpans([{ start: "b", end: "d" }]);
-    expect(spans.cover({ start: "c", end: "c" })).toBe(true);
-    expect(spans.cover({ start: "c", end: "a" })).toBe(true);
-    expect(spans.cover({ start: "d", end: "c" })).toBe(false);
-    expect(spans.cover({ start: "a", end: "a" })).toBe(false);
+    expect(spans.covers({ start: "c", end: "c" })).toBe(true);
+    expect(spans.covers({ start: "c", end: "a" })).toBe(true);
+    expect(spans.covers({ start: "d", end: "c" })).toBe(false);
+    expect(spans.covers({ start: "a", end: "a" })).toBe(false);
   });
 });
 
@@ -52,7 +52,7 @@ describe("KeyRights", () => {
       permission(7, "x"),
     ]);
     const of = (spans: KeySpans) =>
-      ["r", "w", "b", "x"].filter((k) => spans.cover(keyRange(k, "")));
+      ["r", "w", "b", "x"].filter((k) => spans.covers(keyRange(k, "")));
     expect(of(readable)).toEqual(["r", "b"]);
     expect(of(writable)).toEqual(["w", "b"]);
   });

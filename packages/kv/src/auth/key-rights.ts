@@ -45,7 +45,7 @@ export class KeySpans {
    * Whether the spans contain every possible key of `range`. If the range is empty, only its start
    * counts, as in etcd.
    */
-  cover({ start, end }: KeyRange): boolean {
+  covers({ start, end }: KeyRange): boolean {
     let low = 0;
     let high = this.#spans.length;
     while (low < high) {

@@ -31,14 +31,14 @@ export class SimpleTokens {
   }
 
   /** Returns the user of a token and renews the token. Returns undefined if the token is unknown or has expired. */
-  use(token: string, nowMs: number): string | undefined {
+  lookUpAndRenew(token: string, nowMs: number): string | undefined {
     const found = this.#tokens.get(token);
     if (!found || found.expiresMs <= nowMs) return undefined;
     this.assign(token, found.user, nowMs);
     return found.user;
   }
 
-  forget(user: string): void {
+  revokeTokensOf(user: string): void {
     for (const [token, { user: owner }] of this.#tokens) {
       if (owner === user) this.#tokens.delete(token);
     }

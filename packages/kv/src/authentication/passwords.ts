@@ -32,12 +32,14 @@ export class Passwords {
         `the password has ${bytes} bytes, expected at most ${PASSWORD_BYTES_MAX}`,
       );
     }
-    return await this.#runLimited(async () => await (await bcrypt()).hash(password, this.#cost));
+    return await this.#runLimited(
+      async () => await (await loadBcrypt()).hash(password, this.#cost),
+    );
   }
 
   async matches(password: string, hash: string): Promise<boolean> {
     if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX) return false;
-    return await this.#runLimited(async () => await (await bcrypt()).compare(password, hash));
+    return await this.#runLimited(async () => await (await loadBcrypt()).compare(password, hash));
   }
 
   async #runLimited<T>(work: () => Promise<T>): Promise<T> {
@@ -58,7 +60,7 @@ export class Passwords {
 }
 
 /** Loaded on first use: most stores have no users. */
-async function bcrypt(): Promise<typeof Bcrypt> {
+async function loadBcrypt(): Promise<typeof Bcrypt> {
   const { default: library } = await import("bcrypt");
   return library;
 }

@@ -44,7 +44,7 @@ export class SimpleTokenProvider implements TokenProvider {
 
   requesterOf(token: string): Requester | undefined {
     const { auth, clock } = this.#options;
-    const user = auth.tokens.use(token, clock.monotonicMs());
+    const user = auth.tokens.lookUpAndRenew(token, clock.monotonicMs());
     if (user === undefined) return undefined;
     return { user, authRevision: auth.revision, isMember: false };
   }

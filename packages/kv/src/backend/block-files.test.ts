@@ -57,7 +57,7 @@ const open = (fileBytesMax = 1_000): Promise<BlockFiles> =>
 
 const block = (fill: number, length = 300): Uint8Array => new Uint8Array(length).fill(fill);
 
-function keepAll(references: readonly BlockReference[]): LiveBytes {
+function liveBytesOf(references: readonly BlockReference[]): LiveBytes {
   const live = new LiveBytes();
   for (const reference of references) live.keep(reference);
   return live;
@@ -111,7 +111,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("read() fetches more adjacent blocks than one system call allows", async () => {
+  it("read() handles more adjacent blocks than fit in one system call", async () => {
     const files = await open(1_000_000);
     const references = await files.append(
       Array.from({ length: 3_000 }, (_, i) => block(i % 251, 100)),
@@ -135,7 +135,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("names a missing, short or truncated file, and what was expected", async () => {
+  it("reports a missing, short or truncated file by name, and says what it expected", async () => {
     const files = await open();
     const [reference] = await files.append([block(1)]);
     const path = `${dir}/0000000000000001.blocks`;
@@ -157,10 +157,10 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("removeDead() removes unreferenced files, except the current one and those in use", async () => {
+  it("removeDead() removes unreferenced files, except the current file and pinned files", async () => {
     const files = await open();
     const references = await files.append([1, 2, 3, 4].map((fill) => block(fill, 1_000)));
-    const live = keepAll(references);
+    const live = liveBytesOf(references);
     for (const reference of references) if (reference.file !== 2) live.drop(reference);
     const unpin = files.pin();
     await files.removeDead(live);
@@ -185,14 +185,14 @@ describe("BlockFiles", () => {
     }
     const files = await open();
     references = references.concat(await files.append([block(3)]));
-    expect([...files.findSparseFiles(keepAll(references))]).toEqual([1, 3]);
+    expect([...files.findSparseFiles(liveBytesOf(references))]).toEqual([1, 3]);
     await files.close();
   });
 
-  it("findSparseFiles() lists mostly dead files, and ends the current file if it is mostly dead", async () => {
+  it("findSparseFiles() lists mostly dead files, and closes the current file if it is mostly dead", async () => {
     const files = await open(900);
     const references = await files.append(Array.from({ length: 8 }, (_, i) => block(i)));
-    const live = keepAll(references);
+    const live = liveBytesOf(references);
     const drop = (i: number): void => live.drop(references[i] as BlockReference);
     drop(0);
     drop(1); // A third of the first file is left.

@@ -133,13 +133,13 @@ export class BlockFiles {
   async read(references: readonly BlockReference[]): Promise<Uint8Array[]> {
     const runs: Promise<Uint8Array[]>[] = [];
     for (let from = 0, to = 0; from < references.length; from = to) {
-      to = endOfRun(references, from);
-      runs.push(this.#readRun(references.slice(from, to)));
+      to = endOfAdjacentBlocks(references, from);
+      runs.push(this.#readAdjacentBlocks(references.slice(from, to)));
     }
     return (await Promise.all(runs)).flat();
   }
 
-  async #readRun(run: readonly BlockReference[]): Promise<Uint8Array[]> {
+  async #readAdjacentBlocks(run: readonly BlockReference[]): Promise<Uint8Array[]> {
     for (const reference of run) this.#fileOf(reference);
     const [first] = run as [BlockReference]; // A run has at least one block.
     const parts = run.map(({ length }) => new Uint8Array(length));
@@ -220,7 +220,7 @@ function nameOf(number: number): string {
 }
 
 /** Returns the end of the run of adjacent blocks, limited to one read. */
-function endOfRun(references: readonly BlockReference[], from: number): number {
+function endOfAdjacentBlocks(references: readonly BlockReference[], from: number): number {
   const first = references[from] as BlockReference; // Callers pass an index in range.
   let end = first.offset + first.length;
   for (let to = from + 1; ; to++) {

@@ -12,7 +12,7 @@ describe("referenceIn()", () => {
     expect(referenceIn(blockKey(7, 0), encodeReference(REFERENCE))).toEqual(REFERENCE);
   });
 
-  it("does not mistake a list of dead versions for a reference, even at equal length", () => {
+  it("does not mistake a dead-version list for a reference, even if their lengths are equal", () => {
     const list = encodeDeadList({ main: 7, sub: 0 }, [7, 0]);
     expect(list).toHaveLength(encodeReference(REFERENCE).length);
     expect(referenceIn(blockKey(7, 0, KIND_DEAD), list)).toBeUndefined();

@@ -9,7 +9,7 @@
  */
 import { SPACE_BLOCK } from "../mvcc/backend.js";
 import { BLOCK_KEY_BYTES, KIND_BLOCK } from "../mvcc/revision.js";
-import { setU32, u32 } from "../mvcc/version-block.js";
+import { setU32, readU32 } from "../mvcc/version-block.js";
 
 export interface BlockReference {
   readonly file: number;
@@ -41,7 +41,7 @@ export function referenceIn(
   value: Uint8Array | undefined,
 ): BlockReference | undefined {
   if (value?.length !== REFERENCE_BYTES || !isBlockKey(key)) return undefined;
-  return { file: u32(value, 0), offset: u32(value, 4), length: u32(value, 8) };
+  return { file: readU32(value, 0), offset: readU32(value, 4), length: readU32(value, 8) };
 }
 
 export function isSameReference(a: BlockReference, b: BlockReference): boolean {

@@ -57,7 +57,7 @@ export interface BlockMove {
 }
 
 /** The live bytes per file, and the highest key among the blocks stored in files. */
-export interface BlockCensus {
+export interface BlockUsage {
   readonly live: LiveBytes;
   highest: string;
 }
@@ -76,13 +76,13 @@ export class DatabaseFolder {
   readonly #files: BlockFiles;
   readonly #staged = new StagedWrites();
   /** Undefined until all pairs have been scanned. Until then, no file is treated as dead. */
-  #census: BlockCensus | undefined;
+  #census: BlockUsage | undefined;
   #hasWritten = false;
 
   /** `census` carries over the counts from before this folder was renamed. */
   constructor(
     place: DatabaseLocation,
-    parts: { readonly db: Database; readonly files: BlockFiles; readonly census?: BlockCensus },
+    parts: { readonly db: Database; readonly files: BlockFiles; readonly census?: BlockUsage },
   ) {
     this.#place = place;
     this.db = parts.db;
@@ -92,7 +92,7 @@ export class DatabaseFolder {
     if (parts.files.count === 0) this.#census ??= { live: new LiveBytes(), highest: "" };
   }
 
-  get census(): BlockCensus | undefined {
+  get census(): BlockUsage | undefined {
     return this.#census;
   }
 
@@ -226,11 +226,11 @@ export class DatabaseFolder {
   #set(write: Write): void {
     const { key, value } = write;
     const name = toBinaryString(key);
-    if (this.#census && isBlockKey(key)) this.#recount(this.#census, name, write);
+    if (this.#census && isBlockKey(key)) this.#updateLiveBytes(this.#census, name, write);
     this.#staged.set(name, { key, value });
   }
 
-  #recount(census: BlockCensus, name: string, { key, value }: Write): void {
+  #updateLiveBytes(census: BlockUsage, name: string, { key, value }: Write): void {
     // Nearly all blocks are new. A key above the highest known key cannot replace an existing
     // block.
     const before = name > census.highest ? undefined : referenceIn(key, this.#valueOf(name, key));
@@ -272,7 +272,7 @@ export class DatabaseFolder {
   }
 
   /** Yields the live blocks of these files, in batches. */
-  async *movesOutOf(sparse: ReadonlySet<number>): AsyncGenerator<readonly BlockMove[]> {
+  async *readLiveBlocks(sparse: ReadonlySet<number>): AsyncGenerator<readonly BlockMove[]> {
     const unpin = this.#files.pin();
     try {
       let keys: Uint8Array[] = [];

@@ -112,7 +112,7 @@ describe("LevelBackend with blocks", () => {
     expect([...(await readContents(again)).keys()]).toEqual(["2", "3", "4"]);
   });
 
-  it("a crash before the sync keeps the writes made before the block, and loses all later writes", async () => {
+  it("a crash before a block is synced keeps earlier writes, and loses all later writes", async () => {
     const backend = await open();
     commit(backend, ["mark", encodeUtf8("1")], [2, block(2, 1 * KIB)]);
     await vi.waitFor(() => expect(backend.backlogBytes).toBe(0));
@@ -145,7 +145,7 @@ describe("LevelBackend with blocks", () => {
     }
   });
 
-  it("removes the leftovers of a crash, and never appends to them", async () => {
+  it("removes files left over from a crash, and never appends to them", async () => {
     const backend = await open();
     commit(backend, [2, block(2)]);
     await backend.flush();
@@ -167,7 +167,7 @@ describe("LevelBackend with blocks", () => {
     expect(next.get(blockKey(3, 0))).toEqual(block(4));
   });
 
-  it("treats no file as dead before a scan", async () => {
+  it("does not treat any file as dead before the first scan", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...[2, 3, 4, 5].map((n): [number, Uint8Array] => [n, block(n, 1_500)]));
     await backend.close();
@@ -180,7 +180,7 @@ describe("LevelBackend with blocks", () => {
     expect([...found.keys()]).toEqual(["3", "4", "5", "6"]);
   });
 
-  it("opens a database with all blocks in LevelDB, and migrates them on rewrite", async () => {
+  it("opens a database that has all its blocks in LevelDB, and migrates them when they are rewritten", async () => {
     const old = await open("store", { blockBytesMin: Number.POSITIVE_INFINITY });
     commit(old, ...[2, 3, 4].map((n): [number, Uint8Array] => [n, block(n)]));
     await old.close();

@@ -88,7 +88,7 @@ describe("LevelBackend", () => {
     await backend.close();
   });
 
-  it("commit() is written soon, even if a snapshot replaced the previous commit", async () => {
+  it("commit() is flushed soon, even if a snapshot has replaced the previous commit", async () => {
     const clock = new VirtualClock();
     const onError = (error: unknown): number => failures.push(error);
     const backend = await LevelBackend.open({
@@ -114,7 +114,7 @@ describe("LevelBackend", () => {
     expect(failures).toEqual([]);
   });
 
-  it("close() writes committed changes and drops uncommitted ones", async () => {
+  it("close() writes committed changes, and drops uncommitted changes", async () => {
     const backend = await open();
     backend.put(...pair("kept", "1"));
     backend.commit();
@@ -167,7 +167,7 @@ describe("LevelBackend", () => {
 
   /** A long timeout, because writing 45 MB at once is slow on a busy machine. */
   const WRITTEN_LIMIT_MS = 25_000;
-  it("LevelDB switches logs only after a sync, however much is written at once", async () => {
+  it("LevelDB starts a new log file only after a sync, even during a large write", async () => {
     const events: { readonly bytes: number; readonly sync: boolean }[] = [];
     let unsafe = 0;
     let logBytes = 0;
@@ -230,7 +230,7 @@ describe("LevelBackend", () => {
   });
 
   const broken: [string, () => AsyncIterable<Uint8Array>][] = [
-    ["is truncated", () => firstOf(encodeSnapshot(batches(SNAPSHOT)))],
+    ["is truncated", () => withoutLastBytes(encodeSnapshot(batches(SNAPSHOT)))],
     ["cannot be received", () => breakAfterChunks(encodeSnapshot(batches(SNAPSHOT)))],
   ];
   it.each(broken)("keeps the old state if the snapshot %s", async (_why, chunks) => {
@@ -337,11 +337,11 @@ describe("LevelBackend.open() after a crash during snapshot installation", () =>
   });
 });
 
-async function* firstOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* withoutLastBytes(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) yield chunk.subarray(0, chunk.length - 1);
 }
 
 async function* breakAfterChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  yield* firstOf(chunks);
+  yield* withoutLastBytes(chunks);
   throw new Error("the stream broke");
 }

@@ -22,11 +22,11 @@
  */
 import { type Clock, errorText, type Timer } from "@sagong/base";
 import { SnapshotRefusedError } from "@sagong/raft";
-import { APPLIED_MARK_KEY, GROUP_KEY, type LateWriter } from "../mvcc/backend.js";
+import { APPLIED_MARK_KEY, GROUP_KEY, type DeferredWriter } from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { BackendError } from "./backend-error.js";
 import {
-  type BlockCensus,
+  type BlockUsage,
   type BlockMove,
   type DatabaseFolder,
   LAST_KEY,
@@ -43,7 +43,7 @@ import {
   writeSnapshot,
 } from "./open-folder.js";
 import { PendingBatch } from "./pending-batch.js";
-import type { Pair, SnapshotSteps, StateMedium } from "./state-medium.js";
+import type { Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
 
 export interface LevelBackendOptions extends OpenFolderOptions {
   readonly clock: Clock;
@@ -82,7 +82,7 @@ export class LevelBackend implements StateMedium {
   /** Writes on their way to the block files and LevelDB. */
   #writing: PendingBatch = new PendingBatch();
   /** A writer that adds its own pairs to every batch. */
-  #late: LateWriter | undefined;
+  #late: DeferredWriter | undefined;
   #writeTimer: Timer | undefined;
   #pump: Promise<void> | undefined;
   #writeStartedMs = 0;
@@ -145,7 +145,7 @@ export class LevelBackend implements StateMedium {
     this.#scheduleWrite();
   }
 
-  join(writer: LateWriter): void {
+  join(writer: DeferredWriter): void {
     this.#late = writer;
   }
 
@@ -221,9 +221,12 @@ export class LevelBackend implements StateMedium {
    * Replaces the whole database by a snapshot. After a crash at any point, either the old or the new
    * database is complete.
    */
-  async installSnapshot(chunks: AsyncIterable<Uint8Array>, steps: SnapshotSteps): Promise<void> {
+  async installSnapshot(
+    chunks: AsyncIterable<Uint8Array>,
+    steps: SnapshotInstallHooks,
+  ): Promise<void> {
     const fresh = `${this.#options.dir}.new`;
-    let census: BlockCensus | undefined;
+    let census: BlockUsage | undefined;
     try {
       const place = { ...this.#options, dir: fresh };
       census = await writeSnapshot(place, { chunks, inspect: steps.inspect });
@@ -242,7 +245,7 @@ export class LevelBackend implements StateMedium {
     }
   }
 
-  async #swap(fresh: string, census: BlockCensus | undefined): Promise<void> {
+  async #swap(fresh: string, census: BlockUsage | undefined): Promise<void> {
     const { dir, databases } = this.#options;
     await this.#pump;
     // Errors of the move and of the compaction go to the callers that started them.
@@ -275,7 +278,7 @@ export class LevelBackend implements StateMedium {
   #moveLiveBlocks(): Promise<void> {
     const before = this.#moving?.catch(() => {}) ?? Promise.resolve();
     const moving = before
-      .then(() => this.#moveInRounds())
+      .then(() => this.#moveBlocksInRounds())
       .finally(() => {
         if (this.#moving === moving) this.#moving = undefined;
       });
@@ -286,7 +289,7 @@ export class LevelBackend implements StateMedium {
   /**
    * Each round copies only as much as fits on the disk, and then frees space for the next round.
    */
-  async #moveInRounds(): Promise<void> {
+  async #moveBlocksInRounds(): Promise<void> {
     const { freeBytes = async () => Infinity } = this.#options;
     // The first flush includes the most recent deletions. Later ones remove the emptied files.
     await this.flush();
@@ -294,7 +297,7 @@ export class LevelBackend implements StateMedium {
     while (left > 0 && !this.#isSwapping && !this.#isClosing) {
       const files = this.#folder.sparseFiles(COPY_SHARE * (await freeBytes()));
       if (files.size === 0) return;
-      for await (const moves of this.#folder.movesOutOf(files)) {
+      for await (const moves of this.#folder.readLiveBlocks(files)) {
         if (!(await this.#move(moves))) return;
       }
       await this.flush();

@@ -49,7 +49,7 @@ describe("levelDatabases.open() with a damaged log", () => {
     return there;
   }
 
-  it("reads an undamaged log to its end, or to any point of truncation", () => {
+  it("reads an undamaged log completely, even if it is truncated at any point", () => {
     const log = readFileSync(path);
     expect(endOfValidLog(log)).toBe(log.length);
     const ends = new Set<number>();

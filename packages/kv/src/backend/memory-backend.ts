@@ -1,6 +1,6 @@
 /** An in-memory backend for tests of the layers above. It can also show the content that a crash would leave. */
 import { compareText } from "@sagong/base";
-import type { Backend, LateWriter } from "../mvcc/backend.js";
+import type { Backend, DeferredWriter } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
 
 /** An undefined value deletes the key. */
@@ -12,7 +12,7 @@ export class MemoryBackend implements Backend {
   readonly #disk = new Map<string, Uint8Array>();
   #open: Write[] = [];
   #committed: Write[] = [];
-  #late: LateWriter | undefined;
+  #late: DeferredWriter | undefined;
   /**
    * If true, commits are held until `write()` is called. This mimics write batching on a real disk.
    */
@@ -55,7 +55,7 @@ export class MemoryBackend implements Backend {
     this.#committed = [];
   }
 
-  join(writer: LateWriter): void {
+  join(writer: DeferredWriter): void {
     this.#late = writer;
   }
 

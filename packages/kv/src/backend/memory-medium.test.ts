@@ -5,7 +5,7 @@ import { backendSuite } from "../testing/backend-suite.js";
 import { MemoryMedium } from "./memory-medium.js";
 import type { Pair } from "./state-medium.js";
 
-async function allOf(medium: MemoryMedium): Promise<Pair[]> {
+async function readAllPairs(medium: MemoryMedium): Promise<Pair[]> {
   const found: Pair[] = [];
   for await (const pairs of medium.scan()) found.push(...pairs);
   return found;
@@ -16,7 +16,7 @@ const put = (medium: MemoryMedium, key: string, value: string): void =>
 
 backendSuite("MemoryMedium", async () => {
   const backend = new MemoryMedium();
-  return { backend, reopened: () => allOf(backend), remove: async () => {} };
+  return { backend, reopened: () => readAllPairs(backend), remove: async () => {} };
 });
 
 describe("MemoryMedium", () => {
@@ -34,7 +34,7 @@ describe("MemoryMedium", () => {
       beforeSwap: () => steps.push("swap"),
     });
     expect(steps).toEqual(["a", "swap"]);
-    expect((await allOf(to)).map(([key]) => decodeUtf8(key))).toEqual(["a"]);
+    expect((await readAllPairs(to)).map(([key]) => decodeUtf8(key))).toEqual(["a"]);
     expect(await to.sizeBytes()).toBe(2);
   });
 

@@ -4,10 +4,10 @@
  */
 import { compareText, errorText } from "@sagong/base";
 import { SnapshotRefusedError } from "@sagong/raft";
-import { APPLIED_MARK_KEY, GROUP_KEY, type LateWriter } from "../mvcc/backend.js";
+import { APPLIED_MARK_KEY, GROUP_KEY, type DeferredWriter } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
 import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.js";
-import type { Pair, SnapshotSteps, StateMedium } from "./state-medium.js";
+import type { Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
 
 /** Equal to the batch size of level-backend.ts. */
 const GATHER_BYTES = 512 * 1024;
@@ -15,7 +15,7 @@ const GATHER_BYTES = 512 * 1024;
 export class MemoryMedium implements StateMedium {
   #values = new Map<string, Uint8Array>();
   #bytes = 0;
-  #late: LateWriter | undefined;
+  #late: DeferredWriter | undefined;
 
   get(key: Uint8Array): Uint8Array | undefined {
     return this.#values.get(toBinaryString(key));
@@ -35,10 +35,10 @@ export class MemoryMedium implements StateMedium {
 
   commit(): void {
     this.#late?.onCommit();
-    if ((this.#late?.waitingBytes ?? 0) >= GATHER_BYTES) this.#takeWaiting();
+    if ((this.#late?.waitingBytes ?? 0) >= GATHER_BYTES) this.#applyWaitingWrites();
   }
 
-  join(writer: LateWriter): void {
+  join(writer: DeferredWriter): void {
     this.#late = writer;
   }
 
@@ -56,7 +56,7 @@ export class MemoryMedium implements StateMedium {
   }
 
   async flush(): Promise<void> {
-    this.#takeWaiting();
+    this.#applyWaitingWrites();
   }
 
   async *scan(): AsyncGenerator<readonly Pair[]> {
@@ -72,7 +72,7 @@ export class MemoryMedium implements StateMedium {
     readonly chunks: AsyncIterable<Uint8Array>;
     close(): Promise<void>;
   }> {
-    this.#takeWaiting();
+    this.#applyWaitingWrites();
     const pairs = this.#pairs();
     return {
       mark: this.get(APPLIED_MARK_KEY),
@@ -82,7 +82,10 @@ export class MemoryMedium implements StateMedium {
     };
   }
 
-  async installSnapshot(chunks: AsyncIterable<Uint8Array>, steps: SnapshotSteps): Promise<void> {
+  async installSnapshot(
+    chunks: AsyncIterable<Uint8Array>,
+    steps: SnapshotInstallHooks,
+  ): Promise<void> {
     const fresh = new MemoryMedium();
     try {
       for await (const pairs of decodeSnapshot(chunks)) {
@@ -103,7 +106,7 @@ export class MemoryMedium implements StateMedium {
 
   async close(): Promise<void> {}
 
-  #takeWaiting(): void {
+  #applyWaitingWrites(): void {
     if (this.#late?.hasCommitted) this.#late.onWrite((key, value) => this.put(key, value));
   }
 

@@ -2,7 +2,7 @@
 import { constants, readSync } from "node:fs";
 import { type FileHandle, open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { bytesOf } from "@sagong/base";
+import { totalByteLength } from "@sagong/base";
 import { DirectFile, syncFolder, writeAll } from "@sagong/base/real";
 import type { DatabaseFile, DatabaseFiles } from "./databases.js";
 
@@ -49,12 +49,12 @@ class NodeDatabaseFile implements DatabaseFile {
   }
 
   async write(parts: readonly Uint8Array[], position: number): Promise<void> {
-    const end = position + bytesOf(parts);
+    const end = position + totalByteLength(parts);
     this.#direct ??= DirectFile.open(this.#path, { isDurable: false });
     const direct = await this.#direct;
     const isAtEnd = end >= this.#end;
     if (!isAtEnd || !(await direct?.write(parts, position))) {
-      direct?.forget();
+      direct?.invalidateTail();
       await writeAll(this.#handle.fd, parts, position);
     }
     this.#end = Math.max(this.#end, end);

@@ -8,10 +8,10 @@
 import { errorText } from "@sagong/base";
 import { BackendError } from "./backend-error.js";
 import { BlockFiles } from "./block-files.js";
-import { type BlockCensus, DatabaseFolder, type DatabaseLocation } from "./database-folder.js";
+import { type BlockUsage, DatabaseFolder, type DatabaseLocation } from "./database-folder.js";
 import type { Database } from "./databases.js";
 import { decodeSnapshot } from "./snapshot-format.js";
-import type { SnapshotSteps } from "./state-medium.js";
+import type { SnapshotInstallHooks } from "./state-medium.js";
 
 export interface OpenFolderOptions extends DatabaseLocation {
   /**
@@ -32,7 +32,7 @@ export function bufferedBytesMax(place: OpenFolderOptions): number {
 /** Rejects with `BackendError` if the database is damaged or another process has it open. */
 export async function openFolder(
   place: OpenFolderOptions,
-  census?: BlockCensus,
+  census?: BlockUsage,
 ): Promise<DatabaseFolder> {
   try {
     return await open(place, census);
@@ -57,7 +57,7 @@ export function isCorruptionError(error: unknown): boolean {
   return false;
 }
 
-async function open(place: OpenFolderOptions, census?: BlockCensus): Promise<DatabaseFolder> {
+async function open(place: OpenFolderOptions, census?: BlockUsage): Promise<DatabaseFolder> {
   const { dir, databases, blockFiles } = place;
   // LevelDB would start a new log on its own at this limit, so the limit is set too high to be
   // reached (L4).
@@ -77,9 +77,9 @@ export async function writeSnapshot(
   place: OpenFolderOptions,
   snapshot: {
     readonly chunks: AsyncIterable<Uint8Array>;
-    readonly inspect: SnapshotSteps["inspect"];
+    readonly inspect: SnapshotInstallHooks["inspect"];
   },
-): Promise<BlockCensus | undefined> {
+): Promise<BlockUsage | undefined> {
   await place.databases.remove(place.dir);
   const folder = await openFolder(place);
   try {

@@ -48,7 +48,7 @@ describe("encodeImage() and decodeImage()", () => {
     );
   });
 
-  it("carry values larger than a chunk, and more pairs than a batch", async () => {
+  it("support values that are larger than a chunk, and more pairs than fit in a batch", async () => {
     const large = [pair("large", "x".repeat(300_000))];
     const many = Array.from({ length: 2_500 }, (_, i) => pair(`key ${i}`, "v"));
     expect(await decode([await encode([large, many])])).toEqual([...large, ...many]);
@@ -78,7 +78,7 @@ describe("encodeImage() and decodeImage()", () => {
     await expect(decode([snapshot])).rejects.toThrow("the image is damaged: it has a pair of");
   });
 
-  it("reject trailing data in the last chunk or in a later one", async () => {
+  it("reject trailing data in the last chunk or in an extra chunk", async () => {
     const snapshot = await encode(SMALL);
     const more = Uint8Array.of(0);
     await expect(decode([snapshot, more])).rejects.toThrow("the image continues after its end");

@@ -7,7 +7,7 @@ import type { Backend } from "../mvcc/backend.js";
 
 export type Pair = readonly [key: Uint8Array, value: Uint8Array];
 
-export interface SnapshotSteps {
+export interface SnapshotInstallHooks {
   /** Reads all pairs of the snapshot in the order of their keys. The snapshot is refused if this rejects. */
   readonly inspect: (pairs: AsyncIterable<readonly Pair[]>) => Promise<void>;
   /** Called before the old database is closed. Nothing may be read from then on until the installation has ended. */
@@ -38,6 +38,6 @@ export interface StateMedium extends Backend {
    * `SnapshotRefusedError` if the old state is still in use. After any other error, the medium is
    * unusable.
    */
-  installSnapshot(chunks: AsyncIterable<Uint8Array>, steps: SnapshotSteps): Promise<void>;
+  installSnapshot(chunks: AsyncIterable<Uint8Array>, steps: SnapshotInstallHooks): Promise<void>;
   close(): Promise<void>;
 }

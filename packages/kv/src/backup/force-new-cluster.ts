@@ -10,7 +10,7 @@
  */
 import type { Clock, Logger } from "@sagong/base";
 import { matchLogWithState } from "@sagong/raft";
-import { recordAlone, readRecordedIdentity } from "../cluster/data-dir.js";
+import { recordSingleMember, readRecordedIdentity } from "../cluster/data-dir.js";
 import { idText } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
@@ -48,13 +48,13 @@ export async function forceNewCluster(
   try {
     const { entries } = await matchLogWithState({ storage: log, stateMachine: machine });
     machine.apply(entries);
-    membership.forceAlone(identity.memberId);
+    membership.forceSingleMember(identity.memberId);
     medium.commit();
     const index = await machine.flush();
     await log.reset({ index, term: machine.appliedTerm, confState: membership.confState });
     // Until the membership changes, the flags define the peer URLs.
     const peerUrls = identity.isSettled ? self.peerUrls : config.initialAdvertisePeerUrls;
-    await recordAlone(disk, { ...self, peerUrls });
+    await recordSingleMember(disk, { ...self, peerUrls });
     logger.warn(
       "this member is a separate cluster now; empty the folders of the other members before you start them",
       {

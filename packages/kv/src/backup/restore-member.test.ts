@@ -35,7 +35,7 @@ beforeEach(async () => {
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
 describe("restoreMember()", () => {
-  it("makes a member with the keys, their history, leases and users", async () => {
+  it("creates a member with the snapshot's keys, key history, leases and users", async () => {
     fixture.grant(7n, 60);
     for (let i = 0; i < 50; i++) fixture.put(`key-${i % 20}`, "x".repeat(i));
     fixture.put("leased", "1", { lease: 7n });
@@ -70,7 +70,7 @@ describe("restoreMember()", () => {
     expect(await readdir(dir)).toEqual(["backup.db"]);
   });
 
-  it("rejects a file with a pair missing from a page, even without a hash check", async () => {
+  it("rejects a file in which a page lacks a key-value pair, even without a hash check", async () => {
     for (let i = 0; i < 300; i++) fixture.put(`key-${i}`, "x".repeat(100));
     await save();
     const bytes = await readFile(path);

@@ -12,7 +12,7 @@ import { syncFolder } from "@sagong/base/real";
 import { AuthRecords } from "../auth/auth-records.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import { claimDataDir } from "../cluster/data-dir.js";
-import { identify } from "../cluster/identity.js";
+import { deriveIdentity } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
@@ -64,7 +64,7 @@ export async function restoreMember(
   const place = `${dataDir}.restoring`;
   await rm(place, { recursive: true, force: true });
   try {
-    const restored = await fill(nodeMemberDisk(place), contents, options);
+    const restored = await writeMemberData(nodeMemberDisk(place), contents, options);
     await rename(place, dataDir);
     await syncFolder(dirname(dataDir));
     return restored;
@@ -74,13 +74,13 @@ export async function restoreMember(
   }
 }
 
-async function fill(
+async function writeMemberData(
   disk: MemberDisk,
   contents: StoreContents,
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const { clock, config, keepsIdentity = false } = options;
-  const identity = { ...identify(config), isSettled: keepsIdentity };
+  const identity = { ...deriveIdentity(config), isSettled: keepsIdentity };
   const { clusterId, memberId } = identity;
   await disk.prepare();
   // The next flush reports errors of background writes.

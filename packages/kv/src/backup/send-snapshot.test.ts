@@ -57,7 +57,7 @@ describe("SnapshotStreams", () => {
     expect(versionsIn(await bytesOf(streams.stream()))).toEqual(["3.0 a=2", "4.0 b=1"]);
   });
 
-  it("counts down the remaining bytes, and ends with the hash of all earlier data", async () => {
+  it("counts down the remaining bytes, and ends with a hash of all the data that it sent", async () => {
     fixture.put("a", "1");
     const messages = [];
     for await (const message of streams.stream()) messages.push(message);

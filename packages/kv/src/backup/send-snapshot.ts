@@ -51,7 +51,7 @@ export class SnapshotStreams {
       const version = ETCD_API_VERSION;
       let remainingBytes = plan.sizeBytes;
       let first: ResponseHeader | undefined = header(snapshot.revision);
-      for await (const blob of inChunks(writeDatabase(snapshot.buckets, plan))) {
+      for await (const blob of rechunk(writeDatabase(snapshot.buckets, plan))) {
         hash.update(blob);
         remainingBytes -= blob.length;
         timer.cancel();
@@ -70,7 +70,7 @@ export class SnapshotStreams {
   }
 }
 
-async function* inChunks(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* rechunk(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let chunk = new Uint8Array(CHUNK_BYTES);
   let used = 0;
   for await (const part of parts) {

@@ -17,7 +17,7 @@ import type { Member } from "../gen/rpc.js";
 import { LeaseRecord } from "../gen/store.js";
 import type { Lessor } from "../lease/lessor.js";
 import { revisionBytes, encodeBucketEntry } from "../mvcc/etcd-key-bucket.js";
-import { visitKept } from "../mvcc/kept-versions.js";
+import { visitRetainedVersions } from "../mvcc/kept-versions.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { KvStateMachine } from "../state/kv-state-machine.js";
 import type { BucketSource, Pair } from "./bolt/write-database.js";
@@ -98,7 +98,7 @@ async function* versionPairs(
   check: () => void,
 ): AsyncGenerator<readonly Pair[]> {
   let pairs: Pair[] = [];
-  const steps = visitKept(store, range, (version) => {
+  const steps = visitRetainedVersions(store, range, (version) => {
     pairs.push(encodeBucketEntry(version));
   });
   for (;;) {

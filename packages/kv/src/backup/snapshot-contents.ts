@@ -87,25 +87,25 @@ export class SnapshotContents implements StoreContents {
   }
 
   leases(): LeaseRecord[] {
-    return this.#messages(BUCKET.lease, LeaseRecord);
+    return this.#readMessages(BUCKET.lease, LeaseRecord);
   }
 
   users(): User[] {
-    return this.#messages(BUCKET.users, User);
+    return this.#readMessages(BUCKET.users, User);
   }
 
   roles(): Role[] {
-    return this.#messages(BUCKET.roles, Role);
+    return this.#readMessages(BUCKET.roles, Role);
   }
 
   authState(): AuthState | undefined {
-    const revision = this.#value(BUCKET.auth, AUTH.revision);
+    const revision = this.#readValue(BUCKET.auth, AUTH.revision);
     if (revision?.length !== 8) return undefined;
-    const enabled = this.#value(BUCKET.auth, AUTH.enabled)?.[0] === 1;
+    const enabled = this.#readValue(BUCKET.auth, AUTH.enabled)?.[0] === 1;
     return { enabled, revision: Number(viewOf(revision).getBigUint64(0)) };
   }
 
-  #messages<T>(bucket: string, type: MessageType<T>): T[] {
+  #readMessages<T>(bucket: string, type: MessageType<T>): T[] {
     const messages: T[] = [];
     for (const [, value, offset] of this.#database.pairs(bucket)) {
       messages.push(read({ value, offset }, type));
@@ -114,11 +114,11 @@ export class SnapshotContents implements StoreContents {
   }
 
   #compaction(name: string): number {
-    const bytes = this.#value(BUCKET.meta, name);
+    const bytes = this.#readValue(BUCKET.meta, name);
     return (bytes && readRevision(bytes)?.main) ?? 0;
   }
 
-  #value(bucket: string, name: string): Uint8Array | undefined {
+  #readValue(bucket: string, name: string): Uint8Array | undefined {
     for (const [key, value] of this.#database.pairs(bucket)) {
       if (decodeUtf8(key) === name) return value;
     }

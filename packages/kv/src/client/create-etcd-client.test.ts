@@ -10,7 +10,7 @@ import { createEtcdClient } from "./create-etcd-client.js";
 const clock = realClock();
 
 /** A mock member that counts puts and answers them with `put`. */
-function member(put: () => Promise<PutResponse>) {
+function mockMember(put: () => Promise<PutResponse>) {
   const counted = { puts: 0 };
   const refuse = (): never => {
     throw new RpcError(StatusCode.unimplemented, "not for this test");
@@ -35,10 +35,10 @@ const neverResolve = (): Promise<never> => new Promise(() => {});
 const answerPut = (): Promise<PutResponse> => Promise.resolve(PutResponse.create());
 
 describe("put() of a client with several members", () => {
-  it("is retried on the next member if it certainly was not sent", async () => {
+  it("is retried on the next member if the request was definitely not sent", async () => {
     const [first, second] = [
-      member(unavailable("No connection established. Last error: connect ECONNREFUSED")),
-      member(answerPut),
+      mockMember(unavailable("No connection established. Last error: connect ECONNREFUSED")),
+      mockMember(answerPut),
     ];
     const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
     await client.put({ key: encodeUtf8("a") });
@@ -49,7 +49,7 @@ describe("put() of a client with several members", () => {
   it.each(["Connection dropped", "etcdserver: request timed out", "read ECONNRESET"])(
     "is not retried if the first member may have applied it (%s)",
     async (message) => {
-      const [first, second] = [member(unavailable(message)), member(answerPut)];
+      const [first, second] = [mockMember(unavailable(message)), mockMember(answerPut)];
       const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
       await expect(client.put({ key: encodeUtf8("a") })).rejects.toThrow(message);
       expect([first.counted.puts, second.counted.puts]).toEqual([1, 0]);
@@ -58,7 +58,7 @@ describe("put() of a client with several members", () => {
   );
 
   it("is not retried if the channel is closed while it is in flight", async () => {
-    const [first, second] = [member(neverResolve), member(answerPut)];
+    const [first, second] = [mockMember(neverResolve), mockMember(answerPut)];
     const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
     const put = client.put({ key: encodeUtf8("a") }).then(String, String);
     await vi.waitFor(() => expect(first.counted.puts).toBe(1));
@@ -93,7 +93,10 @@ describe("watch() of a client whose connection breaks", () => {
   const event = (modRevision: number): Event =>
     Event.create({ kv: KeyValue.create({ key: encodeUtf8("a"), modRevision }) });
 
-  async function startsOf(responses: readonly Partial<WatchResponse>[], startRevision?: number) {
+  async function watchStartRevisions(
+    responses: readonly Partial<WatchResponse>[],
+    startRevision?: number,
+  ) {
     const { starts, channel } = watchMember(responses);
     const client = createEtcdClient({ channels: [channel] }, { clock });
     const abort = new AbortController();
@@ -115,7 +118,7 @@ describe("watch() of a client whose connection breaks", () => {
       { created: true, header: header(100) },
       { header: header(100), events: [event(5), event(6)] },
     ];
-    expect(await startsOf(responses, 5)).toEqual({ again: 7, revisions: [6] });
+    expect(await watchStartRevisions(responses, 5)).toEqual({ again: 7, revisions: [6] });
   });
 
   it("resumes after a progress notification", async () => {
@@ -124,11 +127,11 @@ describe("watch() of a client whose connection breaks", () => {
       { header: header(12), events: [event(12)] },
       { header: header(20) },
     ];
-    expect(await startsOf(responses)).toEqual({ again: 21, revisions: [12, 20] });
+    expect(await watchStartRevisions(responses)).toEqual({ again: 21, revisions: [12, 20] });
   });
 
   it("misses no change made between the watch's creation and its first event", async () => {
-    expect(await startsOf([{ created: true, header: header(9) }])).toEqual({
+    expect(await watchStartRevisions([{ created: true, header: header(9) }])).toEqual({
       again: 10,
       revisions: [],
     });
@@ -136,7 +139,7 @@ describe("watch() of a client whose connection breaks", () => {
 });
 
 it("a client switches from a hanging member to another for the next call", async () => {
-  const [first, second] = [member(neverResolve), member(answerPut)];
+  const [first, second] = [mockMember(neverResolve), mockMember(answerPut)];
   const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
   const put = () => client.put({ key: encodeUtf8("a") }, { timeoutMs: 50 });
   await expect(put()).rejects.toMatchObject({ code: StatusCode.deadlineExceeded });

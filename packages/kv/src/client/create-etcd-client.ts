@@ -40,7 +40,7 @@ import {
 } from "../gen/rpc.js";
 import { Endpoints, type RetryPolicy } from "./endpoints.js";
 import { asEtcdError } from "./etcd-error.js";
-import { Fragments } from "./fragments.js";
+import { FragmentAssembler } from "./fragments.js";
 import { LeaderSearch } from "./leader-search.js";
 import {
   type ClientCallOptions,
@@ -234,7 +234,7 @@ class Client implements EtcdClient {
     while (!signal?.aborted) {
       const channel = this.#endpoints.current;
       const attempt = { spec, next, progress, isMoved: false };
-      const fragments = new Fragments();
+      const fragments = new FragmentAssembler();
       try {
         for await (const response of this.#watchOnce(channel, attempt)) {
           const { header } = response;
@@ -352,7 +352,7 @@ class Client implements EtcdClient {
         ...(options.signal ? { signal: options.signal } : {}),
       }),
     );
-    this.#leaderSearch?.saw(response.header);
+    this.#leaderSearch?.observeHeader(response.header);
     return response;
   }
 }

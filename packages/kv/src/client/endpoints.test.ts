@@ -7,7 +7,7 @@ const clock = realClock();
 const connect = () => createMemoryChannel([], { clock });
 
 describe("replace()", () => {
-  it("keeps the current endpoint if it is still listed, and notifies streams if it is not", () => {
+  it("keeps the current endpoint if it is still listed, and otherwise notifies the streams", () => {
     const ends = new Endpoints(["http://a"], { clock, connect });
     const { current } = ends;
     let moves = 0;

@@ -7,7 +7,7 @@
 import type { Event } from "../gen/kv.js";
 import type { WatchResponse } from "../gen/rpc.js";
 
-export class Fragments {
+export class FragmentAssembler {
   /** Events of the last revision, which may be incomplete. */
   #held: readonly Event[] = [];
 

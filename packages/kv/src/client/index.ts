@@ -10,12 +10,12 @@ export {
 } from "./etcd-client.js";
 export { wasNotSent } from "./endpoints.js";
 export { EtcdError, type EtcdErrorCode } from "./etcd-error.js";
-export { readChanging } from "../tls/reload-files.js";
+export { createReloadingReader } from "../tls/reload-files.js";
 export { findShortage } from "./find-shortage.js";
 export { hasReachedQuota } from "./has-reached-quota.js";
 export { namespacedClient } from "./namespaced-client.js";
 export type { Credentials } from "./user-channel.js";
-export { leave, Queue, setValue, type TakenPlace } from "./queue.js";
+export { leave, Queue, setValue, type JoinResult } from "./queue.js";
 // Messages of the client
 export { Permission, PermissionType } from "../gen/auth.js";
 export { Event, EventType, KeyValue } from "../gen/kv.js";

@@ -25,7 +25,7 @@ const refuse = (): never => {
  * Members 1 to 3, which report the leader and term of `group`. `puts` and `watches` record what
  * each one received.
  */
-function members(group: { leader: bigint; term: number }) {
+function mockMembers(group: { leader: bigint; term: number }) {
   const puts = [0, 0, 0];
   const watches: number[][] = [[], [], []];
   const channels = puts.map((_, i) => {
@@ -70,7 +70,7 @@ function members(group: { leader: bigint; term: number }) {
 
 it("a client that prefers the leader writes to it, and switches to the next leader", async () => {
   const group = { leader: 3n, term: 2 };
-  const { puts, channels } = members(group);
+  const { puts, channels } = mockMembers(group);
   const client = createEtcdClient({ channels, prefersLeader: true }, { clock });
   const put = () => client.put({ key: encodeUtf8("a") });
   await put();
@@ -88,7 +88,7 @@ it("a client that prefers the leader writes to it, and switches to the next lead
 });
 
 it("the client's watches also move to the new leader, and resume where they stopped", async () => {
-  const { watches, channels } = members({ leader: 3n, term: 2 });
+  const { watches, channels } = mockMembers({ leader: 3n, term: 2 });
   const client = createEtcdClient({ channels, prefersLeader: true }, { clock });
   const abort = new AbortController();
   const revisions: number[] = [];
@@ -106,7 +106,7 @@ it("the client's watches also move to the new leader, and resume where they stop
 });
 
 it("a client that does not prefer the leader keeps its endpoint", async () => {
-  const { puts, channels } = members({ leader: 3n, term: 2 });
+  const { puts, channels } = mockMembers({ leader: 3n, term: 2 });
   const client = createEtcdClient({ channels }, { clock });
   for (let i = 0; i < 5; i++) await client.put({ key: encodeUtf8("a") });
   expect(puts).toEqual([5, 0, 0]);

@@ -28,7 +28,7 @@ export class LeaderSearch {
   }
 
   /** Called with the header of every answer. */
-  saw(header: ResponseHeader | undefined): void {
+  observeHeader(header: ResponseHeader | undefined): void {
     const term = header?.raftTerm ?? 0;
     if (term <= this.#term || this.#isSearching) return;
     if (this.#clock.monotonicMs() < this.#notBeforeMs) return;

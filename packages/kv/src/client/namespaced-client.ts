@@ -21,23 +21,25 @@ import type { EtcdClient, StoreWatch, WatchBatch } from "./etcd-client.js";
 
 /** Closing the returned client also closes `client`. `call()` forwards requests unchanged. */
 export function namespacedClient(client: EtcdClient, prefix: Uint8Array): EtcdClient {
-  const names = new Namespace(prefix);
+  const names = new KeyPrefixer(prefix);
   return {
     range: async (request, options) =>
-      names.rangeResponse(await client.range(names.range(RangeRequest.create(request)), options)),
+      names.stripRangeResponse(
+        await client.range(names.range(RangeRequest.create(request)), options),
+      ),
     put: async (request, options) =>
-      names.putResponse(await client.put(names.put(PutRequest.create(request)), options)),
+      names.stripPutResponse(await client.put(names.put(PutRequest.create(request)), options)),
     deleteRange: async (request, options) => {
       const inside = names.range(DeleteRangeRequest.create(request));
-      return names.deleteResponse(await client.deleteRange(inside, options));
+      return names.stripDeleteResponse(await client.deleteRange(inside, options));
     },
     txn: async (request, options) =>
-      names.txnResponse(await client.txn(names.txn(TxnRequest.create(request)), options)),
+      names.stripTxnResponse(await client.txn(names.txn(TxnRequest.create(request)), options)),
     watch: (spec) => names.watch(client.watch({ ...spec, ...names.range(spec) })),
     leaseTimeToLive: async (request, options) => {
       const response = await client.leaseTimeToLive(request, options);
       const keys = response.keys.filter((key) => startsWithBytes(key, prefix));
-      return { ...response, keys: keys.map((key) => names.strip(key)) };
+      return { ...response, keys: keys.map((key) => names.stripPrefix(key)) };
     },
     compact: (...args) => client.compact(...args),
     leaseGrant: (...args) => client.leaseGrant(...args),
@@ -57,57 +59,60 @@ export function namespacedClient(client: EtcdClient, prefix: Uint8Array): EtcdCl
 }
 
 /** Adds the prefix to requests and removes it from responses. */
-class Namespace {
+class KeyPrefixer {
   readonly #prefix: Uint8Array;
 
   constructor(prefix: Uint8Array) {
     this.#prefix = prefix;
   }
 
-  strip(key: Uint8Array): Uint8Array {
+  stripPrefix(key: Uint8Array): Uint8Array {
     return key.subarray(this.#prefix.length);
   }
 
   put(request: PutRequest): PutRequest {
-    return { ...request, key: this.#add(request.key) };
+    return { ...request, key: this.#addPrefix(request.key) };
   }
 
   range<Range extends { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array }>(
     request: Range,
   ): Range {
     const { key, rangeEnd } = request;
-    if (!rangeEnd || rangeEnd.length === 0) return { ...request, key: this.#add(key) };
+    if (!rangeEnd || rangeEnd.length === 0) return { ...request, key: this.#addPrefix(key) };
     const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
     return {
       ...request,
-      key: this.#add(key),
-      rangeEnd: isOpen ? prefixEnd(this.#prefix) : this.#add(rangeEnd),
+      key: this.#addPrefix(key),
+      rangeEnd: isOpen ? prefixEnd(this.#prefix) : this.#addPrefix(rangeEnd),
     };
   }
 
   txn({ compare, success, failure }: TxnRequest): TxnRequest {
     return {
       compare: compare.map((condition): Compare => this.range(condition)),
-      success: success.map((operation) => this.#operation(operation)),
-      failure: failure.map((operation) => this.#operation(operation)),
+      success: success.map((operation) => this.#prefixOp(operation)),
+      failure: failure.map((operation) => this.#prefixOp(operation)),
     };
   }
 
-  rangeResponse(response: RangeResponse): RangeResponse {
-    return { ...response, kvs: response.kvs.map((pair) => this.#pair(pair)) };
+  stripRangeResponse(response: RangeResponse): RangeResponse {
+    return { ...response, kvs: response.kvs.map((pair) => this.#stripPair(pair)) };
   }
 
-  putResponse(response: PutResponse): PutResponse {
+  stripPutResponse(response: PutResponse): PutResponse {
     const { prevKv } = response;
-    return prevKv ? { ...response, prevKv: this.#pair(prevKv) } : response;
+    return prevKv ? { ...response, prevKv: this.#stripPair(prevKv) } : response;
   }
 
-  deleteResponse(response: DeleteRangeResponse): DeleteRangeResponse {
-    return { ...response, prevKvs: response.prevKvs.map((pair) => this.#pair(pair)) };
+  stripDeleteResponse(response: DeleteRangeResponse): DeleteRangeResponse {
+    return { ...response, prevKvs: response.prevKvs.map((pair) => this.#stripPair(pair)) };
   }
 
-  txnResponse(response: TxnResponse): TxnResponse {
-    return { ...response, responses: response.responses.map((each) => this.#result(each)) };
+  stripTxnResponse(response: TxnResponse): TxnResponse {
+    return {
+      ...response,
+      responses: response.responses.map((each) => this.#stripResponseOp(each)),
+    };
   }
 
   watch(watch: StoreWatch): StoreWatch {
@@ -120,25 +125,25 @@ class Namespace {
 
   async *#batches(watch: StoreWatch): AsyncGenerator<WatchBatch> {
     for await (const batch of watch) {
-      yield { ...batch, events: batch.events.map((event) => this.#event(event)) };
+      yield { ...batch, events: batch.events.map((event) => this.#stripEvent(event)) };
     }
   }
 
   /** An empty key stays empty, so that the store refuses it. */
-  #add(key: Uint8Array): Uint8Array {
+  #addPrefix(key: Uint8Array): Uint8Array {
     return key.length === 0 ? key : concatBytes([this.#prefix, key]);
   }
 
-  #pair(pair: KeyValue): KeyValue {
-    return { ...pair, key: this.strip(pair.key) };
+  #stripPair(pair: KeyValue): KeyValue {
+    return { ...pair, key: this.stripPrefix(pair.key) };
   }
 
-  #event(event: Event): Event {
+  #stripEvent(event: Event): Event {
     const { kv, prevKv } = event;
-    return { ...event, kv: kv && this.#pair(kv), prevKv: prevKv && this.#pair(prevKv) };
+    return { ...event, kv: kv && this.#stripPair(kv), prevKv: prevKv && this.#stripPair(prevKv) };
   }
 
-  #operation({ request }: RequestOp): RequestOp {
+  #prefixOp({ request }: RequestOp): RequestOp {
     switch (request?.kind) {
       case "requestRange":
         return { request: { ...request, value: this.range(request.value) } };
@@ -153,16 +158,16 @@ class Namespace {
     }
   }
 
-  #result({ response }: ResponseOp): ResponseOp {
+  #stripResponseOp({ response }: ResponseOp): ResponseOp {
     switch (response?.kind) {
       case "responseRange":
-        return { response: { ...response, value: this.rangeResponse(response.value) } };
+        return { response: { ...response, value: this.stripRangeResponse(response.value) } };
       case "responsePut":
-        return { response: { ...response, value: this.putResponse(response.value) } };
+        return { response: { ...response, value: this.stripPutResponse(response.value) } };
       case "responseDeleteRange":
-        return { response: { ...response, value: this.deleteResponse(response.value) } };
+        return { response: { ...response, value: this.stripDeleteResponse(response.value) } };
       case "responseTxn":
-        return { response: { ...response, value: this.txnResponse(response.value) } };
+        return { response: { ...response, value: this.stripTxnResponse(response.value) } };
       case undefined:
         return { response };
     }

@@ -25,7 +25,7 @@ import {
 } from "../gen/rpc.js";
 
 /** A key in a queue. */
-export interface Place {
+export interface QueueEntry {
   readonly key: Uint8Array;
   /**
    * The revision in which the key was created. It defines the position in the queue, and proves
@@ -35,7 +35,7 @@ export interface Place {
   readonly lease: bigint;
 }
 
-export interface TakenPlace extends Place {
+export interface JoinResult extends QueueEntry {
   /** The previous pair if the lease was already in the queue. */
   readonly previous: KeyValue | undefined;
   readonly header: ResponseHeader | undefined;
@@ -59,7 +59,7 @@ export class Queue {
   }
 
   /** Joins the queue at its end. A lease that is already in the queue keeps its place and its value. */
-  async join(lease: bigint, value: Uint8Array): Promise<TakenPlace> {
+  async join(lease: bigint, value: Uint8Array): Promise<JoinResult> {
     const options = { signal: this.#signal };
     const owner = lease === 0n ? await this.#newLease() : lease;
     const key = concatBytes([this.#prefix, encodeUtf8(owner.toString(16))]);
@@ -78,7 +78,7 @@ export class Queue {
   }
 
   /** Resolves when all older keys have been deleted. The caller must check whether `place` itself still exists. */
-  async waitFor({ revision }: Place): Promise<void> {
+  async waitUntilFirst({ revision }: QueueEntry): Promise<void> {
     for (;;) {
       const { kvs, header } = await this.#oldestOrNewest(SortOrder.DESCEND, revision - 1);
       const [before] = kvs;
@@ -102,7 +102,7 @@ export class Queue {
    * Yields the values of whichever key is first in the queue. Intermediate values may be skipped,
    * but the latest value never is. Ends when the signal is aborted.
    */
-  async *firsts(): AsyncGenerator<{
+  async *watchFirst(): AsyncGenerator<{
     readonly header: ResponseHeader | undefined;
     readonly kv: KeyValue;
   }> {
@@ -176,7 +176,7 @@ export class Queue {
 /** Writes the value if `place` still exists. `succeeded` tells whether it did. */
 export function setValue(
   store: EtcdClient,
-  { key, revision, lease }: Place,
+  { key, revision, lease }: QueueEntry,
   value: Uint8Array,
 ): Promise<TxnResponse> {
   return store.txn({
@@ -188,7 +188,7 @@ export function setValue(
 /** Deletes the key, unless another owner has created it again. */
 export function leave(
   store: EtcdClient,
-  { key, revision }: Pick<Place, "key" | "revision">,
+  { key, revision }: Pick<QueueEntry, "key" | "revision">,
 ): Promise<TxnResponse> {
   const value = DeleteRangeRequest.create({ key });
   return store.txn({

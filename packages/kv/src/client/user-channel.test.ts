@@ -21,7 +21,7 @@ import { UserChannel } from "./user-channel.js";
 const USER = { name: "alice", password: "wonder" };
 
 /** A mock store that issues the tokens `t1`, `t2`, …. Only the latest one is valid. */
-function store({ isOn = true } = {}) {
+function mockStore({ isOn = true } = {}) {
   const tokens: (string | undefined)[] = [];
   let logins = 0;
   const channel = createMemoryChannel([], { clock: realClock() });
@@ -55,7 +55,7 @@ const get = (channel: Channel): Promise<RangeResponse> =>
   channel.unary(KvService.methods.range, RangeRequest.create({ key: encodeUtf8("a") }));
 
 it("logs in on the first call, and again when its token is no longer valid", async () => {
-  const { channel, tokens, expire } = store();
+  const { channel, tokens, expire } = mockStore();
   const alice = new UserChannel(channel, USER);
   await Promise.all([get(alice), get(alice)]);
   expire();
@@ -64,13 +64,13 @@ it("logs in on the first call, and again when its token is no longer valid", asy
 });
 
 it("sends no token if auth is disabled", async () => {
-  const { channel, tokens } = store({ isOn: false });
+  const { channel, tokens } = mockStore({ isOn: false });
   await get(new UserChannel(channel, USER));
   expect(tokens).toEqual([undefined]);
 });
 
 it("reopens a watch whose token has expired, although etcd 3.4 reports 'permission denied'", async () => {
-  const { channel, expire } = store();
+  const { channel, expire } = mockStore();
   const tokens: (string | undefined)[] = [];
   const duplex = (_method: unknown, { metadata }: CallOptions) => {
     tokens.push(metadata?.["token"]);

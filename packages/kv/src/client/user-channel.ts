@@ -39,7 +39,7 @@ export class UserChannel implements Channel {
     try {
       return await this.#channel.unary(method, request, withToken(options, await signedIn));
     } catch (error) {
-      if (!isStale(error)) throw error;
+      if (!isStaleTokenError(error)) throw error;
       this.#forget(signedIn);
       const again = await this.#signIn(options);
       return await this.#channel.unary(method, request, withToken(options, again));
@@ -106,7 +106,7 @@ export class UserChannel implements Channel {
     try {
       yield* responsesOf(await opened);
     } catch (error) {
-      if (!isStale(error)) throw error;
+      if (!isStaleTokenError(error)) throw error;
       this.#forget(signedIn);
       throw new RpcError(StatusCode.unavailable, error.message, { cause: error });
     }
@@ -176,7 +176,7 @@ async function* withoutStaleWatches<Response>(
   }
 }
 
-function isStale(error: unknown): error is RpcError {
+function isStaleTokenError(error: unknown): error is RpcError {
   return error instanceof RpcError && STALE.test(error.message);
 }
 

@@ -2,7 +2,7 @@
  * The questions that a member without data asks the other members over the peer port.
  * decide-bootstrap.ts evaluates the answers.
  */
-import type { LogPoint } from "@sagong/raft";
+import type { LogPosition } from "@sagong/raft";
 import {
   type Channel,
   implement,
@@ -33,10 +33,10 @@ const BootstrapService: {
 };
 
 /** The state from which a member answers bootstrap questions. */
-interface BootstrapWitness {
+interface BootstrapState {
   /** Whether this member also has no data and is waiting, like the asking member. */
   readonly isNew: (asking: bigint) => boolean;
-  readonly handleRejoin: (memberId: bigint) => LogPoint;
+  readonly handleRejoin: (memberId: bigint) => LogPosition;
   readonly knowsMember: (memberId: bigint) => boolean;
   /** Whether the member was removed and is no longer needed (membership.ts). */
   readonly mayLeave: (memberId: bigint) => boolean;
@@ -44,7 +44,7 @@ interface BootstrapWitness {
 
 export function createBootstrapService(
   { clusterId }: Pick<ClusterIdentity, "clusterId">,
-  witness: BootstrapWitness,
+  witness: BootstrapState,
 ): ServiceImplementation {
   return implement(BootstrapService, {
     ask: (request) => {
@@ -67,7 +67,7 @@ export function createBootstrapService(
 }
 
 /** Never rejects: a member that cannot be asked counts as silent. `channel` leads to its peer port. */
-export async function askToBootstrap(
+export async function queryBootstrap(
   channel: Channel,
   { clusterId, memberId }: ClusterIdentity,
   options: { readonly timeoutMs: number; readonly signal: AbortSignal },

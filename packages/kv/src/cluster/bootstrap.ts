@@ -12,12 +12,12 @@ import {
   TaskGroup,
   type Timer,
 } from "@sagong/base";
-import type { LogPoint } from "@sagong/raft";
+import type { LogPosition } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
 import { DataDirError } from "../disk/data-dir-error.js";
 import { StoreError } from "../errors/store-error.js";
 import type { Gate } from "../rpc/gate-calls.js";
-import { askToBootstrap } from "./bootstrap-service.js";
+import { queryBootstrap } from "./bootstrap-service.js";
 import { type BootstrapAnswer, type BootstrapInput, decideBootstrap } from "./decide-bootstrap.js";
 import type { ClusterIdentity, MemberIdentity } from "./identity.js";
 
@@ -33,7 +33,7 @@ interface BootstrapOptions {
   /**
    * Called when the member may join the group, starting at `point`. Resolves once it has joined.
    */
-  readonly onAdmitted: (point: LogPoint) => Promise<void>;
+  readonly onAdmitted: (point: LogPosition) => Promise<void>;
   /** Called if the member has taken part before. `onFatal` is called afterwards. */
   readonly onRefused: () => Promise<void>;
   /** Called if the member was removed from the group while it was waiting. */
@@ -99,7 +99,7 @@ export class Bootstrap implements Gate {
   /**
    * Called when a peer sends its own bootstrap query. Only members without data send such queries.
    */
-  onAskedBy(memberId: bigint): void {
+  onQueryFrom(memberId: bigint): void {
     const peer = this.#options.identity.members.find(({ id }) => id === memberId);
     // A direct answer from the peer takes precedence, because the peer's query may have been
     // delayed.
@@ -138,7 +138,7 @@ export class Bootstrap implements Gate {
     const backoff = new Backoff(RETRY);
     try {
       while (!signal.aborted) {
-        const answer = await askToBootstrap(channel, identity, { timeoutMs: TIMEOUT_MS, signal });
+        const answer = await queryBootstrap(channel, identity, { timeoutMs: TIMEOUT_MS, signal });
         if (signal.aborted) return;
         this.#answers.set(peer.name, answer);
         this.#decide();
@@ -155,7 +155,7 @@ export class Bootstrap implements Gate {
     const decision = decideBootstrap(this.#question);
     if (decision.kind === "wait") return;
     this.#end();
-    if (decision.kind === "refuse") return this.#refuseData();
+    if (decision.kind === "refuse") return this.#refuseDataDir();
     if (decision.kind === "leave") return this.#options.onRemoved();
     this.#tasks.run("admit", async () => {
       await this.#options.onAdmitted(decision.point);
@@ -164,11 +164,11 @@ export class Bootstrap implements Gate {
     });
   }
 
-  #refuseData(): void {
+  #refuseDataDir(): void {
     const { onRefused, onFatal } = this.#options;
     this.#tasks.run("refuse", async () => {
       await onRefused();
-      onFatal(this.#refusal());
+      onFatal(this.#refusalError());
     });
   }
 
@@ -196,7 +196,7 @@ export class Bootstrap implements Gate {
     for (const timer of this.#timers) timer.cancel();
   }
 
-  #refusal(): DataDirError {
+  #refusalError(): DataDirError {
     const { identity, root } = this.#options;
     const name = identity.members.find(({ id }) => id === identity.memberId)?.name ?? "";
     return new DataDirError(

@@ -63,14 +63,14 @@ describe("checkAdd()", () => {
 });
 
 describe("checkRemove()", () => {
-  it("allows removing a member only if the remaining ones form a healthy majority", () => {
+  it("allows removing a member only if the remaining members form a healthy majority", () => {
     const connectedMs = (id: bigint): number | undefined => (id === 3n ? undefined : 60_000);
     checkRemove(view(THREE), 2n);
     checkRemove(view(THREE, { connectedMs }), 3n);
     expect(() => checkRemove(view(THREE, { connectedMs }), 2n)).toThrow("unhealthy cluster");
   });
 
-  it("rejects an unknown member and the last started member", () => {
+  it("rejects removing an unknown member or the last started member", () => {
     expect(() => checkRemove(view(THREE), 7n)).toThrow("member not found");
     expect(() => checkRemove(view([member(1n)]), 1n)).toThrow("not enough started members");
   });
@@ -82,7 +82,7 @@ describe("checkRemove()", () => {
 });
 
 describe("checkUpdate()", () => {
-  it("rejects another member's URLs, but accepts the member's own", () => {
+  it("rejects another member's URLs, but accepts the member's own URLs", () => {
     checkUpdate(view(THREE), { id: 2n, peerUrls: ["http://h:2"] });
     const other = { id: 2n, peerUrls: ["http://h:3"] };
     expect(() => checkUpdate(view(THREE), other)).toThrow("Peer URLs already exists");

@@ -6,7 +6,7 @@ import { loadStoreConfig } from "../config/load-store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
 import { claimDataDir, hasIdentity, identityOf, recordRefusal } from "./data-dir.js";
-import { type ClusterIdentity, identify } from "./identity.js";
+import { type ClusterIdentity, deriveIdentity } from "./identity.js";
 
 let root: string;
 let disk: MemberDisk;
@@ -48,12 +48,12 @@ describe("identityOf()", () => {
     await disk.prepare();
   });
 
-  it("follows the flags if the directory is new", async () => {
-    expect(await identityOf(first, disk)).toEqual(identify(first));
+  it("derives the identity from the flags if the directory is new", async () => {
+    expect(await identityOf(first, disk)).toEqual(deriveIdentity(first));
   });
 
-  it("keeps the ids of the first start when the members have moved to other URLs", async () => {
-    const identity = identify(first);
+  it("keeps the IDs from the first start after the members have moved to other URLs", async () => {
+    const identity = deriveIdentity(first);
     await claimDataDir(disk, { identity, isEmpty: true });
     const moved = await identityOf(configOf("a", "a=http://h:11,b=http://h:12"), disk);
     expect(moved).toMatchObject({ clusterId: identity.clusterId, memberId: identity.memberId });
@@ -66,9 +66,9 @@ describe("identityOf()", () => {
   });
 
   it.each(["a=http://h:1,c=http://h:3", "a=http://h:1", "a=http://h:1,b=http://h:2,c=http://h:3"])(
-    "lets claimDataDir() reject a different member list, %s",
+    "returns an identity that claimDataDir() rejects if the member list changes to %s",
     async (initialCluster) => {
-      await claimDataDir(disk, { identity: identify(first), isEmpty: true });
+      await claimDataDir(disk, { identity: deriveIdentity(first), isEmpty: true });
       const other = await identityOf(configOf("a", initialCluster), disk);
       await expect(claimDataDir(disk, { identity: other, isEmpty: false })).rejects.toThrow(
         /belongs to cluster/,
@@ -76,8 +76,8 @@ describe("identityOf()", () => {
     },
   );
 
-  it("lets claimDataDir() reject another member's directory", async () => {
-    await claimDataDir(disk, { identity: identify(first), isEmpty: true });
+  it("returns an identity that claimDataDir() rejects for another member's directory", async () => {
+    await claimDataDir(disk, { identity: deriveIdentity(first), isEmpty: true });
     const other = await identityOf(configOf("b", "a=http://h:1,b=http://h:2"), disk);
     await expect(claimDataDir(disk, { identity: other, isEmpty: false })).rejects.toThrow(
       /belongs to member .* \(a\) of this cluster/,

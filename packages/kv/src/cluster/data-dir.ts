@@ -4,11 +4,11 @@
  * implementation decides where it is stored.
  */
 import { assertDefined } from "@sagong/base";
-import type { LogPoint } from "@sagong/raft";
+import type { LogPosition } from "@sagong/raft";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
 import type { MemberDisk } from "../disk/member-disk.js";
-import { type ClusterIdentity, identify, idText, type MemberIdentity } from "./identity.js";
+import { type ClusterIdentity, deriveIdentity, idText, type MemberIdentity } from "./identity.js";
 
 /**
  * Returns the identity of the configured member. As in etcd, ids are fixed at the first start,
@@ -19,7 +19,7 @@ export async function identityOf(
   config: StoreConfig,
   disk: Pick<MemberDisk, "root" | "identityFile" | "readIdentity">,
 ): Promise<ClusterIdentity> {
-  const configured = identify(config);
+  const configured = deriveIdentity(config);
   const recorded = await readIdentity(disk);
   const self = recorded?.members.find(({ id }) => id === recorded.memberId);
   if (!recorded || self?.name !== config.name) return configured;
@@ -33,7 +33,7 @@ export async function identityOf(
     members.length === configured.members.length &&
     members.every(({ peerUrls }) => peerUrls.length > 0) &&
     // Ids depend on the URLs at that time and on the cluster's token, which must be unchanged.
-    idText(identify({ ...config, initialCluster: recorded.members }).clusterId) ===
+    idText(deriveIdentity({ ...config, initialCluster: recorded.members }).clusterId) ===
       recorded.clusterId;
   if (!isSameGroup) return configured;
   return { ...toIdentity(recorded), members };
@@ -49,7 +49,7 @@ export async function readRecordedIdentity(disk: MemberDisk): Promise<ClusterIde
  * Records that the cluster consists only of this member. Other members can no longer provide
  * missing data, so a rejoin point is dropped.
  */
-export async function recordAlone(disk: MemberDisk, self: MemberIdentity): Promise<void> {
+export async function recordSingleMember(disk: MemberDisk, self: MemberIdentity): Promise<void> {
   const recorded = assertDefined(await readIdentity(disk), "a member that is there has its record");
   const { version, clusterId, memberId } = recorded;
   const members = [toMemberRecord(self)];
@@ -81,10 +81,10 @@ export async function recordMembers(
 export async function claimDataDir(
   disk: MemberDisk,
   claim: { readonly identity: ClusterIdentity; readonly isEmpty: boolean },
-): Promise<LogPoint | undefined> {
+): Promise<LogPosition | undefined> {
   const recorded = await readIdentity(disk);
   if (recorded && !(recorded.isRefused && claim.isEmpty)) {
-    compare(disk, recorded, claim.identity);
+    checkIdentityMatches(disk, recorded, claim.identity);
     return recorded.rejoinPoint;
   }
   if (!claim.isEmpty) {
@@ -121,7 +121,7 @@ export async function readRefusedIdentity(
 }
 
 /** Resolves when `point` is on disk, so that every later start finds it (raft/core/rejoin-after-disk-loss.ts). */
-export async function recordRejoinPoint(disk: MemberDisk, rejoinPoint: LogPoint): Promise<void> {
+export async function recordRejoinPoint(disk: MemberDisk, rejoinPoint: LogPosition): Promise<void> {
   const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
   await write(disk, { ...recorded, rejoinPoint });
 }
@@ -140,7 +140,7 @@ interface IdentityRecord {
     readonly peerUrls: readonly string[];
   }[];
   /** The rejoin point of a member that has come back without its data. */
-  readonly rejoinPoint?: LogPoint;
+  readonly rejoinPoint?: LogPosition;
   /** The cluster's members have been added, removed or moved, so the flags no longer describe them. */
   readonly isSettled?: boolean;
   /** The member has no data but had taken part before. It waits for a decision of its operator. */
@@ -172,7 +172,11 @@ function toMemberRecord({ id, name, peerUrls }: MemberIdentity): MemberRecord {
   return { id: idText(id), name, peerUrls };
 }
 
-function compare(disk: MemberDisk, recorded: IdentityRecord, identity: ClusterIdentity): void {
+function checkIdentityMatches(
+  disk: MemberDisk,
+  recorded: IdentityRecord,
+  identity: ClusterIdentity,
+): void {
   const clusterId = idText(identity.clusterId);
   if (recorded.clusterId !== clusterId) {
     const members = recorded.members.map(({ name, peerUrls }) => `${name}=${peerUrls.join("|")}`);

@@ -28,7 +28,7 @@ describe("decideBootstrap()", () => {
     expect(decide([fresh, begunAnswer(0, { term: 0 })])).toEqual({ kind: "begin", point: NOTHING });
   });
 
-  it("bootstraps a new cluster with a majority after waiting for the others", () => {
+  it("bootstraps a new cluster with a majority after waiting for the missing members", () => {
     expect(decide([fresh, silent])).toEqual({ kind: "wait", for: "m3 (refused)" });
     expect(decide([fresh, silent], { hasWaited: true }).kind).toBe("begin");
     expect(decide([silent, silent], { hasWaited: true })).toEqual({
@@ -37,7 +37,7 @@ describe("decideBootstrap()", () => {
     });
   });
 
-  it("waits for every other member if the cluster has data", () => {
+  it("waits for all other members if the cluster already has data", () => {
     const waits = { kind: "wait", for: "m3 (refused)" };
     expect(decide([begunAnswer(7), silent], { hasWaited: true })).toEqual(waits);
     expect(
@@ -52,11 +52,11 @@ describe("decideBootstrap()", () => {
     });
   });
 
-  it("refuses a member that has participated before, even if other peers are silent", () => {
+  it("refuses a member that has participated before, even if some peers do not respond", () => {
     expect(decide([begunAnswer(7, { knowsMember: true }), silent])).toEqual({ kind: "refuse" });
   });
 
-  it("lets a member that has participated before rejoin if the operator asks to refill it", () => {
+  it("lets a former participant rejoin if the operator asks to refill its data", () => {
     const answers = [begunAnswer(7, { knowsMember: true }), begunAnswer(6)];
     expect(decide(answers, { mayHaveBegun: true })).toEqual({
       kind: "begin",
@@ -72,7 +72,7 @@ describe("decideBootstrap()", () => {
     expect(decide([begunAnswer(7, { knowsMember: true })])).toEqual({ kind: "refuse" });
   });
 
-  it("leaves a cluster that has removed it, even if other peers are silent", () => {
+  it("leaves if a peer reports that this member was removed, even if other peers do not respond", () => {
     expect(decide([{ kind: "removed" }, silent])).toEqual({ kind: "leave" });
   });
 

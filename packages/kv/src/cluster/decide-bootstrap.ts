@@ -22,7 +22,7 @@
  * This check cannot recognise one case: a majority has no data (some members were emptied, others
  * never started), and the members with data are silent. That looks like a new group.
  */
-import { furthestLogPoint, type LogPoint, majorityOf } from "@sagong/raft";
+import { furthestLogPoint, type LogPosition, majorityOf } from "@sagong/raft";
 
 export type BootstrapAnswer =
   /** The peer gave no usable answer. `why` is used in messages. */
@@ -33,7 +33,7 @@ export type BootstrapAnswer =
   | { readonly kind: "removed" }
   | {
       readonly kind: "begun";
-      readonly point: LogPoint;
+      readonly point: LogPosition;
       /** The member that asks has published client URLs before. */
       readonly knowsMember: boolean;
     };
@@ -48,7 +48,7 @@ export interface BootstrapInput {
 }
 
 type BootstrapDecision =
-  | { readonly kind: "begin"; readonly point: LogPoint }
+  | { readonly kind: "begin"; readonly point: LogPosition }
   /** The member has taken part before. */
   | { readonly kind: "refuse" }
   /** The member no longer belongs to the group. */
@@ -58,7 +58,7 @@ type BootstrapDecision =
 export function decideBootstrap(question: BootstrapInput): BootstrapDecision {
   const { answers, mayHaveBegun, hasWaited } = question;
   const silent: string[] = [];
-  const points: LogPoint[] = [];
+  const points: LogPosition[] = [];
   let isKnown = false;
   for (const [name, answer] of answers) {
     if (answer.kind === "removed") return { kind: "leave" };

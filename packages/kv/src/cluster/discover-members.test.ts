@@ -8,7 +8,7 @@ import type { StoreConfig } from "../config/store-config.js";
 import { memoryMemberDisk } from "../disk/memory-member-disk.js";
 import { claimDataDir } from "./data-dir.js";
 import { type NameService, withDiscoveredMembers } from "./discover-members.js";
-import { identify } from "./identity.js";
+import { deriveIdentity } from "./identity.js";
 
 const SRV = 33;
 const ADDRESSES = new Map([
@@ -26,7 +26,9 @@ afterEach(() => {
 /**
  * Starts a DNS server on loopback with these SRV records, and returns a name service that uses it.
  */
-async function namesOf(records: Readonly<Record<string, readonly string[]>>): Promise<NameService> {
+async function startDnsServer(
+  records: Readonly<Record<string, readonly string[]>>,
+): Promise<NameService> {
   const socket = createSocket("udp4");
   server = socket;
   socket.on("message", (query, { port, address }) => {
@@ -81,8 +83,8 @@ function configOf(...args: string[]): StoreConfig {
 }
 
 describe("withDiscoveredMembers()", () => {
-  it("creates a member for each SRV record, and finds itself by its address", async () => {
-    const names = await namesOf({
+  it("creates a member for each SRV record, and identifies the local member by its address", async () => {
+    const names = await startDnsServer({
       "_etcd-server._tcp.example.test": ["m1.test:2380", "m2.test:2380"],
     });
     const config = configOf("--initial-advertise-peer-urls=http://10.0.0.2:2380");
@@ -95,8 +97,10 @@ describe("withDiscoveredMembers()", () => {
     expect(found.initialAdvertisePeerUrls).toEqual(["http://m2.test:2380"]);
   });
 
-  it("queries other names with --discovery-srv-name, and uses TLS if available", async () => {
-    const names = await namesOf({ "_etcd-server-ssl-x._tcp.example.test": ["localhost:2380"] });
+  it("queries different SRV names if --discovery-srv-name is set, and uses TLS if available", async () => {
+    const names = await startDnsServer({
+      "_etcd-server-ssl-x._tcp.example.test": ["localhost:2380"],
+    });
     const url = "--initial-advertise-peer-urls=https://localhost:2380";
     const config = configOf("--discovery-srv-name=x", url);
     const disk = memoryMemberDisk();
@@ -104,8 +108,8 @@ describe("withDiscoveredMembers()", () => {
     expect(found.initialCluster).toEqual([{ name: "b", peerUrls: ["https://localhost:2380"] }]);
   });
 
-  it("refuses records without this member, and a domain without records", async () => {
-    const names = await namesOf({ "_etcd-server._tcp.example.test": ["m1.test:2380"] });
+  it("fails if the records do not include this member, or if the domain has no records", async () => {
+    const names = await startDnsServer({ "_etcd-server._tcp.example.test": ["m1.test:2380"] });
     const around = { logger: silentLogger, names, disk: memoryMemberDisk() };
     await expect(withDiscoveredMembers(configOf(), around)).rejects.toThrow(
       'cannot find local etcd member "b" in SRV records: none of http://m1.test:2380 is at',
@@ -120,7 +124,7 @@ describe("withDiscoveredMembers()", () => {
     const members = [{ name: "b", peerUrls: ["http://m2.test:2380"] }];
     const disk = memoryMemberDisk();
     const before = { ...configOf(), initialCluster: members };
-    await claimDataDir(disk, { identity: identify(before), isEmpty: true });
+    await claimDataDir(disk, { identity: deriveIdentity(before), isEmpty: true });
     const names: NameService = {
       resolveSrv: () => Promise.reject(new Error("asked")),
       lookup: () => Promise.reject(new Error("asked")),
@@ -130,7 +134,7 @@ describe("withDiscoveredMembers()", () => {
   });
 
   it("treats a host name and its address as equal, as etcd does", async () => {
-    const names = await namesOf({});
+    const names = await startDnsServer({});
     const around = { logger: silentLogger, names, disk: memoryMemberDisk() };
     const cluster = "--initial-cluster=b=http://m2.test:2380";
     const load = (url: string): StoreConfig =>

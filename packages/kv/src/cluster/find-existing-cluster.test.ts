@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import { loadStoreConfig } from "../config/load-store-config.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { ClusterService, type MemberListRequest } from "../gen/rpc.js";
-import { createNewcomerService, findExistingCluster } from "./find-existing-cluster.js";
-import { identify } from "./identity.js";
+import { createJoiningMemberService, findExistingCluster } from "./find-existing-cluster.js";
+import { deriveIdentity } from "./identity.js";
 
 const CLUSTER = "a=http://h:1,b=http://h:2,c=http://h:3";
 
@@ -33,7 +33,7 @@ async function elapse(clock: VirtualClock, durationMs: number): Promise<void> {
  * Starts the search on member a. `peers` has the services of b and c, or undefined if a member does
  * not answer.
  */
-function start(
+function startSearch(
   peers: Readonly<Record<string, ServiceImplementation | undefined>>,
   signal?: AbortSignal,
 ) {
@@ -53,27 +53,27 @@ function start(
 
 describe("findExistingCluster()", () => {
   it("treats the cluster as new as soon as all other members report no data", async () => {
-    const { clock, found } = start({
-      b: createNewcomerService(configOf("b", "http://h:2")),
-      c: createNewcomerService(configOf("c", "http://h:3")),
+    const { clock, found } = startSearch({
+      b: createJoiningMemberService(configOf("b", "http://h:2")),
+      c: createJoiningMemberService(configOf("c", "http://h:3")),
     });
-    expect(await found).toEqual(identify(CONFIG));
+    expect(await found).toEqual(deriveIdentity(CONFIG));
     expect(clock.monotonicMs()).toBeLessThan(1_000);
   });
 
-  it("gets its identity from a member with data, regardless of the third member", async () => {
+  it("gets the identity from any member that has data, regardless of the third member's state", async () => {
     const header = { clusterId: 7n, memberId: 2n, revision: 0, raftTerm: 1 };
     const members = [
       { id: 99n, name: "a", peerUrls: ["http://h:1"], clientUrls: [], isLearner: false },
     ];
-    const { found } = start({
+    const { found } = startSearch({
       b: implement(ClusterService, { memberList: () => ({ header, members }) }),
-      c: createNewcomerService(configOf("c", "http://h:3")),
+      c: createJoiningMemberService(configOf("c", "http://h:3")),
     });
     expect(await found).toMatchObject({ clusterId: 7n, memberId: 99n, isSettled: true });
   });
 
-  it("uses the newly added member's ID, not a stale one from a lagging peer", async () => {
+  it("uses the newly added member's ID, not a stale ID from a lagging peer", async () => {
     const header = { clusterId: 7n, memberId: 2n, revision: 0, raftTerm: 1 };
     const listed = { name: "a", peerUrls: ["http://h:1"], clientUrls: [], isLearner: false };
     const behind = implement(ClusterService, {
@@ -82,29 +82,29 @@ describe("findExistingCluster()", () => {
         members: [{ ...listed, id: linearizable ? 99n : 98n }],
       }),
     });
-    const { found } = start({ b: behind, c: behind });
+    const { found } = startSearch({ b: behind, c: behind });
     expect(await found).toMatchObject({ memberId: 99n });
   });
 
-  it("waits indefinitely for members that know it, until it is cancelled", async () => {
+  it("keeps waiting for a peer that lists this member, until the wait is cancelled", async () => {
     const header = { clusterId: 7n, memberId: 2n, revision: 0, raftTerm: 1 };
     const self = { id: 99n, name: "", peerUrls: ["http://h:1"], clientUrls: [], isLearner: false };
     const peers: Record<string, ServiceImplementation | undefined> = {};
-    const { clock, records, found } = start(peers);
+    const { clock, records, found } = startSearch(peers);
     await elapse(clock, 130_000);
     expect(records).toHaveLength(3);
     peers["c"] = implement(ClusterService, { memberList: () => ({ header, members: [self] }) });
     await elapse(clock, 1_000);
     expect(await found).toMatchObject({ clusterId: 7n, memberId: 99n });
     const stopping = new AbortController();
-    const other = start({}, stopping.signal);
+    const other = startSearch({}, stopping.signal);
     stopping.abort(new Error("stopped"));
     await expect(other.found).rejects.toThrow("stopped");
   });
 
-  it("logs a silent peer within two seconds, and starts without it after ten", async () => {
-    const { clock, records, found } = start({
-      b: createNewcomerService(configOf("b", "http://h:2")),
+  it("logs an unresponsive peer within two seconds, and starts without it after ten seconds", async () => {
+    const { clock, records, found } = startSearch({
+      b: createJoiningMemberService(configOf("b", "http://h:2")),
     });
     await elapse(clock, 2_000);
     expect(records).toMatchObject([
@@ -114,6 +114,6 @@ describe("findExistingCluster()", () => {
       },
     ]);
     await elapse(clock, 10_000);
-    expect(await found).toEqual(identify(CONFIG));
+    expect(await found).toEqual(deriveIdentity(CONFIG));
   });
 });

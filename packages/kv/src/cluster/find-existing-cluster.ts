@@ -22,8 +22,8 @@ import {
   type MemberListRequest,
   type MemberListResponse,
 } from "../gen/rpc.js";
-import { askToBootstrap, createBootstrapService } from "./bootstrap-service.js";
-import { type ClusterIdentity, identify, type MemberIdentity } from "./identity.js";
+import { queryBootstrap, createBootstrapService } from "./bootstrap-service.js";
+import { type ClusterIdentity, deriveIdentity, type MemberIdentity } from "./identity.js";
 
 interface FindClusterOptions {
   readonly connectPeer: (peer: MemberIdentity) => Channel | undefined;
@@ -51,8 +51,8 @@ type Answer =
   | { readonly kind: "silent"; readonly why: string };
 
 /** The service on the peer port of a member that is looking for its cluster. */
-export function createNewcomerService(config: StoreConfig): ServiceImplementation {
-  return createBootstrapService(identify(config), {
+export function createJoiningMemberService(config: StoreConfig): ServiceImplementation {
+  return createBootstrapService(deriveIdentity(config), {
     isNew: () => true,
     handleRejoin: () => ({ term: 0, lastTerm: 0, lastIndex: 0 }),
     knowsMember: () => false,
@@ -68,7 +68,7 @@ export async function findExistingCluster(
   config: StoreConfig,
   options: FindClusterOptions,
 ): Promise<ClusterIdentity> {
-  const configured = identify(config);
+  const configured = deriveIdentity(config);
   const peers = configured.members.filter(({ id }) => id !== configured.memberId);
   const { clock, logger, signal } = options;
   const startMs = clock.monotonicMs();
@@ -86,7 +86,7 @@ export async function findExistingCluster(
       const found = answer.kind === "members" && identityIn(answer.list, configured);
       if (found) return found;
     }
-    if (answers.every(({ kind }) => kind === "members")) throw notAMember(configured);
+    if (answers.every(({ kind }) => kind === "members")) throw notAMemberError(configured);
     const nowMs = clock.monotonicMs();
     const newCount = 1 + answers.filter(({ kind }) => kind === "new").length;
     const isMajority = newCount > configured.members.length / 2;
@@ -97,7 +97,7 @@ export async function findExistingCluster(
     if (nowMs >= tellMs) {
       tellMs = nowMs + TELL_AGAIN_MS;
       logger.warn("could not retrieve cluster information from the given URLs yet", {
-        silent: describeSilent(peers, answers),
+        silent: describeUnansweredPeers(peers, answers),
         advice: "start these members, or a new cluster with --initial-cluster-state=new",
       });
     }
@@ -125,7 +125,7 @@ async function ask(
     // A member that is also looking for its cluster has no member list, but answers the bootstrap
     // question.
     const { signal } = new AbortController();
-    const answer = await askToBootstrap(channel, self, { ...options, signal });
+    const answer = await queryBootstrap(channel, self, { ...options, signal });
     if (answer.kind === "new" || answer.kind === "silent") return answer;
     // The answer refers to the id computed from the flags. It proves nothing, because this member's
     // real id may differ.
@@ -135,7 +135,10 @@ async function ask(
   }
 }
 
-function describeSilent(peers: readonly MemberIdentity[], answers: readonly Answer[]): string {
+function describeUnansweredPeers(
+  peers: readonly MemberIdentity[],
+  answers: readonly Answer[],
+): string {
   const silent = peers.flatMap(({ name, peerUrls }, i) => {
     const answer = answers[i];
     return answer?.kind === "silent" ? [`${name}=${peerUrls.join("|")} (${answer.why})`] : [];
@@ -148,7 +151,7 @@ function identityIn(
   configured: ClusterIdentity,
 ): ClusterIdentity | undefined {
   const self = configured.members.find(({ id }) => id === configured.memberId);
-  const found = self && members.find((member) => isAt(member, self.peerUrls));
+  const found = self && members.find((member) => hasPeerUrls(member, self.peerUrls));
   if (!header || !found) return undefined;
   const isSame = header.clusterId === configured.clusterId && found.id === configured.memberId;
   if (isSame) return configured;
@@ -157,18 +160,18 @@ function identityIn(
     memberId: found.id,
     members: members.map(({ id, name, peerUrls }) => ({
       id,
-      name: configured.members.find((one) => isAt(one, peerUrls))?.name ?? name,
+      name: configured.members.find((one) => hasPeerUrls(one, peerUrls))?.name ?? name,
       peerUrls,
     })),
     isSettled: true,
   };
 }
 
-function isAt({ peerUrls }: Pick<Member, "peerUrls">, urls: readonly string[]): boolean {
+function hasPeerUrls({ peerUrls }: Pick<Member, "peerUrls">, urls: readonly string[]): boolean {
   return peerUrls.toSorted().join() === urls.toSorted().join();
 }
 
-function notAMember({ members, memberId }: ClusterIdentity): DataDirError {
+function notAMemberError({ members, memberId }: ClusterIdentity): DataDirError {
   const self = members.find(({ id }) => id === memberId);
   const urls = self?.peerUrls.join(",") ?? "";
   return new DataDirError(

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { loadStoreConfig } from "../config/load-store-config.js";
-import { identify, idText } from "./identity.js";
+import { deriveIdentity, idText } from "./identity.js";
 
 function identityOf(...args: string[]) {
   const loaded = loadStoreConfig(args, {});
   if (loaded.kind !== "config") throw new Error(JSON.stringify(loaded));
-  return identify(loaded.config);
+  return deriveIdentity(loaded.config);
 }
 
-describe("identify()", () => {
+describe("deriveIdentity()", () => {
   it("computes the same IDs as etcd 3.4.23 for the same flags", () => {
     const identity = identityOf(
       "--initial-cluster=default=http://127.0.0.1:23792",
@@ -31,7 +31,7 @@ describe("identify()", () => {
     expect(secure.members[0]?.peerUrls).toEqual([expect.stringMatching(/^https:/)]);
   });
 
-  it("gives all members the same cluster ID, which differs by token", () => {
+  it("gives all members the same cluster ID, which depends on the cluster token", () => {
     const cluster = "--initial-cluster=a=http://h:1,b=http://h:2,c=http://h:3";
     const a = identityOf("--name=a", cluster, "--initial-advertise-peer-urls=http://h:1");
     const b = identityOf("--name=b", cluster, "--initial-advertise-peer-urls=http://h:2");

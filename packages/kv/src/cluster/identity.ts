@@ -26,7 +26,7 @@ export interface ClusterIdentity {
 }
 
 /** `config` must have passed `checkStoreConfig`: the member's own name is among the initial members. */
-export function identify(config: StoreConfig): ClusterIdentity {
+export function deriveIdentity(config: StoreConfig): ClusterIdentity {
   const members = config.initialCluster
     .map(({ name, peerUrls }) => ({
       id: memberIdOf(peerUrls, config.initialClusterToken),

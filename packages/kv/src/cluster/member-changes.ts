@@ -52,12 +52,12 @@ interface MemberChangesOptions {
   readonly timeoutMs: number;
 }
 
-interface Plan extends GroupChange {
+interface ChangePlan extends GroupChange {
   readonly peerUrls?: readonly string[];
   readonly check: (view: ClusterView) => void;
 }
 
-interface Answer {
+interface MembersResponse {
   readonly header: ResponseHeader | undefined;
   readonly members: readonly Member[];
 }
@@ -87,7 +87,7 @@ export class MemberChanges {
   async add(request: MemberAddRequest): Promise<MemberAddResponse> {
     const { peerUrls, isLearner } = request;
     const id = randomId(this.#options.random);
-    const plan: Plan = {
+    const plan: ChangePlan = {
       kind: isLearner ? "add-learner" : "add-voter",
       id,
       peerUrls: peerUrls.toSorted(), // etcd sorts the URLs of a new member, too.
@@ -102,7 +102,7 @@ export class MemberChanges {
 
   remove(request: MemberRemoveRequest): Promise<MemberRemoveResponse> {
     const { id } = request;
-    const plan: Plan = { kind: "remove", id, check: (view) => checkRemove(view, id) };
+    const plan: ChangePlan = { kind: "remove", id, check: (view) => checkRemove(view, id) };
     return this.#applyPlan(plan, (channel, options) =>
       channel.unary(ClusterService.methods.memberRemove, request, options),
     );
@@ -110,7 +110,7 @@ export class MemberChanges {
 
   update(request: MemberUpdateRequest): Promise<MemberUpdateResponse> {
     const { id, peerUrls } = request;
-    const plan: Plan = {
+    const plan: ChangePlan = {
       kind: "update",
       id,
       peerUrls,
@@ -123,7 +123,7 @@ export class MemberChanges {
 
   promote(request: MemberPromoteRequest): Promise<MemberPromoteResponse> {
     const { id } = request;
-    const plan: Plan = { kind: "promote", id, check: (view) => checkPromote(view, id) };
+    const plan: ChangePlan = { kind: "promote", id, check: (view) => checkPromote(view, id) };
     return this.#applyPlan(plan, (channel, options) =>
       channel.unary(ClusterService.methods.memberPromote, request, options),
     );
@@ -138,10 +138,10 @@ export class MemberChanges {
     this.#closing.abort(new StoreError("stopped"));
   }
 
-  async #applyPlan<Response extends Answer>(
-    plan: Plan,
+  async #applyPlan<Response extends MembersResponse>(
+    plan: ChangePlan,
     forward: Forward<Response>,
-  ): Promise<Response | Answer> {
+  ): Promise<Response | MembersResponse> {
     const { raft, memberId, clock, timeoutMs, header, membership, channelTo } = this.#options;
     const { signal } = this.#closing;
     const endMs = clock.monotonicMs() + timeoutMs;
@@ -170,7 +170,10 @@ export class MemberChanges {
    * Resolves when the change is applied. Returns undefined if raft does not accept it at the
    * moment. Throws the errors of etcd's checks.
    */
-  #propose({ kind, id, peerUrls = [], check }: Plan, timeoutMs: number): Promise<void> | undefined {
+  #propose(
+    { kind, id, peerUrls = [], check }: ChangePlan,
+    timeoutMs: number,
+  ): Promise<void> | undefined {
     const { raft, random } = this.#options;
     // Older releases do not support membership changes, and stop when they see such an entry.
     const hasOlder = raft.hasOlderPeers();

@@ -71,7 +71,7 @@ export class MembershipFollower {
     const { identity, membership, transport } = this.#options;
     const { memberId } = identity;
     if (!membership.hasChanged) return;
-    if (membership.isRemoved(memberId)) this.#endService();
+    if (membership.isRemoved(memberId)) this.#stopServing();
     const members = membership.list();
     // Keeps the current peers, as stored in the data folder, if the list is not usable yet. Either
     // this member was removed, or it is still replaying old changes from its log. During a replay,
@@ -84,7 +84,7 @@ export class MembershipFollower {
         .filter(({ id }) => id !== memberId)
         .map(({ id, peerUrls }) => ({ nodeId: id, url: peerUrls[0] ?? "" })),
     );
-    this.#tasks.run("record members", () => this.#record());
+    this.#tasks.run("record members", () => this.#persistMembers());
   }
 
   async close(): Promise<void> {
@@ -94,7 +94,7 @@ export class MembershipFollower {
   }
 
   /** Writes the records in sequence, so that the last write has the latest members. */
-  #record(): Promise<void> {
+  #persistMembers(): Promise<void> {
     const { disk, membership, identity } = this.#options;
     this.#recorded = this.#recorded.then(() =>
       // Until a member has published its name, the name is known only from that member's flags.
@@ -128,7 +128,7 @@ export class MembershipFollower {
     });
   }
 
-  #endService(): void {
+  #stopServing(): void {
     if (this.#isOutside) return;
     this.#isOutside = true;
     this.#options.onRemoved();
@@ -136,7 +136,7 @@ export class MembershipFollower {
 
   /** Called when a peer reports that this member was removed and may leave. */
   leave(): void {
-    this.#endService();
+    this.#stopServing();
     const { clock, raft, identity, disk, onFatal } = this.#options;
     this.#leaveTimer ??= clock.schedule(LAST_WORDS_MS, () => {
       this.#leaveTimer = undefined;

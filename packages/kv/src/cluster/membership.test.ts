@@ -33,11 +33,11 @@ describe("Membership", () => {
     const restarted = new Membership(identity, backend);
     restarted.load(backend.pairs());
     expect(restarted.list()).toMatchObject(expected);
-    expect(restarted.knows(attributes)).toBe(true);
-    expect(restarted.knows({ ...attributes, clientUrls: ["http://other:3"] })).toBe(false);
+    expect(restarted.hasAttributes(attributes)).toBe(true);
+    expect(restarted.hasAttributes({ ...attributes, clientUrls: ["http://other:3"] })).toBe(false);
   });
 
-  it("follows the Raft configuration across a restart and a snapshot from another member", () => {
+  it("matches the Raft configuration after a restart and after another member's snapshot", () => {
     const backend = new MemoryBackend();
     const membership = new Membership(identity, backend);
     const change = (index: number, confState: ConfState, context: Partial<MemberChange>): void => {

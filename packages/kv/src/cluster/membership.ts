@@ -10,7 +10,7 @@ import { type ConfState, type Entry, readChange } from "@sagong/raft";
 import type { Member } from "../gen/rpc.js";
 import { GroupRecord, MemberAttributes, MemberChange } from "../gen/store.js";
 import { type Backend, GROUP_KEY, SPACE_MEMBER } from "../mvcc/backend.js";
-import { openSealed, sealValue } from "../mvcc/checksummed-value.js";
+import { decodeWithChecksum, sealValue } from "../mvcc/checksummed-value.js";
 import type { ClusterIdentity } from "./identity.js";
 
 export class Membership {
@@ -33,7 +33,11 @@ export class Membership {
         this.#group = readGroup(value);
         continue;
       }
-      const attributes = openSealed([key, value], () => "a member's attributes", MemberAttributes);
+      const attributes = decodeWithChecksum(
+        [key, value],
+        () => "a member's attributes",
+        MemberAttributes,
+      );
       this.#attributes.set(attributes.memberId, attributes);
     }
   }
@@ -69,7 +73,7 @@ export class Membership {
    * Makes `memberId` the only member. This is an operator's command and has no log entry. The
    * caller commits the batch.
    */
-  forceAlone(memberId: bigint): void {
+  forceSingleMember(memberId: bigint): void {
     const lost = this.list().flatMap(({ id }) => (id === memberId ? [] : [id]));
     const removed = [...(this.#group?.removed ?? []), ...lost];
     this.#putGroup({ voters: [memberId], learners: [], removed, leaving: 0n });
@@ -165,12 +169,12 @@ export class Membership {
   }
 
   /** Whether the member has ever taken part. Every member begins by publishing its client URLs. */
-  hasServed(id: bigint): boolean {
+  hasPublished(id: bigint): boolean {
     return (this.#attributes.get(id)?.name ?? "") !== "";
   }
 
   /** Whether the cluster already knows these attributes. */
-  knows({ memberId, name, clientUrls }: MemberAttributes): boolean {
+  hasAttributes({ memberId, name, clientUrls }: MemberAttributes): boolean {
     const known = this.#attributes.get(memberId);
     return known?.name === name && known.clientUrls.join(",") === clientUrls.join(",");
   }
@@ -184,5 +188,5 @@ function keyOf(memberId: bigint): Uint8Array {
 }
 
 function readGroup(value: Uint8Array): GroupRecord {
-  return openSealed([GROUP_KEY, value], () => "the group's record", GroupRecord);
+  return decodeWithChecksum([GROUP_KEY, value], () => "the group's record", GroupRecord);
 }

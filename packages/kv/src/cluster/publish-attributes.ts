@@ -17,7 +17,7 @@ const RETRY_MS = 500;
 /** Tries until the cluster knows this member's attributes or `signal` is aborted. Never rejects. */
 export async function publishAttributes(options: PublishOptions): Promise<void> {
   const { membership, attributes, clock, logger, signal } = options;
-  while (!signal.aborted && !membership.knows(attributes)) {
+  while (!signal.aborted && !membership.hasAttributes(attributes)) {
     try {
       await options.propose(attributes);
     } catch (error) {

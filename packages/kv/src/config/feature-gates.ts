@@ -21,7 +21,7 @@ export interface FeatureGateFlags {
   readonly "feature-gates": FeatureGates;
 }
 
-interface GateRow {
+interface FeatureGateSpec {
   readonly default: boolean;
   /** The name of the flag in etcd 3.5. */
   readonly formerly?: string;
@@ -29,7 +29,7 @@ interface GateRow {
   readonly unused?: string;
 }
 
-export const FEATURE_GATES: Readonly<Record<FeatureGate, GateRow>> = {
+export const FEATURE_GATES: Readonly<Record<FeatureGate, FeatureGateSpec>> = {
   CompactHashCheck: {
     default: false,
     formerly: "experimental-compact-hash-check-enabled",

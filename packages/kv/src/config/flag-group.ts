@@ -5,7 +5,7 @@
  */
 import type { FlagKind } from "./flag-kinds.js";
 
-export interface FlagRow<Value = unknown> {
+export interface FlagSpec<Value = unknown> {
   readonly kind: FlagKind<Value>;
   /** The default as text. It is parsed like a value from the command line. */
   readonly default: string;
@@ -39,7 +39,7 @@ export interface UnusedFlag {
 export interface FlagGroup<Flags, Config, Seen = Flags, Checked = Config> {
   readonly title: string;
   /** Listed in the order shown by `--help`. */
-  readonly flags: { readonly [Name in keyof Flags]: FlagRow<Flags[Name]> };
+  readonly flags: { readonly [Name in keyof Flags]: FlagSpec<Flags[Name]> };
   readonly unused?: Readonly<Record<string, UnusedFlag>>;
   /** Throws `ConfigError`. */
   read(flags: Seen, isGiven: GivenFlags<Seen>): Config;

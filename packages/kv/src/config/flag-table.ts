@@ -3,7 +3,7 @@
  * flag is `ETCD_` and its name in capitals, as in etcd.
  */
 import { GATES_BY_FLAG } from "./feature-gates.js";
-import type { FlagRow, GivenFlags, UnusedFlag } from "./flag-group.js";
+import type { FlagSpec, GivenFlags, UnusedFlag } from "./flag-group.js";
 import { type FlagKind, SWITCH } from "./flag-kinds.js";
 import { UNSUPPORTED } from "./flags/unsupported.js";
 import { AUTH, type AuthFlags } from "./flags/auth.js";
@@ -30,7 +30,7 @@ export type FlagName = keyof StoreFlags;
 
 interface TitledFlags {
   readonly title: string;
-  readonly flags: Readonly<Record<string, FlagRow>>;
+  readonly flags: Readonly<Record<string, FlagSpec>>;
   readonly unused?: Readonly<Record<string, UnusedFlag>>;
 }
 
@@ -46,7 +46,7 @@ export const FLAG_GROUPS: readonly TitledFlags[] = [
   UNSUPPORTED,
 ];
 
-export const STORE_FLAGS: ReadonlyMap<string, FlagRow> = new Map(
+export const STORE_FLAGS: ReadonlyMap<string, FlagSpec> = new Map(
   FLAG_GROUPS.flatMap(({ flags }) => Object.entries(flags)),
 );
 

@@ -55,7 +55,7 @@ export function readVariables(environment: Environment): FlagValues {
 }
 
 /** Returns warnings about variables that have no effect. */
-export function unreadVariables(
+export function unusedVariableWarnings(
   environment: Environment,
   { args, variables }: { readonly args: FlagValues; readonly variables: FlagValues },
 ): readonly string[] {

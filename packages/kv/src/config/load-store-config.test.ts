@@ -8,7 +8,7 @@ function config(args: readonly string[], environment = {}): StoreConfig {
   return loaded.config;
 }
 
-function refusal(args: readonly string[], environment = {}): string {
+function loadError(args: readonly string[], environment = {}): string {
   const loaded = loadStoreConfig(args, environment);
   if (loaded.kind !== "error") throw new Error(`expected a refusal, got ${loaded.kind}`);
   return loaded.error;
@@ -49,7 +49,7 @@ describe("loadStoreConfig()", () => {
     });
   });
 
-  it("prefers a flag to its variable, and a variable to the default", () => {
+  it("prefers a flag to its environment variable, and the variable to the default", () => {
     const environment = { ETCD_NAME: "from-env", ETCD_MAX_TXN_OPS: "7", ETCD_DATA_DIR: "" };
     const loaded = config(["--name", "from-flag"], environment);
     expect(loaded).toMatchObject({ name: "from-flag", maxTxnOps: 7, dataDir: "from-flag.etcd" });
@@ -93,18 +93,18 @@ describe("loadStoreConfig()", () => {
     });
   });
 
-  it("allows a guarded prefix only if the TLS settings keep clients from bypassing the guard", () => {
+  it("allows a guarded prefix only if the TLS settings prevent clients from bypassing the guard", () => {
     const client = ["--cert-file=c", "--key-file=k", "--trusted-ca-file=a"];
     const peerFiles = ["--peer-cert-file=c", "--peer-key-file=k"];
     const peer = [...peerFiles, "--listen-peer-urls=https://127.0.0.1:2380"];
     const prefix = "--experimental-guarded-prefix=/registry/";
     const trusted = [...peer, "--peer-trusted-ca-file=a"];
     expect(config([prefix, ...client, ...trusted]).guardedPrefix).toBe("/registry/");
-    expect(refusal([prefix])).toContain("needs --trusted-ca-file");
-    expect(refusal([prefix, ...client])).toContain(
+    expect(loadError([prefix])).toContain("needs --trusted-ca-file");
+    expect(loadError([prefix, ...client])).toContain(
       "needs https in --listen-peer-urls, which has http://localhost:2380",
     );
-    expect(refusal([prefix, ...client, ...peer])).toContain("needs --peer-trusted-ca-file");
+    expect(loadError([prefix, ...client, ...peer])).toContain("needs --peer-trusted-ca-file");
   });
 
   it("reads the gRPC transport, and defaults to the built-in one", () => {
@@ -126,7 +126,7 @@ describe("loadStoreConfig()", () => {
     const old = ["--experimental-compact-hash-check-enabled"];
     const every = "--experimental-compact-hash-check-time";
     expect(config([...old, `${every}=5s`]).corruptCheck?.compactionMs).toBe(5_000);
-    expect(refusal([`${every}=0s`])).toBe("--compact-hash-check-time must be >0 (set to 0s)");
+    expect(loadError([`${every}=0s`])).toBe("--compact-hash-check-time must be >0 (set to 0s)");
   });
 
   it("parses three initial members, including one with two URLs", () => {
@@ -205,17 +205,17 @@ describe("loadStoreConfig()", () => {
     [["--watch-progress-notify-interval", "10"], "expected a duration such as 500ms"],
     [["--watch-progress-notify-interval", "10ms"], "expected at least 100ms"],
   ])("rejects %j with an explanation", (args, sentence) => {
-    expect(refusal(args)).toContain(sentence);
+    expect(loadError(args)).toContain(sentence);
   });
 
-  it("refuses one peer URL for two members", () => {
+  it("rejects two members with the same peer URL", () => {
     const args = [
       "--initial-cluster=default=http://h:1,b=http://h:1",
       "--initial-advertise-peer-urls=http://h:1",
     ];
-    expect(refusal(args)).toContain("has duplicate url http://h:1");
+    expect(loadError(args)).toContain("has duplicate url http://h:1");
     const secure = "--initial-cluster=default=http://h:1,b=https://h:1";
-    expect(refusal([secure, ...args.slice(1)])).toContain("has duplicate url https://h:1");
+    expect(loadError([secure, ...args.slice(1)])).toContain("has duplicate url https://h:1");
   });
 
   it("takes a joining member's peer URLs from its entry in --initial-cluster", () => {
@@ -225,11 +225,11 @@ describe("loadStoreConfig()", () => {
     expect(config(joining).initialAdvertisePeerUrls).toEqual(peerUrls);
     const other = "--initial-advertise-peer-urls=http://other:1";
     expect(config([...joining, other]).initialAdvertisePeerUrls).toEqual(peerUrls);
-    expect(refusal([row])).toContain("missing from --initial-advertise-peer-urls");
+    expect(loadError([row])).toContain("missing from --initial-advertise-peer-urls");
   });
 
   it("names the variable when the value came from the environment", () => {
-    const sentence = refusal([], { ETCD_HEARTBEAT_INTERVAL: "zz" });
+    const sentence = loadError([], { ETCD_HEARTBEAT_INTERVAL: "zz" });
     expect(sentence).toContain('invalid value "zz" for ETCD_HEARTBEAT_INTERVAL');
   });
 

@@ -20,7 +20,7 @@ import {
   type FlagValues,
   parseArguments,
   readVariables,
-  unreadVariables,
+  unusedVariableWarnings,
 } from "./flag-values.js";
 import { withCurrentNames } from "./renamed-flags.js";
 import { checkStoreConfig, type StoreConfig } from "./store-config.js";
@@ -80,11 +80,13 @@ function load(
       kind: "config",
       config,
       warnings: [
-        ...(path ? [ONLY_THE_FILE] : unreadVariables(environment, { args: given, variables })),
+        ...(path
+          ? [ONLY_THE_FILE]
+          : unusedVariableWarnings(environment, { args: given, variables })),
         ...warnings,
-        ...caveats(flags, texts),
-        ...readUnused(texts),
-        ...unusedGates(flags["feature-gates"]),
+        ...caveatWarnings(flags, texts),
+        ...unusedFlagWarnings(texts),
+        ...unusedGateWarnings(flags["feature-gates"]),
       ],
     };
   } catch (error) {
@@ -103,7 +105,7 @@ function readValues(given: FlagValues): StoreFlags {
   return values as unknown as StoreFlags;
 }
 
-function caveats(flags: StoreFlags, given: FlagValues): readonly string[] {
+function caveatWarnings(flags: StoreFlags, given: FlagValues): readonly string[] {
   const values = new Map<string, unknown>(Object.entries(flags));
   return [...given].flatMap(([name, { text }]) => {
     const caveat = STORE_FLAGS.get(name)?.caveat?.(values.get(name));
@@ -112,7 +114,7 @@ function caveats(flags: StoreFlags, given: FlagValues): readonly string[] {
 }
 
 /** Returns warnings about flags that have no effect here. Invalid values are still refused. */
-function readUnused(given: FlagValues): readonly string[] {
+function unusedFlagWarnings(given: FlagValues): readonly string[] {
   const warnings: string[] = [];
   for (const [name, { kind, why }] of UNUSED_FLAGS) {
     const text = given.get(name);
@@ -123,7 +125,7 @@ function readUnused(given: FlagValues): readonly string[] {
   return warnings;
 }
 
-function unusedGates(gates: FeatureGates): readonly string[] {
+function unusedGateWarnings(gates: FeatureGates): readonly string[] {
   return Object.entries(FEATURE_GATES).flatMap(([name, row]) =>
     row.unused !== undefined && gates[name as keyof FeatureGates] !== row.default
       ? [`feature gate ${name} has no effect: ${row.unused}`]

@@ -30,7 +30,7 @@ describe("parseAutoCompaction()", () => {
   it.each([
     ["periodic", "-1h", /"-1h", expected hours, or a duration of at least 10ms/],
     ["revision", "10m", /"10m", expected a number of revisions/],
-  ])("rejects %s %s, which etcd accepts but cannot use", (mode, retention, error) => {
+  ])("rejects %s %s, although etcd accepts this unusable value", (mode, retention, error) => {
     expect(parseAutoCompaction(mode, retention)).toEqual({ error: expect.stringMatching(error) });
   });
 });

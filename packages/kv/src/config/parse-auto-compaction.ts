@@ -20,7 +20,7 @@ export function parseAutoCompaction(
   const count = /^\+?\d+$/.test(retention) ? Number(retention) : undefined;
   const periodMs = count === undefined ? parseDurationMs(retention) : count * HOUR_MS;
   if (periodMs === undefined) {
-    return { error: `error parsing CompactionRetention: time: ${durationFault(retention)}` };
+    return { error: `error parsing CompactionRetention: time: ${durationErrorText(retention)}` };
   }
   if (periodMs === 0) return { policy: undefined };
   if (mode === "revision") {
@@ -37,7 +37,7 @@ export function parseAutoCompaction(
 }
 
 /** Returns the error of Go's `time.ParseDuration`. */
-function durationFault(text: string): string {
+function durationErrorText(text: string): string {
   const [, unit] = /^[+-]?(?:\d+\.?\d*|\.\d+)([^\d.]*)/.exec(text) ?? [];
   if (unit === undefined) return `invalid duration "${text}"`;
   if (unit === "") return `missing unit in duration "${text}"`;

@@ -9,13 +9,13 @@ import { ConfigError } from "./flag-group.js";
 import { RENAMED_FLAGS } from "./flag-table.js";
 import type { FlagValue, FlagValues } from "./flag-values.js";
 
-interface CurrentTexts {
+interface NormalizedFlags {
   readonly texts: FlagValues;
   readonly warnings: readonly string[];
 }
 
 /** Throws `ConfigError` with etcd's texts. */
-export function withCurrentNames(given: FlagValues): CurrentTexts {
+export function withCurrentNames(given: FlagValues): NormalizedFlags {
   const texts = new Map<string, FlagValue>();
   const warnings: string[] = [];
   const gates = given.get("feature-gates");

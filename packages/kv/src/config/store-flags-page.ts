@@ -36,9 +36,9 @@ export function storeFlagsPage(): string {
   let page = HEAD;
   for (const { title, flags } of FLAG_GROUPS) {
     const rows = Object.entries(flags).map(([name, { default: usual, help }]) => [
-      code(`--${name}`),
-      code(environmentName(name)),
-      usual === "" ? "" : code(usual),
+      inlineCode(`--${name}`),
+      inlineCode(environmentName(name)),
+      usual === "" ? "" : inlineCode(usual),
       help,
     ]);
     if (rows.length > 0) {
@@ -47,7 +47,7 @@ export function storeFlagsPage(): string {
   }
   const gates = Object.entries(FEATURE_GATES).map(
     ([name, { unused }]) =>
-      `- ${code(name)}${unused === undefined ? "" : `: no effect, because ${unused}`}\n`,
+      `- ${inlineCode(name)}${unused === undefined ? "" : `: no effect, because ${unused}`}\n`,
   );
   page += `\n## Feature gates\n\n${gates.join("")}`;
   return `${page}${ABSENT_HEAD}${absentFlags()}`;
@@ -58,13 +58,13 @@ function absentFlags(): string {
   const byReason = new Map<string, string[]>();
   for (const { unused = {} } of FLAG_GROUPS) {
     for (const [name, { why = REFUSED }] of Object.entries(unused)) {
-      addToGroup(byReason, why, code(`--${name}`));
+      addToGroup(byReason, why, inlineCode(`--${name}`));
     }
   }
   return [...byReason].map(([why, names]) => `- ${names.join(", ")}: ${why}\n`).join("");
 }
 
-function code(text: string): string {
+function inlineCode(text: string): string {
   return `\`${text}\``;
 }
 

@@ -46,7 +46,7 @@ function parseStoreUrl(text: string): ParseResult<StoreUrl> {
 }
 
 /** Whether the operating system chooses the port. */
-export function isPortOpen(url: string): boolean {
+export function hasEphemeralPort(url: string): boolean {
   return url.endsWith(":0");
 }
 

@@ -27,7 +27,7 @@ function setup() {
 }
 
 describe("BatchDelay", () => {
-  it("tryDelay() merges alternating groups of clients into one batch", () => {
+  it("tryDelay() merges requests from alternating client groups into one batch", () => {
     const { clock, left, request, answer } = setup();
     request(50);
     request(50);
@@ -44,7 +44,7 @@ describe("BatchDelay", () => {
     expect(left).toEqual([50, 100, 100]);
   });
 
-  it("tryDelay() does not delay a few clients or a large batch", () => {
+  it("tryDelay() adds no delay if there are few clients or the batch is large", () => {
     const { left, request } = setup();
     request(1);
     request(14);
@@ -62,7 +62,7 @@ describe("BatchDelay", () => {
     expect(left).toEqual([20, 20]);
   });
 
-  it("tryDelay() waits half a batch's duration for more requests, at most 10 ms", () => {
+  it("tryDelay() waits for more requests for half a batch's duration, up to 10 ms", () => {
     for (const [batchMs, returnMs] of [
       [0, 1],
       [8, 4],

@@ -49,7 +49,7 @@ describe("LeaderPresenceMonitor", () => {
     expect(seen).toEqual(["missing"]);
   });
 
-  it("does not report when a leader is found in time", () => {
+  it("reports nothing if a leader is found in time", () => {
     const { clock, presence, seen, change } = setup();
     change(undefined);
     clock.advance(2_000);

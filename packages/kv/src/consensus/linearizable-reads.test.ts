@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { AppliedWaiters } from "./applied-waiters.js";
 import { LinearizableReads } from "./linearizable-reads.js";
 
-interface Question {
+interface PendingReadIndex {
   readonly answer: (index: number) => void;
   readonly refuse: (error: Error) => void;
 }
@@ -12,7 +12,7 @@ interface Question {
 function setup(appliedIndex = 10) {
   const clock = new VirtualClock();
   const applied = new AppliedWaiters(appliedIndex);
-  const questions: Question[] = [];
+  const questions: PendingReadIndex[] = [];
   const listeners = new Set<(status: RaftStatus) => void>();
   const raft = {
     readIndex: () =>
@@ -69,7 +69,7 @@ describe("LinearizableReads", () => {
     await all;
   });
 
-  it("wait() does not join a round that has begun", async () => {
+  it("wait() does not join a ReadIndex round that has already started", async () => {
     const { reads, questions } = setup();
     const first = reads.wait();
     await settle();
@@ -84,7 +84,7 @@ describe("LinearizableReads", () => {
     await second;
   });
 
-  it("wait() waits until the index of its round is applied", async () => {
+  it("wait() resolves only after the read index from its round is applied", async () => {
     const { reads, questions, applied } = setup(10);
     let done = false;
     const read = reads.wait().then(() => (done = true));
@@ -120,7 +120,7 @@ describe("LinearizableReads", () => {
     await read;
   });
 
-  it("wait() fails with etcd's text when no answer comes in time", async () => {
+  it("wait() fails with etcd's timeout message if no reply arrives in time", async () => {
     const { reads, clock } = setup();
     const read = captureRefusal(reads.wait());
     await settle();

@@ -29,7 +29,7 @@ interface LinearizableReadsOptions {
 }
 
 /** A waiting read. Exactly one method is called, once and synchronously. It must not throw. */
-export interface Reader {
+export interface ReadWaiter {
   /** The local state may be read now. */
   readable(): void;
   refused(error: unknown): void;
@@ -43,7 +43,7 @@ const READERS_MAX = 100_000;
 export class LinearizableReads {
   readonly #options: LinearizableReadsOptions;
   /** Reads for the next round, which has not begun yet. */
-  #nextReaders: Reader[] = [];
+  #nextReaders: ReadWaiter[] = [];
   #round: Round | undefined;
   #isBeginning = false;
   #closed = false;
@@ -60,7 +60,7 @@ export class LinearizableReads {
   }
 
   /** Calls `reader` when the local state may be read, or refuses it with `StoreError`. */
-  whenReadable(reader: Reader): void {
+  whenReadable(reader: ReadWaiter): void {
     if (this.#closed) return reader.refused(new StoreError("stopped"));
     if (this.#nextReaders.length >= READERS_MAX) {
       return reader.refused(new StoreError("tooManyRequests"));
@@ -100,7 +100,7 @@ export class LinearizableReads {
   }
 
   /** Never rejects. */
-  async #serve(round: Round, readers: readonly Reader[]): Promise<void> {
+  async #serve(round: Round, readers: readonly ReadWaiter[]): Promise<void> {
     try {
       const index = await this.#end(round);
       const { applied } = this.#options;
@@ -125,7 +125,7 @@ export class LinearizableReads {
   }
 }
 
-function refuse(readers: readonly Reader[], error: unknown): void {
+function refuse(readers: readonly ReadWaiter[], error: unknown): void {
   for (const reader of readers) reader.refused(error);
 }
 

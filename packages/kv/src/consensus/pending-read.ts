@@ -1,8 +1,8 @@
 /** A linearizable read. It is answered at the moment when the local state may be read. */
 import { Deferred } from "@sagong/base";
-import type { Reader } from "./linearizable-reads.js";
+import type { ReadWaiter } from "./linearizable-reads.js";
 
-export class PendingRead<T> extends Deferred<T> implements Reader {
+export class PendingRead<T> extends Deferred<T> implements ReadWaiter {
   readonly #read: () => T | Promise<T>;
 
   /** `read` may throw or reject. */

@@ -86,7 +86,7 @@ function captureRefusal(promise: PromiseLike<unknown>): Promise<string> {
 }
 
 describe("Proposals", () => {
-  it("propose() batches the requests of one turn, and resolves each by its ID", async () => {
+  it("propose() batches the requests of one event loop turn, and resolves each request by its ID", async () => {
     const { proposals, proposed, endTurn } = setup();
     const a = proposals.propose(REQUEST);
     const b = proposals.propose(REQUEST);
@@ -135,7 +135,7 @@ describe("Proposals", () => {
     await a;
   });
 
-  it("propose() uses etcd's timeout messages, including the one for a leader change", async () => {
+  it("propose() uses etcd's timeout messages, including the message for a leader change", async () => {
     const { proposals, clock, leaderChanges, endTurn } = setup();
     const lost = captureRefusal(proposals.propose(REQUEST));
     endTurn();
@@ -182,7 +182,7 @@ describe("Proposals", () => {
     expect(() => proposals.propose(REQUEST)).toThrow("etcdserver: too many requests");
   });
 
-  it('leave() fails unsent requests with "no leader", but keeps those already proposed', async () => {
+  it('leave() fails unsent requests with "no leader", but keeps requests that were already proposed', async () => {
     const { proposals, proposed, state, endTurn } = setup();
     const offered = proposals.propose(REQUEST);
     endTurn();

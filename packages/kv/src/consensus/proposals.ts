@@ -100,7 +100,7 @@ export class Proposals<Result, Response> {
   propose(request: EncodedRequest): Deferred<Response> {
     if (this.#closed) throw this.#closed;
     if (this.#pending.size >= PENDING_MAX) throw new StoreError("tooManyRequests");
-    const batch = this.#gathering ?? this.#begin();
+    const batch = this.#gathering ?? this.#startBatch();
     const pending = new Deferred<Response>();
     this.#pending.add(pending);
     batch.endId++;
@@ -137,7 +137,7 @@ export class Proposals<Result, Response> {
     this.#waiting = [];
     this.#gathered = [];
     this.#gathering = undefined;
-    for (const batch of batches) this.#refuse(batch, error);
+    for (const batch of batches) this.#rejectBatch(batch, error);
   }
 
   close(error: Error): void {
@@ -148,11 +148,11 @@ export class Proposals<Result, Response> {
     this.#waiting = [];
     this.#gathered = [];
     this.#gathering = undefined;
-    for (const batch of this.#batches) this.#refuse(batch, error);
+    for (const batch of this.#batches) this.#rejectBatch(batch, error);
     this.#batches = [];
   }
 
-  #begin(): Batch {
+  #startBatch(): Batch {
     const { commitIndex, appliedIndex } = this.#options.raft.status();
     if (commitIndex - appliedIndex > COMMIT_APPLY_GAP_MAX) {
       throw new StoreError("tooManyRequests");
@@ -211,7 +211,7 @@ export class Proposals<Result, Response> {
       this.#options.raft.propose(data);
     } catch (error) {
       if (this.#options.isRetryable(error)) return this.#queueUntilLeader(batch, data);
-      this.#refuse(batch, new StoreError("tooManyRequests", { cause: error }));
+      this.#rejectBatch(batch, new StoreError("tooManyRequests", { cause: error }));
     }
   }
 
@@ -220,7 +220,7 @@ export class Proposals<Result, Response> {
     this.#waiting.push(batch);
   }
 
-  #refuse({ firstId, endId }: Batch, error: Error): void {
+  #rejectBatch({ firstId, endId }: Batch, error: Error): void {
     for (let id = firstId; id < endId; id++) this.#pending.take(id)?.reject(error);
   }
 
@@ -253,7 +253,7 @@ export class Proposals<Result, Response> {
       this.#batches.shift();
       // The batch must not be proposed to a later leader.
       if (this.#waiting[0] === batch) this.#waiting.shift();
-      this.#refuse(batch, this.#timeoutError(batch.startedMs));
+      this.#rejectBatch(batch, this.#timeoutError(batch.startedMs));
     }
   }
 

@@ -17,9 +17,9 @@ import { MEMBER } from "../auth/authorization.js";
 import { StoreError } from "../errors/store-error.js";
 import { Requester } from "../gen/store.js";
 import type { Proposals } from "./proposals.js";
-import { versionGate } from "./version-gate.js";
+import { checkMemberVersions } from "./version-gate.js";
 
-interface RequestLogParts {
+interface ProposerDependencies {
   readonly proposals: Pick<Proposals<ApplyResult, ApplyResponse>, "propose">;
   readonly raft: Pick<RaftNode, "hasOlderPeers">;
   readonly auth: Pick<AuthStore, "isEnabled">;
@@ -36,9 +36,9 @@ interface RequestLogParts {
 const ENVELOPE_BYTES = 32;
 
 export class RequestProposer {
-  readonly #parts: RequestLogParts;
+  readonly #parts: ProposerDependencies;
 
-  constructor(parts: RequestLogParts) {
+  constructor(parts: ProposerDependencies) {
     this.#parts = parts;
   }
 
@@ -59,7 +59,7 @@ export class RequestProposer {
     const { isKnownToAll, message } = REQUEST_TYPES[kind];
     const body = encoded ?? message.encode(request);
     if (isKnownToAll) return this.#propose(kind, body, requester);
-    return versionGate(this.#parts).then(() => this.#propose(kind, body, requester));
+    return checkMemberVersions(this.#parts).then(() => this.#propose(kind, body, requester));
   }
 
   /** Proposes a request of the member itself. */

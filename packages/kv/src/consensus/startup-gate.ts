@@ -52,9 +52,9 @@ export class StartupGate {
 
   constructor(options: StartupGateOptions) {
     this.#options = options;
-    this.#unsubscribe = options.raft.onLeaderChange(() => void this.#read());
+    this.#unsubscribe = options.raft.onLeaderChange(() => void this.#catchUpByRead());
     this.#timer = this.#scheduleCheck();
-    void this.#read();
+    void this.#catchUpByRead();
   }
 
   get isOpen(): boolean {
@@ -87,7 +87,7 @@ export class StartupGate {
   }
 
   /** Tries to catch up by a linearizable read (U1). Never rejects. */
-  async #read(): Promise<void> {
+  async #catchUpByRead(): Promise<void> {
     if (this.#isReading || !this.#hasLeader) return;
     this.#isReading = true;
     try {
@@ -102,13 +102,13 @@ export class StartupGate {
     const { clock, electionTimeoutMs } = this.#options;
     return clock.schedule(ALONE_ELECTION_TIMEOUTS * electionTimeoutMs, () => {
       this.#timer = this.#scheduleCheck();
-      if (this.#hasLeader) void this.#read();
-      else this.#checkAlone();
+      if (this.#hasLeader) void this.#catchUpByRead();
+      else this.#checkWithoutLeader();
     });
   }
 
   /** Checks whether the member has caught up without a leader (U2). */
-  #checkAlone(): void {
+  #checkWithoutLeader(): void {
     const { applied, formerIndex, hasServed, logger } = this.#options;
     const { appliedIndex } = applied;
     if (appliedIndex >= formerIndex && hasServed()) return this.#end("open");

@@ -1,18 +1,18 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it, vi } from "vitest";
-import { versionGate } from "./version-gate.js";
+import { checkMemberVersions } from "./version-gate.js";
 
-it("versionGate() waits for all members' versions, and rejects while any member is older", async () => {
+it("checkMemberVersions() waits until all members' versions are known, and rejects while any is too old", async () => {
   const clock = new VirtualClock();
   let hasOlderPeers: boolean | undefined;
   const raft = { hasOlderPeers: () => hasOlderPeers };
   const known = vi.fn<() => void>();
-  const waiting = versionGate({ raft, clock }).then(known);
+  const waiting = checkMemberVersions({ raft, clock }).then(known);
   clock.advance(1_000);
   expect(known).not.toHaveBeenCalled();
   hasOlderPeers = false;
   clock.advance(1_000);
   await waiting;
   hasOlderPeers = true;
-  await expect(versionGate({ raft, clock })).rejects.toThrow("etcdserver: not capable");
+  await expect(checkMemberVersions({ raft, clock })).rejects.toThrow("etcdserver: not capable");
 });

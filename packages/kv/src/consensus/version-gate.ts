@@ -15,7 +15,7 @@ import { StoreError } from "../errors/store-error.js";
 const LOOK_MS = 50;
 
 /** Rejects with etcd's "not capable" if there is an older member. */
-export async function versionGate({
+export async function checkMemberVersions({
   raft,
   clock,
 }: {

@@ -65,7 +65,9 @@ export interface MediumOptions {
 export type LogOptions = Omit<WriteAheadLogOptions, "files">;
 
 /** Implements the log methods of `MemberDisk` for a log in files. */
-export function logIn(files: LogFiles): Pick<MemberDisk, "hasLog" | "openLog" | "removeLog"> {
+export function fileLogMethods(
+  files: LogFiles,
+): Pick<MemberDisk, "hasLog" | "openLog" | "removeLog"> {
   return {
     hasLog: async () => (await files.list()).length > 0,
     openLog: (options) => WriteAheadLog.open({ ...options, files }),

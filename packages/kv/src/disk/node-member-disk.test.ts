@@ -15,7 +15,7 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true, force: true }));
 
 describe("nodeMemberDisk().prepare()", () => {
-  it("refuses a directory of the original etcd", async () => {
+  it("refuses a data directory that upstream etcd created", async () => {
     await mkdir(join(disk.root, "member", "wal"), { recursive: true });
     await expect(disk.prepare()).rejects.toThrow(/files of an original etcd/);
   });

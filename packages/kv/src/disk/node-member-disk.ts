@@ -24,7 +24,7 @@ import type { StateMedium } from "../backend/state-medium.js";
 import { DataDirError } from "./data-dir-error.js";
 import { saveReplacedState } from "./save-replaced-state.js";
 import { useWalDir } from "./wal-dir.js";
-import { logIn, type MediumOptions, type MemberDisk } from "./member-disk.js";
+import { fileLogMethods, type MediumOptions, type MemberDisk } from "./member-disk.js";
 
 /**
  * Maximum share of the disk for one block file. A file's live blocks are copied before the file is
@@ -53,7 +53,7 @@ export function nodeMemberDisk(
     openMedium: (options) => openMedium(options, { root, storeDir }),
     readIdentity: () => readText(identityFile),
     writeIdentity: (text) => writeDurably(identityFile, text),
-    ...logIn(nodeLogFiles(logDir, { mayBlock })),
+    ...fileLogMethods(nodeLogFiles(logDir, { mayBlock })),
     diskSpace: () => measureDiskSpace(root, [identityFile, storeDir, logDir]),
     saveReplaced: (state) => saveReplacedState(member, state),
   };
@@ -130,7 +130,7 @@ async function openMedium(
  */
 async function measureDiskSpace(root: string, needed: readonly string[]): Promise<DiskReserve> {
   try {
-    const [room] = await Promise.all([diskSpace(root), ...needed.map(exists)]);
+    const [room] = await Promise.all([diskSpace(root), ...needed.map(requireExists)]);
     return room;
   } catch (error) {
     if (!hasCode(error, "ENOENT")) throw error;
@@ -141,7 +141,7 @@ async function measureDiskSpace(root: string, needed: readonly string[]): Promis
   }
 }
 
-async function exists(path: string): Promise<void> {
+async function requireExists(path: string): Promise<void> {
   await stat(path);
 }
 

@@ -15,7 +15,7 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true }));
 
 describe("useWalDir()", () => {
-  it("links the default WAL path to the folder, on the first and later starts", async () => {
+  it("links the default WAL path to the configured folder on every start", async () => {
     for (const isKnown of [false, true]) await useWalDir({ usual, wanted, isKnown });
     await writeFile(join(usual, "0001"), "entries");
     expect(await readdir(wanted)).toEqual(["0001"]);

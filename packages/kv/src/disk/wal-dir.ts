@@ -9,7 +9,7 @@ import { hasCode } from "@sagong/base";
 import { makeFolders, syncFolder } from "@sagong/base/real";
 import { DataDirError } from "./data-dir-error.js";
 
-interface SeparateLog {
+interface WalDirOptions {
   /** Default location of the log, in the data directory. */
   readonly usual: string;
   readonly wanted: string;
@@ -18,7 +18,7 @@ interface SeparateLog {
 }
 
 /** Rejects with `DataDirError` if the log is at another location or the folder belongs to another member. */
-export async function useWalDir({ usual, wanted, isKnown }: SeparateLog): Promise<void> {
+export async function useWalDir({ usual, wanted, isKnown }: WalDirOptions): Promise<void> {
   const target = resolve(wanted);
   const current = await findLogLocation(usual);
   if (current === target) return;

@@ -12,7 +12,9 @@ afterEach(async () => {
 });
 
 /** Starts a server that answers each connection with its name and the data that it received. */
-async function serve(name: string): Promise<{ readonly host: string; readonly port: number }> {
+async function startNamedServer(
+  name: string,
+): Promise<{ readonly host: string; readonly port: number }> {
   const server: Server = createServer((socket) => {
     socket.on("error", () => {});
     socket.on("data", (data) => socket.end(`${name} ${String(data)}`));
@@ -23,7 +25,7 @@ async function serve(name: string): Promise<{ readonly host: string; readonly po
   return { host, port: (server.address() as AddressInfo).port };
 }
 
-async function ask(port: number): Promise<string> {
+async function sendAndReceive(port: number): Promise<string> {
   const socket = connect({ host, port });
   socket.write("hello");
   let text = "";
@@ -32,8 +34,8 @@ async function ask(port: number): Promise<string> {
 }
 
 it("TcpGateway forwards round-robin, and skips an endpoint that is down", async () => {
-  const [a, b] = [await serve("a"), await serve("b")];
-  const down = await serve("down");
+  const [a, b] = [await startNamedServer("a"), await startNamedServer("b")];
+  const down = await startNamedServer("down");
   await closers.pop()?.();
   const gateway = await TcpGateway.listen(
     { listen: { host, port: 0 }, endpoints: [a, down, b], retryMs: 60_000 },
@@ -41,17 +43,17 @@ it("TcpGateway forwards round-robin, and skips an endpoint that is down", async 
   );
   closers.push(() => gateway.close());
   const answers = [];
-  for (let i = 0; i < 6; i++) answers.push(await ask(gateway.port));
+  for (let i = 0; i < 6; i++) answers.push(await sendAndReceive(gateway.port));
   expect(new Set(answers)).toEqual(new Set(["a hello", "b hello"]));
 });
 
 it("TcpGateway closes a connection when no endpoint answers", async () => {
-  const down = await serve("down");
+  const down = await startNamedServer("down");
   await closers.pop()?.();
   const gateway = await TcpGateway.listen(
     { listen: { host, port: 0 }, endpoints: [down], retryMs: 60_000 },
     { clock: realClock(), logger: silentLogger },
   );
   closers.push(() => gateway.close());
-  expect(await ask(gateway.port)).toBe("");
+  expect(await sendAndReceive(gateway.port)).toBe("");
 });

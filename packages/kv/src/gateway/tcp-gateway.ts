@@ -81,7 +81,7 @@ export class TcpGateway {
 
   /** Never rejects. */
   async #serve(client: Socket): Promise<void> {
-    this.#hold(client);
+    this.#trackSocket(client);
     const member = await this.#connect();
     if (!member || client.destroyed) {
       member?.destroy();
@@ -94,7 +94,7 @@ export class TcpGateway {
     client.pipe(member);
   }
 
-  #hold(socket: Socket): void {
+  #trackSocket(socket: Socket): void {
     this.#sockets.add(socket);
     socket.setNoDelay(true);
     socket.on("error", () => socket.destroy()); // The other side is closed with it.
@@ -107,10 +107,10 @@ export class TcpGateway {
    */
   async #connect(): Promise<Socket | undefined> {
     for (let tries = 0; tries < this.#endpoints.length; tries++) {
-      const endpoint = this.#pick();
+      const endpoint = this.#nextEndpoint();
       if (!endpoint || this.#closing.signal.aborted) return undefined;
       const socket = connect({ ...endpoint.address, allowHalfOpen: true });
-      this.#hold(socket);
+      this.#trackSocket(socket);
       const limit = new AbortController();
       try {
         await Promise.race([
@@ -136,7 +136,7 @@ export class TcpGateway {
     return undefined;
   }
 
-  #pick(): Endpoint | undefined {
+  #nextEndpoint(): Endpoint | undefined {
     const nowMs = this.#clock.monotonicMs();
     const active = this.#endpoints.filter(({ activeFromMs }) => activeFromMs <= nowMs);
     return active[this.#next++ % active.length];

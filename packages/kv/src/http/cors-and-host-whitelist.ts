@@ -32,7 +32,7 @@ export class WebAccess {
   }
 
   /** Returns the error text if a website sends a request to a store with guarded keys. */
-  refusalOfWebsite({ headers, isSecure }: HttpRequest): string | undefined {
+  checkWebsiteRequest({ headers, isSecure }: HttpRequest): string | undefined {
     if (!this.#isGuarded) return undefined;
     const { origin, host = "" } = headers;
     const isNamedOrigin = origin !== ANY && this.#origins.has(origin ?? "");
@@ -44,11 +44,14 @@ export class WebAccess {
   }
 
   /**
-   * Like `refusalOfWebsite`, but for a metrics port. `--host-whitelist` and `--cors` do not apply
+   * Like `checkWebsiteRequest`, but for a metrics port. `--host-whitelist` and `--cors` do not apply
    * there. Prometheus may use any name for a machine, so `Host` is checked only on a loopback
    * address.
    */
-  refusalAtMetrics({ headers, peer }: Pick<HttpRequest, "headers" | "peer">): string | undefined {
+  checkMetricsRequest({
+    headers,
+    peer,
+  }: Pick<HttpRequest, "headers" | "peer">): string | undefined {
     // A client that connects to a loopback address has a loopback address itself.
     const localAddress = peer.replace(/:\d+$/, "");
     return this.#isGuarded ? websiteRefusal({ headers, socket: { localAddress } }) : undefined;
@@ -65,7 +68,7 @@ export class WebAccess {
    */
   admit({ headers, isSecure }: HttpRequest, response: HttpResponse): string | undefined {
     const host = (headers["host"] ?? "").replace(/:\d*$/, "").replace(/^\[(.*)\]$/, "$1");
-    if (!isSecure && !this.#hosts.has(ANY) && !this.#hosts.has(host)) return refusalOf(host);
+    if (!isSecure && !this.#hosts.has(ANY) && !this.#hosts.has(host)) return hostRefusalText(host);
     const origin = this.#origins.has(ANY) ? ANY : headers["origin"];
     if (origin !== undefined && this.#origins.has(origin)) {
       response.setHeader("access-control-allow-methods", "POST, GET, OPTIONS, PUT, DELETE");
@@ -76,6 +79,6 @@ export class WebAccess {
   }
 }
 
-function refusalOf(host: string): string {
+function hostRefusalText(host: string): string {
   return `The host ${JSON.stringify(host)} is not in --host-whitelist. Use https, or add the host.\n`;
 }

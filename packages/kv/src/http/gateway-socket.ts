@@ -32,7 +32,7 @@ interface GatewaySocketOptions {
 
 const BEARER = "Bearer";
 
-export function asksForSocket({ headers, takeConnection }: HttpRequest): boolean {
+export function isWebSocketUpgrade({ headers, takeConnection }: HttpRequest): boolean {
   return takeConnection !== undefined && headers["upgrade"]?.toLowerCase() === "websocket";
 }
 

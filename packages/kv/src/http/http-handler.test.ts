@@ -13,7 +13,7 @@ import { FILE_DESCRIPTORS } from "../gen/file-descriptors.js";
 import { createHttpHandler, type HttpSource } from "./http-handler.js";
 import { WebAccess, type WebAccessOptions } from "./cors-and-host-whitelist.js";
 
-interface World {
+interface MemberState {
   alarms: string[];
   leader: boolean;
   /** Whether linearizable reads never end. */
@@ -35,7 +35,7 @@ function clientPort(options: WebAccessOptions) {
   return { client: { gateway, access: new WebAccess(options) } };
 }
 
-async function start(world: Partial<World> = {}, options: WebAccessOptions | "metrics" = {}) {
+async function start(world: Partial<MemberState> = {}, options: WebAccessOptions | "metrics" = {}) {
   const { alarms = [], leader = true, readError, hangs, diskTrouble = () => undefined } = world;
   const source: HttpSource = {
     alarms: () => alarms,
@@ -61,11 +61,12 @@ async function start(world: Partial<World> = {}, options: WebAccessOptions | "me
   return {
     metrics,
     logged,
-    ask: (path: string, method = "GET", headers = {}) => ask(port, { path, method, headers }),
+    ask: (path: string, method = "GET", headers = {}) =>
+      sendRequest(port, { path, method, headers }),
   };
 }
 
-function ask(
+function sendRequest(
   port: number,
   options: { readonly path: string; readonly method: string; readonly headers: object },
 ) {
@@ -109,7 +110,7 @@ describe("GET /health", () => {
     expect(metrics.render()).toContain("etcd_server_health_success 1");
   });
 
-  it("needs a leader unless serializable", async () => {
+  it("requires a leader unless the check is serializable", async () => {
     const { ask } = await start({ leader: false });
     expect((await ask("/health")).body).toContain("RAFT NO LEADER");
     expect((await ask("/health?serializable=true")).status).toBe(200);
@@ -120,7 +121,7 @@ describe("GET /health", () => {
     expect((await ask("/health")).body).toContain("RANGE ERROR:etcdserver: request timed out");
   });
 
-  it("logs a failure once until its reason changes", async () => {
+  it("logs a failure only once, and logs again when the reason changes", async () => {
     const world = { alarms: [] as string[], leader: false };
     const { ask, logged } = await start(world);
     const failure = { path: "/health", reason: "RAFT NO LEADER" };
@@ -155,7 +156,7 @@ describe("GET /livez and /readyz", () => {
     expect((await ask("/livez")).status).toBe(200);
   });
 
-  it("answer for a single check at its own path, and return 404 for an unknown check", async () => {
+  it("serve each check at its own path, and return 404 for an unknown check", async () => {
     const { ask } = await start({ alarms: ["CORRUPT"] });
     expect((await ask("/readyz/data_corruption")).body).toContain("alarm activated: CORRUPT");
     expect((await ask("/readyz/non_learner?verbose")).body).toBe("[+]non_learner ok\nok\n");

@@ -19,7 +19,7 @@ import {
   probeCheckNames,
   runProbe,
 } from "./health-checks.js";
-import { type AcceptSocket, answerOverSocket, asksForSocket } from "./gateway-socket.js";
+import { type AcceptSocket, answerOverSocket, isWebSocketUpgrade } from "./gateway-socket.js";
 import type { Profiles } from "./profiles.js";
 import type { WebAccess } from "./cors-and-host-whitelist.js";
 
@@ -61,13 +61,13 @@ export function createHttpHandler(options: HttpHandlerOptions): HttpHandler {
       (answer) => answer && send(request, response, answer),
       (error: unknown) => {
         options.logger.error("HTTP request failed", { error: errorText(error) });
-        send(request, response, plainAnswer(500, "Internal Server Error\n"));
+        send(request, response, textReply(500, "Internal Server Error\n"));
       },
     );
   };
 }
 
-interface Answer {
+interface HttpReply {
   readonly status: number;
   readonly contentType: string;
   readonly body: string;
@@ -116,31 +116,31 @@ class Routes {
   }
 
   /** Returns undefined if another component has already taken over the response. */
-  async answer(request: HttpRequest, response: HttpResponse): Promise<Answer | undefined> {
+  async answer(request: HttpRequest, response: HttpResponse): Promise<HttpReply | undefined> {
     const url = parseUrl(request.url);
-    if (!url) return plainAnswer(400, "400 Bad Request\n");
+    if (!url) return textReply(400, "400 Bad Request\n");
     const [, first = "", check] = url.pathname.split("/");
     const { client, metricsAccess } = this.#options;
     const isListed = HTTP_ROUTES.some((route) => `${url.pathname}/`.startsWith(`${route}/`));
     const website =
-      client?.access.refusalOfWebsite(request) ?? metricsAccess?.refusalAtMetrics(request);
-    if (website !== undefined) return plainAnswer(403, `${website}\n`);
+      client?.access.checkWebsiteRequest(request) ?? metricsAccess?.checkMetricsRequest(request);
+    if (website !== undefined) return textReply(403, `${website}\n`);
     if (client) {
       const refusal = client.access.admit(request, response);
-      if (refusal !== undefined) return plainAnswer(421, refusal);
+      if (refusal !== undefined) return textReply(421, refusal);
       if (request.method === "OPTIONS") return { status: 200, contentType: TEXT, body: "" };
     }
-    if (!isListed) return plainAnswer(404, "404 page not found\n");
+    if (!isListed) return textReply(404, "404 page not found\n");
     if (client) {
       if (client.gateway && GATEWAY_PATH.test(url.pathname)) {
         const path = url.pathname.replace(GATEWAY_PATH, "/v3");
         const { gateway, sockets } = client;
-        if (sockets && asksForSocket(request)) {
+        if (sockets && isWebSocketUpgrade(request)) {
           // Browsers allow every page to open a WebSocket without asking the server. So a page may
           // open one only if it may also read responses.
           const isForeign = request.headers["origin"] !== undefined;
           if (isForeign && !response.hasHeader("access-control-allow-origin")) {
-            return plainAnswer(403, "This origin is not allowed (--cors)\n");
+            return textReply(403, "This origin is not allowed (--cors)\n");
           }
           await answerOverSocket(path, request, { gateway, ...sockets });
           return undefined;
@@ -150,47 +150,47 @@ class Routes {
       }
       if (client.profiles && url.pathname.startsWith(PROFILES_PATH)) {
         if (!client.access.mayProfile(request)) {
-          return plainAnswer(
+          return textReply(
             403,
             "Profiles of a store with guarded keys need a client certificate\n",
           );
         }
-        return onlyGet(request) ?? (await profile(client.profiles, url));
+        return rejectUnlessGet(request) ?? (await profile(client.profiles, url));
       }
       if (url.pathname === "/version") {
-        return onlyGet(request) ?? json(this.#options.source.version());
+        return rejectUnlessGet(request) ?? jsonReply(this.#options.source.version());
       }
       if (url.pathname === "/debug/vars") {
-        return onlyGet(request) ?? json(this.#options.variables?.() ?? {});
+        return rejectUnlessGet(request) ?? jsonReply(this.#options.variables?.() ?? {});
       }
     }
-    if (url.pathname === "/health") return onlyGet(request) ?? this.#health(url);
-    if (url.pathname === "/metrics") return onlyGet(request) ?? this.#metrics();
+    if (url.pathname === "/health") return rejectUnlessGet(request) ?? this.#health(url);
+    if (url.pathname === "/metrics") return rejectUnlessGet(request) ?? this.#metrics();
     if (first === "livez" || first === "readyz") {
       const known = check === undefined || probeCheckNames(first).includes(check);
       if (known && url.pathname.split("/").length <= 3) {
-        return onlyGet(request) ?? this.#probe(first, url, check);
+        return rejectUnlessGet(request) ?? this.#probe(first, url, check);
       }
     }
-    return plainAnswer(404, "404 page not found\n");
+    return textReply(404, "404 page not found\n");
   }
 
-  async #health(url: URL): Promise<Answer> {
+  async #health(url: URL): Promise<HttpReply> {
     const excluded = new Set(url.searchParams.getAll("exclude").filter((name) => name !== ""));
     const serializable = url.searchParams.get("serializable") === "true";
     const health = await checkHealth(this.#options.source, { excluded, serializable });
     const isComplete = excluded.size === 0 && !serializable;
-    if (isComplete || !health.healthy) this.#report(url.pathname, health.reason);
+    if (isComplete || !health.healthy) this.#logFailureOnce(url.pathname, health.reason);
     const body = JSON.stringify({ health: String(health.healthy), reason: health.reason });
     if (health.healthy) {
       this.#successes.increment();
       return { status: 200, contentType: TEXT, body };
     }
     this.#failures.increment();
-    return plainAnswer(503, `${body}\n`);
+    return textReply(503, `${body}\n`);
   }
 
-  async #probe(probe: Probe, url: URL, check: string | undefined): Promise<Answer> {
+  async #probe(probe: Probe, url: URL, check: string | undefined): Promise<HttpReply> {
     const excluded = check === undefined ? url.searchParams.getAll("exclude") : [];
     const names = new Set(check === undefined ? probeCheckNames(probe) : [check]);
     for (const name of excluded) names.delete(name);
@@ -198,19 +198,19 @@ class Routes {
     for (const { name, ok } of result.outcomes) this.#recordCheck(probe, name, ok);
     const isComplete = excluded.length === 0;
     if (isComplete || !result.healthy)
-      this.#report(url.pathname, result.healthy ? "" : result.lines);
+      this.#logFailureOnce(url.pathname, result.healthy ? "" : result.lines);
     if (!result.healthy) {
-      return plainAnswer(503, `${result.lines}\n`);
+      return textReply(503, `${result.lines}\n`);
     }
     const verbose = url.searchParams.has("verbose") ? result.lines : "";
-    return plainAnswer(200, `${verbose}ok\n`);
+    return textReply(200, `${verbose}ok\n`);
   }
 
   /**
    * Logs why checks of this path fail. Each reason is logged once until the result changes, because
    * probes may arrive many times per second. The reason is empty if all checks succeed.
    */
-  #report(path: string, reason: string): void {
+  #logFailureOnce(path: string, reason: string): void {
     if (reason === (this.#reported.get(path) ?? "")) return;
     this.#reported.set(path, reason);
     if (reason !== "") this.#options.logger.warn("health check failed", { path, reason });
@@ -236,7 +236,7 @@ class Routes {
       .increment();
   }
 
-  #metrics(): Answer {
+  #metrics(): HttpReply {
     const scrapes = {
       name: "promhttp_metric_handler_requests_total",
       help: "Scrapes by HTTP status.",
@@ -250,36 +250,33 @@ class Routes {
   }
 }
 
-async function profile(profiles: Profiles, url: URL): Promise<Answer> {
+async function profile(profiles: Profiles, url: URL): Promise<HttpReply> {
   const name = url.pathname.slice(PROFILES_PATH.length);
   if (name === "")
-    return plainAnswer(200, "profile?seconds=30  (.cpuprofile)\nheap  (.heapprofile)\n");
-  if (name !== "profile" && name !== "heap") return plainAnswer(404, `Unknown profile: ${name}\n`);
+    return textReply(200, "profile?seconds=30  (.cpuprofile)\nheap  (.heapprofile)\n");
+  if (name !== "profile" && name !== "heap") return textReply(404, `Unknown profile: ${name}\n`);
   const text = url.searchParams.get("seconds") ?? String(PROFILE_SECONDS.usual);
   const seconds = Number(text);
   if (!(seconds > 0 && seconds <= PROFILE_SECONDS.most)) {
-    return plainAnswer(
-      400,
-      `seconds is ${text}, expected a number up to ${PROFILE_SECONDS.most}\n`,
-    );
+    return textReply(400, `seconds is ${text}, expected a number up to ${PROFILE_SECONDS.most}\n`);
   }
   const found = name === "heap" ? await profiles.heap() : await profiles.processor(seconds * 1_000);
-  if (found === undefined) return plainAnswer(503, "Another profile is being taken\n");
+  if (found === undefined) return textReply(503, "Another profile is being taken\n");
   const file = name === "heap" ? "store.heapprofile" : "store.cpuprofile";
   const headers = { "content-disposition": `attachment; filename="${file}"` };
   return { status: 200, contentType: "application/json", body: found, headers };
 }
 
-function json(value: unknown): Answer {
+function jsonReply(value: unknown): HttpReply {
   return { status: 200, contentType: "application/json", body: JSON.stringify(value) };
 }
 
-function onlyGet(request: HttpRequest): Answer | undefined {
+function rejectUnlessGet(request: HttpRequest): HttpReply | undefined {
   if (request.method === "GET" || request.method === "HEAD") return undefined;
-  return { ...plainAnswer(405, "Method Not Allowed\n"), headers: { ...NO_SNIFF, allow: "GET" } };
+  return { ...textReply(405, "Method Not Allowed\n"), headers: { ...NO_SNIFF, allow: "GET" } };
 }
 
-function plainAnswer(status: number, body: string): Answer {
+function textReply(status: number, body: string): HttpReply {
   return { status, contentType: TEXT, body, headers: NO_SNIFF };
 }
 
@@ -291,7 +288,7 @@ function parseUrl(text: string): URL | undefined {
   }
 }
 
-function send(request: HttpRequest, response: HttpResponse, answer: Answer): void {
+function send(request: HttpRequest, response: HttpResponse, answer: HttpReply): void {
   const body = encodeUtf8(answer.body);
   response.statusCode = answer.status;
   for (const [name, value] of Object.entries(answer.headers ?? {})) response.setHeader(name, value);

@@ -43,7 +43,9 @@ export function registerNetworkMetrics(
     [name, help, kind]: readonly [string, string, "counter" | "gauge"],
     value: (traffic: PeerTraffic) => readonly [Labels, number],
   ): void =>
-    registry.readEach({ name: `etcd_network_${name}`, help, kind }, () => sentToPeers().map(value));
+    registry.registerMultiCallback({ name: `etcd_network_${name}`, help, kind }, () =>
+      sentToPeers().map(value),
+    );
   each(
     ["peer_sent_bytes_total", "The total number of bytes sent to peers.", "counter"],
     ({ peer, bytes }) => [{ To: idText(peer) }, bytes],

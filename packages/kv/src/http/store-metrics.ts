@@ -172,14 +172,14 @@ export function registerReadings(registry: MetricsRegistry, readings: MetricRead
     "The total number of pending read indexes not in sync with leader's or timed out read index requests.",
     () => readIndexes.slow,
   );
-  registerNames(registry, memberId);
-  registerLists(registry, readings);
+  registerInfoGauges(registry, memberId);
+  registerListGauges(registry, readings);
 }
 
 /** Gauges with one value for each member or feature. */
-function registerLists(registry: MetricsRegistry, readings: MetricReadings): void {
+function registerListGauges(registry: MetricsRegistry, readings: MetricReadings): void {
   const Local = idText(readings.memberId);
-  registry.readEach(
+  registry.registerMultiCallback(
     { name: "etcd_network_known_peers", help: "1 for each member of the cluster.", kind: "gauge" },
     () => readings.memberIds().map((id) => [{ Local, Remote: idText(id) }, 1]),
   );
@@ -193,7 +193,7 @@ function registerLists(registry: MetricsRegistry, readings: MetricReadings): voi
 }
 
 /** Gauges that are always 1. The information is in the label. */
-function registerNames(registry: MetricsRegistry, memberId: bigint): void {
+function registerInfoGauges(registry: MetricsRegistry, memberId: bigint): void {
   const name = (metric: string, help: string, label: string, value: string): void =>
     registry.gauge({ name: `etcd_${metric}`, help }, { [label]: value }).set(1);
   const [major, minor] = ETCD_API_VERSION.split(".");

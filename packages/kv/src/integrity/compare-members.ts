@@ -12,7 +12,7 @@ import type { PeerChannels } from "../cluster/peer-channels.js";
 import type { HashKVRequest, HashKVResponse } from "../gen/rpc.js";
 import type { DamageReport, ServedChecksums } from "../gen/store.js";
 import { compareHashes, type MemberHash, type Verdict } from "./compare-hashes.js";
-import { askHash, askServed, NO_SUCH_REVISION } from "./peer-state-service.js";
+import { fetchHash, fetchServedChecksums, NO_SUCH_REVISION } from "./peer-state-service.js";
 
 export interface Comparison {
   /** The subject of the round that produced the verdict. */
@@ -44,7 +44,7 @@ const CALL = { timeoutMs: 60_000 };
 export async function compareMembers(members: ComparedMembers): Promise<Comparison> {
   const history = await compareHistories(members);
   if (history.verdict.kind !== "alike" || history.answers.length < 2) return history;
-  const served = await compareServed(members);
+  const served = await compareServedState(members);
   // Members of earlier releases answer only in the first round.
   const isComplete = served.answers.length >= history.answers.length;
   return isComplete || served.verdict.kind !== "alike" ? served : history;
@@ -54,8 +54,8 @@ export async function compareMembers(members: ComparedMembers): Promise<Comparis
 async function compareHistories(members: ComparedMembers): Promise<Comparison> {
   const { hashState, upToDate, store } = members;
   const { hashRevision: revision, compactRevision, hash } = await hashState({ revision: 0 });
-  const round = await askAll(members, hash, async (channel) => {
-    const answer = await askHash(channel, revision, CALL);
+  const round = await queryAllMembers(members, hash, async (channel) => {
+    const answer = await fetchHash(channel, revision, CALL);
     if (answer.hashRevision === NO_SUCH_REVISION) return "behind";
     // After another compaction, the hash covers other versions.
     if (answer.compactRevision !== compactRevision) return undefined;
@@ -65,12 +65,12 @@ async function compareHistories(members: ComparedMembers): Promise<Comparison> {
   return { subject: "history", revision, ...round };
 }
 
-async function compareServed(members: ComparedMembers): Promise<Comparison> {
+async function compareServedState(members: ComparedMembers): Promise<Comparison> {
   const comparisonId = members.random.nextUint32() || 1;
   await members.report({ comparisonId });
   const own = await members.servedAt(comparisonId);
-  const round = await askAll(members, checksumsText(own), async (channel) =>
-    checksumsText(await askServed(channel, comparisonId, CALL)),
+  const round = await queryAllMembers(members, checksumsText(own), async (channel) =>
+    checksumsText(await fetchServedChecksums(channel, comparisonId, CALL)),
   );
   return { subject: "keys, leases and users", revision: own.revision, ...round };
 }
@@ -80,7 +80,7 @@ function checksumsText({ revision, keys, leases, users }: ServedChecksums): stri
 }
 
 /** Leaves out members that do not answer, because they are down or still receiving their data. */
-async function askAll(
+async function queryAllMembers(
   { memberId: ownId, membership, channels, logger }: ComparedMembers,
   own: MemberHash["hash"],
   ask: (channel: Channel) => Promise<MemberHash["hash"] | undefined>,

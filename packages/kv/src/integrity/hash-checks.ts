@@ -65,7 +65,7 @@ export class HashChecks {
   }
 
   /** Compares in the background, until a majority has answered. */
-  afterStart(): void {
+  checkInBackground(): void {
     const { logger, upToDate } = this.#options;
     this.#tasks.run("check hashes after the start", async () => {
       let why = "no majority has answered";
@@ -89,7 +89,7 @@ export class HashChecks {
   }
 
   /** Resolves when the peers' answers show that this member may serve clients. Never rejects. */
-  async initial(): Promise<void> {
+  async runInitialCheck(): Promise<void> {
     const { clock, logger, policy } = this.#options;
     if (!policy.isInitial) return;
     const endMs = clock.monotonicMs() + INITIAL_MS;

@@ -111,8 +111,8 @@ export function openIntegrity(around: IntegrityDependencies): Integrity {
       // Without peers, there is no other data to compare with.
       const isAlone = state.membership.list().every(({ id }) => id === memberId);
       if (isAlone) gate?.open();
-      else if (gate) void checks.initial().then(() => gate.open());
-      else if (config.comparesAfterStart && store.revision > 1) checks.afterStart();
+      else if (gate) void checks.runInitialCheck().then(() => gate.open());
+      else if (config.comparesAfterStart && store.revision > 1) checks.checkInBackground();
     },
     onApplied: () => repair.onApplied(),
     close: async () => {

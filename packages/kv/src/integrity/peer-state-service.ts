@@ -101,7 +101,7 @@ export function createPeerStateService(state: PeerState): ServiceImplementation 
   });
 }
 
-export function askHash(
+export function fetchHash(
   channel: Channel,
   revision: number,
   options: { readonly timeoutMs: number },
@@ -110,7 +110,7 @@ export function askHash(
 }
 
 /** Rejects with `RpcError` if the peer's release does not have this method. */
-export function askServed(
+export function fetchServedChecksums(
   channel: Channel,
   comparisonId: number,
   options: { readonly timeoutMs: number },
@@ -127,7 +127,7 @@ interface PeerSnapshot {
  * Requests a snapshot that includes entry `index`. Rejects with `RpcError` if the member cannot
  * provide one. `signal` ends the request.
  */
-export async function askSnapshot(
+export async function fetchSnapshot(
   channel: Channel,
   index: number,
   signal: AbortSignal,

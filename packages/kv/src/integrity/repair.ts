@@ -12,7 +12,7 @@ import type { Membership } from "../cluster/membership.js";
 import type { PeerChannels } from "../cluster/peer-channels.js";
 import type { DamageReport } from "../gen/store.js";
 import type { ResettableStateMachine } from "../state/resettable-state-machine.js";
-import { askSnapshot } from "./peer-state-service.js";
+import { fetchSnapshot } from "./peer-state-service.js";
 
 interface RepairOptions {
   readonly memberId: bigint;
@@ -54,7 +54,7 @@ export class Repair {
   start(): void {
     const isFound = this.#options.refillable.isHeld;
     this.onApplied();
-    if (isFound) this.#begin();
+    if (isFound) this.#startRepair();
   }
 
   /** Called after each batch of applied entries. */
@@ -67,8 +67,8 @@ export class Repair {
     )
       return;
     if (!declarations.damaged.includes(memberId)) return;
-    refillable.hold();
-    this.#begin();
+    refillable.holdEntries();
+    this.#startRepair();
   }
 
   async close(): Promise<void> {
@@ -77,7 +77,7 @@ export class Repair {
     await this.#tasks.settled();
   }
 
-  #begin(): void {
+  #startRepair(): void {
     if (this.#isRunning) return;
     this.#isRunning = true;
     this.#tasks.run("repair", async () => {
@@ -99,7 +99,7 @@ export class Repair {
     await this.#saveState();
     for (let attempt = 0; refillable.isHeld && !signal.aborted; attempt++) {
       await this.#transferLeadership();
-      if (await this.#refill(attempt % TELL_EVERY === 0)) break;
+      if (await this.#installPeerSnapshot(attempt % TELL_EVERY === 0)) break;
       await this.#pause();
     }
     if (signal.aborted) return;
@@ -134,13 +134,13 @@ export class Repair {
   }
 
   /** Installs a snapshot from the first member that has one. Returns true if it is installed. */
-  async #refill(isTold: boolean): Promise<boolean> {
+  async #installPeerSnapshot(isTold: boolean): Promise<boolean> {
     const { membership, memberId, logger, refillable } = this.#options;
     const refusals: string[] = [];
     for (const { id } of membership.list()) {
       if (id === memberId) continue;
       try {
-        if (await this.#refillFrom(id)) return true;
+        if (await this.#installSnapshotFrom(id)) return true;
       } catch (error) {
         // After any other error, neither the old nor the new state may be usable.
         if (error instanceof StateError) throw error.cause;
@@ -153,7 +153,7 @@ export class Repair {
     return false;
   }
 
-  async #refillFrom(id: bigint): Promise<boolean> {
+  async #installSnapshotFrom(id: bigint): Promise<boolean> {
     const { channels, refillable, clock, logger } = this.#options;
     const channel = channels.to(id);
     if (!channel) throw new Error("it has no address");
@@ -166,7 +166,7 @@ export class Repair {
       timer = clock.schedule(SILENCE_MS, end);
     };
     try {
-      const { metadata, chunks } = await askSnapshot(channel, refillable.floor, silence.signal);
+      const { metadata, chunks } = await fetchSnapshot(channel, refillable.floor, silence.signal);
       logger.info("taking the state of another member", {
         from: idText(id),
         index: metadata.index,

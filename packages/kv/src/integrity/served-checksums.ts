@@ -4,7 +4,7 @@
  * content of those versions.
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import type { ServedRecords } from "../apply/served-records.js";
+import type { ChecksumRecords } from "../apply/served-records.js";
 import type { ServedChecksums } from "../gen/store.js";
 import { fromBinaryString } from "../mvcc/binary-string.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
@@ -14,8 +14,8 @@ import { revisionKey } from "../mvcc/revision.js";
 const STEP_KEYS = 2_000;
 const STEP_BYTES = 1024 * 1024;
 
-interface ServedParts {
-  readonly records: Pick<ServedRecords, "get">;
+interface ChecksumDependencies {
+  readonly records: Pick<ChecksumRecords, "get">;
   readonly store: MvccStore;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
@@ -24,27 +24,34 @@ interface ServedParts {
 /** Rejects if there is no record, or if a compaction overtakes the recorded revision. */
 export async function computeServedChecksums(
   comparisonId: number,
-  { records, store, defer }: ServedParts,
+  { records, store, defer }: ChecksumDependencies,
 ): Promise<ServedChecksums> {
   const record = records.get(comparisonId);
   if (!record)
     throw new Error(`this member has not applied the entry of comparison ${comparisonId}`);
   const { keyCount, ...others } = record;
-  let step: Step = { checksum: crc32c(encodeUtf8(String(keyCount))), next: "" };
+  let step: ChecksumProgress = { checksum: crc32c(encodeUtf8(String(keyCount))), next: "" };
   while (step.next !== undefined) {
     await new Promise<void>((resolve) => defer(resolve));
-    step = addKeys(store, store.readRevision(record.revision), { ...step, next: step.next });
+    step = addKeysToChecksum(store, store.readRevision(record.revision), {
+      ...step,
+      next: step.next,
+    });
   }
   return { ...others, keys: step.checksum };
 }
 
-interface Step {
+interface ChecksumProgress {
   readonly checksum: number;
   /** The first key of the next step. Undefined after the last key. */
   readonly next: string | undefined;
 }
 
-function addKeys({ index }: MvccStore, revision: number, from: Step & { next: string }): Step {
+function addKeysToChecksum(
+  { index }: MvccStore,
+  revision: number,
+  from: ChecksumProgress & { next: string },
+): ChecksumProgress {
   let { checksum } = from;
   let next: string | undefined;
   let [keys, bytes] = [0, 0];

@@ -20,7 +20,7 @@ import type { PeerLeases } from "../lease/peer-lease-service.js";
  * Answers lease requests locally, including those forwarded by peers. Throws "not leader" if this
  * member is not the leader.
  */
-export class OwnLeases implements PeerLeases {
+export class LocalLeases implements PeerLeases {
   readonly #expiry: LeaseExpiry;
 
   constructor(expiry: LeaseExpiry) {
@@ -76,26 +76,29 @@ export class LeaderLeases implements PeerLeases {
       try {
         const answer = own.renew(request);
         if (!(answer instanceof Promise)) return answer;
-        return this.#ask((leases) => leases.renew(request), answer);
+        return this.#callLeader((leases) => leases.renew(request), answer);
       } catch (error) {
         if (!isTransient(error)) throw error;
       }
     }
-    return this.#ask((leases) => leases.renew(request));
+    return this.#callLeader((leases) => leases.renew(request));
   }
 
   timesOf(request: LeaseTimeToLiveRequest): Promise<LeaseTimeToLiveResponse> {
-    return this.#ask((leases) => leases.timesOf(request));
+    return this.#callLeader((leases) => leases.timesOf(request));
   }
 
   /** `first` is the answer to a request that has already been sent. */
-  async #ask<T>(question: (leases: PeerLeases) => T | Promise<T>, first?: Promise<T>): Promise<T> {
+  async #callLeader<T>(
+    question: (leases: PeerLeases) => T | Promise<T>,
+    first?: Promise<T>,
+  ): Promise<T> {
     const { clock, timeoutMs, signal } = this.#options;
     const deadlineMs = clock.monotonicMs() + timeoutMs;
     let answer: T | Promise<T> | undefined = first;
     for (;;) {
       signal.throwIfAborted();
-      const leases = this.#atLeader();
+      const leases = this.#leaderLeases();
       try {
         if (answer === undefined && leases) answer = question(leases);
         if (answer !== undefined) return await answer;
@@ -110,7 +113,7 @@ export class LeaderLeases implements PeerLeases {
     }
   }
 
-  #atLeader(): PeerLeases | undefined {
+  #leaderLeases(): PeerLeases | undefined {
     const { raft, memberId, own, peer } = this.#options;
     const { leaderId } = raft.status();
     if (leaderId === undefined) return undefined;

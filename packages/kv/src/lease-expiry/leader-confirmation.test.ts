@@ -78,7 +78,7 @@ describe("LeaderConfirmation", () => {
     expect(isCurrent()).toBe(true);
   });
 
-  it("serves steady renewals without waiting, using one round per 50 ms", async () => {
+  it("serves a steady stream of renewals without waiting, with one confirmation round per 50 ms", async () => {
     const { clock, rounds, isCurrent, confirm } = setup();
     await confirm();
     for (let ms = 0; ms < 1_000; ms += 10) {
@@ -90,20 +90,20 @@ describe("LeaderConfirmation", () => {
     expect(rounds).toHaveLength(20);
   });
 
-  it("outlastFormerLeader() waits only in the short period after a leader change", async () => {
+  it("waitOutFormerLeader() waits only in the short period after a leader change", async () => {
     const { clock, confirmation, elect } = setup();
     const { signal } = new AbortController();
     elect(1);
-    await confirmation.outlastFormerLeader(signal);
+    await confirmation.waitOutFormerLeader(signal);
     elect(2);
     let isOver = false;
-    void confirmation.outlastFormerLeader(signal).then(() => (isOver = true));
+    void confirmation.waitOutFormerLeader(signal).then(() => (isOver = true));
     clock.advance(FORMER_LEADER_MS - 1);
     await settle();
     expect(isOver).toBe(false);
     clock.advance(1);
     await settle();
     expect(isOver).toBe(true);
-    await confirmation.outlastFormerLeader(signal);
+    await confirmation.waitOutFormerLeader(signal);
   });
 });

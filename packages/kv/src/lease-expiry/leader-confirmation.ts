@@ -72,7 +72,7 @@ export class LeaderConfirmation {
   }
 
   /** Resolves when no former leader answers renewals any more (C3). Usually that is at once. */
-  async outlastFormerLeader(signal: AbortSignal): Promise<void> {
+  async waitOutFormerLeader(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const leftMs = this.#leaderChangedMs + FORMER_LEADER_MS - clock.monotonicMs();
     if (leftMs > 0) await delay(clock, leftMs, signal);

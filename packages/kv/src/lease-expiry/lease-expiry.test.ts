@@ -64,7 +64,7 @@ function setup(options: { revokeFails?: boolean } = {}) {
 }
 
 describe("LeaseExpiry", () => {
-  it("revokes expired leases, and passes the term in which the expiry was detected", async () => {
+  it("revokes expired leases, and passes along the Raft term in which it detected the expiry", async () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);
     lessor.grant(7n, 5, clock.monotonicMs());
@@ -125,7 +125,7 @@ describe("LeaseExpiry", () => {
     expect(revoked).toHaveLength(2);
   });
 
-  it("renew() extends a lease, and does a linearizable read before reporting it missing", async () => {
+  it("renew() extends a lease, and does a linearizable read before it reports a lease as missing", async () => {
     const { clock, lessor, expiry, revoked, become, reads } = setup();
     await become("leader", 2);
     lessor.grant(7n, 5, clock.monotonicMs());
@@ -167,7 +167,7 @@ describe("LeaseExpiry", () => {
     expect(String(await renewed)).toContain("leader changed");
   });
 
-  it("keeps a lease whose id was granted again while its revocation was queued", async () => {
+  it("keeps a lease if its ID was granted again while the old revocation was queued", async () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);
     for (let id = 1n; id <= 17n; id++) lessor.grant(id, 1, clock.monotonicMs());

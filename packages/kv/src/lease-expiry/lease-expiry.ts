@@ -166,22 +166,22 @@ export class LeaseExpiry {
 
   #scheduleCheck(): void {
     this.#timer = this.#options.clock.schedule(EXPIRY_CHECK_MS, () => {
-      this.#check();
+      this.#checkExpiries();
       if (!this.#closed) this.#scheduleCheck();
     });
   }
 
-  #check(): void {
+  #checkExpiries(): void {
     if (this.#leadingTerm === undefined) return;
     const { lessor, clock } = this.#options;
     this.#queue.length = 0;
     for (const id of lessor.listExpired(clock.monotonicMs(), REVOCATIONS_PER_CHECK)) {
       if (!this.#pending.has(id)) this.#queue.push(id);
     }
-    this.#revokeSome();
+    this.#startRevocations();
   }
 
-  #revokeSome(): void {
+  #startRevocations(): void {
     while (this.#pending.size < PENDING_REVOCATIONS_MAX) {
       const id = this.#queue.shift();
       const term = this.#leadingTerm;
@@ -216,7 +216,7 @@ export class LeaseExpiry {
       logger.debug("failed to revoke an expired lease", { lease, error: errorText(error) });
     } finally {
       this.#pending.delete(id);
-      this.#revokeSome();
+      this.#startRevocations();
     }
   }
 }

@@ -28,14 +28,14 @@ describe("Lessor", () => {
     expect(keysOf(lessor, 1n)).toEqual([]);
   });
 
-  it("byExpiry() sorts by expiry time, or by ID if no expiry is known", () => {
+  it("sortedByExpiry() sorts by expiry time, or by ID if no expiry is known", () => {
     const lessor = new Lessor();
     for (const [id, ttl] of [[1n, 30] as const, [2n, 10] as const, [3n, 20] as const]) {
       lessor.grant(id, ttl, 0);
     }
-    expect(lessor.byExpiry().map(({ id }) => id)).toEqual([1n, 2n, 3n]);
+    expect(lessor.sortedByExpiry().map(({ id }) => id)).toEqual([1n, 2n, 3n]);
     lessor.promote(0, 0);
-    expect(lessor.byExpiry().map(({ id }) => id)).toEqual([2n, 3n, 1n]);
+    expect(lessor.sortedByExpiry().map(({ id }) => id)).toEqual([2n, 3n, 1n]);
   });
 
   it("renew() never shortens the extension granted by promote()", () => {
@@ -127,7 +127,7 @@ describe("Lessor", () => {
     expect(lessor.size).toBe(3);
   });
 
-  it("adopt() takes over leases and keys, without expiry times if it is not the leader", () => {
+  it("adopt() takes over leases and keys, and tracks no expiry times on a follower", () => {
     const [lessor, snapshot] = [new Lessor(), new Lessor()];
     lessor.grant(1n, 5, 0);
     snapshot.grant(2n, 5, 0);

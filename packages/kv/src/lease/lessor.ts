@@ -59,7 +59,7 @@ export class Lessor {
    * Sorted by expiry. If this member is not the leader, it knows no expiry times, and the leases
    * are sorted by id.
    */
-  byExpiry(): Lease[] {
+  sortedByExpiry(): Lease[] {
     return this.all().toSorted((a, b) =>
       a.expiresMs === b.expiresMs ? 0 : a.expiresMs - b.expiresMs,
     );
@@ -69,7 +69,7 @@ export class Lessor {
     const expiresMs = this.#isLeader ? nowMs + ttlSeconds * 1000 : Number.POSITIVE_INFINITY;
     const lease = { id, ttlSeconds, keys: new Set<string>(), expiresMs };
     this.#leases.set(id, lease);
-    this.#check = (this.#check ^ checkOf(lease)) >>> 0;
+    this.#check = (this.#check ^ checksumOf(lease)) >>> 0;
     return lease;
   }
 
@@ -78,7 +78,7 @@ export class Lessor {
     const lease = this.#leases.get(id);
     if (!lease) return [];
     this.#leases.delete(id);
-    this.#check = (this.#check ^ checkOf(lease)) >>> 0;
+    this.#check = (this.#check ^ checksumOf(lease)) >>> 0;
     for (const key of lease.keys) this.#leaseOfKey.delete(key);
     return [...lease.keys].toSorted(compareText);
   }
@@ -156,6 +156,6 @@ export class Lessor {
   }
 }
 
-function checkOf({ id, ttlSeconds }: Lease): number {
+function checksumOf({ id, ttlSeconds }: Lease): number {
   return crc32c(encodeUtf8(`${id} ${ttlSeconds}`));
 }

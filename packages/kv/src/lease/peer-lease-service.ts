@@ -58,7 +58,7 @@ export function createPeerLeaseService(leases: PeerLeases): ServiceImplementatio
 }
 
 /** `channel` leads to the peer port of the other member. */
-export function peerLeasesOver(
+export function createPeerLeaseClient(
   channel: Channel,
   options: { readonly timeoutMs: number },
 ): PeerLeases {

@@ -1,7 +1,7 @@
 /** v3electionpb.Election: the first candidate in a queue is the leader and publishes a value. */
 import { equalBytes } from "@sagong/base";
 import { implement, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
-import { leave, type Place, setValue } from "../client/queue.js";
+import { leave, type QueueEntry, setValue } from "../client/queue.js";
 import {
   type CampaignRequest,
   CampaignResponse,
@@ -14,16 +14,16 @@ import {
   type ResignRequest,
   ResignResponse,
 } from "../gen/election.js";
-import { queueCall, type QueueDependencies, refusal, withoutCodes } from "./queue-calls.js";
+import { queueCall, type QueueDependencies, refusal, withoutStatusCodes } from "./queue-calls.js";
 
 export function createElectionService(around: QueueDependencies): ServiceImplementation {
   const elections = new Elections(around);
   return implement(ElectionService, {
-    campaign: (request, call) => withoutCodes(elections.campaign(request, call)),
-    proclaim: (request, call) => withoutCodes(elections.proclaim(request, call)),
-    leader: (request, call) => withoutCodes(elections.leader(request, call)),
+    campaign: (request, call) => withoutStatusCodes(elections.campaign(request, call)),
+    proclaim: (request, call) => withoutStatusCodes(elections.proclaim(request, call)),
+    leader: (request, call) => withoutStatusCodes(elections.leader(request, call)),
     observe: (request, call) => elections.observe(request, call),
-    resign: (request, call) => withoutCodes(elections.resign(request, call)),
+    resign: (request, call) => withoutStatusCodes(elections.resign(request, call)),
   });
 }
 
@@ -59,7 +59,7 @@ class Elections {
 
   async proclaim({ leader, value }: ProclaimRequest, call: ServerCall): Promise<ProclaimResponse> {
     const { store } = queueCall(call, this.#dependencies);
-    const { header, succeeded } = await setValue(store, placeOf(leader), value);
+    const { header, succeeded } = await setValue(store, queueEntryOf(leader), value);
     if (!succeeded) throw refusal(NOT_LEADER);
     return ProclaimResponse.create({ header });
   }
@@ -71,7 +71,7 @@ class Elections {
   }
 
   async *observe({ name }: LeaderRequest, call: ServerCall): AsyncGenerator<LeaderResponse> {
-    yield* queueCall(call, this.#dependencies).queue(name).firsts();
+    yield* queueCall(call, this.#dependencies).queue(name).watchFirst();
   }
 
   /**
@@ -79,12 +79,12 @@ class Elections {
    */
   async resign({ leader }: ResignRequest, call: ServerCall): Promise<ResignResponse> {
     const { store } = queueCall(call, this.#dependencies);
-    const { header } = await leave(store, placeOf(leader));
+    const { header } = await leave(store, queueEntryOf(leader));
     return ResignResponse.create({ header });
   }
 }
 
-function placeOf(leader: LeaderKey | undefined): Place {
+function queueEntryOf(leader: LeaderKey | undefined): QueueEntry {
   if (!leader) throw refusal('"leader" field must be provided');
   return { key: leader.key, revision: leader.rev, lease: leader.lease };
 }

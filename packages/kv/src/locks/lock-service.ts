@@ -1,16 +1,16 @@
 import { implement, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
 import { LockResponse, LockService, type LockRequest, UnlockResponse } from "../gen/lock.js";
-import { queueCall, type QueueDependencies, refusal, withoutCodes } from "./queue-calls.js";
+import { queueCall, type QueueDependencies, refusal, withoutStatusCodes } from "./queue-calls.js";
 import { EMPTY_BYTES } from "@sagong/base";
 
 /** Creates the gRPC service v3lockpb.Lock. */
 export function createLockService(around: QueueDependencies): ServiceImplementation {
   return implement(LockService, {
-    lock: (request, call) => withoutCodes(lock(request, call, around)),
+    lock: (request, call) => withoutStatusCodes(lock(request, call, around)),
     unlock: ({ key }, call) => {
       const { store } = queueCall(call, around);
       const deleted = store.deleteRange({ key }, { signal: call.signal });
-      return withoutCodes(deleted.then(({ header }) => UnlockResponse.create({ header })));
+      return withoutStatusCodes(deleted.then(({ header }) => UnlockResponse.create({ header })));
     },
   });
 }

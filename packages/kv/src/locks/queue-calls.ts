@@ -6,7 +6,7 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import { type LocalChannel, RpcError, type ServerCall, StatusCode } from "@sagong/rpc";
 import { createEtcdClient } from "../client/create-etcd-client.js";
 import type { EtcdClient } from "../client/etcd-client.js";
-import { leave, type Place, Queue } from "../client/queue.js";
+import { leave, type QueueEntry, Queue } from "../client/queue.js";
 
 export interface QueueDependencies {
   /** A channel to the member's own services. */
@@ -19,10 +19,10 @@ interface QueueCall {
   readonly store: EtcdClient;
   readonly queue: (name: Uint8Array) => Queue;
   /**
-   * Like `Queue.waitFor`, but removes the place if waiting fails, for example because the caller
+   * Like `Queue.waitUntilFirst`, but removes the place if waiting fails, for example because the caller
    * has disconnected.
    */
-  readonly wait: (queue: Queue, place: Place) => Promise<void>;
+  readonly wait: (queue: Queue, place: QueueEntry) => Promise<void>;
 }
 
 export function queueCall(
@@ -35,7 +35,7 @@ export function queueCall(
     queue: (name) => new Queue(store, name, call.signal),
     wait: async (queue, place) => {
       try {
-        await queue.waitFor(place);
+        await queue.waitUntilFirst(place);
       } catch (error) {
         await leave(store, place).catch((why: unknown) => {
           logger.warn("failed to leave a queue: the key remains until its lease expires", {
@@ -52,7 +52,7 @@ export function queueCall(
  * Strips status codes from errors. etcd's lock and election services return only error texts, and
  * clients rely on those texts.
  */
-export async function withoutCodes<T>(answer: Promise<T>): Promise<T> {
+export async function withoutStatusCodes<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer;
   } catch (error) {

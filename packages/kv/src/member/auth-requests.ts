@@ -23,7 +23,7 @@ import type {
 } from "../gen/rpc.js";
 import type { AuthApi } from "../rpc/store-api.js";
 
-interface StoreUsersParts extends Access {
+interface AuthRequestsDependencies extends Access {
   readonly tokens: TokenProvider;
   readonly passwords: Passwords;
   readonly reads: Pick<LinearizableReads, "wait">;
@@ -32,9 +32,9 @@ interface StoreUsersParts extends Access {
 }
 
 export class AuthRequests implements AuthApi {
-  readonly #parts: StoreUsersParts;
+  readonly #parts: AuthRequestsDependencies;
 
-  constructor(parts: StoreUsersParts) {
+  constructor(parts: AuthRequestsDependencies) {
     this.#parts = parts;
   }
 

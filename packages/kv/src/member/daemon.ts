@@ -19,7 +19,7 @@ import { readJwtKeys } from "../authentication/jwt-keys.js";
 import { type NameService, withDiscoveredMembers } from "../cluster/discover-members.js";
 import { type ClusterIdentity, idText } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
-import { isPortOpen, type StoreUrl } from "../config/store-url.js";
+import { hasEphemeralPort, type StoreUrl } from "../config/store-url.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
 import { registerEventLoopLag } from "../http/event-loop-lag.js";
@@ -191,7 +191,7 @@ class Store implements RunningStore {
       jwtKeys,
       afterCurrent: (callback) => process.nextTick(callback),
       defer: setImmediate,
-      onRemoved: () => this.#endService(),
+      onRemoved: () => this.#closeClientPorts(),
       onFatal: (error) => this.#fail(error),
       isServing: () => this.#fatal === undefined && this.#closed === undefined,
     });
@@ -250,7 +250,7 @@ class Store implements RunningStore {
 
   #markReady({ parts }: RunningMember, { clusterId }: ClusterIdentity): void {
     const { name, advertiseClientUrls } = this.#config;
-    if (advertiseClientUrls.some(isPortOpen)) {
+    if (advertiseClientUrls.some(hasEphemeralPort)) {
       const schemes = new Set(advertiseClientUrls.map(schemeOf));
       parts.publish(this.clientUrls.filter((url) => schemes.has(schemeOf(url))));
     }
@@ -292,7 +292,7 @@ class Store implements RunningStore {
    * Closes the ports, so that new clients use another member. Running calls to a removed member end
    * with an error.
    */
-  #endService(): void {
+  #closeClientPorts(): void {
     this.#logger.info("this member was removed: its clients must use other members");
     const { client, http } = this.#listeners;
     Promise.all([client, http].map((listener) => listener.close(LAST_CALLS_MS))).catch(

@@ -4,7 +4,7 @@ import { downgradeTarget } from "./downgrades.js";
 
 const cluster = { major: 3, minor: 6 };
 
-function target(action: number, version: string, current = ""): string {
+function targetOrError(action: number, version: string, current = ""): string {
   try {
     return downgradeTarget(DowngradeRequest.create({ action, version }), { cluster, current });
   } catch (error) {
@@ -14,12 +14,14 @@ function target(action: number, version: string, current = ""): string {
 
 it("downgradeTarget() allows only the previous minor version, and one downgrade at a time", () => {
   const { VALIDATE, ENABLE, CANCEL } = DowngradeAction;
-  expect(target(VALIDATE, "3.5.0")).toBe("3.5.0");
-  expect(target(ENABLE, "3.5")).toBe("3.5.0");
-  expect(target(ENABLE, "3.4.0")).toContain("invalid downgrade target version");
-  expect(target(ENABLE, "3.6.0")).toContain("invalid downgrade target version");
-  expect(target(ENABLE, "old")).toContain("wrong downgrade target version format");
-  expect(target(VALIDATE, "3.5.0", "3.5.0")).toContain("cluster has a downgrade job in progress");
-  expect(target(CANCEL, "", "3.5.0")).toBe("");
-  expect(target(CANCEL, "")).toBe("");
+  expect(targetOrError(VALIDATE, "3.5.0")).toBe("3.5.0");
+  expect(targetOrError(ENABLE, "3.5")).toBe("3.5.0");
+  expect(targetOrError(ENABLE, "3.4.0")).toContain("invalid downgrade target version");
+  expect(targetOrError(ENABLE, "3.6.0")).toContain("invalid downgrade target version");
+  expect(targetOrError(ENABLE, "old")).toContain("wrong downgrade target version format");
+  expect(targetOrError(VALIDATE, "3.5.0", "3.5.0")).toContain(
+    "cluster has a downgrade job in progress",
+  );
+  expect(targetOrError(CANCEL, "", "3.5.0")).toBe("");
+  expect(targetOrError(CANCEL, "")).toBe("");
 });

@@ -79,7 +79,7 @@ export class KvRequests implements KvApi {
 
   range(request: RangeRequest, caller?: Caller): RangeAnswer | PromiseLike<RangeAnswer> {
     validateRange(request);
-    const hidden = this.#guardedKeysFor(caller)?.hiddenFrom(request);
+    const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
     const read = (): RangeAnswer | Promise<RangeAnswer> =>
       this.#whenReadable(() => {
         const { auth, authenticator, authorization } = this.#parts.access;
@@ -99,7 +99,7 @@ export class KvRequests implements KvApi {
 
   deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeAnswer> {
     validateDeleteRange(request);
-    const hidden = this.#guardedKeysFor(caller)?.hiddenFrom(request);
+    const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
     if (hidden) return this.#deleteVisibleKeys(hidden, request, caller);
     const applied = this.#parts.log.propose("deleteRange", request, caller, caller?.encodedRequest);
     return isLargeDeletion(request) ? this.#completeWrite(applied, caller) : applied;
@@ -108,17 +108,17 @@ export class KvRequests implements KvApi {
   txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer> {
     const { applier, log, maxTxnOps } = this.#parts;
     validateTxn(request, maxTxnOps);
-    const hidden = this.#guardedKeysFor(caller)?.hiddenFromTxn(request);
+    const hidden = this.#guardedKeysFor(caller)?.hiddenRangeForTxn(request);
     if (isReadOnlyTxn(request)) {
       const read = (): TxnAnswer | Promise<TxnAnswer> =>
         this.#whenReadable(() => {
           const { auth, authenticator, authorization } = this.#parts.access;
           if (auth.isEnabled) authorization.checkTxn(authenticator.requesterOf(caller), request);
           const response = {
-            ...applier.keys.evaluate(request, { hidden }),
+            ...applier.keys.evaluateReadOnly(request, { hidden }),
             header: this.#parts.header(),
           };
-          return isLargeTxn(request) ? this.#complete(response, caller) : response;
+          return isLargeTxn(request) ? this.#readPostponedPairs(response, caller) : response;
         });
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
@@ -164,7 +164,7 @@ export class KvRequests implements KvApi {
   ): Promise<EncodedMessage> {
     const response = await applied;
     try {
-      return await this.#complete(response, caller);
+      return await this.#readPostponedPairs(response, caller);
     } catch (error) {
       // A snapshot has replaced the pairs. Returning "compacted" would wrongly suggest that nothing
       // was written.
@@ -174,7 +174,7 @@ export class KvRequests implements KvApi {
   }
 
   /** Reads the pairs that the applier has postponed. */
-  #complete(
+  #readPostponedPairs(
     response: TxnResponse | DeleteRangeResponse,
     caller: Caller | undefined,
   ): EncodedMessage | Promise<EncodedMessage> {

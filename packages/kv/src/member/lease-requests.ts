@@ -102,7 +102,7 @@ export class LeaseRequests implements LeaseApi {
     closed?.checkLease(request.id);
     const response = await this.#parts.leaderLeases.timesOf(request);
     if (response.ttl < 0) await this.#parts.outlastFormerLeader();
-    for (const key of response.keys) closed?.hiddenFrom({ key, rangeEnd: EMPTY_BYTES });
+    for (const key of response.keys) closed?.hiddenRangeFor({ key, rangeEnd: EMPTY_BYTES });
     const { auth, authenticator, authorization } = this.#parts.access;
     if (auth.isEnabled) {
       const keys = response.keys.map((key) => toBinaryString(key));
@@ -115,7 +115,7 @@ export class LeaseRequests implements LeaseApi {
     await this.#parts.reads.wait();
     await this.#parts.outlastFormerLeader();
     const { auth, authenticator, authorization } = this.#parts.access;
-    const found = this.#parts.lessor.byExpiry();
+    const found = this.#parts.lessor.sortedByExpiry();
     if (auth.isEnabled) {
       const requester = authenticator.requesterOf(caller);
       for (const { keys } of found) authorization.checkReadable(requester, keys);

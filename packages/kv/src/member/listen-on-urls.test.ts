@@ -20,7 +20,7 @@ describe("listen()", () => {
     await listener.close(0);
   });
 
-  it("names the flag when a port is in use, and closes the sockets it already opened", async () => {
+  it("names the flag when a port is in use, and closes the sockets that it has already opened", async () => {
     const options = { flag: "listen-peer-urls", services: [], maxRequestBytes: 1_000 };
     const first = await listen({ ...options, urls: [url(0)] });
     const port = Number(new URL(first.urls[0] ?? "").port);

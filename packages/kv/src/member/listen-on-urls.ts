@@ -71,7 +71,7 @@ export async function listen(options: ListenerOptions): Promise<Listener> {
   });
   try {
     const urls: string[] = [];
-    for (const sameAddress of byAddress(options.urls)) {
+    for (const sameAddress of groupByAddress(options.urls)) {
       urls.push(...(await listenOn(server, sameAddress, options)));
     }
     return {
@@ -85,7 +85,7 @@ export async function listen(options: ListenerOptions): Promise<Listener> {
   }
 }
 
-function byAddress(urls: readonly StoreUrl[]): readonly (readonly StoreUrl[])[] {
+function groupByAddress(urls: readonly StoreUrl[]): readonly (readonly StoreUrl[])[] {
   const found = groupBy(urls, (url) => url.path ?? `${url.host} ${url.port}`);
   return [...found.values()];
 }
@@ -125,10 +125,10 @@ async function removeStaleSocket(path: string): Promise<void> {
     if (hasCode(error, "ENOENT")) return undefined;
     throw error;
   });
-  if (stats?.isSocket() && !(await isAnswered(path))) await unlink(path);
+  if (stats?.isSocket() && !(await isSocketInUse(path))) await unlink(path);
 }
 
-async function isAnswered(path: string): Promise<boolean> {
+async function isSocketInUse(path: string): Promise<boolean> {
   const socket = connect({ path });
   try {
     await once(socket, "connect");

@@ -221,7 +221,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
   }
 
   async hash(caller?: Caller): Promise<HashResponse> {
-    const { hash, revision } = await this.#finish(
+    const { hash, revision } = await this.#runHashSteps(
       this.#hashKv(0, caller),
       this.#parts.metrics.hashSeconds,
     );
@@ -229,14 +229,14 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
   }
 
   async hashKv(request: HashKVRequest, caller?: Caller): Promise<HashKVResponse> {
-    const result = await this.#finish(this.#hashKv(request.revision, caller));
+    const result = await this.#runHashSteps(this.#hashKv(request.revision, caller));
     // etcd returns −1 for a store that was never compacted.
-    return this.#hashAnswer({ ...result, compactRevision: result.compactRevision || -1 });
+    return this.#hashResponse({ ...result, compactRevision: result.compactRevision || -1 });
   }
 
   /** Called by other members, to compare their data with this member's. */
   async hashState({ revision }: HashKVRequest): Promise<HashKVResponse> {
-    return this.#hashAnswer(await this.#finish(this.#parts.store.hash(revision)));
+    return this.#hashResponse(await this.#runHashSteps(this.#parts.store.hash(revision)));
   }
 
   snapshot(signal: AbortSignal): AsyncIterable<SnapshotResponse> {
@@ -262,12 +262,12 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     return store.hashKv(revision, guard?.keysForbiddenTo(caller)?.range);
   }
 
-  #hashAnswer({ hash, revision, compactRevision }: HashResult): HashKVResponse {
+  #hashResponse({ hash, revision, compactRevision }: HashResult): HashKVResponse {
     return { header: this.#parts.header(), hash, compactRevision, hashRevision: revision };
   }
 
   /** Runs the steps, and yields to the event loop between them. */
-  async #finish(
+  async #runHashSteps(
     steps: HashSteps,
     durations: Histogram = this.#parts.metrics.hashKvSeconds,
   ): Promise<HashResult> {

@@ -88,7 +88,7 @@ export class MemberListeners {
       logger,
       variables: () => debugVariables(options.status()),
     };
-    const http = { ...source, client: httpForClients(options) };
+    const http = { ...source, client: clientHttpHandler(options) };
     this.peer = await listenToPeers(options, shared);
     this.client = await listenToClients(options, shared, http);
     this.http = await listen({
@@ -155,7 +155,7 @@ async function listenToClients(
   return isHidden ? hideWhileWaiting(clients, { bootstrap, listen: open, onFatal }) : clients;
 }
 
-function httpForClients({
+function clientHttpHandler({
   config,
   clock,
   member,
@@ -166,7 +166,7 @@ function httpForClients({
   const maxMessageBytes = 2 * maxRequestBytes + GRPC_OVERHEAD_BYTES;
   return {
     gateway: enableGrpcGateway
-      ? gatewayTo(member.parts.services, { clock, maxMessageBytes })
+      ? createJsonGateway(member.parts.services, { clock, maxMessageBytes })
       : undefined,
     ...(acceptWebsocket ? { sockets: { accept: acceptWebsocket, maxMessageBytes } } : {}),
     access: new WebAccess(config),
@@ -174,7 +174,7 @@ function httpForClients({
   };
 }
 
-function gatewayTo(
+function createJsonGateway(
   services: readonly ServiceImplementation[],
   { clock, maxMessageBytes }: { readonly clock: Clock; readonly maxMessageBytes: number },
 ): JsonGateway {

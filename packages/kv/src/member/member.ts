@@ -15,7 +15,7 @@ import { MembershipFollower } from "../cluster/membership-follower.js";
 import { recordRefusal, recordRejoinPoint } from "../cluster/data-dir.js";
 import { idText } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
-import { isPortOpen } from "../config/store-url.js";
+import { hasEphemeralPort } from "../config/store-url.js";
 import { createRaftMetrics } from "../http/raft-metrics.js";
 import { createStoreMetrics, type StoreMetrics } from "../http/store-metrics.js";
 import { ClientActivity } from "../rpc/client-activity.js";
@@ -65,7 +65,7 @@ export async function startMember(
     logger.error("the member cannot continue", { error: errorText(error) });
     surroundings.onFatal(error);
   };
-  const state = await openMeasuredState(config, { ...surroundings, metrics, onFatal });
+  const state = await openStateWithMetrics(config, { ...surroundings, metrics, onFatal });
   const open: (() => Promise<void>)[] = [() => state.medium.close()];
   try {
     const clientUse = new ClientActivity(clock);
@@ -79,7 +79,7 @@ export async function startMember(
     });
     open.push(() => raft.close());
     const bootstrap = awaitsAdmission
-      ? bootstrapOf(config, { ...surroundings, raft, onFatal, onRemoved: () => follow.leave() })
+      ? createBootstrap(config, { ...surroundings, raft, onFatal, onRemoved: () => follow.leave() })
       : undefined;
     open.push(async () => bootstrap?.close());
     const around = { ...surroundings, config, state, raft, clientUse, registry, metrics, onFatal };
@@ -103,7 +103,7 @@ export async function startMember(
     });
     // If the system chooses the port, only the listener knows it. The URL is then published later.
     const { advertiseClientUrls } = config;
-    if (!advertiseClientUrls.some(isPortOpen)) parts.publish(advertiseClientUrls);
+    if (!advertiseClientUrls.some(hasEphemeralPort)) parts.publish(advertiseClientUrls);
     await parts.start();
     follow.start();
     return assembleMember({ state, raft, registry, bootstrap, parts, follow }, surroundings);
@@ -119,7 +119,7 @@ export async function startMember(
   }
 }
 
-function openMeasuredState(
+function openStateWithMetrics(
   { authTokenTtlMs }: StoreConfig,
   {
     metrics,
@@ -159,11 +159,11 @@ function withBootstrapGate(
   const witness = createBootstrapService(identity, {
     isNew: (asking) => {
       if (!bootstrap || bootstrap.isOpen) return false;
-      bootstrap.onAskedBy(asking);
+      bootstrap.onQueryFrom(asking);
       return true;
     },
     handleRejoin: (id) => raft.handleRejoin(id),
-    knowsMember: (id) => state.membership.hasServed(id),
+    knowsMember: (id) => state.membership.hasPublished(id),
     mayLeave: (id) => state.membership.mayLeave(id),
   });
   const peerServices = [...parts.peerServices, witness];
@@ -176,7 +176,7 @@ function withBootstrapGate(
   };
 }
 
-function bootstrapOf(
+function createBootstrap(
   config: StoreConfig,
   {
     raft,

@@ -43,7 +43,7 @@ export function openConsensus(context: MemberContext, header: HeaderFactory): Co
     applied,
     // A member that once lost its disk may have applied entries that are no longer in its log.
     formerIndex: Math.max(lastEntryWithData(raft.inspect().log), state.rejoinPoint?.lastIndex ?? 0),
-    hasServed: () => state.membership.hasServed(identity.memberId),
+    hasServed: () => state.membership.hasPublished(identity.memberId),
     electionTimeoutMs,
     timeoutMs,
   });

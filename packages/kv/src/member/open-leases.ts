@@ -4,13 +4,13 @@
  */
 import type { ServiceImplementation } from "@sagong/rpc";
 import type { PeerChannels } from "../cluster/peer-channels.js";
-import { LeaderLeases, OwnLeases } from "../lease-expiry/ask-leader.js";
+import { LeaderLeases, LocalLeases } from "../lease-expiry/ask-leader.js";
 import { LeaderConfirmation } from "../lease-expiry/leader-confirmation.js";
 import { LeaseExpiry } from "../lease-expiry/lease-expiry.js";
 import {
   createPeerLeaseService,
   type PeerLeases,
-  peerLeasesOver,
+  createPeerLeaseClient,
 } from "../lease/peer-lease-service.js";
 import type { Consensus } from "./open-consensus.js";
 import type { MemberContext } from "./surroundings.js";
@@ -47,15 +47,15 @@ export function openLeases(
       metrics.leaseExpired.increment();
     },
   });
-  const own = new OwnLeases(expiry);
+  const own = new LocalLeases(expiry);
   const peer = (id: bigint): PeerLeases | undefined => {
     const channel = channels.to(id);
-    return channel && peerLeasesOver(channel, { timeoutMs: electionTimeoutMs });
+    return channel && createPeerLeaseClient(channel, { timeoutMs: electionTimeoutMs });
   };
   const { memberId } = identity;
   return {
     atLeader: new LeaderLeases({ own, raft, memberId, peer, clock, timeoutMs, signal }),
-    outlastFormerLeader: () => confirmation.outlastFormerLeader(signal),
+    outlastFormerLeader: () => confirmation.waitOutFormerLeader(signal),
     service: createPeerLeaseService(own),
     close: () => {
       expiry.close();

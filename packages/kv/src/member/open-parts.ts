@@ -23,7 +23,7 @@ import { openRequests } from "./open-requests.js";
 import { openServices, type Services } from "./open-services.js";
 import { openUsers } from "./open-users.js";
 import { registerMetrics } from "./register-metrics.js";
-import { headersOf } from "./response-headers.js";
+import { createHeaderFactory } from "./response-headers.js";
 import type { MemberContext } from "./surroundings.js";
 
 export interface MemberParts extends Services {
@@ -45,7 +45,7 @@ export function openParts(context: MemberContext): MemberParts {
   const { signal } = closing;
   // Every renewal that waits for a leader adds a listener, so the listener limit is disabled.
   setMaxListeners(0, signal);
-  const header = headersOf({ ...identity, ...state, raft });
+  const header = createHeaderFactory({ ...identity, ...state, raft });
   const isLearner = (): boolean => state.membership.isLearner(memberId);
   const isDamaged = (): boolean => state.refillable.isHeld;
 

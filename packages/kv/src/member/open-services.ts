@@ -29,7 +29,7 @@ import type { Leases } from "./open-leases.js";
 import type { HeaderFactory } from "./response-headers.js";
 import type { MemberContext } from "./surroundings.js";
 
-interface ServedParts {
+interface ServiceParts {
   readonly kv: KvApi;
   readonly lease: LeaseApi;
   readonly maintenance: MaintenanceRequests;
@@ -67,11 +67,11 @@ export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
  */
 const PLAIN_WATCH_SHARE = 1 / 4;
 
-export function openServices(context: MemberContext, parts: ServedParts): Services {
+export function openServices(context: MemberContext, parts: ServiceParts): Services {
   const { clock, clientUse, isServing } = context;
   const { maintenance, integrity, leases, guard } = parts;
   const { startup } = parts.consensus;
-  const edge = edgeOf(context, parts);
+  const edge = interceptorDependenciesOf(context, parts);
   const isClosedTo =
     guard &&
     ((call: Parameters<GuardedKeyAccess["keysForbiddenTo"]>[0]) => !!guard.keysForbiddenTo(call));
@@ -104,9 +104,9 @@ export function openServices(context: MemberContext, parts: ServedParts): Servic
   };
 }
 
-function edgeOf(
+function interceptorDependenciesOf(
   { config, registry, clock, logger, onFatal }: MemberContext,
-  { consensus, signal }: ServedParts,
+  { consensus, signal }: ServiceParts,
 ): InterceptorDependencies {
   return {
     timesRequests: config.metrics !== "basic",
@@ -123,7 +123,7 @@ function edgeOf(
 
 function watchService(
   { config, state, clientUse, clock, random, metrics }: MemberContext,
-  { header, background, guard, access, consensus, upkeep }: ServedParts,
+  { header, background, guard, access, consensus, upkeep }: ServiceParts,
 ): ServiceImplementation {
   const { watchable, store } = state;
   return createWatchService({

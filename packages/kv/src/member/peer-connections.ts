@@ -7,7 +7,10 @@ import { RpcTransport } from "@sagong/raft";
 import { type Channel, createChannel } from "@sagong/rpc";
 import { forceNewCluster } from "../backup/force-new-cluster.js";
 import { hasIdentity, identityOf } from "../cluster/data-dir.js";
-import { createNewcomerService, findExistingCluster } from "../cluster/find-existing-cluster.js";
+import {
+  createJoiningMemberService,
+  findExistingCluster,
+} from "../cluster/find-existing-cluster.js";
 import type { ClusterIdentity, MemberIdentity } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
@@ -71,7 +74,7 @@ export async function findIdentity(
     urls: config.listenPeerUrls,
     tls: tls?.server,
     flag: "listen-peer-urls",
-    services: [createNewcomerService(config)],
+    services: [createJoiningMemberService(config)],
     maxRequestBytes: config.maxRequestBytes,
   });
   try {

@@ -56,9 +56,9 @@ export class PlainCompaction {
       key,
       result: CompareResult.GREATER,
       target: CompareTarget.VALUE,
-      targetUnion: { kind: "value", value: markOf(revision - 1) },
+      targetUnion: { kind: "value", value: encodeMark(revision - 1) },
     });
-    const put = PutRequest.create({ key, value: markOf(revision) });
+    const put = PutRequest.create({ key, value: encodeMark(revision) });
     const txn = TxnRequest.create({
       compare: [isLater],
       failure: [{ request: { kind: "requestPut", value: put } }],
@@ -73,6 +73,6 @@ export class PlainCompaction {
   }
 }
 
-function markOf(revision: number): Uint8Array {
+function encodeMark(revision: number): Uint8Array {
   return encodeUtf8(String(revision).padStart(MARK_DIGITS, "0"));
 }

@@ -7,7 +7,7 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 /** `revision` defaults to the store's current revision. */
 export type HeaderFactory = (revision?: number) => ResponseHeader;
 
-export function headersOf(parts: {
+export function createHeaderFactory(parts: {
   readonly clusterId: bigint;
   readonly memberId: bigint;
   readonly store: Pick<MvccStore, "revision">;

@@ -10,7 +10,7 @@ export interface Backend {
   /** Ends the batch: either all writes since the last commit reach the disk or none of them. */
   commit(): void;
   /** Makes `writer` add its own writes to every batch from now on. Replaces the previous writer. */
-  join(writer: LateWriter): void;
+  join(writer: DeferredWriter): void;
 }
 
 /**
@@ -18,7 +18,7 @@ export interface Backend {
  * is sent to the disk. From then on, `get` returns those pairs. Before that, only the writer can
  * read the data.
  */
-export interface LateWriter {
+export interface DeferredWriter {
   /** Approximate size of the committed data that has not been handed over yet. */
   readonly waitingBytes: number;
   /** Whether `onWrite` would hand over any data. */

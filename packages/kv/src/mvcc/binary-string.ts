@@ -21,12 +21,12 @@ export function toBinaryString(bytes: Uint8Array, start = 0, end: number = bytes
   if (nativeSlice) return nativeSlice.call(bytes, start, end);
   let text = "";
   for (let at = start; at < end; at += CHUNK)
-    text += fromCodes(bytes.subarray(at, Math.min(at + CHUNK, end)));
+    text += fromCharCodes(bytes.subarray(at, Math.min(at + CHUNK, end)));
   return text;
 }
 
 /** Ten times as fast as spreading the array, which would use its iterator. */
-function fromCodes(bytes: Uint8Array): string {
+function fromCharCodes(bytes: Uint8Array): string {
   const text: string = Reflect.apply(String.fromCharCode, undefined, bytes);
   return text;
 }

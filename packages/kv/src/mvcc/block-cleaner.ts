@@ -84,7 +84,7 @@ export class BlockCleaner {
    */
   sweep(versionsMax: number): boolean {
     const { check } = this.#log;
-    this.#begin();
+    this.#startSweep();
     const before = check.sum;
     try {
       return this.#continueSweep(versionsMax);
@@ -94,7 +94,7 @@ export class BlockCleaner {
     }
   }
 
-  #begin(): void {
+  #startSweep(): void {
     if (this.#at !== undefined) return;
     // This sweep also covers dead versions in open blocks, so those blocks are handed over first.
     // The blocks need their own batch: if the sweep fails, the applied mark may still be written,
@@ -128,13 +128,13 @@ export class BlockCleaner {
   #sweepNext(at: number, end: number): { readonly next: number; readonly cost: number } {
     const entry = this.#directory.at(at);
     if (entry.dying) return this.#recordDead(at, entry);
-    const to = this.#smallRun(at, end);
+    const to = this.#endOfSmallBlocks(at, end);
     if (to === at) return { next: at + 1, cost: LOOK_COST };
     return this.#rewrite(at, to);
   }
 
   /** Returns the end of the run of small blocks that begins at `from`, or `from` if a merge is not worthwhile. */
-  #smallRun(from: number, end: number): number {
+  #endOfSmallBlocks(from: number, end: number): number {
     let to = from;
     let bytes = 0;
     for (; to < end && to - from < RUN_BLOCKS_MAX && bytes < RUN_BYTES_MAX; to++) {
@@ -152,7 +152,7 @@ export class BlockCleaner {
     const dead = entry.dead + dying.length / 2;
     if (dead < entry.count && 2 * dead <= entry.count) {
       const { main, sub } = entry.first;
-      const before = this.#listOf(entry);
+      const before = this.#readDeadList(entry);
       const all = mergeRevisions(before ? decodeDeadList(entry.first, before) : [], dying);
       const list = encodeDeadList(entry.first, all);
       this.#backend.put(blockKey(main, sub, KIND_DEAD), list);
@@ -167,12 +167,12 @@ export class BlockCleaner {
   }
 
   /** The versions on the block's list of dead ones. */
-  #deadIn(entry: BlockEntry): Revisions {
-    const list = this.#listOf(entry);
+  #deadRevisionsOf(entry: BlockEntry): Revisions {
+    const list = this.#readDeadList(entry);
     return list ? decodeDeadList(entry.first, list) : [];
   }
 
-  #listOf({ first, dead }: BlockEntry): Uint8Array | undefined {
+  #readDeadList({ first, dead }: BlockEntry): Uint8Array | undefined {
     if (dead === 0) return undefined;
     // An empty list is invalid, so a missing list is reported as damage.
     return this.#backend.get(blockKey(first.main, first.sub, KIND_DEAD)) ?? new Uint8Array(0);
@@ -196,7 +196,7 @@ export class BlockCleaner {
       this.#backend.put(blockKey(entry.first.main, entry.first.sub), block.bytes);
       entry.checksum = block.checksum;
       this.#log.check.change(block.checksum);
-      if (isHeld) this.#log.hold(entry, block);
+      if (isHeld) this.#log.cacheBlock(entry, block);
       else entry.held = undefined;
     }
     this.#directory.replace(from, to, fresh);
@@ -208,7 +208,7 @@ export class BlockCleaner {
   #copyLive(entries: readonly BlockEntry[]): VersionBlock[] {
     const copier = new BlockCopier(this.#log.copies);
     for (const entry of entries) {
-      const dead = mergeRevisions(this.#deadIn(entry), entry.dying ?? []);
+      const dead = mergeRevisions(this.#deadRevisionsOf(entry), entry.dying ?? []);
       if (dead.length === 2 * entry.count) continue;
       const source = entry.held ?? this.#log.read(entry);
       let next = 0;

@@ -14,7 +14,7 @@ export interface BlockEntry {
   dead: number;
   /** Size on disk. For an open block, the size so far. */
   bytes: number;
-  /** Sum of the checksums of the block and its list, as stored in the database. Part of `BlocksCheck`. */
+  /** Sum of the checksums of the block and its list, as stored in the database. Part of `BlockChecksumTotal`. */
   checksum: number;
   /** The block is a pair of the old format, with a single version. */
   readonly isPair: boolean;

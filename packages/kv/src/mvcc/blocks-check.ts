@@ -11,14 +11,14 @@
  * versions, which differ only in counters, may well be zero.
  */
 import { SPACE_META } from "./backend.js";
-import { openSealed, sealValue } from "./checksummed-value.js";
-import { setU32, u32 } from "./version-block.js";
+import { decodeWithChecksum, sealValue } from "./checksummed-value.js";
+import { setU32, readU32 } from "./version-block.js";
 
 /** The key of the check value. Older databases do not have it. */
 export const BLOCKS_CHECK_KEY: Uint8Array = Uint8Array.of(SPACE_META, 0x62);
 const BYTES = 4;
 
-export class BlocksCheck {
+export class BlockChecksumTotal {
   #sum = 0;
 
   get sum(): number {
@@ -39,7 +39,7 @@ export class BlocksCheck {
 }
 
 /** Returns the stored sum. Throws `DamagedDatabaseError`. */
-export function readBlocksCheck(value: Uint8Array): number {
-  const decode = (bytes: Uint8Array): number => (bytes.length === BYTES ? u32(bytes, 0) : NaN);
-  return openSealed([BLOCKS_CHECK_KEY, value], () => "the sum of all blocks", { decode });
+export function decodeChecksumTotal(value: Uint8Array): number {
+  const decode = (bytes: Uint8Array): number => (bytes.length === BYTES ? readU32(bytes, 0) : NaN);
+  return decodeWithChecksum([BLOCKS_CHECK_KEY, value], () => "the sum of all blocks", { decode });
 }

@@ -24,7 +24,7 @@ export function* changesOfKeys(
   index.forEach(range, (_key, history) => {
     places.push({ history, at: history.positionAt(from - 1) + 1 });
   });
-  for (let next = earliest(places); next; next = earliest(places)) {
+  for (let next = earliestCursor(places); next; next = earliestCursor(places)) {
     const { history } = next;
     const at = next.at++;
     const revision = history.mainAt(at);
@@ -32,12 +32,12 @@ export function* changesOfKeys(
     yield new StoredChange(
       history.key,
       { type, revision },
-      log.placeOf(revision, history.subAt(at)),
+      log.locationOf(revision, history.subAt(at)),
     );
   }
 }
 
-function earliest(places: readonly HistoryCursor[]): HistoryCursor | undefined {
+function earliestCursor(places: readonly HistoryCursor[]): HistoryCursor | undefined {
   let first: HistoryCursor | undefined;
   for (const place of places) {
     if (place.at < place.history.count && (!first || isBefore(place, first))) first = place;

@@ -12,7 +12,7 @@
 import { crc32c } from "@sagong/base";
 import { MessageDecodeError } from "@sagong/rpc/message";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { setU32, u32 } from "./version-block.js";
+import { setU32, readU32 } from "./version-block.js";
 
 /** Differs in at least three bits from the first byte of any value without a seal. */
 const SEAL = 0x73;
@@ -31,7 +31,7 @@ export function sealValue(key: Uint8Array, message: Uint8Array): Uint8Array {
  * Returns the result of `decode` for the message. Throws `DamagedDatabaseError`. `what` returns the
  * name of the value for the error message.
  */
-export function openSealed<T>(
+export function decodeWithChecksum<T>(
   [key, value]: readonly [key: Uint8Array, value: Uint8Array],
   what: () => string,
   { decode }: { readonly decode: (message: Uint8Array) => T },
@@ -39,7 +39,7 @@ export function openSealed<T>(
   const message = value[0] === SEAL ? value.subarray(HEAD_BYTES) : value;
   const isIntact =
     value[0] === SEAL
-      ? value.length >= HEAD_BYTES && crc32c(message, crc32c(key)) === u32(value, 1)
+      ? value.length >= HEAD_BYTES && crc32c(message, crc32c(key)) === readU32(value, 1)
       : UNSEALED_TAGS.includes(value[0]);
   if (!isIntact) throw new DamagedDatabaseError(`${what()} is damaged`);
   try {

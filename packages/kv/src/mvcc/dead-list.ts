@@ -10,7 +10,7 @@
 import { crc32c } from "@sagong/base";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
 import { blockKey, KIND_DEAD, type Revision } from "./revision.js";
-import { setU32, u32 } from "./version-block.js";
+import { setU32, readU32 } from "./version-block.js";
 
 const ENTRY_BYTES = 8;
 const CHECKSUM_BYTES = 4;
@@ -30,20 +30,20 @@ export function encodeDeadList(first: Revision, dead: Revisions): Uint8Array {
 
 /** Returns the checksum at the end of a list. */
 export function deadListChecksum(bytes: Uint8Array): number {
-  return u32(bytes, bytes.length - CHECKSUM_BYTES);
+  return readU32(bytes, bytes.length - CHECKSUM_BYTES);
 }
 
 /** Throws `DamagedDatabaseError`. */
 export function decodeDeadList(first: Revision, bytes: Uint8Array): number[] {
   const end = bytes.length - CHECKSUM_BYTES;
-  if (end < 0 || end % ENTRY_BYTES !== 0 || u32(bytes, end) !== checksum(first, bytes)) {
+  if (end < 0 || end % ENTRY_BYTES !== 0 || readU32(bytes, end) !== checksum(first, bytes)) {
     throw new DamagedDatabaseError(
       `the list of dead versions in the block at revision ${first.main}.${first.sub} is damaged`,
     );
   }
   const dead: number[] = [];
   for (let at = 0; at < end; at += ENTRY_BYTES) {
-    dead.push(first.main + u32(bytes, at), u32(bytes, at + 4));
+    dead.push(first.main + readU32(bytes, at), readU32(bytes, at + 4));
   }
   return dead;
 }

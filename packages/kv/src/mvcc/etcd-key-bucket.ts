@@ -1,5 +1,5 @@
 /** The format of a version in etcd's bucket `key`. It is used in snapshot files and for the hash of HashKV. */
-import type { KeptVersion } from "./kept-versions.js";
+import type { RetainedVersion } from "./kept-versions.js";
 import type { Revision } from "./revision.js";
 
 const REVISION_BYTES = 17;
@@ -39,7 +39,7 @@ export function encodeBucketEntry({
   revision,
   bytes,
   head,
-}: KeptVersion): readonly [Uint8Array, Uint8Array] {
+}: RetainedVersion): readonly [Uint8Array, Uint8Array] {
   const isDelete = head.version === 0;
   return [revisionBytes(revision, isDelete), isDelete ? bytes.subarray(0, head.keyEnd) : bytes];
 }

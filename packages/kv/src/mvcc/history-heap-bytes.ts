@@ -18,10 +18,10 @@ const GROWN_PAIR_BYTES = 24;
 const LONG_LIST_BYTES = 256;
 
 export function historyHeapBytes({ key, count }: Pick<KeyHistory, "key" | "count">): number {
-  return KEY_BYTES + key.length + olderBytes(count - 1);
+  return KEY_BYTES + key.length + olderRevisionsBytes(count - 1);
 }
 
-function olderBytes(pairs: number): number {
+function olderRevisionsBytes(pairs: number): number {
   if (pairs <= 1) return pairs === 1 ? PAIR_BYTES : 0;
   return 2 * pairs > LONG ? LONG_LIST_BYTES : ARRAY_BYTES + GROWN_PAIR_BYTES * pairs;
 }

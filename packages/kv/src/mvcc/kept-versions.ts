@@ -7,14 +7,14 @@ import type { Revision } from "./revision.js";
 import { VersionHead } from "./version-bytes.js";
 import type { VersionLog } from "./version-log.js";
 
-export interface KeptVersion {
+export interface RetainedVersion {
   readonly revision: Revision;
   /** The stored bytes: a view that must not be modified. */
   readonly bytes: Uint8Array;
   readonly head: VersionHead;
 }
 
-export interface KeptRange {
+export interface RetainedRange {
   /** The last revision to visit. */
   readonly revision: number;
   /**
@@ -31,10 +31,10 @@ const STEP_BYTES = 256 * 1024;
  * The caller must prevent the clean-up of any compaction later than `compactRevision` during the
  * visit.
  */
-export function* visitKept(
+export function* visitRetainedVersions(
   store: { readonly log: VersionLog; readonly index: KeyIndex },
-  { revision: last, compactRevision }: KeptRange,
-  visit: (version: KeptVersion) => void,
+  { revision: last, compactRevision }: RetainedRange,
+  visit: (version: RetainedVersion) => void,
 ): Generator<undefined, void> {
   let bytes = 0;
   let next: Revision = { main: 0, sub: 0 };
@@ -52,7 +52,7 @@ export function* visitKept(
       bytes += version.length;
       const head = new VersionHead(version);
       head.read(0, version.length);
-      if (main > compactRevision || isKept(store.index, { head, revision, compactRevision })) {
+      if (main > compactRevision || isRetained(store.index, { head, revision, compactRevision })) {
         visit({ revision, bytes: version, head });
       }
     }
@@ -63,13 +63,13 @@ export function* visitKept(
 }
 
 /** Whether a version in a block can still be read, that is, no compaction has superseded it. */
-function isKept(
+function isRetained(
   index: KeyIndex,
   {
     head,
     revision: { main, sub },
     compactRevision,
-  }: Pick<KeptVersion, "head" | "revision"> & Pick<KeptRange, "compactRevision">,
+  }: Pick<RetainedVersion, "head" | "revision"> & Pick<RetainedRange, "compactRevision">,
 ): boolean {
   const history = index.get(index.textOf(head.key));
   const at = history?.positionOf({ main, sub }) ?? -1;

@@ -11,7 +11,7 @@ function changesOf(history: KeyHistory) {
 }
 
 /** Writes a history in which a transaction may change the key several times. */
-function write(steps: readonly { isDelete: boolean; isSameTransaction: boolean }[]) {
+function buildHistory(steps: readonly { isDelete: boolean; isSameTransaction: boolean }[]) {
   const history = new KeyHistory("key", 0);
   let [main, sub] = [1, 0];
   const stored = steps.map(({ isDelete, isSameTransaction }) => {
@@ -28,7 +28,7 @@ describe("KeyHistory.restore()", () => {
     const step = fc.record({ isDelete: fc.boolean(), isSameTransaction: fc.boolean() });
     const loads = fc
       .array(step, { minLength: 1, maxLength: 300, size: "max" })
-      .map(write)
+      .map(buildHistory)
       .chain(({ history, stored }) =>
         fc.record({
           written: fc.constant(history),

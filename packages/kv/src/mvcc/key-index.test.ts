@@ -38,7 +38,7 @@ describe("sortHistories()", () => {
     );
   });
 
-  it("sorts keys that many writers wrote nearly in order", () => {
+  it("sorts nearly sorted keys from many writers", () => {
     const names = Array.from({ length: 5_000 }, (_, i) => `key ${String(i).padStart(6, "0")}`);
     const histories = names.map((_, i) => historyOf(names[i ^ 37] ?? `other ${i}`));
     const expected = histories.map(({ key }) => key).toSorted();
@@ -93,7 +93,7 @@ describe("KeyTable", () => {
     );
   });
 
-  it("spreads keys that collide under a different seed", () => {
+  it("a different hash seed separates keys that collided before", () => {
     const colliding = collidingKeys({ hashSeed: 1, count: 140 });
     const tables = new Set(colliding.map((name) => hashOfText(name, 2) % 1_024));
     expect(tables.size).toBeGreaterThan(100);
@@ -114,7 +114,7 @@ describe("KeyTree", () => {
             tree.remove(history);
             histories.delete(history.key);
           } else if (!history.isDeleted) {
-            tree.addLive(history.key, -1);
+            tree.adjustLiveCount(history.key, -1);
             history.delete(3, 0);
           }
         }
@@ -151,7 +151,7 @@ describe("KeyTree", () => {
 });
 
 describe("KeyIndex", () => {
-  it("finds and counts as a plain map of keys would, before and after a restart", () => {
+  it("finds and counts keys like a plain map, before and after a restart", () => {
     const change = fc.tuple(key, fc.constantFrom("put", "delete", "remove"));
     fc.assert(
       fc.property(fc.array(change, { maxLength: 300 }), key, key, (changes, start, end) => {

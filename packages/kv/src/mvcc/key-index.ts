@@ -44,7 +44,7 @@ export function overlaps(a: KeyRange, b: KeyRange): boolean {
 }
 
 /** Subtracts the hidden keys from a range, and returns the remaining parts in order. */
-export function without(range: KeyRange, hidden: KeyRange): readonly KeyRange[] {
+export function subtractRange(range: KeyRange, hidden: KeyRange): readonly KeyRange[] {
   if (!overlaps(range, hidden)) return [range];
   const { start, end } = range;
   const isCut = hidden.end !== undefined && (end === undefined || hidden.end < end);
@@ -99,7 +99,7 @@ export class KeyIndex {
   put(key: string, place: Revision): KeyHistory {
     const known = this.get(key);
     if (known) {
-      if (known.isDeleted) this.#tree.addLive(key, 1);
+      if (known.isDeleted) this.#tree.adjustLiveCount(key, 1);
       const before = historyHeapBytes(known);
       known.put(place.main, place.sub);
       this.#heapBytes += historyHeapBytes(known) - before;
@@ -114,7 +114,7 @@ export class KeyIndex {
 
   /** The key of `history` must exist. */
   markDeleted(history: KeyHistory, place: Revision): void {
-    this.#tree.addLive(history.key, -1);
+    this.#tree.adjustLiveCount(history.key, -1);
     const before = historyHeapBytes(history);
     history.delete(place.main, place.sub);
     this.#heapBytes += historyHeapBytes(history) - before;

@@ -54,7 +54,7 @@ export class KeyTable {
     for (let i = 0; i < DISTANCE_MAX; i++) {
       const found = slots[slotOf(hash, i, slots.length)];
       if (found === undefined) break;
-      if (found.hash === hash && isKey(found.key, bytes, range)) return found;
+      if (found.hash === hash && keyEqualsBytes(found.key, bytes, range)) return found;
     }
     if (this.#overflow.size === 0) return undefined;
     return this.#overflow.get(toBinaryString(bytes, range.start, range.end));
@@ -146,7 +146,7 @@ function closeGap(slots: (KeyHistory | undefined)[], emptied: number): void {
   }
 }
 
-function isKey(text: string, bytes: Uint8Array, { start, end }: ByteRange): boolean {
+function keyEqualsBytes(text: string, bytes: Uint8Array, { start, end }: ByteRange): boolean {
   if (text.length !== end - start) return false;
   // Compares from the end, because keys differ more often there than at their beginning.
   for (let i = text.length - 1; i >= 0; i--) {

@@ -53,12 +53,12 @@ export class KeyTree {
     let nodes: Node[] = [];
     for (let i = 0; i < sorted.length; i += ENTRIES_FILLED) {
       const items = sorted.slice(i, i + ENTRIES_FILLED);
-      nodes.push({ isLeaf: true, items, live: liveIn(items) });
+      nodes.push({ isLeaf: true, items, live: countLiveKeys(items) });
     }
     while (nodes.length > 1) {
       const parents: Node[] = [];
       for (let i = 0; i < nodes.length; i += ENTRIES_FILLED) {
-        parents.push(innerOf(nodes.slice(i, i + ENTRIES_FILLED)));
+        parents.push(createInnerNode(nodes.slice(i, i + ENTRIES_FILLED)));
       }
       nodes = parents;
     }
@@ -69,7 +69,7 @@ export class KeyTree {
   add(history: KeyHistory): void {
     this.#size++;
     const sibling = insert(this.#root, history);
-    if (sibling) this.#root = innerOf([this.#root, sibling]);
+    if (sibling) this.#root = createInnerNode([this.#root, sibling]);
   }
 
   /** Removes a key that is in the tree. */
@@ -82,12 +82,12 @@ export class KeyTree {
   }
 
   /** Updates the counters after a key was created (1) or deleted (-1). */
-  addLive(key: string, change: number): void {
+  adjustLiveCount(key: string, change: number): void {
     let node = this.#root;
     for (;;) {
       node.live += change;
       if (node.isLeaf) return;
-      node = node.nodes[childFor(node, key)] as Node; // The index is in range.
+      node = node.nodes[childIndexFor(node, key)] as Node; // The index is in range.
     }
   }
 
@@ -97,7 +97,7 @@ export class KeyTree {
     let count = 0;
     let node = this.#root;
     while (!node.isLeaf) {
-      const at = childFor(node, end);
+      const at = childIndexFor(node, end);
       for (let i = 0; i < at; i++) count += (node.nodes[i] as Node).live; // The index is in range.
       node = node.nodes[at] as Node; // The index is in range.
     }
@@ -119,7 +119,7 @@ function walk(node: Node, start: string, visit: (history: KeyHistory) => boolean
     }
     return false;
   }
-  for (let i = childFor(node, start); i < node.nodes.length; i++) {
+  for (let i = childIndexFor(node, start); i < node.nodes.length; i++) {
     if (walk(node.nodes[i] as Node, start, visit)) return true; // The index is in range.
   }
   return false;
@@ -133,7 +133,7 @@ function insert(node: Node, history: KeyHistory): Node | undefined {
     node.items.splice(at, 0, history);
     return node.items.length > ENTRIES_MAX ? splitLeaf(node, at) : undefined;
   }
-  const at = childFor(node, history.key);
+  const at = childIndexFor(node, history.key);
   const sibling = insert(node.nodes[at] as Node, history); // The index is in range.
   if (sibling === undefined) return undefined;
   node.nodes.splice(at + 1, 0, sibling);
@@ -149,14 +149,14 @@ function splitLeaf(node: Leaf, inserted: number): Leaf {
   const at = inserted === node.items.length - 1 ? ENTRIES_FILLED : node.items.length >> 1;
   const items = node.items.slice(at);
   node.items = node.items.slice(0, at);
-  const live = liveIn(items);
+  const live = countLiveKeys(items);
   node.live -= live;
   return { isLeaf: true, items, live };
 }
 
 function splitInner(node: InnerNode): InnerNode {
   const at = node.nodes.length >> 1;
-  const sibling = innerOf(node.nodes.slice(at), node.firsts.slice(at));
+  const sibling = createInnerNode(node.nodes.slice(at), node.firsts.slice(at));
   node.nodes = node.nodes.slice(0, at);
   node.firsts = node.firsts.slice(0, at);
   node.live -= sibling.live;
@@ -169,10 +169,10 @@ function remove(node: Node, history: KeyHistory): void {
     node.items.splice(lowerBound(node.items, history.key), 1);
     return;
   }
-  const at = childFor(node, history.key);
+  const at = childIndexFor(node, history.key);
   const child = node.nodes[at] as Node; // The index is in range.
   remove(child, history);
-  if (entriesOf(child) >= ENTRIES_MIN) return;
+  if (entryCountOf(child) >= ENTRIES_MIN) return;
   const left = at > 0 ? at - 1 : at;
   joinWithNext(node, left);
 }
@@ -181,7 +181,7 @@ function remove(node: Node, history: KeyHistory): void {
 function joinWithNext(node: InnerNode, at: number): void {
   const [left, right] = [node.nodes[at], node.nodes[at + 1]];
   if (left === undefined || right === undefined) return;
-  if (entriesOf(left) + entriesOf(right) > ENTRIES_FILLED) return;
+  if (entryCountOf(left) + entryCountOf(right) > ENTRIES_FILLED) return;
   if (left.isLeaf && right.isLeaf) left.items = [...left.items, ...right.items];
   else if (!left.isLeaf && !right.isLeaf) {
     left.nodes = [...left.nodes, ...right.nodes];
@@ -192,11 +192,11 @@ function joinWithNext(node: InnerNode, at: number): void {
   node.firsts.splice(at + 1, 1);
 }
 
-function entriesOf(node: Node): number {
+function entryCountOf(node: Node): number {
   return node.isLeaf ? node.items.length : node.nodes.length;
 }
 
-function innerOf(nodes: Node[], firsts: string[] = nodes.map(firstKey)): InnerNode {
+function createInnerNode(nodes: Node[], firsts: string[] = nodes.map(firstKey)): InnerNode {
   let live = 0;
   for (const node of nodes) live += node.live;
   return { isLeaf: false, nodes, firsts, live };
@@ -206,7 +206,7 @@ function firstKey(node: Node): string {
   return (node.isLeaf ? node.items[0]?.key : node.firsts[0]) ?? "";
 }
 
-function liveIn(items: readonly KeyHistory[]): number {
+function countLiveKeys(items: readonly KeyHistory[]): number {
   let live = 0;
   for (const history of items) if (!history.isDeleted) live++;
   return live;
@@ -224,7 +224,7 @@ function lowerBound(items: readonly KeyHistory[], key: string): number {
 }
 
 /** Returns the index of the child that contains `key` or would contain it. */
-function childFor({ firsts }: InnerNode, key: string): number {
+function childIndexFor({ firsts }: InnerNode, key: string): number {
   let [low, high] = [1, firsts.length];
   while (low < high) {
     const middle = (low + high) >> 1;

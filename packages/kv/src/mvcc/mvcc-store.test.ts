@@ -36,7 +36,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("compact"), back: fc.nat(5) }) },
 );
 
-function run(fixture: StateFixture, { kind, ...args }: Step): void {
+function applyOperation(fixture: StateFixture, { kind, ...args }: Step): void {
   if (kind === "put" && "value" in args) fixture.put(args.key, args.value);
   else if (kind === "delete" && "end" in args) fixture.delete(args.key, args.end);
   else if (kind === "compact" && "back" in args)
@@ -44,14 +44,17 @@ function run(fixture: StateFixture, { kind, ...args }: Step): void {
 }
 
 /** The content of a real database, including the applied mark. */
-function markedPairs({ store, backend }: StateFixture): (readonly [Uint8Array, Uint8Array])[] {
+function pairsWithAppliedMark({
+  store,
+  backend,
+}: StateFixture): (readonly [Uint8Array, Uint8Array])[] {
   const { revision, compactRevision } = store;
   const mark = AppliedMark.encode(AppliedMark.create({ revision, compactRevision }));
   return [[APPLIED_MARK_KEY, mark], ...backend.pairs()];
 }
 
 describe("MvccStore", () => {
-  it("starts at revision 1, and only changes increase it", () => {
+  it("starts at revision 1, and increases the revision only when data changes", () => {
     const fixture = new StateFixture();
     expect(fixture.store.revision).toBe(1);
     fixture.delete("missing");
@@ -60,7 +63,7 @@ describe("MvccStore", () => {
     expect(fixture.store.revision).toBe(2);
   });
 
-  it("versions restart after a delete, with a new create revision", () => {
+  it("a key that is recreated after a delete restarts its version and gets a new create revision", () => {
     const fixture = new StateFixture();
     for (const value of ["1", "2"]) fixture.put("a", value);
     expect(fixture.store.get("a")).toMatchObject({ version: 2, createRevision: 2, modRevision: 3 });
@@ -82,13 +85,13 @@ describe("MvccStore", () => {
     expect(fixture.compact(9)).toMatchObject({ error: { code: "futureRevision" } });
   });
 
-  it("returns every retained revision like a model that copies all states", () => {
+  it("returns the same data at every retained revision as a simple reference model", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const fixture = new StateFixture();
         const states = new Map<number, string[]>();
         for (const one of steps) {
-          run(fixture, one);
+          applyOperation(fixture, one);
           states.set(fixture.store.revision, pairsAt(fixture.store, 0));
           if (fixture.store.isCompacting && steps.length % 2 === 0) fixture.cleanUp();
           for (
@@ -104,20 +107,20 @@ describe("MvccStore", () => {
     );
   });
 
-  it("hashes the same whether or not the clean-up has run, and after a restart", () => {
+  it("computes the same hash before and after the clean-up, and after a restart", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const [eager, lazy] = [new StateFixture(), new StateFixture()];
         for (const one of steps) {
-          run(eager, one);
-          run(lazy, one);
+          applyOperation(eager, one);
+          applyOperation(lazy, one);
           eager.cleanUp(1);
         }
         const hash = eager.hash();
         expect(lazy.hash()).toBe(hash);
         const restarted = new MvccStore(eager.backend);
         const loader = new StoreLoader(restarted, new Lessor());
-        loader.load(markedPairs(eager));
+        loader.load(pairsWithAppliedMark(eager));
         loader.finish();
         expect(pairsAt(restarted, 0)).toEqual(pairsAt(eager.store, 0));
         for (const [, kv] of eager.backend.pairs()) expect(kv.length).toBeGreaterThan(0);

@@ -20,7 +20,11 @@ import { BlockCleaner } from "./block-cleaner.js";
 import { type Change, changeType, StoredChange } from "./change.js";
 import { changesOfKeys } from "./changes-of-keys.js";
 import { IndexCompaction } from "./compact-index.js";
-import { type KeptRange, type KeptVersion, visitKept } from "./kept-versions.js";
+import {
+  type RetainedRange,
+  type RetainedVersion,
+  visitRetainedVersions,
+} from "./kept-versions.js";
 import type { KeyHistory } from "./key-history.js";
 import { contains, isSingleKey, KeyIndex, type KeyRange, keyRange } from "./key-index.js";
 import { OperationCounts } from "./operation-counts.js";
@@ -139,7 +143,7 @@ export class MvccStore {
   }
 
   /** Whether nothing was written after `revision`. Then the index can answer without the histories. */
-  isPresent(revision: number): boolean {
+  isCurrentRevision(revision: number): boolean {
     return revision > this.#revision || (revision === this.#revision && !this.hasChanges);
   }
 
@@ -235,7 +239,7 @@ export class MvccStore {
    * not exist or that revision has been compacted. Also returns undefined for a put that recreates
    * a key after the same transaction has deleted it.
    */
-  bytesBefore({ key, revision, type }: Change): Uint8Array | undefined {
+  previousKvBytes({ key, revision, type }: Change): Uint8Array | undefined {
     if (revision - 1 < this.#compactRevision) return undefined;
     const history = this.index.get(key);
     const at = history ? history.positionAt(revision - 1) : -1;
@@ -362,12 +366,12 @@ export class MvccStore {
 
   *#hash(
     asked: number,
-    hashOf: (range: KeptRange) => VersionHash,
+    hashOf: (range: RetainedRange) => VersionHash,
     hidden?: KeyRange,
   ): Generator<undefined, HashResult> {
     const range = { revision: this.readRevision(asked), compactRevision: this.#compactRevision };
     const hash = hashOf(range);
-    const steps = visitKept(this, range, (version) => {
+    const steps = visitRetainedVersions(this, range, (version) => {
       if (hidden && contains(hidden, toBinaryString(version.head.key))) return;
       const isKeptForWatches =
         version.revision.main === range.compactRevision && this.#isSuperseded(version);
@@ -384,7 +388,7 @@ export class MvccStore {
    * Whether the same transaction changed the key again after this version. etcd and earlier Sagong
    * releases remove such a version when they compact at its revision, so hashes must skip it.
    */
-  #isSuperseded({ head, revision: { main, sub } }: KeptVersion): boolean {
+  #isSuperseded({ head, revision: { main, sub } }: RetainedVersion): boolean {
     const history = this.index.get(this.index.textOf(head.key));
     return history?.subAt(history.positionAt(main)) !== sub;
   }

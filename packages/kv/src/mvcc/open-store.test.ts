@@ -41,7 +41,7 @@ function hashOf(store: MvccStore): number {
   return last.value.hash;
 }
 
-function mark(fixture: StateFixture): void {
+function writeAppliedMark(fixture: StateFixture): void {
   const { revision, compactRevision } = fixture.store;
   const leasesCheck = fixture.lessor.check;
   const bytes = AppliedMark.encode(AppliedMark.create({ revision, compactRevision, leasesCheck }));
@@ -50,8 +50,8 @@ function mark(fixture: StateFixture): void {
 }
 
 /** The content of a real database, including the applied mark. */
-function markedPairs(fixture: StateFixture): Pairs {
-  mark(fixture);
+function pairsWithAppliedMark(fixture: StateFixture): Pairs {
+  writeAppliedMark(fixture);
   return fixture.backend.pairs();
 }
 
@@ -72,29 +72,29 @@ describe("StoreLoader", () => {
     ["in the middle", 3, "revision 3 is missing, expected all from 2 to 6"],
     ["at the end", 6, "revision 6 is missing, expected all from 2 to 6"],
   ])("refuses a database that lacks a revision %s", (_where, revision, sentence) => {
-    const pairs = markedPairs(withFive());
+    const pairs = pairsWithAppliedMark(withFive());
     const lost = pairs.filter(([key]) => !isOf(key, revision));
     expect(() => open(lost)).toThrow(`Cannot read the database: ${sentence}`);
     expect(() => open(pairs)).not.toThrow();
   });
 
-  it("rejects a database with revisions beyond its recorded mark", () => {
+  it("rejects a database that has revisions beyond its recorded applied mark", () => {
     const fixture = withFive();
-    const pairs = markedPairs(fixture);
+    const pairs = pairsWithAppliedMark(fixture);
     fixture.put("late", "1");
     expect(() => open([...pairs, ...fixture.backend.pairs().slice(-1)])).toThrow(
       "Cannot read the database: it holds revision 7, expected none after 6",
     );
   });
 
-  it("rejects a database that lacks a compacted block or a list of dead versions", () => {
+  it("rejects a database that lacks a compacted block or a dead-version list", () => {
     const fixture = withFive();
     fixture.delete("c");
     fixture.put("d", "1");
-    const before = markedPairs(fixture);
+    const before = pairsWithAppliedMark(fixture);
     fixture.compact(fixture.store.revision);
     fixture.cleanUp();
-    const pairs = markedPairs(fixture);
+    const pairs = pairsWithAppliedMark(fixture);
     expect(pairsAt(open(pairs).store, 0)).toEqual(["a=1@5", "b=1@6", "d=1@8"]);
     const sentence = "its blocks of versions are not those that were written: they add up to";
     const blocks = pairs.filter(([key]) => key[0] === SPACE_BLOCK);
@@ -113,11 +113,11 @@ describe("StoreLoader", () => {
     const fixture = withFive();
     fixture.compact(5);
     fixture.cleanUp();
-    expect(() => open(markedPairs(fixture))).not.toThrow();
+    expect(() => open(pairsWithAppliedMark(fixture))).not.toThrow();
     fixture.delete("a", "z");
     fixture.compact(7);
     fixture.cleanUp();
-    expect(() => open(markedPairs(fixture))).not.toThrow();
+    expect(() => open(pairsWithAppliedMark(fixture))).not.toThrow();
   });
 
   it("reports nothing as missing after a clean-up was interrupted by a read error", () => {
@@ -126,12 +126,12 @@ describe("StoreLoader", () => {
     backend.isGathering = true;
     for (const key of ["a", "b", "b", "c", "d"]) fixture.put(key, "1");
     fixture.compact(6);
-    mark(fixture);
+    writeAppliedMark(fixture);
     backend.write();
     fixture.cleanUp(); // The list of dead versions is now on disk for the next start.
     fixture.put("b", "latest");
     fixture.compact(7);
-    mark(fixture);
+    writeAppliedMark(fixture);
     backend.get = () => {
       throw new Error("EIO");
     };
@@ -149,7 +149,7 @@ describe("StoreLoader", () => {
   it("names the damaged version and block, whichever byte is corrupted", () => {
     const fixture = new StateFixture();
     for (const key of ["a", "b", "c"]) fixture.put(key, "value");
-    const pairs = markedPairs(fixture);
+    const pairs = pairsWithAppliedMark(fixture);
     const at = pairs.findIndex(([key]) => key[0] === SPACE_BLOCK);
     const [key, block] = pairs[at] ?? [new Uint8Array(0), new Uint8Array(0)];
     const sentences = new Set<string>();
@@ -171,7 +171,7 @@ describe("StoreLoader", () => {
   });
 
   it("rejects a block that is stored under another block's key", () => {
-    const pairs = markedPairs(withFive()).map(([key, value]) => {
+    const pairs = pairsWithAppliedMark(withFive()).map(([key, value]) => {
       return [isOf(key, 3) ? blockKey(4, 0) : isOf(key, 4) ? blockKey(3, 0) : key, value] as const;
     });
     expect(() => open(pairs)).toThrow("the block at revision 4.0 is damaged: checksum");
@@ -182,7 +182,7 @@ describe("StoreLoader", () => {
     for (const key of ["a", "a", "b", "c", "d", "e"]) fixture.put(key, "1");
     fixture.compact(6);
     fixture.cleanUp();
-    const pairs = markedPairs(fixture).map(([key, value]) => {
+    const pairs = pairsWithAppliedMark(fixture).map(([key, value]) => {
       return [key, isOf(key, 2) && key.at(-1) === 0 ? value.with(0, 1) : value] as const;
     });
     expect(() => open(pairs)).toThrow(
@@ -231,7 +231,7 @@ describe("a legacy database with one pair per version", () => {
     for (let i = 0; i < 60; i++) {
       store.put(`later ${i % 20}`, { value: text("v"), lease: 0n });
       store.endTransaction();
-      backend.put(APPLIED_MARK_KEY, markOf(store));
+      backend.put(APPLIED_MARK_KEY, encodeAppliedMark(store));
       backend.commit();
     }
     const hash = hashOf(store);
@@ -253,12 +253,12 @@ describe("a legacy database with one pair per version", () => {
     fixture.grant(7n, 60);
     const before = fixture.backend.pairs().filter(([key]) => key[0] === SPACE_LEASE);
     fixture.grant(8n, 60);
-    const whole = markedPairs(fixture);
+    const whole = pairsWithAppliedMark(fixture);
     expect(open(whole).lessor.size).toBe(2);
     const without = whole.filter(([key]) => key[0] !== SPACE_LEASE);
     expect(() => open(without)).toThrow("it holds 0 leases that are not those of its applied mark");
     fixture.apply({ kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 0 } });
-    const revoked = markedPairs(fixture);
+    const revoked = pairsWithAppliedMark(fixture);
     expect(open(revoked).lessor.size).toBe(1);
     expect(() => open([...before, ...revoked])).toThrow("it holds 2 leases");
   });
@@ -273,7 +273,7 @@ describe("a legacy database with one pair per version", () => {
     );
   });
 
-  function markOf({ revision, compactRevision }: MvccStore): Uint8Array {
+  function encodeAppliedMark({ revision, compactRevision }: MvccStore): Uint8Array {
     return AppliedMark.encode(AppliedMark.create({ revision, compactRevision }));
   }
 });
@@ -296,7 +296,7 @@ describe("a crash", () => {
         fixture.backend.isGathering = true;
         /** The pairs at each revision, and the hash at each write. */
         const states = new Map<number, string[]>([[1, []]]);
-        mark(fixture);
+        writeAppliedMark(fixture);
         fixture.backend.write();
         for (const one of steps) {
           if (one === "write") fixture.backend.write();
@@ -305,7 +305,7 @@ describe("a crash", () => {
           else if ("remove" in one) fixture.delete(one.remove, one.end);
           else if ("compact" in one) fixture.compact(fixture.store.revision - one.compact);
           else if ("cleanUp" in one) fixture.store.compactStep(one.cleanUp);
-          mark(fixture);
+          writeAppliedMark(fixture);
           states.set(fixture.store.revision, pairsAt(fixture.store, 0));
           const { store } = reopen(fixture.backend.durablePairs());
           for (let r = Math.max(1, store.compactRevision); r <= store.revision; r++) {

@@ -18,12 +18,12 @@ import {
   SPACE_META,
   SPACE_REVISION,
 } from "./backend.js";
-import { BLOCKS_CHECK_KEY, readBlocksCheck } from "./blocks-check.js";
+import { BLOCKS_CHECK_KEY, decodeChecksumTotal } from "./blocks-check.js";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
 import type { MvccStore } from "./mvcc-store.js";
 import { BLOCK_KEY_BYTES, KIND_DEAD, type Revision, revisionOfKey } from "./revision.js";
 import { RevisionRuns } from "./revision-runs.js";
-import { openSealed } from "./checksummed-value.js";
+import { decodeWithChecksum } from "./checksummed-value.js";
 import type { VersionHead } from "./version-bytes.js";
 
 export { DamagedDatabaseError };
@@ -52,7 +52,7 @@ export class StoreLoader {
       else if (key[0] === SPACE_REVISION) this.#loadPair(revisionOfKey(key), value);
       else if (key[0] === SPACE_LEASE) {
         // Leases are loaded before revisions, so a lease already exists when its keys are loaded.
-        const { id, ttl } = openSealed(
+        const { id, ttl } = decodeWithChecksum(
           [key, value],
           () => `lease ${toHex(key.subarray(1))}`,
           LeaseRecord,
@@ -62,7 +62,7 @@ export class StoreLoader {
         // The applied mark is loaded before the revisions, too.
         this.#mark = readMark(value);
       } else if (key[0] === SPACE_META && key[1] === BLOCKS_CHECK_KEY[1]) {
-        this.#blocksSum = readBlocksCheck(value);
+        this.#blocksSum = decodeChecksumTotal(value);
       }
     }
   }
@@ -143,7 +143,7 @@ export class StoreLoader {
 
 /** Throws `DamagedDatabaseError`. */
 export function readMark(value: Uint8Array): AppliedMark {
-  return openSealed([APPLIED_MARK_KEY, value], () => "the applied mark", AppliedMark);
+  return decodeWithChecksum([APPLIED_MARK_KEY, value], () => "the applied mark", AppliedMark);
 }
 
 /** An empty store is at revision 1. */

@@ -25,7 +25,7 @@ const SAMPLES = 1_024;
 const NEAR = 4_096;
 const BEHIND_MAX = 8;
 
-interface Group {
+interface SortRange {
   readonly from: number;
   readonly to: number;
   /** Length of the prefix that all keys of the group have in common. */
@@ -39,7 +39,7 @@ export function sortHistories(histories: KeyHistory[]): void {
     return;
   }
   const numbers = new Float64Array(histories.length);
-  const groups: Group[] = [{ from: 0, to: histories.length, depth: 0 }];
+  const groups: SortRange[] = [{ from: 0, to: histories.length, depth: 0 }];
   for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
     if (group.to - group.from < FEW) insertionSort(histories, group.from, group.to);
     else sortByDigits(histories, numbers, { group, groups });
@@ -61,10 +61,10 @@ function isNearlySorted(histories: readonly KeyHistory[]): boolean {
 function sortByDigits(
   histories: KeyHistory[],
   numbers: Float64Array,
-  { group, groups }: { readonly group: Group; readonly groups: Group[] },
+  { group, groups }: { readonly group: SortRange; readonly groups: SortRange[] },
 ): void {
   const { from, to } = group;
-  const depth = commonDepth(histories, group);
+  const depth = commonPrefixLength(histories, group);
   const own = numbers.subarray(from, to);
   for (let i = from; i < to; i++) {
     const digits = digitsAt((histories[i] as KeyHistory).key, depth); // The index is in range.
@@ -90,7 +90,7 @@ function sortByDigits(
  * Skips a group whose keys have ended. Keys are unique, so such a group has only one key and needs
  * no further sorting.
  */
-function addGroup(groups: Group[], group: Group, digits: number): void {
+function addGroup(groups: SortRange[], group: SortRange, digits: number): void {
   if (group.to - group.from > 1 && digits % CODES !== 0) groups.push(group);
 }
 
@@ -103,7 +103,10 @@ function digitsAt(key: string, depth: number): number {
 }
 
 /** Returns the length of the common prefix of all keys. */
-function commonDepth(histories: readonly KeyHistory[], { from, to, depth }: Group): number {
+function commonPrefixLength(
+  histories: readonly KeyHistory[],
+  { from, to, depth }: SortRange,
+): number {
   const first = (histories[from] as KeyHistory).key; // The index is in range, as are those below.
   let common = first.length;
   for (let i = from + 1; i < to && common > depth; i++) {

@@ -149,7 +149,7 @@ export class UnfinishedBlock implements VersionSource {
 
   revisionAt(position: number): Revision {
     const at = NUMBERS * position;
-    return { main: this.first.main + this.#number(at), sub: this.#number(at + 1) };
+    return { main: this.first.main + this.#entryFieldAt(at), sub: this.#entryFieldAt(at + 1) };
   }
 
   find(main: number, sub: number): number {
@@ -157,7 +157,8 @@ export class UnfinishedBlock implements VersionSource {
     while (low <= high) {
       const middle = (low + high) >> 1;
       const at = NUMBERS * middle;
-      const order = this.first.main + this.#number(at) - main || this.#number(at + 1) - sub;
+      const order =
+        this.first.main + this.#entryFieldAt(at) - main || this.#entryFieldAt(at + 1) - sub;
       if (order === 0) return middle;
       if (order < 0) low = middle + 1;
       else high = middle - 1;
@@ -176,7 +177,7 @@ export class UnfinishedBlock implements VersionSource {
 
   checksumAt(position: number): number {
     this.#computeChecksums();
-    return this.#number(NUMBERS * position + 3);
+    return this.#entryFieldAt(NUMBERS * position + 3);
   }
 
   /** Appends the entries and checksums. The block cannot be changed afterwards. */
@@ -186,7 +187,7 @@ export class UnfinishedBlock implements VersionSource {
     const bytes = this.#bytes.subarray(0, this.byteLength);
     let at = this.#length;
     for (let i = 0; i < NUMBERS * this.#count; i++) {
-      setU32(bytes, at, this.#number(i));
+      setU32(bytes, at, this.#entryFieldAt(i));
       at += 4;
     }
     setU32(bytes, at, this.#count);
@@ -198,10 +199,10 @@ export class UnfinishedBlock implements VersionSource {
   }
 
   #endAt(position: number): number {
-    return this.#number(NUMBERS * position + 2);
+    return this.#entryFieldAt(NUMBERS * position + 2);
   }
 
-  #number(at: number): number {
+  #entryFieldAt(at: number): number {
     return this.#entries[at] as number; // Callers stay below four times the number of versions.
   }
 }

@@ -47,7 +47,7 @@ export class VersionBlock implements VersionSource {
   private constructor(bytes: Uint8Array, first: Revision, isWritten: boolean) {
     this.bytes = bytes;
     this.first = first;
-    this.count = u32(bytes, bytes.length - TRAILER_BYTES);
+    this.count = readU32(bytes, bytes.length - TRAILER_BYTES);
     this.#entries = bytes.length - TRAILER_BYTES - ENTRY_BYTES * this.count;
     this.#checked = isWritten ? undefined : new Uint8Array(this.count);
   }
@@ -71,7 +71,7 @@ export class VersionBlock implements VersionSource {
       throw damageError(first, `it has ${bytes.length} bytes`);
     }
     // The count is checked first, because the constructor allocates a byte for each version.
-    const count = u32(bytes, bytes.length - TRAILER_BYTES);
+    const count = readU32(bytes, bytes.length - TRAILER_BYTES);
     if (TRAILER_BYTES + ENTRY_BYTES * count > bytes.length) {
       throw damageError(first, `it says that it holds ${count} versions`);
     }
@@ -87,15 +87,15 @@ export class VersionBlock implements VersionSource {
 
   /** Covers the whole content of the block and its key. */
   get checksum(): number {
-    return u32(this.bytes, this.bytes.length - 4);
+    return readU32(this.bytes, this.bytes.length - 4);
   }
 
   mainAt(position: number): number {
-    return this.first.main + u32(this.bytes, this.#entries + ENTRY_BYTES * position);
+    return this.first.main + readU32(this.bytes, this.#entries + ENTRY_BYTES * position);
   }
 
   subAt(position: number): number {
-    return u32(this.bytes, this.#entries + ENTRY_BYTES * position + 4);
+    return readU32(this.bytes, this.#entries + ENTRY_BYTES * position + 4);
   }
 
   startAt(position: number): number {
@@ -103,7 +103,7 @@ export class VersionBlock implements VersionSource {
   }
 
   endAt(position: number): number {
-    return u32(this.bytes, this.#entries + ENTRY_BYTES * position + 8);
+    return readU32(this.bytes, this.#entries + ENTRY_BYTES * position + 8);
   }
 
   revisionAt(position: number): Revision {
@@ -137,7 +137,7 @@ export class VersionBlock implements VersionSource {
   }
 
   checksumAt(position: number): number {
-    return u32(this.bytes, this.#entries + ENTRY_BYTES * position + 12);
+    return readU32(this.bytes, this.#entries + ENTRY_BYTES * position + 12);
   }
 
   /** Throws `DamagedDatabaseError` if the version is damaged. */
@@ -196,7 +196,7 @@ export function trailerChecksum(bytes: Uint8Array, entries: number, first: Revis
   return crc32c(bytes, seed, entries, bytes.length - 4);
 }
 
-export function u32(bytes: Uint8Array, at: number): number {
+export function readU32(bytes: Uint8Array, at: number): number {
   // In range: callers use offsets from the block's own verified entries.
   return (
     ((bytes[at] as number) |

@@ -67,7 +67,7 @@ describe("MvccStore.hashKv()", () => {
   it.each([
     ["before", () => {}],
     ["after", (fixture: StateFixture) => fixture.cleanUp()],
-  ])("equals etcd's hash %s the clean-up of compactions", (_when, cleanUp) => {
+  ])("equals etcd's hash %s compacted versions are cleaned up", (_when, cleanUp) => {
     const fixture = new StateFixture();
     for (const [name, hash, change] of HISTORY) {
       change(fixture);

@@ -9,19 +9,19 @@
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
 import { encodeBucketEntry } from "./etcd-key-bucket.js";
-import type { KeptRange, KeptVersion } from "./kept-versions.js";
+import type { RetainedRange, RetainedVersion } from "./kept-versions.js";
 import type { KeyIndex } from "./key-index.js";
 import { revisionKey } from "./revision.js";
 
 export interface VersionHash {
-  add(version: KeptVersion): void;
+  add(version: RetainedVersion): void;
   readonly value: number;
 }
 
 export class StateHash implements VersionHash {
   value = 0;
 
-  add({ revision, bytes }: KeptVersion): void {
+  add({ revision, bytes }: RetainedVersion): void {
     this.value = crc32c(revisionKey(revision.main, revision.sub), this.value);
     this.value = crc32c(bytes, this.value);
   }
@@ -38,22 +38,22 @@ const SEED = crc32c(encodeUtf8("key"));
  */
 export class EtcdHash implements VersionHash {
   readonly #index: KeyIndex;
-  readonly #range: KeptRange;
+  readonly #range: RetainedRange;
   #hash = SEED;
   /** Includes every kept put, in case no existing key is found. */
   #hashOfAll = SEED;
   #hasKeys = false;
 
-  constructor(index: KeyIndex, range: KeptRange) {
+  constructor(index: KeyIndex, range: RetainedRange) {
     this.#index = index;
     this.#range = range;
   }
 
-  add(version: KeptVersion): void {
+  add(version: RetainedVersion): void {
     const isCompacted = version.revision.main <= this.#range.compactRevision;
     if (isCompacted && version.head.version === 0) return;
     const isLive = (isCompacted || !this.#hasKeys) && this.#isLive(version);
-    this.#hasKeys ||= isLive && !this.#isPutAgain(version);
+    this.#hasKeys ||= isLive && !this.#recreatesDeletedKey(version);
     const isHashed = !isCompacted || isLive;
     if (!isHashed && this.#hasKeys) return;
     const [key, value] = encodeBucketEntry(version);
@@ -66,7 +66,7 @@ export class EtcdHash implements VersionHash {
   }
 
   /** Whether readers at the hashed revision get this version. */
-  #isLive({ head, revision: { main, sub } }: KeptVersion): boolean {
+  #isLive({ head, revision: { main, sub } }: RetainedVersion): boolean {
     if (head.version === 0) return false;
     const history = this.#index.get(this.#index.textOf(head.key));
     const at = history?.positionAt(this.#range.revision) ?? -1;
@@ -74,7 +74,7 @@ export class EtcdHash implements VersionHash {
   }
 
   /** Whether this put recreates a key that was deleted earlier in the hashed revision. */
-  #isPutAgain({ head, revision }: KeptVersion): boolean {
+  #recreatesDeletedKey({ head, revision }: RetainedVersion): boolean {
     if (revision.main !== this.#range.revision) return false;
     const history = this.#index.get(this.#index.textOf(head.key));
     const before = (history?.positionOf(revision) ?? 0) - 1;

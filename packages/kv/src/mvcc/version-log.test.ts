@@ -42,7 +42,7 @@ function writtenRevisions(backend: MemoryBackend): number[][] {
 const mainOf = (bytes: Uint8Array): number => KeyValue.decode(bytes).modRevision;
 
 describe("VersionBlock.read()", () => {
-  it("refuses a damaged count before it allocates memory for it", () => {
+  it("rejects a corrupted count before allocating memory", () => {
     const bytes = new Uint8Array(100).fill(0xff);
     const before = process.memoryUsage().arrayBuffers;
     expect(() => VersionBlock.read(bytes, { main: 2, sub: 0 })).toThrow(
@@ -71,7 +71,7 @@ describe("writeVersion()", () => {
 });
 
 describe("VersionLog", () => {
-  it("evicts nothing that is still being written to the database", () => {
+  it("does not evict blocks that are still being written to the database", () => {
     const { backend, log } = setUp(1_000);
     for (let main = 2; main < 202; main++) log.append(version(main, 300), 0);
     backend.commit();
@@ -136,7 +136,7 @@ describe("VersionLog", () => {
     }
   });
 
-  it("names block and revision of a value that was damaged on disk", () => {
+  it("names the block and the revision if a value is damaged on disk", () => {
     const { backend, log } = setUp();
     for (const main of [2, 3, 4]) log.append(version(main), 0);
     backend.commit();
@@ -201,7 +201,7 @@ describe("BlockCleaner", () => {
     }
   }
 
-  it("drops dead blocks, rewrites mostly dead blocks, and writes dead lists for the rest", () => {
+  it("drops dead blocks, rewrites mostly dead blocks, and records dead versions for other blocks", () => {
     const { backend, log, cleaner } = createFilledLog(30);
     const [first = [], second = [], third = []] = writtenRevisions(backend);
     for (const main of first) cleaner.markDead(main, 0);
@@ -238,7 +238,7 @@ describe("BlockCleaner", () => {
     expect(() => log.bytesAt(3, 0)).toThrow(/revision 3\.0 has checksum \w+, expected \w+/);
   });
 
-  it("merges the live versions of many small blocks once", () => {
+  it("merges the live versions from many small blocks, and copies them only once", () => {
     const { backend, log } = setUp();
     const cleaner = new BlockCleaner(log, backend);
     let sweeps = 0;

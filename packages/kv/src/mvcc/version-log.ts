@@ -12,9 +12,9 @@
  */
 import { assert } from "@sagong/base";
 import { BlockCopier } from "./block-copier.js";
-import type { Backend, LateWriter } from "./backend.js";
+import type { Backend, DeferredWriter } from "./backend.js";
 import { BlockDirectory, type BlockEntry } from "./block-directory.js";
-import { BLOCKS_CHECK_KEY, BlocksCheck } from "./blocks-check.js";
+import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.js";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
 import { deadListChecksum, decodeDeadList } from "./dead-list.js";
 import { BLOCK_BYTES, BlockArena, openBlockFor, type UnfinishedBlock } from "./unfinished-block.js";
@@ -38,10 +38,10 @@ export interface VersionLocation {
   readonly position: number;
 }
 
-export class VersionLog implements LateWriter {
+export class VersionLog implements DeferredWriter {
   readonly directory: BlockDirectory = new BlockDirectory();
   /** The check value of all blocks that were handed over to the database. */
-  readonly check: BlocksCheck = new BlocksCheck();
+  readonly check: BlockChecksumTotal = new BlockChecksumTotal();
   readonly #backend: Backend;
   readonly heldBytesMax: number;
   readonly #arena: BlockArena = new BlockArena();
@@ -75,9 +75,9 @@ export class VersionLog implements LateWriter {
       block === undefined ||
       !block.hasRoom(version.modRevision, bytesMax)
     ) {
-      if (block) this.#finish(entry as BlockEntry, block); // An open block always has an entry.
+      if (block) this.#finishBlock(entry as BlockEntry, block); // An open block always has an entry.
       block = openBlockFor(this.#arena, version, sub);
-      entry = this.#begin(block);
+      entry = this.#addPendingBlock(block);
     }
     const before = block.byteLength;
     block.append(version, sub);
@@ -87,7 +87,7 @@ export class VersionLog implements LateWriter {
     return { source: block, position: block.count - 1 };
   }
 
-  #begin(block: UnfinishedBlock): BlockEntry {
+  #addPendingBlock(block: UnfinishedBlock): BlockEntry {
     if (this.#pending.length === 0) this.#backend.join(this);
     const entry = { ...newEntry(block.first, block), open: block };
     this.directory.append(entry);
@@ -96,7 +96,7 @@ export class VersionLog implements LateWriter {
     return entry;
   }
 
-  #finish(entry: BlockEntry, block: UnfinishedBlock): void {
+  #finishBlock(entry: BlockEntry, block: UnfinishedBlock): void {
     entry.held = block.finish();
     entry.open = undefined;
   }
@@ -121,7 +121,7 @@ export class VersionLog implements LateWriter {
     if (this.#committedInLast < last.count) this.#splitBlock(last, this.#committedInLast);
     const leaving = this.#pending.slice(0, count);
     for (const entry of leaving) {
-      if (entry.open) this.#finish(entry, entry.open);
+      if (entry.open) this.#finishBlock(entry, entry.open);
       const block = entry.held as VersionBlock; // Held until it is handed over (V2).
       put(blockKey(entry.first.main, entry.first.sub), block.bytes);
       entry.checksum = block.checksum;
@@ -175,7 +175,7 @@ export class VersionLog implements LateWriter {
     return source.at(position);
   }
 
-  placeOf(main: number, sub: number): VersionLocation {
+  locationOf(main: number, sub: number): VersionLocation {
     const source = this.#sourceAt(main, sub);
     const position = source.find(main, sub);
     if (position < 0) throw missingValueError({ main, sub });
@@ -197,7 +197,7 @@ export class VersionLog implements LateWriter {
     // If the memory limit is reached, a block is held only from its second read on. Otherwise,
     // reading more data than fits into memory would evict useful blocks.
     const hasRoom = this.#heldBytes + entry.bytes <= this.heldBytesMax;
-    if (hasRoom || wasUsed) this.hold(entry, source);
+    if (hasRoom || wasUsed) this.cacheBlock(entry, source);
     return source;
   }
 
@@ -211,7 +211,7 @@ export class VersionLog implements LateWriter {
 
   /** Counts a held block, and evicts blocks that were not used since the last round. */
   #count(entry: BlockEntry): void {
-    this.#heldBytes += heldBytes(entry);
+    this.#heldBytes += cachedBlockBytes(entry);
     while (this.#heldBytes > this.heldBytesMax) {
       if (this.#evictionCursor >= this.directory.size) this.#evictionCursor = 0;
       const candidate = this.directory.at(this.#evictionCursor++);
@@ -223,12 +223,12 @@ export class VersionLog implements LateWriter {
 
   /** Releases the memory of a block that is already in the database. */
   release(entry: BlockEntry): void {
-    if (entry.held) this.#heldBytes -= heldBytes(entry);
+    if (entry.held) this.#heldBytes -= cachedBlockBytes(entry);
     entry.held = undefined;
   }
 
   /** Holds a block that was added to the database's batch. */
-  hold(entry: BlockEntry, source: VersionSource): void {
+  cacheBlock(entry: BlockEntry, source: VersionSource): void {
     entry.held = source;
     this.#count(entry);
   }
@@ -260,7 +260,7 @@ export class VersionLog implements LateWriter {
       const entry = this.directory.at(i);
       if (entry.first.main > to) return;
       const source = this.sourceOf(entry);
-      for (let at = firstFrom(source, from); at < source.count; at++) {
+      for (let at = firstPositionFrom(source, from); at < source.count; at++) {
         const revision = source.revisionAt(at);
         if (revision.main > to) return;
         visit(revision, { source, position: at });
@@ -333,7 +333,7 @@ export class VersionLog implements LateWriter {
 }
 
 /** Returns the position of the first version at or after a revision. */
-function firstFrom(source: VersionSource, main: number): number {
+function firstPositionFrom(source: VersionSource, main: number): number {
   let [low, high] = [0, source.count];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -355,7 +355,7 @@ function copyOf(
   return newEntry(block.first, block);
 }
 
-function heldBytes({ bytes }: BlockEntry): number {
+function cachedBlockBytes({ bytes }: BlockEntry): number {
   return bytes + HELD_OVERHEAD_BYTES;
 }
 

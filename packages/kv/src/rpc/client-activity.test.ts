@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { ClientActivity } from "./client-activity.js";
 import type { WatchSession } from "./watch-session.js";
 
-it("is idle a second after the last call, and not while a watch stream is open", () => {
+it("a member is idle one second after the last call, unless a watch stream is open", () => {
   const clock = new VirtualClock();
   const use = new ClientActivity(clock);
   expect(use.isIdle).toBe(true);

@@ -25,7 +25,7 @@ const HEALTHY: MethodGuard = {
 const call: ServerCall = { signal: new AbortController().signal, metadata: {}, peer: "test" };
 
 /** Returns "ok", or the code of the refusal. */
-function answer(
+function callOutcome(
   descriptor: ServiceDescriptor,
   name: string,
   { input = {}, ...guard }: Partial<MethodGuard> & { readonly input?: unknown } = {},
@@ -42,10 +42,10 @@ function answer(
 }
 
 /** Returns the methods that answer under this guard, as `Service/method`. */
-function findAnsweringMethods(guard: Partial<MethodGuard>): string[] {
+function findAllowedMethods(guard: Partial<MethodGuard>): string[] {
   return SERVICES.flatMap((descriptor) =>
     Object.keys(descriptor.methods)
-      .filter((name) => answer(descriptor, name, guard) === "ok")
+      .filter((name) => callOutcome(descriptor, name, guard) === "ok")
       .map((name) => `${descriptor.name.split(".").at(-1)}/${name}`),
   );
 }
@@ -58,7 +58,7 @@ describe("guardMethods()", () => {
   });
 
   it("lets unprivileged callers use only methods that enforce guarded keys", () => {
-    expect(findAnsweringMethods({ isClosedTo: () => true })).toEqual([
+    expect(findAllowedMethods({ isClosedTo: () => true })).toEqual([
       "KV/range",
       "KV/put",
       "KV/deleteRange",
@@ -85,30 +85,30 @@ describe("guardMethods()", () => {
       "Election/observe",
       "Election/resign",
     ]);
-    expect(answer(MaintenanceService, "snapshot", { isClosedTo: () => true })).toBe(
+    expect(callOutcome(MaintenanceService, "snapshot", { isClosedTo: () => true })).toBe(
       "permissionDenied",
     );
-    expect(answer(MaintenanceService, "snapshot")).toBe("ok");
+    expect(callOutcome(MaintenanceService, "snapshot")).toBe("ok");
   });
 
   it("a learner serves status, snapshots and serializable ranges", () => {
     const isLearner = (): boolean => true;
-    expect(findAnsweringMethods({ isLearner })).toEqual([
+    expect(findAllowedMethods({ isLearner })).toEqual([
       "Maintenance/status",
       "Maintenance/snapshot",
     ]);
     const input = RangeRequest.create({ serializable: true });
-    expect(answer(KvService, "range", { isLearner, input })).toBe("ok");
-    expect(answer(KvService, "range", { isLearner })).toBe("notSupportedForLearner");
+    expect(callOutcome(KvService, "range", { isLearner, input })).toBe("ok");
+    expect(callOutcome(KvService, "range", { isLearner })).toBe("notSupportedForLearner");
   });
 
-  it("a member with damaged data serves the member list, alarms and status", () => {
+  it("a member with damaged data still serves the member list, alarms and status", () => {
     const isDamaged = (): boolean => true;
-    expect(findAnsweringMethods({ isDamaged })).toEqual([
+    expect(findAllowedMethods({ isDamaged })).toEqual([
       "Cluster/memberList",
       "Maintenance/alarm",
       "Maintenance/status",
     ]);
-    expect(answer(KvService, "range", { isDamaged })).toBe("corrupt");
+    expect(callOutcome(KvService, "range", { isDamaged })).toBe("corrupt");
   });
 });

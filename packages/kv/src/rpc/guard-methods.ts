@@ -49,7 +49,7 @@ export function guardMethods(
       refuse(input, call);
       if (!guard.startup.isOpen && isLocal?.(input)) {
         // The checks are repeated, because users and roles may have changed.
-        return answerAfter(guard.startup.wait(), () => serve(input, call), isUnary);
+        return respondWhenSettled(guard.startup.wait(), () => serve(input, call), isUnary);
       }
       return guard.access.auth.isEnabled ? answer(input, call) : handler(input, call);
     };
@@ -96,11 +96,15 @@ function withAuthentication(
   return (input, call) => {
     const settled = authenticator.settle(call);
     if (!settled) return answer(input, call);
-    return answerAfter(settled, () => answer(input, call), isUnary);
+    return respondWhenSettled(settled, () => answer(input, call), isUnary);
   };
 }
 
-function answerAfter(settled: Promise<void>, answer: () => unknown, isUnary: boolean): unknown {
+function respondWhenSettled(
+  settled: Promise<void>,
+  answer: () => unknown,
+  isUnary: boolean,
+): unknown {
   if (isUnary) return settled.then(answer);
   settled.catch(() => {}); // The stream reports the error, unless its client has left before.
   // Only handlers of streams reach this line, and they return an async iterable.

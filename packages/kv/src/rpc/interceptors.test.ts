@@ -100,7 +100,7 @@ describe("intercept()", () => {
     expect(unreadable).toEqual([]);
   });
 
-  it("while there is no leader, fails only the calls that have hasleader metadata", async () => {
+  it("fails only calls with hasleader metadata while there is no leader", async () => {
     const { channel } = setup({ hasLeader: false });
     await channel.unary(list, { linearizable: true });
     const metadata = { hasleader: "true" };

@@ -18,10 +18,10 @@ import type { ClientActivity } from "./client-activity.js";
 import { StoreError } from "../errors/store-error.js";
 import { DamagedDatabaseError } from "../mvcc/damaged-database-error.js";
 import { toRpcError } from "./status-codes.js";
-import type { LeaderPresence } from "./store-api.js";
+import type { LeaderAvailability } from "./store-api.js";
 
 export interface InterceptorDependencies {
-  readonly leader: LeaderPresence;
+  readonly leader: LeaderAvailability;
   readonly metrics: MetricsRegistry;
   /** Whether to record a histogram of each method's durations (`--metrics=extensive`). */
   readonly timesRequests: boolean;
@@ -187,7 +187,7 @@ function countEach(messages: AsyncIterable<unknown>, counter: Counter): AsyncIte
 /** Rejects with "no leader" when the member has had no leader for too long. */
 async function* endOnLeaderLoss(
   responses: AsyncIterable<unknown>,
-  leader: LeaderPresence,
+  leader: LeaderAvailability,
 ): AsyncGenerator<unknown> {
   let forget = (): void => {};
   const missing = new Promise<never>((_, reject) => {
@@ -255,7 +255,7 @@ class MethodObserver implements Tap {
     this.#kind = kind;
     this.#received = messages("received");
     this.#sent = messages("sent");
-    this.#ok = this.#handledCounter(StatusCode.ok);
+    this.#ok = this.#handledTotalCounter(StatusCode.ok);
     if (!dependencies.timesRequests) return;
     this.#seconds = dependencies.metrics.histogram(
       {
@@ -293,7 +293,7 @@ class MethodObserver implements Tap {
   /** Counts `error` and returns the error for the client. */
   recordError(error: unknown, startedMs: number): RpcError {
     const status = toRpcError(error);
-    this.#handledCounter(status.code).increment();
+    this.#handledTotalCounter(status.code).increment();
     this.#observe(startedMs);
     // If a service itself returns Unknown, like etcd's locks, the status is intentional.
     if (status.code === StatusCode.unknown && status !== error) {
@@ -310,7 +310,7 @@ class MethodObserver implements Tap {
     this.#seconds?.observe((this.#dependencies.clock.monotonicMs() - startedMs) / 1_000);
   }
 
-  #handledCounter(code: number): Counter {
+  #handledTotalCounter(code: number): Counter {
     return this.#dependencies.metrics.counter(
       {
         name: "grpc_server_handled_total",

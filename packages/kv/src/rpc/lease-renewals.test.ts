@@ -13,7 +13,7 @@ async function* requestsOf(ids: readonly bigint[]): AsyncGenerator<LeaseKeepAliv
 }
 
 /** Returns the responses to a stream with these requests, and how the stream ends. */
-async function run(ids: readonly bigint[], renew: Renew) {
+async function runKeepAliveStream(ids: readonly bigint[], renew: Renew) {
   const seen: bigint[] = [];
   const read = async (): Promise<void> => {
     for await (const response of streamRenewals(requestsOf(ids), renew)) {
@@ -31,13 +31,13 @@ describe("streamRenewals()", () => {
       if (id % 3n === 0n) return answer(id);
       return new Promise((resolve) => waiting.push(() => resolve(answer(id))));
     };
-    const ran = run(idsTo(30), renew);
+    const ran = runKeepAliveStream(idsTo(30), renew);
     while (waiting.length < 20) await turn();
     for (const resolve of waiting.toReversed()) resolve();
     expect(await ran).toEqual({ seen: idsTo(30), error: undefined });
   });
 
-  it("sends earlier responses first, then the error, and nothing after the error", async () => {
+  it("sends the earlier responses before an error, and sends nothing after the error", async () => {
     const refuse = (how: "throws" | "rejects"): Renew => {
       return ({ id }) => {
         if (id < 3n) return delay(realClock(), 1).then(() => answer(id));
@@ -48,7 +48,7 @@ describe("streamRenewals()", () => {
       };
     };
     for (const how of ["throws", "rejects"] as const) {
-      const { seen, error } = await run(idsTo(6), refuse(how));
+      const { seen, error } = await runKeepAliveStream(idsTo(6), refuse(how));
       expect(seen).toEqual(idsTo(3));
       expect(error).toMatchObject({ message: "no such member" });
     }
@@ -58,7 +58,7 @@ describe("streamRenewals()", () => {
     const waiting: (() => void)[] = [];
     const renew: Renew = ({ id }) =>
       new Promise((resolve) => waiting.push(() => resolve(answer(id))));
-    const ran = run(idsTo(300), renew);
+    const ran = runKeepAliveStream(idsTo(300), renew);
     for (let i = 0; i < 20; i++) await turn();
     expect(waiting).toHaveLength(128);
     let answered = 0;

@@ -19,12 +19,12 @@ export function streamRenewals(
   requests: AsyncIterable<LeaseKeepAliveRequest>,
   renew: Renew,
 ): Outbox<LeaseKeepAliveResponse> {
-  return new Renewals(renew).start(requests);
+  return new RenewalStream(renew).start(requests);
 }
 
 type Answer = { readonly response: LeaseKeepAliveResponse } | { readonly error: unknown };
 
-class Renewals {
+class RenewalStream {
   readonly #renew: Renew;
   readonly #outbox: Outbox<LeaseKeepAliveResponse>;
   /** The answers, oldest renewal first. An element is undefined until its answer has arrived. */
@@ -74,7 +74,7 @@ class Renewals {
     const number = this.#first + this.#answers.length;
     if (!("promise" in renewed)) {
       this.#answers.push(renewed);
-      this.#sendAnswered();
+      this.#sendReadyResponses();
       return;
     }
     this.#answers.push(undefined);
@@ -97,11 +97,11 @@ class Renewals {
 
   #setAnswer(number: number, answer: Answer): void {
     this.#answers[number - this.#first] = answer;
-    if (number === this.#first) this.#sendAnswered();
+    if (number === this.#first) this.#sendReadyResponses();
   }
 
   /** Sends all answers up to the first one that is missing. */
-  #sendAnswered(): void {
+  #sendReadyResponses(): void {
     const responses: LeaseKeepAliveResponse[] = [];
     let count = 0;
     for (const answer of this.#answers) {

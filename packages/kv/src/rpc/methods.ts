@@ -24,10 +24,10 @@ const { alarm, downgrade, auth } = REQUEST_TYPES;
 
 /** By the path of the method. */
 export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
-  ...rowsOf(KvService, {
+  ...methodAccessEntries(KvService, {
     // A learner answers only serializable ranges (guard-methods.ts).
-    range: withLocalCheck(open("per-request", "learner"), isSerializable),
-    rangeStream: withLocalCheck(closed("per-request"), isSerializable),
+    range: withLocalCheck(openToAll("per-request", "learner"), isSerializable),
+    rangeStream: withLocalCheck(needsGuardedAccess("per-request"), isSerializable),
     put: put.method,
     deleteRange: deleteRange.method,
     txn: withLocalCheck(txn.method, isSerializableTxn),
@@ -35,62 +35,65 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
   }),
   // A rejected watch gets an error response, and the stream continues. The stream itself waits
   // until the member has caught up (watch-service.ts).
-  ...rowsOf(WatchService, { watch: open("per-request") }),
-  ...rowsOf(LeaseService, {
+  ...methodAccessEntries(WatchService, { watch: openToAll("per-request") }),
+  ...methodAccessEntries(LeaseService, {
     leaseGrant: leaseGrant.method,
     leaseRevoke: leaseRevoke.method,
-    leaseKeepAlive: open("per-request"),
-    leaseTimeToLive: open("per-request"),
-    leaseLeases: open("per-request"),
+    leaseKeepAlive: openToAll("per-request"),
+    leaseTimeToLive: openToAll("per-request"),
+    leaseLeases: openToAll("per-request"),
   }),
-  ...rowsOf(ClusterService, {
-    memberAdd: closed("root"),
-    memberRemove: closed("root"),
-    memberUpdate: closed("root"),
+  ...methodAccessEntries(ClusterService, {
+    memberAdd: needsGuardedAccess("root"),
+    memberRemove: needsGuardedAccess("root"),
+    memberUpdate: needsGuardedAccess("root"),
     // Needs no login, as in the etcd release that the store reports (`ETCD_API_VERSION`). Patroni
     // lists the members before it logs in. etcd requires a login since 3.6.9 (CVE-2026-33413).
-    memberList: open("none", "damaged member"),
-    memberPromote: closed("root"),
+    memberList: openToAll("none", "damaged member"),
+    memberPromote: needsGuardedAccess("root"),
   }),
   // The open methods return sizes, revisions, hashes and alarms, but no keys. `defragment` does
   // nothing. All of them need a login (CVE-2026-33413).
-  ...rowsOf(MaintenanceService, {
+  ...methodAccessEntries(MaintenanceService, {
     alarm: alarm.method,
-    status: open("user", "learner", "damaged member"),
-    defragment: open("root"),
-    hash: withLocalCheck(open("root")),
-    hashKv: withLocalCheck(open("root")),
-    snapshot: withLocalCheck(closed("root", "learner")),
-    moveLeader: closed("root"), // Each transfer holds up all writes.
+    status: openToAll("user", "learner", "damaged member"),
+    defragment: openToAll("root"),
+    hash: withLocalCheck(openToAll("root")),
+    hashKv: withLocalCheck(openToAll("root")),
+    snapshot: withLocalCheck(needsGuardedAccess("root", "learner")),
+    moveLeader: needsGuardedAccess("root"), // Each transfer holds up all writes.
     downgrade: downgrade.method,
   }),
-  ...rowsOf(AuthService, {
+  ...methodAccessEntries(AuthService, {
     authEnable: auth.method,
     authDisable: auth.method,
-    authStatus: closed("root"),
-    authenticate: open("none"), // Receives a password and returns no keys.
+    authStatus: needsGuardedAccess("root"),
+    authenticate: openToAll("none"), // Receives a password and returns no keys.
     userAdd: auth.method,
-    userGet: closed("per-request"), // Every user may read their own user and roles.
-    userList: closed("root"),
+    userGet: needsGuardedAccess("per-request"), // Every user may read their own user and roles.
+    userList: needsGuardedAccess("root"),
     userDelete: auth.method,
     userChangePassword: auth.method,
     userGrantRole: auth.method,
     userRevokeRole: auth.method,
     roleAdd: auth.method,
-    roleGet: closed("per-request"),
-    roleList: closed("root"),
+    roleGet: needsGuardedAccess("per-request"),
+    roleList: needsGuardedAccess("root"),
     roleDelete: auth.method,
     roleGrantPermission: auth.method,
     roleRevokePermission: auth.method,
   }),
   // These services write and read their keys in the caller's name.
-  ...rowsOf(LockService, { lock: open("per-request"), unlock: open("per-request") }),
-  ...rowsOf(ElectionService, {
-    campaign: open("per-request"),
-    proclaim: open("per-request"),
-    leader: open("per-request"),
-    observe: open("per-request"),
-    resign: open("per-request"),
+  ...methodAccessEntries(LockService, {
+    lock: openToAll("per-request"),
+    unlock: openToAll("per-request"),
+  }),
+  ...methodAccessEntries(ElectionService, {
+    campaign: openToAll("per-request"),
+    proclaim: openToAll("per-request"),
+    leader: openToAll("per-request"),
+    observe: openToAll("per-request"),
+    resign: openToAll("per-request"),
   }),
 ]);
 
@@ -98,11 +101,11 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
  * Defines a method that also serves callers without access to guarded keys. The handler must hide
  * those keys and their leases, or reject the request (apply/guarded-keys.ts).
  */
-function open(needs: RequiredAccess, ...alsoOn: SpecialMember[]): MethodAccess {
+function openToAll(needs: RequiredAccess, ...alsoOn: SpecialMember[]): MethodAccess {
   return { needs, isOpen: true, alsoOn };
 }
 
-function closed(needs: RequiredAccess, ...alsoOn: SpecialMember[]): MethodAccess {
+function needsGuardedAccess(needs: RequiredAccess, ...alsoOn: SpecialMember[]): MethodAccess {
   return { needs, isOpen: false, alsoOn };
 }
 
@@ -117,7 +120,7 @@ function isSerializable({ serializable }: RangeRequest): boolean {
   return serializable;
 }
 
-function rowsOf<Service extends ServiceDescriptor>(
+function methodAccessEntries<Service extends ServiceDescriptor>(
   { methods }: Service,
   rows: { readonly [Name in keyof Service["methods"]]: MethodAccess },
 ): [path: string, access: MethodAccess][] {

@@ -112,7 +112,7 @@ export interface AuthApi {
 }
 
 /** Leader state for the `hasleader` metadata, which etcd's `WithRequireLeader` sends. */
-export interface LeaderPresence {
+export interface LeaderAvailability {
   hasLeader(): boolean;
   /** Calls `listener` each time the member has had no leader for three election timeouts. */
   onLeaderMissing(listener: () => void): () => void;

@@ -45,7 +45,7 @@ describe("WatchResponses", () => {
     }
   });
 
-  it("share one message per watch ID, and share the event bytes across all IDs", () => {
+  it("share one encoded message per watch ID, and share the event bytes across all IDs", () => {
     const responses = new WatchResponses(header);
     const block = blockOf(7, ["a"]);
     const first = responses.of(block, watch(0));

@@ -14,7 +14,7 @@ export function watchIdField(watchId: number): Uint8Array {
   return WatchResponse.encode(WatchResponse.create({ watchId }));
 }
 
-interface AddressedWatch {
+interface WatchIdentity {
   readonly id: number;
   /** The result of `watchIdField` for this watch. */
   readonly idField: Uint8Array;
@@ -33,7 +33,7 @@ export class WatchResponses {
   }
 
   /** Streams with a single watch have the same watch id, so they can share the whole message. */
-  of(block: EventBlock, { id, idField }: AddressedWatch): EncodedMessage {
+  of(block: EventBlock, { id, idField }: WatchIdentity): EncodedMessage {
     this.#take(block);
     if (this.#response && id === this.#watchId) return this.#response;
     this.#watchId = id;
@@ -47,7 +47,7 @@ export class WatchResponses {
    */
   fragmentsOf(
     block: EventBlock,
-    { watch, bytesMax }: { readonly watch: AddressedWatch; readonly bytesMax: number },
+    { watch, bytesMax }: { readonly watch: WatchIdentity; readonly bytesMax: number },
   ): readonly EncodedMessage[] {
     this.#take(block);
     const parts = block.fragments(bytesMax);

@@ -58,15 +58,15 @@ function watch(
     ...dependencies,
     closed: dependencies.closedTo(call),
     oldestRevision: () => dependencies.oldestRevisionOf(call),
-    refusalOf: (asked) => refusalOf(asked, call, dependencies.access),
+    refusalOf: (asked) => watchDenialReason(asked, call, dependencies.access),
     onClosed: () => sessions.delete(session),
   });
   sessions.add(session);
-  void receive(requests, session, dependencies);
+  void receiveRequests(requests, session, dependencies);
   return session.outbox;
 }
 
-function refusalOf(
+function watchDenialReason(
   asked: Pick<WatchCreateRequest, "key" | "rangeEnd">,
   call: ServerCall,
   { auth, authenticator, authorization }: Access,
@@ -82,7 +82,7 @@ function refusalOf(
 }
 
 /** Never rejects. If the client closes only its side of the stream, its watches continue, as in etcd. */
-async function receive(
+async function receiveRequests(
   requests: AsyncIterable<WatchRequest>,
   session: WatchSession,
   { startup }: WatchServiceDependencies,

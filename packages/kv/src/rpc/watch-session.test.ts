@@ -92,7 +92,7 @@ function setup(options: { fragmentBytes?: number } = {}) {
 const key = encodeUtf8("k");
 
 describe("WatchSession", () => {
-  it("assigns IDs from 0, and skips those that the client chose", () => {
+  it("assigns watch IDs from 0, and skips IDs that the client has chosen", () => {
     const { create, drain } = setup();
     create({ key, watchId: 1 });
     for (let i = 0; i < 3; i++) create({ key });
@@ -120,7 +120,7 @@ describe("WatchSession", () => {
     expect(drain()).toHaveLength(1);
   });
 
-  it("splits a revision's events only when asked, and marks all parts but the last", () => {
+  it("splits a revision's events only on request, and marks all parts except the last as fragments", () => {
     const { create, put, drain } = setup({ fragmentBytes: 1_500 });
     create({ key, rangeEnd: encodeUtf8("l"), fragment: true });
     create({ key, rangeEnd: encodeUtf8("l") });
@@ -230,7 +230,7 @@ describe("WatchSession", () => {
     expect(responses.at(-1)).toMatchObject({ watchId: -1, events: [], header: { revision: 2 } });
   });
 
-  it("cancels a compacted watch with the compact revision and no reason", () => {
+  it("cancels a compacted watch with the compact revision and an empty cancel reason", () => {
     const { create, put, drain, store, watchable } = setup();
     for (let i = 0; i < 5; i++) put(["k"]);
     store.compact(5);
@@ -261,7 +261,7 @@ describe("WatchSession", () => {
     ]);
   });
 
-  it("close() removes all watchers, and later requests create none", () => {
+  it("close() removes all watchers, and later requests create no new watchers", () => {
     const { create, session, watchable } = setup();
     create({ key, startRevision: 1 });
     expect(watchable.hasUnsynced).toBe(true);

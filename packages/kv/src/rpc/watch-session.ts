@@ -126,7 +126,7 @@ export class WatchSession implements WatchSink {
   constructor(dependencies: WatchSessionDependencies) {
     this.#dependencies = dependencies;
     this.outbox = new Outbox({
-      onRoom: () => this.#hasRoom(),
+      onRoom: () => this.#onRoomAvailable(),
       onClosed: () => this.#close(),
     });
   }
@@ -205,16 +205,16 @@ export class WatchSession implements WatchSink {
   }
 
   onCompacted(watcher: Watcher, compactRevision: number): void {
-    this.#forget(watcher as Watch); // A session creates only watchers of this type.
+    this.#removeWatch(watcher as Watch); // A session creates only watchers of this type.
     this.#endCompacted((watcher as Watch).id, compactRevision);
   }
 
-  #forget({ id, range }: Watch): void {
+  #removeWatch({ id, range }: Watch): void {
     if (this.#watches.delete(id)) this.#dependencies.budget.countWatch(range, -1);
   }
 
   #endCompacted(watchId: number, compactRevision: number): void {
-    this.#keepTaken(watchId);
+    this.#reserveCompactedId(watchId);
     // Clients recognise this case by its compact_revision, its empty reason, and the missing
     // revision in its header.
     const header = this.#dependencies.header(0);
@@ -230,7 +230,7 @@ export class WatchSession implements WatchSink {
       this.#send(NO_WATCH, { created: true, canceled: true, cancelReason: refusal });
       return;
     }
-    const id = request.watchId === 0 ? this.#freeId() : request.watchId;
+    const id = request.watchId === 0 ? this.#nextFreeId() : request.watchId;
     this.#send(id, { created: true });
     const start = request.startRevision > 0 ? request.startRevision : revision() + 1;
     const oldest = request.startRevision > 0 ? (this.#dependencies.oldestRevision?.() ?? 0) : 0;
@@ -243,7 +243,7 @@ export class WatchSession implements WatchSink {
       prevKv,
       noPut: filters.includes(FilterType.NOPUT),
       noDelete: filters.includes(FilterType.NODELETE),
-      hidden: this.#dependencies.closed?.hiddenFrom({ key: keyOf(request.key), rangeEnd }),
+      hidden: this.#dependencies.closed?.hiddenRangeFor({ key: keyOf(request.key), rangeEnd }),
       sink: this,
       requestedStart: Math.max(0, request.startRevision),
       progressNotify,
@@ -272,7 +272,7 @@ export class WatchSession implements WatchSink {
     if (rangeEnd.length > 0 && !open && compareBytes(keyOf(key), rangeEnd) >= 0) {
       return "mvcc: watcher range is empty";
     }
-    if (watchId !== 0 && this.#isTaken(watchId)) {
+    if (watchId !== 0 && this.#isIdInUse(watchId)) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
     if (this.#watches.size >= WATCHES_MAX) {
@@ -284,16 +284,16 @@ export class WatchSession implements WatchSink {
     return undefined;
   }
 
-  #freeId(): number {
-    while (this.#isTaken(this.#nextId)) this.#nextId++;
+  #nextFreeId(): number {
+    while (this.#isIdInUse(this.#nextId)) this.#nextId++;
     return this.#nextId++;
   }
 
-  #isTaken(id: number): boolean {
+  #isIdInUse(id: number): boolean {
     return this.#watches.has(id) || this.#compacted.has(id);
   }
 
-  #keepTaken(id: number): void {
+  #reserveCompactedId(id: number): void {
     const [oldest] = this.#compacted;
     if (this.#compacted.size >= WATCHES_MAX && oldest !== undefined) this.#compacted.delete(oldest);
     this.#compacted.add(id);
@@ -307,7 +307,7 @@ export class WatchSession implements WatchSink {
     // The member may have cancelled the watch in the meantime. etcd sends no response in this case,
     // either.
     if (!watch) return;
-    this.#forget(watch);
+    this.#removeWatch(watch);
     this.#dependencies.watchable.cancel(watch);
     this.#send(id, { canceled: true });
   }
@@ -362,7 +362,7 @@ export class WatchSession implements WatchSink {
     this.#countedBytes = bytes;
   }
 
-  #hasRoom(): void {
+  #onRoomAvailable(): void {
     this.#updateBudget();
     this.#onRoom?.();
     this.#onRoom = undefined;
@@ -377,7 +377,7 @@ export class WatchSession implements WatchSink {
     this.#dependencies.budget.add(-this.#countedBytes);
     this.#countedBytes = 0;
     for (const watch of this.#watches.values()) {
-      this.#forget(watch);
+      this.#removeWatch(watch);
       this.#dependencies.watchable.cancel(watch);
     }
     this.#onRoom?.();

@@ -50,7 +50,7 @@ export class BackgroundLoop {
     this.#closed = true;
     this.#timer?.cancel();
     this.#timer = undefined;
-    this.#settleIdle();
+    this.#resolveIdleWaiters();
   }
 
   #run(): void {
@@ -65,14 +65,14 @@ export class BackgroundLoop {
       return;
     }
     if (outcome === "more") return this.wake();
-    if (outcome === "idle") return this.#settleIdle();
+    if (outcome === "idle") return this.#resolveIdleWaiters();
     this.#timer = this.#options.clock.schedule(this.#options.pauseMs, () => {
       this.#timer = undefined;
       this.wake();
     });
   }
 
-  #settleIdle(): void {
+  #resolveIdleWaiters(): void {
     for (const resolve of this.#idle.splice(0)) resolve();
   }
 }

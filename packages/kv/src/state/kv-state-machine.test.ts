@@ -103,7 +103,7 @@ const values = ({ store }: Opened): string[] =>
   );
 
 /** Installs the snapshot of `from` in `to`. */
-async function transfer(from: Opened, to: Opened): Promise<void> {
+async function transferSnapshot(from: Opened, to: Opened): Promise<void> {
   const snapshot = await from.machine.openSnapshot();
   const { index, term, chunks } = snapshot;
   try {
@@ -160,7 +160,7 @@ describe("KvStateMachine.installSnapshot()", () => {
     from.store.compactStep(3);
     from.medium.commit();
     to.machine.apply(puts(1, 5));
-    await transfer(from, to);
+    await transferSnapshot(from, to);
     expect(await hash(to)).toEqual(await hash(from));
     expect(values(to)).toEqual(values(from));
     expect(to.lessor.get(9n)?.keys).toEqual(new Set(["key leased"]));
@@ -173,7 +173,7 @@ describe("KvStateMachine.installSnapshot()", () => {
     expect(await hash(again)).toEqual(await hash(from));
   });
 
-  it("shows readers the old state until the new one is complete", async () => {
+  it("shows readers the old state until the new state is complete", async () => {
     const [from, to] = [await openMachine("from"), await openMachine("to")];
     from.machine.apply(puts(1, 300));
     to.machine.apply(puts(1, 20));
@@ -194,7 +194,7 @@ describe("KvStateMachine.installSnapshot()", () => {
         await new Promise((resolve) => setImmediate(resolve));
       }
     };
-    await Promise.all([transfer(from, to), reader()]);
+    await Promise.all([transferSnapshot(from, to), reader()]);
     expect(looks).toBeGreaterThan(0);
     expect(hadToWait).toBe(true);
     expect(to.machine.replacement).toBeUndefined();
@@ -217,7 +217,7 @@ describe("KvStateMachine.installSnapshot()", () => {
         await new Promise((resolve) => setImmediate(resolve));
       }
     };
-    await Promise.all([transfer(from, to), catchUp()]);
+    await Promise.all([transferSnapshot(from, to), catchUp()]);
     behind.hasRoom = fromStart.hasRoom = true;
     while (to.watchable.hasUnsynced) to.watchable.syncWatchers();
     to.machine.apply(puts(101, 103));
@@ -322,7 +322,7 @@ describe("KvStateMachine.apply()", () => {
     );
   });
 
-  it("the next applied mark reveals a batch that was lost below the compacted revision", async () => {
+  it("detects a lost batch below the compacted revision from the next applied mark", async () => {
     const opened = await openMachine("one");
     const { machine, medium, store } = opened;
     const after = async (...entries: Entry[]): Promise<Map<string, Pair>> => {
@@ -389,9 +389,9 @@ describe("users and roles", () => {
     from.machine.apply([user(1, "alice"), user(2, "bob")]);
     to.machine.apply([user(1, "alice")]);
     to.auth.tokens.assign("token", "alice", 0);
-    await transfer(from, to);
+    await transferSnapshot(from, to);
     expect(to.auth.userNames()).toEqual(["alice", "bob"]);
     expect(to.auth.check).toBe(from.auth.check);
-    expect(to.auth.tokens.use("token", 1)).toBeUndefined();
+    expect(to.auth.tokens.lookUpAndRenew("token", 1)).toBeUndefined();
   });
 });

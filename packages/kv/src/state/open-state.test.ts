@@ -16,7 +16,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(root, { recursive: true, force: true }));
 
-function memberOf(memberId: bigint): ClusterIdentity {
+function identityOf(memberId: bigint): ClusterIdentity {
   const peer = { id: 0xb1n, name: "b", peerUrls: ["http://h:2"] };
   const self = { id: memberId, name: "a", peerUrls: ["http://h:1"] };
   return { clusterId: 0xc1n, memberId, members: [self, peer] };
@@ -26,7 +26,7 @@ async function open(memberId: bigint) {
   const disk = nodeMemberDisk(join(root, "data"));
   const state = await openState({
     disk,
-    identity: memberOf(memberId),
+    identity: identityOf(memberId),
     clock: new VirtualClock(),
     logger: silentLogger,
     onFsync: () => {},
@@ -49,7 +49,7 @@ async function open(memberId: bigint) {
 describe("openState() in the directory of a member that was refused", () => {
   const entry: Entry = { index: 1, term: 3, kind: "normal", data: new Uint8Array(1) };
 
-  async function refuse(entries: readonly Entry[]): Promise<void> {
+  async function createRefusedMemberDir(entries: readonly Entry[]): Promise<void> {
     const first = await open(0xa1n);
     await first.write(entries);
     await recordRefusal(first.disk);
@@ -57,21 +57,21 @@ describe("openState() in the directory of a member that was refused", () => {
   }
 
   it("resets the term for a replacement member", async () => {
-    await refuse([]);
+    await createRefusedMemberDir([]);
     const next = await open(0xa2n);
     expect(next.term).toBe(0);
     await next.close();
   });
 
   it("keeps the term for the same member", async () => {
-    await refuse([]);
+    await createRefusedMemberDir([]);
     const next = await open(0xa1n);
     expect(next.term).toBe(3);
     await next.close();
   });
 
-  it("drops no entries", async () => {
-    await refuse([entry]);
+  it("rejects a replacement member instead of dropping existing log entries", async () => {
+    await createRefusedMemberDir([entry]);
     await expect(open(0xa2n)).rejects.toThrow("it belongs to member a1 (a) of this cluster");
   });
 });

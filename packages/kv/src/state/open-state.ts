@@ -4,7 +4,7 @@
  * message explains what to do.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { LogPoint, LogStorage } from "@sagong/raft";
+import type { LogPosition, LogStorage } from "@sagong/raft";
 import { Applier } from "../apply/applier.js";
 import { AuthStore } from "../auth/auth-store.js";
 import { SimpleTokens } from "../auth/simple-tokens.js";
@@ -39,7 +39,7 @@ export interface OpenState {
   /** Closed by the raft node that uses it. */
   readonly log: LogStorage;
   /** Defined if this member once came back without its data. */
-  readonly rejoinPoint: LogPoint | undefined;
+  readonly rejoinPoint: LogPosition | undefined;
 }
 
 export interface OpenStateDependencies {
@@ -75,7 +75,7 @@ export async function openState(dependencies: OpenStateDependencies): Promise<Op
     // Without a log, there is no record of what this member has acknowledged. bootstrap.ts handles
     // that case.
     const canRefill = defer && identity.members.length > 1 && (await disk.hasLog());
-    if (!canRefill || !isDamage(error)) throw error;
+    if (!canRefill || !isCorruptionError(error)) throw error;
     logger.warn("the database is damaged: this member will restore it from other members", {
       error: errorText(error),
     });
@@ -83,7 +83,7 @@ export async function openState(dependencies: OpenStateDependencies): Promise<Op
   }
 }
 
-function isDamage(error: unknown): boolean {
+function isCorruptionError(error: unknown): boolean {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (cause instanceof DamagedDatabaseError) return true;
     if (cause instanceof BackendError && cause.isDamage) return true;

@@ -19,7 +19,7 @@ it("lets Raft halt before the leader's snapshot replaces the state", async () =>
     defer: setImmediate,
   });
   const snapshot = { index: 9, term: 1, confState: { voters: [1n] } };
-  async function* chunks(): AsyncGenerator<Uint8Array> {}
-  await machine.installSnapshot(snapshot, chunks(), async () => void steps.push("halted"));
+  async function* emptyChunks(): AsyncGenerator<Uint8Array> {}
+  await machine.installSnapshot(snapshot, emptyChunks(), async () => void steps.push("halted"));
   expect(steps).toEqual(["halted", "replaced"]);
 });

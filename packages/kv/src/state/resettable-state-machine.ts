@@ -84,7 +84,7 @@ export class ResettableStateMachine implements StateMachine {
   }
 
   /** Makes entries wait from now on, because they must not be applied to the current state. */
-  hold(): void {
+  holdEntries(): void {
     if (!this.#held) this.#holdFrom(this.#machine.appliedIndex);
   }
 
@@ -130,7 +130,7 @@ export class ResettableStateMachine implements StateMachine {
       await this.#machine.installSnapshot(metadata, chunks, onWhole);
       if (!this.#held) return;
       this.#drop(metadata.index);
-      this.#release();
+      this.#stopHolding();
     });
   }
 
@@ -151,7 +151,7 @@ export class ResettableStateMachine implements StateMachine {
       await this.#machine.installSnapshot(metadata, chunks);
       if (metadata.index < this.#floor) return false;
       this.#drop(metadata.index);
-      await this.#applyHeld();
+      await this.#applyHeldEntries();
       return true;
     });
   }
@@ -163,7 +163,7 @@ export class ResettableStateMachine implements StateMachine {
   }
 
   /** Applies the entries in several turns, so that this member can still receive messages from its leader. */
-  async #applyHeld(): Promise<void> {
+  async #applyHeldEntries(): Promise<void> {
     while (this.#held && !this.#isClosed) {
       const share: Entry[] = [];
       let bytes = 0;
@@ -172,7 +172,7 @@ export class ResettableStateMachine implements StateMachine {
         bytes += entry.data.length;
         share.push(entry);
       }
-      if (share.length === 0) return this.#release();
+      if (share.length === 0) return this.#stopHolding();
       this.#machine.apply(share);
       this.#held.splice(0, share.length);
       this.#heldBytes -= bytes;
@@ -189,7 +189,7 @@ export class ResettableStateMachine implements StateMachine {
     this.#floor = index;
   }
 
-  #release(): void {
+  #stopHolding(): void {
     this.#held = undefined;
     this.#heldBytes = 0;
     this.#wakeWaiters();

@@ -69,7 +69,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
     test("open() rejects a database that is already open", async ({ databases, dir }) => {
       const database = await databases.open(dir, OPTIONS);
       const refused: unknown = await databases.open(dir, OPTIONS).catch((error: unknown) => error);
-      expect(codes(refused)).toContain("LEVEL_LOCKED");
+      expect(errorCodesOf(refused)).toContain("LEVEL_LOCKED");
       await database.close();
     });
 
@@ -291,7 +291,7 @@ async function readContents(reader: DatabaseReader): Promise<Record<string, stri
 }
 
 /** Returns the codes of an error and its causes. */
-function codes(error: unknown): unknown[] {
+function errorCodesOf(error: unknown): unknown[] {
   const found: unknown[] = [];
   for (let one: unknown = error; one instanceof Error; one = one.cause) {
     if ("code" in one) found.push(one.code);

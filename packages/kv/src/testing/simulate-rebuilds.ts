@@ -28,18 +28,20 @@ export function simulateRebuilds(seed: number): string | undefined {
   const reference = new StateFixture(undefined, hashSeed);
   let rebuilt = new StateFixture(undefined, hashSeed);
   for (let step = 1; step <= STEPS; step++) {
-    const request = randomBelow(random, 25) === 0 ? compaction(random, reference) : requests.next();
+    const request =
+      randomBelow(random, 25) === 0 ? randomCompaction(random, reference) : requests.next();
     if (!isDeepStrictEqual(answerOf(rebuilt.apply(request)), answerOf(reference.apply(request)))) {
       return `step ${step}: the answers to a request of kind ${request.kind} differ`;
     }
     if (randomBelow(random, 3) === 0) rebuilt.backend.commit();
     if (randomBelow(random, 3) === 0) rebuilt.store.compactStep(1 + randomBelow(random, 40));
     if (randomBelow(random, 20) > 0 && step < STEPS) continue;
-    const before = describeServed(rebuilt);
+    const before = describeReadableState(rebuilt);
     rebuilt = rebuilt.reopen();
-    const expected = describeServed(reference);
+    const expected = describeReadableState(reference);
     const difference =
-      firstDifference(before, expected) ?? firstDifference(describeServed(rebuilt), expected);
+      firstDifference(before, expected) ??
+      firstDifference(describeReadableState(rebuilt), expected);
     if (difference !== undefined) return `step ${step}: ${difference}`;
   }
   return undefined;
@@ -53,7 +55,7 @@ function chooseKeys(random: Random, hashSeed: number): readonly string[] {
 }
 
 /** Compacts at one of the latest revisions. */
-function compaction(random: Random, { store }: StateFixture): Request {
+function randomCompaction(random: Random, { store }: StateFixture): Request {
   const revision = store.revision - randomBelow(random, 5);
   return { kind: "compact", value: CompactionRequest.create({ revision }) };
 }
@@ -63,7 +65,7 @@ function answerOf(result: ApplyResult): unknown {
 }
 
 /** One line for each thing that a client can read. Pairs are represented by their checksums. */
-function describeServed(fixture: StateFixture): string[] {
+function describeReadableState(fixture: StateFixture): string[] {
   const { store, lessor } = fixture;
   const kept = { from: Math.max(1, store.compactRevision), to: store.revision };
   const lines = [`revisions ${kept.from} to ${kept.to}`, `${store.index.countLive(ALL)} keys`];
@@ -84,7 +86,7 @@ function describeServed(fixture: StateFixture): string[] {
     store.changesBetween(keyRange(key, ""), kept),
   );
   for (const change of [...changes, ...ofSingleKeys]) {
-    const before = store.bytesBefore(change);
+    const before = store.previousKvBytes(change);
     const sums = `${crc32c(change.bytes)} after ${before && crc32c(before)}`;
     lines.push(`event of ${name(change.key)} at ${change.revision}: ${sums}`);
   }

@@ -109,16 +109,16 @@ export class StateFixture {
   }
 
   hash(revision = 0): number {
-    return finish(this.store.hash(revision));
+    return runHashSteps(this.store.hash(revision));
   }
 
   /** Returns etcd's hash. */
   hashKv(revision = 0): number {
-    return finish(this.store.hashKv(revision));
+    return runHashSteps(this.store.hashKv(revision));
   }
 }
 
-function finish(steps: Generator<undefined, HashResult>): number {
+function runHashSteps(steps: Generator<undefined, HashResult>): number {
   for (;;) {
     const step = steps.next();
     if (step.done) return step.value.hash;

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { testAuthority } from "@sagong/rpc/testing";
 import { describe, expect, it } from "vitest";
 import { refusalOf } from "./certificate-rules.js";
-import { type HostNames, refusalBySource } from "./check-peer-address.js";
+import { type HostResolver, checkPeerAddress } from "./check-peer-address.js";
 
 const AUTHORITY = testAuthority();
 const issue = (names: Parameters<typeof AUTHORITY.issue>[0]): X509Certificate =>
@@ -12,7 +12,7 @@ const NOBODY = new Set<string>();
 describe("refusalOf()", () => {
   const member = issue({ commonName: "m1", names: ["m1.example"], addresses: ["10.0.0.1"] });
 
-  it("accepts any allowed name, and keeps common names and host names apart", () => {
+  it("accepts any allowed name, and does not confuse common names with host names", () => {
     expect(refusalOf(member, {}, NOBODY)).toBeUndefined();
     expect(refusalOf(member, { allowedCommonNames: ["m2", "m1"] }, NOBODY)).toBeUndefined();
     expect(refusalOf(member, { allowedHostnames: ["x", "10.0.0.1"] }, NOBODY)).toBeUndefined();
@@ -33,17 +33,17 @@ describe("refusalOf()", () => {
   });
 });
 
-describe("refusalBySource()", () => {
-  const names: HostNames = {
+describe("checkPeerAddress()", () => {
+  const names: HostResolver = {
     addressesOf: (name) =>
       name === "m1.example" ? Promise.resolve(["10.0.0.1"]) : Promise.reject(new Error("unknown")),
     namesOf: (address) =>
       address === "10.0.0.2" ? Promise.resolve(["a.b.pods.example."]) : Promise.resolve([]),
   };
   const by = (certificate: X509Certificate, address: string) =>
-    refusalBySource({ certificate, address }, names);
+    checkPeerAddress({ certificate, address }, names);
 
-  it("accepts a certificate with an IP SAN only from that IP, and one without SANs from any IP", () => {
+  it("accepts a certificate with an IP SAN only from that IP, and a certificate without SANs from any IP", () => {
     expect(by(issue({ commonName: "m1" }), "10.0.0.9")).toBeUndefined();
     const addressed = issue({ addresses: ["10.0.0.1", "::1"] });
     expect(by(addressed, "10.0.0.1")).toBeUndefined();

@@ -1,7 +1,7 @@
 /** Rejects certificates that have a valid signature but break etcd's additional rules. */
 import type { X509Certificate } from "node:crypto";
 import { type Refusal, subjectOf } from "@sagong/rpc";
-import { areNamesOf, namesOf } from "@sagong/rpc/x509";
+import { matchesHost, namesOf } from "@sagong/rpc/x509";
 
 interface CertificateRules {
   /** The common name must be one of these. Undefined allows every name. */
@@ -29,7 +29,7 @@ export function refusalOf(
   }
   if (allowedHostnames) {
     const names = namesOf(certificate);
-    if (!allowedHostnames.some((host) => areNamesOf(names, host))) {
+    if (!allowedHostnames.some((host) => matchesHost(names, host))) {
       return `client certificate authentication failed: it is for none of ${allowedHostnames.join(", ")}`;
     }
   }

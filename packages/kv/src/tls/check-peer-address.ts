@@ -6,33 +6,33 @@
  */
 import { lookup, Resolver } from "node:dns/promises";
 import { Mutex } from "@sagong/base";
-import type { CertificateHolder, Refusal } from "@sagong/rpc";
-import { areNamesOf, namesOf } from "@sagong/rpc/x509";
+import type { VerifiedPeer, Refusal } from "@sagong/rpc";
+import { matchesHost, namesOf } from "@sagong/rpc/x509";
 
-export interface HostNames {
+export interface HostResolver {
   addressesOf(name: string): Promise<readonly string[]>;
   namesOf(address: string): Promise<readonly string[]>;
 }
 
 /** Returns the result synchronously if no name has to be looked up. */
-export function refusalBySource(
-  { certificate, address = "" }: CertificateHolder,
-  names: HostNames,
+export function checkPeerAddress(
+  { certificate, address = "" }: VerifiedPeer,
+  names: HostResolver,
 ): Refusal | Promise<Refusal> {
   const { addresses, dnsNames } = namesOf(certificate);
   if (addresses.length === 0 && dnsNames.length === 0) return undefined;
-  if (areNamesOf({ addresses, dnsNames: [] }, address)) return undefined;
+  if (matchesHost({ addresses, dnsNames: [] }, address)) return undefined;
   if (dnsNames.length === 0) return `the certificate is valid for other addresses than ${address}`;
-  return belongsTo(address, dnsNames, names).then((does) =>
+  return addressMatchesNames(address, dnsNames, names).then((does) =>
     does ? undefined : `"${address}" does not match any of DNSNames ${JSON.stringify(dnsNames)}`,
   );
 }
 
 /** Returns true as soon as any lookup links the address to one of the names. */
-async function belongsTo(
+async function addressMatchesNames(
   address: string,
   dnsNames: readonly string[],
-  names: HostNames,
+  names: HostResolver,
 ): Promise<boolean> {
   const exact = dnsNames.filter((name) => !name.startsWith("*."));
   const suffixes = dnsNames.filter((name) => name.startsWith("*.")).map((name) => name.slice(1));
@@ -57,7 +57,7 @@ async function belongsTo(
 const REVERSE_LOOKUP = { timeout: 2_000, tries: 2 } as const;
 
 /** Uses the resolver of the operating system. */
-export function systemNames(): HostNames {
+export function systemResolver(): HostResolver {
   const resolver = new Resolver(REVERSE_LOOKUP);
   // A lookup blocks a pool thread until the name server answers, and the same few threads sync the
   // log. So only one lookup runs at a time, and only one per name.

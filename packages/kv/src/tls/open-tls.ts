@@ -6,7 +6,7 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type {
-  CertificateHolder,
+  VerifiedPeer,
   ChannelOptions,
   Refusal,
   RefusedClient,
@@ -18,9 +18,9 @@ import type {
 import { readRevokedSerials } from "@sagong/rpc/x509";
 import type { TlsFiles, TlsSide } from "../config/store-config.js";
 import { refusalOf } from "./certificate-rules.js";
-import { type NamedFile, readChanging, TlsFileError } from "./reload-files.js";
-import { keepSelfSigned } from "./self-signed.js";
-import { type HostNames, refusalBySource, systemNames } from "./check-peer-address.js";
+import { type NamedFile, createReloadingReader, TlsFileError } from "./reload-files.js";
+import { ensureSelfSigned } from "./self-signed.js";
+import { type HostResolver, checkPeerAddress, systemResolver } from "./check-peer-address.js";
 
 export interface OpenTls {
   readonly server: ServerTls;
@@ -28,29 +28,32 @@ export interface OpenTls {
   readonly channel: NonNullable<ChannelOptions["tls"]>;
 }
 
-interface TlsOwner {
+interface TlsDependencies {
   readonly protocol?: TlsProtocol | undefined;
   /** The member's host names, for certificates that it creates itself. */
   readonly hosts: readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly names?: HostNames;
+  readonly names?: HostResolver;
 }
 
 const NOBODY: ReadonlySet<string> = new Set();
 
 /** Throws `TlsFileError` if a file cannot be used. */
-export function openTls(files: TlsFiles, side: TlsSide, owner: TlsOwner): OpenTls {
-  const { protocol, logger, names = systemNames() } = owner;
+export function openTls(files: TlsFiles, side: TlsSide, owner: TlsDependencies): OpenTls {
+  const { protocol, logger, names = systemResolver() } = owner;
   const prefix = side === "client" ? "--" : "--peer-";
   const namedFile = (flag: string, path: string): NamedFile => ({ flag: `${prefix}${flag}`, path });
   const { certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile, crlFile } = files;
   const keep = createSelfSignedRenewer(files, owner);
-  const pair = readPair([namedFile("cert-file", certFile), namedFile("key-file", keyFile)], owner);
+  const pair = createKeyPairLoader(
+    [namedFile("cert-file", certFile), namedFile("key-file", keyFile)],
+    owner,
+  );
   const clientPair =
     clientCertFile === undefined || clientKeyFile === undefined
       ? pair
-      : readPair(
+      : createKeyPairLoader(
           [
             namedFile("client-cert-file", clientCertFile),
             namedFile("client-key-file", clientKeyFile),
@@ -60,19 +63,21 @@ export function openTls(files: TlsFiles, side: TlsSide, owner: TlsOwner): OpenTl
   const ca =
     trustedCaFile === undefined
       ? undefined
-      : readAuthority(namedFile("trusted-ca-file", trustedCaFile), owner);
+      : createCaLoader(namedFile("trusted-ca-file", trustedCaFile), owner);
   const revoked =
-    crlFile === undefined ? () => NOBODY : readRevoked(sideFile(side, crlFile), owner);
-  const current = materialOf(pair, { ca, revoked, keep });
-  const refusalByRules = ({ certificate }: CertificateHolder): Refusal =>
+    crlFile === undefined
+      ? () => NOBODY
+      : createCrlLoader(revocationListFile(side, crlFile), owner);
+  const current = createMaterialLoader(pair, { ca, revoked, keep });
+  const refusalByRules = ({ certificate }: VerifiedPeer): Refusal =>
     refusalOf(certificate, files, revoked());
   const hasRules = (crlFile ?? files.allowedCommonNames ?? files.allowedHostnames) !== undefined;
   if (hasRules && !ca) {
     logger.warn(`the rules for certificates have no effect without ${prefix}trusted-ca-file`);
   }
   const takesFromEverywhere = side === "client" || files.skipsSourceCheck === true;
-  const refusal = (client: CertificateHolder): Refusal | Promise<Refusal> =>
-    refusalByRules(client) ?? (takesFromEverywhere ? undefined : refusalBySource(client, names));
+  const refusal = (client: VerifiedPeer): Refusal | Promise<Refusal> =>
+    refusalByRules(client) ?? (takesFromEverywhere ? undefined : checkPeerAddress(client, names));
   return {
     server: {
       ...pair(),
@@ -86,7 +91,8 @@ export function openTls(files: TlsFiles, side: TlsSide, owner: TlsOwner): OpenTl
     channel: {
       ...clientPair(),
       ...(ca ? { ca: ca() } : {}),
-      current: clientPair === pair ? current : materialOf(clientPair, { ca, revoked, keep }),
+      current:
+        clientPair === pair ? current : createMaterialLoader(clientPair, { ca, revoked, keep }),
       protocol,
       refusalOf: refusalByRules,
       // Self-signed certificates are not signed by an authority, so they cannot be verified.
@@ -96,23 +102,23 @@ export function openTls(files: TlsFiles, side: TlsSide, owner: TlsOwner): OpenTl
 }
 
 /** The flags for revocation lists use a different prefix from the other TLS flags. */
-function sideFile(side: TlsSide, path: string): NamedFile {
+function revocationListFile(side: TlsSide, path: string): NamedFile {
   return { flag: `--${side}-crl-file`, path };
 }
 
 /** Creates a self-signed certificate if there is none, and renews it before it expires. */
 function createSelfSignedRenewer(
   { certFile, keyFile, selfSignedYears }: TlsFiles,
-  owner: TlsOwner,
+  owner: TlsDependencies,
 ): () => void {
   if (selfSignedYears === undefined) return () => {};
   const { hosts, clock, logger } = owner;
   const files = { certFile, keyFile, validYears: selfSignedYears, hosts };
-  let renewalMs = keepSelfSigned(files, owner);
+  let renewalMs = ensureSelfSigned(files, owner);
   return () => {
     if (clock.wallMs() < renewalMs) return;
     try {
-      renewalMs = keepSelfSigned(files, owner);
+      renewalMs = ensureSelfSigned(files, owner);
     } catch (error) {
       logger.error("failed to renew the self-signed certificate", { error: errorText(error) });
     }
@@ -126,7 +132,7 @@ interface MaterialSources {
 }
 
 /** Returns a new object if any of the files has changed. Then sessions from before the change cannot be resumed. */
-function materialOf(
+function createMaterialLoader(
   pair: () => TlsPair,
   { ca, revoked, keep }: MaterialSources,
 ): () => TlsMaterial {
@@ -142,9 +148,12 @@ function materialOf(
   };
 }
 
-function readPair(files: readonly [NamedFile, NamedFile], owner: TlsOwner): () => TlsPair {
+function createKeyPairLoader(
+  files: readonly [NamedFile, NamedFile],
+  owner: TlsDependencies,
+): () => TlsPair {
   const flags = files.map(({ flag, path }) => `${flag} ${path}`).join(" with ");
-  return readChanging(
+  return createReloadingReader(
     files,
     ([certificate = "", privateKey = ""]) => {
       const [cert, key] = [String(certificate), String(privateKey)];
@@ -158,7 +167,7 @@ function readPair(files: readonly [NamedFile, NamedFile], owner: TlsOwner): () =
   );
 }
 
-function readAuthority(file: NamedFile, owner: TlsOwner): () => string {
+function createCaLoader(file: NamedFile, owner: TlsDependencies): () => string {
   const use = ([bytes = ""]: readonly (Buffer | string)[]): string =>
     withTlsFileError(`${file.flag} ${file.path}`, () => {
       const ca = String(bytes);
@@ -166,15 +175,15 @@ function readAuthority(file: NamedFile, owner: TlsOwner): () => string {
       for (const one of ca.match(CERTIFICATES) ?? [ca]) void new X509Certificate(one);
       return ca;
     });
-  return readChanging([file], use, owner);
+  return createReloadingReader([file], use, owner);
 }
 
 const CERTIFICATES = /-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g;
 
-function readRevoked(file: NamedFile, owner: TlsOwner): () => ReadonlySet<string> {
+function createCrlLoader(file: NamedFile, owner: TlsDependencies): () => ReadonlySet<string> {
   const use = ([bytes = Buffer.alloc(0)]: readonly Buffer[]): ReadonlySet<string> =>
     withTlsFileError(`${file.flag} ${file.path}`, () => readRevokedSerials(bytes));
-  return readChanging([file], use, owner);
+  return createReloadingReader([file], use, owner);
 }
 
 function withTlsFileError<T>(flags: string, use: () => T): T {
@@ -201,7 +210,7 @@ const REFUSALS_MAX = 1_000;
  */
 function createRefusalLogger(
   side: TlsSide,
-  { clock, logger }: TlsOwner,
+  { clock, logger }: TlsDependencies,
 ): (client: RefusedClient) => void {
   const toldMs = new Map<string, number>();
   return ({ address, reason, certificate }) => {

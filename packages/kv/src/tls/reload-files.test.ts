@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { readChanging, TlsFileError } from "./reload-files.js";
+import { createReloadingReader, TlsFileError } from "./reload-files.js";
 
 let dir: string;
 let said: string[];
@@ -16,23 +16,23 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Opens two files that must have equal content, just as a certificate must match its key. */
-function open(): () => { readonly word: string } {
+function openMatchingFiles(): () => { readonly word: string } {
   const files = ["cert", "key"].map((name) => ({ flag: `--${name}-file`, path: join(dir, name) }));
   const use = ([one = "", other = ""]: readonly (Buffer | string)[]): { word: string } => {
     if (String(one) !== String(other)) throw new TlsFileError("they do not belong together");
     return { word: String(one) };
   };
-  return readChanging(files, use, { clock: realClock(), logger });
+  return createReloadingReader(files, use, { clock: realClock(), logger });
 }
 
 function write(name: string, text: string): void {
   writeFileSync(join(dir, name), text);
 }
 
-it("readChanging() loads new files once they match, and reports a mismatch once", () => {
+it("createReloadingReader() loads new files when they match each other, and reports a mismatch only once", () => {
   write("cert", "old");
   write("key", "old");
-  const current = open();
+  const current = openMatchingFiles();
   const first = current();
   expect(first.word).toBe("old");
   write("cert", "new");
@@ -48,20 +48,20 @@ it("readChanging() loads new files once they match, and reports a mismatch once"
   ]);
 });
 
-it("readChanging() returns the same value for the same content, regardless of mtime", () => {
+it("createReloadingReader() returns the same value for the same content, regardless of mtime", () => {
   write("cert", "one");
   write("key", "one");
-  const current = open();
+  const current = openMatchingFiles();
   const first = current();
   utimesSync(join(dir, "key"), 1_000, 1_000);
   expect(current()).toBe(first);
   expect(said).toEqual([]);
 });
 
-it("readChanging() detects a change that keeps size and mtime", () => {
+it("createReloadingReader() detects a change that keeps size and mtime", () => {
   write("cert", "one");
   write("key", "one");
-  const current = open();
+  const current = openMatchingFiles();
   for (const word of ["two", "six", "ten"]) {
     for (const name of ["cert", "key"]) {
       write(name, word);
@@ -71,7 +71,7 @@ it("readChanging() detects a change that keeps size and mtime", () => {
   }
 });
 
-it("readChanging() names the flag of a file that is missing at startup", () => {
+it("createReloadingReader() names the flag of a file that is missing at startup", () => {
   write("cert", "one");
-  expect(open).toThrow(`Cannot read --key-file ${join(dir, "key")}: ENOENT`);
+  expect(openMatchingFiles).toThrow(`Cannot read --key-file ${join(dir, "key")}: ENOENT`);
 });

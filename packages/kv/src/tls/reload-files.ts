@@ -24,18 +24,18 @@ const TICK_MS = 50;
  * Returns a function that returns the same value while the content of the files is unchanged.
  * Throws `TlsFileError` if the files cannot be used at the start.
  */
-export function readChanging<T>(
+export function createReloadingReader<T>(
   files: readonly NamedFile[],
   use: (contents: readonly Buffer[]) => T,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): () => T {
-  let seen = stampOf(files, clock);
+  let seen = fingerprintOf(files, clock);
   let contents = files.map(read);
   let value = use(contents);
   let complaint: string | undefined;
   const paths = files.map(({ path }) => path).join(",");
   return () => {
-    const stamp = stampOf(files, clock);
+    const stamp = fingerprintOf(files, clock);
     if (stamp !== undefined && stamp === seen) return value;
     seen = stamp;
     try {
@@ -63,7 +63,7 @@ export function readChanging<T>(
  * Returns a fingerprint that changes when the files change. Returns undefined if the next change
  * might leave the fingerprint the same.
  */
-function stampOf(files: readonly NamedFile[], clock: Clock): string | undefined {
+function fingerprintOf(files: readonly NamedFile[], clock: Clock): string | undefined {
   const stamps = files.map(({ path }) => {
     const stats = statSync(path, { throwIfNoEntry: false });
     // Every change sets ctime. In contrast, mtime may be copied together with a file.

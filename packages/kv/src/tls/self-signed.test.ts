@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { keepSelfSigned, type SelfSignedFiles } from "./self-signed.js";
+import { ensureSelfSigned, type SelfSignedFiles } from "./self-signed.js";
 
 const DAY_MS = 86_400_000;
 const clock = new VirtualClock();
@@ -17,10 +17,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-const keep = (): number => keepSelfSigned(files, { clock, logger: silentLogger });
+const keep = (): number => ensureSelfSigned(files, { clock, logger: silentLogger });
 const certificate = (): X509Certificate => new X509Certificate(readFileSync(files.certFile));
 
-it("keepSelfSigned() creates a certificate for the member's names and an owner-only key", () => {
+it("ensureSelfSigned() creates a certificate for the member's names and an owner-only key", () => {
   keep();
   const made = certificate();
   expect(made.subject).toBe("O=etcd");
@@ -29,7 +29,7 @@ it("keepSelfSigned() creates a certificate for the member's names and an owner-o
   expect(statSync(files.keyFile).mode & 0o777).toBe(0o600);
 });
 
-it("keepSelfSigned() keeps a certificate until a month before expiry, and returns that time", () => {
+it("ensureSelfSigned() keeps a certificate until a month before expiry, and returns the renewal time", () => {
   const renewalMs = keep();
   const first = certificate().serialNumber;
   clock.advance(330 * DAY_MS);

@@ -32,11 +32,11 @@ const USED_BITS = [0, 2, 5, 6];
 const SERVER_AND_CLIENT = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
 
 /** Creates certificate and key if there are none or if they expire soon. Returns the time of the next check. */
-export function keepSelfSigned(
+export function ensureSelfSigned(
   files: SelfSignedFiles,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): number {
-  const known = renewalOf(files);
+  const known = renewalTimeOf(files);
   if (known !== undefined && clock.wallMs() < known) return known;
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const notBeforeMs = clock.wallMs() - BACKDATE_MS;
@@ -70,7 +70,7 @@ export function keepSelfSigned(
  * Returns undefined if one of the files is missing. If a file is unreadable, the code that uses it
  * reports the error.
  */
-function renewalOf({ certFile, keyFile }: SelfSignedFiles): number | undefined {
+function renewalTimeOf({ certFile, keyFile }: SelfSignedFiles): number | undefined {
   try {
     readFileSync(keyFile);
     const { validFrom, validTo } = new X509Certificate(readFileSync(certFile));

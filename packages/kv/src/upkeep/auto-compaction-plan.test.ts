@@ -6,7 +6,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
 /** Returns the compactions of a store with one write per minute. Each one succeeds immediately. */
-function compactions(
+function simulateCompactions(
   policy: AutoCompaction,
   forMs: number,
 ): { minute: number; revision: number }[] {
@@ -23,16 +23,18 @@ function compactions(
 }
 
 describe("compactionPlan()", () => {
-  it("compacts history older than ten minutes every ten minutes", () => {
-    expect(compactions({ mode: "periodic", periodMs: 10 * MINUTE_MS }, 31 * MINUTE_MS)).toEqual([
+  it("runs every ten minutes if the retention is ten minutes", () => {
+    expect(
+      simulateCompactions({ mode: "periodic", periodMs: 10 * MINUTE_MS }, 31 * MINUTE_MS),
+    ).toEqual([
       { minute: 10, revision: 1 },
       { minute: 20, revision: 10 },
       { minute: 30, revision: 20 },
     ]);
   });
 
-  it("compacts history older than a day every hour, starting after a day", () => {
-    const found = compactions({ mode: "periodic", periodMs: 24 * HOUR_MS }, 26 * HOUR_MS);
+  it("runs every hour after the first day if the retention is one day", () => {
+    const found = simulateCompactions({ mode: "periodic", periodMs: 24 * HOUR_MS }, 26 * HOUR_MS);
     expect(found.map(({ minute }) => minute / 60)).toEqual([24, 25, 26]);
     expect(found.at(-1)?.revision).toBe(1 + 2 * 60 - 6);
   });
@@ -45,7 +47,7 @@ describe("compactionPlan()", () => {
   });
 
   it("keeps the last N revisions, and checks every five minutes", () => {
-    expect(compactions({ mode: "revision", revisions: 8 }, 16 * MINUTE_MS)).toEqual([
+    expect(simulateCompactions({ mode: "revision", revisions: 8 }, 16 * MINUTE_MS)).toEqual([
       { minute: 10, revision: 3 },
       { minute: 15, revision: 8 },
     ]);

@@ -15,12 +15,12 @@ import type { AutoCompaction } from "../config/parse-auto-compaction.js";
 export interface CompactionPlan {
   readonly intervalMs: number;
   /** Returns the revision to compact, or undefined if there is nothing to do. */
-  dueRevision(now: Moment): number | undefined;
+  dueRevision(now: RevisionSample): number | undefined;
   /** Called when a revision was compacted, by the plan or by a client. */
   onCompacted(revision: number, nowMs: number): void;
 }
 
-export interface Moment {
+export interface RevisionSample {
   readonly nowMs: number;
   readonly revision: number;
 }
@@ -29,7 +29,7 @@ const HOUR_MS = 3_600_000;
 const NOTES_AN_INTERVAL = 10;
 const REVISION_INTERVAL_MS = 300_000;
 
-export function compactionPlan(policy: AutoCompaction, start: Moment): CompactionPlan {
+export function compactionPlan(policy: AutoCompaction, start: RevisionSample): CompactionPlan {
   return policy.mode === "periodic"
     ? new PeriodicPlan(policy.periodMs, start)
     : new RevisionPlan(policy.revisions);
@@ -43,7 +43,7 @@ class PeriodicPlan implements CompactionPlan {
   #lastMs: number;
   readonly #periodMs: number;
 
-  constructor(periodMs: number, { nowMs, revision }: Moment) {
+  constructor(periodMs: number, { nowMs, revision }: RevisionSample) {
     this.#periodMs = Math.min(periodMs, HOUR_MS);
     this.intervalMs = this.#periodMs / NOTES_AN_INTERVAL;
     this.#notesMax = Math.floor(periodMs / this.intervalMs) + 1;
@@ -52,7 +52,7 @@ class PeriodicPlan implements CompactionPlan {
     this.#lastMs = nowMs;
   }
 
-  dueRevision({ nowMs, revision }: Moment): number | undefined {
+  dueRevision({ nowMs, revision }: RevisionSample): number | undefined {
     const [oldest] = this.#notes;
     this.#notes.push(revision);
     if (this.#notes.length > this.#notesMax) this.#notes.shift();
@@ -77,7 +77,7 @@ class RevisionPlan implements CompactionPlan {
     this.#kept = kept;
   }
 
-  dueRevision({ revision }: Moment): number | undefined {
+  dueRevision({ revision }: RevisionSample): number | undefined {
     const oldest = revision - this.#kept;
     return oldest > 0 && oldest !== this.#last ? oldest : undefined;
   }

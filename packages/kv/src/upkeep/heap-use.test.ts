@@ -16,7 +16,7 @@ function setup(): { fixture: StateFixture; usedBytes: () => number; compact: () 
 }
 
 describe("heapUseOf()", () => {
-  it("limits the state to a third of the heap left after the member's overhead", () => {
+  it("limits the state to a third of the heap, after subtracting the member's overhead", () => {
     expect(heapUseOf(new StateFixture(), 348 * MEBIBYTE).limitBytes).toBe(100 * MEBIBYTE);
     expect(heapUseOf(new StateFixture(), 48 * MEBIBYTE).limitBytes).toBe(4 * MEBIBYTE);
   });
@@ -41,7 +41,7 @@ describe("heapUseOf()", () => {
     expect(usedBytes()).toBe(0);
   });
 
-  it("counts deleted keys at half their size after one compaction, and at zero after the next", () => {
+  it("counts a deleted key at half its size after one compaction, and not at all after two", () => {
     const { fixture, usedBytes, compact } = setup();
     for (let i = 0; i < COUNT; i++) fixture.put(`k${i}`.padEnd(1_000), "");
     const full = usedBytes();

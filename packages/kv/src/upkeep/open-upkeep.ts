@@ -12,7 +12,7 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { ResettableStateMachine } from "../state/resettable-state-machine.js";
 import { AutoCompactor } from "./auto-compactor.js";
 import { heapUseOf, type StateOnHeap } from "./heap-use.js";
-import { createSpaceService, othersHaveSpace } from "./peer-space.js";
+import { createSpaceService, majorityHasSpace } from "./peer-space.js";
 import { Quota } from "./space-quota.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
 
@@ -64,13 +64,13 @@ export function openUpkeep(around: UpkeepDependencies): Upkeep {
     sizeBytes: () => medium.sizeBytes(),
     heap: heapUseOf(around, around.heapBytes ?? Infinity),
     onLost: onFatal,
-    onLook: () => alarm.look(),
+    onLook: () => alarm.onMeasured(),
     onDiskShort: () => raft.shrinkLog(),
   });
   const alarm = new SpaceAlarmPublisher({
     ...around,
     quota,
-    othersHaveSpace: () => othersHaveSpace(around),
+    othersHaveSpace: () => majorityHasSpace(around),
     declarations: applier.declarations,
     isLeader: () => raft.status().role === "leader",
     isDown: (id) => {

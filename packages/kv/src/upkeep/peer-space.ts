@@ -39,14 +39,17 @@ export function createSpaceService(quota: Pick<Quota, "isAlarmed">): ServiceImpl
  * Whether enough other voters have space to form a majority. Never rejects. A member counts as full
  * if it does not answer or runs an older release.
  */
-export async function othersHaveSpace(asker: PeerSpaceDependencies): Promise<boolean> {
+export async function majorityHasSpace(asker: PeerSpaceDependencies): Promise<boolean> {
   const { voters } = asker.membership.confState;
   const others = voters.filter((id) => id !== asker.memberId);
-  const answers = await Promise.all(others.map((id) => hasSpace(id, asker)));
+  const answers = await Promise.all(others.map((id) => peerHasSpace(id, asker)));
   return answers.filter(Boolean).length >= majorityOf(voters.length);
 }
 
-async function hasSpace(id: bigint, { channels, logger }: PeerSpaceDependencies): Promise<boolean> {
+async function peerHasSpace(
+  id: bigint,
+  { channels, logger }: PeerSpaceDependencies,
+): Promise<boolean> {
   try {
     const options = { timeoutMs: ASK_TIMEOUT_MS };
     const answer = await channels.to(id)?.unary(SpaceService.methods.ask, {}, options);

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType } from "../gen/rpc.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
 
-it("SpaceAlarmPublisher lets the log reject writes during a CORRUPT alarm", () => {
+it("SpaceAlarmPublisher does not reject writes itself during a CORRUPT alarm, because the log does", () => {
   const isShut: boolean[] = [];
   const full: AlarmMember = { memberId: 1n, alarm: AlarmType.NOSPACE };
   const damaged: AlarmMember = { memberId: 2n, alarm: AlarmType.CORRUPT };
@@ -58,11 +58,11 @@ it("the leader disarms the alarm of a removed member, and no other alarm", async
     clock: new VirtualClock(),
     logger: silentLogger,
   });
-  alarm.look();
+  alarm.onMeasured();
   expect(requests).toEqual([]);
   leads.isLeader = true;
   for (let i = 0; i < 3; i++) {
-    alarm.look();
+    alarm.onMeasured();
     await new Promise(setImmediate);
   }
   expect(requests).toEqual([
@@ -70,7 +70,7 @@ it("the leader disarms the alarm of a removed member, and no other alarm", async
   ]);
 });
 
-it("the leader disarms the alarm of a member that is down for 20 s continuously", () => {
+it("the leader disarms a member's alarm once the member has been down for 20 s in a row", () => {
   const requests: AlarmRequest[] = [];
   const clock = new VirtualClock();
   const peer = { isDown: true };
@@ -89,7 +89,7 @@ it("the leader disarms the alarm of a member that is down for 20 s continuously"
   const lookAfter = (ms: number, isDown: boolean): void => {
     clock.advance(ms);
     peer.isDown = isDown;
-    alarm.look();
+    alarm.onMeasured();
   };
   lookAfter(0, true);
   lookAfter(19_000, false);
@@ -107,7 +107,7 @@ it.each([
   { cause: "disk", othersHaveSpace: false, published: 1 },
   { cause: "quota", othersHaveSpace: true, published: 1 },
 ])(
-  "SpaceAlarmPublisher keeps a full-disk alarm local only if others have space: %j",
+  "SpaceAlarmPublisher publishes an alarm unless the disk is full and other members have space: %j",
   async (one) => {
     const requests: AlarmRequest[] = [];
     const isAlarmedByDisk = one.cause === "disk";
@@ -123,7 +123,7 @@ it.each([
       clock: new VirtualClock(),
       logger: silentLogger,
     });
-    alarm.look();
+    alarm.onMeasured();
     await new Promise(setImmediate);
     expect(requests).toHaveLength(one.published);
     expect(alarm.isFullAlone).toBe(one.published === 0);

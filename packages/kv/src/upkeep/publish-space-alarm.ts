@@ -76,7 +76,7 @@ export class SpaceAlarmPublisher {
    * Called after each measurement. Updates the published alarm to match the quota's state. The
    * leader also disarms the alarm of a member that is gone.
    */
-  look(): void {
+  onMeasured(): void {
     if (this.#isClosed || this.#isAsking) return;
     if (this.#options.quota.isAlarmedByDisk) void this.#queryPeers();
     else this.#update();
@@ -96,7 +96,7 @@ export class SpaceAlarmPublisher {
     if (isOn !== this.#isDeclared) {
       return this.#publish(isOn ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE, memberId);
     }
-    const gone = this.#findGone();
+    const gone = this.#findStaleAlarmMember();
     if (gone !== undefined) this.#publish(AlarmAction.DEACTIVATE, gone);
   }
 
@@ -105,7 +105,7 @@ export class SpaceAlarmPublisher {
    * still full, it raises the alarm again. An alarm whose id never belonged to a member was raised
    * by an operator, and stays until it is disarmed, as in etcd.
    */
-  #findGone(): bigint | undefined {
+  #findStaleAlarmMember(): bigint | undefined {
     const { declarations, membership, isLeader, isDown, clock } = this.#options;
     const full = declarations.alarms
       .filter(({ alarm }) => alarm === AlarmType.NOSPACE && isLeader())

@@ -115,12 +115,12 @@ describe("Quota", () => {
     expect(quota.isAlarmed).toBe(false);
   });
 
-  it("admits only as many bytes between two measurements as the disk has room for", async () => {
+  it("limits the bytes admitted between two measurements to the free disk space", async () => {
     const { quota } = await setup(-1);
     expect(() => quota.admit(60 * GIBIBYTE)).toThrow("space exceeded");
   });
 
-  it("raises no alarm for a request that would not fit on the disk even if the store were empty", async () => {
+  it("raises no alarm for a request that is too large for the disk even with an empty store", async () => {
     const { quota, state, measure } = await setup(-1);
     state.freeBytes = 100 * 1024 ** 2;
     await measure();
@@ -129,7 +129,7 @@ describe("Quota", () => {
     quota.admit(1_000);
   });
 
-  it("blames the disk only if shrinking the store could free enough space", async () => {
+  it("reports a disk shortage only if shrinking the store could free enough space", async () => {
     const { quota, state, measure } = await setup(-1, 10 * 1024 ** 2);
     state.freeBytes = 60 * 1024 ** 2;
     await measure();

@@ -13,7 +13,7 @@ import {
   type DiskReserve,
   errorText,
   type Logger,
-  neededBytesOf,
+  bytesNeededToResume,
   reserveBytesOf,
   type Timer,
 } from "@sagong/base";
@@ -128,7 +128,7 @@ export class Quota {
     if (!this.#shut) return undefined;
     if (this.#isHeapShort) return "heap";
     const freeIfEmpty = this.#room.freeBytes + this.#measuredBytes;
-    return this.#isDiskShort && freeIfEmpty >= neededBytesOf(this.#room) ? "disk" : undefined;
+    return this.#isDiskShort && freeIfEmpty >= bytesNeededToResume(this.#room) ? "disk" : undefined;
   }
 
   get #isHeapShort(): boolean {
@@ -136,7 +136,7 @@ export class Quota {
   }
 
   get #isDiskShort(): boolean {
-    return this.#room.freeBytes < SHORT_TIMES * neededBytesOf(this.#room);
+    return this.#room.freeBytes < SHORT_TIMES * bytesNeededToResume(this.#room);
   }
 
   /** Sets whether a cluster-wide alarm is on. Such an alarm stops writes on this member, too. */
@@ -198,7 +198,7 @@ export class Quota {
   }
 
   /** Returns a negative number if less than the disk's reserve is free. */
-  #measureLeft(): number {
+  #measureRemainingBytes(): number {
     const { quotaBytes } = this.#options;
     const ofQuota = quotaBytes < 0 ? Infinity : quotaBytes - this.#measuredBytes;
     const ofDisk = this.#room.freeBytes - reserveBytesOf(this.#room);
@@ -229,7 +229,10 @@ export class Quota {
   }
 
   get #fitsDisk(): boolean {
-    const neededBytes = Math.max(neededBytesOf(this.#room), this.#diskBytesFor(this.#refusedBytes));
+    const neededBytes = Math.max(
+      bytesNeededToResume(this.#room),
+      this.#diskBytesFor(this.#refusedBytes),
+    );
     return this.#room.freeBytes >= neededBytes;
   }
 
@@ -265,7 +268,7 @@ export class Quota {
     // The measurement may not include requests that were accepted while it was running, so they
     // still count.
     this.#admittedBytes -= countedBytes;
-    this.#leftBytes = this.#measureLeft();
+    this.#leftBytes = this.#measureRemainingBytes();
     updatePlain({ sizeBytes: this.#measuredBytes, quotaBytes, room: this.#room });
     // The alarm is raised even without a refused request, because other members may accept writes
     // that fit into their larger quotas.

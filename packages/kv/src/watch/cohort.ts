@@ -27,7 +27,7 @@ export interface CohortServices {
 }
 
 /** The changes of a slice for the watchers of one list. */
-interface Job {
+interface DeliveryJob {
   readonly watchers: readonly Watcher[];
   readonly changes: readonly Change[];
   readonly variant: number;
@@ -41,7 +41,7 @@ export class Cohort {
   readonly #services: CohortServices;
   readonly #index: WatchIndex;
   #position: number;
-  #jobs: Job[] = [];
+  #jobs: DeliveryJob[] = [];
   /** The last revision of the current slice. */
   #to: number | undefined;
   #visited = 0;
@@ -108,7 +108,7 @@ export class Cohort {
     for (const changes of transactions) {
       for (const change of changes) this.#index.collect(change);
     }
-    for (const group of this.#index.takeFound()) {
+    for (const group of this.#index.takeChangedGroups()) {
       const { changes } = group;
       group.changes = [];
       for (const [variant, watchers] of group.lists.entries()) {
@@ -145,14 +145,15 @@ export class Cohort {
    * takes its slot. A watcher that is visited twice is recognised by its `from`. Because watchers
    * can move, the visit restarts at the end after a pause.
    */
-  #runJob(job: Job, to: number, isTimeUp: () => boolean): boolean {
+  #runJob(job: DeliveryJob, to: number, isTimeUp: () => boolean): boolean {
     const { watchers } = job;
     const block = (job.block ??= this.#blockOf(job.changes, { variant: job.variant, to }));
     for (let i = watchers.length - 1; i >= 0; i--) {
       const watcher = watchers[i];
       // The position may be beyond the end if watchers have left during a check of the time.
       if (!watcher || watcher.from > to) continue;
-      const own = watcher.from <= block.firstRevision ? block : this.#partOf(job, watcher.from, to);
+      const own =
+        watcher.from <= block.firstRevision ? block : this.#partialBlockOf(job, watcher.from, to);
       if (own === undefined || this.#services.offer(watcher, own)) {
         watcher.from = to + 1;
       } else {
@@ -166,7 +167,11 @@ export class Cohort {
   }
 
   /** Returns the part of the slice needed by a watcher that starts in the middle of it. */
-  #partOf({ changes, variant }: Job, from: number, to: number): EventBlock | undefined {
+  #partialBlockOf(
+    { changes, variant }: DeliveryJob,
+    from: number,
+    to: number,
+  ): EventBlock | undefined {
     const wanted = changes.filter(({ revision }) => revision >= from);
     return wanted.length === 0 ? undefined : this.#blockOf(wanted, { variant, to });
   }

@@ -86,7 +86,10 @@ function writeEvent(
   event: { readonly change: Change; readonly previous: Uint8Array | undefined },
 ): number {
   const { change, previous } = event;
-  let at = writeHead(into, offset, { tag: EVENTS_TAG, length: eventBytes(change, previous) });
+  let at = writeTagAndLength(into, offset, {
+    tag: EVENTS_TAG,
+    length: eventBytes(change, previous),
+  });
   if (change.type === EventType.DELETE) {
     into[at++] = TYPE_TAG;
     into[at++] = EventType.DELETE;
@@ -100,12 +103,12 @@ function writeField(
   offset: number,
   { tag, bytes }: { readonly tag: number; readonly bytes: Uint8Array },
 ): number {
-  const at = writeHead(into, offset, { tag, length: bytes.length });
+  const at = writeTagAndLength(into, offset, { tag, length: bytes.length });
   into.set(bytes, at);
   return at + bytes.length;
 }
 
-function writeHead(
+function writeTagAndLength(
   into: Uint8Array,
   offset: number,
   { tag, length }: { readonly tag: number; readonly length: number },

@@ -53,7 +53,7 @@ describe("IntervalTree", () => {
     );
   });
 
-  it("visits only a few of thousands of prefixes", () => {
+  it("visits only a few nodes when it holds thousands of prefixes", () => {
     const tree = new IntervalTree<number>();
     for (let i = 0; i < 5_000; i++) {
       const start = `/registry/${String(i).padStart(5, "0")}/`;

@@ -40,7 +40,7 @@ describe("RecentChanges", () => {
     expect(() => recent.append([change(4)], 4)).toThrow("revision 4 come behind those of 2");
   });
 
-  it("expire() drops changes that were present at the previous call", () => {
+  it("expire() drops the changes that were added before the previous expire() call", () => {
     const recent = new RecentChanges(LIMIT);
     for (const revision of [7, 8, 9]) recent.append([change(revision)], revision);
     recent.expire();

@@ -64,7 +64,7 @@ export class RecentChanges {
     this.#transactions.push(changes);
     this.#sizes.push(bytes);
     this.#bytes += bytes;
-    while (this.#bytes > this.#bytesMax) this.#forgetFirst();
+    while (this.#bytes > this.#bytesMax) this.#dropOldest();
     return bytes;
   }
 
@@ -73,7 +73,7 @@ export class RecentChanges {
    * change is kept for one to two intervals.
    */
   expire(): void {
-    while (!this.isEmpty && this.#first <= this.#seen) this.#forgetFirst();
+    while (!this.isEmpty && this.#first <= this.#seen) this.#dropOldest();
     this.#seen = this.last;
   }
 
@@ -84,7 +84,7 @@ export class RecentChanges {
     this.#bytes = 0;
   }
 
-  #forgetFirst(): void {
+  #dropOldest(): void {
     this.#bytes -= this.#sizes[this.#head] ?? 0;
     this.#transactions[this.#head++] = [];
     this.#first++;

@@ -71,7 +71,7 @@ export class UnsyncedWatchers {
     }
   }
 
-  placeAll(watchers: readonly Watcher[]): void {
+  addWatchers(watchers: readonly Watcher[]): void {
     for (const watcher of watchers) this.place(watcher);
   }
 
@@ -95,7 +95,7 @@ export class UnsyncedWatchers {
       if (watchers?.size === 0) this.#stalled.delete(sink);
     } else if (place) {
       place.remove(watcher);
-      if (place.size === 0) this.#forget(place);
+      if (place.size === 0) this.#removeCohort(place);
     }
   }
 
@@ -111,11 +111,11 @@ export class UnsyncedWatchers {
 
   /** Continues until the time is up. Returns true if any watcher made progress. */
   run(): boolean {
-    let hasMoved = this.#readmit();
+    let hasMoved = this.#resumeStalled();
     // The three kinds of work take turns, so that no kind can delay the others with a long history
     // or with many watchers.
     do {
-      const moved = [this.#stepRecent(), this.#stepAlone(), this.#stepOld()];
+      const moved = [this.#stepRecentCohort(), this.#stepSingleWatcher(), this.#stepOldCohort()];
       if (!moved.includes(true)) break;
       hasMoved = true;
     } while (!this.#dependencies.isTimeUp());
@@ -123,12 +123,12 @@ export class UnsyncedWatchers {
   }
 
   /** Continues the watchers whose sinks have room again. Returns true if there were any. */
-  #readmit(): boolean {
+  #resumeStalled(): boolean {
     let hasMoved = false;
     for (const [sink, watchers] of this.#stalled) {
       if (sink.isFull) continue;
       this.#stalled.delete(sink);
-      this.placeAll([...watchers]);
+      this.addWatchers([...watchers]);
       hasMoved = true;
     }
     return hasMoved;
@@ -147,20 +147,20 @@ export class UnsyncedWatchers {
   /**
    * Runs one step for the furthest-behind cohort that can still be served from the recent changes.
    */
-  #stepRecent(): boolean {
+  #stepRecentCohort(): boolean {
     const { recent, store, limits } = this.#dependencies;
     const { cohort, next } = this.#nextCohort((position) => recent.has(position));
     if (!cohort) return false;
     if (!cohort.isBusy) {
       this.#waiting.delete(cohort.position);
-      beginRecent(cohort, { recent, end: Math.min(store.revision, next - 1), limits });
+      beginRecentSlice(cohort, { recent, end: Math.min(store.revision, next - 1), limits });
     }
     this.#run(cohort);
     return true;
   }
 
-  /** Like `#stepRecent`, for cohorts that need older changes from the store. */
-  #stepOld(): boolean {
+  /** Like `#stepRecentCohort`, for cohorts that need older changes from the store. */
+  #stepOldCohort(): boolean {
     const { recent, store } = this.#dependencies;
     const { cohort, next } = this.#nextCohort((position) => !recent.has(position));
     if (!cohort) return false;
@@ -169,11 +169,11 @@ export class UnsyncedWatchers {
       // Single-key watchers joined this cohort while its position was still within the recent
       // changes. Now each of them continues alone.
       if (cohort.position < store.compactRevision || cohort.hasSingleKeys) {
-        this.placeAll(cohort.removeAll());
+        this.addWatchers(cohort.removeAll());
         return true;
       }
       const end = recent.isEmpty ? store.revision : recent.first - 1;
-      this.#beginOld(cohort, Math.min(end, next - 1));
+      this.#beginSliceFromStore(cohort, Math.min(end, next - 1));
     }
     this.#run(cohort);
     return true;
@@ -201,7 +201,7 @@ export class UnsyncedWatchers {
     return { cohort, next };
   }
 
-  #beginOld(cohort: Cohort, end: number): void {
+  #beginSliceFromStore(cohort: Cohort, end: number): void {
     const { store, limits, isTimeUp } = this.#dependencies;
     const transactions: (readonly Change[])[] = [];
     let to = cohort.position - 1;
@@ -225,7 +225,7 @@ export class UnsyncedWatchers {
       return;
     }
     const other = this.#waiting.get(cohort.position);
-    if (cohort.position > store.revision) this.placeAll(cohort.removeAll());
+    if (cohort.position > store.revision) this.addWatchers(cohort.removeAll());
     else if (other) this.#merge(cohort, other);
     else this.#waiting.set(cohort.position, cohort);
   }
@@ -237,7 +237,7 @@ export class UnsyncedWatchers {
     this.#waiting.set(large.position, large);
   }
 
-  #forget(cohort: Cohort): void {
+  #removeCohort(cohort: Cohort): void {
     this.#busy = this.#busy.filter((other) => other !== cohort);
     if (this.#waiting.get(cohort.position) === cohort) this.#waiting.delete(cohort.position);
   }
@@ -245,7 +245,7 @@ export class UnsyncedWatchers {
   // ── Alone ────────────────────────────────────────────────────────────────────────────────────
 
   /** Reads one slice of the history for the first waiting watcher. */
-  #stepAlone(): boolean {
+  #stepSingleWatcher(): boolean {
     const [watcher] = this.#alone;
     if (!watcher) return false;
     this.#alone.delete(watcher);
@@ -287,7 +287,7 @@ export class UnsyncedWatchers {
 }
 
 /** Begins a slice with the recent changes from the cohort's position on, at most up to revision `end`. */
-export function beginRecent(
+export function beginRecentSlice(
   cohort: Cohort,
   options: {
     readonly recent: RecentChanges;

@@ -26,7 +26,7 @@ const changeOf = (key: string): Change => ({
 function findWatchers(index: WatchIndex, keys: readonly string[]): Map<Watcher, readonly string[]> {
   for (const key of keys) index.collect(changeOf(key));
   const all = new Map<Watcher, readonly string[]>();
-  for (const group of index.takeFound()) {
+  for (const group of index.takeChangedGroups()) {
     const own = group.changes.map(({ key }) => key);
     group.changes = [];
     for (const list of group.lists) for (const watcher of list ?? []) all.set(watcher, own);

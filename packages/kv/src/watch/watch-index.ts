@@ -92,7 +92,7 @@ export class WatchIndex {
   }
 
   /** Returns the groups with new changes since the last call. */
-  takeFound(): readonly WatchGroup[] {
+  takeChangedGroups(): readonly WatchGroup[] {
     const found = this.#found;
     this.#found = [];
     return found;

@@ -82,7 +82,7 @@ describe("WatchableStore", () => {
     expect(walks).not.toHaveBeenCalled();
   });
 
-  it("handles ranges that would unbalance the tree under a different seed", () => {
+  it("handles key ranges that are crafted to unbalance a tree with a known seed", () => {
     const fixture = new StateFixture(undefined, 12_345);
     // The priorities come from seed 0. With that seed, the ranges form a chain deep enough to
     // overflow the stack.
@@ -154,7 +154,7 @@ describe("WatchableStore", () => {
     expect(at.events).toEqual(["+a@4", "+a@5", "+a@6"]);
   });
 
-  it("prevKv is the previous pair, and is absent after a creation or if that pair was compacted", () => {
+  it("prevKv is the previous key-value pair, and is absent for a new key or after compaction", () => {
     const fixture = new StateFixture();
     const { previous } = watch(fixture, { prevKv: true });
     fixture.put("a", "1");
@@ -186,7 +186,7 @@ describe("WatchableStore", () => {
     expect(previous).toEqual(["1", undefined]);
   });
 
-  it("delivers events at the end of a batch, in one block that identical watchers share", () => {
+  it("delivers a batch's events when the batch ends, and identical watchers share one block", () => {
     const fixture = new StateFixture();
     const blocks: EventBlock[] = [];
     class Noting extends RecordingSink {
@@ -207,7 +207,7 @@ describe("WatchableStore", () => {
     expect(sink.events.slice(0, 3)).toEqual(["+a@2", "+b@3", "+a@4"]);
   });
 
-  it("continues in a later turn if delivering events takes too long", () => {
+  it("continues in a later event loop turn if delivering events takes too long", () => {
     const clock = new VirtualClock();
     const monotonicMs = (): number => {
       clock.advance(10);
@@ -358,7 +358,7 @@ describe("WatchableStore", () => {
           if (made.isCancelled) wanted.splice(seen.events.length);
           expect(seen.events).toEqual(wanted.map(({ event }) => show(event)));
           const before = options.prevKv
-            ? wanted.map((change) => (store.bytesBefore(change) ? "x" : undefined))
+            ? wanted.map((change) => (store.previousKvBytes(change) ? "x" : undefined))
             : wanted.map(() => undefined);
           expect(seen.previous).toEqual(before);
         }

@@ -18,7 +18,7 @@
 import type { Clock } from "@sagong/base";
 import type { Change } from "../mvcc/change.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { beginRecent, UnsyncedWatchers } from "./unsynced-watchers.js";
+import { beginRecentSlice, UnsyncedWatchers } from "./unsynced-watchers.js";
 import { Cohort, type CohortServices } from "./cohort.js";
 import type { EventBlock } from "./event-block.js";
 import { RecentChanges } from "./recent-changes.js";
@@ -63,7 +63,7 @@ export class WatchableStore {
     this.#recent = new RecentChanges(limits.recentBytes);
     const cohorts: CohortServices = {
       seed: store.index.hashSeed,
-      previous: (change) => store.bytesBefore(change),
+      previous: (change) => store.previousKvBytes(change),
       offer: (watcher, block) => this.#offer(watcher, block),
       onRefused: (watcher) => this.#unsynced.stall(watcher),
     };
@@ -74,7 +74,7 @@ export class WatchableStore {
       cohorts,
       isTimeUp: this.#isTimeUp,
       limits,
-      onCaughtUp: (watcher) => this.#join(watcher),
+      onCaughtUp: (watcher) => this.#addToHeadCohort(watcher),
       onCompacted: (watcher, compactRevision) => {
         watcher.isCancelled = true;
         watcher.sink.onCompacted(watcher, compactRevision);
@@ -133,7 +133,7 @@ export class WatchableStore {
     this.#unflushedBytes = 0;
     if (this.#head.size === 0) this.#head.skipTo(this.#store.revision + 1);
     if (this.#head.size === 0 && this.#onSynced.length === 0) return;
-    this.#beginTurn();
+    this.#startTimeSlice();
     this.#advanceHead();
     this.#flushSinks();
   }
@@ -144,7 +144,7 @@ export class WatchableStore {
    * after a delay.
    */
   syncWatchers(): boolean {
-    this.#beginTurn();
+    this.#startTimeSlice();
     const isHeadBehind = !this.#isHeadSynced();
     if (isHeadBehind) this.#advanceHead();
     const hasMoved = this.#unsynced.run() || isHeadBehind;
@@ -165,7 +165,7 @@ export class WatchableStore {
     this.#recent.clear();
     this.#unflushedBytes = 0;
     this.#head.skipTo(this.#store.revision + 1);
-    this.#unsynced.placeAll(watchers);
+    this.#unsynced.addWatchers(watchers);
     this.#notifySynced();
     this.#flushSinks();
   }
@@ -179,7 +179,7 @@ export class WatchableStore {
    * Adds a watcher to the head cohort. It only wants later events, so it needs nothing from the
    * current slice (G2).
    */
-  #join(watcher: Watcher): void {
+  #addToHeadCohort(watcher: Watcher): void {
     const head = this.#head;
     if (head.size === 0) head.skipTo(this.#store.revision + 1);
     head.add(watcher);
@@ -194,11 +194,11 @@ export class WatchableStore {
         // watchers must catch up individually.
         const watchers = head.removeAll();
         head.skipTo(this.#store.revision + 1);
-        this.#unsynced.placeAll(watchers);
+        this.#unsynced.addWatchers(watchers);
         continue;
       }
       if (!head.isBusy) {
-        beginRecent(head, { recent, end: this.#store.revision, limits: this.#limits });
+        beginRecentSlice(head, { recent, end: this.#store.revision, limits: this.#limits });
       }
       if (!head.run(this.#isTimeUp)) return;
     }
@@ -225,7 +225,7 @@ export class WatchableStore {
     return true;
   }
 
-  #beginTurn(): void {
+  #startTimeSlice(): void {
     this.#turnEndMs = this.#clock.monotonicMs() + this.#limits.turnMs;
   }
 

@@ -26,7 +26,7 @@ afterAll(async () => {
 });
 
 /** Starts an API server that returns its name. Its health can be changed. */
-async function serve(name: string): Promise<{ readonly url: string; isReady: boolean }> {
+async function startApiServer(name: string): Promise<{ readonly url: string; isReady: boolean }> {
   const self = { url: "", isReady: true };
   const server = createServer(pki.apiServer, ({ url }, response) => {
     if (url === "/readyz") response.statusCode = self.isReady ? 200 : 500;
@@ -42,7 +42,7 @@ async function serve(name: string): Promise<{ readonly url: string; isReady: boo
 }
 
 it("ApiBalancer fails over when a server stops working, and closes its connections", async () => {
-  const [own, other] = [await serve("own"), await serve("other")];
+  const [own, other] = [await startApiServer("own"), await startApiServer("other")];
   balancer = await ApiBalancer.listen(
     { host: "127.0.0.1", port: 0, servers: [own.url, other.url], ca: () => pki.ca },
     { clock, logger: silentLogger },

@@ -62,7 +62,7 @@ export class ApiBalancer {
     this.#dependencies = dependencies;
     this.setServers(options.servers);
     this.#server = createServer({ allowHalfOpen: true }, (client) => void this.#serve(client));
-    this.#checked = this.#check();
+    this.#checked = this.#runHealthChecks();
   }
 
   /** Starts to listen. Rejects with the system's error if the port is in use. */
@@ -152,7 +152,7 @@ export class ApiBalancer {
     }
   }
 
-  async #check(): Promise<void> {
+  async #runHealthChecks(): Promise<void> {
     const { clock } = this.#dependencies;
     const { signal } = this.#closing;
     while (!signal.aborted) {

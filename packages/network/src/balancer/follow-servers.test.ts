@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, expect, it, vi } from "vitest";
-import { followServers, readServers } from "./follow-servers.js";
+import { startServerDiscovery, readServers } from "./follow-servers.js";
 
 const SLICE = {
   endpoints: [{ addresses: ["10.0.0.1"] }, { addresses: ["10.0.0.2"] }],
@@ -13,11 +13,11 @@ const URLS = ["https://10.0.0.1:6443", "https://10.0.0.2:6443"];
 const dir = mkdtempSync(`${tmpdir()}/sagong-servers-`);
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it("followServers() keeps the node's join address as the last fallback", async () => {
+it("startServerDiscovery() keeps the node's join address as the last fallback", async () => {
   const file = `${dir}/servers.json`;
   const setServers = vi.fn<(urls: readonly string[]) => void>();
   const joined = "https://api.example.com:6443";
-  const stop = followServers(
+  const stop = startServerDiscovery(
     { file, preferred: undefined, joined },
     {
       balancer: { setServers },

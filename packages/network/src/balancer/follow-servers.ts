@@ -11,7 +11,7 @@ import { replaceFile } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import type { ApiBalancer } from "./api-balancer.js";
 
-export interface FollowOptions {
+export interface ServerDiscoveryOptions {
   /** File for the list. */
   readonly file: string;
   /** API server on this machine. Undefined if there is none. */
@@ -23,7 +23,7 @@ export interface FollowOptions {
   readonly joined?: string;
 }
 
-export interface FollowDependencies {
+export interface ServerDiscoveryDependencies {
   readonly balancer: Pick<ApiBalancer, "setServers">;
   /** Client that connects through the balancer. */
   readonly client: Pick<ObjectClient, "get">;
@@ -43,9 +43,9 @@ export function readServers(file: string): readonly string[] {
 }
 
 /** Starts to follow the servers. Returns a function that stops it. */
-export function followServers(
-  { file, preferred, joined }: FollowOptions,
-  { balancer, client, clock, logger }: FollowDependencies,
+export function startServerDiscovery(
+  { file, preferred, joined }: ServerDiscoveryOptions,
+  { balancer, client, clock, logger }: ServerDiscoveryDependencies,
 ): () => Promise<void> {
   const closing = new AbortController();
   const { signal } = closing;
@@ -80,7 +80,7 @@ export function followServers(
 }
 
 async function fetchServers(
-  client: FollowDependencies["client"],
+  client: ServerDiscoveryDependencies["client"],
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   return serversOf(await client.get(ENDPOINT_SLICES, API_SERVERS, { signal }));

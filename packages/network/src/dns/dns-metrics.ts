@@ -18,7 +18,7 @@ import {
 import { registerProcessMetrics } from "@sagong/base/real";
 import type { ListeningServer } from "@sagong/client/controller";
 import { DNSSEC_OK } from "dns-packet";
-import { serveAnswers } from "../proxy/health/http-responses.js";
+import { startHttpServer } from "../proxy/health/http-responses.js";
 import type { Query } from "./query.js";
 import type { AnswerCache, CacheCounts } from "./upstream/answer-cache.js";
 
@@ -131,7 +131,7 @@ export class DnsMetrics {
     { logger }: { readonly logger: Logger },
   ): Promise<ListeningServer | undefined> {
     try {
-      return await serveAnswers(at, (path) =>
+      return await startHttpServer(at, (path) =>
         path === "/metrics" ? { type: PROMETHEUS_TEXT, body: this.#registry.render() } : undefined,
       );
     } catch (error) {
@@ -144,14 +144,17 @@ export class DnsMetrics {
   /** Registers the metrics of the cache of upstream answers. */
   #registerCacheMetrics(cache: Pick<AnswerCache, "counts">): void {
     const total = (name: string, help: string, read: (counts: CacheCounts) => number): void =>
-      this.#registry.readEach({ name, help, kind: "counter" }, () => [
+      this.#registry.registerMultiCallback({ name, help, kind: "counter" }, () => [
         [CACHE_LABELS, read(cache.counts())],
       ]);
     const byType = (name: string, help: string, key: "hits" | "entries"): void =>
-      this.#registry.readEach({ name, help, kind: key === "hits" ? "counter" : "gauge" }, () => {
-        const counts = cache.counts();
-        return ANSWER_TYPES.map((type) => [{ ...CACHE_LABELS, type }, counts[type][key]]);
-      });
+      this.#registry.registerMultiCallback(
+        { name, help, kind: key === "hits" ? "counter" : "gauge" },
+        () => {
+          const counts = cache.counts();
+          return ANSWER_TYPES.map((type) => [{ ...CACHE_LABELS, type }, counts[type][key]]);
+        },
+      );
     total("coredns_cache_misses_total", "Queries without a cached answer.", ({ misses }) => misses);
     total(
       "coredns_cache_requests_total",

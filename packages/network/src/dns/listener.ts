@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { pipeline } from "node:stream/promises";
 import type { SocketAddress } from "@sagong/api/meta";
 import { errorText, hasCode, hostAndPort, type Logger, TaskGroup } from "@sagong/base";
-import { addLengthPrefix, MessageFrames } from "./message-frames.js";
+import { addLengthPrefix, MessageFrameDecoder } from "./message-frames.js";
 import type { Protocol } from "./query.js";
 
 /** Answers a message. Resolves with undefined if no response must be sent. */
@@ -102,7 +102,7 @@ export class DnsListener {
     chunks: AsyncIterable<Buffer>,
     from: string | undefined,
   ): AsyncGenerator<Buffer> {
-    const frames = new MessageFrames();
+    const frames = new MessageFrameDecoder();
     for await (const chunk of chunks) {
       for (const message of frames.take(chunk)) {
         const answer = await this.#answer(message, "tcp", from);

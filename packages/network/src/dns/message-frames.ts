@@ -4,7 +4,7 @@
  */
 const LENGTH_BYTES = 2;
 
-export class MessageFrames {
+export class MessageFrameDecoder {
   #rest: Buffer = Buffer.alloc(0);
 
   /**

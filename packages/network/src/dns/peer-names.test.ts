@@ -22,13 +22,13 @@ let context: ControllerContext;
 let responder: Responder;
 let web: Pod;
 
-interface PodChoice {
+interface PodOptions {
   readonly namespace?: string;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly status?: Pod["status"];
 }
 
-function createPod(name: string, names: string | undefined, choice: PodChoice = {}): Promise<Pod> {
+function createPod(name: string, names: string | undefined, choice: PodOptions = {}): Promise<Pod> {
   const { namespace = "default" } = choice;
   const own = names === undefined ? {} : { "sagong.dev/names": names };
   return cluster.client.create(PODS, {
@@ -37,23 +37,28 @@ function createPod(name: string, names: string | undefined, choice: PodChoice = 
   });
 }
 
-async function report(pod: Pod, ip: string, more: Pod["status"] = {}): Promise<Pod> {
+async function reportPodStatus(pod: Pod, ip: string, more: Pod["status"] = {}): Promise<Pod> {
   const status = { phase: "Running", hostIP: NODE, podIP: ip, podIPs: [{ ip }], ...more };
   return cluster.client.update(PODS, { ...pod, status }, { subresource: "status" });
 }
 
-async function run(name: string, ip: string, names?: string, choice: PodChoice = {}): Promise<Pod> {
-  return report(await createPod(name, names, choice), ip, choice.status);
+async function createRunningPod(
+  name: string,
+  ip: string,
+  names?: string,
+  choice: PodOptions = {},
+): Promise<Pod> {
+  return reportPodStatus(await createPod(name, names, choice), ip, choice.status);
 }
 
-async function reply(name: string, from: string, type: "A" | "AAAA" = "A"): Promise<Packet> {
+async function queryPacket(name: string, from: string, type: "A" | "AAAA" = "A"): Promise<Packet> {
   const query = encode({ id: 1, questions: [{ type, name }] });
   return decode((await responder.answer(query, "udp", from)) ?? Buffer.alloc(0));
 }
 
 /** The addresses of a name, or the response code. */
-async function ask(name: string, from: string): Promise<readonly unknown[] | number> {
-  const { flags = 0, answers = [] } = await reply(name, from);
+async function resolveName(name: string, from: string): Promise<readonly unknown[] | number> {
+  const { flags = 0, answers = [] } = await queryPacket(name, from);
   const addresses = answers.flatMap((one) => (one.type === "A" ? one.data : []));
   return flags & 15 || addresses.toSorted();
 }
@@ -64,20 +69,20 @@ beforeAll(async () => {
   await client.create(NAMESPACES, { metadata: { name: "other" } });
   const metadata = { namespace: "default", name: "db" };
   await client.create(SERVICES, { metadata, spec: { clusterIP: "None" } });
-  web = await run("web", WEB, "front=web", {
+  web = await createRunningPod("web", WEB, "front=web", {
     annotations: { "sagong.dev/links": "backend=My_API" },
   });
-  await run("api-x", API, "front=My_API,api.meet,kubernetes; back=My_API,inner", {
+  await createRunningPod("api-x", API, "front=My_API,api.meet,kubernetes; back=My_API,inner", {
     annotations: { "sagong.dev/hostname": "Host_1" },
     status: { podIPs: [{ ip: API }, { ip: "fd00::2" }] },
   });
-  await run("db-x", DB, "back=db");
-  await run("web", OTHER, "front=web,example.com", { namespace: "other" });
-  await run("plain", PLAIN);
-  await run("worker-a", "10.1.1.1", "front=worker,shop-worker-#");
-  await run("worker-b", "10.1.1.2", "front=worker,shop-worker-#");
-  await run("job", "10.1.1.3", "front=job", { status: { phase: "Succeeded" } });
-  await run("shared", "127.0.0.1", "front=shared");
+  await createRunningPod("db-x", DB, "back=db");
+  await createRunningPod("web", OTHER, "front=web,example.com", { namespace: "other" });
+  await createRunningPod("plain", PLAIN);
+  await createRunningPod("worker-a", "10.1.1.1", "front=worker,shop-worker-#");
+  await createRunningPod("worker-b", "10.1.1.2", "front=worker,shop-worker-#");
+  await createRunningPod("job", "10.1.1.3", "front=job", { status: { phase: "Succeeded" } });
+  await createRunningPod("shared", "127.0.0.1", "front=shared");
   const random = seededRandom(1);
   context = new ControllerContext({ client, clock, random, logger: silentLogger });
   const directory = informerDirectory(context);
@@ -85,7 +90,7 @@ beforeAll(async () => {
   const peers = new PeerNames(zone.name, informerPeers(context), directory);
   const around = { clock, random, logger: silentLogger, forwarder: undefined };
   responder = new Responder({ zone, peers, isReady: () => true, ...around });
-  await context.synced();
+  await context.waitForSync();
 });
 afterAll(async () => {
   await context.close();
@@ -94,60 +99,66 @@ afterAll(async () => {
 
 describe("DNS for pods with the annotation sagong.dev/names", () => {
   it.each(["my_api", "MY_API", "api.meet", "my_api.front", "backend", "host_1"])(
-    "answers %s by the asker's address, and in its search domain",
+    "resolves %s based on the client's address, and also under the client's search domain",
     async (name) => {
-      expect(await ask(name, WEB)).toEqual([API]);
-      expect(await ask(`${name}.${web.metadata.uid}.peers.cluster.local`, NODE)).toEqual([API]);
+      expect(await resolveName(name, WEB)).toEqual([API]);
+      expect(await resolveName(`${name}.${web.metadata.uid}.peers.cluster.local`, NODE)).toEqual([
+        API,
+      ]);
     },
   );
 
-  it("resolves a name to all replicas, and each replica by its number or host name", async () => {
-    expect(await ask("worker", WEB)).toEqual(["10.1.1.1", "10.1.1.2"]);
-    expect(await ask("shop-worker-2", WEB)).toEqual(["10.1.1.2"]);
-    expect(await ask("worker-a", WEB)).toEqual(["10.1.1.1"]);
-    expect(await ask("shop-worker-3", WEB)).toBe(FORWARDED);
+  it("resolves a shared name to all replicas, and a replica's number or host name to that replica", async () => {
+    expect(await resolveName("worker", WEB)).toEqual(["10.1.1.1", "10.1.1.2"]);
+    expect(await resolveName("shop-worker-2", WEB)).toEqual(["10.1.1.2"]);
+    expect(await resolveName("worker-a", WEB)).toEqual(["10.1.1.1"]);
+    expect(await resolveName("shop-worker-3", WEB)).toBe(FORWARDED);
   });
 
   it("gives no IPv6 address for a pod that has an IPv4 address", async () => {
-    expect(await reply("my_api", WEB, "AAAA")).toMatchObject({ rcode: "NOERROR", answers: [] });
+    expect(await queryPacket("my_api", WEB, "AAAA")).toMatchObject({
+      rcode: "NOERROR",
+      answers: [],
+    });
   });
 
-  it("hides names of other networks, and the links of other pods", async () => {
-    expect(await ask("db", API)).toEqual([DB]);
-    expect(await ask("db.default.svc.cluster.local", API)).toEqual([DB]);
-    expect(await ask("db.default.svc.cluster.local", WEB)).toBe(NXDOMAIN);
-    for (const name of ["db", "inner", "my_api.back"]) expect(await ask(name, WEB)).toBe(FORWARDED);
-    expect(await ask("backend", API)).toBe(FORWARDED);
+  it("hides names on networks that the pod has not joined, and link aliases of other pods", async () => {
+    expect(await resolveName("db", API)).toEqual([DB]);
+    expect(await resolveName("db.default.svc.cluster.local", API)).toEqual([DB]);
+    expect(await resolveName("db.default.svc.cluster.local", WEB)).toBe(NXDOMAIN);
+    for (const name of ["db", "inner", "my_api.back"])
+      expect(await resolveName(name, WEB)).toBe(FORWARDED);
+    expect(await resolveName("backend", API)).toBe(FORWARDED);
   });
 
   it("reveals no names to other namespaces, to unannotated pods or to shared addresses", async () => {
-    expect(await ask("web", OTHER)).toEqual([OTHER]);
-    expect(await ask("example.com", WEB)).toBe(FORWARDED);
+    expect(await resolveName("web", OTHER)).toEqual([OTHER]);
+    expect(await resolveName("example.com", WEB)).toBe(FORWARDED);
     for (const from of [OTHER, PLAIN, NODE, "127.0.0.1"]) {
-      expect(await ask("my_api", from)).toBe(FORWARDED);
-      expect(await ask("my_api.default.svc.cluster.local", from)).toBe(NXDOMAIN);
+      expect(await resolveName("my_api", from)).toBe(FORWARDED);
+      expect(await resolveName("my_api.default.svc.cluster.local", from)).toBe(NXDOMAIN);
     }
   });
 
-  it("does not replace the full name of a Service with a cluster IP", async () => {
+  it("does not override the fully qualified name of a Service that has a cluster IP", async () => {
     const name = "kubernetes.default.svc.cluster.local";
-    expect(await ask(name, WEB)).toEqual(await ask(name, NODE));
+    expect(await resolveName(name, WEB)).toEqual(await resolveName(name, NODE));
   });
 
   it("returns an uncacheable negative response for a finished pod", async () => {
-    expect(await reply("job", WEB)).toMatchObject({ rcode: "NXDOMAIN", authorities: [] });
+    expect(await queryPacket("job", WEB)).toMatchObject({ rcode: "NXDOMAIN", authorities: [] });
   });
 
   it("delays a new pod's query until the pod's address is known", async () => {
     const late = await createPod("late", "front=late");
-    const answer = ask(`web.${late.metadata.uid}.peers.cluster.local`, NODE);
-    await report(late, "10.1.2.1");
-    await expect.poll(() => ask("late", WEB)).toEqual(["10.1.2.1"]);
+    const answer = resolveName(`web.${late.metadata.uid}.peers.cluster.local`, NODE);
+    await reportPodStatus(late, "10.1.2.1");
+    await expect.poll(() => resolveName("late", WEB)).toEqual(["10.1.2.1"]);
     clock.advance(20);
     expect(await answer).toEqual([WEB]);
   });
 
-  it("never sees an invalid annotation, because the API rejects it", async () => {
+  it("the API server rejects an invalid annotation before DNS sees it", async () => {
     await expect(createPod("bad", "front=a b")).rejects.toThrow(
       /annotations\[sagong.dev\/names\].*"a b" is invalid, expected a name/,
     );

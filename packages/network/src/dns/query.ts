@@ -88,7 +88,7 @@ export function opcodeOf({ flags }: Query): number {
 }
 
 /** Maximum size of the response. */
-export function answerBytes({ protocol, edns }: Query): number {
+export function maxResponseBytes({ protocol, edns }: Query): number {
   return protocol === "tcp" ? TCP_BYTES : Math.max(UDP_BYTES, edns?.udpPayloadSize ?? 0);
 }
 
@@ -114,7 +114,7 @@ export function writeReply(
     (isAuthoritative ? AUTHORITATIVE_ANSWER : 0) |
     (recurses ? RECURSION_AVAILABLE : 0) |
     (rcode & 15);
-  const edns = query.edns ? [ednsAnswer({ extendedRcode: rcode >> 4 })] : [];
+  const edns = query.edns ? [ednsOptRecord({ extendedRcode: rcode >> 4 })] : [];
   const packet = {
     type: "response" as const,
     id: query.id,
@@ -124,7 +124,7 @@ export function writeReply(
     authorities: [...authorities],
     additionals: [...additionals, ...edns],
   };
-  const limit = answerBytes(query);
+  const limit = maxResponseBytes(query);
   if (encodingLength(packet) <= limit) return encode(packet);
   const bare = { ...packet, answers: [], authorities: [], additionals: edns };
   const whole = { ...bare, answers: packet.answers };
@@ -145,12 +145,16 @@ export function upstreamQuery(query: Query, question: Question): Buffer {
   const { flags, edns } = query;
   const asked = flags & (CHECKING_DISABLED | RECURSION_DESIRED);
   const wantsSignatures = edns ? edns.flags & DNSSEC_OK : 0;
-  const udpPayloadSize = Math.min(answerBytes(query), UDP_BYTES_MAX);
-  const additionals = edns ? [ednsAnswer({ flags: wantsSignatures, udpPayloadSize })] : [];
+  const udpPayloadSize = Math.min(maxResponseBytes(query), UDP_BYTES_MAX);
+  const additionals = edns ? [ednsOptRecord({ flags: wantsSignatures, udpPayloadSize })] : [];
   return encode({ type: "query", id: 0, flags: asked, questions: [question], additionals });
 }
 
-function ednsAnswer({ flags = 0, extendedRcode = 0, udpPayloadSize = UDP_BYTES_MAX }): OptAnswer {
+function ednsOptRecord({
+  flags = 0,
+  extendedRcode = 0,
+  udpPayloadSize = UDP_BYTES_MAX,
+}): OptAnswer {
   return {
     type: "OPT",
     name: ".",

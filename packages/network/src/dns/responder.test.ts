@@ -60,7 +60,7 @@ it("Responder returns SERVFAIL, not NXDOMAIN, until it has synced", async () => 
   expect(answer && decode(answer).flags).toBe(256 | 2);
 });
 
-it("Responder lets a new pod's query wait even if another client has filled the wait queue", async () => {
+it("Responder queues a new pod's query even if another client has filled the wait queue", async () => {
   const clock = new VirtualClock();
   const responder = new Responder({ ...parts, clock, isReady: () => true });
   const codes: Record<string, number[]> = { "10.1.0.1": [], "10.1.0.2": [] };

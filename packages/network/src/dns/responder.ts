@@ -13,7 +13,7 @@ import {
   writeReply,
 } from "./query.js";
 import { type Forwarder, withId } from "./upstream/forwarder.js";
-import { WaitingPlaces } from "./waiting-places.js";
+import { WaitSlots } from "./waiting-places.js";
 import { addressRecord, type ClusterZone } from "./zone/cluster-zone.js";
 import type { PeerNames } from "./zone/peer-names.js";
 import type { ZoneRecord } from "./zone/record.js";
@@ -48,7 +48,7 @@ const WAITING_MAX = 100;
 
 export class Responder {
   readonly #parts: ResponderParts;
-  readonly #waiting = new WaitingPlaces(WAITING_MAX);
+  readonly #waiting = new WaitSlots(WAITING_MAX);
 
   constructor(parts: ResponderParts) {
     this.#parts = parts;
@@ -112,7 +112,7 @@ export class Responder {
   #peerReply(question: Question, addresses: readonly string[]): Reply {
     const records = addresses
       .map((address) => ({ ...addressRecord(address), name: question.name, ttl: PEER_TTL_SECONDS }))
-      .filter(({ type }) => isAsked(question, type));
+      .filter(({ type }) => matchesQueryType(question, type));
     return {
       rcode: addresses.length === 0 ? RCODE.nameError : RCODE.noError,
       isAuthoritative: true,
@@ -132,7 +132,9 @@ export class Responder {
           ? this.#forward(query, question)
           : this.#followExternalAlias(query, { ...question, name }, answers);
       }
-      const found = this.#rotate(records ?? []).filter(({ type }) => isAsked(question, type));
+      const found = this.#rotate(records ?? []).filter(({ type }) =>
+        matchesQueryType(question, type),
+      );
       // The response uses the same spelling as the query. Some clients check this as a protection
       // against forged responses.
       const owner = aliases === 0 ? { name: question.name } : {};
@@ -143,8 +145,8 @@ export class Responder {
           rcode: records === undefined ? RCODE.nameError : RCODE.noError,
           isAuthoritative: true,
           answers,
-          authorities: found.length > 0 ? [] : [answerOf(zone.authority(apex ?? zone.name))],
-          additionals: this.#targetsOf(found),
+          authorities: found.length > 0 ? [] : [answerOf(zone.authorityRecord(apex ?? zone.name))],
+          additionals: this.#srvTargetAddresses(found),
         };
       }
       answers.push(answerOf({ ...alias, ...owner }));
@@ -154,7 +156,7 @@ export class Responder {
   }
 
   /** Addresses of the targets in SRV records, so that clients do not have to ask for them. */
-  #targetsOf(records: readonly ZoneRecord[]): readonly Answer[] {
+  #srvTargetAddresses(records: readonly ZoneRecord[]): readonly Answer[] {
     const targets = new Set(
       records.flatMap((one) => (one.type === "SRV" ? [one.data.target] : [])),
     );
@@ -199,7 +201,7 @@ export class Responder {
   }
 }
 
-function isAsked({ type: asked }: Question, type: string): boolean {
+function matchesQueryType({ type: asked }: Question, type: string): boolean {
   return asked === type || (asked as string) === "ANY"; // The types of dns-packet do not contain ANY.
 }
 

@@ -9,7 +9,7 @@ import { hostAndPort, seededRandom, silentLogger, VirtualClock } from "@sagong/b
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { decode, encode, type Packet, TRUNCATED_RESPONSE } from "dns-packet";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { addLengthPrefix, MessageFrames } from "./message-frames.js";
+import { addLengthPrefix, MessageFrameDecoder } from "./message-frames.js";
 import { type DnsOptions, type RunningDns, startDns } from "./start-dns.js";
 
 const LOOPBACK = { host: "127.0.0.1", port: 0 };
@@ -29,7 +29,7 @@ afterEach(async () => {
 });
 
 /** Starts the DNS server. Default: no upstream servers. */
-async function serve(options: Partial<DnsOptions> = {}): Promise<RunningDns> {
+async function startDnsServer(options: Partial<DnsOptions> = {}): Promise<RunningDns> {
   const dns = await startDns(
     { listen: LOOPBACK, upstream: [], ...options },
     {
@@ -51,7 +51,10 @@ function resolverOf({ address }: RunningDns): Resolver {
 }
 
 /** Sends a message over UDP and returns the response. */
-async function ask({ address }: RunningDns, message: Packet | Buffer): Promise<AnsweredPacket> {
+async function queryOverUdp(
+  { address }: RunningDns,
+  message: Packet | Buffer,
+): Promise<DnsResponse> {
   const socket = createSocket("udp4");
   try {
     socket.send(Buffer.isBuffer(message) ? message : encode(message), address.port, address.host);
@@ -63,12 +66,12 @@ async function ask({ address }: RunningDns, message: Packet | Buffer): Promise<A
   }
 }
 
-interface AnsweredPacket extends Packet {
+interface DnsResponse extends Packet {
   readonly rcode: number;
   readonly bytes: number;
 }
 
-async function createHeadless(pods: number): Promise<void> {
+async function createHeadlessService(pods: number): Promise<void> {
   await cluster.client.create(SERVICES, {
     metadata: { namespace, name: "db" },
     spec: { clusterIP: "None", ports: [{ name: "sql", port: 5432 }] },
@@ -88,7 +91,7 @@ async function createHeadless(pods: number): Promise<void> {
  * Starts another DNS server on UDP, which answers queries with `answer`. Returns its address and
  * the received questions.
  */
-async function serveElsewhere(
+async function startUdpUpstream(
   answer: (query: Packet) => Packet,
 ): Promise<{ readonly host: string; readonly port: number; readonly asked: readonly string[] }> {
   const socket = createSocket("udp4");
@@ -108,9 +111,9 @@ async function serveElsewhere(
 }
 
 /** Starts another DNS server on TCP. */
-async function serveTcpElsewhere(answer: (query: Packet) => Packet): Promise<SocketAddress> {
+async function startTcpUpstream(answer: (query: Packet) => Packet): Promise<SocketAddress> {
   const server = createServer((socket) => {
-    const frames = new MessageFrames();
+    const frames = new MessageFrameDecoder();
     socket.on("error", () => {}); // The client is gone after it got its response.
     socket.on("data", (chunk) => {
       for (const message of frames.take(chunk)) {
@@ -130,10 +133,10 @@ async function serveTcpElsewhere(answer: (query: Packet) => Packet): Promise<Soc
 
 describe("startDns()", () => {
   it("serves CoreDNS' metrics", async () => {
-    const upstream = await serveElsewhere(() => ({
+    const upstream = await startUdpUpstream(() => ({
       answers: [{ type: "A", name: "example.org", ttl: 60, data: "192.0.2.1" }],
     }));
-    const dns = await serve({ upstream: [upstream], metricsAt: LOOPBACK });
+    const dns = await startDnsServer({ upstream: [upstream], metricsAt: LOOPBACK });
     const resolver = resolverOf(dns);
     await expect(resolver.resolve4("none.default.svc.cluster.local")).rejects.toThrow("ENOTFOUND");
     for (const _ of ["forwarded", "cached"]) await resolver.resolve4("example.org");
@@ -152,7 +155,7 @@ describe("startDns()", () => {
   });
 
   it("resolves services as they are created and deleted", async () => {
-    const dns = await serve();
+    const dns = await startDnsServer();
     const resolver = resolverOf(dns);
     const name = "web.default.svc.cluster.local";
     await expect(resolver.resolve4(name)).rejects.toMatchObject({ code: "ENOTFOUND" });
@@ -176,15 +179,15 @@ describe("startDns()", () => {
   });
 
   it("truncates large UDP responses, and returns them in full over TCP", async () => {
-    await createHeadless(100);
-    const dns = await serve();
+    await createHeadlessService(100);
+    const dns = await startDnsServer();
     const questions = [{ type: "A", name: "db.default.svc.cluster.local" }] as const;
-    const short = await ask(dns, { id: 7, questions: [...questions] });
+    const short = await queryOverUdp(dns, { id: 7, questions: [...questions] });
     expect((short.flags ?? 0) & TRUNCATED_RESPONSE).toBe(TRUNCATED_RESPONSE);
     expect(short.answers?.length).toBeGreaterThan(5);
     expect(short.bytes).toBeLessThanOrEqual(512);
     const edns = { type: "OPT", name: ".", udpPayloadSize: 8_000, flags: 0 } as const;
-    const whole = await ask(dns, {
+    const whole = await queryOverUdp(dns, {
       id: 8,
       questions: [...questions],
       additionals: [{ ...edns, extendedRcode: 0, ednsVersion: 0, flag_do: false, options: [] }],
@@ -195,9 +198,11 @@ describe("startDns()", () => {
   });
 
   it("returns SRV records for a headless service, with additional address records", async () => {
-    await createHeadless(2);
+    await createHeadlessService(2);
     const questions = [{ type: "SRV", name: "db.default.svc.cluster.local" }] as const;
-    const { answers, additionals } = await ask(await serve(), { questions: [...questions] });
+    const { answers, additionals } = await queryOverUdp(await startDnsServer(), {
+      questions: [...questions],
+    });
     const target = (pod: string): string => `${pod}.db.default.svc.cluster.local`;
     const sorted = answers?.toSorted((a, b) => JSON.stringify(a).localeCompare(JSON.stringify(b)));
     expect(sorted).toMatchObject([
@@ -211,8 +216,8 @@ describe("startDns()", () => {
   });
 
   it("answers several queries on one TCP connection in order", async () => {
-    await createHeadless(2);
-    const { address } = await serve();
+    await createHeadlessService(2);
+    const { address } = await startDnsServer();
     const socket = connect(address);
     const queries = [0, 1].map((id) =>
       addLengthPrefix(
@@ -222,7 +227,7 @@ describe("startDns()", () => {
     const bytes = Buffer.concat(queries);
     socket.write(bytes.subarray(0, 20));
     socket.end(bytes.subarray(20));
-    const frames = new MessageFrames();
+    const frames = new MessageFrameDecoder();
     const answers = [];
     for await (const chunk of socket) answers.push(...frames.take(chunk as Buffer));
     expect(answers.map((answer) => decode(answer).answers?.[0])).toMatchObject([
@@ -232,10 +237,10 @@ describe("startDns()", () => {
   });
 
   it("returns the standard error code for each query that it cannot answer", async () => {
-    const dns = await serve();
+    const dns = await startDnsServer();
     const question = { type: "A", name: "cluster.local" } as const;
     const codeOf = async (message: Packet | Buffer): Promise<number> =>
-      (await ask(dns, message)).rcode;
+      (await queryOverUdp(dns, message)).rcode;
     expect(await codeOf({ questions: [question, question] })).toBe(1);
     expect(await codeOf({ questions: [] })).toBe(1);
     expect(await codeOf(encode({ id: 3, questions: [question] }).subarray(0, 20))).toBe(1);
@@ -243,15 +248,15 @@ describe("startDns()", () => {
     expect(await codeOf({ questions: [{ ...question, class: "CH" }] })).toBe(5);
     expect(await codeOf({ questions: [{ type: "AXFR", name: "cluster.local" }] })).toBe(5);
     expect(await codeOf({ questions: [{ type: "A", name: "example.com" }] })).toBe(5);
-    const none = await ask(dns, { questions: [{ type: "A", name: "x.cluster.local" }] });
+    const none = await queryOverUdp(dns, { questions: [{ type: "A", name: "x.cluster.local" }] });
     expect(none).toMatchObject({ rcode: 3, authorities: [{ type: "SOA", name: "cluster.local" }] });
   });
 
   it("forwards other names upstream, and caches the answer for its TTL", async () => {
-    const upstream = await serveElsewhere(({ questions }) => ({
+    const upstream = await startUdpUpstream(({ questions }) => ({
       answers: [{ type: "A", name: questions?.[0]?.name ?? "", ttl: 300, data: "192.0.2.1" }],
     }));
-    const resolver = resolverOf(await serve({ upstream: [upstream] }));
+    const resolver = resolverOf(await startDnsServer({ upstream: [upstream] }));
     expect(await resolver.resolve4("api.example.com")).toEqual(["192.0.2.1"]);
     expect(await resolver.resolve4("api.example.com")).toEqual(["192.0.2.1"]);
     expect(upstream.asked).toEqual(["api.example.com"]);
@@ -262,21 +267,21 @@ describe("startDns()", () => {
       metadata: { namespace, name: "api" },
       spec: { type: "ExternalName", externalName: "api.example.com" },
     });
-    const upstream = await serveTcpElsewhere(({ questions }) => ({
+    const upstream = await startTcpUpstream(({ questions }) => ({
       answers: [{ type: "A", name: questions?.[0]?.name ?? "", ttl: 300, data: "192.0.2.1" }],
     }));
     const name = "api.default.svc.cluster.local";
-    const resolver = resolverOf(await serve({ upstream: [upstream] }));
+    const resolver = resolverOf(await startDnsServer({ upstream: [upstream] }));
     expect(await resolver.resolve4(name)).toEqual(["192.0.2.1"]);
     expect(await resolver.resolveCname(name)).toEqual(["api.example.com"]);
-    const alone = await ask(await serve(), { questions: [{ type: "A", name }] });
+    const alone = await queryOverUdp(await startDnsServer(), { questions: [{ type: "A", name }] });
     expect(alone).toMatchObject({
       rcode: 0,
       answers: [{ type: "CNAME", data: "api.example.com" }],
     });
   });
 
-  it("stops at a loop of external names", async () => {
+  it("stops resolving when ExternalName services form a loop", async () => {
     for (const [name, other] of [
       ["a", "b"],
       ["b", "a"],
@@ -287,12 +292,15 @@ describe("startDns()", () => {
       });
     }
     const questions = [{ type: "A" as const, name: "a.default.svc.cluster.local" }];
-    expect(await ask(await serve(), { questions })).toMatchObject({ rcode: 2, answers: [] });
+    expect(await queryOverUdp(await startDnsServer(), { questions })).toMatchObject({
+      rcode: 2,
+      answers: [],
+    });
   });
 
   it("does not forward reverse lookups of loopback addresses", async () => {
-    const upstream = await serveElsewhere(() => ({}));
-    const resolver = resolverOf(await serve({ upstream: [upstream] }));
+    const upstream = await startUdpUpstream(() => ({}));
+    const resolver = resolverOf(await startDnsServer({ upstream: [upstream] }));
     await expect(resolver.reverse("127.64.0.9")).rejects.toMatchObject({ code: "ENOTFOUND" });
     expect(upstream.asked).toEqual([]);
   });
@@ -305,37 +313,39 @@ describe("startDns()", () => {
     stops.push(async () => {
       silent.close();
     });
-    const upstream = await serveElsewhere(({ questions }) => ({
+    const upstream = await startUdpUpstream(({ questions }) => ({
       answers: [{ type: "A", name: questions?.[0]?.name ?? "", ttl: 300, data: "192.0.2.1" }],
     }));
     const first = { host: "127.0.0.1", port: silent.address().port };
-    const resolver = resolverOf(await serve({ upstream: [first, upstream] }));
+    const resolver = resolverOf(await startDnsServer({ upstream: [first, upstream] }));
     expect(await resolver.resolve4("api.example.com")).toEqual(["192.0.2.1"]);
   });
 
   it("continues if the machine has no route to an upstream server", async () => {
     // The kernel refuses to connect a socket to a broadcast address, as it does without a network.
     const unreachable = { host: "127.255.255.255", port: 53 };
-    const upstream = await serveElsewhere(({ questions }) => ({
+    const upstream = await startUdpUpstream(({ questions }) => ({
       answers: [{ type: "A", name: questions?.[0]?.name ?? "", ttl: 300, data: "192.0.2.1" }],
     }));
     const questions = [{ type: "A" as const, name: "api.example.com" }];
-    const offline = await serve({ upstream: [unreachable] });
-    expect(await ask(offline, { questions })).toMatchObject({ rcode: 2, answers: [] });
-    const resolver = resolverOf(await serve({ upstream: [unreachable, upstream] }));
+    const offline = await startDnsServer({ upstream: [unreachable] });
+    expect(await queryOverUdp(offline, { questions })).toMatchObject({ rcode: 2, answers: [] });
+    const resolver = resolverOf(await startDnsServer({ upstream: [unreachable, upstream] }));
     expect(await resolver.resolve4("api.example.com")).toEqual(["192.0.2.1"]);
   });
 
   it("returns SERVFAIL if no upstream server answers", async () => {
-    const upstream = await serveElsewhere(() => ({ flags: 5 }));
-    const dns = await serve({ upstream: [upstream] });
-    const { rcode } = await ask(dns, { questions: [{ type: "A", name: "api.example.com" }] });
+    const upstream = await startUdpUpstream(() => ({ flags: 5 }));
+    const dns = await startDnsServer({ upstream: [upstream] });
+    const { rcode } = await queryOverUdp(dns, {
+      questions: [{ type: "A", name: "api.example.com" }],
+    });
     expect(rcode).toBe(2);
   });
 
   it("maintains the cluster's DNS service, and publishes its listen address there", async () => {
     await cluster.client.create(NAMESPACES, { metadata: { name: "kube-system" } });
-    const { address, published } = await serve({ clusterIp: "10.96.0.10" });
+    const { address, published } = await startDnsServer({ clusterIp: "10.96.0.10" });
     const labels = { [SERVICE_LABEL]: "kube-dns" };
     await published;
     const { items } = await cluster.client.list(ENDPOINT_SLICES, { namespace: "kube-system" });
@@ -348,8 +358,8 @@ describe("startDns()", () => {
   });
 
   it("reports an address that is already in use", async () => {
-    const { address } = await serve();
-    await expect(serve({ listen: address })).rejects.toThrow(
+    const { address } = await startDnsServer();
+    await expect(startDnsServer({ listen: address })).rejects.toThrow(
       `Cannot answer DNS at 127.0.0.1:${address.port}: listen EADDRINUSE`,
     );
   });

@@ -93,7 +93,7 @@ export async function startDns(
   const service = published.clusterIp === undefined ? undefined : dnsService(context, published);
   const { host: address, port } = listener.address;
   service?.setAddress({ address, ports: { dns: port, "dns-tcp": port } });
-  const synced = context.synced().then(() => {
+  const synced = context.waitForSync().then(() => {
     isReady = true;
     service?.start();
     logger.info("DNS server is listening", { address, port });

@@ -19,7 +19,7 @@ import { CONTROLLER_NAME } from "@sagong/api/kinds";
 import { delay, errorText } from "@sagong/base";
 import {
   type ControllerContext,
-  createMissing,
+  createIfMissing,
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
@@ -95,7 +95,10 @@ export class GatewayInformers {
     this.#namespaces = context.informer(NAMESPACES);
     this.#services = context.informer(SERVICES);
     this.#secrets = context.informer(SECRETS, TLS_SECRETS);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("gateway_status"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("gateway_status"),
+    );
   }
 
   /** Must be called after the informers have synced, and before the first plan. */
@@ -158,24 +161,25 @@ export class GatewayInformers {
     const slash = work.indexOf("/");
     const [resource, key] = [work.slice(0, slash), work.slice(slash + 1)];
     try {
-      if (resource === GATEWAYS.resource) await this.#writeGateway(this.#gateways.get(key), key);
+      if (resource === GATEWAYS.resource)
+        await this.#writeGatewayStatus(this.#gateways.get(key), key);
       else if (resource === HTTP_ROUTES.resource)
-        await this.#writeRoute(this.#routes.get(key), key);
-      else if (key === "") await this.#makeClass();
-      else await this.#writeClass(this.#classes.get(key));
+        await this.#writeRouteStatus(this.#routes.get(key), key);
+      else if (key === "") await this.#ensureGatewayClass();
+      else await this.#writeClassStatus(this.#classes.get(key));
     } catch (error) {
       if (!isApiError(error, "NotFound")) throw error; // The object was deleted in the meantime.
     }
   }
 
-  async #makeClass(): Promise<void> {
-    await createMissing(this.#context.client, GATEWAY_CLASSES, {
+  async #ensureGatewayClass(): Promise<void> {
+    await createIfMissing(this.#context.client, GATEWAY_CLASSES, {
       metadata: { name: CLASS_NAME },
       spec: { controllerName: CONTROLLER_NAME },
     });
   }
 
-  async #writeClass(object: Stored<GatewayClass> | undefined): Promise<void> {
+  async #writeClassStatus(object: Stored<GatewayClass> | undefined): Promise<void> {
     if (object?.spec.controllerName !== CONTROLLER_NAME) return;
     const context = { nowText: this.#context.nowText(), generation: object.metadata.generation };
     const conditions = mergeConditions(object.status?.conditions, context, [
@@ -187,7 +191,7 @@ export class GatewayInformers {
     });
   }
 
-  async #writeGateway(object: Stored<Gateway> | undefined, key: string): Promise<void> {
+  async #writeGatewayStatus(object: Stored<Gateway> | undefined, key: string): Promise<void> {
     const listeners = this.#plan?.listeners.get(key);
     if (!object || !listeners) return;
     const around = { nowText: this.#context.nowText(), addresses: this.#addresses?.() ?? [] };
@@ -195,7 +199,7 @@ export class GatewayInformers {
     await writeStatus(this.#context.client, GATEWAYS, { object, wanted });
   }
 
-  async #writeRoute(object: Stored<HTTPRoute> | undefined, key: string): Promise<void> {
+  async #writeRouteStatus(object: Stored<HTTPRoute> | undefined, key: string): Promise<void> {
     if (!object) return;
     const parents = this.#plan?.parents.get(key) ?? [];
     const wanted = routeStatus(object, parents, this.#context.nowText());

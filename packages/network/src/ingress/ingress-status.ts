@@ -15,7 +15,7 @@ import { ipFamilyOf } from "@sagong/api/meta";
 import {
   type Controller,
   type ControllerContext,
-  createMissing,
+  createIfMissing,
   EventRecorder,
   type PublishedService,
   referenceTo,
@@ -54,7 +54,10 @@ export class IngressStatus implements Controller {
     this.#ingresses = context.informer(INGRESSES);
     this.#classes = context.informer(INGRESS_CLASSES);
     this.#events = new EventRecorder({ component: "sagong-ingress" }, context);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("ingress_status"));
+    this.#queue = new WorkQueue(
+      (key) => this.#reconcile(key),
+      context.queueDependencies("ingress_status"),
+    );
   }
 
   start(): void {
@@ -79,10 +82,10 @@ export class IngressStatus implements Controller {
 
   async #reconcile(key: string): Promise<void> {
     const { client } = this.#context;
-    if (key === CLASS_KEY) return this.#makeClass();
+    if (key === CLASS_KEY) return this.#ensureIngressClass();
     const object = this.#ingresses.get(key);
     if (!object || !isOurIngress(object, this.#classes.list())) return;
-    this.#warn(key, object);
+    this.#warnAboutAnnotations(key, object);
     try {
       const ingress = this.#addresses();
       await writeStatus(client, INGRESSES, { object, wanted: { loadBalancer: { ingress } } });
@@ -91,7 +94,7 @@ export class IngressStatus implements Controller {
     }
   }
 
-  #warn(key: string, ingress: Ingress): void {
+  #warnAboutAnnotations(key: string, ingress: Ingress): void {
     const { closedBy, ignored } = findForeignSettings(ingress);
     const warnings = closedBy.map(({ key: annotation, why }) => ({
       reason: "IngressClosed",
@@ -110,10 +113,10 @@ export class IngressStatus implements Controller {
   }
 
   /** Creates the IngressClass. It becomes the default if no other default exists. */
-  async #makeClass(): Promise<void> {
+  async #ensureIngressClass(): Promise<void> {
     const classes = this.#classes.list();
     const isDefault = defaultIngressClassOf(classes) === undefined;
-    await createMissing(this.#context.client, INGRESS_CLASSES, {
+    await createIfMissing(this.#context.client, INGRESS_CLASSES, {
       metadata: {
         name: CLASS_NAME,
         ...(isDefault ? { annotations: { [DEFAULT_CLASS_ANNOTATION]: "true" } } : {}),

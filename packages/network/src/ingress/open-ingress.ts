@@ -50,7 +50,7 @@ export function openIngress(
   const secrets = context.informer(SECRETS, TLS_SECRETS);
   const certificates = new Certificates((key) => secrets.get(key), { logger });
   const routes = new RouteInformers(context, {
-    onCertificates: (uses) => certificates.use(uses),
+    onCertificates: (uses) => certificates.setCertificateUses(uses),
   });
   const service = new PublishedService(context, {
     namespace: "kube-system",
@@ -96,7 +96,7 @@ export function openIngress(
         const addresses = writesStatus ? () => publicAddresses(service) : undefined;
         gateways = new GatewayInformers(context, { addresses });
       }
-      await context.synced(signal);
+      await context.waitForSync(signal);
       await gateways?.prepare();
       routes.start(gateways);
     },

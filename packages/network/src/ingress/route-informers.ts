@@ -13,7 +13,7 @@ import { allowsExternalBackends, isOurIngress, SERVICE_LABEL } from "@sagong/api
 import type { Clock } from "@sagong/base";
 import { BY_LABEL, type ControllerContext, labelKey } from "@sagong/client/controller";
 import type { GatewayInformers } from "./gateway-informers.js";
-import { type CertificateUse, certificatesOf } from "./routes/certificate-use.js";
+import { type CertificateBinding, certificatesOf } from "./routes/certificate-use.js";
 import { ingressRoutes } from "./routes/ingress-routes.js";
 import type { ServicePortKey } from "./routes/route.js";
 import { RouteTable } from "./routes/route-table.js";
@@ -41,14 +41,14 @@ export class RouteInformers {
    * for each request.
    */
   #endpointsOfRoutes = new WeakMap<ServicePortKey, ServiceEndpoints>();
-  readonly #onCertificates: (uses: readonly CertificateUse[]) => void;
+  readonly #onCertificates: (uses: readonly CertificateBinding[]) => void;
   #gateways: GatewayInformers | undefined;
   #table: RouteTable | undefined;
   #isStale = false;
 
   constructor(
     context: ControllerContext,
-    { onCertificates }: { readonly onCertificates: (uses: readonly CertificateUse[]) => void },
+    { onCertificates }: { readonly onCertificates: (uses: readonly CertificateBinding[]) => void },
   ) {
     this.#clock = context.clock;
     this.#ingresses = context.informer(INGRESSES);
@@ -66,15 +66,15 @@ export class RouteInformers {
    */
   start(gateways: GatewayInformers | undefined): void {
     this.#gateways = gateways;
-    this.#read();
-    const scheduleRead = (): void => this.#readSoon();
+    this.#rebuildRoutes();
+    const scheduleRead = (): void => this.#scheduleRebuild();
     gateways?.start(scheduleRead);
     this.#ingresses.onChange(scheduleRead);
     this.#classes.onChange(scheduleRead);
     const forget = (key: string): void => {
       if (this.#endpoints.delete(key)) this.#endpointsOfRoutes = new WeakMap();
     };
-    this.#services.onChange((now, before) => forget(keyOfEither(now, before)));
+    this.#services.onChange((now, before) => forget(keyOfChangedObject(now, before)));
     this.#namespaces.onChange((now, before) => {
       const start = `${(now ?? before)?.metadata.name}/`;
       for (const key of this.#endpoints.keys()) if (key.startsWith(start)) forget(key);
@@ -111,13 +111,13 @@ export class RouteInformers {
     return found;
   }
 
-  #readSoon(): void {
+  #scheduleRebuild(): void {
     if (this.#isStale) return;
     this.#isStale = true;
-    this.#clock.schedule(SETTLE_MS, () => this.#read());
+    this.#clock.schedule(SETTLE_MS, () => this.#rebuildRoutes());
   }
 
-  #read(): void {
+  #rebuildRoutes(): void {
     this.#isStale = false;
     const classes = this.#classes.list();
     const ours = this.#ingresses.list().filter((ingress) => isOurIngress(ingress, classes));
@@ -127,7 +127,7 @@ export class RouteInformers {
   }
 }
 
-function keyOfEither(now: KubeObject | undefined, before: KubeObject | undefined): string {
+function keyOfChangedObject(now: KubeObject | undefined, before: KubeObject | undefined): string {
   const object = now ?? before;
   return object ? keyText(keyOf(object)) : "";
 }

@@ -1,7 +1,11 @@
 import { createServer } from "node:http";
 import { GATEWAYS, HTTP_ROUTES, INGRESS_CLASSES, INGRESSES, SERVICES } from "@sagong/api";
 import type { Condition } from "@sagong/api/gen/meta-v1";
-import { type IngressCluster, openIngressCluster, ruleTo } from "@sagong/fixtures/ingress-cluster";
+import {
+  type IngressCluster,
+  openIngressCluster,
+  ingressSpecFor,
+} from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 let cluster: IngressCluster;
@@ -22,7 +26,7 @@ describe("startIngress()", () => {
     const port = await cluster.listen(startNamedServer("a"));
     await cluster.serve("web", [port]);
     expect((await cluster.get("http://web.localhost/")).status).toBe(404);
-    await cluster.route("web", ruleTo("web", { host: "web.localhost" }));
+    await cluster.route("web", ingressSpecFor("web", { host: "web.localhost" }));
     const { text } = await cluster.until(
       "http://web.localhost:8/x?y=1",
       ({ status }) => status === 200,
@@ -41,7 +45,7 @@ describe("startIngress()", () => {
   });
 
   it("creates a default class and a service, and publishes the ingress address", async () => {
-    await cluster.route("web", ruleTo("web"));
+    await cluster.route("web", ingressSpecFor("web"));
     const { client } = cluster;
     await cluster.until("http://any/", ({ status }) => status === 503);
     await expect

@@ -2,7 +2,7 @@ import { NETWORK_POLICIES, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Nftables } from "../nftables/nftables.js";
@@ -16,7 +16,7 @@ const clock = realClock();
 const namespace = "default";
 const TABLE = "sagong-policies";
 
-describe.skipIf(!canMakeNetworks())("startNetworkPolicies()", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("startNetworkPolicies()", () => {
   let network: NetworkNamespace;
   let cluster: MemoryCluster;
   let nftables: Nftables;

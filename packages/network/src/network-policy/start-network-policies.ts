@@ -81,18 +81,18 @@ export async function startNetworkPolicies(
   const write = async (): Promise<void> => {
     const transaction = written.transaction(plan.takeChange());
     try {
-      if (transaction !== "") await nftables.change(transaction);
+      if (transaction !== "") await nftables.runInSession(transaction);
       resolveSynced();
     } catch (error) {
       written.reset();
-      plan.forget();
+      plan.markAllChanged();
       logger.error("network policies could not be applied: retrying", { error: errorText(error) });
       throw error;
     }
   };
   const queue = new WorkQueue(
     () => informersSynced.then(() => mutex.run(write)),
-    context.queue("networkpolicy"),
+    context.queueDependencies("networkpolicy"),
     1,
   );
 
@@ -115,7 +115,7 @@ export async function startNetworkPolicies(
     admitted.delete(key);
     plan.setPod(key, pod);
   });
-  const informersSynced = context.synced(closing.signal);
+  const informersSynced = context.waitForSync(closing.signal);
   informersSynced.catch(() => undefined); // Rejects on `close`, when nobody may be waiting.
   queue.add(TABLE);
 

@@ -1,5 +1,5 @@
 import type { NetworkPolicySpec } from "@sagong/api/gen/networking-v1";
-import { canMakeNetworks } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces } from "@sagong/base/testing";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { PolicyTable } from "./nftables/enforce-policies.js";
@@ -8,7 +8,7 @@ import { TrafficPlan } from "./plan/traffic-plan.js";
 import type { Protocol } from "./plan/traffic-rules.js";
 import { type Addresses, PodNetwork, type Probe } from "./testing/pod-network.js";
 import { podObject, policyObject } from "./testing/objects.js";
-import { connectionsOf, type World, world } from "./testing/random-worlds.js";
+import { connectionsOf, type ClusterState, world } from "./testing/random-worlds.js";
 
 const FAMILIES = ["IPv4", "IPv6"] as const;
 const SERVICE = "service-of-x/a";
@@ -18,7 +18,7 @@ const PORTS: Readonly<Record<string, readonly { name: string; containerPort: num
   "x/a": [{ name: "web", containerPort: 80 }],
   "x/b": [{ name: "web", containerPort: 81 }],
 };
-interface Case {
+interface TruthTableCase {
   readonly name: string;
   readonly policies: Readonly<Record<string, NetworkPolicySpec>>;
   /** Expected results, for both address families. `yes`: the connection is allowed. */
@@ -37,7 +37,7 @@ const blocks = (v4: string, v6: string): { ipBlock: { cidr: string } }[] => [
   { ipBlock: { cidr: v6 } },
 ];
 
-const CASES: readonly Case[] = [
+const CASES: readonly TruthTableCase[] = [
   // This case must be the first one, because its blocks contain the addresses of its pods.
   {
     name: "an ipBlock matches addresses, including those of pods, minus its exceptions",
@@ -239,17 +239,20 @@ const TIMEOUT_MS = 180_000;
  * Key of a pod or namespace in a case. Each case has its own pods and service, so that all cases
  * run at once.
  */
-function ofCase(i: number, key: string): string {
+function keyForCase(i: number, key: string): string {
   return i === 0 ? key : key.replace(/^[xy]/, `$&${i}`);
 }
 
 /** Moves a random cluster to the pods of a case. */
-function worldOfCase(i: number, { pods, namespaces, policies }: World): World {
+function clusterStateForCase(
+  i: number,
+  { pods, namespaces, policies }: ClusterState,
+): ClusterState {
   const moved = <T>(all: ReadonlyMap<string, T>): ReadonlyMap<string, T> =>
     new Map(
       [...all].map(([key, value]) => {
         const text = JSON.stringify(value).replaceAll(/(10\.244\.|fd00:244:)1/g, `$1${i + 1}`);
-        return [ofCase(i, key), JSON.parse(text) as T]; // The same pod with other addresses.
+        return [keyForCase(i, key), JSON.parse(text) as T]; // The same pod with other addresses.
       }),
     );
   return { pods: moved(pods), namespaces: moved(namespaces), policies: moved(policies) };
@@ -260,7 +263,7 @@ function serviceOf(i: number): Addresses {
   return { IPv4: `10.96.0.${10 + i}`, IPv6: `fd00:96::${10 + i}` };
 }
 
-describe.skipIf(!canMakeNetworks())(
+describe.skipIf(!canCreateNetworkNamespaces())(
   "network policies in the kernel",
   { timeout: TIMEOUT_MS },
   () => {
@@ -273,7 +276,7 @@ describe.skipIf(!canMakeNetworks())(
       if (transaction !== "") await network.nftables.run(transaction);
     };
     /** Replaces all policies. */
-    const setPolicies = async (policies: Case["policies"]): Promise<void> => {
+    const setPolicies = async (policies: TruthTableCase["policies"]): Promise<void> => {
       for (const key of known) if (!(key in policies)) plan.setPolicy(key, undefined);
       for (const [key, spec] of Object.entries(policies))
         plan.setPolicy(key, policyObject(key, spec));
@@ -282,16 +285,16 @@ describe.skipIf(!canMakeNetworks())(
     };
 
     beforeAll(async () => {
-      const pods = CASES.flatMap((_, i) => PODS.map((key) => ofCase(i, key)));
+      const pods = CASES.flatMap((_, i) => PODS.map((key) => keyForCase(i, key)));
       network = await PodNetwork.open(pods);
       await network.nftables.run(serviceTable(network));
       for (const i of CASES.keys()) {
         for (const ns of ["x", "y"]) {
-          const name = ofCase(i, ns);
+          const name = keyForCase(i, ns);
           plan.setNamespace(name, { metadata: { name, labels: { ns } } });
         }
         for (const key of PODS) {
-          const own = ofCase(i, key);
+          const own = keyForCase(i, key);
           const addresses = Object.values(network.addressesOf(own));
           plan.setPod(own, podObject(own, { addresses, ports: PORTS[key] }));
         }
@@ -304,15 +307,15 @@ describe.skipIf(!canMakeNetworks())(
       const seen = new Map<string, boolean>();
       beforeAll(async () => {
         const policies = CASES.flatMap((one, i) =>
-          Object.entries(one.policies).map(([key, spec]) => [ofCase(i, key), spec] as const),
+          Object.entries(one.policies).map(([key, spec]) => [keyForCase(i, key), spec] as const),
         );
         await setPolicies(Object.fromEntries(policies));
         const rows = CASES.flatMap(({ table: text }, i) =>
           FAMILIES.flatMap((family) => parseTable(text).map((row) => ({ row, i, family }))),
         );
         const probes = rows.map(({ row, i, family }): Probe => {
-          const to = row.to === SERVICE ? serviceOf(i)[family] : ofCase(i, row.to);
-          return { ...row, from: ofCase(i, row.from), to, family };
+          const to = row.to === SERVICE ? serviceOf(i)[family] : keyForCase(i, row.to);
+          return { ...row, from: keyForCase(i, row.from), to, family };
         });
         for (const [at, heard] of (await network.probe(probes)).entries()) {
           const { row, i, family } = rows[at] ?? {};
@@ -324,7 +327,7 @@ describe.skipIf(!canMakeNetworks())(
       it.each(CASES.map((one, i) => ({ ...one, i })))("$name", ({ table: text, i }) => {
         const rows = parseTable(text);
         for (const family of FAMILIES) {
-          const as = (passes: (row: Row) => boolean | undefined): readonly string[] =>
+          const as = (passes: (row: TruthTableRow) => boolean | undefined): readonly string[] =>
             rows.map((row) => `${family} ${row.words}: ${passes(row) ? "yes" : "no"}`);
           const expected = as(({ isExpected }) => isExpected);
           expect(as(({ words }) => seen.get(`${i} ${family} ${words}`))).toEqual(expected);
@@ -332,8 +335,8 @@ describe.skipIf(!canMakeNetworks())(
             if (from === "node" || to === "node") return true; // The filter does not see such connections.
             const isService = to === SERVICE;
             const connection = {
-              source: network.addressesOf(ofCase(i, from))[family],
-              destination: network.addressesOf(ofCase(i, isService ? "x/a" : to))[family],
+              source: network.addressesOf(keyForCase(i, from))[family],
+              destination: network.addressesOf(keyForCase(i, isService ? "x/a" : to))[family],
               protocol,
               port: isService ? 8080 : port,
             };
@@ -348,17 +351,17 @@ describe.skipIf(!canMakeNetworks())(
       const probe = { from: "x/b", to: "x/a", family: "IPv4", protocol: "TCP", port: 80 } as const;
       const ownPort = 19_000;
       network.sendFromPort(probe, ownPort, "before");
-      expect((await network.heard(ownPort)).text).toBe("before");
+      expect((await network.waitForMessage(ownPort)).text).toBe("before");
       const policies = { "x/deny": { podSelector: anyone } };
       await setPolicies(policies);
       expect(await network.probe([probe])).toEqual([undefined]);
       network.sendFromPort(probe, ownPort, "after");
-      expect((await network.heard(ownPort)).text).toBe("after");
+      expect((await network.waitForMessage(ownPort)).text).toBe("after");
       await setPolicies({});
     });
 
-    it("agree with the evaluator in random clusters", async () => {
-      const places = ["outside", ...CASES.flatMap((_, i) => PODS.map((key) => ofCase(i, key)))];
+    it("allow the same traffic as the policy evaluator in random clusters", async () => {
+      const places = ["outside", ...CASES.flatMap((_, i) => PODS.map((key) => keyForCase(i, key)))];
       const placeAt = new Map(
         places.flatMap((place) =>
           Object.values(network.addressesOf(place)).map((address) => [address, place]),
@@ -366,11 +369,11 @@ describe.skipIf(!canMakeNetworks())(
       );
       const worlds = fc.sample(world, { seed: 1, numRuns: 8 });
       for (const part of [worlds.slice(0, 4), worlds.slice(4)]) {
-        const clusters = part.map((one, i) => worldOfCase(i, one));
+        const clusters = part.map((one, i) => clusterStateForCase(i, one));
         for (const [i, { pods, namespaces }] of clusters.entries()) {
           for (const [name, labels] of namespaces)
             plan.setNamespace(name, { metadata: { name, labels } });
-          for (const key of PODS.map((one) => ofCase(i, one))) {
+          for (const key of PODS.map((one) => keyForCase(i, one))) {
             const pod = pods.get(key);
             plan.setPod(key, pod && podObject(key, pod));
           }
@@ -402,7 +405,8 @@ describe.skipIf(!canMakeNetworks())(
     });
 
     it("leave no rules behind for deleted objects", async () => {
-      for (const i of CASES.keys()) for (const key of PODS) plan.setPod(ofCase(i, key), undefined);
+      for (const i of CASES.keys())
+        for (const key of PODS) plan.setPod(keyForCase(i, key), undefined);
       await carryOut();
       await network.nftables.run(
         new PolicyTable("fresh").transaction(new TrafficPlan().takeChange()),
@@ -416,12 +420,12 @@ describe.skipIf(!canMakeNetworks())(
   },
 );
 
-interface Row extends Omit<Probe, "family"> {
+interface TruthTableRow extends Omit<Probe, "family"> {
   readonly words: string;
   readonly isExpected: boolean;
 }
 
-function parseTable(text: string): readonly Row[] {
+function parseTable(text: string): readonly TruthTableRow[] {
   return text
     .trim()
     .split("\n")
@@ -442,7 +446,7 @@ function parseTable(text: string): readonly Row[] {
 function serviceTable(network: PodNetwork): string {
   const rules = [...CASES.keys()].map((i) => {
     const service = serviceOf(i);
-    const { IPv4, IPv6 } = network.addressesOf(ofCase(i, "x/a"));
+    const { IPv4, IPv6 } = network.addressesOf(keyForCase(i, "x/a"));
     return {
       to: `ip daddr ${service.IPv4} tcp dport 80 dnat ip to ${IPv4}:8080
         ip6 daddr ${service.IPv6} tcp dport 80 dnat ip6 to [${IPv6}]:8080`,

@@ -8,7 +8,7 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
-import { raisePriority, withToolPath } from "@sagong/base/real";
+import { raisePriority, envWithToolPath } from "@sagong/base/real";
 
 const ANSWER_MS_MAX = 60_000;
 /**
@@ -35,7 +35,7 @@ export class NftSession {
   constructor(command: readonly string[]) {
     // Prevents nft from writing its history to a file in the home directory.
     this.#child = spawn("env", ["HOME=/dev/null", ...command, "-i"], {
-      env: withToolPath(),
+      env: envWithToolPath(),
       stdio: ["pipe", "ignore", "pipe"],
       detached: true, // Ctrl-C must only reach the owner, which may still need to send its last changes.
     });

@@ -1,11 +1,11 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { nftName } from "./nft-text.js";
 import { Nftables } from "./nftables.js";
 
-describe.skipIf(!canMakeNetworks())("Nftables", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("Nftables", () => {
   let network: NetworkNamespace;
   let nftables: Nftables;
 
@@ -36,15 +36,15 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     await nftables.run("add table inet third");
   });
 
-  it("change() executes small and large scripts in order, alongside run()", async () => {
+  it("runInSession() executes small and large scripts in order, alongside run()", async () => {
     const addresses = Array.from({ length: 10_000 }, (_, i) => `10.0.${i >> 8}.${i & 255}`);
     const changes = [
-      nftables.change(
+      nftables.runInSession(
         "add table inet fifth\nadd set inet fifth every { type ipv4_addr; }\nadd chain inet fifth one",
       ),
-      nftables.change(`add element inet fifth every { ${addresses.join(", ")} }\n`),
+      nftables.runInSession(`add element inet fifth every { ${addresses.join(", ")} }\n`),
       nftables.run("delete element inet fifth every { 10.0.0.1 }"),
-      nftables.change(
+      nftables.runInSession(
         "add element inet fifth every { 10.0.0.1 }\nadd rule inet fifth one accept\n",
       ),
     ];
@@ -54,14 +54,15 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     expect(listed.match(/accept/g)).toHaveLength(1);
   });
 
-  it("change() rejects only the call that failed, and continues", async () => {
+  it("runInSession() rejects only the call that failed, and continues", async () => {
     await nftables.run("add table inet sixth");
-    const good = (name: string): Promise<void> => nftables.change(`add chain inet sixth ${name}`);
+    const good = (name: string): Promise<void> =>
+      nftables.runInSession(`add chain inet sixth ${name}`);
     const results = await Promise.allSettled([
       good("a"),
-      nftables.change("add chain inet sixth lost\nadd rule inet sixth nothing accept"),
+      nftables.runInSession("add chain inet sixth lost\nadd rule inet sixth nothing accept"),
       good("b"),
-      nftables.change("add chain inet sixth {"),
+      nftables.runInSession("add chain inet sixth {"),
       good("c"),
     ]);
     expect(results.map(({ status }) => status === "fulfilled")).toEqual([
@@ -93,16 +94,16 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
       ],
     });
 
-  it("change() reports an unknown outcome when its process exits, and restarts it", async () => {
+  it("runInSession() reports an unknown outcome when the nft process exits, and restarts nft", async () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-nftables-`);
     const endsOnce = `if mkdir ${dir}/ended; then read none; read word; echo "Error: \n$word" >&2; read change; exit; fi`;
     const changed = withSession(endsOnce);
     try {
-      await expect(changed.change("add table inet seventh")).rejects.toThrow(
+      await expect(changed.runInSession("add table inet seventh")).rejects.toThrow(
         "Cannot change nftables: nft ended before it answered",
       );
       expect(await nftables.run("list tables")).not.toContain("seventh");
-      await changed.change("add table inet seventh");
+      await changed.runInSession("add table inet seventh");
       expect(await nftables.run("list tables")).toContain("seventh");
     } finally {
       await changed.close();
@@ -110,14 +111,14 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     }
   });
 
-  it("prepare() starts the process for the next change", async () => {
+  it("prepare() starts the nft process ahead of the next change", async () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-nftables-`);
     const nftables = withSession(`touch ${dir}/started`);
     try {
       await nftables.prepare();
       expect(existsSync(`${dir}/started`)).toBe(true);
       rmSync(`${dir}/started`);
-      await nftables.change("add table inet ninth");
+      await nftables.runInSession("add table inet ninth");
       expect(existsSync(`${dir}/started`)).toBe(false);
     } finally {
       await nftables.close();
@@ -125,12 +126,12 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     }
   });
 
-  it("change() works if `nft -i` is not available", async () => {
-    await withSession("exit 1").change("add table inet eighth");
+  it("runInSession() works if `nft -i` is not available", async () => {
+    await withSession("exit 1").runInSession("add table inet eighth");
     expect(await nftables.run("list tables")).toContain("eighth");
   });
 
-  it("run() reports missing privileges without root", async () => {
+  it("run() reports missing privileges when it does not run as root", async () => {
     const asNobody = ["setpriv", "--reuid=65534", "--clear-groups", "--inh-caps=-all", "nft"];
     const forbidden = new Nftables({ command: [...network.entrance, ...asNobody] });
     await expect(forbidden.run("add table inet fourth")).rejects.toMatchObject({

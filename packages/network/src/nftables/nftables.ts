@@ -4,7 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import { hasCode, Mutex } from "@sagong/base";
-import { withToolPath } from "@sagong/base/real";
+import { envWithToolPath } from "@sagong/base/real";
 import { NftSession } from "./nft-session.js";
 
 /** Timeout of a transaction. One with 10,000 endpoints takes 5 s on a busy machine. */
@@ -66,7 +66,7 @@ export class Nftables {
    * running until `close()`. After an error, the change may have been applied, unless the message
    * names the refused line.
    */
-  change(transaction: string): Promise<void> {
+  runInSession(transaction: string): Promise<void> {
     return this.#mutex.run(async () => {
       const session = transaction.length > SMALL_LENGTH_MAX ? undefined : await this.#openSession();
       const isAccepted = session ? await session.take(transaction) : false;
@@ -77,12 +77,12 @@ export class Nftables {
     });
   }
 
-  /** Starts the process for `change()`, so that the next change does not have to wait for it. */
+  /** Starts the process for `runInSession()`, so that the next change does not have to wait for it. */
   async prepare(): Promise<void> {
     await this.#mutex.run(() => this.#openSession());
   }
 
-  /** Ends the process of `change()`. A further change starts a new one. */
+  /** Ends the process of `runInSession()`. A further change starts a new one. */
   close(): Promise<void> {
     return this.#mutex.run(() => this.#closeSession());
   }
@@ -106,7 +106,7 @@ export class Nftables {
       const [program = "", ...args] = this.#command;
       const child = spawn(program, [...args, "-f", "-"], {
         stdio: ["pipe", "pipe", "pipe"],
-        env: withToolPath(),
+        env: envWithToolPath(),
         timeout: TIMEOUT_MS,
         killSignal: "SIGKILL",
       });
@@ -116,10 +116,10 @@ export class Nftables {
       child.stderr.setEncoding("utf8").on("data", (text: string) => {
         errors = (errors + text).slice(0, ERRORS_BYTES_MAX);
       });
-      child.once("error", (error) => reject(startFault(program, error)));
+      child.once("error", (error) => reject(toSpawnError(program, error)));
       child.once("close", (code, signal) => {
         if (code === 0) resolve(output.join(""));
-        else reject(transactionFault(transaction, errors || `it ended with ${code ?? signal}`));
+        else reject(toTransactionError(transaction, errors || `it ended with ${code ?? signal}`));
       });
       child.stdin.on("error", () => undefined); // Ended early; its exit code tells why.
       child.stdin.end(transaction);
@@ -127,7 +127,7 @@ export class Nftables {
   }
 }
 
-function startFault(program: string, error: Error): NftablesError {
+function toSpawnError(program: string, error: Error): NftablesError {
   if (hasCode(error, "ENOENT"))
     return new NftablesError(
       "missing",
@@ -140,7 +140,7 @@ function startFault(program: string, error: Error): NftablesError {
  * Converts the output of nft to an error. For each error nft writes
  * `/dev/stdin:LINE:FROM-TO: Error: MESSAGE`, followed by the faulty line and a line of markers.
  */
-function transactionFault(transaction: string, errors: string): NftablesError {
+function toTransactionError(transaction: string, errors: string): NftablesError {
   const [, line, words] = /^[^\s:]+:(\d+):[\d-]+: Error: (.*)$/m.exec(errors) ?? [];
   if (/Operation not permitted/.test(errors))
     return new NftablesError(

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { withToolPath } from "@sagong/base/real";
+import { envWithToolPath } from "@sagong/base/real";
 
 /** Default timeout. Most tools work without waiting, so only an overloaded machine can exceed it. */
 const TIMEOUT_MS = 30_000;
@@ -13,7 +13,7 @@ export function runTool(
   timeoutMs: number = TIMEOUT_MS,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
-    const options = { env: withToolPath(), timeout: timeoutMs, maxBuffer: OUTPUT_BYTES_MAX };
+    const options = { env: envWithToolPath(), timeout: timeoutMs, maxBuffer: OUTPUT_BYTES_MAX };
     const child = execFile(program, args, options, (error, stdout, stderr) => {
       if (!error) return resolve(stdout);
       const late = `it has not ended within ${timeoutMs / 1_000} s`;

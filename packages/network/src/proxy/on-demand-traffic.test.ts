@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { OnDemandTraffic } from "./on-demand-traffic.js";
 
 /** Returns an unconnected socket. The test sets its byte counters. */
-function socketOf(): Socket & { bytesRead: number } {
+function createFakeSocket(): Socket & { bytesRead: number } {
   return Object.assign(new EventEmitter(), {
     bytesRead: 0,
     bytesWritten: 0,
@@ -15,15 +15,15 @@ function socketOf(): Socket & { bytesRead: number } {
 
 it("OnDemandTraffic: data flow marks a service as in use, but idle connections do not", () => {
   const traffic = new OnDemandTraffic(new VirtualClock());
-  const client = socketOf();
+  const client = createFakeSocket();
   traffic.enter("default/web", client).end();
-  expect([...traffic.takeUsed()]).toEqual(["default/web"]);
-  expect([...traffic.takeUsed()]).toEqual([]);
+  expect([...traffic.takeUsedServices()]).toEqual(["default/web"]);
+  expect([...traffic.takeUsedServices()]).toEqual([]);
   client.bytesRead = 10;
-  expect([...traffic.takeUsed()]).toEqual(["default/web"]);
+  expect([...traffic.takeUsedServices()]).toEqual(["default/web"]);
   client.emit("close");
   expect(traffic.hasConnections).toBe(false);
-  expect([...traffic.takeUsed()]).toEqual(["default/web"]);
+  expect([...traffic.takeUsedServices()]).toEqual(["default/web"]);
 });
 
 it("OnDemandTraffic: connections wait at most two minutes, with a limit per namespace", async () => {
@@ -31,7 +31,7 @@ it("OnDemandTraffic: connections wait at most two minutes, with a limit per name
   const traffic = new OnDemandTraffic(clock);
   const waiting: boolean[] = [];
   traffic.onUse((isWaiting) => waiting.push(isWaiting));
-  const visit = traffic.enter("default/web", socketOf());
+  const visit = traffic.enter("default/web", createFakeSocket());
   const first = visit.wait();
   clock.advance(100);
   expect(await first).toBe(true);
@@ -40,9 +40,11 @@ it("OnDemandTraffic: connections wait at most two minutes, with a limit per name
   clock.advance(120_000);
   expect(await last).toBe(false);
   visit.end();
-  const many = Array.from({ length: 1_025 }, () => traffic.enter("default/web", socketOf()));
+  const many = Array.from({ length: 1_025 }, () =>
+    traffic.enter("default/web", createFakeSocket()),
+  );
   const answers = Promise.all(many.map((one) => one.wait()));
-  const other = traffic.enter("shop/web", socketOf()).wait();
+  const other = traffic.enter("shop/web", createFakeSocket()).wait();
   clock.advance(100);
   expect(await other).toBe(true);
   expect((await answers).filter((mayWait) => !mayWait)).toHaveLength(1);

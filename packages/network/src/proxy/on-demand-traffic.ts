@@ -18,7 +18,7 @@ const MAX_WAITING_PER_NAMESPACE = 1_024;
 /** Delay before a waiting connection tries again to reach an endpoint. */
 const RETRY_MS = 100;
 
-export interface Visit {
+export interface TrackedConnection {
   /**
    * Waits before the next attempt to reach an endpoint. Resolves with false if the connection must
    * be refused, because it has waited too long or too many connections are waiting.
@@ -57,7 +57,7 @@ export class OnDemandTraffic {
   }
 
   /** Registers a connection of a client to a service. */
-  enter(service: string, client: Socket): Visit {
+  enter(service: string, client: Socket): TrackedConnection {
     const sockets = this.#open.get(service) ?? new Map<Socket, number>();
     this.#open.set(service, sockets.set(client, 0));
     this.#used.add(service);
@@ -67,17 +67,17 @@ export class OnDemandTraffic {
       if (sockets.size === 0) this.#open.delete(service);
     });
     this.#onUse(false);
-    return this.#visit(service, client);
+    return this.#createTrackedConnection(service, client);
   }
 
   /** Records the use of a service whose connections bypass this process. */
-  note(service: string): void {
+  recordUse(service: string): void {
     this.#used.add(service);
     this.#onUse(false);
   }
 
   /** Services with traffic since the last call. */
-  takeUsed(): ReadonlySet<string> {
+  takeUsedServices(): ReadonlySet<string> {
     const used = new Set(this.#used);
     this.#used.clear();
     for (const [service, sockets] of this.#open) {
@@ -97,7 +97,7 @@ export class OnDemandTraffic {
     else this.#waitingByNamespace.set(namespace, count);
   }
 
-  #visit(service: string, client: Socket): Visit {
+  #createTrackedConnection(service: string, client: Socket): TrackedConnection {
     const untilMs = this.#clock.monotonicMs() + MAX_WAIT_MS;
     const [namespace = ""] = service.split("/");
     let isWaiting = false;

@@ -1,6 +1,6 @@
 /** Selects the proxy mode: the configured mode, or the best available one. */
 import { errorText } from "@sagong/base";
-import { isAtLocalhost, LocalhostPortsProxy } from "./nftables/localhost-ports.js";
+import { needsLocalhostListener, LocalhostPortsProxy } from "./nftables/localhost-ports.js";
 import { NftablesProxy, type NftablesProxyOptions } from "./nftables/nftables-proxy.js";
 import { OnDemandProxy } from "./on-demand/on-demand-proxy.js";
 import type { ServiceProxy } from "./service-proxy.js";
@@ -29,7 +29,7 @@ export async function openServiceProxy(
         mode: kernel.name,
         table: options.tableName,
       });
-      const atLocalhost = { ...options, ownRanges: [], isOwn: isAtLocalhost };
+      const atLocalhost = { ...options, ownRanges: [], isOwn: needsLocalhostListener };
       const onDemand = new OnDemandProxy(kernel, dependencies);
       return new LocalhostPortsProxy(onDemand, new UserspaceProxy(atLocalhost, dependencies));
     } catch (error) {

@@ -11,7 +11,7 @@ import type { NodeNetwork } from "./service-proxy.js";
 
 const ZONE = "topology.kubernetes.io/zone";
 
-export class OwnNodes {
+export class LocalNodes {
   readonly #names: readonly string[];
   readonly #nodes: Informer<Node>;
 
@@ -30,17 +30,17 @@ export class OwnNodes {
   }
 
   /** Calls `listener` when the zones or addresses of the nodes have changed. */
-  onMove(listener: () => void): void {
+  onTopologyChange(listener: () => void): void {
     let known = "";
     this.#nodes.onChange(() => {
-      const now = JSON.stringify([this.place(), this.network()]);
+      const now = JSON.stringify([this.proxyNode(), this.network()]);
       if (now === known) return;
       known = now;
       listener();
     });
   }
 
-  place(): ProxyNode {
+  proxyNode(): ProxyNode {
     const zones = this.#all().flatMap(({ metadata }) => metadata.labels?.[ZONE] ?? []);
     const { addresses } = this.network();
     return { nodes: this.#names, zones: [...new Set(zones)], addresses };

@@ -22,8 +22,8 @@ import type { Informer } from "@sagong/client/informer";
 import type { HealthCheck } from "./health/health-check-ports.js";
 import type { ProxyHealth } from "./health/proxy-health.js";
 import type { OnDemandTraffic } from "./on-demand-traffic.js";
-import { UseReports } from "./on-demand/use-reports.js";
-import type { OwnNodes } from "./own-nodes.js";
+import { UsageReporter } from "./on-demand/use-reports.js";
+import type { LocalNodes } from "./own-nodes.js";
 import { planService } from "./plan/plan-service.js";
 import type { ProxyMetrics } from "./proxy-metrics.js";
 import type { ServiceProxy } from "./service-proxy.js";
@@ -31,7 +31,7 @@ import { ruleKey, type ServiceRule } from "./service-rule.js";
 
 export interface ProxyLoopParts {
   readonly nodeName: string;
-  readonly nodes: OwnNodes;
+  readonly nodes: LocalNodes;
   readonly proxy: ServiceProxy;
   readonly traffic: OnDemandTraffic;
   readonly health: ProxyHealth;
@@ -57,7 +57,7 @@ export class ProxyLoop {
   readonly #slices: Informer<EndpointSlice>;
   readonly #slicesOf: Pick<ReturnType<Informer<EndpointSlice>["index"]>, "get">;
   readonly #events: EventRecorder;
-  readonly #uses: UseReports;
+  readonly #uses: UsageReporter;
   readonly #tasks: TaskGroup;
   readonly #changes = new ServiceChangeTracker();
   /** Reported problems by rule key, so that each is reported only once in a while. */
@@ -86,7 +86,7 @@ export class ProxyLoop {
     this.#events = new EventRecorder({ component: "sagong-proxy", host: parts.nodeName }, context);
     const { nodeName, traffic } = parts;
     const serviceOf = (key: string): Service | undefined => this.#services.get(key);
-    this.#uses = new UseReports(context, { nodeName, traffic, serviceOf });
+    this.#uses = new UsageReporter(context, { nodeName, traffic, serviceOf });
     this.#tasks = new TaskGroup((error, name) =>
       logger.error("the service proxy stopped unexpectedly", {
         task: name,
@@ -96,15 +96,15 @@ export class ProxyLoop {
     this.synced = new Promise((resolve) => {
       this.#resolveSynced = resolve;
     });
-    this.#listen();
+    this.#addEventHandlers();
   }
 
   start(): void {
     this.#tasks.run("start", async () => {
-      await this.#context.synced(this.#closing.signal).catch(() => {}); // Closed before the informers have synced.
+      await this.#context.waitForSync(this.#closing.signal).catch(() => {}); // Closed before the informers have synced.
       if (!this.#closing.signal.aborted) await this.#sync();
       this.#scheduleRestore();
-      this.#scheduleReminder();
+      this.#scheduleRepeatWarning();
     });
   }
 
@@ -127,30 +127,30 @@ export class ProxyLoop {
     await this.#events.close();
   }
 
-  #listen(): void {
+  #addEventHandlers(): void {
     const { metrics } = this.#parts;
     this.#services.onChange((now, before) => {
       metrics.serviceChanges.increment();
       const { namespace = "", name = "" } = (now ?? before)?.metadata ?? {};
-      this.#wake(`${namespace}/${name}`);
+      this.#requestSync(`${namespace}/${name}`);
     });
     this.#slices.onChange((now, before) => {
       metrics.endpointChanges.increment();
-      for (const slice of [now, before]) if (slice) this.#wake(serviceKeyOf(slice));
+      for (const slice of [now, before]) if (slice) this.#requestSync(serviceKeyOf(slice));
       const [time, known] = [now, before].map((one) => one?.metadata.annotations?.[TRIGGER_TIME]);
       const triggerMs = time === known ? Number.NaN : Date.parse(time ?? "");
       // Only changes after the start count. Earlier ones would distort the latency of this proxy.
       if (triggerMs >= this.#startedMs) this.#triggersMs.push(triggerMs);
     });
-    this.#parts.nodes.onMove(() => {
+    this.#parts.nodes.onTopologyChange(() => {
       for (const { metadata } of this.#services.list()) {
         this.#waiting.add(`${metadata.namespace}/${metadata.name}`);
       }
-      this.#wake();
+      this.#requestSync();
     });
   }
 
-  #wake(service?: string): void {
+  #requestSync(service?: string): void {
     if (service !== undefined) this.#waiting.add(service);
     this.#parts.metrics.recordQueued();
     this.#parts.health.recordPending();
@@ -197,7 +197,7 @@ export class ProxyLoop {
   }
 
   async #plan(services: ReadonlySet<string>): Promise<void> {
-    const node = this.#parts.nodes.place();
+    const node = this.#parts.nodes.proxyNode();
     for (const key of services) {
       const service = this.#services.get(key);
       const plan = service && planService(service, this.#slicesOf.get(key), node);
@@ -207,11 +207,11 @@ export class ProxyLoop {
   }
 
   /** Events expire after an hour, so a fault that lasts is reported again. */
-  #scheduleReminder(): void {
+  #scheduleRepeatWarning(): void {
     if (this.#closing.signal.aborted) return;
     this.#reminder = this.#context.clock.schedule(REMINDER_MS, () => {
       for (const [key, message] of this.#refused) this.#reportRefused(key, message);
-      this.#scheduleReminder();
+      this.#scheduleRepeatWarning();
     });
   }
 

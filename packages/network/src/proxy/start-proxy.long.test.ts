@@ -1,7 +1,7 @@
 import { ENDPOINT_SLICES, EVENTS, NODES, SERVICES } from "@sagong/api";
 import { type Clock, MetricsRegistry, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ProxyOptions, type RunningProxy, startProxy } from "./start-proxy.js";
@@ -9,7 +9,7 @@ import { type ProxyOptions, type RunningProxy, startProxy } from "./start-proxy.
 const namespace = "default";
 const LOOPBACK = { host: "127.0.0.1", port: 0 };
 
-describe.skipIf(!canMakeNetworks())("startProxy()", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("startProxy()", () => {
   let cluster: MemoryCluster;
   let network: NetworkNamespace;
   let metrics: MetricsRegistry;
@@ -125,7 +125,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
     await expect.poll(() => metrics.render()).toContain(`${name} 1\n`);
   });
 
-  it("serves the health check node port with the local endpoints", async () => {
+  it("reports the local endpoints on the health check node port", async () => {
     const host = "127.83.12.1"; // An address of this test alone, so that the port is free.
     const spec = {
       type: "LoadBalancer",
@@ -162,7 +162,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
       ]);
   });
 
-  it("repeats the event before it expires", async () => {
+  it("records a service's event again before the event expires", async () => {
     const real = realClock();
     const isReminder = (delayMs: number): boolean => delayMs >= 600_000 && delayMs < 3_600_000;
     const clock: Clock = {

@@ -14,12 +14,12 @@ import {
   ZPages,
 } from "@sagong/client/controller";
 import { HealthCheckPorts } from "./health/health-check-ports.js";
-import { type HttpAnswer, serveAnswers } from "./health/http-responses.js";
+import { type HttpResponse, startHttpServer } from "./health/http-responses.js";
 import { ProxyHealth } from "./health/proxy-health.js";
 import type { NftablesProxyOptions } from "./nftables/nftables-proxy.js";
 import { OnDemandTraffic } from "./on-demand-traffic.js";
 import { openServiceProxy, type ProxyMode } from "./open-service-proxy.js";
-import { OwnNodes } from "./own-nodes.js";
+import { LocalNodes } from "./own-nodes.js";
 import { ProxyLoop } from "./proxy-loop.js";
 import { ProxyMetrics } from "./proxy-metrics.js";
 import { hostsOfNodePorts } from "./userspace/node-port-hosts.js";
@@ -80,10 +80,10 @@ export async function startProxy(
   const traffic = new OnDemandTraffic(clock);
   const proxy = await openServiceProxy(mode, options, { ...dependencies, traffic });
   const context = new ControllerContext(dependencies);
-  const nodes = new OwnNodes(context, [nodeName, ...otherNodes]);
+  const nodes = new LocalNodes(context, [nodeName, ...otherNodes]);
   const health = new ProxyHealth(clock, () => nodes.first);
   const ports = new HealthCheckPorts({
-    hosts: () => hostsOf(options.nodePortAddresses, nodes),
+    hosts: () => healthCheckHosts(options.nodePortAddresses, nodes),
     isHealthy: () => health.isHealthy,
     onFault: (service, message) => loop.warn(service, "FailedToStartServiceHealthcheck", message),
   });
@@ -106,10 +106,10 @@ export async function startProxy(
   };
   const serve = async (
     at: SocketAddress | undefined,
-    answer: Parameters<typeof serveAnswers>[1],
+    answer: Parameters<typeof startHttpServer>[1],
   ): Promise<number | undefined> => {
     if (!at) return undefined;
-    const server = await serveAnswers(at, answer);
+    const server = await startHttpServer(at, answer);
     servers.push(server);
     return server.port;
   };
@@ -119,7 +119,7 @@ export async function startProxy(
     flags,
     clock,
   });
-  const figures = (path: string, accept: string | undefined): HttpAnswer | undefined => {
+  const figures = (path: string, accept: string | undefined): HttpResponse | undefined => {
     if (path === "/statusz") return zpages.statusz(accept);
     if (path === "/flagz") return zpages.flagz(accept);
     if (path === "/metrics") return { type: PROMETHEUS_TEXT, body: registry.render() };
@@ -129,7 +129,7 @@ export async function startProxy(
   try {
     const healthPort = await serve(healthAt, (path) => {
       const answer = health.answer(path);
-      if (answer) countAnswer(registry, path, answer);
+      if (answer) countHealthResponse(registry, path, answer);
       return answer;
     });
     const figuresPort = await serve(figuresAt, figures);
@@ -141,15 +141,19 @@ export async function startProxy(
   }
 }
 
-function countAnswer(registry: MetricsRegistry, path: string, { status = 200 }: HttpAnswer): void {
+function countHealthResponse(
+  registry: MetricsRegistry,
+  path: string,
+  { status = 200 }: HttpResponse,
+): void {
   const name = `kubeproxy_proxy_${path.slice(1)}_total`;
   registry.counter({ name, help: `Answers of ${path}.` }, { code: String(status) }).increment();
 }
 
 /** Addresses for health checks. They are the same as for node ports. */
-function hostsOf(
+function healthCheckHosts(
   at: NftablesProxyOptions["nodePortAddresses"],
-  nodes: OwnNodes,
+  nodes: LocalNodes,
 ): readonly (string | undefined)[] {
   if (at === "all") return [undefined];
   return hostsOfNodePorts(at, { addresses: nodes.addresses("InternalIP") });

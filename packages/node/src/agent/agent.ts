@@ -18,7 +18,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodCheckResult } from "@sagong/api/types";
 import { errorText, MetricsRegistry, TaskGroup } from "@sagong/base";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
-import { letOthersPass } from "./folder-access.js";
+import { makeTraversable } from "./folder-access.js";
 import { Heartbeat } from "./node-status/heartbeat.js";
 import { readNodeFacts } from "./node-status/node-facts.js";
 import { type AgentParts, openParts } from "./open-parts.js";
@@ -31,7 +31,7 @@ import type { AgentServer, AgentServerOptions } from "./server/agent-server.js";
 import { openServer } from "./server/open-server.js";
 import { announceShutdown } from "./shutdown/announce-shutdown.js";
 import { shutDownContainers } from "./shutdown/shut-down-containers.js";
-import { measureRuntime } from "./stats/measure-runtime.js";
+import { withRuntimeMetrics } from "./stats/measure-runtime.js";
 
 export interface NodeAgent {
   readonly port: number;
@@ -54,7 +54,7 @@ export async function startNodeAgent(
   dependencies: NodeAgentDependencies,
 ): Promise<NodeAgent> {
   const { metrics = new MetricsRegistry(), clock } = dependencies;
-  const runtime = measureRuntime(dependencies.runtime, { clock, registry: metrics });
+  const runtime = withRuntimeMetrics(dependencies.runtime, { clock, registry: metrics });
   const agent = new Agent(
     { ...options, dataDir: resolve(options.dataDir) },
     { ...dependencies, runtime, metrics },
@@ -90,7 +90,7 @@ class Agent implements NodeAgent {
       pods: () => this.#pods,
       onNodeChange: () => this.#heartbeat?.wake(),
     });
-    this.#parts.metrics.followCertificate(options.tls.cert);
+    this.#parts.metrics.trackCertificateExpiry(options.tls.cert);
     this.#driverResources = new DriverResources({ ...dependencies, ...this.#parts });
     this.#podCheck = new PodCheck(options, {
       ...dependencies,
@@ -126,7 +126,7 @@ class Agent implements NodeAgent {
       readNetworkNotReadyReason: () => runtime.networkNotReadyReason?.(),
       readCheckFailure: () => this.#podCheck.failure,
       readImages: () => images.list,
-      onCondition: (reason) => nodeEvents.conditionChanged(reason),
+      onCondition: (reason) => nodeEvents.recordConditionChange(reason),
     });
     await devices.start();
     evictions.start();
@@ -137,7 +137,7 @@ class Agent implements NodeAgent {
     const { signal } = this.#closing;
     const driverResources = this.#driverResources;
     this.#pods = openPods(facts, this.#options, { ...connected, driverResources, signal });
-    await this.#podCheck.recover();
+    await this.#podCheck.removeLeftoverPods();
     await this.#pods.recover();
     this.#tasks.run("pods", () => this.#startPods());
   }
@@ -148,7 +148,7 @@ class Agent implements NodeAgent {
 
   renewCertificate(tls: AgentServerOptions["tls"]): void {
     this.#server?.renewCertificate(tls);
-    this.#parts.metrics.followCertificate(tls.cert);
+    this.#parts.metrics.trackCertificateExpiry(tls.cert);
   }
 
   async close(): Promise<void> {
@@ -244,5 +244,5 @@ function prepareDataDir(dataDir: string): void {
   mkdirSync(join(dataDir, "logs"), { recursive: true, mode: 0o700 });
   const manifest = join(dataDir, "package.json");
   if (!existsSync(manifest)) writeFileSync(manifest, "{}\n"); // An existing one may be the user's.
-  if (process.getuid?.() === 0) letOthersPass(dataDir);
+  if (process.getuid?.() === 0) makeTraversable(dataDir);
 }

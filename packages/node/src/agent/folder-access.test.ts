@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findInaccessibleFolder, letOthersPass, makeOpenFolder } from "./folder-access.js";
+import { findInaccessibleFolder, makeTraversable, makePublicFolder } from "./folder-access.js";
 
 let dir: string;
 beforeEach(() => {
@@ -14,13 +14,13 @@ const modeOf = (path: string): string => (statSync(path).mode & 0o777).toString(
 
 describe("parent folders of a pod's folder", () => {
   it("findInaccessibleFolder() returns the outermost folder that other users cannot enter", () => {
-    makeOpenFolder(join(dir, "a/b"));
+    makePublicFolder(join(dir, "a/b"));
     chmodSync(join(dir, "a"), 0o700);
     expect(findInaccessibleFolder(join(dir, "a/b"))).toBe(dir);
-    letOthersPass(dir);
+    makeTraversable(dir);
     expect(modeOf(dir)).toBe("711");
     expect(findInaccessibleFolder(join(dir, "a/b"))).toBe(join(dir, "a"));
-    letOthersPass(join(dir, "a"));
+    makeTraversable(join(dir, "a"));
     expect(findInaccessibleFolder(join(dir, "a/b"))).toBeUndefined();
   });
 });

@@ -9,9 +9,9 @@ import { dirname } from "node:path";
  * Creates a folder and its missing parents, accessible to everybody regardless of the umask.
  * Existing folders are not changed.
  */
-export function makeOpenFolder(path: string): void {
+export function makePublicFolder(path: string): void {
   if (existsSync(path)) return;
-  makeOpenFolder(dirname(path));
+  makePublicFolder(dirname(path));
   mkdirSync(path);
   chmodSync(path, 0o755);
 }
@@ -20,7 +20,7 @@ export function makeOpenFolder(path: string): void {
  * Lets other users traverse a folder, but not list it. Pods that run as other users need this to
  * reach their own folders.
  */
-export function letOthersPass(folder: string): void {
+export function makeTraversable(folder: string): void {
   const mode = statSync(folder).mode & 0o7777;
   if ((mode & 0o011) !== 0o011) chmodSync(folder, mode | 0o011);
 }

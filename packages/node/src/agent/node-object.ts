@@ -1,7 +1,7 @@
 /** Builds the Node object that this agent registers and updates. Pure. */
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import { isExtended } from "@sagong/api/types";
+import { isExtendedResource } from "@sagong/api/types";
 import { KUBERNETES_VERSION } from "@sagong/base";
 import { type NodePressure, PRESSURE_CONDITIONS } from "./pressure/node-pressure.js";
 
@@ -73,7 +73,7 @@ export function diffExtendedResources({
   capacity = {},
   allocatable = {},
 }: NonNullable<Node["status"]>): Readonly<Record<string, string | null>> {
-  const names = Object.keys({ ...capacity, ...allocatable }).filter(isExtended);
+  const names = Object.keys({ ...capacity, ...allocatable }).filter(isExtendedResource);
   const changed = names.filter((name) => capacity[name] !== allocatable[name]);
   return Object.fromEntries(changed.map((name) => [name, capacity[name] ?? null]));
 }
@@ -163,7 +163,7 @@ const READY = {
   message: "kubelet is posting ready status",
 };
 
-function readiness({ networkNotReadyReason, isShuttingDown }: NodeStatusInput): typeof READY {
+function readyCondition({ networkNotReadyReason, isShuttingDown }: NodeStatusInput): typeof READY {
   const obstacles: string[] = [];
   if (networkNotReadyReason !== undefined) {
     const found = `NetworkReady=false reason:NetworkPluginNotReady message:${networkNotReadyReason}`;
@@ -182,7 +182,7 @@ function nodeConditions(input: NodeStatusInput): NodeCondition[] {
     const [reason, message] = PRESSURE_TEXTS[name][status];
     return { type, status, reason, message };
   });
-  const own = [...findings, { type: "Ready", ...readiness(input) }];
+  const own = [...findings, { type: "Ready", ...readyCondition(input) }];
   const now = timeText(nowMs);
   return [
     ...own.map((condition) => {

@@ -91,8 +91,8 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
         {
           ...dependencies,
           onReady: onNodeChange,
-          onUnenforced: (why) => nodeEvents.policiesNotEnforced(why),
-          onBlocked: (sentence) => nodeEvents.podTrafficBlocked(sentence),
+          onUnenforced: (why) => nodeEvents.reportUnenforcedPolicies(why),
+          onBlocked: (sentence) => nodeEvents.reportBlockedPodTraffic(sentence),
         },
       ),
     stats: new NodeStats({

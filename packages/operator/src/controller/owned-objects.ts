@@ -101,7 +101,7 @@ export class OwnedObjects {
   /**
    * Reasons why owned objects are not ready yet. Objects that can never become ready are omitted.
    */
-  pending(): readonly string[] {
+  pendingReasons(): readonly string[] {
     return this.#resources.flatMap(({ resource, informer }) =>
       informer.list().flatMap((object) => {
         const readiness = readinessOf(resource, object);
@@ -127,7 +127,7 @@ export class OwnedObjects {
       throw new Error(`${resource.kind} ${text} exists and does not belong to ${ownerText(owner)}`);
     }
     const hash = hashText(writeJson(configuration));
-    if (known && applied.get(text) === hash && containsTree(known, configuration)) {
+    if (known && applied.get(text) === hash && containsSubset(known, configuration)) {
       return { resource, object: known };
     }
     const how = { type: "apply", fieldManager: this.#options.name, force: true } as const;
@@ -222,19 +222,19 @@ function ownerText({ kind, metadata: { namespace, name } }: KubeObject): string 
  * Whether `actual` has all values of `wanted`. It may have more fields, which the server or others have set. Lists must
  * have the same length.
  */
-function containsTree(actual: unknown, wanted: unknown): boolean {
+function containsSubset(actual: unknown, wanted: unknown): boolean {
   if (Array.isArray(wanted)) {
     return (
       Array.isArray(actual) &&
       actual.length === wanted.length &&
-      wanted.every((item, i) => containsTree(actual[i], item))
+      wanted.every((item, i) => containsSubset(actual[i], item))
     );
   }
   if (!isRecord(wanted)) return actual === wanted;
   return (
     isRecord(actual) &&
     Object.entries(wanted).every(
-      ([name, value]) => value === undefined || containsTree(fieldOf(actual, name), value),
+      ([name, value]) => value === undefined || containsSubset(fieldOf(actual, name), value),
     )
   );
 }

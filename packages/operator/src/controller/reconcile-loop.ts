@@ -72,7 +72,11 @@ export class ReconcileLoop implements ControlLoop {
     this.#objects = new MutationCache(this.#informer);
     const resources = (options.owns ?? []).map(resourceOf);
     this.#owned = new OwnedObjects({ name, owner: kind, resources, namespace }, context);
-    this.#queue = new WorkQueue((key) => this.#work(key), context.queue(name), options.workers);
+    this.#queue = new WorkQueue(
+      (key) => this.#processAndRecordError(key),
+      context.queueDependencies(name),
+      options.workers,
+    );
   }
 
   start(): void {
@@ -94,10 +98,10 @@ export class ReconcileLoop implements ControlLoop {
   }
 
   /** Reasons why the controller's objects have not reached their desired state yet. */
-  pending(): readonly string[] {
+  pendingReasons(): readonly string[] {
     const { kind } = this.#controller.kind;
     const busy = this.#queue.isIdle ? [] : [`${kind}: objects are being processed`];
-    return [...this.failures(), ...busy, ...this.#owned.pending()];
+    return [...this.failures(), ...busy, ...this.#owned.pendingReasons()];
   }
 
   async close(): Promise<void> {
@@ -114,7 +118,7 @@ export class ReconcileLoop implements ControlLoop {
     });
   }
 
-  async #work(key: string): Promise<void> {
+  async #processAndRecordError(key: string): Promise<void> {
     try {
       await this.#process(key);
       this.#errors.delete(key);
@@ -132,7 +136,8 @@ export class ReconcileLoop implements ControlLoop {
     const needsCleanup = this.#controller.options.cleanup !== undefined;
     if (isBeingDeleted(object)) {
       if (!isHeld) return;
-      if (needsCleanup) await this.#run(object, (tools) => this.#cleanUp(object, tools));
+      if (needsCleanup)
+        await this.#runAndUpdateStatus(object, (tools) => this.#cleanUp(object, tools));
       await this.#setFinalizers(
         object,
         finalizers.filter((one) => one !== this.#finalizer),
@@ -150,7 +155,7 @@ export class ReconcileLoop implements ControlLoop {
   }
 
   async #reconcile(object: Stored<WithStatus>): Promise<void> {
-    await this.#run(object, async (tools) => {
+    await this.#runAndUpdateStatus(object, async (tools) => {
       const outcome = (await this.#controller.options.reconcile(object, tools)) ?? {};
       const { againAfter, complete = againAfter === undefined } = outcome;
       tools.signal.throwIfAborted();
@@ -166,7 +171,7 @@ export class ReconcileLoop implements ControlLoop {
    * Runs one of the operator author's functions. Writes the reported status even if the function
    * fails.
    */
-  async #run(
+  async #runAndUpdateStatus(
     object: Stored<WithStatus>,
     work: (tools: RunTools) => Promise<Outcome<object> | undefined>,
   ): Promise<void> {

@@ -22,7 +22,7 @@ export interface Rule {
   readonly message?: string | undefined;
 }
 
-interface EveryField<T> {
+interface CommonFieldOptions<T> {
   /**
    * Whether the field may be omitted. A field with a default may be omitted too, but a controller
    * always sees a value for it.
@@ -35,7 +35,7 @@ interface EveryField<T> {
   readonly immutable?: boolean | undefined;
 }
 
-interface TextField extends EveryField<string> {
+interface TextField extends CommonFieldOptions<string> {
   readonly type: "string";
   readonly enum?: readonly string[] | undefined;
   readonly pattern?: string | undefined;
@@ -44,7 +44,7 @@ interface TextField extends EveryField<string> {
   readonly maxLength?: number | undefined;
 }
 
-interface NumberField extends EveryField<number> {
+interface NumberField extends CommonFieldOptions<number> {
   readonly type: "integer" | "number";
   readonly enum?: readonly number[] | undefined;
   readonly minimum?: number | undefined;
@@ -52,11 +52,11 @@ interface NumberField extends EveryField<number> {
   readonly multipleOf?: number | undefined;
 }
 
-interface OtherField extends EveryField<unknown> {
+interface OtherField extends CommonFieldOptions<unknown> {
   readonly type: "boolean" | "int-or-string" | "object";
 }
 
-interface ListField extends EveryField<readonly unknown[]> {
+interface ListField extends CommonFieldOptions<readonly unknown[]> {
   readonly type: "array";
   readonly items: Field;
   readonly minItems?: number | undefined;
@@ -65,12 +65,12 @@ interface ListField extends EveryField<readonly unknown[]> {
   readonly keys?: readonly string[] | undefined;
 }
 
-interface ObjectField extends EveryField<object> {
+interface ObjectField extends CommonFieldOptions<object> {
   readonly type: "object";
   readonly properties: Shape;
 }
 
-interface MapField extends EveryField<object> {
+interface MapField extends CommonFieldOptions<object> {
   readonly type: "object";
   /** Describes each value in the map. The keys are strings. */
   readonly additionalProperties: Field;

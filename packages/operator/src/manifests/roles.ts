@@ -8,7 +8,7 @@ import { MUTATING, VALIDATING, webhooksOf } from "../webhooks/webhook-configurat
 
 /** Permissions on the objects that the controllers use, in all namespaces. */
 export function controllerRules(controllers: readonly Controller[]): readonly PolicyRule[] {
-  const rights = new Rights();
+  const rights = new RbacRuleBuilder();
   for (const { kind, options } of controllers) {
     // The finalizer is part of the object itself. The controller removes it even if `cleanup` no
     // longer exists.
@@ -70,7 +70,7 @@ export function electionRules(lease: string): readonly PolicyRule[] {
 }
 
 /** Collects verbs per resource, and turns them into RBAC rules with one API group each. */
-class Rights {
+class RbacRuleBuilder {
   readonly #verbs = new Map<string, { readonly resource: Resource; readonly verbs: Set<string> }>();
 
   add(resource: Resource, verbs: readonly string[]): void {

@@ -62,17 +62,19 @@ export function startControllers(
   };
   const running = lease
     ? startElectedComponent({ ...lease, identity, prepare }, dependencies)
-    : startAlone(prepare, dependencies);
+    : startWithoutElection(prepare, dependencies);
   return {
     pending: () =>
-      started ? loops.flatMap((loop) => loop.pending()) : ["the controllers have not started"],
+      started
+        ? loops.flatMap((loop) => loop.pendingReasons())
+        : ["the controllers have not started"],
     failures: () => loops.flatMap((loop) => loop.failures()),
     reach: async (version) => started?.waitForVersion(version, new AbortController().signal),
     close: () => running.close(),
   };
 }
 
-function startAlone(
+function startWithoutElection(
   prepare: (context: ControllerContext) => PreparedComponent,
   dependencies: ComponentDependencies,
 ): { close(): Promise<void> } {
@@ -86,7 +88,7 @@ function startAlone(
         await prepared.close();
         await context.close();
       };
-      await context.synced(signal);
+      await context.waitForSync(signal);
       prepared.start();
     },
     onStop: () => stop(),

@@ -10,7 +10,7 @@ export type ClusterState = ReadonlyMap<string, string>;
 const TIMES = ["lastTransitionTime", "observedGeneration", "lastUpdateTime", "lastProbeTime"];
 
 /** An object in the cluster, with the fields that the operator has set. */
-export interface DecidedObject {
+export interface ManagedObject {
   readonly object: KubeObject;
   readonly decided: unknown;
 }
@@ -19,13 +19,13 @@ export interface DecidedObject {
  * The state of the fields that the operator has set. Ignores fields from the server and other
  * controllers.
  */
-export function stateOf(objects: readonly DecidedObject[]): ClusterState {
+export function stateOf(objects: readonly ManagedObject[]): ClusterState {
   const state = new Map<string, string>();
   for (const { object, decided } of objects) {
     const place = `${object.kind} ${keyText(keyOf(object))}`;
     state.set(place, "exists");
-    const paths = new Map(leaves("", decided));
-    for (const [path, value] of leaves("", object)) {
+    const paths = new Map(leafValues("", decided));
+    for (const [path, value] of leafValues("", object)) {
       if (paths.has(path)) state.set(`${place}: ${path}`, value);
     }
   }
@@ -57,14 +57,17 @@ export function isGenerated(
 /** Identity of an object, which differs between any two runs. */
 const IDENTITY = ["metadata.uid", "metadata.resourceVersion", "metadata.ownerReferences"];
 
-function* leaves(path: string, value: unknown): Generator<readonly [path: string, value: string]> {
+function* leafValues(
+  path: string,
+  value: unknown,
+): Generator<readonly [path: string, value: string]> {
   if (IDENTITY.includes(path)) return;
   if (Array.isArray(value)) {
-    for (const [i, item] of value.entries()) yield* leaves(`${path}[${i}]`, item);
+    for (const [i, item] of value.entries()) yield* leafValues(`${path}[${i}]`, item);
   } else if (isRecord(value)) {
     for (const [name, inner] of Object.entries(value)) {
       if (inner === undefined || TIMES.includes(name)) continue;
-      yield* leaves(path === "" ? name : `${path}.${name}`, inner);
+      yield* leafValues(path === "" ? name : `${path}.${name}`, inner);
     }
   } else yield [path, writeJson(value)];
 }

@@ -30,7 +30,7 @@ export class Faults {
   }
 
   /** Whether a fault happens now. */
-  happens(fault: Fault): boolean {
+  shouldInject(fault: Fault): boolean {
     return this.isActive && randomBelow(this.#options.random, 100) < this.#rates[fault];
   }
 
@@ -39,7 +39,7 @@ export class Faults {
     return this.isActive ? randomBelow(this.#options.random, limitMs) : 0;
   }
 
-  note(text: string): void {
+  log(text: string): void {
     const seconds = (this.#options.clock.monotonicMs() / 1_000).toFixed(3);
     this.#lines.push(`${seconds} s ${text}`);
     if (this.#lines.length > MAX_LINES) this.#lines.shift();

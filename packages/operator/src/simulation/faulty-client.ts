@@ -30,7 +30,7 @@ import type {
 } from "@sagong/client";
 import type { Faults } from "./faults.js";
 
-export interface Write {
+export interface RecordedWrite {
   readonly verb: string;
   readonly resource: Resource;
   readonly key: ObjectKey;
@@ -47,7 +47,7 @@ export interface FaultyClientOptions {
   /** Aborted when the process crashes. */
   readonly crashed: AbortSignal;
   /** Called after each write that has changed something. */
-  readonly onWrite: (write: Write) => void;
+  readonly onWrite: (write: RecordedWrite) => void;
 }
 
 const ANSWER_MS = 300;
@@ -87,10 +87,10 @@ export class FaultyClient implements ObjectClient {
     for await (const event of client.watch(resource, { ...options, signal })) {
       const lateMs = event.type === "BOOKMARK" ? 0 : faults.delayMs(STALE_MS);
       if (lateMs > 0) await delay(clock, lateMs);
-      if (crashed.aborted) return never();
+      if (crashed.aborted) return neverSettles();
       yield event;
     }
-    if (crashed.aborted) await never();
+    if (crashed.aborted) await neverSettles();
   }
 
   create<T extends KubeObject>(
@@ -163,7 +163,7 @@ export class FaultyClient implements ObjectClient {
   /** Sends a write. Another program may change the object at the same moment. */
   async #write<T extends KubeObject | undefined>(
     verb: string,
-    target: Pick<Write, "resource" | "key" | "applied">,
+    target: Pick<RecordedWrite, "resource" | "key" | "applied">,
     send: (client: ObjectClient) => Promise<T>,
   ): Promise<T> {
     const { client, faults, onWrite } = this.#options;
@@ -172,8 +172,8 @@ export class FaultyClient implements ObjectClient {
     // Events are only informational.
     if (resource.resource === EVENTS.resource) return this.#call(text, send);
     return this.#call(text, async () => {
-      if (key.name !== "" && faults.happens("conflict")) {
-        faults.note(`another program changes ${nameOf(resource, key)}`);
+      if (key.name !== "" && faults.shouldInject("conflict")) {
+        faults.log(`another program changes ${nameOf(resource, key)}`);
         const annotations = { [TOUCHED]: String(faults.delayMs(1_000_000)) };
         const touch = { metadata: { annotations } };
         await ifFound(client.patch(resource, key, touch, { type: "merge" }));
@@ -182,7 +182,7 @@ export class FaultyClient implements ObjectClient {
       const answer = await send(client);
       const after = key.name === "" ? answer : await ifFound(client.get(resource, key));
       if (before?.metadata.resourceVersion !== after?.metadata.resourceVersion) {
-        faults.note(text);
+        faults.log(text);
         onWrite({ verb, ...target, before, after });
       }
       return answer;
@@ -194,18 +194,18 @@ export class FaultyClient implements ObjectClient {
     const pause = async (): Promise<void> => {
       const lateMs = faults.delayMs(ANSWER_MS);
       if (lateMs > 0) await delay(clock, lateMs);
-      if (crashed.aborted) await never();
+      if (crashed.aborted) await neverSettles();
     };
     await pause();
-    if (faults.happens("loss")) {
-      faults.note(`the request is lost: ${text}`);
-      throw unreachable();
+    if (faults.shouldInject("loss")) {
+      faults.log(`the request is lost: ${text}`);
+      throw unreachableError();
     }
     const answer = await send(client);
     await pause();
-    if (faults.happens("loss")) {
-      faults.note(`the answer is lost: ${text}`);
-      throw unreachable();
+    if (faults.shouldInject("loss")) {
+      faults.log(`the answer is lost: ${text}`);
+      throw unreachableError();
     }
     return answer;
   }
@@ -218,10 +218,10 @@ function nameOf({ resource }: Resource, key: ObjectKey): string {
   return `${resource} ${keyText(key)}`;
 }
 
-function unreachable(): ApiError {
+function unreachableError(): ApiError {
   return new ApiError("ServiceUnavailable", "the API server cannot be reached");
 }
 
-function never(): Promise<never> {
+function neverSettles(): Promise<never> {
   return new Promise(() => {});
 }

@@ -4,7 +4,7 @@ import type { ObjectClient } from "@sagong/client";
 import type { Controller } from "../controller/controller.js";
 import { type RunningControllers, startControllers } from "../run/start-controllers.js";
 import type { Faults } from "./faults.js";
-import { FaultyClient, type Write } from "./faulty-client.js";
+import { FaultyClient, type RecordedWrite } from "./faulty-client.js";
 
 export interface OperatorProcessOptions {
   readonly controllers: readonly Controller[];
@@ -12,7 +12,7 @@ export interface OperatorProcessOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly faults: Faults;
-  readonly onWrite: (write: Write) => void;
+  readonly onWrite: (write: RecordedWrite) => void;
 }
 
 export class OperatorProcess {
@@ -28,7 +28,7 @@ export class OperatorProcess {
     };
     const { faults } = parts;
     const logger = createLogger("warn", ({ message, fields }) =>
-      faults.note(`${message}: ${String(fields["error"])}`),
+      faults.log(`${message}: ${String(fields["error"])}`),
     );
     const client = new FaultyClient({ ...parts, clock, crashed: this.#crashed.signal });
     const dependencies = { client, clock, random, logger };

@@ -12,10 +12,10 @@
 import { keyText, type KubeObject } from "@sagong/api";
 import { changedFields, fieldChangeText } from "@sagong/api/patch";
 import { errorText, randomBelow } from "@sagong/base";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import type { Controller } from "../controller/controller.js";
 import { type ClusterState, findStateDifferences, isGenerated, stateOf } from "./cluster-state.js";
-import type { Write } from "./faulty-client.js";
+import type { RecordedWrite } from "./faulty-client.js";
 import { SimulatedWorld } from "./simulated-world.js";
 
 /** Options of `simulate()`. */
@@ -86,7 +86,7 @@ export async function simulate(
   }
 }
 
-interface Run extends Pick<SimulateOptions, "check"> {
+interface RunPlan extends Pick<SimulateOptions, "check"> {
   /**
    * `calm`: all objects exist before the operator starts. `changing`: the user changes the objects.
    * `stormy`: faults are also injected during the changes.
@@ -99,7 +99,7 @@ interface Run extends Pick<SimulateOptions, "check"> {
   readonly expected?: readonly [ClusterState, ClusterState];
 }
 
-async function run(make: () => readonly Controller[], plan: Run): Promise<ClusterState> {
+async function run(make: () => readonly Controller[], plan: RunPlan): Promise<ClusterState> {
   const world = await SimulatedWorld.open(make, plan.seed);
   const fail = (violation: string): never => {
     throw new SimulationError(plan.seed, violation, world.faults.record);
@@ -118,7 +118,9 @@ async function run(make: () => readonly Controller[], plan: Run): Promise<Cluste
     await runUntilStable(world, fail);
     const [write] = world.writes;
     if (write)
-      fail(`A restarted operator changes something although nothing else has: ${textOf(write)}`);
+      fail(
+        `A restarted operator changes something although nothing else has: ${describeWrite(write)}`,
+      );
     await world.deleteAll();
     await runUntilStable(world, fail);
     const [left] = (await world.state()).keys();
@@ -133,7 +135,7 @@ async function run(make: () => readonly Controller[], plan: Run): Promise<Cluste
 type Fail = (violation: string) => never;
 
 const WEATHERS: Readonly<
-  Record<Run["weather"], (world: SimulatedWorld, run: Run, fail: Fail) => Promise<void>>
+  Record<RunPlan["weather"], (world: SimulatedWorld, run: RunPlan, fail: Fail) => Promise<void>>
 > = {
   calm: async (world, { objects, changes }) => {
     for (const object of [...objects, ...changes]) await world.apply(object);
@@ -151,7 +153,10 @@ const WEATHERS: Readonly<
 };
 
 /** Applies the user's objects and changes while faults happen. New objects come in random order. */
-async function applyDuringFaults(world: SimulatedWorld, { objects, changes }: Run): Promise<void> {
+async function applyDuringFaults(
+  world: SimulatedWorld,
+  { objects, changes }: RunPlan,
+): Promise<void> {
   const { fork, faults, random } = world;
   const half = STORM_MS / 2;
   const at = (fromMs: number): number => fromMs + randomBelow(random, half);
@@ -168,16 +173,16 @@ async function applyDuringFaults(world: SimulatedWorld, { objects, changes }: Ru
   faults.isActive = true;
   const moments = Array.from({ length: MAX_CRASHES }, () => randomBelow(random, STORM_MS));
   const crashes = moments
-    .filter(() => faults.happens("crash"))
+    .filter(() => faults.shouldInject("crash"))
     .map((ms) => ({ ms, act: async () => world.start() }));
   const actions = [...created, ...changed, ...crashes].toSorted((a, b) => a.ms - b.ms);
   world.start();
   const beginMs = fork.clock.monotonicMs();
   for (const { ms, act } of actions) {
-    await elapse(fork.clock, Math.max(0, beginMs + ms - fork.clock.monotonicMs()));
+    await advanceClock(fork.clock, Math.max(0, beginMs + ms - fork.clock.monotonicMs()));
     await act();
   }
-  await elapse(fork.clock, Math.max(0, beginMs + STORM_MS - fork.clock.monotonicMs()));
+  await advanceClock(fork.clock, Math.max(0, beginMs + STORM_MS - fork.clock.monotonicMs()));
   faults.isActive = false;
 }
 
@@ -185,14 +190,14 @@ async function runUntilStable(world: SimulatedWorld, fail: Fail): Promise<void> 
   const before = world.writes.length;
   let { isAtRest } = await world.fork.runUntilStable();
   if (world.failures.length > 0) {
-    await elapse(world.fork.clock, MAX_RETRY_MS);
+    await advanceClock(world.fork.clock, MAX_RETRY_MS);
     ({ isAtRest } = await world.fork.runUntilStable());
   }
   const [failure] = world.failures;
   if (failure !== undefined) fail(`The operator still fails although everything works: ${failure}`);
   const last = world.writes.at(-1);
   if (!isAtRest && last && world.writes.length > before) {
-    fail(`The operator does not come to rest. Its last change: ${textOf(last)}`);
+    fail(`The operator does not come to rest. Its last change: ${describeWrite(last)}`);
   }
 }
 
@@ -200,7 +205,11 @@ async function runUntilStable(world: SimulatedWorld, fail: Fail): Promise<void> 
  * Checks that no object or generated value was replaced. A replacement would lose data or break
  * clients that rely on the old value.
  */
-function checkWrites(writes: readonly Write[], { weather, expected }: Run, fail: Fail): void {
+function checkWrites(
+  writes: readonly RecordedWrite[],
+  { weather, expected }: RunPlan,
+  fail: Fail,
+): void {
   const deleted = new Set<string>();
   for (const write of writes) {
     const name = `${write.resource.kind} ${keyText(write.key)}`;
@@ -221,7 +230,7 @@ function checkWrites(writes: readonly Write[], { weather, expected }: Run, fail:
 }
 
 async function runUserCheck(
-  { check }: Run,
+  { check }: RunPlan,
   { world, fail }: { readonly world: SimulatedWorld; readonly fail: Fail },
 ): Promise<void> {
   try {
@@ -231,7 +240,7 @@ async function runUserCheck(
   }
 }
 
-function textOf({ verb, resource, key, before, after }: Write): string {
+function describeWrite({ verb, resource, key, before, after }: RecordedWrite): string {
   const [change] = before && after ? changedFields(before, after) : [];
   return `${verb} ${resource.kind} ${keyText(key)}${change ? `: ${fieldChangeText(change)}` : ""}`;
 }

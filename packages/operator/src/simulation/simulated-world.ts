@@ -15,7 +15,7 @@ import type { Controller } from "../controller/controller.js";
 import { resourceOf } from "../controller/owned-kinds.js";
 import { type ClusterState, stateOf } from "./cluster-state.js";
 import { Faults } from "./faults.js";
-import type { Write } from "./faulty-client.js";
+import type { RecordedWrite } from "./faulty-client.js";
 import { OperatorProcess } from "./operator-process.js";
 
 export class SimulatedWorld {
@@ -23,7 +23,7 @@ export class SimulatedWorld {
   readonly faults: Faults;
   readonly random: Random;
   /** Changes that the operator has made. */
-  readonly writes: Write[] = [];
+  readonly writes: RecordedWrite[] = [];
   readonly #makeControllers: () => readonly Controller[];
   readonly #resources: readonly Resource[];
   /** The last configuration that the operator has applied, by kind and key. */
@@ -82,7 +82,7 @@ export class SimulatedWorld {
     const namespace = resource.namespaced ? (manifest.metadata.namespace ?? "default") : undefined;
     const object = { ...manifest, metadata: { ...manifest.metadata, namespace } };
     const { client } = this.fork;
-    this.faults.note(`the user applies ${resource.kind} ${manifest.metadata.name}`);
+    this.faults.log(`the user applies ${resource.kind} ${manifest.metadata.name}`);
     const known = await ifFound(client.get(resource, keyOf(object)));
     if (!known) await client.create(resource, object);
     else await client.patch(resource, keyOf(object), object, { type: "merge" });
@@ -90,7 +90,7 @@ export class SimulatedWorld {
 
   /** Starts the operator. Crashes the running process first, if there is one. */
   start(): void {
-    if (this.#process) this.faults.note("the operator crashes and starts again");
+    if (this.#process) this.faults.log("the operator crashes and starts again");
     this.#process?.crash();
     this.#process = new OperatorProcess({
       controllers: this.#makeControllers(),

@@ -29,7 +29,7 @@ export type Review = (
 export const reviewValidity: Review = async ({ options }, request) => {
   const { uid, object, oldObject, userInfo } = request;
   const about = { before: oldObject ?? undefined, user: userInfo?.username ?? "" };
-  const message = await catchRefusal(async () => options.validate?.(object, about));
+  const message = await catchDenialMessage(async () => options.validate?.(object, about));
   if (message === undefined) return { uid, allowed: true };
   return { uid, allowed: false, status: { message, code: 403 } };
 };
@@ -37,7 +37,7 @@ export const reviewValidity: Review = async ({ options }, request) => {
 /** Calls the controller's `mutate`. */
 export const reviewContent: Review = async ({ options }, { uid, object }) => {
   let changed: KubeObject | undefined;
-  const message = await catchRefusal(async () => {
+  const message = await catchDenialMessage(async () => {
     changed = await options.mutate?.(object);
     return undefined;
   });
@@ -48,7 +48,7 @@ export const reviewContent: Review = async ({ options }, { uid, object }) => {
   return { uid, allowed: true, patchType: "JSONPatch", patch: encoded };
 };
 
-async function catchRefusal(
+async function catchDenialMessage(
   ask: () => Promise<string | void | undefined>,
 ): Promise<string | undefined> {
   try {

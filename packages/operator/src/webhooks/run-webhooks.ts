@@ -9,11 +9,11 @@ import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sago
 import type { ObjectClient } from "@sagong/client";
 import type { ListenAddress, ListeningServer } from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
-import { currentCertificates, type WebhookCertificates } from "./webhook-certificates.js";
+import { ensureCertificates, type WebhookCertificates } from "./webhook-certificates.js";
 import { MUTATING, VALIDATING, webhooksOf } from "./webhook-configurations.js";
 import { serveWebhooks, type WebhookServer } from "./webhook-server.js";
 
-export interface WebhookPlace extends ListenAddress {
+export interface WebhookAddress extends ListenAddress {
   /** Namespace of the pods. */
   readonly namespace: string;
 }
@@ -37,13 +37,13 @@ const MAX_ATTEMPTS = 5;
 /** Resolves when the webhooks answer. */
 export async function runWebhooks(
   controllers: readonly Controller[],
-  { namespace, ...address }: WebhookPlace,
+  { namespace, ...address }: WebhookAddress,
   dependencies: WebhookDependencies,
 ): Promise<ListeningServer> {
   const { clock, logger } = dependencies;
   const service = webhookService(controllers);
   const renew = async (): Promise<WebhookCertificates> => {
-    const latest = await sharedCertificates({ namespace, name: service }, dependencies);
+    const latest = await ensureSharedCertificates({ namespace, name: service }, dependencies);
     for (const one of controllers) await publishCaBundle(one, latest["ca.crt"], dependencies);
     return latest;
   };
@@ -76,7 +76,7 @@ export async function runWebhooks(
 }
 
 /** Returns the certificates from the secret. Creates or renews them if needed. */
-async function sharedCertificates(
+async function ensureSharedCertificates(
   key: { readonly namespace: string; readonly name: string },
   { client, clock }: WebhookDependencies,
 ): Promise<WebhookCertificates> {
@@ -84,7 +84,7 @@ async function sharedCertificates(
   for (let attempt = 1; ; attempt++) {
     const secret = await ifFound(client.get(SECRETS, key));
     const known = secret && certificatesIn(secret);
-    const latest = currentCertificates(known, { clock, names: [host] });
+    const latest = ensureCertificates(known, { clock, names: [host] });
     if (latest === known) return latest;
     const data = Object.fromEntries(
       Object.entries(latest).map(([name, pem]) => [name, Buffer.from(pem).toString("base64")]),

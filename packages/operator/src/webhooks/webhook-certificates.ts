@@ -35,7 +35,7 @@ const RENEW_AUTHORITY_DAYS = 2 * SERVER_DAYS;
 const RENEW_SERVER_DAYS = 60;
 
 /** Returns certificates equal to `known` if none of them needs renewal. */
-export function currentCertificates(
+export function ensureCertificates(
   known: WebhookCertificates | undefined,
   { clock, names = [], addresses = [] }: CertificateOptions,
 ): WebhookCertificates {

@@ -36,7 +36,7 @@ export async function serveWebhooks(
   logger: Logger,
 ): Promise<WebhookServer> {
   const server = createServer(tls, (request, response) => {
-    answer(controllers, request, response).catch((error: unknown) => {
+    handleRequest(controllers, request, response).catch((error: unknown) => {
       logger.warn("webhook could not answer", { path: request.url, error: errorText(error) });
       response.writeHead(400, { "content-type": "text/plain; charset=utf-8" });
       response.end(`${errorText(error)}\n`);
@@ -46,7 +46,7 @@ export async function serveWebhooks(
   return { ...listener, renewCertificate: (latest) => server.setSecureContext(latest) };
 }
 
-async function answer(
+async function handleRequest(
   controllers: readonly Controller[],
   request: IncomingMessage,
   response: ServerResponse,

@@ -11,7 +11,7 @@ import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { controller, type Instance, kind } from "../index.js";
 import { runWebhooks } from "./run-webhooks.js";
-import { currentCertificates } from "./webhook-certificates.js";
+import { ensureCertificates } from "./webhook-certificates.js";
 import {
   definitionOf,
   MUTATING,
@@ -98,18 +98,18 @@ it("runWebhooks() answers with a certificate that the API server trusts", async 
   await cluster.close();
 });
 
-it("currentCertificates() renews certificates before they expire, and keeps the CA key", () => {
+it("ensureCertificates() renews certificates before they expire, and keeps the CA key", () => {
   const clock = new VirtualClock(Date.UTC(2026, 0));
   const options = { clock, names: ["a.b.svc"] };
-  const first = currentCertificates(undefined, options);
+  const first = ensureCertificates(undefined, options);
   clock.advance(200 * DAY_MS);
-  expect(currentCertificates(first, options)).toBe(first);
+  expect(ensureCertificates(first, options)).toBe(first);
   clock.advance(120 * DAY_MS);
-  const second = currentCertificates(first, options);
+  const second = ensureCertificates(first, options);
   expect(second["tls.crt"]).not.toBe(first["tls.crt"]);
   expect(second["ca.crt"]).toBe(first["ca.crt"]);
   clock.advance(3_000 * DAY_MS);
-  const third = currentCertificates(second, options);
+  const third = ensureCertificates(second, options);
   expect(third["ca.crt"]).not.toBe(first["ca.crt"]);
   const authority = new X509Certificate(third["ca.crt"]).publicKey;
   expect(
@@ -117,10 +117,10 @@ it("currentCertificates() renews certificates before they expire, and keeps the 
   ).toEqual([true, true, true]);
 });
 
-it("currentCertificates() replaces certificates issued while the clock was ahead", () => {
+it("ensureCertificates() replaces certificates issued while the clock was ahead", () => {
   const nowMs = Date.UTC(2026, 0);
-  const early = currentCertificates(undefined, { clock: new VirtualClock(nowMs + 14 * DAY_MS) });
-  const renewed = currentCertificates(early, { clock: new VirtualClock(nowMs) });
+  const early = ensureCertificates(undefined, { clock: new VirtualClock(nowMs + 14 * DAY_MS) });
+  const renewed = ensureCertificates(early, { clock: new VirtualClock(nowMs) });
   for (const name of ["ca.crt", "tls.crt"] as const) {
     expect(Date.parse(new X509Certificate(renewed[name]).validFrom)).toBeLessThan(nowMs);
   }

@@ -15,7 +15,7 @@ import { LOCAL_PROVISIONER, PROVISIONED_BY } from "@sagong/api/types";
 import { ObjectCodec } from "@sagong/apiserver/storage";
 import type { StoreContents } from "@sagong/kv/backup";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { OwnVolumes } from "./own-volumes.js";
+import { LocalVolumes } from "./own-volumes.js";
 
 const ROOT = "/registry/persistentvolumes/";
 const codec = new ObjectCodec();
@@ -27,8 +27,8 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true }));
 
 const nodeFolder = (cluster: string, node = "node-1"): string => join(dir, cluster, node);
-const open = (cluster: string): OwnVolumes =>
-  new OwnVolumes((node) => (node.startsWith("node-") ? nodeFolder(cluster, node) : undefined));
+const open = (cluster: string): LocalVolumes =>
+  new LocalVolumes((node) => (node.startsWith("node-") ? nodeFolder(cluster, node) : undefined));
 
 /**
  * Builds the volume for the claim `default/<claim>`, as created by a node whose cluster is in the
@@ -47,7 +47,7 @@ function volumeOf(claim: string, node = "node-1"): PersistentVolume {
   };
 }
 
-function fill(volume: PersistentVolume, content: string): void {
+function writeVolumeContent(volume: PersistentVolume, content: string): void {
   const path = volume.spec?.local?.path ?? "";
   mkdirSync(path, { recursive: true });
   writeFileSync(join(path, "file"), content);
@@ -82,7 +82,7 @@ function contentsOf(writes: readonly Write[]): StoreContents {
 
 /** Returns the latest version of each volume in the restored store, by name. */
 function restoreVolumes(
-  volumes: OwnVolumes,
+  volumes: LocalVolumes,
   writes: readonly Write[],
 ): Map<string, PersistentVolume> {
   const found = new Map<string, PersistentVolume>();
@@ -94,9 +94,9 @@ function restoreVolumes(
   return found;
 }
 
-it("a copy of a cluster gets its own empty folders, and is told where the original files are", async () => {
+it("a cluster's copy gets its own empty volume folders, and the original files' location is reported", async () => {
   const [data, logs] = [volumeOf("data"), volumeOf("logs", "node-2")];
-  fill(data, "original");
+  writeVolumeContent(data, "original");
   const volumes = open("second");
   const found = restoreVolumes(volumes, [toVolumeWrite(data), toVolumeWrite(logs)]);
   const path = join(nodeFolder("second"), "volumes", "pvc-data");
@@ -104,7 +104,7 @@ it("a copy of a cluster gets its own empty folders, and is told where the origin
   expect(found.get("pvc-logs")?.spec?.local?.path).toBe(
     join(nodeFolder("second", "node-2"), "volumes", "pvc-logs"),
   );
-  expect(await volumes.makeMissing()).toEqual([
+  expect(await volumes.createMissingFolders()).toEqual([
     "These claims begin empty, because a backup contains no files of volumes: default/data, default/logs.",
     `Their former files can be copied: from ${nodeFolder("first")}/volumes to ${nodeFolder("second")}/volumes.`,
   ]);
@@ -113,12 +113,12 @@ it("a copy of a cluster gets its own empty folders, and is told where the origin
   expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("original");
 });
 
-it("a cluster keeps its volumes' files when it is restored into the folder that holds them", async () => {
+it("a cluster keeps its volume files when it is restored into the folder that contains those files", async () => {
   const data = volumeOf("data");
-  fill(data, "kept");
+  writeVolumeContent(data, "kept");
   const volumes = open("first");
   expect(restoreVolumes(volumes, [toVolumeWrite(data)]).get("pvc-data")).toEqual(data);
-  expect(await volumes.makeMissing()).toEqual([]);
+  expect(await volumes.createMissingFolders()).toEqual([]);
   expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("kept");
 });
 
@@ -128,15 +128,15 @@ it("a volume keeps its path if the restore reaches the cluster's folder through 
   symlinkSync(join(dir, "first"), join(dir, "link"));
   const volumes = open("link");
   expect(restoreVolumes(volumes, [toVolumeWrite(data)]).get("pvc-data")).toEqual(data);
-  await volumes.makeMissing();
+  await volumes.createMissingFolders();
   expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
 });
 
-it("a lost folder is recreated empty, and no copy source is suggested", async () => {
+it("a lost volume folder is recreated empty, without a hint to copy files into it", async () => {
   const data = volumeOf("data");
   const volumes = open("first");
   restoreVolumes(volumes, [toVolumeWrite(data)]);
-  expect(await volumes.makeMissing()).toEqual([
+  expect(await volumes.createMissingFolders()).toEqual([
     "These claims begin empty, because a backup contains no files of volumes: default/data.",
   ]);
   expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
@@ -154,7 +154,7 @@ it("leaves user-created volumes and volumes on other machines unchanged", async 
     const volumes = open("second");
     const [found] = restoreVolumes(volumes, [toVolumeWrite(volume)]).values();
     expect(found).toEqual(volume);
-    expect(await volumes.makeMissing()).toEqual([]);
+    expect(await volumes.createMissingFolders()).toEqual([]);
   }
   expect(existsSync(join(dir, "second"))).toBe(false);
 });
@@ -163,7 +163,7 @@ it("a volume that was deleted before the backup gets no folder", async () => {
   const write = toVolumeWrite(volumeOf("data"));
   const volumes = open("second");
   restoreVolumes(volumes, [write, [write[0], new Uint8Array()]]);
-  expect(await volumes.makeMissing()).toEqual([]);
+  expect(await volumes.createMissingFolders()).toEqual([]);
 });
 
 it("reports volumes that it cannot read because they are encrypted", async () => {
@@ -171,7 +171,7 @@ it("reports volumes that it cannot read because they are encrypted", async () =>
   const value = Buffer.from("k8s:enc:aesgcm:v1:key1:…");
   const contents = volumes.of(contentsOf([[`${ROOT}pvc-data`, value]]));
   expect([...contents.versions()].map(({ version }) => version.value)).toEqual([value]);
-  const [sentence] = await volumes.makeMissing();
+  const [sentence] = await volumes.createMissingFolders();
   expect(sentence).toContain("pvc-data");
   expect(sentence).toContain("it is encrypted");
 });

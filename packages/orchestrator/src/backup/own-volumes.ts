@@ -20,18 +20,18 @@ const VOLUMES = `${STORE_ROOT}/persistentvolumes/`;
 /** Maximum number of names that one message lists. */
 const NAMES_MAX = 10;
 
-interface OwnVolume {
+interface LocalVolume {
   readonly claim: string;
   /** Path in the backup. */
   readonly from: string;
   readonly to: string;
 }
 
-export class OwnVolumes {
+export class LocalVolumes {
   readonly #folderOfNode: (nodeName: string) => string | undefined;
   readonly #codec = new ObjectCodec({ schema: loadSchema() });
   /** The volumes, indexed by the PersistentVolume's store key. */
-  readonly #volumes = new Map<string, OwnVolume>();
+  readonly #volumes = new Map<string, LocalVolume>();
   /** Maps the name of each unreadable volume to the reason. */
   readonly #unreadable = new Map<string, string>();
 
@@ -47,7 +47,7 @@ export class OwnVolumes {
   of(contents: StoreContents): StoreContents {
     return {
       compactRevision: contents.compactRevision,
-      versions: () => this.#moved(contents.versions()),
+      versions: () => this.#rewriteVersions(contents.versions()),
       leases: () => contents.leases(),
       users: () => contents.users(),
       roles: () => contents.roles(),
@@ -59,7 +59,7 @@ export class OwnVolumes {
    * Creates the missing folders. Call it after all versions have been read. Resolves with messages
    * for the user about volumes that start empty.
    */
-  async makeMissing(): Promise<readonly string[]> {
+  async createMissingFolders(): Promise<readonly string[]> {
     const empty = [...this.#volumes.values()].filter(({ to }) => !existsSync(to));
     for (const { to } of empty) await makeVolumeFolder(to);
     const places = empty
@@ -84,18 +84,18 @@ export class OwnVolumes {
     return sentences;
   }
 
-  *#moved(versions: Generator<FoundVersion, number>): Generator<FoundVersion, number> {
+  *#rewriteVersions(versions: Generator<FoundVersion, number>): Generator<FoundVersion, number> {
     let next = versions.next();
     for (; !next.done; next = versions.next()) {
       const { version } = next.value;
       if (!version.key.startsWith(VOLUMES)) yield next.value;
-      else yield { ...next.value, version: { ...version, value: this.#move(version) } };
+      else yield { ...next.value, version: { ...version, value: this.#rewriteVolume(version) } };
     }
     return next.value;
   }
 
   /** Returns the new value of a PersistentVolume. */
-  #move({ key, value }: FoundVersion["version"]): Uint8Array {
+  #rewriteVolume({ key, value }: FoundVersion["version"]): Uint8Array {
     const name = key.slice(VOLUMES.length);
     const path = key.slice(STORE_ROOT.length);
     // Only the last version counts.
@@ -109,7 +109,7 @@ export class OwnVolumes {
       this.#unreadable.set(name, errorText(error));
       return value;
     }
-    const moved = this.#ownVolume(volume);
+    const moved = this.#toLocalVolume(volume);
     if (!moved) return value;
     this.#volumes.set(key, moved);
     if (moved.from === moved.to) return value;
@@ -119,7 +119,7 @@ export class OwnVolumes {
   }
 
   /** Returns undefined if the volume was not created by one of this cluster's nodes. */
-  #ownVolume(volume: PersistentVolume): OwnVolume | undefined {
+  #toLocalVolume(volume: PersistentVolume): LocalVolume | undefined {
     const { metadata, spec } = volume;
     const { name = "", annotations } = metadata;
     const folder = this.#folderOfNode(nodeOfVolume(volume) ?? "");

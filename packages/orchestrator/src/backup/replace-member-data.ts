@@ -12,7 +12,7 @@ import { resolve } from "node:path";
 import { syncFolder } from "@sagong/base/real";
 import { lockDataDir } from "../layout/data-dir-lock.js";
 import { lastPortOffset } from "../layout/environment-file.js";
-import type { OwnVolumes } from "./own-volumes.js";
+import type { LocalVolumes } from "./own-volumes.js";
 import { clusterLayout, nodeFolder } from "../layout/layout.js";
 import { readRecord, writeRecord } from "../layout/cluster-record.js";
 import type { NetworkRecord } from "../layout/network.js";
@@ -32,7 +32,7 @@ export interface MovedFolder {
  */
 type WriteMemberData = (
   members: readonly (readonly string[])[],
-  volumes: OwnVolumes,
+  volumes: LocalVolumes,
 ) => Promise<NetworkRecord | undefined>;
 
 export interface ReplacedData {
@@ -71,8 +71,8 @@ export async function replaceMemberData(
         await rm(restoredFolder(folder), { recursive: true, force: true });
     };
     await clear();
-    const { OwnVolumes } = await import("./own-volumes.js"); // Only needed here.
-    const ownVolumes = new OwnVolumes((nodeName) => nodeFolder(dataDir, nodeName));
+    const { LocalVolumes } = await import("./own-volumes.js"); // Only needed here.
+    const ownVolumes = new LocalVolumes((nodeName) => nodeFolder(dataDir, nodeName));
     let network: NetworkRecord | undefined;
     let volumes: readonly string[];
     try {
@@ -82,7 +82,7 @@ export async function replaceMemberData(
         ),
         ownVolumes,
       );
-      volumes = await ownVolumes.makeMissing();
+      volumes = await ownVolumes.createMissingFolders();
     } catch (error) {
       await clear();
       throw error;

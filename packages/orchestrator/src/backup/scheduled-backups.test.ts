@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { startBackups } from "./scheduled-backups.js";
 
@@ -47,9 +47,9 @@ const listKeptBackups = (): string[] =>
   existsSync(join(dir, "kept")) ? readdirSync(join(dir, "kept")) : [];
 const metrics = (): string => readFileSync(join(dir, "metrics.prom"), "utf8");
 /** Waits for a condition in real time, because file writes do not follow the virtual clock. */
-async function until(condition: () => void): Promise<void> {
+async function waitUntil(condition: () => void): Promise<void> {
   const check = async (): Promise<void> => {
-    await elapse(clock, 0);
+    await advanceClock(clock, 0);
     condition();
   };
   await expect.poll(() => check().then(() => true), { timeout: 30_000 }).toBe(true);
@@ -58,32 +58,32 @@ async function until(condition: () => void): Promise<void> {
 it("startBackups() backs up immediately and at each interval, and keeps the newest", async () => {
   start();
   for (const hour of ["00", "01", "02"]) {
-    if (hour !== "00") await elapse(clock, HOUR_MS);
-    await until(() => expect(listKeptBackups()).toContain(`a-20260101T${hour}0000Z.tar`));
+    if (hour !== "00") await advanceClock(clock, HOUR_MS);
+    await waitUntil(() => expect(listKeptBackups()).toContain(`a-20260101T${hour}0000Z.tar`));
     const seconds = clock.wallMs() / 1_000;
-    await until(() => expect(metrics()).toContain(`_last_timestamp_seconds ${seconds}\n`));
+    await waitUntil(() => expect(metrics()).toContain(`_last_timestamp_seconds ${seconds}\n`));
   }
   expect(listKeptBackups()).toEqual(["a-20260101T010000Z.tar", "a-20260101T020000Z.tar"]);
   expect(said).toEqual([]);
   await end();
   start(); // The next backup is due in an hour.
-  await elapse(clock, HOUR_MS - 1);
+  await advanceClock(clock, HOUR_MS - 1);
   expect(attempts).toBe(3);
 });
 
 it("startBackups() reports failures in the log and the metrics, and retries five times", async () => {
   fault = "no space left on device";
   start();
-  await until(() => expect(metrics()).toContain("\nsagong_backup_failures 1\n"));
+  await waitUntil(() => expect(metrics()).toContain("\nsagong_backup_failures 1\n"));
   expect(said).toEqual(["The backup failed; next attempt in 5 min: no space left on device"]);
   for (let failures = 2; failures <= 6; failures++) {
-    await elapse(clock, HOUR_MS / 12);
-    await until(() => expect(metrics()).toContain(`\nsagong_backup_failures ${failures}\n`));
+    await advanceClock(clock, HOUR_MS / 12);
+    await waitUntil(() => expect(metrics()).toContain(`\nsagong_backup_failures ${failures}\n`));
   }
   expect(said.at(-1)).toContain("next attempt in 60 min");
   fault = undefined;
-  await elapse(clock, HOUR_MS);
-  await until(() => expect(metrics()).toContain("\nsagong_backup_failures 0\n"));
+  await advanceClock(clock, HOUR_MS);
+  await waitUntil(() => expect(metrics()).toContain("\nsagong_backup_failures 0\n"));
   expect(said.at(-1)).toMatch(/^The backup works again: .*\/a-20260101T012500Z.tar$/);
 });
 
@@ -91,14 +91,14 @@ it("startBackups() passes each backup to a command, and reports its stderr", asy
   start(
     `cat > ${dir}/copy && cat "$SAGONG_BACKUP" >> ${dir}/copy; echo no such bucket >&2; exit 3`,
   );
-  await until(() => expect(said).toHaveLength(1));
+  await waitUntil(() => expect(said).toHaveLength(1));
   expect(readFileSync(join(dir, "copy"), "utf8")).toBe("a backupa backup");
   expect(said[0]).toMatch(/^The backup failed; .* exit 3` ended with 3: no such bucket$/);
 });
 
 it("startBackups() kills the command and its children when the machine stops", async () => {
   start(`cat | (sleep 60; cat) > ${dir}/copy`);
-  await until(() => expect(existsSync(join(dir, "copy"))).toBe(true));
+  await waitUntil(() => expect(existsSync(join(dir, "copy"))).toBe(true));
   await end();
   expect(readFileSync(join(dir, "copy"), "utf8")).toBe("");
   expect(said).toEqual([]);

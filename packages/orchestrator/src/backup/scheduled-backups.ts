@@ -48,7 +48,7 @@ export function startBackups(
   dependencies: ScheduledBackupsDependencies,
 ): () => Promise<void> {
   const closing = new AbortController();
-  const done = follow(options, { ...dependencies, signal: closing.signal });
+  const done = runSchedule(options, { ...dependencies, signal: closing.signal });
   return async () => {
     closing.abort(new Error("closed"));
     await done;
@@ -57,7 +57,7 @@ export function startBackups(
 
 type BackupContext = ScheduledBackupsDependencies & { readonly signal: AbortSignal };
 
-async function follow(options: ScheduledBackupsOptions, around: BackupContext): Promise<void> {
+async function runSchedule(options: ScheduledBackupsOptions, around: BackupContext): Promise<void> {
   const { machine, dir, metricsFile } = options;
   const { everyMs } = options.schedule;
   const { clock, say, signal } = around;
@@ -68,7 +68,7 @@ async function follow(options: ScheduledBackupsOptions, around: BackupContext): 
   // A future timestamp means that the clock was wrong. Such a timestamp must not stop the backups.
   let dueMs = Math.min(lastMs, clock.wallMs()) + everyMs;
   for (;;) {
-    await showMetrics(metricsFile, { lastMs, failures }).catch((error: unknown) =>
+    await writeMetricsFile(metricsFile, { lastMs, failures }).catch((error: unknown) =>
       say(`The metrics of backups were not written: ${errorText(error)}`),
     );
     while (clock.wallMs() < dueMs && !signal.aborted) {
@@ -105,7 +105,7 @@ async function makeBackup(
   if (command !== undefined) await runBackupCommand(command, path, around);
 }
 
-async function showMetrics(
+async function writeMetricsFile(
   path: string,
   { lastMs, failures }: { readonly lastMs: number; readonly failures: number },
 ): Promise<void> {

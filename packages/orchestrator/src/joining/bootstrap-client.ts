@@ -51,14 +51,14 @@ export async function withBootstrapToken<T>(
   const token = tokenOf(options.token);
   const { signal } = dependencies;
   const found = await discoverCluster({ endpoint, token, hashes }, dependencies);
-  const info = { ...found, server: await serverAt(endpoint, found, dependencies) };
+  const info = { ...found, server: await chooseServerUrl(endpoint, found, dependencies) };
   const text = `${token.id}.${token.secret}`;
-  const connection = new RestConnection({ ...connectionTo(info), token: text });
+  const connection = new RestConnection({ ...kubeconfigFor(info), token: text });
   const client = new RestObjectClient(connection);
   try {
     const settings = await fetchSettings(endpoint, { client, signal });
     const address = options.address ?? (await findOwnAddress(info.server, dependencies));
-    await checkName({ nodeName, address, endpoint }, { client, signal });
+    await checkNodeNameFree({ nodeName, address, endpoint }, { client, signal });
     return await work({ info, settings, address, connection, client });
   } finally {
     await client.close();
@@ -69,14 +69,14 @@ export async function withBootstrapToken<T>(
  * Returns the API server's URL. Uses the given endpoint if the server's certificate is valid for
  * it. Otherwise uses the address that the cluster publishes, which may belong to a lost machine.
  */
-async function serverAt(
+async function chooseServerUrl(
   endpoint: string,
   info: ClusterInfo,
   { clock, signal }: WaitDependencies,
 ): Promise<string> {
   const server = `https://${endpoint}`;
   const limit = startDeadline(clock, { ms: ANSWER_MS, signal });
-  const connection = new RestConnection(connectionTo({ ...info, server }));
+  const connection = new RestConnection(kubeconfigFor({ ...info, server }));
   try {
     await connection.json({ method: "GET", path: "/version", signal: limit.signal });
     return server;
@@ -126,7 +126,7 @@ async function fetchSettings(
  * Rejects if another machine has this node name. A machine that has lost its folder is recognized
  * by its address, and may reuse its name.
  */
-async function checkName(
+async function checkNodeNameFree(
   { nodeName, address, endpoint }: Record<"nodeName" | "address" | "endpoint", string>,
   { client, signal }: RequestContext,
 ): Promise<void> {
@@ -138,7 +138,7 @@ async function checkName(
   );
 }
 
-function connectionTo({ server, ca: caData }: ClusterInfo): Kubeconfig {
+function kubeconfigFor({ server, ca: caData }: ClusterInfo): Kubeconfig {
   return {
     server,
     caData,

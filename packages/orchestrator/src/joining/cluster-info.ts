@@ -30,7 +30,7 @@ export function endpointOf({ server }: Pick<ClusterInfo, "server">): string {
 const CONTENT = "kubeconfig";
 
 /** Uses the format of kubeadm, in which the cluster has an empty name. */
-export function writeClusterInfo({ server, ca }: ClusterInfo): ConfigMap {
+export function toClusterInfoConfigMap({ server, ca }: ClusterInfo): ConfigMap {
   const cluster = { "certificate-authority-data": Buffer.from(ca).toString("base64"), server };
   const kubeconfig = stringify({
     apiVersion: "v1",
@@ -76,7 +76,7 @@ export function checkSignature(
  * The value for kubeadm's --discovery-token-ca-cert-hash: the hash of the CA's public key. The key
  * stays the same when the certificate is renewed.
  */
-export function authorityHash(ca: string): string {
+export function caCertHash(ca: string): string {
   const key = new X509Certificate(ca).publicKey.export({ type: "spki", format: "der" });
   return `sha256:${createHash("sha256").update(key).digest("hex")}`;
 }

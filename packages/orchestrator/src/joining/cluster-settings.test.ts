@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type ClusterSettings, readSettings, writeSettings } from "./cluster-settings.js";
+import { type ClusterSettings, readSettings, toSettingsConfigMaps } from "./cluster-settings.js";
 
 const SETTINGS: ClusterSettings = {
   podIps: "10.244.0.0/16",
@@ -9,7 +9,7 @@ const SETTINGS: ClusterSettings = {
   loadBalancerIps: "198.18.0.0/24",
 };
 function roundTripSettings(settings: ClusterSettings, endpoint: string): ClusterSettings {
-  const [kubeadm, kubelet] = writeSettings(settings, endpoint);
+  const [kubeadm, kubelet] = toSettingsConfigMaps(settings, endpoint);
   return readSettings(kubeadm ?? { metadata: {} }, kubelet ?? { metadata: {} });
 }
 

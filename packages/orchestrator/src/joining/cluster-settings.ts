@@ -21,7 +21,7 @@ export interface ClusterSettings {
   readonly loadBalancerIps?: string | undefined;
   /** Additional names and addresses in the certificate of every API server. */
   readonly certSans?: readonly string[] | undefined;
-  /** `host:port` of a load balancer in front of the API servers. `writeSettings` gets it separately. */
+  /** `host:port` of a load balancer in front of the API servers. `toSettingsConfigMaps` gets it separately. */
   readonly loadBalancer?: string | undefined;
 }
 
@@ -35,7 +35,7 @@ export const HOST_NETWORK =
 export const KUBEADM_CONFIG = { namespace: "kube-system", name: "kubeadm-config" } as const;
 export const KUBELET_CONFIG = { namespace: "kube-system", name: "kubelet-config" } as const;
 
-export function writeSettings(
+export function toSettingsConfigMaps(
   { podIps, serviceIps, dnsDomain, clusterDns, loadBalancerIps, certSans = [] }: ClusterSettings,
   /** Address of the control plane: `host:port`. */
   controlPlaneEndpoint: string,

@@ -8,7 +8,7 @@ import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { clusterInfoSignature, openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { authorityHash, writeClusterInfo } from "./cluster-info.js";
+import { caCertHash, toClusterInfoConfigMap } from "./cluster-info.js";
 import { discoverCluster, type DiscoveryOptions } from "./discover-cluster.js";
 
 const TOKEN = { id: "abcdef", secret: "0123456789abcdef" };
@@ -43,7 +43,7 @@ function discover(
   options: Partial<DiscoveryOptions> = {},
   more: Partial<typeof answer> = {},
 ): Promise<unknown> {
-  const map = writeClusterInfo(info);
+  const map = toClusterInfoConfigMap(info);
   const data = map.data ?? {};
   const signature = clusterInfoSignature(data["kubeconfig"] ?? "", TOKEN);
   const signed = { ...map, data: { ...data, "jws-kubeconfig-abcdef": signature } };
@@ -53,7 +53,7 @@ function discover(
 
 describe("discoverCluster()", () => {
   it("trusts cluster-info if it is signed with the token and the CA hash matches", async () => {
-    expect(await discover({ hashes: [authorityHash(info.ca)] })).toEqual(info);
+    expect(await discover({ hashes: [caCertHash(info.ca)] })).toEqual(info);
     expect(await discover()).toEqual(info);
   });
 

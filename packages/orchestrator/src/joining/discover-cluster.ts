@@ -13,7 +13,7 @@ import type { BootstrapToken } from "@sagong/client/pki";
 import { resourcePath } from "@sagong/client/rest";
 import type { WaitDependencies } from "../step-dependencies.js";
 import {
-  authorityHash,
+  caCertHash,
   checkSignature,
   CLUSTER_INFO,
   type ClusterInfo,
@@ -50,7 +50,7 @@ export async function discoverCluster(
     const map = await fetchInfo(endpoint, { clock, signal });
     const info = readClusterInfo(map);
     if (!info) throw new JoinError(`Cannot join ${endpoint}: its cluster-info contains no cluster`);
-    const hash = authorityHash(info.ca);
+    const hash = caCertHash(info.ca);
     if (hashes && !hashes.includes(hash)) {
       throw new JoinError(
         `Cannot join ${endpoint}: its certificate authority has the hash ${hash}, expected ${hashes.join(" or ")}. This is not the intended cluster`,
@@ -89,14 +89,17 @@ async function fetchInfo(
   try {
     const [answer] = (await once(request, "response")) as [IncomingMessage]; // Node emits the event with this type.
     const text = await textOf(answer);
-    checkTime(endpoint, answer, clock);
-    if (answer.statusCode !== 200) throw refusal(endpoint, answer.statusCode ?? 0);
+    checkClockSkew(endpoint, answer, clock);
+    if (answer.statusCode !== 200) throw discoveryError(endpoint, answer.statusCode ?? 0);
     return JSON.parse(text) as ConfigMap; // Its signature is verified later.
   } catch (error) {
     if (signal.aborted || error instanceof JoinError) throw error;
-    throw new UnreachableError(`Cannot reach ${endpoint}: ${why(error, limit.hasPassed())}`, {
-      cause: error,
-    });
+    throw new UnreachableError(
+      `Cannot reach ${endpoint}: ${describeFailure(error, limit.hasPassed())}`,
+      {
+        cause: error,
+      },
+    );
   } finally {
     limit.cancel();
   }
@@ -112,7 +115,7 @@ async function textOf(answer: IncomingMessage): Promise<string> {
   return text;
 }
 
-function checkTime(endpoint: string, { headers }: IncomingMessage, clock: Clock): void {
+function checkClockSkew(endpoint: string, { headers }: IncomingMessage, clock: Clock): void {
   const theirs = Date.parse(headers.date ?? "");
   const aheadMs = clock.wallMs() - theirs;
   if (Number.isNaN(theirs) || Math.abs(aheadMs) <= MAX_SKEW_MS) return;
@@ -122,7 +125,7 @@ function checkTime(endpoint: string, { headers }: IncomingMessage, clock: Clock)
   );
 }
 
-function refusal(endpoint: string, status: number): JoinError {
+function discoveryError(endpoint: string, status: number): JoinError {
   const what =
     status === 404
       ? "the cluster has no cluster-info; `sagong start` and kubeadm create it"
@@ -132,7 +135,7 @@ function refusal(endpoint: string, status: number): JoinError {
   return new JoinError(`Cannot join ${endpoint}: ${what}`);
 }
 
-function why(error: unknown, isLate: boolean): string {
+function describeFailure(error: unknown, isLate: boolean): string {
   if (isLate) {
     return `no answer within ${ANSWER_MS / 1_000} s; is the machine on, and does a firewall let this port through?`;
   }

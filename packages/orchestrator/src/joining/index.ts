@@ -7,8 +7,8 @@ export { serversFileOf } from "./joined-cluster.js";
 export { chooseLiveServer } from "./live-server.js";
 export { joinCommand, newBootstrapToken, tokenSecret } from "./new-token.js";
 export {
-  keepCertificates,
-  nodeAccess,
+  startCertificateRenewal,
+  createNodeTlsReader,
   nodeCertificateSerials,
   readServingCertificate,
 } from "./node-certificates.js";

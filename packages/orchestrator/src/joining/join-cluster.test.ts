@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { openPki } from "@sagong/client/pki";
 import { expect, it } from "vitest";
-import { writeClusterInfo } from "./cluster-info.js";
-import { joinCluster, writeAccess } from "./join-cluster.js";
+import { toClusterInfoConfigMap } from "./cluster-info.js";
+import { joinCluster, writeNodeKubeconfig } from "./join-cluster.js";
 import { readJoinedCluster, serversFileOf, writeJoinedCluster } from "./joined-cluster.js";
 
 it("joinCluster() forgets the other API servers if a node moves to a new endpoint", async () => {
@@ -17,14 +17,18 @@ it("joinCluster() forgets the other API servers if a node moves to a new endpoin
   const pki = await openPki(join(dataDir, "pki"), { clock });
   const { ca, apiServer } = pki;
   const server = createServer(apiServer, (_request, response) =>
-    response.end(JSON.stringify(writeClusterInfo({ server: url, ca }))),
+    response.end(JSON.stringify(toClusterInfoConfigMap({ server: url, ca }))),
   );
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const url = `https://${endpoint}`;
   const subject = { commonName: "system:node:b", organization: "system:nodes" };
-  writeAccess(dataDir, "b", { server: url, ca, pair: await pki.clientCertificate("b", subject) });
+  writeNodeKubeconfig(dataDir, "b", {
+    server: url,
+    ca,
+    pair: await pki.clientCertificate("b", subject),
+  });
   const settings = { podIps: undefined, serviceIps: "", dnsDomain: "", clusterDns: [] };
   const address = "127.0.0.1";
   writeJoinedCluster(dataDir, {

@@ -9,7 +9,7 @@ import { type KeyPair, writeKubeconfig } from "@sagong/client/pki";
 import { type Kubeconfig, loadKubeconfig } from "@sagong/client/rest";
 import type { StepDependencies, WaitDependencies } from "../step-dependencies.js";
 import { withBootstrapToken } from "./bootstrap-client.js";
-import { authorityHash, type ClusterInfo } from "./cluster-info.js";
+import { caCertHash, type ClusterInfo } from "./cluster-info.js";
 import { discoverCluster } from "./discover-cluster.js";
 import { JoinError, UnreachableError } from "./join-error.js";
 import {
@@ -90,7 +90,7 @@ async function resume(
   try {
     const found = await findRenewedCa({ endpoint, ca }, dependencies);
     address = wanted ?? (await findOwnAddress(found.server, dependencies));
-    writeAccess(dataDir, nodeName, { ...found, pair: { cert, key } });
+    writeNodeKubeconfig(dataDir, nodeName, { ...found, pair: { cert, key } });
   } catch (error) {
     if (!(error instanceof UnreachableError)) throw error;
     dependencies.say(`${error.message}. Node ${nodeName} continues, and retries`);
@@ -109,7 +109,7 @@ export async function findRenewedCa(
   { endpoint, ca }: { readonly endpoint: string; readonly ca: string },
   dependencies: WaitDependencies,
 ): Promise<ClusterInfo> {
-  const found = await discoverCluster({ endpoint, hashes: [authorityHash(ca)] }, dependencies);
+  const found = await discoverCluster({ endpoint, hashes: [caCertHash(ca)] }, dependencies);
   const endMs = (pem: string): number => Date.parse(new X509Certificate(pem).validTo);
   return endMs(found.ca) > endMs(ca) ? found : { ...found, ca };
 }
@@ -128,7 +128,7 @@ async function joinWithToken(
   return withBootstrapToken(wanted, dependencies, async ({ info, settings, address, client }) => {
     const pair = await requestCertificate({ nodeName }, { ...dependencies, client });
     prepareFolder(dataDir);
-    writeAccess(dataDir, nodeName, { ...info, pair });
+    writeNodeKubeconfig(dataDir, nodeName, { ...info, pair });
     const machineId = randomUUID();
     const membership = { format: 1, nodeName, endpoint, address, settings, machineId } as const;
     writeJoinedCluster(dataDir, membership);
@@ -143,7 +143,7 @@ export function readConfig(dataDir: string): Kubeconfig {
 }
 
 /** Writes the kubeconfig with the node's certificate. */
-export function writeAccess(
+export function writeNodeKubeconfig(
   dataDir: string,
   nodeName: string,
   access: ClusterInfo & { readonly pair: KeyPair },

@@ -4,7 +4,7 @@
  */
 import { isApiError } from "@sagong/api";
 import { type ControlPlaneSecrets, KEYS_PATH } from "@sagong/apiserver";
-import { createBoxReader, type SealedBox } from "@sagong/client/pki";
+import { createBoxRecipient, type SealedBox } from "@sagong/client/pki";
 import type { RestConnection } from "@sagong/client/rest";
 import type { WaitDependencies } from "../step-dependencies.js";
 import { type BootstrapOptions, withBootstrapToken } from "./bootstrap-client.js";
@@ -32,7 +32,7 @@ async function fetchSecrets(
   endpoint: string,
   { connection, signal }: { readonly connection: RestConnection; readonly signal: AbortSignal },
 ): Promise<ControlPlaneSecrets> {
-  const reader = createBoxReader();
+  const reader = createBoxRecipient();
   const body = { publicKey: reader.publicKey };
   try {
     const answer = await connection.json({ method: "POST", path: KEYS_PATH, body, signal });

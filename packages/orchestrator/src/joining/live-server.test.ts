@@ -17,6 +17,6 @@ it.each([
   expect(chooseLiveServer({ server, ...others }, LIVE)).toBe(expected);
 });
 
-it("chooseLiveServer() keeps the published machine if no server is known", () => {
+it("chooseLiveServer() returns the published server if no other server is known", () => {
   expect(chooseLiveServer({ server: "https://10.0.0.1:6443" }, [])).toBe("https://10.0.0.1:6443");
 });

@@ -6,7 +6,7 @@ import { randomInt } from "node:crypto";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { JOINING_CONTROL_PLANES, JOINING_NODES } from "@sagong/apiserver";
 import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapSecretName } from "@sagong/client/pki";
-import { authorityHash, type ClusterInfo, endpointOf } from "./cluster-info.js";
+import { caCertHash, type ClusterInfo, endpointOf } from "./cluster-info.js";
 
 export interface TokenOptions {
   /**
@@ -58,6 +58,6 @@ export function joinCommand(
   { isForControlPlane }: Pick<TokenOptions, "isForControlPlane">,
 ): string {
   const kind = isForControlPlane ? " --control-plane" : "";
-  const hash = authorityHash(info.ca);
+  const hash = caCertHash(info.ca);
   return `sagong join ${endpointOf(info)}${kind} --token ${token} --discovery-token-ca-cert-hash ${hash}`;
 }

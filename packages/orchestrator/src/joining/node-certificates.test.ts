@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { writeServingPair } from "./joined-cluster.js";
 import { readServingCertificate } from "./node-certificates.js";
 
-it("readServingCertificate() ignores a pair with an empty file, so a new one is requested", async () => {
+it("readServingCertificate() ignores an empty certificate or key file, so a new pair is requested", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-serving-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const place = { address: "127.0.0.1", clock: new VirtualClock() };

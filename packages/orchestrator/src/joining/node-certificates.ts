@@ -8,10 +8,10 @@ import { type Clock, delay, type Logger, type Random } from "@sagong/base";
 import { currentCertificate, type ObjectClient, type ServingKeyPair } from "@sagong/client";
 import { isMatchingPair, type KeyPair } from "@sagong/client/pki";
 import type { NodeAgent } from "@sagong/node";
-import { findRenewedCa, type JoinedNode, readConfig, writeAccess } from "./join-cluster.js";
+import { findRenewedCa, type JoinedNode, readConfig, writeNodeKubeconfig } from "./join-cluster.js";
 import { UnreachableError } from "./join-error.js";
 import { kubeconfigOf, readServingPair, writeServingPair } from "./joined-cluster.js";
-import { renewCertificate } from "./renew-certificate.js";
+import { runRenewalLoop } from "./renew-certificate.js";
 import { requestCertificate } from "./request-certificate.js";
 
 export interface CertificateDependencies {
@@ -39,7 +39,7 @@ export function readServingCertificate(
 /**
  * Reads the node's certificate and the cluster's CA from the node's folder, for new connections.
  */
-export function nodeAccess(dataDir: string, { config }: JoinedNode): () => ServingKeyPair {
+export function createNodeTlsReader(dataDir: string, { config }: JoinedNode): () => ServingKeyPair {
   const { caData: ca, certData: cert = "", keyData: key = "" } = config;
   return currentCertificate(kubeconfigOf(dataDir), { ca, cert, key }, () => readConfig(dataDir));
 }
@@ -54,7 +54,7 @@ export function nodeCertificateSerials(dataDir: string): readonly string[] {
 }
 
 /** Returns the function that stops the renewal. */
-export function keepCertificates(
+export function startCertificateRenewal(
   dataDir: string,
   { nodeName, address, config, endpoint }: JoinedNode,
   dependencies: CertificateDependencies,
@@ -75,12 +75,12 @@ export function keepCertificates(
       if (!(error instanceof UnreachableError)) throw error;
       say(error.message);
     }
-    writeAccess(dataDir, nodeName, { server, ca, pair });
+    writeNodeKubeconfig(dataDir, nodeName, { server, ca, pair });
     return pair.cert;
   };
   const renewServer = async (): Promise<string> => {
     // The cluster only signs certificates for addresses in the node's status.
-    while (!(await isKnownAt(address, nodeName, around))) await delay(clock, POLL_MS, signal);
+    while (!(await nodeHasAddress(address, nodeName, around))) await delay(clock, POLL_MS, signal);
     const pair = await requestCertificate({ nodeName, addresses: [address] }, around);
     writeServingPair(dataDir, pair);
     agent.renewCertificate({ ca, ...pair });
@@ -88,11 +88,11 @@ export function keepCertificates(
   };
   const own = readServingCertificate(dataDir, { address, clock });
   const kept = [
-    renewCertificate(
+    runRenewalLoop(
       { name: "client", cert: config.certData, renew: renewClient },
       { ...dependencies, signal },
     ),
-    renewCertificate(
+    runRenewalLoop(
       { name: "server", cert: own?.cert, renew: renewServer },
       { ...dependencies, signal },
     ),
@@ -103,7 +103,7 @@ export function keepCertificates(
   };
 }
 
-async function isKnownAt(
+async function nodeHasAddress(
   address: string,
   name: string,
   { client, signal }: { readonly client: ObjectClient; readonly signal: AbortSignal },

@@ -4,14 +4,14 @@ import { CONFIG_MAPS, ifFound, isApiError, keyOf } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import {
-  authorityHash,
+  caCertHash,
   CLUSTER_INFO,
   type ClusterInfo,
   endpointOf,
   readClusterInfo,
-  writeClusterInfo,
+  toClusterInfoConfigMap,
 } from "./cluster-info.js";
-import { type ClusterSettings, writeSettings } from "./cluster-settings.js";
+import { type ClusterSettings, toSettingsConfigMaps } from "./cluster-settings.js";
 
 /** Keeps data that other components have added to the config maps, such as signatures. */
 export async function publishCluster(
@@ -19,7 +19,7 @@ export async function publishCluster(
   settings: ClusterSettings,
   client: ObjectClient,
 ): Promise<void> {
-  const maps = [writeClusterInfo(info), ...writeSettings(settings, endpointOf(info))];
+  const maps = [toClusterInfoConfigMap(info), ...toSettingsConfigMaps(settings, endpointOf(info))];
   await Promise.all(maps.map((map) => mergeConfigMap(map, client)));
 }
 
@@ -27,12 +27,13 @@ export async function publishCluster(
  * Replaces the published CA certificate with a renewed certificate for the same CA. Nodes fetch the
  * renewed certificate from there.
  */
-export async function publishAuthority(ca: string, client: ObjectClient): Promise<void> {
+export async function publishCaCertificate(ca: string, client: ObjectClient): Promise<void> {
   const map = await ifFound(client.get(CONFIG_MAPS, CLUSTER_INFO));
   const info = map && readClusterInfo(map);
-  if (!info || authorityHash(info.ca) !== authorityHash(ca)) return;
+  if (!info || caCertHash(info.ca) !== caCertHash(ca)) return;
   const endMs = (pem: string): number => Date.parse(new X509Certificate(pem).validTo);
-  if (endMs(info.ca) < endMs(ca)) await mergeConfigMap(writeClusterInfo({ ...info, ca }), client);
+  if (endMs(info.ca) < endMs(ca))
+    await mergeConfigMap(toClusterInfoConfigMap({ ...info, ca }), client);
 }
 
 /** Creates the config map, or adds its data to the existing one. */

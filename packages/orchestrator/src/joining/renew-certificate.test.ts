@@ -9,16 +9,16 @@ import {
   signCertificateRequest,
   writeCertificateRequest,
 } from "@sagong/client/pki";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import { afterAll, expect, it } from "vitest";
-import { renewCertificate } from "./renew-certificate.js";
+import { runRenewalLoop } from "./renew-certificate.js";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-keep-"));
 afterAll(() => rmSync(dir, { recursive: true }));
 
 const HOUR_MS = 3_600_000;
 
-it("renewCertificate() renews after most of the lifetime, and retries on failure", async () => {
+it("runRenewalLoop() renews after most of the lifetime, and retries on failure", async () => {
   const clock = new VirtualClock();
   const { authority } = await openPki(dir, { clock });
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
@@ -37,7 +37,7 @@ it("renewCertificate() renews after most of the lifetime, and retries on failure
   expect(new X509Certificate(sign()).checkIP("fd00::9")).toBe("fd00::9");
   const closing = new AbortController();
   const renewed: number[] = [];
-  const done = renewCertificate(
+  const done = runRenewalLoop(
     {
       name: "server",
       cert: sign(),
@@ -49,11 +49,11 @@ it("renewCertificate() renews after most of the lifetime, and retries on failure
     },
     { clock, random: seededRandom(1), logger: silentLogger, signal: closing.signal },
   );
-  await elapse(clock, 6.5 * HOUR_MS);
+  await advanceClock(clock, 6.5 * HOUR_MS);
   expect(renewed).toEqual([]);
-  await elapse(clock, 3 * HOUR_MS);
+  await advanceClock(clock, 3 * HOUR_MS);
   expect(renewed).toHaveLength(2);
-  await elapse(clock, 9.5 * HOUR_MS);
+  await advanceClock(clock, 9.5 * HOUR_MS);
   expect(renewed).toHaveLength(3);
   closing.abort();
   await done;

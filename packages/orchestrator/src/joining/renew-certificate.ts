@@ -2,7 +2,7 @@
 import { X509Certificate } from "node:crypto";
 import { type Clock, errorText, type Logger, type Random, sleep } from "@sagong/base";
 
-export interface KeptCertificate {
+export interface RenewableCertificate {
   /** Description for the log. */
   readonly name: string;
   /** PEM; undefined if there is no certificate yet. */
@@ -11,7 +11,7 @@ export interface KeptCertificate {
   readonly renew: () => Promise<string>;
 }
 
-export interface KeepDependencies {
+export interface RenewalDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -29,9 +29,9 @@ const RETRY_MS = 10_000;
 const LOOK_MS = 86_400_000;
 
 /** Resolves when `signal` is aborted. */
-export async function renewCertificate(
-  { name, cert, renew }: KeptCertificate,
-  { clock, random, logger, signal }: KeepDependencies,
+export async function runRenewalLoop(
+  { name, cert, renew }: RenewableCertificate,
+  { clock, random, logger, signal }: RenewalDependencies,
 ): Promise<void> {
   let dueMs = cert === undefined ? 0 : renewalMs(cert, random);
   while (!signal.aborted) {

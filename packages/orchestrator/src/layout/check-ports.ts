@@ -28,7 +28,7 @@ export async function findTakenPorts(layout: ClusterLayout): Promise<readonly Po
     ports.map(async ({ port, takesDatagrams }) => {
       for (const host of hosts) {
         if (!(await isPortFree(port, host))) return false;
-        if (takesDatagrams && !(await isFreeForDatagrams(port, host))) return false;
+        if (takesDatagrams && !(await isUdpPortFree(port, host))) return false;
       }
       return true;
     }),
@@ -58,7 +58,7 @@ export async function freePortOffset(dataDir: string): Promise<number> {
 }
 
 /** One warning for each ingress port that another program uses. The ingress retries until the port is free. */
-export async function takenIngressPorts({
+export async function ingressPortWarnings({
   ingressPorts,
 }: ClusterLayout): Promise<readonly string[]> {
   const ports = Object.entries(ingressPorts).filter(([, port]) => port !== 0);
@@ -82,7 +82,7 @@ export function isPortFree(port: number, host: string = HOST): Promise<boolean> 
   });
 }
 
-function isFreeForDatagrams(port: number, address: string): Promise<boolean> {
+function isUdpPortFree(port: number, address: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const socket = createSocket(address.includes(":") ? "udp6" : "udp4");
     socket.once("error", (error) => {

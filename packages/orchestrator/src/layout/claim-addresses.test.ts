@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { expect, it } from "vitest";
 import { claimAddresses } from "./claim-addresses.js";
 import { claimDataDir } from "./claim-data-dir.js";
-import { recordedNetwork, recordRun } from "./cluster-record.js";
+import { recordedNetwork, recordSuccessfulStart } from "./cluster-record.js";
 
 // An offset that no other test uses, because the addresses belong to the whole machine.
 const OFFSET = 61_537;
@@ -25,8 +25,8 @@ it.runIf(process.platform === "linux")(
       const others = await claim(other);
       expect(others).not.toBe(own);
       for (const release of releases.splice(0)) release();
-      recordRun(one, 1);
-      recordRun(other, 1);
+      recordSuccessfulStart(one, 1);
+      recordSuccessfulStart(other, 1);
       expect([await claim(one), await claim(other)]).toEqual([own, others]);
       await expect(claimAddresses(one, OFFSET)).rejects.toThrow(
         `uses the same service addresses, ${own}; stop it first`,

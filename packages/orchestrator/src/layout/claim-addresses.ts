@@ -23,12 +23,12 @@ export async function claimAddresses(dataDir: string, portOffset: number): Promi
   // Folders created by version 0.1.0 share one range, which has no route on this machine.
   if (!record?.network?.isSpread) return () => {};
   const { kind, serviceIps } = record.network;
-  const own = await claim(record.network);
+  const own = await tryClaimRange(record.network);
   if (own) return own;
   const networkOf = kind === "host" ? hostNetwork : podNetwork;
   for (let step = 1; step < OCTETS && record.hasRun === false; step++) {
     const network = networkOf(portOffset + step);
-    const release = await claim(network);
+    const release = await tryClaimRange(network);
     if (!release) continue;
     writeRecord(dataDir, { ...record, network });
     return release;
@@ -39,7 +39,10 @@ export async function claimAddresses(dataDir: string, portOffset: number): Promi
 }
 
 /** Undefined if another process has the range. */
-async function claim({ kind, serviceIps }: NetworkRecord): Promise<(() => void) | undefined> {
+async function tryClaimRange({
+  kind,
+  serviceIps,
+}: NetworkRecord): Promise<(() => void) | undefined> {
   const [, octet = "0"] = serviceIps.split(".");
   const server = createServer((socket) => socket.destroy()).unref();
   try {

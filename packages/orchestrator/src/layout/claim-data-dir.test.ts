@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { claimDataDir } from "./claim-data-dir.js";
 import { recordedNetwork, readNodeCount } from "./cluster-record.js";
-import { recordRun } from "./cluster-record.js";
+import { recordSuccessfulStart } from "./cluster-record.js";
 import { podNetwork } from "./network.js";
 
 let dataDir: string;
@@ -31,11 +31,11 @@ describe("claimDataDir()", () => {
     (await claimDataDir({ ...options(1), portOffset: 3 }))();
     mkdirSync(`${dataDir}/store-1/member/log`, { recursive: true });
     writeFileSync(`${dataDir}/store-1/member/identity.json`, identityOf(1));
-    recordRun(dataDir, 1);
+    recordSuccessfulStart(dataDir, 1);
     const network = recordedNetwork(dataDir);
     expect(network?.serviceIps).toBe("127.67.128.0/17");
     (await claimDataDir({ ...options(1), portOffset: 9 }))();
-    recordRun(dataDir, 2);
+    recordSuccessfulStart(dataDir, 2);
     expect(recordedNetwork(dataDir)).toEqual(network);
   });
 
@@ -83,7 +83,7 @@ describe("claimDataDir()", () => {
 
     it("refuses to start the only member without its data", async () => {
       await begin(1);
-      recordRun(dataDir, 1);
+      recordSuccessfulStart(dataDir, 1);
       rmSync(`${dataDir}/store-1`, { recursive: true });
       const sentence =
         "Cannot start the cluster: the data of store-1 in " +
@@ -93,9 +93,9 @@ describe("claimDataDir()", () => {
       await expect(claimDataDir(refilled)).rejects.toThrow(sentence);
     });
 
-    it("refuses to start if one of three members lost its data, unless refilling is requested", async () => {
+    it("refuses to start if one of three members lost its data, unless a refill from peers is requested", async () => {
       await begin(3);
-      recordRun(dataDir, 1);
+      recordSuccessfulStart(dataDir, 1);
       rmSync(`${dataDir}/store-2/member`, { recursive: true });
       await expect(claimDataDir(options(3))).rejects.toThrow("start once with --refill-members");
       (await claimDataDir({ ...options(3), refillMembers: true }))();
@@ -104,7 +104,7 @@ describe("claimDataDir()", () => {
       expect(JSON.parse(identity)).toEqual(JSON.parse(identityOf(2)));
     });
 
-    it("detects from the members' logs that a version 0.1.0 cluster has already run", async () => {
+    it("uses the members' logs to detect that a version 0.1.0 cluster has run before", async () => {
       await begin(1);
       writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1}\n');
       rmSync(`${dataDir}/store-1`, { recursive: true });
@@ -121,12 +121,12 @@ describe("claimDataDir()", () => {
     });
   });
 
-  it("remembers the last number of nodes, if the record has one", () => {
+  it("reuses the previous number of nodes if the cluster record has it", () => {
     writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1,"hasRun":true}\n');
     expect(readNodeCount(dataDir)).toBeUndefined();
-    recordRun(dataDir, 2);
+    recordSuccessfulStart(dataDir, 2);
     expect(readNodeCount(dataDir)).toBe(2);
-    recordRun(dataDir, 0);
+    recordSuccessfulStart(dataDir, 0);
     expect(readNodeCount(dataDir)).toBe(0);
     writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1,"nodes":-1}\n');
     expect(() => readNodeCount(dataDir)).toThrow("is not a valid cluster record of this version");

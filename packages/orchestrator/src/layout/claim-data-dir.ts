@@ -52,7 +52,7 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
       });
     }
     if (!existsSync(`${dataDir}/${IGNORE}`)) writeFileSync(`${dataDir}/${IGNORE}`, "*\n");
-    if (process.getuid?.() === 0) openToPods(dataDir);
+    if (process.getuid?.() === 0) makeTraversableByPods(dataDir);
     return release;
   } catch (error) {
     release();
@@ -71,7 +71,7 @@ function newNetwork(
  * Lets non-root pods traverse the folder to reach their own volumes. The rest of the folder stays
  * closed to these pods.
  */
-function openToPods(dataDir: string): void {
+function makeTraversableByPods(dataDir: string): void {
   mkdirSync(`${dataDir}/log`, { recursive: true });
   chmodSync(`${dataDir}/log`, 0o700);
   chmodSync(dataDir, 0o711);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { claimPodRange, rangeOf } from "./claim-pod-range.js";
 
-it("rangeOf() gives each port a unique range, below the ranges of fixed-port clusters", () => {
+it("rangeOf() maps each port to a unique pod range, below the ranges of clusters with fixed ports", () => {
   const ports = Array.from({ length: 32_256 }, (_, i) => 33_280 + i);
   const ranges = ports.map(rangeOf);
   expect(new Set(ranges).size).toBe(ranges.length);

@@ -67,7 +67,7 @@ export function parseRecord(text: string): ClusterRecord | undefined {
 }
 
 /** Records a successful start. Call it only when all members serve, so that a refused start changes nothing. */
-export function recordRun(dataDir: string, nodes: number): void {
+export function recordSuccessfulStart(dataDir: string, nodes: number): void {
   const record = readRecord(dataDir);
   if (!record || (record.hasRun === true && record.nodes === nodes)) return;
   writeRecord(dataDir, { ...record, nodes, hasRun: true });

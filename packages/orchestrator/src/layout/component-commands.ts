@@ -8,7 +8,7 @@ import { urlHost } from "@sagong/base";
 import { REVOCATIONS, STORE_CERTIFICATES } from "@sagong/client/pki";
 import { type ClusterLayout, HOST, type MemberLayout, type NodeLayout } from "./layout.js";
 
-export interface Part {
+export interface ComponentProcess {
   readonly name: string;
   /** Arguments of the `sagong` command. */
   readonly args: readonly string[];
@@ -20,7 +20,7 @@ export interface Part {
    * Other components that run in the same process, each with its own log. They stop after this
    * component. Sharing a process saves about 15 MB per component.
    */
-  readonly beside?: readonly Part[];
+  readonly beside?: readonly ComponentProcess[];
 }
 
 /**
@@ -52,8 +52,8 @@ export function processesOf(
   layout: ClusterLayout,
   /** Whether a component cannot share its process, for example because it needs namespaces. */
   isAlone: (name: string) => boolean = () => false,
-): readonly Part[] {
-  const parts = partsOf(layout);
+): readonly ComponentProcess[] {
+  const parts = componentsOf(layout);
   // If there are several nodes, each gets its own process, so that it can fail independently.
   const [node, ...otherNodes] = layout.nodes;
   const pairs = [
@@ -70,13 +70,13 @@ export function processesOf(
 }
 
 /** All components, in start order. */
-export function partsOf(layout: ClusterLayout): readonly Part[] {
-  const part = (name: string, args: readonly string[]): Part => ({
+export function componentsOf(layout: ClusterLayout): readonly ComponentProcess[] {
+  const part = (name: string, args: readonly string[]): ComponentProcess => ({
     name,
     args,
     logFile: join(layout.logDir, `${name}.log`),
   });
-  const holder = (name: string, args: readonly string[]): Part => ({
+  const holder = (name: string, args: readonly string[]): ComponentProcess => ({
     ...part(name, args),
     nodeFlags: OBJECT_HOLDER_FLAGS,
   });
@@ -98,7 +98,7 @@ export function partsOf(layout: ClusterLayout): readonly Part[] {
       `--service-cluster-ip-range=${layout.serviceIps}`,
       `--cert-dir=${layout.pkiDir}`,
       ...(layout.certSans.length === 0 ? [] : [`--cert-extra-sans=${layout.certSans.join(",")}`]),
-      `--kubeconfig=${ownKubeconfig(layout)}`,
+      `--kubeconfig=${localKubeconfig(layout)}`,
       ...(layout.machine === undefined ? [] : ["--share-keys"]),
       ...(layout.metricsFile === undefined ? [] : [`--metrics-file=${layout.metricsFile}`]),
       ...(layout.runtimeConfig === undefined ? [] : [`--runtime-config=${layout.runtimeConfig}`]),
@@ -150,7 +150,7 @@ export function componentFlags(
   layout: ClusterLayout,
   component: string,
 ): Readonly<Record<string, string>> {
-  const part = partsOf(layout).find(({ name }) => name === component);
+  const part = componentsOf(layout).find(({ name }) => name === component);
   return Object.fromEntries(
     (part?.args ?? []).slice(1).map((arg) => {
       const [, name = "", , value = "true"] = /^--([^=]+)(=(.*))?$/s.exec(arg) ?? [];
@@ -206,7 +206,7 @@ export function storeArgs(layout: ClusterLayout, member: MemberLayout): readonly
     "--initial-cluster-token=sagong",
     `--max-txn-ops=${MAX_TXN_OPS}`,
     ...(outer ? [`--listen-metrics-urls=${outer.metricsUrl}`, ...ELECTION_ARGS] : []),
-    ...(layout.isKept ? guardArgs(layout) : []),
+    ...(layout.isKept ? storeTlsArgs(layout) : []),
     `--experimental-transport=${layout.transport}`,
   ];
 }
@@ -245,7 +245,9 @@ function proxyArgs(layout: ClusterLayout): readonly string[] {
     `--proxy-mode=${layout.proxyMode}`,
     `--nodeport-addresses=${nodePortAddresses(layout)}`,
     ...(layout.podIps === undefined ? [] : [`--cluster-cidr=${layout.podIps}`]),
-    ...(ownRanges(layout).length === 0 ? [] : [`--own-addresses=${ownRanges(layout).join(",")}`]),
+    ...(serviceRangesToAdd(layout).length === 0
+      ? []
+      : [`--own-addresses=${serviceRangesToAdd(layout).join(",")}`]),
     ...(layout.masqueradesAll ? ["--masquerade-all"] : []),
     `--table-name=${proxyTable(layout)}`,
     "--cleanup-on-exit",
@@ -272,7 +274,7 @@ export function nodePortAddresses({ podIps }: ClusterLayout): string {
 }
 
 /** Ranges that the proxy must add to this machine. Not needed for loopback addresses, nor with nftables. */
-export function ownRanges(layout: ClusterLayout): readonly string[] {
+export function serviceRangesToAdd(layout: ClusterLayout): readonly string[] {
   const { podIps, proxyMode, serviceIps, loadBalancerIps } = layout;
   if (podIps === undefined || proxyMode !== "userspace") return [];
   return [serviceIps, loadBalancerIps].flatMap((ranges) => ranges.split(","));
@@ -290,7 +292,7 @@ export function proxyTable({ apiPort }: ClusterLayout): string {
  * Certificate flags of a store member: which clients and peers it trusts, and which may access the
  * control plane's keys.
  */
-function guardArgs(layout: ClusterLayout): readonly string[] {
+function storeTlsArgs(layout: ClusterLayout): readonly string[] {
   const revocations = join(layout.storePkiDir, REVOCATIONS);
   const { member } = STORE_CERTIFICATES;
   return [
@@ -364,7 +366,7 @@ function nodeArgs(layout: ClusterLayout, node: NodeLayout): readonly string[] {
 }
 
 /** Kubeconfig for this machine's own API server. `layout.kubeconfig` may lead to any API server that works. */
-export function ownKubeconfig(layout: ClusterLayout): string {
+export function localKubeconfig(layout: ClusterLayout): string {
   return layout.machine === undefined
     ? layout.kubeconfig
     : componentKubeconfig(layout, "apiserver");

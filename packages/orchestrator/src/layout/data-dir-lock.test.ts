@@ -36,7 +36,7 @@ describe("lockDataDir()", () => {
     lockDataDir(dataDir)();
   });
 
-  it("rejects a folder that was copied from a running cluster, and reports the copy as not in use", async () => {
+  it("refuses to lock a copy of a running cluster's folder, although the copy is not in use", async () => {
     const release = lockDataDir(dataDir);
     const copy = `${dataDir}-copy`;
     await cp(dataDir, copy, { recursive: true });

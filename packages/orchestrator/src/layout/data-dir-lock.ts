@@ -38,7 +38,7 @@ export interface ClusterProcess {
 export function lockDataDir(dataDir: string): () => void {
   const path = `${dataDir}/${LOCK}`;
   const own = `${path}.${process.pid}`;
-  writeFileSync(own, JSON.stringify(ownClaim(dataDir)));
+  writeFileSync(own, JSON.stringify(ownLockRecord(dataDir)));
   try {
     for (let tries = 0; tries < 2; tries++) {
       try {
@@ -47,7 +47,7 @@ export function lockDataDir(dataDir: string): () => void {
       } catch (error) {
         if (!hasCode(error, "EEXIST")) throw error;
       }
-      const original = copiedFrom(dataDir);
+      const original = findCopySource(dataDir);
       if (original !== undefined) {
         throw new ClusterError(
           `Cannot use data directory ${dataDir}: it was copied from ${original} while that cluster ran, so its files may not fit together; copy it again after \`sagong stop\`, or start with a backup: --restore-from`,
@@ -86,7 +86,7 @@ function updateLock(dataDir: string, state: Partial<Omit<ClusterProcess, "pid">>
   const path = `${dataDir}/${LOCK}`;
   if (clusterProcess(dataDir)?.pid !== process.pid) return;
   const own = `${path}.${process.pid}`;
-  writeFileSync(own, JSON.stringify({ ...ownClaim(dataDir), ...state }));
+  writeFileSync(own, JSON.stringify({ ...ownLockRecord(dataDir), ...state }));
   renameSync(own, path);
 }
 
@@ -123,15 +123,15 @@ export async function waitForRelease(
  */
 export function clusterProcess(dataDir: string): ClusterProcess | undefined {
   const lock = readLock(dataDir);
-  return lock && belongsTo(lock, dataDir) ? lock.process : undefined;
+  return lock && lockBelongsTo(lock, dataDir) ? lock.process : undefined;
 }
 
 /**
  * Returns the folder that this folder was copied from, if the original's process is still running.
  */
-function copiedFrom(dataDir: string): string | undefined {
+function findCopySource(dataDir: string): string | undefined {
   const lock = readLock(dataDir);
-  return lock && !belongsTo(lock, dataDir) ? lock.folder : undefined;
+  return lock && !lockBelongsTo(lock, dataDir) ? lock.folder : undefined;
 }
 
 interface Lock {
@@ -144,11 +144,11 @@ interface Lock {
   readonly inode?: string | undefined;
 }
 
-function belongsTo({ inode }: Lock, dataDir: string): boolean {
+function lockBelongsTo({ inode }: Lock, dataDir: string): boolean {
   return inode === undefined || inode === inodeOf(dataDir);
 }
 
-function ownClaim(dataDir: string): object {
+function ownLockRecord(dataDir: string): object {
   return { ...identifyProcess(process.pid), folder: resolve(dataDir), inode: inodeOf(dataDir) };
 }
 
@@ -172,13 +172,13 @@ function readLock(dataDir: string): Lock | undefined {
   if (typeof pid !== "number" || typeof startTime !== "string") return undefined;
   if (!isSameProcess({ pid, startTime })) return undefined;
   const [isReady, isStopping] = [value["isReady"] === true, value["isStopping"] === true];
-  const flags = textsOf(value["flags"]);
+  const flags = parseFlags(value["flags"]);
   const folder = "folder" in value ? String(value["folder"]) : undefined;
   const inode = "inode" in value ? String(value["inode"]) : undefined;
   return { process: { pid, isReady, isStopping, flags }, folder, inode };
 }
 
-function textsOf(value: unknown): ClusterProcess["flags"] {
+function parseFlags(value: unknown): ClusterProcess["flags"] {
   if (typeof value !== "object" || value === null) return undefined;
   return Object.fromEntries(Object.entries(value).map(([name, text]) => [name, String(text)]));
 }

@@ -13,7 +13,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("writeEnvironmentFile()", () => {
-  it("gives a shell and readEnvironmentFile() the same variables, whatever the folder's name", () => {
+  it("writes a file that a shell and readEnvironmentFile() read alike, for any folder name", () => {
     const dataDir = `${folder}/it's "$HOME" \\ here`;
     mkdirSync(dataDir);
     const layout = clusterLayout({

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { clusterLayout } from "./layout.js";
 import { portsOf } from "./ports.js";
 import { hostNetwork } from "./network.js";
-import { partsOf, processesOf } from "./component-commands.js";
+import { componentsOf, processesOf } from "./component-commands.js";
 
 const options = {
   dataDir: "/d",
@@ -28,12 +28,12 @@ describe("clusterLayout()", () => {
   });
 
   it("passes the transport to the members and the API server", () => {
-    const parts = partsOf(clusterLayout({ ...options, transport: "grpc-js" }));
+    const parts = componentsOf(clusterLayout({ ...options, transport: "grpc-js" }));
     const told = parts.filter(({ args }) => args.includes("--experimental-transport=grpc-js"));
     expect(told.map(({ name }) => name)).toEqual(["store-1", "store-2", "store-3", "apiserver"]);
   });
 
-  it("groups components into shared processes, and separates multiple nodes", () => {
+  it("groups components into shared processes, but runs multiple nodes in separate processes", () => {
     const names = (nodes: number, isAlone?: (name: string) => boolean) =>
       processesOf(clusterLayout({ ...options, members: 1, nodes }), isAlone).map((part) =>
         [part, ...(part.beside ?? [])].map(({ name }) => name).join("+"),
@@ -44,7 +44,7 @@ describe("clusterLayout()", () => {
     expect(names(1, (name) => name === "node-1")).toEqual([...shared, "proxy", "node-1"]);
   });
 
-  it("adds the offset to every port and never uses one twice", () => {
+  it("adds the port offset to every port, and never uses a port twice", () => {
     const plain = portsOf(clusterLayout({ ...options, members: 5, nodes: 20 }));
     const moved = portsOf(clusterLayout({ ...options, members: 5, nodes: 20, portOffset: 7 }));
     expect(moved.map(({ port }) => port - 7)).toEqual(plain.map(({ port }) => port));
@@ -62,10 +62,10 @@ describe("clusterLayout()", () => {
     const older = clusterLayout({ ...options, portOffset: 7 });
     expect([older.serviceIps, older.loadBalancerIps]).toEqual(["10.96.0.0/16", "127.71.64.0/18"]);
     const flag = "--service-cluster-ip-range=127.71.128.0/17";
-    expect(partsOf(layout).some(({ args }) => args.includes(flag))).toBe(true);
+    expect(componentsOf(layout).some(({ args }) => args.includes(flag))).toBe(true);
   });
 
-  it("shares no port or range between offsets that differ by thousands", () => {
+  it("gives clusters distinct ports and IP ranges if their offsets differ by multiples of 1000", () => {
     const taken = new Set<string>();
     for (let portOffset = 0; portOffset <= 50_000; portOffset += 1_000) {
       const network = hostNetwork(portOffset);
@@ -79,7 +79,7 @@ describe("clusterLayout()", () => {
     }
   });
 
-  it("keeps the ports in the kubeconfig of a folder from an earlier release", () => {
+  it("keeps the API server's port for a folder that an earlier release created", () => {
     const { isSpread: _isSpread, ...network } = hostNetwork(7_000);
     const [older, made] = [network, hostNetwork(7_000)].map(
       (one) => clusterLayout({ ...options, portOffset: 7_000, network: one }).apiUrl,

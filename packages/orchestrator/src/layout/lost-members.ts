@@ -16,7 +16,7 @@ export interface ClusterFolder {
 /** A member's write-ahead log, which is created at the member's first start. */
 const LOG = join("member", "log");
 
-function namesOf(dataDir: string): readonly string[] {
+function memberNamesOf(dataDir: string): readonly string[] {
   const members = readRecord(dataDir)?.members ?? 0;
   return Array.from({ length: members }, (_, i) => `store-${i + 1}`);
 }
@@ -30,8 +30,8 @@ export function hasRun(dataDir: string): boolean {
 /** Names of the members without data; empty if the cluster has not run yet. */
 export function findMembersWithoutData(dataDir: string): readonly string[] {
   if (!hasRun(dataDir)) return [];
-  return namesOf(dataDir).filter(
-    (name) => !existsSync(join(dataDir, name, LOG)) || !existsSync(identityOf(dataDir, name)),
+  return memberNamesOf(dataDir).filter(
+    (name) => !existsSync(join(dataDir, name, LOG)) || !existsSync(identityPathOf(dataDir, name)),
   );
 }
 
@@ -41,13 +41,13 @@ export function findMembersWithoutData(dataDir: string): readonly string[] {
  * identity file lists these ids (kv/src/cluster/data-dir.ts).
  */
 export function restoreIdentities(dataDir: string, lost: readonly string[]): void {
-  const survivor = namesOf(dataDir).find((name) => !lost.includes(name)) ?? "";
-  const text = readFileSync(identityOf(dataDir, survivor), "utf8");
+  const survivor = memberNamesOf(dataDir).find((name) => !lost.includes(name)) ?? "";
+  const text = readFileSync(identityPathOf(dataDir, survivor), "utf8");
   for (const name of lost) {
     const record = identityFrom(text, name);
     if (record === undefined) continue; // The member itself reports that it is not part of the cluster.
     mkdirSync(join(dataDir, name, "member"), { recursive: true, mode: 0o700 });
-    writeFileSync(identityOf(dataDir, name), record, { mode: 0o600 });
+    writeFileSync(identityPathOf(dataDir, name), record, { mode: 0o600 });
   }
 }
 
@@ -61,7 +61,7 @@ function identityFrom(survivorIdentity: string, name: string): string | undefine
   return self && JSON.stringify({ ...value, memberId: self.id, rejoinPoint: undefined });
 }
 
-function identityOf(dataDir: string, name: string): string {
+function identityPathOf(dataDir: string, name: string): string {
   return join(dataDir, name, "member", "identity.json");
 }
 
@@ -81,8 +81,8 @@ function hasLogs(dataDir: string): boolean {
  * Returns why a component in a running cluster must not restart with the remaining data. Returns
  * undefined if a restart is safe.
  */
-export function lossOf(place: ClusterFolder, part: string): string | undefined {
-  if (isLost(place)) return `the data in ${place.dataDir} was removed`;
+export function whyRestartUnsafe(place: ClusterFolder, part: string): string | undefined {
+  if (isClusterDataLost(place)) return `the data in ${place.dataDir} was removed`;
   return findMembersWithoutData(place.dataDir).includes(part)
     ? describeLoss(place, [part])
     : undefined;
@@ -92,7 +92,7 @@ export function lossOf(place: ClusterFolder, part: string): string | undefined {
  * Whether the whole folder was removed, or a majority of members lost their data, while the cluster
  * was running.
  */
-export function isLost({ dataDir, members }: ClusterFolder): boolean {
+export function isClusterDataLost({ dataDir, members }: ClusterFolder): boolean {
   return !existsSync(recordPath(dataDir)) || findMembersWithoutData(dataDir).length > members / 2;
 }
 

@@ -1,8 +1,8 @@
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
 import { findUnroutedRanges } from "./machine-address.js";
 
-describe.skipIf(!canMakeNetworks())("findUnroutedRanges()", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("findUnroutedRanges()", () => {
   it("returns the ranges to which the machine has no route, for each IP family", async () => {
     const ranges = ["10.96.0.0/16", "fd00:96::/112", "fd00:198::/112"];
     const network = await NetworkNamespace.open();

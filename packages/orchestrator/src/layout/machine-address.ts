@@ -4,7 +4,7 @@
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
-import { withToolPath } from "@sagong/base/real";
+import { envWithToolPath } from "@sagong/base/real";
 import { ClusterError } from "./options.js";
 
 /**
@@ -20,7 +20,7 @@ export function machineAddress(wanted: string | undefined): string {
   }
   const address = defaultAddress();
   if (address !== undefined) return address;
-  const known = outerAddresses().map((one) => one.address);
+  const known = externalAddresses().map((one) => one.address);
   const remedy =
     known.length === 0
       ? "it has only loopback addresses; connect it to a network, or start a cluster for this machine alone with `sagong start`"
@@ -31,7 +31,7 @@ export function machineAddress(wanted: string | undefined): string {
 }
 
 export function hasAddress(wanted: string): boolean {
-  return outerAddresses().some(({ address }) => address === wanted);
+  return externalAddresses().some(({ address }) => address === wanted);
 }
 
 /**
@@ -41,14 +41,14 @@ export function hasAddress(wanted: string): boolean {
 export function isAssigned(address: string): boolean {
   if (hasAddress(address)) return true;
   const words = ["-oneline", "address", "show", "to", address];
-  const { status, stdout } = spawnSync("ip", words, { encoding: "utf8", env: withToolPath() });
+  const { status, stdout } = spawnSync("ip", words, { encoding: "utf8", env: envWithToolPath() });
   return status !== 0 || stdout !== ""; // Only a clear answer counts as a loss.
 }
 
 /** This machine's addresses, for a message. */
 export function availableAddresses(): string {
   return (
-    outerAddresses()
+    externalAddresses()
       .map(({ address }) => address)
       .join(", ") || "only loopback addresses"
   );
@@ -56,7 +56,7 @@ export function availableAddresses(): string {
 
 /** This machine's address on its default route. Undefined if it has no default route. */
 export function defaultAddress(): string | undefined {
-  const outer = outerAddresses();
+  const outer = externalAddresses();
   for (const family of ["IPv4", "IPv6"] as const) {
     const device = defaultDevice(family);
     const found = outer.find((one) => one.name === device && one.family === family);
@@ -77,13 +77,16 @@ export function findUnroutedRanges(
   return ranges.filter((range) => {
     const [address = ""] = range.split("/");
     const [program, ...words] = [...entrance, "ip", "route", "get", address];
-    const { status, stderr } = spawnSync(program, words, { encoding: "utf8", env: withToolPath() });
+    const { status, stderr } = spawnSync(program, words, {
+      encoding: "utf8",
+      env: envWithToolPath(),
+    });
     return status !== 0 && stderr.includes("unreachable");
   });
 }
 
 /** This machine's addresses that other machines and pods may reach. */
-function outerAddresses(): readonly {
+function externalAddresses(): readonly {
   readonly name: string;
   readonly address: string;
   readonly family: "IPv4" | "IPv6";
@@ -98,7 +101,7 @@ function outerAddresses(): readonly {
 /** Network device of the default route; undefined if there is no default route. */
 function defaultDevice(family: "IPv4" | "IPv6"): string | undefined {
   const words = [family === "IPv4" ? "-4" : "-6", "-json", "route", "show", "default"];
-  const said = execFileSync("ip", words, { encoding: "utf8", env: withToolPath() });
+  const said = execFileSync("ip", words, { encoding: "utf8", env: envWithToolPath() });
   // The JSON format is defined by iproute2.
   const routes = JSON.parse(said || "[]") as readonly {
     readonly dev?: string;

@@ -55,7 +55,7 @@ export function peerUrlOf(address: string): string {
 }
 
 /** URL of this machine's own API server. `apiUrl` leads to any API server that works. */
-export function ownServerOf({ address, apiPort }: ClusterLayout): string {
+export function localApiServerUrl({ address, apiPort }: ClusterLayout): string {
   return urlOf(address, apiPort);
 }
 
@@ -63,7 +63,7 @@ export function ownServerOf({ address, apiPort }: ClusterLayout): string {
 export function joinServerOf(layout: ClusterLayout): string {
   const { controlPlaneEndpoint } = layout;
   return controlPlaneEndpoint === undefined
-    ? ownServerOf(layout)
+    ? localApiServerUrl(layout)
     : `https://${controlPlaneEndpoint}`;
 }
 

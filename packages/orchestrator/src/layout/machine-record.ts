@@ -56,8 +56,8 @@ export function readMachine(value: unknown): MachineRecord | undefined {
     standing,
     initialCluster,
     storeEndpoints: endpoints.map(String),
-    apiServerArgs: textsOf(value["apiServerArgs"]),
-    certSans: textsOf(value["certSans"]),
+    apiServerArgs: toStringArray(value["apiServerArgs"]),
+    certSans: toStringArray(value["certSans"]),
     controlPlaneEndpoint: typeof endpoint === "string" ? endpoint : undefined,
     backups: readSchedule(value["backups"]),
     isAlone: value["isAlone"] === true ? true : undefined,
@@ -65,6 +65,6 @@ export function readMachine(value: unknown): MachineRecord | undefined {
   };
 }
 
-function textsOf(value: unknown): readonly string[] | undefined {
+function toStringArray(value: unknown): readonly string[] | undefined {
   return Array.isArray(value) ? value.map(String) : undefined;
 }

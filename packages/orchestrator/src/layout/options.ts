@@ -72,8 +72,8 @@ export function checkClusterOptions(
   if (!MEMBER_COUNTS.includes(options.members)) {
     throw new ClusterError(`--members ${options.members}: expected 1, 3 or 5`);
   }
-  checkWhole("--nodes", options.nodes, NODES_MAX);
-  checkWhole("--port-offset", options.portOffset, PORT_OFFSET_MAX);
+  checkIntegerFlag("--nodes", options.nodes, NODES_MAX);
+  checkIntegerFlag("--port-offset", options.portOffset, PORT_OFFSET_MAX);
   const { runtimeConfig, schedulerConfig } = options;
   try {
     if (runtimeConfig !== undefined) servedKinds(runtimeConfig);
@@ -89,15 +89,15 @@ export function checkClusterOptions(
 }
 
 export function isNodeCount(value: unknown): value is number {
-  return typeof value === "number" && isWhole(value, NODES_MAX);
+  return typeof value === "number" && isIntegerUpTo(value, NODES_MAX);
 }
 
-function isWhole(value: number, max: number): boolean {
+function isIntegerUpTo(value: number, max: number): boolean {
   return Number.isInteger(value) && value >= 0 && value <= max;
 }
 
-function checkWhole(flag: string, value: number, max: number): void {
-  if (!isWhole(value, max)) {
+function checkIntegerFlag(flag: string, value: number, max: number): void {
+  if (!isIntegerUpTo(value, max)) {
     throw new ClusterError(`${flag} ${value}: expected a whole number from 0 to ${max}`);
   }
 }

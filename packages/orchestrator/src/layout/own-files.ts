@@ -25,9 +25,11 @@ export type FolderKind = "cluster" | "machine" | "node";
 const RECORDS = /^(?:cluster|container|membership)\.json$/;
 const OF_CLUSTER = String.raw`cluster\.json|lock(?:\.\d+|\.record)?|env|kubeconfig|pki|log|store-\d+(?:\.restored|\.before-restore(?:-\d+)?)?(?:\.restoring)?`;
 const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
-  cluster: names(String.raw`${OF_CLUSTER}|container\.json|node-\d+|dev-projects`),
-  machine: names(String.raw`${OF_CLUSTER}|node|backups|metrics\.prom|servers\.json|snapshot\.db`),
-  node: names(
+  cluster: fileNamePattern(String.raw`${OF_CLUSTER}|container\.json|node-\d+|dev-projects`),
+  machine: fileNamePattern(
+    String.raw`${OF_CLUSTER}|node|backups|metrics\.prom|servers\.json|snapshot\.db`,
+  ),
+  node: fileNamePattern(
     String.raw`(?:membership|servers|routes|devices|csi-volumes)\.json|lock(?:\.\d+)?|kubeconfig|serving\.(?:crt|key)|` +
       "cni|runtime|pods|logs|images|volumes|plugins|plugins_registry|device-plugins|pod-check",
   ),
@@ -53,17 +55,17 @@ const FOREIGN_LIST = ".sagong-keeps";
 /** macOS creates this file in every folder that is opened in Finder. */
 const FINDER = ".DS_Store";
 
-function names(pattern: string): RegExp {
+function fileNamePattern(pattern: string): RegExp {
   return new RegExp(String.raw`^(?:${pattern})(?:\.tmp)?$`);
 }
 
 /** Returns the names in a data folder that Sagong made. */
 export function listOwnEntries(dataDir: string, kind: FolderKind): readonly string[] {
-  const listed = readForeignList(dataDir);
+  const listed = readUserFileList(dataDir);
   const all = readdirSync(dataDir);
   const isOwn = (name: string): boolean =>
     name === FOREIGN_LIST ||
-    (!listed.includes(name) && (OWN_NAMES[kind].test(name) || hasOwnText(dataDir, name)));
+    (!listed.includes(name) && (OWN_NAMES[kind].test(name) || hasExpectedContent(dataDir, name)));
   const others = all.filter((name) => !isOwn(name));
   // Earlier versions wrote no mark. An unmarked folder counts as Sagong's if there is no sign of
   // user files.
@@ -99,16 +101,16 @@ export function removeOwnFiles(dataDir: string, kind: FolderKind): readonly stri
  * Records all current entries of the folder as the user's. A new cluster can then be created next
  * to them.
  */
-export function keepPresentFiles(dataDir: string): void {
+export function recordUserFiles(dataDir: string): void {
   const present = existsSync(dataDir) ? readdirSync(dataDir) : [];
   if (present.length === 0 || present.includes(FOREIGN_LIST)) return;
-  const foreign = present.filter((name) => !hasOwnText(dataDir, name));
+  const foreign = present.filter((name) => !hasExpectedContent(dataDir, name));
   if (foreign.length > 0) writeFileSync(join(dataDir, FOREIGN_LIST), `${foreign.join("\n")}\n`);
 }
 
 /** Returns the entries that prevent a new cluster from using the folder. */
 export function listUnexpectedEntries(dataDir: string): readonly string[] {
-  const expected = new Set([".gitignore", FOREIGN_LIST, ...readForeignList(dataDir)]);
+  const expected = new Set([".gitignore", FOREIGN_LIST, ...readUserFileList(dataDir)]);
   return existsSync(dataDir) ? readdirSync(dataDir).filter((name) => !expected.has(name)) : [];
 }
 
@@ -144,12 +146,12 @@ export function emptyDevFolder(
     if (!kept.includes(entry)) removeFolder(join(part, entry));
 }
 
-function hasOwnText(dataDir: string, name: string): boolean {
+function hasExpectedContent(dataDir: string, name: string): boolean {
   const [path, text] = [join(dataDir, name), OWN_TEXTS.get(name)];
   return text !== undefined && lstatSync(path).isFile() && readFileSync(path, "utf8") === text;
 }
 
-function readForeignList(dataDir: string): readonly string[] {
+function readUserFileList(dataDir: string): readonly string[] {
   const path = join(dataDir, FOREIGN_LIST);
   return existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
 }

@@ -10,7 +10,10 @@ it.each([
   ["a program with the capability to bind them", "1024\n", "0000000000000400", false],
   ["root", "1024\n", "000001ffffffffff", false],
   ["another operating system", "", "", false],
-])("privilegedPortCommand() of %s", (_, first, rights, isNeeded) => {
-  const command = "sysctl -w net.ipv4.ip_unprivileged_port_start=80";
-  expect(commandFor(first, rights)).toBe(isNeeded ? command : undefined);
-});
+])(
+  "privilegedPortCommand() suggests a sysctl command only if it is needed: %s",
+  (_, first, rights, isNeeded) => {
+    const command = "sysctl -w net.ipv4.ip_unprivileged_port_start=80";
+    expect(commandFor(first, rights)).toBe(isNeeded ? command : undefined);
+  },
+);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { claimDataDir } from "./claim-data-dir.js";
-import { claimDevFolder, emptyDevFolder, keepPresentFiles, removeOwnFiles } from "./own-files.js";
+import { claimDevFolder, emptyDevFolder, recordUserFiles, removeOwnFiles } from "./own-files.js";
 import { removeDataDir } from "./remove-data-dir.js";
 
 let dir: string;
@@ -43,7 +43,7 @@ it("removeDataDir() keeps folders that do not hold a single-machine cluster", as
   expect(() => removeDataDir(machine)).toThrow("it belongs to machine a of a control plane");
 });
 
-function make(...paths: readonly string[]): void {
+function createFiles(...paths: readonly string[]): void {
   for (const path of paths) {
     mkdirSync(dirname(`${dataDir}/${path}`), { recursive: true });
     writeFileSync(`${dataDir}/${path}`, "text");
@@ -56,7 +56,11 @@ it("removeDataDir() keeps the user's files, and a new cluster can start beside t
   (await claimDataDir({ dataDir, members: 1 }))();
   claimDevFolder(dataDir, "volumes");
   const users = [".gitignore", "app.yaml", "dev", "lock.json", "node", "snapshot.db"];
-  make(...OF_CLUSTER, "volumes/db/a", ...users.map((one) => (one === "dev" ? "dev/a" : one)));
+  createFiles(
+    ...OF_CLUSTER,
+    "volumes/db/a",
+    ...users.map((one) => (one === "dev" ? "dev/a" : one)),
+  );
   expect(() => emptyDevFolder(dataDir, "dev", "a")).toThrow("move the folder away");
   for (let round = 0; round < 2; round++) {
     removeDataDir(dataDir);
@@ -68,15 +72,15 @@ it("removeDataDir() keeps the user's files, and a new cluster can start beside t
 
 it("removeDataDir() deletes the unmarked folders that earlier versions made", async () => {
   (await claimDataDir({ dataDir, members: 1 }))();
-  make(...OF_CLUSTER, "dev/web/0/a", "volumes/db/a", "store-1.before-restore-2/a");
+  createFiles(...OF_CLUSTER, "dev/web/0/a", "volumes/db/a", "store-1.before-restore-2/a");
   removeDataDir(dataDir);
   expect(existsSync(dataDir)).toBe(false);
 });
 
-it("removeOwnFiles() keeps files that were in a node's folder before it joined", () => {
-  make("images/holiday.jpg", "package.json");
-  keepPresentFiles(dataDir);
-  make("membership.json", "kubeconfig", "runtime/a", "volumes/pvc-1/a", "notes.txt");
+it("removeOwnFiles() keeps files that were in a node's folder before the node joined", () => {
+  createFiles("images/holiday.jpg", "package.json");
+  recordUserFiles(dataDir);
+  createFiles("membership.json", "kubeconfig", "runtime/a", "volumes/pvc-1/a", "notes.txt");
   expect(removeOwnFiles(dataDir, "node").toSorted()).toEqual([
     "images",
     "notes.txt",

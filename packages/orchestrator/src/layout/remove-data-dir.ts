@@ -2,13 +2,13 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { signalProcess } from "@sagong/base/real";
-import { findLeftContainers } from "@sagong/node/runtime";
+import { findLeftoverContainers } from "@sagong/node/runtime";
 import { readRecord } from "./cluster-record.js";
 import { isInUse } from "./data-dir-lock.js";
 import { nodeFolder } from "./layout.js";
 import { ClusterError } from "./options.js";
 import {
-  keepPresentFiles,
+  recordUserFiles,
   listOwnEntries,
   removeOwnFiles,
   listUnexpectedEntries,
@@ -42,18 +42,18 @@ export function removeDataDir(dataDir: string): void {
       `a killed cluster has left ${mounted} mounted; run \`sagong start\` once, which cleans up`,
     );
   }
-  if (process.platform === "linux" && process.getuid?.() !== 0) killLeftContainers(dataDir);
+  if (process.platform === "linux" && process.getuid?.() !== 0) killLeftoverContainers(dataDir);
   removeOwnFiles(dataDir, "cluster");
-  keepPresentFiles(dataDir);
+  recordUserFiles(dataDir);
 }
 
 /**
  * Kills leftover rootless containers. Their mounts live in a namespace, which disappears when its
  * last process exits.
  */
-function killLeftContainers(dataDir: string): void {
+function killLeftoverContainers(dataDir: string): void {
   for (const name of readdirSync(dataDir).filter((one) => nodeFolder(dataDir, one)))
-    for (const pid of findLeftContainers(join(dataDir, name))) signalProcess(pid, "SIGKILL");
+    for (const pid of findLeftoverContainers(join(dataDir, name))) signalProcess(pid, "SIGKILL");
 }
 
 /** proc(5): the fifth field is the mount point, with spaces as `\040`. */

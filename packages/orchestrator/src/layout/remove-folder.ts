@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
-import { newUserNamespace } from "@sagong/node/runtime";
+import { unshareCommand } from "@sagong/node/runtime";
 
 /**
  * Deletes a folder, even if it holds files owned by container users. Without root, deleting these
@@ -12,7 +12,7 @@ export function removeFolder(folder: string): void {
     rmSync(folder, { recursive: true, force: true });
   } catch (error) {
     if (process.platform !== "linux" || process.getuid?.() === 0) throw error;
-    const [program, ...words] = [...newUserNamespace(), "rm", "-rf", "--", folder];
+    const [program, ...words] = [...unshareCommand(), "rm", "-rf", "--", folder];
     if (spawnSync(program, words, { stdio: "ignore" }).status !== 0) throw error;
   }
 }

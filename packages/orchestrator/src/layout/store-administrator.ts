@@ -5,7 +5,7 @@ import { STORE_CERTIFICATES } from "@sagong/client/pki";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 
 /** Returns the certificates that an administrator uses to connect to a cluster's store. */
-export function storeAdministrator(storePkiDir: string): {
+export function storeAdminCertificates(storePkiDir: string): {
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
@@ -32,7 +32,7 @@ export function connectStoreAdmin(
   endpoints: readonly string[],
   { storePkiDir, clock, patience = TIMEOUTS }: StoreAccess,
 ): EtcdClient {
-  const tls = storeAdministrator(storePkiDir);
+  const tls = storeAdminCertificates(storePkiDir);
   return createEtcdClient({ endpoints, tls, patience }, { clock });
 }
 

@@ -12,9 +12,9 @@ import {
   renewKubeconfig,
   writeKubeconfig,
 } from "@sagong/client/pki";
-import { componentKubeconfig, ownKubeconfig } from "./component-commands.js";
+import { componentKubeconfig, localKubeconfig } from "./component-commands.js";
 import { type ClusterLayout, HOST } from "./layout.js";
-import { ownServerOf } from "./machine-layout.js";
+import { localApiServerUrl } from "./machine-layout.js";
 
 const CONTROL_PLANE = ["controller-manager", "scheduler", "dns", "ingress", "proxy"] as const;
 /**
@@ -45,7 +45,7 @@ export async function writeKubeconfigs(
   const access = { server, ca: pki.ca, user: "kubernetes-admin", pair: admin };
   renewKubeconfig(layout.kubeconfig, access, { say });
   if (layout.machine !== undefined) {
-    writeKubeconfig(ownKubeconfig(layout), { ...access, server: ownServerOf(layout) });
+    writeKubeconfig(localKubeconfig(layout), { ...access, server: localApiServerUrl(layout) });
   }
   for (const name of CONTROL_PLANE) {
     const user = `system:kube-${name}`;

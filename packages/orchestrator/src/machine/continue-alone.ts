@@ -20,7 +20,7 @@ import { findReachableMembers } from "./control-plane-admin.js";
  * The machine's store must be stopped. Rejects with `ClusterError` if another machine still
  * answers.
  */
-export async function continueAlone(
+export async function continueAsSoleMember(
   dataDir: string,
   { clock, say }: { readonly clock: Clock; readonly say: (sentence: string) => void },
 ): Promise<void> {

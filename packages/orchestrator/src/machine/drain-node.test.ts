@@ -1,7 +1,7 @@
 import { NODES, PODS } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
-import { elapse, openMemoryCluster } from "@sagong/insight/fork";
+import { advanceClock, openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { drainNode } from "./drain-node.js";
 
@@ -24,10 +24,10 @@ it("drainNode() deletes the pods of a machine that disappears during the drain",
   const said: string[] = [];
   const say = (sentence: string): void => void said.push(sentence);
   const done = drainNode({ name: "c", timeoutMs: 300_000 }, { client, clock, signal, say });
-  await elapse(clock, 10_000);
+  await advanceClock(clock, 10_000);
   expect((await client.list(PODS)).items).toHaveLength(1);
   await client.update(NODES, node("Unknown"), { subresource: "status" });
-  await elapse(clock, 1_000);
+  await advanceClock(clock, 1_000);
   await done;
   expect((await client.list(PODS)).items).toEqual([]);
   expect(said).toEqual(["c does not answer: deleting its pods without waiting for their end"]);

@@ -8,13 +8,13 @@ import type { StepDependencies } from "../step-dependencies.js";
 import { deletePod } from "./drain-node.js";
 import { describeStrandedClaims } from "./left-claims.js";
 import { CONTROL_PLANE_LABEL } from "./machine-messages.js";
-import { forgetMachine } from "./remove-machine.js";
+import { deregisterMachine } from "./remove-machine.js";
 
 /**
  * Keeps nodes that are not part of the control plane. Safe to repeat after an interruption, in
  * which case the garbage collector deletes any leftover pods.
  */
-export async function forgetMachines(
+export async function removeOtherMachines(
   own: string,
   { client, say }: Pick<StepDependencies, "say"> & { readonly client: ObjectClient },
 ): Promise<void> {
@@ -23,7 +23,7 @@ export async function forgetMachines(
   for (const node of items) {
     const { name, labels } = node.metadata;
     if (name === own || labels?.[CONTROL_PLANE_LABEL] === undefined) continue;
-    await forgetMachine({ name, node }, { client, say });
+    await deregisterMachine({ name, node }, { client, say });
     lost.add(name);
     say(`${name} is no longer part of the cluster; it can join again with an empty folder`);
   }

@@ -45,7 +45,7 @@ export async function addMember(
   }
   if (own) return initialCluster(members, { name, peerUrl });
   const request = MemberAddRequest.create({ peerUrls: [peerUrl], isLearner: true });
-  const added = await retryRefusals(
+  const added = await retryTransientErrors(
     { action: "join", obstacle: "the store does not accept the new member" },
     () => client.call(memberAdd, request),
     dependencies,
@@ -59,7 +59,7 @@ export async function promoteMember(
   peerUrl: string,
   dependencies: StepDependencies,
 ): Promise<void> {
-  await retryRefusals(
+  await retryTransientErrors(
     { action: "join", obstacle: "the new store member cannot vote yet" },
     async () => {
       const { members } = await client.memberList();
@@ -83,7 +83,7 @@ export async function moveMember(
   { name, peerUrl }: { readonly name: string; readonly peerUrl: string },
   dependencies: StepDependencies,
 ): Promise<void> {
-  await retryRefusals(
+  await retryTransientErrors(
     { action: "start", obstacle: `the store does not accept the new address of ${name}` },
     async () => {
       const { members } = await client.memberList();
@@ -109,7 +109,7 @@ function initialCluster(
 }
 
 /** Retries `attempt` while the store refuses for a temporary reason. */
-async function retryRefusals<T>(
+async function retryTransientErrors<T>(
   { action, obstacle }: { readonly action: string; readonly obstacle: string },
   attempt: () => Promise<T>,
   { clock, signal, say }: StepDependencies,

@@ -27,7 +27,7 @@ export const CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
 
 export type Note = keyof typeof NOTES;
 
-export function noteOf(node: Node | undefined, note: Note): string | undefined {
+export function readMachineAnnotation(node: Node | undefined, note: Note): string | undefined {
   return node?.metadata.annotations?.[NOTES[note]];
 }
 
@@ -48,7 +48,7 @@ export const REVOKED_CERTIFICATES = {
 } as const;
 
 export function certificatesOf(node: Node | undefined): readonly string[] {
-  return noteOf(node, "certificates")?.split(",") ?? [];
+  return readMachineAnnotation(node, "certificates")?.split(",") ?? [];
 }
 
 export function wasRemoved(removed: ConfigMap | undefined, machineId: string): boolean {

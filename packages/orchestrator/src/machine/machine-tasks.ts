@@ -11,7 +11,7 @@ import {
   certificatesOf,
   CONTROL_PLANE_LABEL,
   type Note,
-  noteOf,
+  readMachineAnnotation,
   NOTES,
   annotationsPatch,
   REMOVED_MACHINES,
@@ -88,7 +88,7 @@ export class MachineTasks {
         this.#resolveChecked();
         if (isRemoved) return;
       } catch (error) {
-        if (isCertificateRevoked(error)) return this.#endRemoved();
+        if (isCertificateRevoked(error)) return this.#handleRemoval();
         logger.debug("cannot reach the cluster", { error: errorText(error) });
       }
       await sleep(clock, POLL_MS, signal);
@@ -102,10 +102,10 @@ export class MachineTasks {
     const { signal } = this.#closing;
     await this.#revoke();
     const node = await ifFound(client.get(NODES, { name }, { signal }));
-    if (!node || noteOf(node, "machine") !== machineId) {
+    if (!node || readMachineAnnotation(node, "machine") !== machineId) {
       const removed = await ifFound(client.get(CONFIG_MAPS, REMOVED_MACHINES, { signal }));
       if (wasRemoved(removed, machineId)) {
-        this.#endRemoved();
+        this.#handleRemoval();
         return true;
       }
       if (node) await this.#register();
@@ -127,7 +127,7 @@ export class MachineTasks {
     revoke(Object.keys(revoked?.data ?? {}));
   }
 
-  #endRemoved(): void {
+  #handleRemoval(): void {
     const { nodeName: name, isControlPlane, dataDir } = this.#options;
     const again = isControlPlane ? "join --control-plane" : "join";
     this.#remove(
@@ -148,13 +148,16 @@ export class MachineTasks {
 
   async #handleRequests(node: Node): Promise<void> {
     const { restart, leave, logger } = this.#dependencies;
-    const [leaves, restarts] = [noteOf(node, "leave"), noteOf(node, "restart")];
-    if (leaves !== undefined && noteOf(node, "left") !== leaves) {
+    const [leaves, restarts] = [
+      readMachineAnnotation(node, "leave"),
+      readMachineAnnotation(node, "restart"),
+    ];
+    if (leaves !== undefined && readMachineAnnotation(node, "left") !== leaves) {
       logger.info("leaving the cluster");
       await leave();
       await this.#annotate(node, { left: leaves });
     }
-    const isDone = noteOf(node, "restarted") === restarts;
+    const isDone = readMachineAnnotation(node, "restarted") === restarts;
     if (restarts === undefined || isDone || hasReportedFailure(node, restarts)) return;
     try {
       if (!restart)
@@ -205,5 +208,5 @@ export class MachineTasks {
 
 /** Whether the machine has already reported that this restart failed. */
 function hasReportedFailure(node: Node, restart: string): boolean {
-  return noteOf(node, "restartFailed")?.startsWith(`${restart} `) ?? false;
+  return readMachineAnnotation(node, "restartFailed")?.startsWith(`${restart} `) ?? false;
 }

@@ -1,13 +1,15 @@
 import { expect, it } from "vitest";
-import { majorityText } from "./majority-watch.js";
+import { lostQuorumMessage } from "./majority-watch.js";
 
-it("majorityText() names the missing machines, and says how to continue without them", () => {
+it("lostQuorumMessage() names the missing machines, and says how to continue without them", () => {
   const members = ["a", "b", "c"].map((name, i) => ({
     name,
     peerUrls: [`https://10.0.0.${i + 1}:2380`],
     isLearner: false,
   }));
-  expect(majorityText(members, { missing: members.slice(1).toReversed(), command: "init" })).toBe(
+  expect(
+    lostQuorumMessage(members, { missing: members.slice(1).toReversed(), command: "init" }),
+  ).toBe(
     "Waiting for b (10.0.0.2) and c (10.0.0.3): the control plane needs 2 of its 3 machines. Start them, or check the network to them. " +
       "If they are lost for good, stop this machine and continue with it alone: sagong init --force-new-cluster",
   );

@@ -15,7 +15,7 @@ const POLL_MS = 5_000;
 const ANSWER_MS = 2_000;
 
 /** Starts watching this machine's store member. Returns the function that stops the watch. */
-export function watchMajority(
+export function watchQuorum(
   { members: [own], storePkiDir, machine = "", hasRun }: ClusterLayout,
   { clock, logger, say }: MajorityWatchDependencies,
 ): () => Promise<void> {
@@ -35,7 +35,7 @@ export function watchMajority(
     const answering = await findReachableMembers(others, { storePkiDir, clock });
     const missing = others.filter((member) => !answering.includes(member));
     const command = hasRun ? "join" : "init";
-    return missing.length === 0 ? undefined : majorityText(members, { missing, command });
+    return missing.length === 0 ? undefined : lostQuorumMessage(members, { missing, command });
   };
   const watch = async (): Promise<void> => {
     let last: string | undefined;
@@ -65,7 +65,7 @@ export function watchMajority(
 }
 
 /** Builds the message for a control plane in which the machines in `missing` do not answer. */
-export function majorityText(
+export function lostQuorumMessage(
   members: readonly Pick<Member, "isLearner">[],
   {
     missing,

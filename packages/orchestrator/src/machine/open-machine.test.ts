@@ -44,7 +44,7 @@ describe.skipIf(address === undefined)("openMachine()", () => {
     expect(await argsWith()).toEqual([]);
   });
 
-  it("changes the address only on request, and announces it until the store accepts it", async () => {
+  it("changes the address only on request, and announces the new address until the store accepts it", async () => {
     await layoutWith({});
     const machine = readMachineRecord(dataDir);
     if (!machine) throw new Error("the machine is recorded");
@@ -62,7 +62,7 @@ describe.skipIf(address === undefined)("openMachine()", () => {
     }
   });
 
-  it("points other machines to the load balancer, and keeps its name in the certificate", async () => {
+  it("directs other machines to the load balancer, and keeps the balancer's name in the certificate", async () => {
     expect(joinServerOf(await layoutWith({}))).toBe(`https://${address}:6443`);
     const layout = await layoutWith({ controlPlaneEndpoint: "[fd00::9]:443" });
     expect(joinServerOf(layout)).toBe("https://[fd00::9]:443");

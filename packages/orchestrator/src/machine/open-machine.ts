@@ -66,14 +66,14 @@ export async function openMachine(
   const known = readMachineRecord(dataDir);
   const { name = known?.name ?? hostname } = wanted;
   const machine = known
-    ? knownMachine(known, { name, address: wanted.address })
-    : firstMachine(name, machineAddress(wanted.address));
+    ? updatedMachineRecord(known, { name, address: wanted.address })
+    : newFirstMachineRecord(name, machineAddress(wanted.address));
   const release = await claimMachineDataDir(dataDir, machine);
   try {
     recordMachine(dataDir, { machine: { ...machine, ...settingsOf(wanted) } });
     if (forceNewCluster) {
-      const { continueAlone } = await import("./continue-alone.js"); // Rarely needed.
-      await continueAlone(dataDir, dependencies);
+      const { continueAsSoleMember } = await import("./continue-alone.js"); // Rarely needed.
+      await continueAsSoleMember(dataDir, dependencies);
     }
     return readOpenedMachine(dataDir, release, dependencies);
   } catch (error) {
@@ -93,7 +93,7 @@ export async function joinMachine(
 ): Promise<OpenedMachine> {
   const { clock } = dependencies;
   const joining: MachineRecord = {
-    ...firstMachine(name, machineAddress(address)),
+    ...newFirstMachineRecord(name, machineAddress(address)),
     standing: "joining",
     storeEndpoints,
     controlPlaneEndpoint: settings.loadBalancer,
@@ -146,7 +146,7 @@ export async function prepareMachine(
  * Stores new API server flags for a running machine. The flags apply when the API server next
  * starts. Returns false if the machine is not running.
  */
-export function storeArgsOfRunning(dataDir: string, apiServerArgs: readonly string[]): boolean {
+export function saveApiServerArgs(dataDir: string, apiServerArgs: readonly string[]): boolean {
   const machine = readMachineRecord(dataDir);
   if (!machine || !isInUse(dataDir) || findStoppingProcess(dataDir) !== undefined) return false;
   recordMachine(dataDir, { machine: { ...machine, apiServerArgs } });
@@ -168,7 +168,7 @@ export function settingsOf({
   };
 }
 
-export function firstMachine(name: string, address: string): MachineRecord {
+export function newFirstMachineRecord(name: string, address: string): MachineRecord {
   const initialCluster = `${name}=${peerUrlOf(address)}`;
   return {
     name,
@@ -184,7 +184,7 @@ export function firstMachine(name: string, address: string): MachineRecord {
  * Returns the machine recorded in the folder, with a new address if one is requested. Throws if the
  * recorded name differs, or if this machine no longer has the recorded address.
  */
-function knownMachine(
+function updatedMachineRecord(
   machine: MachineRecord,
   { name, address }: { readonly name: string; readonly address: string | undefined },
 ): MachineRecord {

@@ -25,7 +25,7 @@ import { drainNode } from "./drain-node.js";
 import { describeStrandedClaims } from "./left-claims.js";
 import {
   certificatesOf,
-  noteOf,
+  readMachineAnnotation,
   annotationsPatch,
   REMOVED_MACHINES,
   REVOKED_CERTIFICATES,
@@ -65,13 +65,13 @@ export async function removeMachine(
     say(`Draining ${name}`);
     await drainNode({ name, timeoutMs }, { ...dependencies, client });
     // The machine may have failed in the meantime.
-    await askToLeave(await client.get(NODES, { name }), { ...dependencies, client });
+    await requestGracefulLeave(await client.get(NODES, { name }), { ...dependencies, client });
   }
   if (member) {
     say(`Removing ${name} from the store`);
     await removeMember(member, operator, dependencies);
   }
-  await forgetMachine({ name, node }, { client, say });
+  await deregisterMachine({ name, node }, { client, say });
   const address = node?.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
   await publishLiveServer(client, { removed: address });
   const left = await describeStrandedClaims(new Set([name]), client);
@@ -79,11 +79,11 @@ export async function removeMachine(
 }
 
 /** Lists a machine as removed, revokes its certificates and deletes its node, if it has one. */
-export async function forgetMachine(
+export async function deregisterMachine(
   { name, node }: { readonly name: string; readonly node: Node | undefined },
   { client, say }: Pick<StepDependencies, "say"> & { readonly client: ObjectClient },
 ): Promise<void> {
-  const machineId = noteOf(node, "machine");
+  const machineId = readMachineAnnotation(node, "machine");
   if (machineId !== undefined)
     await mergeConfigMap({ metadata: REMOVED_MACHINES, data: { [machineId]: name } }, client);
   const revoked = certificatesOf(node).map((serial) => [serial, name]);
@@ -124,16 +124,16 @@ async function checkMajority(
 }
 
 /** Asks a running machine to stop its components gracefully, and waits until they have stopped. */
-async function askToLeave(
+async function requestGracefulLeave(
   node: Node,
   { client, say, ...around }: StepDependencies & { readonly client: ObjectClient },
 ): Promise<void> {
   const { name = "" } = node.metadata;
-  if (noteOf(node, "machine") === undefined || !isReady(node)) return;
+  if (readMachineAnnotation(node, "machine") === undefined || !isReady(node)) return;
   const leave = randomUUID();
   await client.patch(NODES, { name }, annotationsPatch({ leave }), { type: "merge" });
   const hasLeft = async (): Promise<boolean> =>
-    noteOf(await ifFound(client.get(NODES, { name })), "left") === leave;
+    readMachineAnnotation(await ifFound(client.get(NODES, { name })), "left") === leave;
   if (await waitUntil(hasLeft, LEAVE_MS, around)) return;
   say(`${name} has not confirmed within ${LEAVE_MS / 1_000} s that it leaves; removing it anyway`);
 }

@@ -9,8 +9,8 @@ import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { isServerReady, SERVER_NAME } from "@sagong/network/balancer";
 import type { ClusterLayout } from "../layout/layout.js";
-import { ownServerOf } from "../layout/machine-layout.js";
-import { storeReady, until } from "../run/readiness.js";
+import { localApiServerUrl } from "../layout/machine-layout.js";
+import { waitForStoreReady, pollUntil } from "../run/readiness.js";
 import type { Supervisor } from "../run/supervisor.js";
 
 export interface RestartDependencies {
@@ -26,7 +26,7 @@ export interface RestartDependencies {
  * Rejects with `ClusterError` at the first component that does not work. The remaining components
  * are not restarted.
  */
-export async function restartParts(
+export async function restartComponents(
   layout: ClusterLayout,
   { restart, client, ca, ...around }: RestartDependencies,
 ): Promise<void> {
@@ -34,10 +34,10 @@ export async function restartParts(
   // clients use another machine's.
   await restart("apiserver", "stopped", async () => {
     for (const { name } of layout.members) await restart(name, "stopped");
-    await storeReady(layout, around);
+    await waitForStoreReady(layout, around);
   });
-  await until("the API server", around, (signal) =>
-    isServerReady(ownServerOf(layout), {
+  await pollUntil("the API server", around, (signal) =>
+    isServerReady(localApiServerUrl(layout), {
       ca,
       servername: SERVER_NAME,
       clock: around.clock,
@@ -53,8 +53,8 @@ export async function restartParts(
     ["proxy", ...layout.nodes.map((node) => node.name)].map((name) => restart(name, "killed")),
   );
   for (const { name } of layout.nodes) {
-    await until(`node ${name}`, around, async (signal) =>
-      hasReported(await client.get(NODES, { name }, { signal }), startedMs),
+    await pollUntil(`node ${name}`, around, async (signal) =>
+      hasRestartedSince(await client.get(NODES, { name }, { signal }), startedMs),
     );
   }
 }
@@ -63,7 +63,7 @@ export async function restartParts(
  * Whether the node's agent has started since the given time. The reported time has a precision of
  * one second.
  */
-function hasReported({ status }: Node, sinceMs: number): boolean {
+function hasRestartedSince({ status }: Node, sinceMs: number): boolean {
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
   return Date.parse(ready?.lastHeartbeatTime ?? "") >= Math.floor(sinceMs / 1_000) * 1_000;
 }

@@ -7,11 +7,11 @@ import { writeArchive } from "../backup/backup-archive.js";
 import { writeRecord } from "../layout/cluster-record.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { podNetwork } from "../layout/network.js";
-import { firstMachine } from "./open-machine.js";
+import { newFirstMachineRecord } from "./open-machine.js";
 import { restoreMachine } from "./restore-machine.js";
 import { restoreStore } from "./restore-store.js";
 
-const machine = firstMachine("old", "10.0.0.1");
+const machine = newFirstMachineRecord("old", "10.0.0.1");
 const network = podNetwork(0);
 const around = { clock: realClock(), signal: new AbortController().signal, say: () => {} };
 const dir = mkdtempSync(join(tmpdir(), "sagong-restore-"));

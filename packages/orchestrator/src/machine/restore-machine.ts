@@ -14,7 +14,7 @@ import { ClusterError } from "../layout/options.js";
 import type { StepDependencies } from "../step-dependencies.js";
 import {
   claimMachineDataDir,
-  firstMachine,
+  newFirstMachineRecord,
   type FirstMachineOptions,
   type OpenedMachine,
   openMachine,
@@ -38,7 +38,7 @@ export async function restoreMachine(
     );
   }
   const machine: MachineRecord = {
-    ...firstMachine(name, machineAddress(address)),
+    ...newFirstMachineRecord(name, machineAddress(address)),
     ...settingsOf(old),
     ...settingsOf(wanted),
     standing: "restoring",

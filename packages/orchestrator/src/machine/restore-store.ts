@@ -14,7 +14,7 @@ import {
   SnapshotFile,
 } from "@sagong/kv/backup";
 import { readArchive } from "../backup/backup-archive.js";
-import { OwnVolumes } from "../backup/own-volumes.js";
+import { LocalVolumes } from "../backup/own-volumes.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
 import { storeArgs } from "../layout/component-commands.js";
@@ -39,18 +39,21 @@ export async function restoreStore(
     file = await SnapshotFile.open(snapshotPath);
     await file.checkHash();
     await rm(config.dataDir, { recursive: true, force: true });
-    const volumes = new OwnVolumes(
+    const volumes = new LocalVolumes(
       (nodeName) => layout.nodes.find(({ name }) => name === nodeName)?.dataDir,
     );
-    const { revision } = await restoreMember(volumes.of(new OwnContents(file.database)), {
-      config,
-      clock,
-      // Higher than any revision that clients have seen, even if the same backup was restored before.
-      bumpRevision: clock.wallMs(),
-      keepsIdentity: true,
-    });
+    const { revision } = await restoreMember(
+      volumes.of(new FilteredSnapshotContents(file.database)),
+      {
+        config,
+        clock,
+        // Higher than any revision that clients have seen, even if the same backup was restored before.
+        bumpRevision: clock.wallMs(),
+        keepsIdentity: true,
+      },
+    );
     say(`Restored ${path}: the store continues at revision ${revision}`);
-    for (const sentence of await volumes.makeMissing()) say(sentence);
+    for (const sentence of await volumes.createMissingFolders()) say(sentence);
   } catch (error) {
     if (!(error instanceof DamagedFileError)) throw error;
     throw new ClusterError(
@@ -70,7 +73,7 @@ const SERVERS = "/registry/masterleases/";
  * Snapshot contents without the old API servers' keys. Those keys would send the new cluster's
  * clients to the old servers.
  */
-class OwnContents extends SnapshotContents {
+class FilteredSnapshotContents extends SnapshotContents {
   override *versions(): Generator<FoundVersion, number> {
     const versions = super.versions();
     let next = versions.next();

@@ -7,27 +7,27 @@ import { join } from "node:path";
 import { delay, seededRandom } from "@sagong/base";
 import { randomSeed, streamLogger } from "@sagong/base/real";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
-import { ApiBalancer, followServers, readServers } from "@sagong/network/balancer";
+import { ApiBalancer, startServerDiscovery, readServers } from "@sagong/network/balancer";
 import { saveBackup } from "../backup/save-backup.js";
 import { startBackups } from "../backup/scheduled-backups.js";
 import { readMachineRecord, recordMachine } from "../layout/cluster-record.js";
 import { type ClusterLayout, HOST } from "../layout/layout.js";
-import { ownServerOf } from "../layout/machine-layout.js";
+import { localApiServerUrl } from "../layout/machine-layout.js";
 import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
 import { LogFile } from "../run/log-file.js";
 import { runProcesses } from "../run/run-processes.js";
 import type {
   ClusterDependencies,
-  Companion,
+  BackgroundService,
   RunningCluster,
-  RunningParts,
+  ComponentControls,
 } from "../run/running-cluster.js";
 import { waitUntil } from "./control-plane-admin.js";
-import { forgetMachines } from "./forget-machines.js";
+import { removeOtherMachines } from "./forget-machines.js";
 import { MachineTasks } from "./machine-tasks.js";
-import { watchMajority } from "./majority-watch.js";
+import { watchQuorum } from "./majority-watch.js";
 import type { OpenedMachine } from "./open-machine.js";
-import { restartParts } from "./restart-parts.js";
+import { restartComponents } from "./restart-parts.js";
 
 /**
  * Maximum wait for the cluster's first answer. This is long enough to notice that one machine is
@@ -50,19 +50,19 @@ export async function runMachine(
     signal: AbortSignal.any([dependencies.signal, removal.signal]),
     memberChange,
     companion: async (parts, pki) => {
-      const companion = await startCompanion(layout, { ...dependencies, parts, pki, id });
+      const companion = await startMachineServices(layout, { ...dependencies, parts, pki, id });
       lost = companion.tasks.removed;
       lost.catch((error: unknown) => removal.abort(error));
       return companion;
     },
   });
   try {
-    if (isAlone) await removeOthers(layout, dependencies);
+    if (isAlone) await removeLostMachines(layout, dependencies);
   } catch (error) {
     await cluster.close();
     throw error;
   }
-  const endBackups = await backUp(layout, dependencies);
+  const endBackups = await startMachineBackups(layout, dependencies);
   const close = async (): Promise<void> => {
     await endBackups();
     await cluster.close();
@@ -71,7 +71,7 @@ export async function runMachine(
 }
 
 /** Starts the machine's automatic backups, if it has any. Returns the function that ends them. */
-async function backUp(
+async function startMachineBackups(
   { dataDir, machine = "", metricsFile }: ClusterLayout,
   { clock, env, progress }: Pick<ClusterDependencies, "clock" | "env" | "progress">,
 ): Promise<() => Promise<void>> {
@@ -93,7 +93,7 @@ async function backUp(
 const FORGET_MS = 120_000;
 
 /** Removes the lost machines when the cluster continues on this machine alone. */
-async function removeOthers(
+async function removeLostMachines(
   layout: ClusterLayout,
   { clock, progress, signal }: Pick<ClusterDependencies, "clock" | "progress" | "signal">,
 ): Promise<void> {
@@ -101,7 +101,7 @@ async function removeOthers(
   try {
     const { say } = progress;
     const areForgotten = async (): Promise<boolean> => {
-      await forgetMachines(layout.machine ?? "", { client, say });
+      await removeOtherMachines(layout.machine ?? "", { client, say });
       return true;
     };
     // A server that has just started may lose connections while the machine is busy.
@@ -114,19 +114,19 @@ async function removeOthers(
 }
 
 interface MachineContext extends ClusterDependencies {
-  readonly parts: RunningParts;
+  readonly parts: ComponentControls;
   readonly pki: ClusterPki;
   readonly id: string;
 }
 
-async function startCompanion(
+async function startMachineServices(
   layout: ClusterLayout,
   { clock, progress, parts, pki, id }: MachineContext,
-): Promise<Companion & { readonly tasks: MachineTasks }> {
+): Promise<BackgroundService & { readonly tasks: MachineTasks }> {
   const log = new LogFile(join(layout.logDir, "machine.log"), progress);
   const logger = streamLogger({ level: "info", clock, write: (text) => log.write(text) });
   const around = { clock, logger, random: seededRandom(randomSeed()) };
-  const own = ownServerOf(layout);
+  const own = localApiServerUrl(layout);
   const file = join(layout.dataDir, "servers.json");
   const others = readServers(file).filter((url) => url !== own);
   const { client, currentCertificate } = connectAsAdmin(layout.kubeconfig, clock);
@@ -135,9 +135,12 @@ async function startCompanion(
     { host: HOST, port: layout.apiPort, servers: [own, ...others], ca },
     around,
   );
-  const stopFollowing = followServers({ file, preferred: own }, { ...around, balancer, client });
+  const stopFollowing = startServerDiscovery(
+    { file, preferred: own },
+    { ...around, balancer, client },
+  );
   const { say } = progress;
-  const endWatch = watchMajority(layout, { clock, logger, say });
+  const endWatch = watchQuorum(layout, { clock, logger, say });
   const closing = new AbortController();
   const ready = { clock, signal: closing.signal };
   const { restart } = parts;
@@ -157,7 +160,8 @@ async function startCompanion(
     {
       ...around,
       client,
-      restart: restart && (() => restartParts(layout, { ...ready, restart, client, ca: ca() })),
+      restart:
+        restart && (() => restartComponents(layout, { ...ready, restart, client, ca: ca() })),
       revoke,
       leave: () => parts.leave(),
     },

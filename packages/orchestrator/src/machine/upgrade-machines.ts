@@ -15,7 +15,11 @@ import {
   SLOW_MOMENT_MS,
   waitUntil,
 } from "./control-plane-admin.js";
-import { CONTROL_PLANE_LABEL, noteOf, annotationsPatch } from "./machine-messages.js";
+import {
+  CONTROL_PLANE_LABEL,
+  readMachineAnnotation,
+  annotationsPatch,
+} from "./machine-messages.js";
 
 /**
  * A restart has failed if the machine reports nothing for this long. The restart itself may take
@@ -36,7 +40,7 @@ export async function upgradeMachines(
   const machines = await sortForUpgrade(items.filter(isPart), operator);
   let obstacle: string | undefined;
   const areHealthy = async (): Promise<boolean> => {
-    obstacle = await obstacleOf(machines, { ...operator, clock });
+    obstacle = await findUpgradeBlocker(machines, { ...operator, clock });
     return obstacle === undefined;
   };
   if (!(await waitUntil(areHealthy, SLOW_MOMENT_MS, dependencies)))
@@ -76,7 +80,7 @@ async function sortForUpgrade(
 }
 
 /** Returns why no machine may be restarted now, or undefined if all machines are healthy. */
-async function obstacleOf(
+async function findUpgradeBlocker(
   machines: readonly string[],
   { client, store, ...around }: ControlPlaneAdmin & Pick<StepDependencies, "clock">,
 ): Promise<string | undefined> {
@@ -109,11 +113,11 @@ async function restart(
       throw new ClusterError(`it has said nothing about its restart for ${SILENCE_MS / 1_000} s`);
     }
     const node = await ifFound(client.get(NODES, { name }));
-    const text = noteOf(node, "restarting");
+    const text = readMachineAnnotation(node, "restarting");
     if (text !== news.text) news = { text, atMs: nowMs };
-    const failure = noteOf(node, "restartFailed");
+    const failure = readMachineAnnotation(node, "restartFailed");
     if (failure?.startsWith(`${id} `)) throw new ClusterError(failure.slice(id.length + 1));
-    return noteOf(node, "restarted") === id;
+    return readMachineAnnotation(node, "restarted") === id;
   };
   if (await waitUntil(hasAnswered, RESTART_MS, dependencies)) return;
   throw new ClusterError(`its restart has not ended within ${RESTART_MS / 60_000} minutes`);

@@ -40,7 +40,7 @@ beforeEach(async () => {
   symlinkSync(join(from, "node-1/volumes/pvc-1"), join(pod, "data"));
   store = await startStore();
   client = createEtcdClient({ endpoints: store.endpoints }, { clock: realClock() });
-  await write(join(from, "node-1/volumes/pvc-1"));
+  await putVolume(join(from, "node-1/volumes/pvc-1"));
 });
 afterEach(async () => {
   await client.close();
@@ -48,7 +48,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true });
 });
 
-async function write(path: string): Promise<void> {
+async function putVolume(path: string): Promise<void> {
   const volume: PersistentVolume = {
     metadata: { name: "pvc-1", annotations: { [PROVISIONED_BY]: LOCAL_PROVISIONER } },
     spec: { claimRef: { namespace: "shop", name: "orders" }, local: { path } },
@@ -92,7 +92,7 @@ it("volumes in other folders, and on other machines, keep their paths", async ()
   await moveVolumes(client, { from, to, node: "b" });
   expect(await volumePath()).toBe(join(from, "node-1/volumes/pvc-1"));
   const elsewhere = join(dir, "third/node-1/volumes/pvc-1");
-  await write(elsewhere);
+  await putVolume(elsewhere);
   await moveVolumes(client, { from, to });
   expect(await volumePath()).toBe(elsewhere);
 });

@@ -15,7 +15,7 @@ import type { EtcdClient, KeyValue } from "@sagong/kv/client";
 import { readEnvironmentFile } from "../layout/environment-file.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
-import { storeReady } from "./readiness.js";
+import { waitForStoreReady } from "./readiness.js";
 import type { ClusterDependencies } from "./running-cluster.js";
 
 export interface FolderMove {
@@ -30,7 +30,7 @@ export interface FolderMove {
  * Call this while the store is starting, before the API server starts. Does nothing if the folder
  * has not moved.
  */
-export async function adoptFolder(
+export async function migrateMovedFolder(
   layout: ClusterLayout,
   { clock, progress, signal }: Pick<ClusterDependencies, "clock" | "progress" | "signal">,
 ): Promise<void> {
@@ -39,7 +39,7 @@ export async function adoptFolder(
   if (from === undefined) return;
   const { withStoreAdmin } = await import("../layout/store-administrator.js"); // Folders rarely move.
   const empty = await progress.step(`Volumes (their folder was ${from})`, async () => {
-    await storeReady(layout, { clock, signal });
+    await waitForStoreReady(layout, { clock, signal });
     const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);
     return withStoreAdmin(endpoints, { storePkiDir, clock }, (store) =>
       moveVolumes(store, { from, to, node }),

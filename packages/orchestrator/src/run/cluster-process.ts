@@ -13,7 +13,7 @@ const POLL_MS = 50;
 const STOP_LIMIT_MS = 120_000;
 
 /** Resolves when the cluster of the folder is ready. Its process may not have started yet. */
-export async function clusterReady(
+export async function waitForClusterReady(
   dataDir: string,
   { clock, signal }: WaitDependencies,
 ): Promise<ClusterProcess> {

@@ -40,7 +40,7 @@ afterEach(() => {
 });
 
 /** Advances the clock by several checks, so that the state settles and the members are polled. */
-async function look(): Promise<void> {
+async function advanceChecks(): Promise<void> {
   for (let i = 0; i < 7; i++) {
     clock.advance(2_000);
     await vi.waitFor(() => expect(clock.nextAtMs()).toBeDefined());
@@ -50,17 +50,17 @@ async function look(): Promise<void> {
 describe("DiskWatch", () => {
   it("reports once that the disk is nearly full, and once that it has recovered", async () => {
     state = { freeBytes: 12 * MEBIBYTE, hasSpaceAlarm: true };
-    await look();
-    await look();
+    await advanceChecks();
+    await advanceChecks();
     expect(said).toEqual([
       `The disk of ${dataDir} is nearly full (12 MiB free): the store refuses writes, but reads still work. ` +
         "It accepts writes again when 96 MiB are free.",
     ]);
     expect(watch.obstacle("store-1")).toBe(`the disk of ${dataDir} is full (12 MiB free)`);
     state = { freeBytes: 500 * MEBIBYTE, hasSpaceAlarm: true };
-    await look();
+    await advanceChecks();
     state = { freeBytes: 500 * MEBIBYTE, hasSpaceAlarm: false };
-    await look();
+    await advanceChecks();
     expect(said.slice(1)).toEqual([
       "There is enough disk space again (500 MiB free): the store accepts writes.",
     ]);
@@ -69,13 +69,13 @@ describe("DiskWatch", () => {
 
   it("distinguishes an exceeded quota from a full disk", async () => {
     state.hasSpaceAlarm = true;
-    await look();
+    await advanceChecks();
     expect(said).toEqual([
       `The store in ${dataDir} has reached its quota or the limit of its heap: it refuses writes, but reads still work. ` +
         "It accepts writes again when enough keys are deleted and compacted.",
     ]);
     state.hasSpaceAlarm = false;
-    await look();
+    await advanceChecks();
     expect(said.slice(1)).toEqual(["The store is below its limits again: it accepts writes."]);
   });
 
@@ -89,9 +89,9 @@ describe("DiskWatch", () => {
     expect(watch.obstacle("store-1")).toBe(`the data in ${dataDir} was removed`);
   });
 
-  it("suggests a fix for a member whose folder was removed, and keeps the others running", async () => {
+  it("suggests a fix for a member whose folder was removed, and keeps the other members running", async () => {
     rmSync(join(dataDir, "store-2"), { recursive: true });
-    await look();
+    await advanceChecks();
     expect(watch.obstacle("store-1")).toBeUndefined();
     expect(watch.obstacle("store-2")).toBe(
       `the data of store-2 in ${dataDir} is missing: its folder was deleted or emptied; restore it, ` +

@@ -8,12 +8,12 @@ import {
   type Clock,
   type DiskReserve,
   errorText,
-  neededBytesOf,
+  bytesNeededToResume,
   reserveBytesOf,
   type Timer,
 } from "@sagong/base";
 import { diskSpace as systemRoomOf } from "@sagong/base/real";
-import { type ClusterFolder, isLost, lossOf } from "../layout/lost-members.js";
+import { type ClusterFolder, isClusterDataLost, whyRestartUnsafe } from "../layout/lost-members.js";
 import { ClusterError } from "../layout/options.js";
 
 export interface DiskWatchOptions extends ClusterFolder {
@@ -72,8 +72,8 @@ export class DiskWatch {
    */
   obstacle(part: string): string | undefined {
     const { dataDir } = this.#options;
-    const loss = lossOf(this.#options, part);
-    if (isLost(this.#options)) this.#end();
+    const loss = whyRestartUnsafe(this.#options, part);
+    if (isClusterDataLost(this.#options)) this.#end();
     if (loss !== undefined) return loss;
     try {
       accessSync(dataDir, constants.W_OK);
@@ -82,12 +82,12 @@ export class DiskWatch {
     }
     // With less than half of the reserve, the component would soon stop again.
     if (this.#space.freeBytes >= reserveBytesOf(this.#space) / 2) return undefined;
-    return `the disk of ${dataDir} is full (${mebibytes(this.#space.freeBytes)} free)`;
+    return `the disk of ${dataDir} is full (${formatMebibytes(this.#space.freeBytes)} free)`;
   }
 
   async #check(): Promise<void> {
     const { dataDir, clock, say, diskSpace = systemRoomOf } = this.#options;
-    if (isLost(this.#options)) return this.#end();
+    if (isClusterDataLost(this.#options)) return this.#end();
     try {
       this.#space = await diskSpace(dataDir);
       const state = await this.#readState();
@@ -99,7 +99,7 @@ export class DiskWatch {
       if (isSettled && state !== this.#reported) {
         const before = this.#reported;
         this.#reported = state;
-        say(this.#sentenceOf(state, before));
+        say(this.#describeState(state, before));
       }
     } catch (error) {
       say(`Cannot check the disk of ${dataDir}: ${errorText(error)}`);
@@ -127,17 +127,17 @@ export class DiskWatch {
     if (!(await this.#options.hasSpaceAlarm())) return "in order";
     // The full-disk alarm lasts until the stopped members are running again.
     if (this.#reported === "disk full") return "disk full";
-    return freeBytes < neededBytesOf(this.#space) ? "disk full" : "quota reached";
+    return freeBytes < bytesNeededToResume(this.#space) ? "disk full" : "quota reached";
   }
 
-  #sentenceOf(state: DiskState, before: DiskState): string {
+  #describeState(state: DiskState, before: DiskState): string {
     const { dataDir } = this.#options;
-    const free = `${mebibytes(this.#space.freeBytes)} free`;
+    const free = `${formatMebibytes(this.#space.freeBytes)} free`;
     switch (state) {
       case "disk full":
         return (
           `The disk of ${dataDir} is nearly full (${free}): the store refuses writes, but reads still work. ` +
-          `It accepts writes again when ${mebibytes(neededBytesOf(this.#space))} are free.`
+          `It accepts writes again when ${formatMebibytes(bytesNeededToResume(this.#space))} are free.`
         );
       case "quota reached":
         return (
@@ -152,6 +152,6 @@ export class DiskWatch {
   }
 }
 
-function mebibytes(bytes: number): string {
+function formatMebibytes(bytes: number): string {
   return `${Math.round(bytes / MEBIBYTE)} MiB`;
 }

@@ -31,8 +31,8 @@ import {
   componentFlags,
   nodePortAddresses,
   otherNodes,
-  ownKubeconfig,
-  ownRanges,
+  localKubeconfig,
+  serviceRangesToAdd,
   POD_SHUTDOWN_MS,
   proxyNode,
   proxyTable,
@@ -85,7 +85,7 @@ export async function runApiServer(
       storeChannels: store.memoryChannels(),
       pkiDir: layout.pkiDir,
       certSans: layout.certSans,
-      kubeconfig: ownKubeconfig(layout),
+      kubeconfig: localKubeconfig(layout),
       sharesKeys: layout.machine !== undefined,
       metricsFile: layout.metricsFile,
       bindAddress: layout.machine === undefined ? HOST : layout.address,
@@ -145,7 +145,7 @@ export async function runNode(
       registries: layout.containerRuntime.registries,
       hostProcesses: layout.containerRuntime.hostProcesses,
       readDockerConfig: () => readDockerConfig(env),
-      hostEnv: { ...hostEnvironment(env), ...(layout.isKept ? {} : homeOf(env)) },
+      hostEnv: { ...hostEnvironment(env), ...(layout.isKept ? {} : homeEnvironment(env)) },
     },
     { ...around, logger, client, runtime },
   );
@@ -252,7 +252,7 @@ export async function runProxy({ layout, api, parts, ...around }: InProcessClust
       mode: layout.proxyMode === "nftables" ? "nftables" : "userspace",
       nodePortAddresses: nodePortAddresses(layout).split(","),
       clusterRanges: layout.podIps?.split(",") ?? [],
-      ownRanges: ownRanges(layout),
+      ownRanges: serviceRangesToAdd(layout),
       tableName: proxyTable(layout),
       cleanupOnExit: true,
       figures: layout.isKept ? { host: layout.metricsHost, port: layout.proxyPort } : undefined,
@@ -296,7 +296,7 @@ function componentUser(name: string, ...groups: string[]): User {
   return { name, groups: [...groups, "system:authenticated"] };
 }
 
-function homeOf({ HOME }: ClusterDependencies["env"]): Readonly<Record<string, string>> {
+function homeEnvironment({ HOME }: ClusterDependencies["env"]): Readonly<Record<string, string>> {
   return HOME === undefined ? {} : { HOME };
 }
 

@@ -25,12 +25,12 @@ export class LogFile {
   constructor(path: string, reporter: LogFileReporter) {
     this.#path = path;
     this.#reporter = reporter;
-    this.#guard(() => this.#begin());
+    this.#catchErrors(() => this.#openFirstStream());
   }
 
   write(chunk: string | Uint8Array): void {
-    if (this.#stream === undefined) this.#guard(() => this.#begin());
-    else if (this.#bytes > LIMIT_BYTES) this.#guard(() => this.#rotate());
+    if (this.#stream === undefined) this.#catchErrors(() => this.#openFirstStream());
+    else if (this.#bytes > LIMIT_BYTES) this.#catchErrors(() => this.#rotate());
     this.#bytes += chunk.length;
     this.#stream?.write(chunk, (error) => {
       if (!error) this.#isBroken = false;
@@ -41,7 +41,7 @@ export class LogFile {
     await Promise.all([this.#former, endStream(this.#stream)]);
   }
 
-  #begin(): void {
+  #openFirstStream(): void {
     this.#bytes = existsSync(this.#path) ? statSync(this.#path).size : 0;
     this.#stream = this.#open();
   }
@@ -64,7 +64,7 @@ export class LogFile {
     return stream;
   }
 
-  #guard(action: () => void): void {
+  #catchErrors(action: () => void): void {
     try {
       action();
     } catch (error) {

@@ -2,7 +2,11 @@
  * Namespaces for nodes that run container images. Such a node needs root, or a user namespace in
  * which its user is root.
  */
-import { ociObstacle, userNamespaceEntrance, userNamespaceObstacle } from "@sagong/node/runtime";
+import {
+  whyOciUnavailable,
+  userNamespacePrefix,
+  whyUserNamespaceUnavailable,
+} from "@sagong/node/runtime";
 import type { ClusterLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
 
@@ -11,7 +15,7 @@ export function requireImages(
   { kind }: ClusterLayout["containerRuntime"],
   place: { readonly isSingle: boolean },
 ): void {
-  const why = kind === "oci" ? imageObstacle(place) : undefined;
+  const why = kind === "oci" ? missingForImages(place) : undefined;
   if (why === undefined) return;
   throw new ClusterError(`Cannot run containers from images (--container-runtime=oci): ${why}`);
 }
@@ -20,18 +24,18 @@ export function requireImages(
  * Returns the reason why this user cannot run images on this machine. Nodes in processes of their
  * own can use a user namespace.
  */
-export function imageObstacle({ isSingle }: { readonly isSingle: boolean }): string | undefined {
-  const obstacle = ociObstacle();
-  return obstacle === undefined || isSingle ? obstacle : userNamespaceObstacle();
+export function missingForImages({ isSingle }: { readonly isSingle: boolean }): string | undefined {
+  const obstacle = whyOciUnavailable();
+  return obstacle === undefined || isSingle ? obstacle : whyUserNamespaceUnavailable();
 }
 
 /** Command prefix for a component; empty if it needs none. */
-export function nodeNamespaces(
+export function namespaceCommandPrefix(
   { containerRuntime, nodes }: Pick<ClusterLayout, "containerRuntime" | "nodes">,
   part: string,
 ): readonly string[] {
   const node = nodes.find(({ name }) => name === part);
   const { kind } = containerRuntime;
-  if (!node || (kind !== "oci" && kind !== "auto") || ociObstacle() === undefined) return [];
-  return userNamespaceObstacle() === undefined ? userNamespaceEntrance(node.dataDir) : [];
+  if (!node || (kind !== "oci" && kind !== "auto") || whyOciUnavailable() === undefined) return [];
+  return whyUserNamespaceUnavailable() === undefined ? userNamespacePrefix(node.dataDir) : [];
 }

@@ -1,26 +1,26 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { ownAuthorityOnly } from "./own-authority.js";
+import { trustOnlyClusterCa } from "./own-authority.js";
 
 /** Prints whether a new TLS context can be created. */
 const PROGRAM = `require("node:tls").createSecureContext({ ca: [] }); console.log("works")`;
 
 function run(nodeOptions: string): string {
-  const { nodeFlags = [], env = {} } = ownAuthorityOnly(nodeOptions);
+  const { nodeFlags = [], env = {} } = trustOnlyClusterCa(nodeOptions);
   return execFileSync(process.execPath, [...nodeFlags, "-e", PROGRAM], {
     env: { ...env, NODE_OPTIONS: nodeOptions },
     encoding: "utf8",
   });
 }
 
-describe("ownAuthorityOnly()", () => {
+describe("trustOnlyClusterCa()", () => {
   it("returns settings that Node.js accepts when the user chooses other CAs", () => {
     expect(run("--use-bundled-ca")).toBe("works\n");
-    expect(ownAuthorityOnly("--use-bundled-ca")).toEqual({});
+    expect(trustOnlyClusterCa("--use-bundled-ca")).toEqual({});
   });
 
   it("loads no CA certificates by default", () => {
     expect(run("--no-warnings")).toBe("works\n");
-    expect(ownAuthorityOnly("--no-warnings").env).toMatchObject({ NODE_EXTRA_CA_CERTS: "" });
+    expect(trustOnlyClusterCa("--no-warnings").env).toMatchObject({ NODE_EXTRA_CA_CERTS: "" });
   });
 });

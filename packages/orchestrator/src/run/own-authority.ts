@@ -4,9 +4,9 @@
  * if the context specifies its own CA, and takes 30 to 50 ms of CPU time.
  */
 import { devNull } from "node:os";
-import type { Part } from "../layout/component-commands.js";
+import type { ComponentProcess } from "../layout/component-commands.js";
 
-type NodeSettings = Pick<Part, "nodeFlags" | "env">;
+type NodeSettings = Pick<ComponentProcess, "nodeFlags" | "env">;
 
 const OWN_AUTHORITY: NodeSettings = {
   // Makes Node.js read its CAs from a file. That file is empty.
@@ -18,6 +18,6 @@ const OWN_AUTHORITY: NodeSettings = {
  * `nodeOptions` is the user's `NODE_OPTIONS`. Node.js refuses to start if two flags each select a
  * CA store.
  */
-export function ownAuthorityOnly(nodeOptions = ""): NodeSettings {
+export function trustOnlyClusterCa(nodeOptions = ""): NodeSettings {
   return /--use-[a-z]+-ca\b/.test(nodeOptions) ? {} : OWN_AUTHORITY;
 }

@@ -2,8 +2,8 @@
 import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { publishLiveServer } from "../joining/live-server.js";
-import { publishAuthority, publishCluster } from "../joining/publish-cluster.js";
-import { ownKubeconfig } from "../layout/component-commands.js";
+import { publishCaCertificate, publishCluster } from "../joining/publish-cluster.js";
+import { localKubeconfig } from "../layout/component-commands.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { joinServerOf } from "../layout/machine-layout.js";
 import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
@@ -17,7 +17,7 @@ export async function publishJoinInfo(
   const { podIps, serviceIps, podDns, loadBalancerIps, certSans } = layout;
   // The first machine has already published this. Its address works for all machines while it runs.
   if (layout.machine !== undefined && layout.hasRun) {
-    await publishAuthority(ca, client);
+    await publishCaCertificate(ca, client);
     return publishLiveServer(client);
   }
   const clusterDns = podDns === undefined ? [] : [podDns];
@@ -30,9 +30,9 @@ export async function publishCa(
   layout: ClusterLayout,
   { clock, ca }: { readonly clock: Clock; readonly ca: string },
 ): Promise<void> {
-  const { client } = connectAsAdmin(ownKubeconfig(layout), clock);
+  const { client } = connectAsAdmin(localKubeconfig(layout), clock);
   try {
-    await publishAuthority(ca, client);
+    await publishCaCertificate(ca, client);
   } finally {
     await client.close();
   }

@@ -7,7 +7,7 @@ import type { ClusterLayout } from "../layout/layout.js";
 import { hasLeader } from "./readiness.js";
 
 /** A clock that advances only during pauses. */
-function pauseClock(): Clock {
+function autoAdvancingClock(): Clock {
   let nowMs = 0;
   return {
     wallMs: () => nowMs,
@@ -21,7 +21,7 @@ function pauseClock(): Clock {
 }
 
 /** Returns a layout whose member becomes healthy at the request with this number. */
-async function memberHealthyFrom(number: number): Promise<ClusterLayout> {
+async function layoutHealthyFromRequest(number: number): Promise<ClusterLayout> {
   let requests = 0;
   const server = createServer((_, response) => {
     requests++;
@@ -35,9 +35,9 @@ async function memberHealthyFrom(number: number): Promise<ClusterLayout> {
 }
 
 it("hasLeader() waits for the end of an election, but not for a lost majority", async () => {
-  expect(await hasLeader(await memberHealthyFrom(1), pauseClock())).toBe(true);
-  expect(await hasLeader(await memberHealthyFrom(2), pauseClock())).toBe(true);
-  expect(await hasLeader(await memberHealthyFrom(Number.POSITIVE_INFINITY), pauseClock())).toBe(
-    false,
-  );
+  expect(await hasLeader(await layoutHealthyFromRequest(1), autoAdvancingClock())).toBe(true);
+  expect(await hasLeader(await layoutHealthyFromRequest(2), autoAdvancingClock())).toBe(true);
+  expect(
+    await hasLeader(await layoutHealthyFromRequest(Number.POSITIVE_INFINITY), autoAdvancingClock()),
+  ).toBe(false);
 });

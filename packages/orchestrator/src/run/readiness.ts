@@ -8,7 +8,7 @@ import type { RunningApiServer } from "@sagong/apiserver";
 import { type Clock, delay, errorText, urlHost } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { awaitListener } from "../await-listener.js";
-import { ownKubeconfig } from "../layout/component-commands.js";
+import { localKubeconfig } from "../layout/component-commands.js";
 import { addressOnMachine, type ClusterLayout, type MemberLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
 import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
@@ -21,11 +21,11 @@ const MAJORITY_POLL_MS = 500;
 const LEADER_LIMIT_MS = 2_000;
 
 /** Resolves when the first store member answers, with or without a leader. */
-export async function storeAnswers(
+export async function waitForStoreResponse(
   { members: [first] }: ClusterLayout,
   dependencies: WaitDependencies,
 ): Promise<void> {
-  await until("the store", dependencies, async () => {
+  await pollUntil("the store", dependencies, async () => {
     if (first) await isHealthy(first);
     return true;
   });
@@ -34,9 +34,9 @@ export async function storeAnswers(
 /**
  * Resolves when every store member is healthy, which requires a leader. In a multi-machine control
  * plane, there is no timeout once the member answers, because it may be waiting for the other
- * machines. `watchMajority()` tells the user which machines are missing.
+ * machines. `watchQuorum()` tells the user which machines are missing.
  */
-export async function storeReady(
+export async function waitForStoreReady(
   { members, machine }: ClusterLayout,
   dependencies: WaitDependencies,
 ): Promise<void> {
@@ -48,7 +48,7 @@ export async function storeReady(
     return true;
   };
   let isUp = false;
-  await until("the store", dependencies, async () => {
+  await pollUntil("the store", dependencies, async () => {
     isUp = await areHealthy();
     return isUp || machine !== undefined;
   });
@@ -66,7 +66,7 @@ export async function waitForBootstrap(
   api: Pick<RunningApiServer, "bootstrapped">,
   dependencies: WaitDependencies,
 ): Promise<void> {
-  await until("the API server", dependencies, async (signal) => {
+  await pollUntil("the API server", dependencies, async (signal) => {
     const aborted = new Promise<never>((_, reject) => {
       signal.addEventListener("abort", () => reject(signal.reason), { once: true });
     });
@@ -75,12 +75,12 @@ export async function waitForBootstrap(
   });
 }
 
-export async function nodesReady(
+export async function waitForNodesReady(
   layout: ClusterLayout,
   dependencies: WaitDependencies & { readonly client: ObjectClient },
 ): Promise<void> {
   const waiting = new Set(layout.nodes.map(({ name }) => name));
-  await until("the nodes", dependencies, async (signal) => {
+  await pollUntil("the nodes", dependencies, async (signal) => {
     if (waiting.size === 0) return true;
     const watch = { sendInitialEvents: true, allowWatchBookmarks: true, signal };
     for await (const { type, object } of dependencies.client.watch(NODES, watch)) {
@@ -96,38 +96,38 @@ export async function nodesReady(
  * Waits until the agents listen. After a crash, a node's status says Ready before its new agent
  * runs.
  */
-export async function agentsListen(
+export async function waitForAgentsListening(
   layout: ClusterLayout,
   dependencies: WaitDependencies,
 ): Promise<void> {
   for (const { name, port } of layout.nodes) {
     const address = `${urlHost(addressOnMachine(layout))}:${port}`;
-    await until(`the agent of ${name}`, dependencies, () =>
+    await pollUntil(`the agent of ${name}`, dependencies, () =>
       awaitListener(address, { ...dependencies, timeoutMs: 0 }),
     );
   }
 }
 
 /** Resolves when DNS answers for the cluster's domain. */
-export async function dnsReady(
+export async function waitForDnsReady(
   layout: ClusterLayout,
   dependencies: WaitDependencies,
 ): Promise<void> {
   const [address, dnsPort] = [addressOnMachine(layout), layout.dnsPort];
   const resolver = new Resolver({ timeout: REQUEST_LIMIT_MS, tries: 1 });
   resolver.setServers([`${urlHost(address)}:${dnsPort}`]);
-  await until("DNS", dependencies, async () => {
+  await pollUntil("DNS", dependencies, async () => {
     const versions = await resolver.resolveTxt("dns-version.cluster.local");
     return versions.length > 0;
   });
 }
 
-export async function apiServerReady(
+export async function waitForApiServer(
   layout: ClusterLayout,
   dependencies: WaitDependencies,
 ): Promise<ObjectClient> {
-  const { client } = connectAsAdmin(ownKubeconfig(layout), dependencies.clock);
-  await until("the API server", dependencies, async () => {
+  const { client } = connectAsAdmin(localKubeconfig(layout), dependencies.clock);
+  await pollUntil("the API server", dependencies, async () => {
     // This service is the last object that every cluster gets. Before it exists, first writes might
     // not find their namespace.
     await client.get(SERVICES, { namespace: "default", name: "kubernetes" }, dependencies);
@@ -137,7 +137,7 @@ export async function apiServerReady(
 }
 
 /** Polls `check` until it returns true. `check` may take as long as its signal allows. */
-export async function until(
+export async function pollUntil(
   what: string,
   { clock, signal }: WaitDependencies,
   check: (signal: AbortSignal) => Promise<boolean>,

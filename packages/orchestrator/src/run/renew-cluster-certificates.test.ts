@@ -14,7 +14,7 @@ const dataDir = mkdtempSync(`${tmpdir()}/sagong-kept-certificates-`);
 afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
 /** Records the certificate that it was last given. */
-class Holder {
+class FakeCertificateHolder {
   shown: KeyPair & { readonly ca: string };
   constructor(first: KeyPair, ca: string) {
     this.shown = { ...first, ca };
@@ -36,8 +36,8 @@ it("renewClusterCertificates() keeps an in-process cluster valid for years", asy
   const say = (): void => {};
   await writeKubeconfigs(layout, { clock, say });
   const pki = await openPki(layout.pkiDir, { clock });
-  const agent = new Holder(await agentCertificate(pki, "node-1", layout), pki.ca);
-  const metrics = new Holder(pki.apiServer, pki.ca);
+  const agent = new FakeCertificateHolder(await agentCertificate(pki, "node-1", layout), pki.ca);
+  const metrics = new FakeCertificateHolder(pki.apiServer, pki.ca);
   const end = renewClusterCertificates(
     layout,
     { agents: new Map([["node-1", agent]]), components: [metrics] },

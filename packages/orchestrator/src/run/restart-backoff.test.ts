@@ -24,7 +24,7 @@ describe("RestartBackoff", () => {
   it("reports a repeating failure once, and restarts the component every 10 s", () => {
     const { clock, said, state, restarts } = setup();
     for (let i = 0; i < 10; i++) {
-      restarts.onEnded("a ended", `\n  2026-01-01T00:00:0${i}.000Z no room`);
+      restarts.onExit("a ended", `\n  2026-01-01T00:00:0${i}.000Z no room`);
       clock.advance(10_000);
     }
     expect(state.starts).toBe(10);
@@ -37,15 +37,15 @@ describe("RestartBackoff", () => {
     const { clock, said, restarts } = setup();
     for (let i = 0; i < 2; i++) {
       clock.advance(60_000);
-      restarts.onEnded("a ended (SIGKILL)");
+      restarts.onExit("a ended (SIGKILL)");
     }
     expect(said.filter((text) => text.includes("SIGKILL"))).toHaveLength(2);
   });
 
-  it("waits while an obstacle prevents the restart, and reports it once", () => {
+  it("delays the restart while a problem such as a full disk prevents it, and reports the problem once", () => {
     const { clock, said, state, restarts } = setup();
     state.obstacle = "the disk is full";
-    restarts.onEnded("a ended");
+    restarts.onExit("a ended");
     clock.advance(60_000);
     expect(said).toEqual(["a ended; restarting it as soon as this is resolved: the disk is full"]);
     expect(state.starts).toBe(0);
@@ -57,7 +57,7 @@ describe("RestartBackoff", () => {
 
   it("starts nothing after cancel()", () => {
     const { clock, state, restarts } = setup();
-    restarts.onEnded("a ended");
+    restarts.onExit("a ended");
     restarts.cancel();
     clock.advance(60_000);
     expect(state.starts).toBe(0);

@@ -49,7 +49,7 @@ export class RestartBackoff {
    * Handles the component's exit. `how` is a sentence without its full stop. `details` are printed
    * on separate lines.
    */
-  onEnded(how: string, details = ""): void {
+  onExit(how: string, details = ""): void {
     const { name, clock, obstacle } = this.#options;
     const ranMs = clock.monotonicMs() - this.#startedAtMs;
     if (ranMs >= STABLE_MS) {

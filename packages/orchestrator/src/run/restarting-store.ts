@@ -81,7 +81,7 @@ export class RestartingStore {
         await store?.close();
       })
       .catch((why: unknown) => report(`${name} did not stop cleanly: ${errorText(why)}`));
-    if (!this.#isClosed) this.#restarts.onEnded(how);
+    if (!this.#isClosed) this.#restarts.onExit(how);
   }
 
   async #startAgain(): Promise<void> {

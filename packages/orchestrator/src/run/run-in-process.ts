@@ -10,12 +10,12 @@ import { randomSeed, streamLogger } from "@sagong/base/real";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import type { NodeAgent } from "@sagong/node";
 import type { Channel } from "@sagong/rpc";
-import { publishAuthority } from "../joining/publish-cluster.js";
-import { checkPorts, takenIngressPorts } from "../layout/check-ports.js";
-import { recordRun } from "../layout/cluster-record.js";
+import { publishCaCertificate } from "../joining/publish-cluster.js";
+import { checkPorts, ingressPortWarnings } from "../layout/check-ports.js";
+import { recordSuccessfulStart } from "../layout/cluster-record.js";
 import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
 import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
-import { adoptFolder } from "./adopt-folder.js";
+import { migrateMovedFolder } from "./adopt-folder.js";
 import { endRemovedNodes } from "./end-removed-nodes.js";
 import {
   type Closable,
@@ -30,7 +30,7 @@ import {
 } from "./in-process-components.js";
 import { LogFile } from "./log-file.js";
 import { publishJoinInfo } from "./publish-join-info.js";
-import { waitForBootstrap, hasLeader, nodesReady, storeReady } from "./readiness.js";
+import { waitForBootstrap, hasLeader, waitForNodesReady, waitForStoreReady } from "./readiness.js";
 import { renewClusterCertificates } from "./renew-cluster-certificates.js";
 import type { ClusterDependencies, RunningCluster } from "./running-cluster.js";
 import { startMembers } from "./start-members.js";
@@ -55,7 +55,7 @@ export async function runSingle(
 ): Promise<InProcessRun> {
   const { clock, progress, signal, memberChange } = dependencies;
   await checkPorts(layout);
-  for (const sentence of await takenIngressPorts(layout)) progress.say(sentence);
+  for (const sentence of await ingressPortWarnings(layout)) progress.say(sentence);
   await endRemovedNodes(layout, dependencies);
   mkdirSync(layout.logDir, { recursive: true });
   const log = new LogFile(join(layout.logDir, "sagong.log"), progress);
@@ -93,9 +93,9 @@ export async function runSingle(
     parts.push(store);
     if (memberChange)
       await progress.step(`Store (${memberChange.what})`, () => memberChange.apply());
-    if (layout.machine !== undefined) await storeReady(layout, { clock, signal });
-    await adoptFolder(layout, { clock, progress, signal });
-    if (layout.isKept) recordRun(layout.dataDir, layout.nodes.length);
+    if (layout.machine !== undefined) await waitForStoreReady(layout, { clock, signal });
+    await migrateMovedFolder(layout, { clock, progress, signal });
+    if (layout.isKept) recordSuccessfulStart(layout.dataDir, layout.nodes.length);
     const api = await progress.step("API server", async () => {
       const server = await runApiServer(layout, {
         ...around,
@@ -128,7 +128,7 @@ export async function runSingle(
           close: renewClusterCertificates(
             layout,
             { agents, components },
-            { clock, say, publishCa: (ca) => publishAuthority(ca, client) },
+            { clock, say, publishCa: (ca) => publishCaCertificate(ca, client) },
           ),
         });
       }
@@ -138,7 +138,7 @@ export async function runSingle(
       if (layout.isKept || layout.podDns !== undefined) await runDns(cluster);
       if (layout.isKept) await runIngress(cluster);
       if (layout.proxyMode !== "none") await runProxy(cluster);
-      await nodesReady(layout, { clock, signal, client });
+      await waitForNodesReady(layout, { clock, signal, client });
       if (layout.isKept) await publishJoinInfo(layout, { client, ca: api.pki.ca });
     });
     return {

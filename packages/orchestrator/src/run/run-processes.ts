@@ -2,28 +2,33 @@
 import { availableParallelism } from "node:os";
 import { formatCount, errorText } from "@sagong/base";
 import { makeStoreCertificates } from "@sagong/client/pki";
-import { checkPorts, takenIngressPorts } from "../layout/check-ports.js";
-import { readMachineRecord, recordRun } from "../layout/cluster-record.js";
-import { type Part, partsOf, processesOf, stopOrder } from "../layout/component-commands.js";
+import { checkPorts, ingressPortWarnings } from "../layout/check-ports.js";
+import { readMachineRecord, recordSuccessfulStart } from "../layout/cluster-record.js";
+import {
+  type ComponentProcess,
+  componentsOf,
+  processesOf,
+  stopOrder,
+} from "../layout/component-commands.js";
 import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
 import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
-import { adoptFolder } from "./adopt-folder.js";
+import { migrateMovedFolder } from "./adopt-folder.js";
 import { endRemovedNodes } from "./end-removed-nodes.js";
-import { nodeNamespaces } from "./node-namespaces.js";
-import { ownAuthorityOnly } from "./own-authority.js";
+import { namespaceCommandPrefix } from "./node-namespaces.js";
+import { trustOnlyClusterCa } from "./own-authority.js";
 import { publishCa, publishJoinInfo } from "./publish-join-info.js";
 import {
-  agentsListen,
-  apiServerReady,
-  dnsReady,
+  waitForAgentsListening,
+  waitForApiServer,
+  waitForDnsReady,
   hasLeader,
-  nodesReady,
-  storeAnswers,
-  storeReady,
+  waitForNodesReady,
+  waitForStoreResponse,
+  waitForStoreReady,
 } from "./readiness.js";
 import { renewClusterCertificates, NO_HOLDERS } from "./renew-cluster-certificates.js";
 import type { ClusterNamespace, NamespaceDependencies } from "./rootless/cluster-namespace.js";
-import type { ClusterDependencies, Companion, RunningCluster } from "./running-cluster.js";
+import type { ClusterDependencies, BackgroundService, RunningCluster } from "./running-cluster.js";
 import { type StartStep, startOrder } from "./start-order.js";
 import { Supervisor } from "./supervisor.js";
 
@@ -37,7 +42,7 @@ export async function runProcesses(
 ): Promise<RunningCluster> {
   const { clock, progress, signal, program, memberChange } = dependencies;
   await checkPorts(layout);
-  for (const sentence of await takenIngressPorts(layout)) progress.say(sentence);
+  for (const sentence of await ingressPortWarnings(layout)) progress.say(sentence);
   await endRemovedNodes(layout, dependencies);
   makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
   const { say } = progress;
@@ -48,11 +53,11 @@ export async function runProcesses(
     program,
     report: say,
     obstacle: dependencies.obstacle,
-    entrance: (part) => namespace?.entrance(part) ?? nodeNamespaces(layout, part),
+    entrance: (part) => namespace?.entrance(part) ?? namespaceCommandPrefix(layout, part),
     argsOf: (part) => currentArgs(layout, part),
   });
   const closing = new AbortController();
-  let companion: Companion | undefined;
+  let companion: BackgroundService | undefined;
   const endRenewal = renewClusterCertificates(layout, NO_HOLDERS, {
     clock,
     say,
@@ -71,17 +76,18 @@ export async function runProcesses(
     await namespace?.close();
   };
   try {
-    const leave = (): Promise<void> => supervisor.leave(stopOrder(layout));
+    const leave = (): Promise<void> => supervisor.stopAndDetach(stopOrder(layout));
     const restart: Supervisor["restart"] = (...request) => supervisor.restart(...request);
     companion = await dependencies.companion?.({ leave, restart }, pki);
     signal.throwIfAborted();
     const members = layout.members.length;
-    const isMember = ({ name }: Part): boolean => layout.members.some((one) => one.name === name);
+    const isMember = ({ name }: ComponentProcess): boolean =>
+      layout.members.some((one) => one.name === name);
     const parts = processesOf(
       layout,
-      (name) => !namespace && nodeNamespaces(layout, name).length > 0,
+      (name) => !namespace && namespaceCommandPrefix(layout, name).length > 0,
     );
-    const trust = ownAuthorityOnly(dependencies.env["NODE_OPTIONS"]);
+    const trust = trustOnlyClusterCa(dependencies.env["NODE_OPTIONS"]);
     for (const part of parts.filter(isMember)) supervisor.start({ ...part, ...trust });
     // A member without a vote does not serve clients: the other components would fail.
     if (memberChange)
@@ -93,24 +99,24 @@ export async function runProcesses(
     );
     const start = (step: StartStep): void =>
       order.get(step)?.forEach((part) => supervisor.start(part));
-    await adoptFolder(layout, { clock, progress, signal });
+    await migrateMovedFolder(layout, { clock, progress, signal });
     start("begin");
     await progress.step(`Store (${formatCount(members, "member")})`, async () => {
-      await storeAnswers(layout, { clock, signal });
+      await waitForStoreResponse(layout, { clock, signal });
       start("store-answers");
-      await storeReady(layout, { clock, signal });
+      await waitForStoreReady(layout, { clock, signal });
     });
-    recordRun(layout.dataDir, layout.nodes.length);
+    recordSuccessfulStart(layout.dataDir, layout.nodes.length);
     const client = await progress.step("API server", () =>
-      apiServerReady(layout, { clock, signal }),
+      waitForApiServer(layout, { clock, signal }),
     );
     start("api-server-ready");
     namespace?.localhost.watchObjects();
     const nodes = layout.nodes.length;
     await progress.step(`Controllers, scheduler, ${formatCount(nodes, "node")}`, () =>
       Promise.all([
-        nodesReady(layout, { clock, signal, client }).then(() =>
-          agentsListen(layout, { clock, signal }),
+        waitForNodesReady(layout, { clock, signal, client }).then(() =>
+          waitForAgentsListening(layout, { clock, signal }),
         ),
         publishJoinInfo(layout, { client, ca: pki.ca }),
       ]),
@@ -118,7 +124,7 @@ export async function runProcesses(
     await client.close();
     start("nodes-ready");
     // DNS is ready a little later. No other step waits for it.
-    dnsReady(layout, { clock, signal: closing.signal }).catch((error: unknown) => {
+    waitForDnsReady(layout, { clock, signal: closing.signal }).catch((error: unknown) => {
       if (!closing.signal.aborted) progress.say(errorText(error));
     });
   } catch (error) {
@@ -143,9 +149,9 @@ async function openNamespace(
  * Returns a component's current arguments. A machine's API server flags may have changed since the
  * machine started.
  */
-function currentArgs(layout: ClusterLayout, { name, args }: Part): readonly string[] {
+function currentArgs(layout: ClusterLayout, { name, args }: ComponentProcess): readonly string[] {
   const apiServerArgs = readMachineRecord(layout.dataDir)?.apiServerArgs;
   if (name !== "apiserver" || apiServerArgs === undefined) return args;
-  const current = partsOf({ ...layout, apiServerArgs }).find((part) => part.name === name);
+  const current = componentsOf({ ...layout, apiServerArgs }).find((part) => part.name === name);
   return current?.args ?? args;
 }

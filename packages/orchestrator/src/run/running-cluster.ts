@@ -24,7 +24,9 @@ export interface ClusterDependencies {
   /** Undefined if the store's member list is already up to date for this machine. */
   readonly memberChange?: MemberChange | undefined;
   /** Runs beside the components: starts before them and closes after them. */
-  readonly companion?: ((parts: RunningParts, pki: ClusterPki) => Promise<Companion>) | undefined;
+  readonly companion?:
+    | ((parts: ComponentControls, pki: ClusterPki) => Promise<BackgroundService>)
+    | undefined;
 }
 
 /** A store membership change that must happen before this machine's member can serve. */
@@ -35,14 +37,14 @@ export interface MemberChange {
 }
 
 /** Operations that a companion can perform on the components. */
-export interface RunningParts {
+export interface ComponentControls {
   /** Stops all components except the store and the API server, which other machines may still need. */
   leave(): Promise<void>;
   /** Restarts one component. Undefined if all components run in one process. */
   readonly restart?: Supervisor["restart"] | undefined;
 }
 
-export interface Companion {
+export interface BackgroundService {
   close(): Promise<void>;
 }
 

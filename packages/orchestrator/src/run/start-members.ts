@@ -10,7 +10,7 @@ import { loadStoreConfig, memoryMemberDisk, startStore, type StoreConfig } from 
 import type { Channel } from "@sagong/rpc";
 import { storeArgs } from "../layout/component-commands.js";
 import { type ClusterLayout, type MemberLayout, storeAddresses } from "../layout/layout.js";
-import { lossOf } from "../layout/lost-members.js";
+import { whyRestartUnsafe } from "../layout/lost-members.js";
 import { ClusterError } from "../layout/options.js";
 import { RestartingStore } from "./restarting-store.js";
 import type { ClusterDependencies } from "./running-cluster.js";
@@ -44,7 +44,7 @@ async function startOnDisk(
   { clock, logger, progress, signal, ...around }: MemberDependencies,
 ): Promise<StartedMembers> {
   const folder = { dataDir: layout.dataDir, members: layout.members.length };
-  const { obstacle = (part: string) => lossOf(folder, part) } = around;
+  const { obstacle = (part: string) => whyRestartUnsafe(folder, part) } = around;
   makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
   const starts = await Promise.allSettled(
     layout.members.map((member) =>

@@ -1,12 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { Part } from "../layout/component-commands.js";
+import type { ComponentProcess } from "../layout/component-commands.js";
 import { type StartConditions, startOrder } from "./start-order.js";
 
-const PARTS: readonly Part[] = ["apiserver", "controller-manager", "dns", "node-1"].map((name) => ({
-  name,
-  args: [name],
-  logFile: `${name}.log`,
-}));
+const PARTS: readonly ComponentProcess[] = ["apiserver", "controller-manager", "dns", "node-1"].map(
+  (name) => ({
+    name,
+    args: [name],
+    logFile: `${name}.log`,
+  }),
+);
 
 function namesByStep(conditions: StartConditions): Readonly<Record<string, readonly string[]>> {
   const order = [...startOrder(PARTS, conditions)];

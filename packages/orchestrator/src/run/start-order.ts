@@ -4,7 +4,7 @@
  * first.
  */
 import { groupBy } from "@sagong/base";
-import type { Part } from "../layout/component-commands.js";
+import type { ComponentProcess } from "../layout/component-commands.js";
 
 /** The steps of a start, in their order. The store's members begin before the first one. */
 export type StartStep = "begin" | "store-answers" | "api-server-ready" | "nodes-ready";
@@ -18,9 +18,9 @@ export interface StartConditions {
 
 /** Returns the processes of each step. `parts` are all processes except the store's members. */
 export function startOrder(
-  parts: readonly Part[],
+  parts: readonly ComponentProcess[],
   { processors, hasRun }: StartConditions,
-): ReadonlyMap<StartStep, readonly Part[]> {
+): ReadonlyMap<StartStep, readonly ComponentProcess[]> {
   if (processors >= parts.length) return new Map([["begin", parts]]);
   const order = groupBy(parts, (part) => stepOf(part.name, hasRun));
   return order;

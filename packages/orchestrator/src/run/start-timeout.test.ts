@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { startTimeout, throttledOf } from "./start-timeout.js";
+import { startTimeout, parseThrottledMs } from "./start-timeout.js";
 
 /** Simulates a machine that uses `cores` CPU seconds per second. */
 function setup(cores: number) {
@@ -46,12 +46,12 @@ describe("startTimeout()", () => {
   });
 });
 
-describe("throttledOf()", () => {
+describe("parseThrottledMs()", () => {
   it.each([
     ["nr_periods 4\nnr_throttled 2\nthrottled_time 1500000000\n", 1_500],
     ["usage_usec 9\nnr_throttled 2\nthrottled_usec 1500000\n", 1_500],
     ["usage_usec 9\n", 0],
-  ])("of %j is %d ms", (text, ms) => {
-    expect(throttledOf(text)).toBe(ms);
+  ])("parses %j as %d ms of CPU throttling", (text, ms) => {
+    expect(parseThrottledMs(text)).toBe(ms);
   });
 });

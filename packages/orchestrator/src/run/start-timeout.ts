@@ -31,7 +31,7 @@ const WORKING_SHARE = 0.5;
 
 export function startTimeout(
   clock: Clock,
-  { signal, workedMs = machineWorkedMs }: StartTimeoutOptions,
+  { signal, workedMs = machineBusyMs }: StartTimeoutOptions,
 ): Deadline {
   const controller = new AbortController();
   const startedMs = clock.monotonicMs();
@@ -57,7 +57,7 @@ export function startTimeout(
 }
 
 /** Everything except idle time. Waiting for a disk does not count as idle. */
-function machineWorkedMs(atMs: number): number {
+function machineBusyMs(atMs: number): number {
   return cpus().reduce((sum, { times }) => sum + atMs - times.idle, throttledMs());
 }
 
@@ -70,11 +70,11 @@ const LIMIT_FILES: readonly string[] = ["/sys/fs/cgroup/cpu.stat", "/sys/fs/cgro
  */
 function throttledMs(): number {
   const file = LIMIT_FILES.find((path) => existsSync(path));
-  return file === undefined ? 0 : throttledOf(readFileSync(file, "utf8"));
+  return file === undefined ? 0 : parseThrottledMs(readFileSync(file, "utf8"));
 }
 
 /** Throttled time in milliseconds. Version 1 counts nanoseconds, version 2 microseconds. */
-export function throttledOf(text: string): number {
+export function parseThrottledMs(text: string): number {
   const [, name, count] = /^throttled_(time|usec) (\d+)$/m.exec(text) ?? [];
   return Number(count ?? 0) / (name === "time" ? 1_000_000 : 1_000);
 }

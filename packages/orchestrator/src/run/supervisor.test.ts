@@ -47,7 +47,7 @@ describe("Supervisor", () => {
     supervisor.start({ name, args: [name], logFile: `${folder}/log/${name}.log` });
   }
 
-  function part(name: string) {
+  function componentNamed(name: string) {
     return { name, args: [name], logFile: `${folder}/${name}.log` };
   }
 
@@ -76,7 +76,7 @@ describe("Supervisor", () => {
   it.each([
     ["two arenas, to retain less freed memory", undefined, "2"],
     ["as many arenas as the environment says", "7", "7"],
-  ])("gives the C library's allocator %s", async (_, set, expected) => {
+  ])("configures the C library's allocator with %s", async (_, set, expected) => {
     vi.stubEnv("MALLOC_ARENA_MAX", set);
     start("allocating");
     vi.unstubAllEnvs();
@@ -87,7 +87,10 @@ describe("Supervisor", () => {
   });
 
   it("runs several components in one process, with a log for each", async () => {
-    supervisor.start({ ...part("both"), beside: [part("second"), part("third")] });
+    supervisor.start({
+      ...componentNamed("both"),
+      beside: [componentNamed("second"), componentNamed("third")],
+    });
     await vi.waitFor(() => expect(supervisor.lastOutput("both")).toContain("3: second + third"));
     const pids = supervisor.pids();
     expect([...pids.keys()]).toEqual(["both", "second", "third"]);
@@ -100,7 +103,7 @@ describe("Supervisor", () => {
   });
 
   it("runs components separately if the program does not support shared processes", async () => {
-    supervisor.start({ ...part("older"), beside: [part("second")] });
+    supervisor.start({ ...componentNamed("older"), beside: [componentNamed("second")] });
     await vi.waitFor(() => expect(supervisor.lastOutput("second")).toBe("I am second\n"));
     await vi.waitFor(() => expect(supervisor.lastOutput("older")).toBe("I am older\n"));
     expect(new Set(supervisor.pids().values()).size).toBe(2);
@@ -109,7 +112,7 @@ describe("Supervisor", () => {
   });
 
   it("names all components of a process that dies", async () => {
-    supervisor.start({ ...part("dies"), beside: [part("second")] });
+    supervisor.start({ ...componentNamed("dies"), beside: [componentNamed("second")] });
     await vi.waitFor(() => expect(reports[0]).toContain("dies + second ended (exit code 3)"));
     await supervisor.stop([["dies"]]);
   });
@@ -151,7 +154,7 @@ describe("Supervisor", () => {
     await supervisor.stop([["dies"]]);
   });
 
-  it("restart() starts a component again after its callback, even if the callback fails", async () => {
+  it("restart() runs its callback and then starts the component again, even if the callback fails", async () => {
     start("a");
     await vi.waitFor(() => expect(supervisor.lastOutput("a")).toBe("I am a\n"));
     const first = supervisor.pids().get("a") ?? 0;

@@ -8,7 +8,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Clock, errorText, joinComponents } from "@sagong/base";
-import type { Part } from "../layout/component-commands.js";
+import type { ComponentProcess } from "../layout/component-commands.js";
 import { ALLOCATOR_SETTINGS } from "./allocator-settings.js";
 import { LogFile } from "./log-file.js";
 import { RestartBackoff } from "./restart-backoff.js";
@@ -24,7 +24,7 @@ export interface SupervisorDependencies {
   /**
    * Returns a component's arguments, evaluated at each start. Default: the part's own arguments.
    */
-  readonly argsOf?: ((part: Part) => readonly string[]) | undefined;
+  readonly argsOf?: ((part: ComponentProcess) => readonly string[]) | undefined;
   /** Command prefix of a component, evaluated at each start. */
   readonly entrance?: ((part: string) => readonly string[]) | undefined;
 }
@@ -40,7 +40,7 @@ const LAST_OUTPUT_BYTES = 2_048;
 const EXIT_USAGE = 2;
 
 interface SupervisedProcess {
-  readonly part: Part;
+  readonly part: ComponentProcess;
   /** The logs of the component and of the components that share its process. */
   readonly logs: readonly [LogFile, ...LogFile[]];
   child: ChildProcess | undefined;
@@ -63,9 +63,9 @@ export class Supervisor {
     this.#dependencies = dependencies;
   }
 
-  start(part: Part): void {
+  start(part: ComponentProcess): void {
     const { report, obstacle } = this.#dependencies;
-    const open = ({ logFile }: Part): LogFile => {
+    const open = ({ logFile }: ComponentProcess): LogFile => {
       mkdirSync(dirname(logFile), { recursive: true });
       return new LogFile(logFile, { say: report });
     };
@@ -75,7 +75,7 @@ export class Supervisor {
       child: undefined,
       restarts: new RestartBackoff({
         ...this.#dependencies,
-        name: titleOf(part),
+        name: processLabelOf(part),
         obstacle: () => obstacle?.(part.name),
         start: () => this.#spawn(running),
       }),
@@ -118,7 +118,7 @@ export class Supervisor {
    * Stops all groups except the last two. Components in the last two groups are no longer restarted
    * if they exit.
    */
-  async leave(groups: readonly (readonly string[])[]): Promise<void> {
+  async stopAndDetach(groups: readonly (readonly string[])[]): Promise<void> {
     for (const group of groups.slice(0, -2)) {
       await Promise.all(group.map((name) => this.#end(name, () => this.#stopPart(name))));
     }
@@ -230,8 +230,8 @@ export class Supervisor {
 
   #handleExit(running: SupervisedProcess, how: string): void {
     const last = running.lastOutput.trimEnd().split("\n").at(-1) ?? "";
-    running.restarts.onEnded(
-      `${titleOf(running.part)} ended (${how})`,
+    running.restarts.onExit(
+      `${processLabelOf(running.part)} ended (${how})`,
       last === "" ? "" : `\n  last output: ${last}`,
     );
   }
@@ -242,6 +242,6 @@ function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
 }
 
 /** Names of the components in a process, such as `dns + ingress`. */
-function titleOf({ name, beside = [] }: Part): string {
+function processLabelOf({ name, beside = [] }: ComponentProcess): string {
   return [name, ...beside.map((part) => part.name)].join(" + ");
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { identifyProcess } from "@sagong/base/real";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { openGuardedFolder } from "./guarded-folder.js";
+import { openSelfCleaningFolder } from "./guarded-folder.js";
 
 const started: ChildProcess[] = [];
 afterEach(() => {
@@ -35,11 +35,11 @@ async function startPod(folder: string): Promise<number[]> {
   return line.toString().trim().split(" ").map(Number);
 }
 
-describe("openGuardedFolder()", () => {
+describe("openSelfCleaningFolder()", () => {
   it("remove() kills only the processes whose roots are in the folder", async () => {
     const [one, other] = [
-      await openGuardedFolder(process.env),
-      await openGuardedFolder(process.env),
+      await openSelfCleaningFolder(process.env),
+      await openSelfCleaningFolder(process.env),
     ];
     const [mine, others] = [await startPod(one.path), await startPod(other.path)];
     writeFileSync(`${one.path}/file`, "");
@@ -56,7 +56,7 @@ describe("openGuardedFolder()", () => {
     const others = mkdtempSync(join(tmpdir(), "sagong-others-"));
     onTestFinished(() => rmSync(others, { recursive: true }));
     writeFileSync(join(others, "file"), "precious");
-    const folder = await openGuardedFolder(process.env);
+    const folder = await openSelfCleaningFolder(process.env);
     const place = join(folder.path, "volume");
     mkdirSync(place);
     const { status } = spawnSync("mount", ["--bind", others, place]);
@@ -68,8 +68,8 @@ describe("openGuardedFolder()", () => {
   it("leaves nothing behind if its process is killed", async () => {
     const module = fileURLToPath(new URL("../../dist/testing/guarded-folder.js", import.meta.url));
     const script = `
-      import { openGuardedFolder } from ${JSON.stringify(module)};
-      console.log((await openGuardedFolder(process.env)).path);
+      import { openSelfCleaningFolder } from ${JSON.stringify(module)};
+      console.log((await openSelfCleaningFolder(process.env)).path);
       setInterval(() => {}, 1000);
     `;
     const owner = spawn(process.execPath, ["--input-type=module", "-e", script]);

@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeMountedFolder } from "@sagong/node/runtime";
 
-export interface GuardedFolder {
+export interface SelfCleaningFolder {
   readonly path: string;
   /** Resolves when the folder and its processes are gone. */
   remove(): Promise<void>;
@@ -64,9 +64,9 @@ done
  * Creates the folder. `env` must contain the PATH with the shell's tools. Rejects if the shell or
  * the folder cannot be created.
  */
-export async function openGuardedFolder(env: {
+export async function openSelfCleaningFolder(env: {
   readonly PATH?: string | undefined;
-}): Promise<GuardedFolder> {
+}): Promise<SelfCleaningFolder> {
   const path = join(tmpdir(), `sagong-${randomUUID()}`);
   // Separate session: Ctrl-C in the terminal and the end of our process group do not reach the guard.
   const guard = spawn("/bin/sh", ["-c", GUARD, "sagong-guard", path], {

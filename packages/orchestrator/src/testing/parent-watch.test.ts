@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { parentLookup, ParentWatch } from "./parent-watch.js";
+import { createParentAliveCheck, ParentWatch } from "./parent-watch.js";
 
 it("ParentWatch reports once that the parent is gone, and stays silent after close()", () => {
   const clock = new VirtualClock();
@@ -16,6 +16,6 @@ it("ParentWatch reports once that the parent is gone, and stays silent after clo
   expect(told).toBe(1);
 });
 
-it("parentLookup() finds the parent of this process", () => {
-  expect(parentLookup()()).toBe(true);
+it("createParentAliveCheck() finds the parent of this process", () => {
+  expect(createParentAliveCheck()()).toBe(true);
 });

@@ -19,17 +19,17 @@ export class ParentWatch {
 
   constructor(options: ParentWatchOptions) {
     this.#options = options;
-    this.#lookLater();
+    this.#scheduleCheck();
   }
 
   close(): void {
     this.#timer?.cancel();
   }
 
-  #lookLater(): void {
+  #scheduleCheck(): void {
     const { clock, isThere, onGone } = this.#options;
     this.#timer = clock.schedule(LOOK_MS, () => {
-      if (isThere()) this.#lookLater();
+      if (isThere()) this.#scheduleCheck();
       else onGone();
     });
   }
@@ -40,12 +40,12 @@ export class ParentWatch {
  * process becomes the parent, so `process.ppid` changes. Jest gives tests a copy of `process` in
  * which `ppid` never changes, so the function also checks that the pid exists.
  */
-export function parentLookup(): () => boolean {
+export function createParentAliveCheck(): () => boolean {
   const parentId = process.ppid;
-  return () => process.ppid === parentId && exists(parentId);
+  return () => process.ppid === parentId && processExists(parentId);
 }
 
-function exists(pid: number): boolean {
+function processExists(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch (error) {

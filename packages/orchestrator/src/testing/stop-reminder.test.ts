@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { StopReminder } from "./stop-reminder.js";
 
-function remind(): {
+function startReminder(): {
   clock: VirtualClock;
   output: { bytes: number };
   said: string[];
@@ -21,7 +21,7 @@ function remind(): {
 }
 
 it("StopReminder prints one reminder when no more tests finish", () => {
-  const { clock, output, said } = remind();
+  const { clock, output, said } = startReminder();
   for (let finished = 0; finished < 5; finished++) {
     clock.advance(9_000);
     output.bytes += 100;
@@ -32,7 +32,7 @@ it("StopReminder prints one reminder when no more tests finish", () => {
 });
 
 it("StopReminder prints nothing after stop()", () => {
-  const { clock, said, reminder } = remind();
+  const { clock, said, reminder } = startReminder();
   reminder.close();
   clock.advance(60_000);
   expect(said).toEqual([]);

@@ -25,19 +25,19 @@ export class StopReminder {
 
   constructor(options: StopReminderOptions) {
     this.#options = options;
-    this.#timer = this.#checkLater({ bytes: options.outputBytes(), idleMs: 0 });
+    this.#timer = this.#scheduleCheck({ bytes: options.outputBytes(), idleMs: 0 });
   }
 
   close(): void {
     this.#timer.cancel();
   }
 
-  #checkLater(last: { readonly bytes: number; readonly idleMs: number }): Timer {
+  #scheduleCheck(last: { readonly bytes: number; readonly idleMs: number }): Timer {
     const { clock, startedBy, outputBytes, say } = this.#options;
     return clock.schedule(CHECK_MS, () => {
       const bytes = outputBytes();
       const idleMs = bytes === last.bytes ? last.idleMs + CHECK_MS : 0;
-      if (idleMs < IDLE_MS) this.#timer = this.#checkLater({ bytes, idleMs });
+      if (idleMs < IDLE_MS) this.#timer = this.#scheduleCheck({ bytes, idleMs });
       else {
         say(
           `No test has finished for ${IDLE_MS / 1_000} s. If this file has no more tests, it does not end because what ${startedBy} returned still runs: call its stop() in after().`,
@@ -47,7 +47,7 @@ export class StopReminder {
   }
 }
 
-export interface StopReminderPlace {
+export interface StopReminderContext {
   readonly env: { readonly [name: string]: string | undefined };
   readonly say: (text: string) => void;
 }
@@ -55,7 +55,7 @@ export interface StopReminderPlace {
 /** Returns undefined unless `node --test` started this process and is waiting for it to exit. */
 export function stopReminder(
   startedBy: string,
-  { env, say }: StopReminderPlace,
+  { env, say }: StopReminderContext,
 ): StopReminder | undefined {
   if (env["NODE_TEST_CONTEXT"] === undefined) return undefined;
   // The runner reads a pipe, so standard output is a socket.

@@ -42,7 +42,7 @@ it("warnBeforeTimeout() warns in time even if a later test has already used 2 s"
   await vi.waitFor(() => expect(said).toEqual(["Still waiting: pod/a is not ready"]));
 });
 
-it("warnBeforeTimeout() does not warn about finished waits or much longer timeouts", async () => {
+it("warnBeforeTimeout() does not warn if the wait has finished or the timeout is much longer", async () => {
   const early = setUp(1_500);
   await expect(
     warnBeforeTimeout(Promise.reject(new Error("refused")), early.telling),
@@ -61,6 +61,9 @@ it.each([
   ["node:test, which has no timeout", { NODE_TEST_CONTEXT: "child-v8" }, [], 30_000],
   ["node:test with a timeout", {}, ["--no-warnings", "--test-timeout=10000"], 8_300],
   ["node:test with a timeout as a separate word", {}, ["--test-timeout", "10000"], 8_300],
-])("reportTimeMs() is shortly before the timeout of %s", (_runner, env, flags, expected) => {
-  expect(reportTimeMs(env, flags)).toBe(expected);
-});
+])(
+  "reportTimeMs() returns a time shortly before the timeout of %s",
+  (_runner, env, flags, expected) => {
+    expect(reportTimeMs(env, flags)).toBe(expected);
+  },
+);

@@ -10,7 +10,7 @@ describe("Configuration", () => {
     expect(GROUP.peers(4n)).toEqual([1n, 2n, 3n]);
   });
 
-  it("quorumIndex() is the index that a majority of voters has, and ignores learners", () => {
+  it("quorumIndex() returns the highest index on a majority of voters, and ignores learners", () => {
     const matches = new Map([
       [1n, 9],
       [2n, 5],
@@ -32,7 +32,7 @@ describe("Configuration", () => {
     expect(GROUP.tally((id) => votes.get(id))).toBe("lost");
   });
 
-  it("isAlone() is true if one member is a majority, with or without learners", () => {
+  it("isAlone() is true for the only voter, with or without learners", () => {
     const single = new Configuration({ voters: [1n], learners: [2n] });
     expect([1n, 2n].map((id) => single.isAlone(id))).toEqual([true, false]);
     expect(GROUP.isAlone(1n)).toBe(false);

@@ -23,17 +23,17 @@ function ticksUntilDue(timer: ElectionTimer): number {
 }
 
 describe("ElectionTimer", () => {
-  it("fires early after a start, staggered by member", () => {
+  it("fires early after startup, at a different time on each member", () => {
     expect([10n, 20n, 30n].map((id) => ticksUntilDue(timerOf(id)))).toEqual([2, 4, 6]);
   });
 
-  it("waits a full timeout after a start with startsSlowly or without pre-vote", () => {
+  it("waits a full timeout after startup if startsSlowly is set or pre-vote is off", () => {
     for (const more of [{ startsSlowly: true }, { preVote: false }]) {
       expect(ticksUntilDue(timerOf(10n, 1, more))).toBeGreaterThanOrEqual(TICKS);
     }
   });
 
-  it("restart() waits from n to 2n ticks (§5.2)", () => {
+  it("restart() picks a timeout between n and 2n ticks (§5.2)", () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const timer = timerOf(10n, seed);
@@ -45,7 +45,7 @@ describe("ElectionTimer", () => {
     );
   });
 
-  it("reports the leader as recently heard for one election timeout", () => {
+  it("treats the leader as alive for one election timeout after its last message", () => {
     const timer = timerOf(10n);
     timer.restart();
     for (let i = 1; i < TICKS; i++) timer.tick();
@@ -56,7 +56,7 @@ describe("ElectionTimer", () => {
     expect(timer.isInLease).toBe(true);
   });
 
-  it("suspectLeader() releases the vote and shortens the wait, only on the first call", () => {
+  it("suspectLeader() ends the leader's lease and shortens the timeout, only on the first call", () => {
     const timer = timerOf(20n);
     timer.restart();
     timer.tick();

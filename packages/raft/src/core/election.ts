@@ -42,7 +42,7 @@ export function mayVoteFor(voter: Voter, message: Vote): boolean {
  * §4.2.3, §6.4). This stops a member that returns from a partition from deposing the leader. The
  * leader itself may allow the election in order to transfer leadership.
  */
-export function isHeldByLease(
+export function isBlockedByLease(
   { leader, isInLease }: { readonly leader: NodeId | undefined; readonly isInLease: boolean },
   message: Message,
 ): boolean {
@@ -54,7 +54,7 @@ export function isHeldByLease(
  * Whether this candidate retries before `rival` after a split vote. Exactly one of the two goes
  * first: the longer log wins, and the lower id breaks a tie.
  */
-export function precedes({ id, log }: Pick<Candidate, "id" | "log">, rival: Vote): boolean {
+export function retriesBefore({ id, log }: Pick<Candidate, "id" | "log">, rival: Vote): boolean {
   const isSame = log.lastIndex === rival.lastIndex && log.lastTerm === rival.lastTerm;
   return isSame ? id < rival.from : !log.isUpToDate(rival.lastIndex, rival.lastTerm);
 }

@@ -5,7 +5,7 @@ import { Configuration } from "./configuration.js";
 import { describeMessage } from "./describe.js";
 import { Progress } from "./progress.js";
 import { RawNode } from "./raw-node.js";
-import { chooseDelayed } from "./idle-follower.js";
+import { markDelayedFollowers } from "./idle-follower.js";
 import type { NodeId } from "./types.js";
 
 const LIMITS = { messages: 512, bytes: 8_388_608 };
@@ -22,71 +22,74 @@ function follower({ match, isIdle = true }: { match: number; isIdle?: boolean })
  * The ids of the delayed followers. The leader is 1, its followers are 2, 3, …, and the last
  * `learners` of them are learners.
  */
-function delayedOf(followers: readonly Progress[], { isBusy = true, learners = 0 } = {}): number[] {
+function delayedFollowerIds(
+  followers: readonly Progress[],
+  { isBusy = true, learners = 0 } = {},
+): number[] {
   const progress = new Map(followers.map((one, i): [NodeId, Progress] => [BigInt(i + 2), one]));
   const ids = [1n, ...progress.keys()];
   const configuration = new Configuration({
     voters: ids.slice(0, ids.length - learners),
     learners: ids.slice(ids.length - learners),
   });
-  chooseDelayed(progress, { isBusy, configuration });
+  markDelayedFollowers(progress, { isBusy, configuration });
   return [...progress].flatMap(([id, { isDelayed }]) => (isDelayed ? [Number(id)] : []));
 }
 
-describe("chooseDelayed", () => {
-  it("delays followers that the quorum does not need, the least advanced first", () => {
-    expect(delayedOf([follower({ match: 7 }), follower({ match: 9 })])).toEqual([2]);
-    expect(delayedOf([follower({ match: 9 }), follower({ match: 7 })])).toEqual([3]);
-    expect(delayedOf([5, 9, 6, 8].map((match) => follower({ match })))).toEqual([2, 4]);
+describe("markDelayedFollowers", () => {
+  it("delays followers that the quorum does not need, starting with the one furthest behind", () => {
+    expect(delayedFollowerIds([follower({ match: 7 }), follower({ match: 9 })])).toEqual([2]);
+    expect(delayedFollowerIds([follower({ match: 9 }), follower({ match: 7 })])).toEqual([3]);
+    expect(delayedFollowerIds([5, 9, 6, 8].map((match) => follower({ match })))).toEqual([2, 4]);
   });
 
   it("delays no follower if the quorum needs all of them", () => {
-    expect(delayedOf([follower({ match: 9 })])).toEqual([]); // Two voters.
+    expect(delayedFollowerIds([follower({ match: 9 })])).toEqual([]); // Two voters.
     const lost = follower({ match: 9 });
     lost.becomeProbe();
-    expect(delayedOf([lost, follower({ match: 7 })])).toEqual([]);
+    expect(delayedFollowerIds([lost, follower({ match: 7 })])).toEqual([]);
   });
 
   it("delays no follower that has clients", () => {
     const used = follower({ match: 7, isIdle: false });
     used.isDelayed = true;
-    expect(delayedOf([used, follower({ match: 9 })])).toEqual([3]);
-    expect(delayedOf([used, follower({ match: 9, isIdle: false })])).toEqual([]);
+    expect(delayedFollowerIds([used, follower({ match: 9 })])).toEqual([3]);
+    expect(delayedFollowerIds([used, follower({ match: 9, isIdle: false })])).toEqual([]);
   });
 
   it("delays no follower if the leader is not busy", () => {
     const before = follower({ match: 7 });
     before.isDelayed = true;
-    expect(delayedOf([before, follower({ match: 9 })], { isBusy: false })).toEqual([]);
+    expect(delayedFollowerIds([before, follower({ match: 9 })], { isBusy: false })).toEqual([]);
   });
 
   it("delays idle learners, and does not count learners towards the quorum", () => {
     const [voter, another] = [follower({ match: 7 }), follower({ match: 8 })];
     const learner = follower({ match: 9 });
-    expect(delayedOf([voter, learner], { learners: 1 })).toEqual([3]);
-    expect(delayedOf([voter, another, learner], { learners: 1 })).toEqual([2, 4]);
+    expect(delayedFollowerIds([voter, learner], { learners: 1 })).toEqual([3]);
+    expect(delayedFollowerIds([voter, another, learner], { learners: 1 })).toEqual([2, 4]);
     learner.isIdle = false;
-    expect(delayedOf([voter, another, learner], { learners: 1 })).toEqual([2]);
+    expect(delayedFollowerIds([voter, another, learner], { learners: 1 })).toEqual([2]);
   });
 
   it("keeps delaying the same follower on a tie", () => {
     const followers = [follower({ match: 9 }), follower({ match: 9 })];
-    expect(delayedOf(followers)).toEqual([2]);
+    expect(delayedFollowerIds(followers)).toEqual([2]);
     for (const [i, one] of followers.entries()) one.isDelayed = i === 1;
-    expect(delayedOf(followers)).toEqual([3]);
+    expect(delayedFollowerIds(followers)).toEqual([3]);
   });
 
-  it("switches followers if the undelayed one falls behind the delayed one", () => {
+  it("delays a different follower if that follower falls behind the currently delayed follower", () => {
     const [delayed, taking] = [follower({ match: 7 }), follower({ match: 9 })];
-    expect(delayedOf([delayed, taking])).toEqual([2]);
+    expect(delayedFollowerIds([delayed, taking])).toEqual([2]);
     // The delayed follower has received its pending entries. The other follower no longer answers.
     delayed.match = 12;
-    expect(delayedOf([delayed, taking])).toEqual([3]);
+    expect(delayedFollowerIds([delayed, taking])).toEqual([3]);
   });
 });
 
 /** Creates the leader of a three-member group. The test supplies the followers' answers. */
-function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
+function createLeader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
   const node = new RawNode(
     {
       ...RAFT_DEFAULTS,
@@ -153,7 +156,7 @@ function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
 
 describe("a leader that delays appends to a follower", () => {
   it("commits without the follower, and sends its entries in one batch on request", () => {
-    const { node, accept, sent, propose, spare } = leader();
+    const { node, accept, sent, propose, spare } = createLeader();
     spare();
     propose();
     expect(sent()).toEqual(["1→3 append t1 prev=3@1 commit=3 [4@1]"]);
@@ -162,7 +165,7 @@ describe("a leader that delays appends to a follower", () => {
     propose();
     expect(sent()).toEqual(["1→3 append t1 prev=4@1 commit=4 [5@1]"]);
     expect(node.raft.replication.hasHeld).toBe(true);
-    node.raft.replication.releaseHeld();
+    node.raft.replication.sendDelayedEntries();
     expect(sent()).toEqual(["1→2 append t1 prev=3@1 commit=4 [4@1 5@1]"]);
     expect(node.raft.replication.hasHeld).toBe(false);
     propose();
@@ -170,7 +173,7 @@ describe("a leader that delays appends to a follower", () => {
   });
 
   it("sends the delayed entries when they reach the limit", () => {
-    const { sent, propose, spare } = leader({ heldEntriesMax: 2 });
+    const { sent, propose, spare } = createLeader({ heldEntriesMax: 2 });
     spare();
     propose();
     sent();
@@ -186,7 +189,7 @@ describe("a leader that delays appends to a follower", () => {
     ["writes", { kind: "propose", data: [Uint8Array.of(0)] }],
     ["is reported as active", { kind: "heartbeat-response", round: 0, idle: false }],
   ])("sends all delayed entries when a client of the follower %s", (_what, words) => {
-    const { node, sent, propose, spare } = leader();
+    const { node, sent, propose, spare } = createLeader();
     spare();
     propose();
     sent();
@@ -198,7 +201,7 @@ describe("a leader that delays appends to a follower", () => {
   });
 
   it("does not send delayed entries because of a heartbeat response", () => {
-    const { idle, sent, propose, spare } = leader();
+    const { idle, sent, propose, spare } = createLeader();
     spare();
     propose();
     sent();
@@ -207,7 +210,7 @@ describe("a leader that delays appends to a follower", () => {
   });
 
   it("stops delaying after a tick with few appends", () => {
-    const { node, sent, propose, spare } = leader();
+    const { node, sent, propose, spare } = createLeader();
     spare();
     propose();
     sent();
@@ -216,7 +219,7 @@ describe("a leader that delays appends to a follower", () => {
   });
 
   it("sends the delayed entries at once if it transfers leadership to that follower", () => {
-    const { node, accept, sent, propose, spare } = leader();
+    const { node, accept, sent, propose, spare } = createLeader();
     spare();
     propose();
     sent();
@@ -228,7 +231,7 @@ describe("a leader that delays appends to a follower", () => {
   });
 
   it("stops delaying if another follower is unreachable", () => {
-    const { node, accept, sent, propose, spare } = leader();
+    const { node, accept, sent, propose, spare } = createLeader();
     spare();
     propose();
     sent();

@@ -33,7 +33,7 @@ export interface IdleFollowerLimits {
 }
 
 /** Marks the followers that may receive appends late from now on. */
-export function chooseDelayed(
+export function markDelayedFollowers(
   progress: ReadonlyMap<NodeId, Progress>,
   { isBusy, configuration }: { readonly isBusy: boolean; readonly configuration: Configuration },
 ): void {

@@ -56,7 +56,7 @@ export class LeaderReads {
     const { log, term, id, configuration } = this.#leader;
     if (!this.#queue.hasWaiting || log.termAt(log.committed) !== term) return;
     const round = this.#queue.begin(id, log.committed);
-    if (configuration.isAlone(id)) this.confirm(id, round);
+    if (configuration.isAlone(id)) this.onHeartbeatAck(id, round);
     else this.broadcastHeartbeat();
   }
 
@@ -70,7 +70,7 @@ export class LeaderReads {
   }
 
   /** Handles the answer of `from` to a heartbeat of `round`. */
-  confirm(from: NodeId, round: number): void {
+  onHeartbeatAck(from: NodeId, round: number): void {
     const { id, term, configuration } = this.#leader;
     const hasQuorum = (acks: ReadonlySet<NodeId>): boolean =>
       configuration.hasMajority((voter) => acks.has(voter));
@@ -85,9 +85,9 @@ export class LeaderReads {
   }
 
   /** Counts the answers again after a membership change: they may be a majority of the new configuration. */
-  recount(): void {
+  recountAcks(): void {
     const { id } = this.#leader;
-    this.confirm(id, this.#queue.openRound);
+    this.onHeartbeatAck(id, this.#queue.openRound);
   }
 
   /**

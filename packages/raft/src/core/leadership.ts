@@ -11,7 +11,7 @@ import { ProposalRefusedError } from "./errors.js";
 import { LeaderReads } from "./leader-reads.js";
 import type { AppendResponse, HeartbeatResponse } from "./message.js";
 import { type Leader, Replication } from "./replication.js";
-import { Resignation, type ResignReason } from "./resignation.js";
+import { ResignationMonitor, type ResignReason } from "./resignation.js";
 import type { Entry, EntryKind, LogIndex, NodeId } from "./types.js";
 
 /** The member that leads. */
@@ -37,7 +37,7 @@ export class Leadership {
   readonly reads: LeaderReads;
   /** The reason for this member's last resignation. Kept until the owner takes it for logging. */
   resignedFor: ResignReason | undefined;
-  readonly #resignation: Resignation;
+  readonly #resignation: ResignationMonitor;
   readonly #member: LeadingMember;
   readonly #electionTimer: ElectionTimer;
   #heartbeatElapsed = 0;
@@ -50,7 +50,7 @@ export class Leadership {
     this.#electionTimer = electionTimer;
     this.replication = new Replication(member);
     this.reads = new LeaderReads(member, this.replication);
-    this.#resignation = new Resignation(member, this.replication.progress);
+    this.#resignation = new ResignationMonitor(member, this.replication.progress);
   }
 
   begin(): void {
@@ -142,7 +142,7 @@ export class Leadership {
     if (!configuration.isVoter(id)) this.#prepareToLeave();
     // With fewer voters, the existing answers may already be a majority.
     this.maybeCommit();
-    this.reads.recount();
+    this.reads.recountAcks();
   }
 
   /**
@@ -179,7 +179,7 @@ export class Leadership {
     const { from, round } = message;
     if (!this.replication.progress.has(from)) return;
     this.replication.handleHeartbeatResponse(message);
-    if (round > 0) this.reads.confirm(from, round);
+    if (round > 0) this.reads.onHeartbeatAck(from, round);
   }
 
   /** Commits the entries that a majority has stored. */
@@ -187,7 +187,7 @@ export class Leadership {
     const index = this.replication.committableIndex();
     if (index === undefined) return;
     this.#member.log.commitTo(index);
-    if (this.#leavesAt !== undefined && index >= this.#leavesAt) return this.#leave();
+    if (this.#leavesAt !== undefined && index >= this.#leavesAt) return this.#handOverAndStepDown();
     this.reads.flush();
   }
 
@@ -211,8 +211,8 @@ export class Leadership {
     this.#member.stepDown();
   }
 
-  #leave(): void {
-    const successor = this.replication.mostAdvanced();
+  #handOverAndStepDown(): void {
+    const successor = this.replication.mostAdvancedVoter();
     if (successor !== undefined) this.#sendTimeoutNow(successor);
     this.replication.announceCommit();
     this.#member.stepDown(successor);

@@ -42,7 +42,7 @@ describe("RaftLog byte count", () => {
             expect(log.bytesIn(first + from, log.lastIndex)).toBe(sum);
           }
           for (const max of [0, 1, 7, 50]) {
-            const index = log.indexBefore(max);
+            const index = log.firstIndexWithinBytes(max);
             const before = Math.max(first, index - 1);
             expect(log.bytesIn(index, log.lastIndex)).toBeLessThanOrEqual(max);
             // The index is the lowest one that fits.

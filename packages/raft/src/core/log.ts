@@ -81,20 +81,20 @@ export class RaftLog {
 
   /** Bytes of data in the entries `(after, upTo]`. All of them must be in the log. */
   bytesIn(after: LogIndex, upTo: LogIndex): number {
-    return this.#endOf(upTo) - this.#endOf(after);
+    return this.#byteOffsetAfter(upTo) - this.#byteOffsetAfter(after);
   }
 
   /**
    * Returns the lowest index that is followed by at most `maxBytes` of data. Compacting to this
    * index keeps at most `maxBytes`. The result is never below the snapshot's index.
    */
-  indexBefore(maxBytes: number): LogIndex {
-    const total = this.#endOf(this.lastIndex);
+  firstIndexWithinBytes(maxBytes: number): LogIndex {
+    const total = this.#byteOffsetAfter(this.lastIndex);
     let [low, high] = [0, this.#entries.length];
     // `#ends` never decreases: find the first position with at most maxBytes after it.
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (total - this.#endOf(this.#snapshot.index + middle) > maxBytes) low = middle + 1;
+      if (total - this.#byteOffsetAfter(this.#snapshot.index + middle) > maxBytes) low = middle + 1;
       else high = middle;
     }
     return this.#snapshot.index + low;
@@ -140,7 +140,7 @@ export class RaftLog {
 
   /** Appends entries that this member created as leader. */
   append(entries: readonly Entry[]): void {
-    let end = this.#endOf(this.lastIndex);
+    let end = this.#byteOffsetAfter(this.lastIndex);
     for (const entry of entries) {
       if (entry.index !== this.lastIndex + 1) {
         throw new AssertionError(`entry ${entry.index} after ${this.lastIndex}`);
@@ -203,7 +203,7 @@ export class RaftLog {
   }
 
   /** Committed entries that are on disk and not applied yet. */
-  applicable(): Entry[] {
+  entriesToApply(): Entry[] {
     return this.range(this.applied, Math.min(this.committed, this.#stable));
   }
 
@@ -221,7 +221,7 @@ export class RaftLog {
     const term = this.termAt(index);
     assert(term !== undefined, `cannot compact to ${index}: it is not in the log`);
     const confState = this.confStateAt(index);
-    this.#origin = this.#endOf(index);
+    this.#origin = this.#byteOffsetAfter(index);
     this.#entries.splice(0, index - this.#snapshot.index);
     this.#ends.splice(0, index - this.#snapshot.index);
     // A spread would create an object with another hidden class, and V8 would discard the code that
@@ -240,7 +240,7 @@ export class RaftLog {
     this.applied = snapshot.index;
   }
 
-  #endOf(index: LogIndex): number {
+  #byteOffsetAfter(index: LogIndex): number {
     if (index <= this.#snapshot.index) return this.#origin;
     const end = this.#ends[index - this.#snapshot.index - 1];
     if (end === undefined) {

@@ -135,6 +135,6 @@ export type Message =
   | TimeoutNow;
 
 /** Whether messages of this kind are sent only by a term's leader. */
-export function isOfLeader({ kind }: Message): boolean {
+export function isLeaderMessage({ kind }: Message): boolean {
   return kind === "append" || kind === "commit" || kind === "heartbeat" || kind === "snapshot";
 }

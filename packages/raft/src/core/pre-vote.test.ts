@@ -2,10 +2,10 @@ import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { RAFT_DEFAULTS } from "./raft-config.js";
 import { RawNode } from "./raw-node.js";
-import type { LogPoint } from "./types.js";
+import type { LogPosition } from "./types.js";
 
 /** The messages that an isolated member sends, and its term, after several election timeouts. */
-function alone(preVote: boolean, rejoinPoint?: LogPoint) {
+function runIsolatedMember(preVote: boolean, rejoinPoint?: LogPosition) {
   const node = new RawNode(
     { ...RAFT_DEFAULTS, nodeId: 1n, random: seededRandom(1), preVote },
     {
@@ -23,19 +23,19 @@ function alone(preVote: boolean, rejoinPoint?: LogPoint) {
 
 describe("a partitioned member", () => {
   it("keeps its term, so it does not disrupt the cluster when it rejoins (thesis §9.6)", () => {
-    expect(alone(true)).toEqual({ kinds: ["pre-vote"], term: 3 });
+    expect(runIsolatedMember(true)).toEqual({ kinds: ["pre-vote"], term: 3 });
   });
 
   it("keeps raising its term if pre-vote is disabled", () => {
-    const { kinds, term } = alone(false);
+    const { kinds, term } = runIsolatedMember(false);
     expect(kinds).toEqual(["vote"]);
     expect(term).toBeGreaterThan(6);
   });
 
   it("sends pre-votes even after losing its data, so it can learn of its removal", () => {
     const point = { term: 3, lastTerm: 3, lastIndex: 9 };
-    expect(alone(true, point)).toEqual({ kinds: ["pre-vote"], term: 3 });
-    expect(alone(false, point)).toEqual({ kinds: ["pre-vote"], term: 3 });
+    expect(runIsolatedMember(true, point)).toEqual({ kinds: ["pre-vote"], term: 3 });
+    expect(runIsolatedMember(false, point)).toEqual({ kinds: ["pre-vote"], term: 3 });
   });
 });
 
@@ -58,11 +58,11 @@ describe("a member with the longest log that gets a vote request", () => {
     return node.status.committed;
   };
 
-  it("learns the commit index from the candidate, which may commit the voter's own promotion", () => {
+  it("adopts the candidate's commit index, which may commit the member's own promotion to voter", () => {
     expect(asked(2, 2)).toBe(2);
   });
 
-  it("ignores the commit index of a candidate with a different log or an older release", () => {
+  it("ignores the commit index if the candidate has a different log or runs an older release", () => {
     expect([asked(2, 1), asked(9, 2), asked(0, 0)]).toEqual([1, 1, 1]);
   });
 });

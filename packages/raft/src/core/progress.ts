@@ -68,17 +68,17 @@ export class Progress {
     // After a snapshot the follower has at least the snapshot's entries.
     const next =
       this.state === "snapshot" ? Math.max(this.match, this.pendingSnapshot) : this.match;
-    this.#become("probe");
+    this.#resetState("probe");
     this.next = next + 1;
   }
 
   becomeReplicate(): void {
-    this.#become("replicate");
+    this.#resetState("replicate");
     this.next = this.match + 1;
   }
 
   becomeSnapshot(index: LogIndex): void {
-    this.#become("snapshot");
+    this.#resetState("snapshot");
     this.pendingSnapshot = index;
   }
 
@@ -140,7 +140,7 @@ export class Progress {
     }
   }
 
-  #become(state: Progress["state"]): void {
+  #resetState(state: Progress["state"]): void {
     this.state = state;
     this.isDelayed = false;
     this.probing = false;

@@ -40,7 +40,7 @@ describe("proposalsOf()", () => {
     );
   });
 
-  it("returns views of the entry, not copies", () => {
+  it("returns views into the entry's bytes instead of copies", () => {
     const data = encodeProposals([Uint8Array.of(1), Uint8Array.of(2)]);
     for (const one of proposalsOf({ kind: "normal", data })) expect(one.buffer).toBe(data.buffer);
   });
@@ -70,7 +70,7 @@ describe("proposalsOf()", () => {
     ]);
   });
 
-  it("given arbitrary bytes, returns only proposals within them or throws a RangeError", () => {
+  it("returns only in-bounds proposals or throws a RangeError for arbitrary bytes", () => {
     const total = (bytes: Uint8Array): number => {
       try {
         return read(bytes).reduce((sum, { length }) => sum + length, 0);
@@ -119,7 +119,7 @@ describe("ProposalQueue", () => {
     { weight: 1, arbitrary: fc.constant({ kind: "take" as const, size: 0 }) },
   );
 
-  it("returns every proposal once, in order, in batches that do not change later", () => {
+  it("returns every proposal once and in order, and never modifies a returned batch", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const queue = new ProposalQueue();

@@ -36,7 +36,7 @@ export function* proposalsOf({ kind, data }: Pick<Entry, "kind" | "data">): Gene
   if (kind !== "normal") return;
   const cursor = { at: 0 };
   while (cursor.at < data.length) {
-    const length = readHead(data, cursor);
+    const length = readProposalLength(data, cursor);
     yield data.subarray(cursor.at, cursor.at + length);
     cursor.at += length;
   }
@@ -47,7 +47,7 @@ export function countProposals(batch: Uint8Array): number {
   const cursor = { at: 0 };
   let count = 0;
   for (; cursor.at < batch.length; count++) {
-    const length = readHead(batch, cursor);
+    const length = readProposalLength(batch, cursor);
     cursor.at += length;
   }
   return count;
@@ -95,7 +95,7 @@ export class ProposalQueue {
   addBatch(batch: Uint8Array): void {
     if (countProposals(batch) === 0) return;
     if (batch.length > JOINED_BYTES_MAX) {
-      this.#close();
+      this.#closeBatch();
       this.#push(toOwnedBytes(batch));
       return;
     }
@@ -106,7 +106,7 @@ export class ProposalQueue {
 
   /** Removes and returns all batches. The caller owns them from now on. */
   take(): Uint8Array[] {
-    this.#close();
+    this.#closeBatch();
     const batches = this.#closed;
     this.#closed = [];
     this.#closedBytes = 0;
@@ -121,7 +121,7 @@ export class ProposalQueue {
 
   /** Makes room for `size` more bytes in the open batch, or starts a new batch. */
   #reserve(size: number): void {
-    if (this.#end > this.#start && this.#end - this.#start + size > BATCH_BYTES) this.#close();
+    if (this.#end > this.#start && this.#end - this.#start + size > BATCH_BYTES) this.#closeBatch();
     const open = this.#end - this.#start;
     const expected = open + size;
     if (open > 0 ? this.#end + size <= this.#slab.length : this.#fits(expected)) return;
@@ -139,7 +139,7 @@ export class ProposalQueue {
     return this.#start + Math.max(size, this.#usualBytes) <= this.#slab.length;
   }
 
-  #close(): void {
+  #closeBatch(): void {
     const length = this.#end - this.#start;
     if (length === 0) return;
     this.#largestBytes = Math.max(this.#largestBytes, length);
@@ -174,7 +174,7 @@ function write(into: Uint8Array, offset: number, proposal: Uint8Array): number {
 }
 
 /** Reads the length of the proposal at `cursor`, and moves the cursor past the header. */
-function readHead(bytes: Uint8Array, cursor: { at: number }): number {
+function readProposalLength(bytes: Uint8Array, cursor: { at: number }): number {
   const start = cursor.at;
   if (bytes[start] !== TAG)
     throw malformedError(bytes, start, `tag ${bytes[start]}, expected ${TAG}`);

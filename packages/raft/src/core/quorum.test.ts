@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { majorityOf, quorumIndex, tally } from "./quorum.js";
 
 describe("quorumIndex()", () => {
-  it("is the highest index that a majority has", () => {
+  it("returns the highest index that a majority has reached", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 7 }), (matches) => {
         const index = quorumIndex(matches);

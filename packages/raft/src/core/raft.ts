@@ -13,18 +13,24 @@
  *
  * As in etcd, check-quorum is always on (thesis §6.2), and pre-vote is on by default (§9.6).
  */
-import { AssertionError, bytesOf, unreachable } from "@sagong/base";
+import { AssertionError, totalByteLength, unreachable } from "@sagong/base";
 import { commitFromHeartbeat, handleAppendEntries, successResponse } from "./append-entries.js";
 import type { RaftConfig } from "./raft-config.js";
 import { Configuration } from "./configuration.js";
 import { type MemberChange, readChange } from "./configuration-change.js";
-import { type DiskWaits, isLogLate, isLogStalled, isStalled, NO_WAITS } from "./disk-waits.js";
+import {
+  type DiskWriteDurations,
+  isLogSlow,
+  isLogStalled,
+  isStalled,
+  NO_WAITS,
+} from "./disk-waits.js";
 import {
   commitFromCandidate,
   Election,
-  isHeldByLease,
+  isBlockedByLease,
   mayVoteFor,
-  precedes,
+  retriesBefore,
   requestVotes,
 } from "./election.js";
 import { ElectionTimer } from "./election-timer.js";
@@ -33,11 +39,11 @@ import type { LeaderReads } from "./leader-reads.js";
 import { Leadership, type Refusal, toRefusalError } from "./leadership.js";
 import type { RaftLog } from "./log.js";
 import type { Heartbeat, Message, Vote, VoteResponse } from "./message.js";
-import { isOfLeader } from "./message.js";
+import { isLeaderMessage } from "./message.js";
 import { furthestLogPoint, isBehind } from "./rejoin-after-disk-loss.js";
 import type { Replication } from "./replication.js";
 import type { ResignReason } from "./resignation.js";
-import type { Entry, LogIndex, LogPoint, NodeId, SnapshotMetadata, Term } from "./types.js";
+import type { Entry, LogIndex, LogPosition, NodeId, SnapshotMetadata, Term } from "./types.js";
 
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
@@ -53,7 +59,7 @@ export class Raft {
   /** Whether no client reads, writes or watches at this member. The owner sets it. */
   isIdle = false;
   /** The durations of the disk's current writes. The owner sets them. */
-  diskWaits: DiskWaits = NO_WAITS;
+  diskWaits: DiskWriteDurations = NO_WAITS;
   /** Messages since the owner last took them. */
   outbox: Message[] = [];
   readonly reads: LeaderReads;
@@ -64,7 +70,7 @@ export class Raft {
   readonly #preElection = new Election();
   readonly #electionTimer: ElectionTimer;
   /** Set if this member has lost its disk (rejoin-after-disk-loss.ts). */
-  #rejoinPoint: LogPoint | undefined;
+  #rejoinPoint: LogPosition | undefined;
   /**
    * The successor that this member chose when it was removed as leader. Proposals are forwarded to
    * the successor, because no leader contacts a removed member.
@@ -103,7 +109,7 @@ export class Raft {
    * Sets the rejoin point. If the member has ever rejoined, this must be the first call after each
    * start.
    */
-  rejoin(point: LogPoint): void {
+  rejoin(point: LogPosition): void {
     this.#rejoinPoint = point;
     if (point.term <= this.term) return;
     this.term = point.term;
@@ -114,7 +120,7 @@ export class Raft {
    * Answers a member that has lost its disk with this member's log position. A leader also resets
    * its progress record for the asking member.
    */
-  handleRejoin(id: NodeId): LogPoint {
+  handleRejoin(id: NodeId): LogPosition {
     this.replication.restart(id);
     const { term, log } = this;
     const own = { term, lastTerm: log.lastTerm, lastIndex: log.lastIndex };
@@ -142,7 +148,7 @@ export class Raft {
     // Votes and vote requests wait for the disk, so time spent waiting for the disk does not count.
     // A member whose disk hangs thus starts no election, and members with slow disks have time to
     // finish an election.
-    if (this.role !== "leader" && isLogLate(this.diskWaits)) return;
+    if (this.role !== "leader" && isLogSlow(this.diskWaits)) return;
     this.#electionTimer.tick();
     if (this.role === "leader") return this.#leadership.tick();
     if (this.#electionTimer.isDue) {
@@ -164,7 +170,7 @@ export class Raft {
 
   /** Appends one entry per item of `data`; a follower sends them to its leader. */
   propose(data: readonly Uint8Array[]): void {
-    const refusal = this.refusalOf(bytesOf(data));
+    const refusal = this.refusalOf(totalByteLength(data));
     if (refusal !== undefined) throw toRefusalError(refusal);
     if (this.role === "leader") {
       this.#leadership.propose(data);
@@ -227,7 +233,7 @@ export class Raft {
   step(message: Message): void {
     if (message.term > this.term) {
       const { isInLease } = this.#electionTimer;
-      if (isHeldByLease({ leader: this.leader, isInLease }, message)) return;
+      if (isBlockedByLease({ leader: this.leader, isInLease }, message)) return;
       this.#adoptTerm(message);
     } else if (message.term < this.term) {
       return this.#refuseOldTerm(message);
@@ -240,12 +246,12 @@ export class Raft {
       case "vote-response":
         return this.#onVoteResponse(message);
       case "append":
-        this.#follow(message.from);
+        this.#followLeader(message.from);
         // Entries for a stalled log would collect in memory. The leader sends them again.
         if (isLogStalled(this.diskWaits, this.config.electionTicks)) return;
         return this.send(handleAppendEntries(this, message));
       case "commit":
-        this.#follow(message.from);
+        this.#followLeader(message.from);
         if (this.log.termAt(message.index) === message.logTerm) {
           this.log.commitTo(Math.min(message.commit, message.index));
         }
@@ -265,7 +271,7 @@ export class Raft {
         if (message.from === this.leader) return this.#campaign("vote", { transfer: true });
         // Dropped otherwise: the owner keeps proposals that this member cannot accept
         // (start-raft-node.ts).
-        if (this.role === "leader" && this.refusalOf(bytesOf(message.data)) === undefined) {
+        if (this.role === "leader" && this.refusalOf(totalByteLength(message.data)) === undefined) {
           this.propose(message.data);
         }
         return;
@@ -279,14 +285,14 @@ export class Raft {
         if (this.role !== "leader" && !this.isStalled) this.#campaign("vote", { transfer: true });
         return;
       case "snapshot":
-        return this.#follow(message.from); // The snapshot itself has its own stream.
+        return this.#followLeader(message.from); // The snapshot itself has its own stream.
       default:
         return unreachable(message, "message");
     }
   }
 
   #onHeartbeat({ from, commit, round, resigns }: Heartbeat): void {
-    this.#follow(from);
+    this.#followLeader(from);
     commitFromHeartbeat(this, commit);
     if (resigns) {
       this.#becomeFollower(this.term, undefined);
@@ -304,12 +310,12 @@ export class Raft {
     // exist yet.
     if (message.kind === "pre-vote") return;
     if (message.kind === "pre-vote-response" && message.granted) return;
-    this.#becomeFollower(message.term, isOfLeader(message) ? message.from : undefined);
+    this.#becomeFollower(message.term, isLeaderMessage(message) ? message.from : undefined);
   }
 
   /** Tells a deposed leader or a lagging candidate our term (§5.1). */
   #refuseOldTerm(message: Message): void {
-    if (isOfLeader(message)) {
+    if (isLeaderMessage(message)) {
       this.send(successResponse(this, message.from, this.log.committed));
     } else if (message.kind === "vote" || message.kind === "pre-vote") {
       const { id: from, term } = this;
@@ -318,7 +324,7 @@ export class Raft {
     }
   }
 
-  #follow(leader: NodeId): void {
+  #followLeader(leader: NodeId): void {
     if (this.role === "leader") {
       throw new AssertionError(`two leaders in term ${this.term}: ${this.id} and ${leader}`);
     }
@@ -402,7 +408,7 @@ export class Raft {
     }
     // After a split vote one of the rivals asks again soon, instead of after a whole timeout.
     const isRival = this.role === "candidate" && message.kind === "vote";
-    if (isRival && precedes(this, message)) this.#electionTimer.suspectLeader();
+    if (isRival && retriesBefore(this, message)) this.#electionTimer.suspectLeader();
     this.send({
       from: this.id,
       to: message.from,

@@ -4,7 +4,7 @@ import { RAFT_DEFAULTS } from "./raft-config.js";
 import { RawNode } from "./raw-node.js";
 
 /** Creates a group with one voter, which leads at once, and one learner. */
-function alone(): RawNode {
+function createSoleVoter(): RawNode {
   const node = new RawNode(
     { ...RAFT_DEFAULTS, nodeId: 1n, random: seededRandom(1) },
     {
@@ -20,7 +20,7 @@ function alone(): RawNode {
 
 describe("RawNode", () => {
   it("sends nothing to a learner until the leader's term is on disk", () => {
-    const node = alone();
+    const node = createSoleVoter();
     node.propose([new Uint8Array(1)]);
     expect(node.status.role).toBe("leader");
     expect(node.takeMessages()).toEqual([]);

@@ -3,7 +3,7 @@ import { assert } from "@sagong/base";
 import { type RaftConfig, validateConfig } from "./raft-config.js";
 import type { MemberChange } from "./configuration-change.js";
 import { RaftLog } from "./log.js";
-import { isOfLeader, type Message } from "./message.js";
+import { isLeaderMessage, type Message } from "./message.js";
 import type { ReadAnswer } from "./leader-reads.js";
 import { Raft, type Role } from "./raft.js";
 import type { Ready } from "./ready.js";
@@ -133,7 +133,7 @@ export class RawNode {
 
   /** Removes and returns the committed entries that are on disk and not yet handed out for applying. */
   takeCommitted(): Entry[] {
-    const entries = this.raft.log.applicable();
+    const entries = this.raft.log.entriesToApply();
     const last = entries.at(-1);
     if (last) this.raft.log.appliedTo(last.index);
     for (const entry of entries) if (entry.kind === "conf-change") this.raft.applyConfChange(entry);
@@ -208,6 +208,6 @@ function dependsOnDisk(message: Message, stableTerm: Term): boolean {
     case "pre-vote-response":
       return true;
     default:
-      return message.term > stableTerm && isOfLeader(message);
+      return message.term > stableTerm && isLeaderMessage(message);
   }
 }

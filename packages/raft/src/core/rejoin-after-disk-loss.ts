@@ -24,20 +24,20 @@
  * New acknowledgements count at once: the entries are on the new disk, and the member follows no
  * leader of a term below the rejoin point's.
  */
-import type { LogPoint } from "./types.js";
+import type { LogPosition } from "./types.js";
 
 /** Whether a log that ends at `log` may lack entries from a log that ends at `point`. */
 export function isBehind(
-  log: Pick<LogPoint, "lastTerm" | "lastIndex">,
-  point: Pick<LogPoint, "lastTerm" | "lastIndex">,
+  log: Pick<LogPosition, "lastTerm" | "lastIndex">,
+  point: Pick<LogPosition, "lastTerm" | "lastIndex">,
 ): boolean {
   if (log.lastTerm !== point.lastTerm) return log.lastTerm < point.lastTerm;
   return log.lastIndex < point.lastIndex;
 }
 
 /** The maximum of the points: the highest term, and the furthest end of a log. */
-export function furthestLogPoint(points: readonly LogPoint[]): LogPoint {
-  let { term, lastTerm, lastIndex }: LogPoint = { term: 0, lastTerm: 0, lastIndex: 0 };
+export function furthestLogPoint(points: readonly LogPosition[]): LogPosition {
+  let { term, lastTerm, lastIndex }: LogPosition = { term: 0, lastTerm: 0, lastIndex: 0 };
   for (const point of points) {
     term = Math.max(term, point.term);
     if (isBehind({ lastTerm, lastIndex }, point)) ({ lastTerm, lastIndex } = point);

@@ -5,11 +5,11 @@
  */
 import type { RaftConfig } from "./raft-config.js";
 import type { Configuration } from "./configuration.js";
-import type { DiskWaits } from "./disk-waits.js";
+import type { DiskWriteDurations } from "./disk-waits.js";
 import type { RaftLog } from "./log.js";
 import type { AppendResponse, HeartbeatResponse, Message } from "./message.js";
 import { Progress } from "./progress.js";
-import { chooseDelayed } from "./idle-follower.js";
+import { markDelayedFollowers } from "./idle-follower.js";
 import type { LogIndex, NodeId, Term } from "./types.js";
 
 /** The leader's state that replication uses. */
@@ -19,7 +19,7 @@ export interface Leader {
   readonly config: RaftConfig;
   readonly log: RaftLog;
   readonly configuration: Configuration;
-  readonly diskWaits: DiskWaits;
+  readonly diskWaits: DiskWriteDurations;
   send(message: Message): void;
 }
 
@@ -35,7 +35,7 @@ export class Replication {
 
   begin(): void {
     const { configuration, id } = this.#leader;
-    for (const peer of configuration.peers(id)) this.#begin(peer);
+    for (const peer of configuration.peers(id)) this.#addFollower(peer);
   }
 
   /**
@@ -44,7 +44,7 @@ export class Replication {
    */
   restart(id: NodeId): void {
     const before = this.progress.get(id);
-    if (before) this.#begin(id).silentTicks = before.silentTicks;
+    if (before) this.#addFollower(id).silentTicks = before.silentTicks;
   }
 
   /**
@@ -57,23 +57,23 @@ export class Replication {
       if (configuration.has(peer)) continue;
       progress.isDelayed = false;
       this.#sendAll(peer, progress);
-      this.#announceTo(peer, progress);
+      this.#sendCommitTo(peer, progress);
       this.progress.delete(peer);
     }
     for (const peer of configuration.peers(id)) {
       if (this.progress.has(peer)) continue;
-      this.#sendOne(peer, this.#begin(peer));
+      this.#sendOne(peer, this.#addFollower(peer));
     }
   }
 
   /** The voter with the longest matching log; undefined if the leader is the only voter. */
-  mostAdvanced(): NodeId | undefined {
+  mostAdvancedVoter(): NodeId | undefined {
     const { configuration, id } = this.#leader;
     const voters = configuration.voters.filter((voter) => voter !== id);
     return voters.toSorted((a, b) => this.#matchOf(b) - this.#matchOf(a))[0];
   }
 
-  #begin(peer: NodeId): Progress {
+  #addFollower(peer: NodeId): Progress {
     const { config, log } = this.#leader;
     const limits = { messages: config.maxInflightMessages, bytes: config.maxInflightBytes };
     const progress = new Progress(log.lastIndex + 1, limits);
@@ -104,20 +104,21 @@ export class Replication {
     const isBusy = this.#appends >= this.#leader.config.idleFollowers.appendsATick;
     this.#appends = 0;
     const before = [...this.progress].filter(([, { isDelayed }]) => isDelayed);
-    chooseDelayed(this.progress, { isBusy, configuration: this.#leader.configuration });
+    markDelayedFollowers(this.progress, { isBusy, configuration: this.#leader.configuration });
     for (const [to, progress] of before) this.#sendAll(to, progress);
   }
 
   /** Whether entries are held back for a follower. */
   get hasHeld(): boolean {
-    for (const progress of this.progress.values()) if (this.#isHeld(progress)) return true;
+    for (const progress of this.progress.values())
+      if (this.#hasDelayedEntries(progress)) return true;
     return false;
   }
 
   /** Sends the entries that are held back: they have waited long enough. */
-  releaseHeld(): void {
+  sendDelayedEntries(): void {
     for (const [to, progress] of this.progress)
-      if (this.#isHeld(progress)) this.#release(to, progress);
+      if (this.#hasDelayedEntries(progress)) this.#stopDelaying(to, progress);
   }
 
   /**
@@ -131,18 +132,18 @@ export class Replication {
     this.#sendAll(id, progress);
   }
 
-  #isHeld({ isDelayed, next }: Progress): boolean {
+  #hasDelayedEntries({ isDelayed, next }: Progress): boolean {
     return isDelayed && next <= this.#leader.log.lastIndex;
   }
 
-  #release(to: NodeId, progress: Progress): void {
+  #stopDelaying(to: NodeId, progress: Progress): void {
     progress.isDelayed = false;
     this.#sendAll(to, progress);
     progress.isDelayed = progress.state === "replicate";
   }
 
   /** Whether the entries held back for a follower have reached the limit. */
-  #isFull({ next }: Progress): boolean {
+  #isDelayLimitReached({ next }: Progress): boolean {
     const { log, config } = this.#leader;
     const { heldEntriesMax, heldBytesMax } = config.idleFollowers;
     return (
@@ -200,7 +201,7 @@ export class Replication {
     progress.isStalled = stalled;
     progress.silentTicks = 0;
     progress.resume();
-    if (this.#isHeld(progress)) return;
+    if (this.#hasDelayedEntries(progress)) return;
     if (progress.match < this.#leader.log.lastIndex || progress.state === "probe") {
       this.#sendOne(from, progress);
     }
@@ -229,7 +230,8 @@ export class Replication {
     const { committed } = this.#leader.log;
     for (const progress of this.progress.values()) {
       const { state, sentCommit } = progress;
-      if (state === "replicate" && sentCommit < committed && !this.#isHeld(progress)) return true;
+      if (state === "replicate" && sentCommit < committed && !this.#hasDelayedEntries(progress))
+        return true;
     }
     return false;
   }
@@ -244,14 +246,14 @@ export class Replication {
 
   /** Sends the commit index to the followers that have not received it with an append. */
   announceCommit(): void {
-    for (const [to, progress] of this.progress) this.#announceTo(to, progress);
+    for (const [to, progress] of this.progress) this.#sendCommitTo(to, progress);
   }
 
-  #announceTo(to: NodeId, progress: Progress): void {
+  #sendCommitTo(to: NodeId, progress: Progress): void {
     const { id: from, term, log } = this.#leader;
     const commit = log.committed;
     if (progress.state !== "replicate" || progress.sentCommit >= commit) return;
-    if (this.#isHeld(progress)) return; // The entries that are held back will carry it.
+    if (this.#hasDelayedEntries(progress)) return; // The entries that are held back will carry it.
     const index = progress.next - 1;
     const logTerm = log.termAt(index);
     if (logTerm === undefined) return;
@@ -277,7 +279,7 @@ export class Replication {
 
   /** Sends as many appends as the window allows; none if there are no new entries. */
   #sendAll(to: NodeId, progress: Progress): void {
-    if (progress.isDelayed && !this.#isFull(progress)) return;
+    if (progress.isDelayed && !this.#isDelayLimitReached(progress)) return;
     while (!progress.isPaused && progress.next <= this.#leader.log.lastIndex) {
       this.#sendOne(to, progress);
     }

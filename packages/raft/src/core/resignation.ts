@@ -28,7 +28,7 @@ const FASTER_WRITES = 5;
  */
 const GUESS_ELECTION_TIMEOUTS = 60;
 
-export class Resignation {
+export class ResignationMonitor {
   readonly #leader: Leader;
   readonly #followers: ReadonlyMap<NodeId, Progress>;
   /**

@@ -48,7 +48,7 @@ export interface SnapshotMetadata {
 }
 
 /** The position of a member: its term, and the end of its log. */
-export interface LogPoint {
+export interface LogPosition {
   readonly term: Term;
   readonly lastTerm: Term;
   readonly lastIndex: LogIndex;

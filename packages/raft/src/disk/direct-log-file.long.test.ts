@@ -1,7 +1,7 @@
 import { constants, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { assert } from "@sagong/base";
-import { hasDirectDisk, patternBytes } from "@sagong/base/testing";
+import { supportsDirectIo, patternBytes } from "@sagong/base/testing";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { CachedLogFile } from "./cached-log-file.js";
@@ -26,7 +26,7 @@ async function openDirect(blockBytes = BLOCK_BYTES): Promise<DirectLogFile> {
   return direct;
 }
 
-describe.skipIf(!hasDirectDisk())("DirectLogFile", () => {
+describe.skipIf(!supportsDirectIo())("DirectLogFile", () => {
   it.each([BLOCK_BYTES, 8])(
     "appends records and zero-pads after the last one, across restarts (blocks of %i)",
     async (blockBytes) => {

@@ -6,7 +6,7 @@
  * could change other bytes goes through the cache.
  * L2 writes that the file system refuses go through the cache, too.
  */
-import { bytesOf } from "@sagong/base";
+import { totalByteLength } from "@sagong/base";
 import { DirectFile } from "@sagong/base/real";
 import type { LogFile } from "../storage/log-files.js";
 import type { CachedLogFile } from "./cached-log-file.js";
@@ -54,11 +54,11 @@ export class DirectLogFile implements LogFile {
   }
 
   async writeDurably(parts: readonly Uint8Array[], position: number): Promise<void> {
-    const end = position + bytesOf(parts);
+    const end = position + totalByteLength(parts);
     const known = this.#zeros;
     const zerosFollow = known.from <= end && this.#durable.blockEnd(end) <= known.to;
     if (!zerosFollow || !(await this.#durable.write(parts, position))) {
-      this.#durable.forget();
+      this.#durable.invalidateTail();
       await this.#cached.writeDurably(parts, position);
     }
     known.from = Math.max(known.from, end);
@@ -75,7 +75,7 @@ export class DirectLogFile implements LogFile {
     }
     const known = this.#zeros;
     // These zeros may have replaced the end of the last write.
-    if (position < known.from) this.#durable.forget();
+    if (position < known.from) this.#durable.invalidateTail();
     // The bytes between the known zeros and the new zeros are unknown.
     if (position > Math.max(known.from, known.to)) known.from = position;
     known.to = Math.max(known.to, end);

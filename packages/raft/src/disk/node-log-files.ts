@@ -22,7 +22,7 @@ export function nodeLogFiles(dir: string, options: DirectLogFileOptions = {}): L
     },
     create: (name) => openLogFile(path(name), constants.O_CREAT | constants.O_EXCL, options),
     open: (name) => openLogFile(path(name), 0, options),
-    truncate: (name, length) => cut(path(name), length),
+    truncate: (name, length) => truncateDurably(path(name), length),
     remove: (name) => rm(path(name), { force: true }),
     sync: () => syncFolder(dir),
   };
@@ -43,7 +43,7 @@ async function openLogFile(
   }
 }
 
-async function cut(path: string, length: number): Promise<void> {
+async function truncateDurably(path: string, length: number): Promise<void> {
   await truncate(path, length);
   const file = await open(path, "r+");
   try {

@@ -11,7 +11,7 @@ import type { RaftNodeDependencies, RaftNodeOptions } from "./raft-node-options.
 import { startRaftNode } from "./start-raft-node.js";
 import type { StateMachine, StateMachineSnapshot } from "./state-machine.js";
 
-class Machine implements StateMachine {
+class FakeStateMachine implements StateMachine {
   appliedIndex: LogIndex = 0;
   appliedTerm: Term = 0;
   readonly confState = { voters: [] };
@@ -41,7 +41,7 @@ class Machine implements StateMachine {
   }
 }
 
-class Peers implements Transport {
+class FakeTransport implements Transport {
   readonly sent: Message[] = [];
   receiver: TransportReceiver | undefined;
 
@@ -74,9 +74,9 @@ class Peers implements Transport {
 
 interface Fixture {
   readonly node: RaftNode;
-  readonly machine: Machine;
+  readonly machine: FakeStateMachine;
   readonly storage: MemoryLogStorage;
-  readonly peers: Peers;
+  readonly peers: FakeTransport;
   readonly clock: VirtualClock;
   readonly receive: (message: Message) => void;
 }
@@ -92,7 +92,7 @@ async function start(
   } = {},
 ): Promise<Fixture> {
   const storage = MemoryLogStorage.create({ index: 0, term: 0, confState: { voters } });
-  const [machine, peers, clock] = [new Machine(), new Peers(), new VirtualClock()];
+  const [machine, peers, clock] = [new FakeStateMachine(), new FakeTransport(), new VirtualClock()];
   const node = await startRaftNode(
     {
       nodeId: 1n,
@@ -120,7 +120,7 @@ async function start(
 }
 
 /** Starts a single member, which becomes leader at once. */
-async function startAlone(more: Parameters<typeof start>[1] = {}): Promise<Fixture> {
+async function startSingleMember(more: Parameters<typeof start>[1] = {}): Promise<Fixture> {
   const fixture = await start([1n], more);
   await vi.waitFor(() => expect(fixture.machine.appliedIndex).toBe(1));
   return fixture;
@@ -138,7 +138,7 @@ const heartbeat: Message = { kind: "heartbeat", from: 2n, to: 1n, term: 1, commi
 
 describe("a leader", () => {
   it("batches local and forwarded proposals of one event loop turn into one entry", async () => {
-    const { node, machine, receive } = await startAlone();
+    const { node, machine, receive } = await startSingleMember();
     node.propose(bytes("a"));
     receive(forwardedProposal("b", "c"));
     node.propose(bytes("d"));
@@ -151,7 +151,7 @@ describe("a leader", () => {
   it("drops and logs an invalid batch that a follower forwards, and continues", async () => {
     const warnings: string[] = [];
     const warn = (text: string): void => void warnings.push(text);
-    const fixture = await startAlone({ logger: { ...silentLogger, warn } });
+    const fixture = await startSingleMember({ logger: { ...silentLogger, warn } });
     const fatal: unknown[] = [];
     fixture.node.onFatal((error) => fatal.push(error));
     fixture.receive({ ...forwardedProposal(), data: [Uint8Array.of(1, 2, 3)] } as Message); // The message is still a proposal.
@@ -163,7 +163,7 @@ describe("a leader", () => {
   });
 
   it("rejects proposals when 64 MiB are pending", async () => {
-    const { node } = await startAlone();
+    const { node } = await startSingleMember();
     const large = new Uint8Array(16 * 1024 * 1024);
     expect(() => {
       for (let i = 0; i < 5; i++) node.propose(large);
@@ -172,7 +172,7 @@ describe("a leader", () => {
   });
 
   it("limits its log by bytes, even if it has few entries", async () => {
-    const { node, machine, storage } = await startAlone({
+    const { node, machine, storage } = await startSingleMember({
       options: { snapshotBytes: 3_000, catchUpBytes: 2_000 },
     });
     for (let i = 1; i <= 40; i++) {
@@ -189,7 +189,7 @@ describe("a leader", () => {
 
   it("compacts entries older than a minute if the snapshot is small", async () => {
     let snapshotBytes = 100_000_000;
-    const fixture = await startAlone({ snapshotBytes: () => snapshotBytes });
+    const fixture = await startSingleMember({ snapshotBytes: () => snapshotBytes });
     const { node, machine, storage, clock } = fixture;
     const propose = async (bytes: number): Promise<void> => {
       const next = machine.texts.length + 1;
@@ -212,7 +212,7 @@ describe("a leader", () => {
 });
 
 describe("a follower", () => {
-  it("forwards the proposals of one turn as one message, even during a disk write", async () => {
+  it("forwards the proposals of one event loop turn as one message, even during a disk write", async () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
     receive(heartbeat);
     await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
@@ -226,7 +226,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("forwards a misdirected proposal once, to the next leader", async () => {
+  it("forwards another follower's proposal to the next leader, but only once", async () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
     const proposed = (): Message[] => peers.sent.filter(({ kind }) => kind === "propose");
     receive({ ...forwardedProposal("late"), from: 3n });
@@ -254,7 +254,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("spreads applying a backlog over several event loop turns", async () => {
+  it("applies a backlog in several event loop turns", async () => {
     const { node, machine, receive } = await start([1n, 2n, 3n]);
     const data = encodeProposals([new Uint8Array(100_000)]);
     const entries = Array.from({ length: 20 }, (_, i): Entry => {
@@ -268,7 +268,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("acknowledges before applying while idle, and applies at once for a client", async () => {
+  it("acknowledges entries and delays applying them while idle, but applies at once for a client", async () => {
     let isIdle = true;
     const fixture = await start([1n, 2n, 3n], { isIdle: () => isIdle });
     const { node, machine, peers, clock, receive } = fixture;
@@ -291,7 +291,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("buffers proposals while there is no leader, and sends them to the next one", async () => {
+  it("buffers proposals while there is no leader, and sends them to the next leader", async () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
     receive(heartbeat);
     await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));

@@ -26,7 +26,7 @@ describe("CommitNotices", () => {
     expect([notices.areHeld, seen.due]).toEqual([true, 1]);
   });
 
-  it("delays notices to idle followers longer, until a client uses such a follower", () => {
+  it("uses a longer delay for an idle follower, until a client uses that follower", () => {
     const { clock, notices, seen } = setup();
     notices.afterTurn(true, UNUSED);
     clock.advance(24);
@@ -42,7 +42,7 @@ describe("CommitNotices", () => {
     expect(seen.due).toBe(2);
   });
 
-  it("does not delay notices for a second after a follower forwards a write", () => {
+  it("sends notices without delay for one second after a follower forwards a write", () => {
     const { clock, notices } = setup();
     notices.onForwarded();
     expect(notices.areHeld).toBe(false);

@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from "vitest";
 import { DelayedApplies } from "./delayed-applies.js";
 
 /** A follower that has just applied an entry. */
-function afterApply() {
+function setupAfterApply() {
   const [clock, onDue] = [new VirtualClock(), vi.fn<() => void>()];
   const applies = new DelayedApplies(clock, onDue);
   expect(applies.tryDelay(100)).toBe(false);
@@ -11,14 +11,14 @@ function afterApply() {
 }
 
 describe("DelayedApplies", () => {
-  it("does not delay an entry that follows a pause", () => {
-    const { clock, applies } = afterApply();
+  it("does not delay the first entry after an idle period", () => {
+    const { clock, applies } = setupAfterApply();
     clock.advance(10);
     expect(applies.tryDelay(100)).toBe(false);
   });
 
   it("releases small entries after 10 ms, even if more keep arriving", () => {
-    const { clock, onDue, applies } = afterApply();
+    const { clock, onDue, applies } = setupAfterApply();
     for (let ms = 0; ms < 10; ms++) {
       expect(onDue).not.toHaveBeenCalled();
       expect(applies.tryDelay(100 * (ms + 1))).toBe(true);
@@ -28,7 +28,7 @@ describe("DelayedApplies", () => {
   });
 
   it("releases the waiting entries when they are large enough", () => {
-    const { clock, onDue, applies } = afterApply();
+    const { clock, onDue, applies } = setupAfterApply();
     expect(applies.tryDelay(16_000)).toBe(true);
     expect(applies.tryDelay(17_000)).toBe(false);
     clock.advance(100);
@@ -36,7 +36,7 @@ describe("DelayedApplies", () => {
   });
 
   it("does not call back after stop()", () => {
-    const { clock, onDue, applies } = afterApply();
+    const { clock, onDue, applies } = setupAfterApply();
     applies.tryDelay(100);
     applies.stop();
     clock.advance(100);

@@ -1,8 +1,8 @@
 /** Measures the duration of the current disk writes. Logs when the disk stalls and when it recovers. */
-import { type DiskWaits, isLogStalled, isStateStalled } from "../core/disk-waits.js";
+import { type DiskWriteDurations, isLogStalled, isStateStalled } from "../core/disk-waits.js";
 import type { MemberHost } from "./member-host.js";
 
-export class DiskWatch implements DiskWaits {
+export class DiskWatch implements DiskWriteDurations {
   stateTicks = 0;
   readonly #host: MemberHost;
   #wasStalled = false;

@@ -3,7 +3,7 @@ import type { Clock } from "@sagong/base";
 import type { NodeId } from "../core/types.js";
 import type { RaftStatus } from "./raft-node.js";
 
-export class LeaderWatch {
+export class LeaderTracker {
   readonly #listeners = new Set<(status: RaftStatus) => void>();
   /** Callbacks of `waitForLeader`, called when a peer is unreachable. */
   readonly #losses = new Set<(peer: NodeId) => void>();

@@ -23,7 +23,7 @@ export class LogCompaction {
   readonly #host: MemberHost;
   #isRunning = false;
   #nextCheckMs = 0;
-  /** The last applied entry at the time of the previous `#findOld` check. */
+  /** The last applied entry at the time of the previous `#findCompactionIndex` check. */
   #seen: LogIndex = 0;
   /** The last entry that `shrink` has dropped from the disk. */
   #shrunkTo: LogIndex = 0;
@@ -35,7 +35,7 @@ export class LogCompaction {
   /** Starts a compaction if enough entries can be dropped. */
   maybeCompact(): void {
     if (this.#isRunning) return;
-    const old = this.#findOld();
+    const old = this.#findCompactionIndex();
     if (old === 0 && !this.#isDue()) return;
     this.#start((storage, durable) => this.#compact(storage, durable, old));
   }
@@ -51,7 +51,7 @@ export class LogCompaction {
     this.#isRunning = true;
     this.#host.tasks.run("compact", async () => {
       const durable = await this.#host.dependencies.stateMachine.flush();
-      await this.#host.disk.exclusively((storage) => drop(storage, durable));
+      await this.#host.disk.runExclusively((storage) => drop(storage, durable));
       this.#isRunning = false;
       this.#host.wake();
     });
@@ -72,7 +72,7 @@ export class LogCompaction {
    * Returns the index of the last old entry, or 0 if a compaction is not worthwhile. Checks once
    * per `RECENT_MS`.
    */
-  #findOld(): LogIndex {
+  #findCompactionIndex(): LogIndex {
     const { clock, snapshotBytes } = this.#host.dependencies;
     const nowMs = clock.monotonicMs();
     if (snapshotBytes === undefined || nowMs < this.#nextCheckMs) return 0;
@@ -90,7 +90,7 @@ export class LogCompaction {
     const { log } = raw.raft;
     const { catchUpEntries, catchUpBytes = LOG_BYTES } = options;
     const done = Math.min(durable, log.applied);
-    const kept = Math.max(done - catchUpEntries, log.indexBefore(catchUpBytes), old);
+    const kept = Math.max(done - catchUpEntries, log.firstIndexWithinBytes(catchUpBytes), old);
     const index = Math.min(done, kept);
     const term = log.termAt(index);
     if (term === undefined || index <= log.snapshot.index) return;

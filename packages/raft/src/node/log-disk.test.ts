@@ -24,12 +24,12 @@ function slowDisk() {
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe("LogDisk", () => {
-  it("exclusively() waits without polling the event loop", async () => {
+  it("runExclusively() waits without polling the event loop", async () => {
     const { disk, end } = slowDisk();
     const before = process.getActiveResourcesInfo().filter((kind) => kind === "Immediate").length;
     const write = disk.write({});
     const order: string[] = [];
-    const action = disk.exclusively(async () => void order.push("exclusive"));
+    const action = disk.runExclusively(async () => void order.push("exclusive"));
     await turn();
     await turn();
     const after = process.getActiveResourcesInfo().filter((kind) => kind === "Immediate").length;
@@ -41,11 +41,11 @@ describe("LogDisk", () => {
     expect(disk.isBusy).toBe(false);
   });
 
-  it("exclusively() runs before a write that follows the current write", async () => {
+  it("runExclusively() runs after the current write and before the next write", async () => {
     const { disk, end } = slowDisk();
     const order: string[] = [];
     const writes = disk.write({}).then(() => order.push(`write, busy ${String(disk.isBusy)}`));
-    const action = disk.exclusively(async () => {
+    const action = disk.runExclusively(async () => {
       order.push("exclusive");
       await turn();
     });
@@ -61,7 +61,7 @@ describe("LogDisk", () => {
     let isDone = false;
     const waits = Promise.all([
       disk.waitUntilIdle(),
-      disk.exclusively(async () => {
+      disk.runExclusively(async () => {
         isDone = true;
       }),
     ]);

@@ -59,7 +59,7 @@ export class LogDisk {
   }
 
   /** Runs `action` between two batches. Does nothing if the member has stopped. */
-  async exclusively(action: (storage: LogStorage) => Promise<void>): Promise<void> {
+  async runExclusively(action: (storage: LogStorage) => Promise<void>): Promise<void> {
     // No await is allowed between the last check and taking the disk.
     while (this.#isBusy && !this.#isStopped) await this.#waitForChange();
     if (this.#isStopped) return;

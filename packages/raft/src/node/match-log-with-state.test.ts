@@ -5,7 +5,7 @@ import { matchLogWithState } from "./match-log-with-state.js";
 import type { StateMachine } from "./state-machine.js";
 
 /** A log that was truncated after entry 10. */
-function cutLog(): MemoryLogStorage {
+function truncatedLog(): MemoryLogStorage {
   return MemoryLogStorage.create({ index: 10, term: 2, confState: { voters: [1n] } });
 }
 
@@ -25,14 +25,14 @@ function stateAt(appliedIndex: number, appliedTerm: number): StateMachine {
 }
 
 describe("matchLogWithState()", () => {
-  it("continues if the state ends where the log begins", async () => {
+  it("succeeds if the state's last index is where the log begins", async () => {
     const stateMachine = stateAt(10, 2);
-    const restored = await matchLogWithState({ storage: cutLog(), stateMachine });
+    const restored = await matchLogWithState({ storage: truncatedLog(), stateMachine });
     expect(restored).toMatchObject({ applied: 10, entries: [] });
   });
 
   it("resets the log after a snapshot that the log has not recorded", async () => {
-    const storage = cutLog();
+    const storage = truncatedLog();
     const stateMachine = stateAt(25, 3);
     const restored = await matchLogWithState({ storage, stateMachine });
     expect(restored).toMatchObject({
@@ -43,7 +43,7 @@ describe("matchLogWithState()", () => {
   });
 
   it("rejects a state that ends before the log begins, and explains the fix", async () => {
-    const recovered = matchLogWithState({ storage: cutLog(), stateMachine: stateAt(7, 2) });
+    const recovered = matchLogWithState({ storage: truncatedLog(), stateMachine: stateAt(7, 2) });
     await expect(recovered).rejects.toThrow(LogStorageError);
     await expect(recovered).rejects.toThrow("restore this member from its peers");
   });

@@ -2,7 +2,7 @@
 import type { Clock, Logger, Random } from "@sagong/base";
 import { RAFT_DEFAULTS, type RaftConfig } from "../core/raft-config.js";
 import type { IdleFollowerLimits } from "../core/idle-follower.js";
-import type { LogPoint, NodeId } from "../core/types.js";
+import type { LogPosition, NodeId } from "../core/types.js";
 import type { LogStorage } from "../storage/log-storage.js";
 import type { Transport } from "../transport/transport.js";
 import type { StateMachine } from "./state-machine.js";
@@ -29,7 +29,7 @@ export interface RaftNodeOptions {
   /** Default: `RAFT_DEFAULTS.idleFollowers`. */
   readonly idleFollowers?: IdleFollowerLimits;
   /** Set if this member once rejoined without its disk (core/rejoin-after-disk-loss.ts). */
-  readonly rejoinPoint?: LogPoint | undefined;
+  readonly rejoinPoint?: LogPosition | undefined;
   /** If true, the member neither receives nor sends messages before `admit` is called. */
   readonly awaitsAdmission?: boolean;
 }

@@ -3,7 +3,7 @@
  * folder: one loop that feeds the pure core and carries out its effects.
  */
 import type { MemberChange } from "../core/configuration-change.js";
-import type { LogIndex, LogPoint, NodeId, Term } from "../core/types.js";
+import type { LogIndex, LogPosition, NodeId, Term } from "../core/types.js";
 import type { RaftRole, RaftView } from "./raft-view.js";
 
 export interface RaftStatus {
@@ -61,9 +61,9 @@ export interface RaftNode {
    * part before, `point` is its rejoin point. The owner stores the point and passes it at every
    * later start.
    */
-  admit(point?: LogPoint): void;
+  admit(point?: LogPosition): void;
   /** Answers a member that has lost its disk with this member's log position. */
-  handleRejoin(id: NodeId): LogPoint;
+  handleRejoin(id: NodeId): LogPosition;
   /** Starts to drop all applied entries from the disk. The owner repeats the call while the disk is nearly full. */
   shrinkLog(): void;
   status(): RaftStatus;

@@ -16,7 +16,7 @@ import { SnapshotRefusedError } from "./state-machine.js";
  */
 const OUTGOING_MAX = 2;
 
-export class SnapshotTraffic {
+export class SnapshotTransfers {
   readonly #host: MemberHost;
   #outgoing = 0;
   /** Members that wait until other snapshots are sent. */
@@ -133,7 +133,7 @@ export class SnapshotTraffic {
     await dependencies.stateMachine.installSnapshot(metadata, chunks, () =>
       this.#pauseLoop(metadata),
     );
-    await disk.exclusively(async (storage) => {
+    await disk.runExclusively(async (storage) => {
       await storage.reset(metadata);
       raw.onSnapshotRestored(metadata, from);
     });

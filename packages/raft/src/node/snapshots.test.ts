@@ -74,15 +74,16 @@ class StrictLogStorage implements LogStorage {
     return this.#log.stored;
   }
 
-  append: LogStorage["append"] = (batch) => this.#alone(() => this.#log.append(batch));
-  compact: LogStorage["compact"] = (snapshot) => this.#alone(() => this.#log.compact(snapshot));
+  append: LogStorage["append"] = (batch) => this.#rejectOverlap(() => this.#log.append(batch));
+  compact: LogStorage["compact"] = (snapshot) =>
+    this.#rejectOverlap(() => this.#log.compact(snapshot));
   reset: LogStorage["reset"] = (snapshot) =>
-    this.#alone(() =>
+    this.#rejectOverlap(() =>
       this.failReset ? Promise.reject(new Error("EIO")) : this.#log.reset(snapshot),
     );
   close = (): Promise<void> => this.#log.close();
 
-  async #alone(action: () => Promise<void>): Promise<void> {
+  async #rejectOverlap(action: () => Promise<void>): Promise<void> {
     if (this.#busy) throw new Error("two calls of the log storage overlap");
     this.#busy = true;
     await new Promise<void>((resolve) => setTimeout(resolve, 2));
@@ -91,7 +92,7 @@ class StrictLogStorage implements LogStorage {
   }
 }
 
-class Machine implements StateMachine {
+class FakeStateMachine implements StateMachine {
   appliedIndex: LogIndex;
   appliedTerm: Term;
   readonly confState = confState;
@@ -149,7 +150,7 @@ class Machine implements StateMachine {
 interface Fixture {
   readonly node: RaftNode;
   readonly storage: StrictLogStorage;
-  readonly machine: Machine;
+  readonly machine: FakeStateMachine;
   readonly transport: RecordingTransport;
   readonly clock: VirtualClock;
   readonly fatal: unknown[];
@@ -165,7 +166,7 @@ async function start(
   const hardState = { term: 5, vote: undefined, commit: 0 };
   const snapshot = { index: 0, term: 0, confState };
   const storage = new StrictLogStorage({ hardState, snapshot, entries: [], ...stored });
-  const machine = new Machine(applied);
+  const machine = new FakeStateMachine(applied);
   const transport = new RecordingTransport();
   const clock = new VirtualClock();
   const node = await startRaftNode(
@@ -191,14 +192,14 @@ async function start(
   return { node, storage, machine, transport, clock, fatal };
 }
 
-async function* noBytes(): AsyncGenerator<Uint8Array> {}
+async function* emptyChunks(): AsyncGenerator<Uint8Array> {}
 
 const snapshot = (index: LogIndex, term: Term, from = 2n): IncomingSnapshot => ({
   from,
   to: 1n,
   term: 5,
   metadata: { index, term, confState },
-  chunks: noBytes(),
+  chunks: emptyChunks(),
 });
 
 const append = (
@@ -268,7 +269,7 @@ describe("a member that receives a snapshot", () => {
     await node.close();
   });
 
-  it("replies with its current index to a leader that missed its earlier replies", async () => {
+  it("replies with its current index if the snapshot is older than its state", async () => {
     const fixture = await start(
       { entries: entries(1, 10, 5) },
       { applied: { index: 10, term: 5 } },
@@ -384,7 +385,7 @@ describe("a member that receives a snapshot", () => {
 });
 
 describe("a leader that sends a snapshot", () => {
-  it("sends the snapshot with the term in which it led, even after stepping down", async () => {
+  it("labels the snapshot with its term as leader, even after it has stepped down", async () => {
     const log = { entries: entries(11, 20, 4), snapshot: { index: 10, term: 4, confState } };
     const { node, machine, transport, clock } = await start(log, {
       applied: { index: 20, term: 4 },

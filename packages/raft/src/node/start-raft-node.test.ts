@@ -15,7 +15,7 @@ import { startRaftNode } from "./start-raft-node.js";
 import type { StateMachine, StateMachineSnapshot } from "./state-machine.js";
 
 /** A state machine that keeps a list of texts. Its snapshot is the list. */
-class TextMachine implements StateMachine {
+class TextStateMachine implements StateMachine {
   appliedIndex: LogIndex = 0;
   appliedTerm: Term = 0;
   confState: ConfState = { voters: IDS };
@@ -66,7 +66,7 @@ class TextMachine implements StateMachine {
 
 interface Member {
   readonly id: NodeId;
-  readonly machine: TextMachine;
+  readonly machine: TextStateMachine;
   node: RaftNode;
   server: RpcServer;
 }
@@ -76,7 +76,7 @@ let dir: string;
 let ports: number[];
 let members: (Member | undefined)[];
 
-async function startMember(i: number, machine = new TextMachine()): Promise<Member> {
+async function startMember(i: number, machine = new TextStateMachine()): Promise<Member> {
   const id = IDS[i] ?? 0n;
   const clock = realClock();
   const peers = IDS.flatMap((nodeId, j) =>
@@ -177,7 +177,7 @@ describe("startRaftNode() over sockets", () => {
     for (const other of others) expect(other).toEqual(first);
   });
 
-  it("readIndex() on a follower is not below what the leader has committed", async () => {
+  it("readIndex() on a follower returns at least the leader's commit index", async () => {
     const first = await waitForLeader();
     propose(first, "x");
     await waitUntilAppliedEverywhere("x");

@@ -16,18 +16,18 @@
 import { errorText, TaskGroup } from "@sagong/base";
 import { ProposalRefusedError, ReadIndexRefusedError } from "../core/errors.js";
 import type { MemberChange } from "../core/configuration-change.js";
-import { isLogLate } from "../core/disk-waits.js";
+import { isLogSlow } from "../core/disk-waits.js";
 import type { Message, Propose } from "../core/message.js";
 import { RawNode, type RestoredState } from "../core/raw-node.js";
 import type { Ready } from "../core/ready.js";
-import type { HardState, LogIndex, LogPoint, NodeId } from "../core/types.js";
+import type { HardState, LogIndex, LogPosition, NodeId } from "../core/types.js";
 import { CommitNotices } from "./commit-notices.js";
 import { DelayedAppends } from "./delayed-appends.js";
 import { DelayedApplies } from "./delayed-applies.js";
 import { DiskWatch } from "./disk-watch.js";
 import { FirstElection } from "./first-election.js";
-import { SnapshotTraffic } from "./snapshot-traffic.js";
-import { LeaderWatch } from "./leader-watch.js";
+import { SnapshotTransfers } from "./snapshot-traffic.js";
+import { LeaderTracker } from "./leader-watch.js";
 import { LogCompaction } from "./log-compaction.js";
 import { LogDisk } from "./log-disk.js";
 import type { MemberHost } from "./member-host.js";
@@ -71,11 +71,11 @@ class Node implements RaftNode, MemberHost {
   readonly #notices: CommitNotices;
   readonly #held: DelayedAppends;
   readonly #delayedApplies: DelayedApplies;
-  readonly #snapshots: SnapshotTraffic;
+  readonly #snapshots: SnapshotTransfers;
   readonly #compaction: LogCompaction;
   readonly #firstElection = new FirstElection(this);
   readonly #diskWatch = new DiskWatch(this);
-  readonly #leaderWatch = new LeaderWatch();
+  readonly #leaderWatch = new LeaderTracker();
   readonly #fatalListeners = new Set<(error: unknown) => void>();
   readonly #removalListeners = new Set<() => void>();
   readonly #reads: ReadWaiters;
@@ -101,13 +101,13 @@ class Node implements RaftNode, MemberHost {
     this.#earlyMessages = options.awaitsAdmission ? new Map() : undefined;
     this.disk = new LogDisk(dependencies);
     this.raw.raft.diskWaits = this.#diskWatch;
-    this.applies = new PendingApplies(stateMachine, defer, () => this.#applyInTurn());
+    this.applies = new PendingApplies(stateMachine, defer, () => this.#applyGuarded());
     this.#passes = new PassScheduler(dependencies, pass);
     const { heldMs } = this.raw.raft.config.idleFollowers;
     this.#notices = new CommitNotices(clock, { idleMs: heldMs, onDue: pass });
-    this.#held = new DelayedAppends(clock, heldMs, () => this.#releaseHeld());
-    this.#delayedApplies = new DelayedApplies(clock, () => this.#applyInTurn());
-    this.#snapshots = new SnapshotTraffic(this);
+    this.#held = new DelayedAppends(clock, heldMs, () => this.#releaseHeldAppends());
+    this.#delayedApplies = new DelayedApplies(clock, () => this.#applyGuarded());
+    this.#snapshots = new SnapshotTransfers(this);
     this.#compaction = new LogCompaction(this);
     this.#reads = new ReadWaiters(random);
     this.#proposals = new WaitingProposals(dependencies);
@@ -147,7 +147,7 @@ class Node implements RaftNode, MemberHost {
     if (!this.#earlyMessages) this.#joinGroup();
   }
 
-  admit(point?: LogPoint): void {
+  admit(point?: LogPosition): void {
     const early = this.#earlyMessages;
     if (!early || this.#isStopped) return;
     this.#earlyMessages = undefined;
@@ -156,7 +156,7 @@ class Node implements RaftNode, MemberHost {
     for (const message of early.values()) this.#receive(message);
   }
 
-  handleRejoin(id: NodeId): LogPoint {
+  handleRejoin(id: NodeId): LogPosition {
     return this.raw.raft.handleRejoin(id);
   }
 
@@ -326,9 +326,9 @@ class Node implements RaftNode, MemberHost {
     else applies.applyNow();
   }
 
-  #releaseHeld(): void {
+  #releaseHeldAppends(): void {
     this.guard(() => {
-      this.raw.raft.replication.releaseHeld();
+      this.raw.raft.replication.sendDelayedEntries();
       this.#runPass();
     });
   }
@@ -369,7 +369,7 @@ class Node implements RaftNode, MemberHost {
     const { raft } = this.raw;
     const { bytes } = this.#proposals;
     if (bytes === 0) return;
-    if (raft.role === "leader" && this.disk.isBusy && !isLogLate(this.#diskWatch)) return;
+    if (raft.role === "leader" && this.disk.isBusy && !isLogSlow(this.#diskWatch)) return;
     const refusal = raft.refusalOf(bytes);
     if (refusal === "no-leader") return this.#proposals.onNoLeader();
     this.#proposals.onLeader();
@@ -389,7 +389,7 @@ class Node implements RaftNode, MemberHost {
     return true;
   }
 
-  #applyInTurn(): void {
+  #applyGuarded(): void {
     if (!this.#isStopped) this.guard(() => this.applies.applyNow());
   }
 

@@ -46,7 +46,7 @@ export const EMPTY_HARD_STATE: HardState = { term: 0, vote: undefined, commit: 0
  * entry in `log`. Entries before `first` are not kept, but everything after the first written index
  * is replaced.
  */
-export function overlay(log: Entry[], entries: readonly Entry[], first: LogIndex): void {
+export function mergeEntries(log: Entry[], entries: readonly Entry[], first: LogIndex): void {
   const start = entries[0];
   if (!start) return;
   log.length = Math.min(log.length, Math.max(0, start.index - first));

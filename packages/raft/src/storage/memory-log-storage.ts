@@ -5,7 +5,7 @@ import {
   type LogBatch,
   type LogStorage,
   LogStorageError,
-  overlay,
+  mergeEntries,
   type StoredLog,
 } from "./log-storage.js";
 
@@ -29,7 +29,7 @@ export class MemoryLogStorage implements LogStorage {
   async append({ hardState, entries = [] }: LogBatch): Promise<void> {
     this.#checkOpen();
     const all = [...this.#log.entries];
-    overlay(all, entries, this.#log.snapshot.index + 1);
+    mergeEntries(all, entries, this.#log.snapshot.index + 1);
     this.#log = { ...this.#log, ...(hardState ? { hardState } : {}), entries: all };
   }
 

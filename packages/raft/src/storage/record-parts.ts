@@ -3,7 +3,7 @@
  * copied, so the disk and every peer share the same bytes. The output matches the generated
  * encoder's except for field order, which protobuf does not define.
  */
-import { bytesOf } from "@sagong/base";
+import { totalByteLength } from "@sagong/base";
 import { Writer } from "@sagong/rpc/message";
 import type { Entry } from "../core/types.js";
 import { type LogEntry, LogRecord } from "../gen/raft.js";
@@ -21,7 +21,7 @@ export function isLarge(bytes: Uint8Array): boolean {
   return bytes.length >= LARGE_BYTES;
 }
 
-export function hasLarge(entries: readonly Pick<Entry, "data">[]): boolean {
+export function hasLargeEntry(entries: readonly Pick<Entry, "data">[]): boolean {
   for (const { data } of entries) if (isLarge(data)) return true;
   return false;
 }
@@ -41,7 +41,7 @@ export function encodeLogRecord(
   header: RecordHeader,
   entries: readonly Entry[] = [],
 ): Uint8Array[] {
-  const inOne = !hasLarge(entries);
+  const inOne = !hasLargeEntry(entries);
   const record: LogRecord = {
     hardState: header.hardState,
     entries: inOne ? entries.map(entryToMessage) : NO_ENTRIES,
@@ -83,7 +83,7 @@ export function pushEntry(parts: Uint8Array[], tag: number, entry: LogEntry): vo
 export function pushField(into: Uint8Array[], tag: number, parts: readonly Uint8Array[]): void {
   const writer = new Writer();
   writer.uint32(tag);
-  writer.uint32(bytesOf(parts));
+  writer.uint32(totalByteLength(parts));
   into.push(writer.finish(), ...parts);
 }
 

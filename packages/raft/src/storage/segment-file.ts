@@ -10,7 +10,7 @@
  * Z3 a disk that is too full for zeros may still have room for records. If it is, no more zeros are
  * prepared.
  */
-import { bytesOf, hasCode } from "@sagong/base";
+import { totalByteLength, hasCode } from "@sagong/base";
 import type { LogFile, LogFiles } from "./log-files.js";
 
 interface SegmentFileOptions {
@@ -74,16 +74,16 @@ export class SegmentFile {
 
   /** Appends a record. Resolves when it is on disk. Calls must not overlap. */
   async append(parts: readonly Uint8Array[]): Promise<void> {
-    const end = this.#end + bytesOf(parts);
+    const end = this.#end + totalByteLength(parts);
     while (end > this.#preparedTo && (this.#preparing || this.#preparedTo < this.#sizeBytes)) {
-      await this.#prepare();
+      await this.#preallocate();
     }
     await this.#file.writeDurably(parts, this.#end);
     this.#end = end;
     const isLow =
       this.#preparedTo - end < this.#stepBytes / 2 && this.#preparedTo < this.#sizeBytes;
     // The append that needs the room will report the failure.
-    if (isLow) this.#prepare().catch(() => {});
+    if (isLow) this.#preallocate().catch(() => {});
   }
 
   async close(): Promise<void> {
@@ -92,7 +92,7 @@ export class SegmentFile {
   }
 
   /** Prepares more zeros. A full disk is no failure (Z3). After any other failure the promise stays rejected. */
-  #prepare(): Promise<void> {
+  #preallocate(): Promise<void> {
     this.#preparing ??= this.#writeZeros()
       .catch((error: unknown) => {
         if (!NO_ROOM.some((code) => hasCode(error, code))) throw error;

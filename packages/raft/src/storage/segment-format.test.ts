@@ -21,7 +21,7 @@ describe("scanRecords()", () => {
     );
   });
 
-  it("treats a last record that is truncated at any byte as torn", () => {
+  it("treats the last record as torn if it is truncated at any byte", () => {
     const bytes = segment();
     for (let length = LAST + 1; length < bytes.length; length += 7) {
       const { end, rest } = scanRecords(bytes.subarray(0, length));
@@ -114,7 +114,7 @@ describe("scanRecords() on a preallocated file", () => {
     expect(scanRecords(whole)).toMatchObject({ end: HEAD_BYTES + 10, rest: "corrupt" });
   });
 
-  it("treats a record with an empty sector as corrupt if a later write has begun", () => {
+  it("treats a record with an empty sector as corrupt if data of a later write follows it", () => {
     for (let length = 1; length < 40; length++) {
       const later = encodeRecord(payload(40, 4)).subarray(0, length);
       const whole = padWithZeros(Buffer.concat([segment(), later]));
@@ -159,7 +159,7 @@ describe("scanRecords() on a preallocated file", () => {
     ["torn", (bytes: Uint8Array) => bytes.fill(0, LAST + 1_500)],
     ["corrupt", (bytes: Uint8Array) => bytes.fill(9, LAST + 1_500, LAST + 1_501)],
   ] as const)(
-    "does not search the prepared zeros for records if the rest is %s",
+    "does not search the preallocated zeros for records (damage at the end: %s)",
     (rest, damage) => {
       /**
        * Counts the search's steps. The search reads the file's length at each position that it

@@ -45,7 +45,7 @@ export function recordHead(payload: readonly Uint8Array[]): Uint8Array {
   return head;
 }
 
-interface Scan {
+interface ScanResult {
   readonly payloads: readonly Uint8Array[];
   /** The position after the last whole record. */
   readonly end: number;
@@ -54,7 +54,7 @@ interface Scan {
 }
 
 /** Reads records up to the end or the first fault, and reports the kind of fault. */
-export function scanRecords(bytes: Uint8Array): Scan {
+export function scanRecords(bytes: Uint8Array): ScanResult {
   const payloads: Uint8Array[] = [];
   let end = 0;
   for (;;) {

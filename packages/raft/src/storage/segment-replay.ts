@@ -3,7 +3,7 @@ import { MessageDecodeError } from "@sagong/rpc/message";
 import type { Entry, HardState, LogIndex, SnapshotMetadata } from "../core/types.js";
 import { LogRecord } from "../gen/raft.js";
 import { ENTRY_FORMAT } from "./entry-format.js";
-import { EMPTY_HARD_STATE, LogStorageError, overlay, type StoredLog } from "./log-storage.js";
+import { EMPTY_HARD_STATE, LogStorageError, mergeEntries, type StoredLog } from "./log-storage.js";
 import { entryFromMessage, hardStateFromMessage, snapshotFromMessage } from "./record-codec.js";
 
 interface ReplayOptions {
@@ -13,14 +13,14 @@ interface ReplayOptions {
   readonly initial: SnapshotMetadata;
 }
 
-interface ReadRecord {
+interface ReplayedRecord {
   readonly entries: readonly Entry[];
   readonly isReset: boolean;
 }
 
 export class SegmentReplay {
   readonly #options: ReplayOptions;
-  readonly #records: ReadRecord[] = [];
+  readonly #records: ReplayedRecord[] = [];
   #hardState: HardState = EMPTY_HARD_STATE;
   #snapshot: SnapshotMetadata;
 
@@ -67,7 +67,7 @@ export class SegmentReplay {
           `Cannot open the raft log in ${this.#options.dir}: entry ${news[0].index} follows where ${expected} was expected; restore this member from its peers`,
         );
       }
-      overlay(entries, news, snapshot.index + 1);
+      mergeEntries(entries, news, snapshot.index + 1);
     }
     return { hardState, snapshot, entries };
   }

@@ -49,7 +49,7 @@ describe("WriteAheadLog after a crash", () => {
   afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
   it.each(["0f", "12021863"])(
-    "names the file of the invalid record %s with a correct checksum",
+    "names the file if the record %s has a correct checksum but is invalid",
     async (hex) => {
       const payload = Buffer.from(hex, "hex");
       writeFileSync(path(), Buffer.concat([recordHead([payload]), payload]));
@@ -57,7 +57,7 @@ describe("WriteAheadLog after a crash", () => {
     },
   );
 
-  it("truncates a last record that is torn at any byte, and continues", async () => {
+  it("removes a torn last record, wherever it was cut, and continues", async () => {
     const whole = readFileSync(path());
     const lastRecord = 12 + 20; // At least so many bytes belong to the last record.
     for (let missing = 1; missing < lastRecord; missing++) {
@@ -132,7 +132,7 @@ describe("WriteAheadLog after a crash", () => {
     expect(readFileSync(path())).toHaveLength(length);
   });
 
-  it("truncates a last record with a lost sector, along with the preallocated space after it", async () => {
+  it("removes a last record that lost a sector, and the preallocated space after it", async () => {
     const storage = await open();
     await storage.append({ entries: [entry(6, 1, "x".repeat(2_000))] });
     await storage.close();

@@ -113,12 +113,12 @@ export class WriteAheadLog implements LogStorage {
     const storage = new WriteAheadLog(options, segments, log, file);
     // If the first record of the last segment was torn off, the segment lacks the data that F1
     // promises.
-    if (!last || end === 0) await storage.#guard(() => storage.#newSegment());
+    if (!last || end === 0) await storage.#runGuarded(() => storage.#newSegment());
     return storage;
   }
 
   append({ hardState, entries = [] }: LogBatch): Promise<void> {
-    return this.#guard(async () => {
+    return this.#runGuarded(async () => {
       const { segmentBytes = SEGMENT_BYTES } = this.#options;
       if ((this.#file?.end ?? 0) >= segmentBytes) await this.#newSegment();
       const message = hardState ? hardStateToMessage(hardState) : undefined;
@@ -131,7 +131,7 @@ export class WriteAheadLog implements LogStorage {
   }
 
   compact(snapshot: SnapshotMetadata, { isUrgent }: CompactOptions = {}): Promise<void> {
-    return this.#guard(async () => {
+    return this.#runGuarded(async () => {
       await this.#write(encodeLogRecord({ snapshot: snapshotToMessage(snapshot) }));
       this.#snapshot = snapshot;
       if (isUrgent && (this.#file?.end ?? 0) >= URGENT_SEGMENT_BYTES) {
@@ -142,7 +142,7 @@ export class WriteAheadLog implements LogStorage {
   }
 
   reset(snapshot: SnapshotMetadata): Promise<void> {
-    return this.#guard(async () => {
+    return this.#runGuarded(async () => {
       this.#snapshot = snapshot;
       await this.#write(encodeLogRecord({ snapshot: snapshotToMessage(snapshot), reset: true }));
       for (const segment of this.#segments) segment.maxIndex = 0;
@@ -159,7 +159,7 @@ export class WriteAheadLog implements LogStorage {
   }
 
   /** Runs `action`. After the first failure nothing more is written (F4). */
-  async #guard(action: () => Promise<void>): Promise<void> {
+  async #runGuarded(action: () => Promise<void>): Promise<void> {
     if (this.#broken !== undefined) throw this.#broken;
     try {
       await action();

@@ -3,11 +3,11 @@
  * core/rejoin-after-disk-loss.ts.
  */
 import { furthestLogPoint } from "../core/rejoin-after-disk-loss.js";
-import type { LogPoint } from "../core/types.js";
+import type { LogPosition } from "../core/types.js";
 import { pick } from "./pick.js";
 import type { SimulatedGroup, SimulatedMember } from "./simulated-member.js";
 
-const NOTHING: LogPoint = { term: 0, lastTerm: 0, lastIndex: 0 };
+const NOTHING: LogPosition = { term: 0, lastTerm: 0, lastIndex: 0 };
 
 /**
  * Whether the member may lose its disk. A majority of `voters` must remain intact. Members that are

@@ -76,13 +76,13 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
       expect(file.sizeBytes).toBe(0);
       expect(await files.list()).toEqual(["a"]);
       expect(await files.read("a")).toEqual(new Uint8Array(0));
-      expect(await codeOf(files.create("a"))).toBe("EEXIST");
+      expect(await errorCodeOf(files.create("a"))).toBe("EEXIST");
       await file.close();
     });
 
     test("opening or reading a missing file fails, but removing it succeeds", async ({ files }) => {
-      expect(await codeOf(files.open("a"))).toBe("ENOENT");
-      expect(await codeOf(files.read("a"))).toBe("ENOENT");
+      expect(await errorCodeOf(files.open("a"))).toBe("ENOENT");
+      expect(await errorCodeOf(files.read("a"))).toBe("ENOENT");
       await files.remove("a");
     });
 
@@ -123,7 +123,7 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
           const files = await fixture.reopened();
           for (const old of await files.list()) await files.remove(old);
           const model = new Map<string, number[]>();
-          for (const one of steps) await carryOut(files, one, model);
+          for (const one of steps) await applyFileCall(files, one, model);
           const again = await fixture.reopened();
           expect((await again.list()).toSorted()).toEqual([...model.keys()].toSorted());
           for (const [known, bytes] of model) expect([...(await again.read(known))]).toEqual(bytes);
@@ -134,7 +134,11 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
   });
 }
 
-async function carryOut(files: LogFiles, one: Step, model: Map<string, number[]>): Promise<void> {
+async function applyFileCall(
+  files: LogFiles,
+  one: Step,
+  model: Map<string, number[]>,
+): Promise<void> {
   const known = model.get(one.name);
   switch (one.kind) {
     case "sync":
@@ -155,7 +159,7 @@ async function carryOut(files: LogFiles, one: Step, model: Map<string, number[]>
       let end = 0;
       for (const each of one.writes) {
         const write = each.kind === "append" ? { ...each, at: end } : each;
-        await carryOutWrite(file, write, bytes);
+        await applyWrite(file, write, bytes);
         if (each.kind !== "zeros") end = write.at + write.length;
       }
       model.set(one.name, bytes);
@@ -164,7 +168,7 @@ async function carryOut(files: LogFiles, one: Step, model: Map<string, number[]>
   }
 }
 
-async function carryOutWrite(
+async function applyWrite(
   file: LogFile,
   { kind, at, length }: Write,
   model: number[],
@@ -177,7 +181,7 @@ async function carryOutWrite(
   await file.sync();
 }
 
-async function codeOf(call: Promise<unknown>): Promise<string> {
+async function errorCodeOf(call: Promise<unknown>): Promise<string> {
   try {
     await call;
     return "none";

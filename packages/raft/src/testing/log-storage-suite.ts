@@ -166,7 +166,7 @@ const call: fc.Arbitrary<Call> = fc.oneof(
 async function checkCalls(storage: LogStorage, calls: readonly Call[]): Promise<void> {
   let log: StoredLog = { hardState: EMPTY_HARD_STATE, snapshot: INITIAL, entries: [] };
   for (const one of calls) {
-    const { next, ask } = answerTo(log, one);
+    const { next, ask } = applyToModel(log, one);
     await ask(storage);
     log = next;
   }
@@ -174,11 +174,11 @@ async function checkCalls(storage: LogStorage, calls: readonly Call[]): Promise<
 
 function modelOf(calls: readonly Call[]): StoredLog {
   let log: StoredLog = { hardState: EMPTY_HARD_STATE, snapshot: INITIAL, entries: [] };
-  for (const one of calls) log = answerTo(log, one).next;
+  for (const one of calls) log = applyToModel(log, one).next;
   return log;
 }
 
-function answerTo(
+function applyToModel(
   log: StoredLog,
   one: Call,
 ): { readonly next: StoredLog; readonly ask: (storage: LogStorage) => Promise<void> } {

@@ -41,7 +41,7 @@ export class LossyNetwork {
   }
 
   /** Breaks or repairs one direction of a connection. Occasionally repairs all connections. */
-  toggle(from: NodeId, to: NodeId): void {
+  toggleLink(from: NodeId, to: NodeId): void {
     const key = `${from}-${to}`;
     if (!this.#cut.delete(key)) this.#cut.add(key);
     if (randomBelow(this.#random, 3) === 0) this.heal();

@@ -60,7 +60,7 @@ export function isLeaving(
     return false;
   }
   if (configuration.has(id)) return false;
-  return members.some((other) => other.node && past.hasParted(other.applied, id));
+  return members.some((other) => other.node && past.hasChangeAfterRemoval(other.applied, id));
 }
 
 /** Proposes a membership change. Returns false if it is refused. */

@@ -5,7 +5,7 @@ import { Configuration } from "../core/configuration.js";
 import { readChange } from "../core/configuration-change.js";
 import type { ConfState, Entry, NodeId } from "../core/types.js";
 
-export class PastGroups {
+export class ConfStateHistory {
   readonly founders: ConfState;
 
   constructor(founders: ConfState) {
@@ -15,7 +15,7 @@ export class PastGroups {
   /**
    * Returns the configuration after applying `entries`, which must start at the log's first entry.
    */
-  last(entries: readonly Entry[]): ConfState {
+  lastConfState(entries: readonly Entry[]): ConfState {
     const last = entries.findLast(({ kind }) => kind === "conf-change");
     return last ? readChange(last).confState : this.founders;
   }
@@ -27,7 +27,7 @@ export class PastGroups {
   }
 
   /** Whether a member was removed, and another change has followed since. */
-  hasParted(entries: readonly Entry[], from: NodeId): boolean {
+  hasChangeAfterRemoval(entries: readonly Entry[], from: NodeId): boolean {
     const groups = this.all(entries).map((group) => new Configuration(group));
     return (
       groups.some((group) => group.has(from)) && !groups.slice(-2).some((group) => group.has(from))

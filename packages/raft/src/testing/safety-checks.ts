@@ -8,7 +8,7 @@ import type { RawNode } from "../core/raw-node.js";
 import type { Ready } from "../core/ready.js";
 import type { Entry, NodeId } from "../core/types.js";
 
-interface Read {
+interface PendingRead {
   readonly member: NodeId;
   /** Number of entries applied before the read began. The read must see all of them. */
   readonly atLeast: number;
@@ -27,7 +27,7 @@ export class SafetyChecks {
   readonly history: Entry[] = [];
   readonly #report: CheckedEvents;
   readonly #leaders = new Map<number, NodeId>();
-  readonly #reads = new Map<number, Read>();
+  readonly #reads = new Map<number, PendingRead>();
 
   constructor(report: CheckedEvents) {
     this.#report = report;

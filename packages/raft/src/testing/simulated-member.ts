@@ -9,19 +9,19 @@ import type {
   ConfState,
   Entry,
   HardState,
-  LogPoint,
+  LogPosition,
   NodeId,
   SnapshotMetadata,
 } from "../core/types.js";
-import { overlay } from "../storage/log-storage.js";
-import type { PastGroups } from "./past-groups.js";
+import { mergeEntries } from "../storage/log-storage.js";
+import type { ConfStateHistory } from "./past-groups.js";
 
 /** The state that all members share. */
 export interface SimulatedGroup {
   readonly random: Random;
   readonly members: SimulatedMember[];
   /** The configurations that the group has had. */
-  readonly past: PastGroups;
+  readonly past: ConfStateHistory;
   readonly idleFollowers: IdleFollowerLimits;
 }
 
@@ -38,8 +38,8 @@ export class SimulatedMember {
   /** The entries that the state machine has applied. */
   applied: Entry[] = [];
   /** The answers collected from other members while this member has no disk. */
-  answers: Map<NodeId, LogPoint> | undefined;
-  rejoinPoint: LogPoint | undefined;
+  answers: Map<NodeId, LogPosition> | undefined;
+  rejoinPoint: LogPosition | undefined;
   /** Whether the member was removed and has stopped for good. */
   hasLeft = false;
   /** The data that a restart finds. */
@@ -63,7 +63,7 @@ export class SimulatedMember {
     return isBehind(this.node?.raft.log ?? this.#end, this.rejoinPoint);
   }
 
-  get #end(): LogPoint {
+  get #end(): LogPosition {
     const last = this.#log.at(-1) ?? this.#snapshot;
     return { term: 0, lastTerm: last.term, lastIndex: last.index };
   }
@@ -76,7 +76,7 @@ export class SimulatedMember {
     const place = (last?.index ?? 0) - this.#snapshot.index;
     if (last && place > 0 && this.#log[place - 1]?.term !== last.term) {
       const { index, term } = last;
-      this.#snapshot = { index, term, confState: past.last(this.applied) };
+      this.#snapshot = { index, term, confState: past.lastConfState(this.applied) };
       this.#log = [];
     }
     this.node = new RawNode(
@@ -125,7 +125,7 @@ export class SimulatedMember {
 
   write({ hardState, entries }: Ready): void {
     if (hardState) this.#hardState = hardState;
-    overlay(this.#log, entries, this.#snapshot.index + 1);
+    mergeEntries(this.#log, entries, this.#snapshot.index + 1);
   }
 
   /**
@@ -151,7 +151,7 @@ export class SimulatedMember {
    * Replaces the state machine's content with a snapshot. `markSnapshot()` updates the log
    * afterwards.
    */
-  takeSnapshot(applied: readonly Entry[], { index }: SnapshotMetadata): void {
+  restoreSnapshot(applied: readonly Entry[], { index }: SnapshotMetadata): void {
     this.applied = [...applied];
     this.#flushed = index;
   }

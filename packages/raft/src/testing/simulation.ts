@@ -23,7 +23,7 @@ import type { ConfState, Entry, NodeId } from "../core/types.js";
 import { mayLoseDisk, mayStart } from "./disk-losses.js";
 import { LossyNetwork } from "./lossy-network.js";
 import { changeMembers, isLeaving } from "./membership-changes.js";
-import { PastGroups } from "./past-groups.js";
+import { ConfStateHistory } from "./past-groups.js";
 import { pick } from "./pick.js";
 import { SafetyChecks } from "./safety-checks.js";
 import { NOBODY, type SimulatedGroup, SimulatedMember } from "./simulated-member.js";
@@ -88,7 +88,7 @@ class Simulation {
     this.#group = {
       random,
       members: [],
-      past: new PastGroups(founders),
+      past: new ConfStateHistory(founders),
       // In every second run, appends are delayed wherever that is allowed.
       idleFollowers:
         seed % 2 === 0
@@ -118,7 +118,7 @@ class Simulation {
       if (added !== undefined) this.#add(added, NOBODY);
     }
     const dice = randomBelow(random, 1000);
-    if (dice < 40) member.node?.raft.replication.releaseHeld();
+    if (dice < 40) member.node?.raft.replication.sendDelayedEntries();
     else if (dice < 250) member.node?.tick();
     else if (dice < 700) this.#deliver();
     else if (dice < 850) this.#stepDisk(member);
@@ -145,14 +145,14 @@ class Simulation {
       for (const member of this.#members) this.#start(member);
       for (const member of this.#members) {
         member.node?.tick();
-        member.node?.raft.replication.releaseHeld(); // This is the owner's duty.
+        member.node?.raft.replication.sendDelayedEntries(); // This is the owner's duty.
         this.#stepDisk(member);
       }
       const inTransit = this.#network.size;
       for (let i = 0; i < inTransit; i++) this.#deliver({ faultless: true });
       this.#settle();
       for (const member of this.#members) if (round % 20 === 0) this.#propose(member);
-      const group = new Configuration(this.#group.past.last(this.#checks.history));
+      const group = new Configuration(this.#group.past.lastConfState(this.#checks.history));
       const caughtUp = this.#members.every(
         ({ id, applied }) => !group.has(id) || applied.length > before,
       );
@@ -167,7 +167,7 @@ class Simulation {
 
   /** Removes the member's disk, which also ends its process. */
   #loseDisk(member: SimulatedMember): void {
-    const { voters } = this.#group.past.last(this.#checks.history);
+    const { voters } = this.#group.past.lastConfState(this.#checks.history);
     // A change in progress may leave one voter fewer.
     const left = voters.length - (this.#isChanging ? 1 : 0);
     if (!mayLoseDisk(this.#group, { member, voters: left })) return;
@@ -203,11 +203,11 @@ class Simulation {
     const { node } = target;
     if (!node || snapshot.term < node.status.term) return;
     const { index, term } = snapshot.last;
-    const metadata = { index, term, confState: this.#group.past.last(snapshot.applied) };
+    const metadata = { index, term, confState: this.#group.past.lastConfState(snapshot.applied) };
     const message = { from: snapshot.from, to: target.id, term: snapshot.term } as const;
     node.step({ ...message, kind: "snapshot", metadata });
     if (node.needsSnapshot(metadata)) {
-      target.takeSnapshot(snapshot.applied, metadata);
+      target.restoreSnapshot(snapshot.applied, metadata);
       this.report.snapshots++;
       if (this.#drawFault()) return this.#crash(target); // A crash before the log's mark is written.
       target.markSnapshot(metadata);
@@ -229,18 +229,18 @@ class Simulation {
     if (writing) {
       member.write(writing);
       member.writing = undefined;
-      this.#post(writing.afterPersist);
+      this.#sendMessages(writing.afterPersist);
       node.advance();
     } else if (node.hasReady) {
       const ready = node.ready();
-      this.#post(ready.messages);
+      this.#sendMessages(ready.messages);
       this.#apply(member, ready.committed);
       this.#checks.checkReads(member.id, ready);
       member.writing = ready;
     }
   }
 
-  #post(messages: readonly Message[]): void {
+  #sendMessages(messages: readonly Message[]): void {
     for (const message of messages) {
       if (message.kind === "snapshot") this.#snapshots.push(message);
       else this.#network.send(message);
@@ -256,7 +256,7 @@ class Simulation {
     for (const member of this.#members) {
       const { node } = member;
       if (!node) continue;
-      this.#post(node.takeMessages());
+      this.#sendMessages(node.takeMessages());
       this.#checks.checkReads(member.id, { reads: node.takeReads() });
       this.#checks.checkLeader(member.id, node);
       if (this.#isChanging && isLeaving(this.#group, member, node)) {
@@ -302,7 +302,7 @@ class Simulation {
   }
 
   #toggleCut(): void {
-    this.#network.toggle(this.#pickMember().id, this.#pickMember().id);
+    this.#network.toggleLink(this.#pickMember().id, this.#pickMember().id);
   }
 
   #pickMember(): SimulatedMember {

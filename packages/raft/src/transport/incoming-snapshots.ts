@@ -39,10 +39,10 @@ export class IncomingSnapshots {
   ): AsyncGenerator<SnapshotResult> {
     const { from, term, transfer, resumed } = header;
     if (!resumed) {
-      if (this.#last?.isOfLaterLeader(term)) {
+      if (this.#last?.isFromLaterTerm(term)) {
         throw new Error(`an image of a later term than ${term} is being received`);
       }
-      await this.#giveUpLast(`member ${from.toString(16)} sends a new image`);
+      await this.#abortLastSnapshot(`member ${from.toString(16)} sends a new image`);
       if (transfer === 0) await install(dataOf(chunks));
       else this.#last = new IncomingSnapshot(header, { clock: this.#clock, install });
     }
@@ -58,10 +58,10 @@ export class IncomingSnapshots {
   }
 
   async close(): Promise<void> {
-    await this.#giveUpLast("this member is closed");
+    await this.#abortLastSnapshot("this member is closed");
   }
 
-  async #giveUpLast(why: string): Promise<void> {
+  async #abortLastSnapshot(why: string): Promise<void> {
     const last = this.#last;
     last?.fail(new Error(`the image is incomplete: ${why}`));
     await last?.installed.catch(() => {}); // Its own stream reports the error.
@@ -110,7 +110,7 @@ class IncomingSnapshot {
   }
 
   /** Whether the snapshot is still arriving, and comes from a leader of a later term than `term`. */
-  isOfLaterLeader(term: number): boolean {
+  isFromLaterTerm(term: number): boolean {
     return !this.#isOver && this.#header.term > term;
   }
 

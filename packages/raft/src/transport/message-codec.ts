@@ -8,7 +8,7 @@ import { EncodedMessage } from "@sagong/rpc";
 import type { Message } from "../core/message.js";
 import { type LogEntry, MessageBatch, PeerMessage, PeerMessageKind } from "../gen/raft.js";
 import { checkTermOrIndex, entryFromMessage, entryToMessage } from "../storage/record-codec.js";
-import { hasLarge, isLarge, pushEntry, pushField } from "../storage/record-parts.js";
+import { hasLargeEntry, isLarge, pushEntry, pushField } from "../storage/record-parts.js";
 
 type Kinds = typeof PeerMessageKind;
 type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
@@ -16,7 +16,7 @@ type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
 const NO_ENTRIES: readonly LogEntry[] = [];
 const NO_DATA: readonly Uint8Array[] = [];
 
-function wireOf(kind: number, { from, to, term }: Message): Mutable<PeerMessage> {
+function createWireMessage(kind: number, { from, to, term }: Message): Mutable<PeerMessage> {
   return {
     kind,
     from,
@@ -45,19 +45,21 @@ const MESSAGE_DATA_TAG = (14 << 3) | 2;
 /** Encodes the messages as one batch. Large batches of proposals are not copied: every peer gets the same bytes. */
 export function encodeMessages(messages: readonly Message[]): EncodedMessage {
   const wires = messages.map(messageToWire);
-  return new EncodedMessage(wires.some(hasLargeParts) ? partsOf(wires) : [batchOf(wires)]);
+  return new EncodedMessage(
+    wires.some(hasLargeParts) ? encodeBatchParts(wires) : [encodeBatch(wires)],
+  );
 }
 
 function hasLargeParts({ entries, data }: PeerMessage): boolean {
-  return hasLarge(entries) || data.some(isLarge);
+  return hasLargeEntry(entries) || data.some(isLarge);
 }
 
-function batchOf(messages: readonly PeerMessage[]): Uint8Array {
+function encodeBatch(messages: readonly PeerMessage[]): Uint8Array {
   return MessageBatch.encode(MessageBatch.create({ messages }));
 }
 
 /** Encodes a batch in parts. Concatenated parts form one batch, because protobuf encodes repeated fields this way. */
-function partsOf(wires: readonly Mutable<PeerMessage>[]): readonly Uint8Array[] {
+function encodeBatchParts(wires: readonly Mutable<PeerMessage>[]): readonly Uint8Array[] {
   const parts: Uint8Array[] = [];
   let small: PeerMessage[] = [];
   for (const wire of wires) {
@@ -65,7 +67,7 @@ function partsOf(wires: readonly Mutable<PeerMessage>[]): readonly Uint8Array[] 
       small.push(wire);
       continue;
     }
-    if (small.length > 0) parts.push(batchOf(small));
+    if (small.length > 0) parts.push(encodeBatch(small));
     small = [];
     const { entries, data } = wire;
     wire.entries = NO_ENTRIES;
@@ -75,7 +77,7 @@ function partsOf(wires: readonly Mutable<PeerMessage>[]): readonly Uint8Array[] 
     for (const batch of data) pushField(fields, MESSAGE_DATA_TAG, [batch]);
     pushField(parts, BATCH_MESSAGES_TAG, fields);
   }
-  if (small.length > 0) parts.push(batchOf(small));
+  if (small.length > 0) parts.push(encodeBatch(small));
   return parts;
 }
 
@@ -85,7 +87,7 @@ export function decodeMessages(batch: Uint8Array): Message[] {
 }
 
 function messageToWire(message: Message): Mutable<PeerMessage> {
-  const wire = wireOf(kindOf(message), message);
+  const wire = createWireMessage(kindOf(message), message);
   switch (message.kind) {
     case "append":
       wire.index = message.prevIndex;

@@ -15,7 +15,7 @@ const heartbeat: Message = { ...envelope, kind: "heartbeat", commit: 0, round: 0
 const kinds = (messages: readonly Message[]): string[] => messages.map(({ kind }) => kind);
 
 describe("OutgoingQueue", () => {
-  it("returns heartbeats before earlier appends, and appends in order", () => {
+  it("returns heartbeats ahead of queued appends, and keeps the appends in order", () => {
     const queue = new OutgoingQueue();
     for (let i = 0; i < 3; i++) queue.push(append(10, i));
     queue.push(heartbeat);

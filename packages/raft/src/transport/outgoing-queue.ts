@@ -28,7 +28,7 @@ export class OutgoingQueue {
    * message is always accepted.
    */
   push(message: Message): boolean {
-    const bytes = weightOf(message);
+    const bytes = dataBytesOf(message);
     if (this.#urgent.length + this.#bulk.length >= MESSAGES_MAX) return false;
     if (this.#bulkBytes > 0 && this.#bulkBytes + bytes > BYTES_MAX) return false;
     if (isUrgent(message)) this.#urgent.push(message);
@@ -44,7 +44,7 @@ export class OutgoingQueue {
     let bytes = 0;
     let count = 0;
     for (const message of this.#bulk) {
-      const weight = weightOf(message);
+      const weight = dataBytesOf(message);
       if (bytes + weight > bytesMax && messages.length > 0) break;
       bytes += weight;
       count++;
@@ -87,7 +87,7 @@ function isUrgent({ kind }: Message): boolean {
  * Returns a message's data size in bytes. Other fields are bounded by the limit on the message
  * count.
  */
-function weightOf(message: Message): number {
+function dataBytesOf(message: Message): number {
   let bytes = 0;
   if (message.kind === "append") for (const { data } of message.entries) bytes += data.length;
   else if (message.kind === "propose") for (const data of message.data) bytes += data.length;

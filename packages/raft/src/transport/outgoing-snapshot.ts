@@ -46,7 +46,7 @@ export async function sendSnapshot(
   signal: AbortSignal,
 ): Promise<void> {
   const snapshot = new OutgoingSnapshot(options);
-  const stop = (): void => snapshot.giveUp(signal.reason);
+  const stop = (): void => snapshot.abortTransfer(signal.reason);
   signal.addEventListener("abort", stop, { once: true });
   try {
     if (signal.aborted) stop();
@@ -83,7 +83,7 @@ class OutgoingSnapshot {
       // A retry does not restart a running timer. Only an answer from the peer does.
       if (!this.#stallTimer) this.#startStallTimer();
       try {
-        return await this.#stream(isResumed);
+        return await this.#runStream(isResumed);
       } catch (error) {
         if (this.#readFailure) throw this.#readFailure.error;
         const { signal } = this.#ending;
@@ -97,7 +97,7 @@ class OutgoingSnapshot {
     }
   }
 
-  giveUp(reason: unknown): void {
+  abortTransfer(reason: unknown): void {
     this.#ending.abort(reason);
   }
 
@@ -107,7 +107,7 @@ class OutgoingSnapshot {
   }
 
   /** Resolves or rejects when the stream has ended and no more data is written to it. */
-  async #stream(isResumed: boolean): Promise<void> {
+  async #runStream(isResumed: boolean): Promise<void> {
     const call = this.#options.open(this.#ending.signal);
     const stream = { isOver: false };
     let writing: Promise<void> | undefined;
@@ -194,7 +194,7 @@ class OutgoingSnapshot {
 
   #startStallTimer(): void {
     this.#stallTimer = this.#options.clock.schedule(GIVE_UP_MS, () =>
-      this.giveUp(
+      this.abortTransfer(
         new Error(`the peer has not received any part of the image for ${GIVE_UP_MS / 1_000} s`),
       ),
     );

@@ -6,7 +6,7 @@ import { ExchangeAck } from "../gen/raft.js";
 import { PeerLink } from "./peer-link.js";
 
 describe("PeerLink", () => {
-  it("cancels the probe of an ended stream, however often the stream breaks", async () => {
+  it("cancels a stream's probe call when the stream ends, even after repeated breaks", async () => {
     let streams = 0;
     let probes = 0;
     const channel = {

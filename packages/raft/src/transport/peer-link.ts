@@ -196,7 +196,7 @@ export class PeerLink {
     let failures = 0;
     while (!signal.aborted) {
       try {
-        await this.#stream();
+        await this.#runStream();
         this.#backoff.reset();
         failures = 0;
       } catch (error) {
@@ -221,7 +221,7 @@ export class PeerLink {
   }
 
   /** Resolves or rejects when the stream has ended. */
-  async #stream(): Promise<void> {
+  async #runStream(): Promise<void> {
     const { clusterId, peer, self } = this.#options;
     const call = this.channel.duplex(PeerService.methods.exchange, {
       signal: this.#closing.signal,
@@ -239,7 +239,7 @@ export class PeerLink {
         this.#connectedMs = this.#dependencies.clock.monotonicMs();
         this.#dependencies.logger.info("stream to a peer is up", { peer: peer.toString(16) });
         this.#dependencies.onReachable();
-        void this.#probe(over.signal); // `#probe` never rejects.
+        void this.#measureRoundTrips(over.signal); // `#probe` never rejects.
       }
     } finally {
       over.abort(new Error("the stream is over"));
@@ -252,7 +252,7 @@ export class PeerLink {
    * next measurement. Otherwise a link that breaks often would have one loop for each former
    * stream.
    */
-  async #probe(signal: AbortSignal): Promise<void> {
+  async #measureRoundTrips(signal: AbortSignal): Promise<void> {
     const { clock, onRoundTrip } = this.#dependencies;
     while (!signal.aborted) {
       const startedMs = clock.monotonicMs();

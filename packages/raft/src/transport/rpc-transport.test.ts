@@ -50,7 +50,7 @@ async function serve(services: Parameters<typeof createServer>[0]["services"]): 
 }
 
 /** Member 1 of a group of two, whose peer is at `peerUrl`. */
-function member(peerUrl: string, logger: Logger = silentLogger) {
+function startMember(peerUrl: string, logger: Logger = silentLogger) {
   const received: Message[] = [];
   const events: string[] = [];
   const transport = new RpcTransport(
@@ -86,8 +86,8 @@ describe("RpcTransport.hasOlderPeers()", () => {
   it.each([
     [{ resumesImages: true }, false],
     [{}, true], // An older peer that does not report its version.
-  ])("for a peer whose handshake is %j, returns %j", async (ack, expected) => {
-    const { transport } = member(await peer(ack));
+  ])("checks a peer whose handshake is %j, and returns %j", async (ack, expected) => {
+    const { transport } = startMember(await peer(ack));
     expect(transport.hasOlderPeers()).toBeUndefined();
     await vi.waitFor(() => expect(transport.hasOlderPeers()).toBe(expected));
   });
@@ -105,7 +105,7 @@ describe("RpcTransport, receiving", () => {
       warnings.push(fields);
     };
     // Nobody listens at the peer's address, because only incoming messages matter here.
-    const one = member("http://127.0.0.1:9", { ...silentLogger, warn });
+    const one = startMember("http://127.0.0.1:9", { ...silentLogger, warn });
     received = one.received;
     transport = one.transport;
     channel = createChannel({ endpoint: await serve([one.transport.service]) });
@@ -174,7 +174,7 @@ describe("RpcTransport, receiving", () => {
     expect(received).toEqual([]);
   });
 
-  it("rejects a stream that later names another cluster, or that begins with messages", async () => {
+  it("rejects a stream that changes its cluster ID, or sends messages before the handshake", async () => {
     const { call, responses } = exchange();
     await responses.next();
     await call.send(MessageBatch.create({ clusterId: 8n }));
@@ -243,9 +243,9 @@ describe("RpcTransport, sending", () => {
   const kinds = (batches: readonly MessageBatch[]): number[] =>
     batches.map(({ messages }) => messages.length);
 
-  it("sends the cluster ID and format first, then simultaneous messages in one batch", async () => {
+  it("sends the cluster ID and format first, and then batches messages that are sent together", async () => {
     const { url, batches } = await peer();
-    const { transport } = member(url);
+    const { transport } = startMember(url);
     await vi.waitFor(() => expect(transport.isReachable(2n)).toBe(true));
     transport.send([append(0, 10), append(1, 10_000), heartbeat(1n, 2n)]);
     await vi.waitFor(() => expect(kinds(batches)).toEqual([0, 3]));
@@ -259,14 +259,14 @@ describe("RpcTransport, sending", () => {
       },
       async *installSnapshot() {},
     });
-    const { events, transport } = member(await serve([service]));
+    const { events, transport } = startMember(await serve([service]));
     await vi.waitFor(() => expect(events).toContain("removed"));
     expect(transport.isReachable(2n)).toBe(false);
   });
 
   it("setPeers() connects to added peers, and stops sending to removed ones", async () => {
     const [first, second] = [await peer(), await peer()];
-    const { transport } = member(first.url);
+    const { transport } = startMember(first.url);
     await vi.waitFor(() => expect(transport.isReachable(2n)).toBe(true));
     transport.send([heartbeat(1n, 2n)]);
     transport.setPeers([{ nodeId: 3n, url: second.url }]);
@@ -279,7 +279,7 @@ describe("RpcTransport, sending", () => {
   it("is not blocked by a peer that stops reading, and drops messages above its limits", async () => {
     const { url, shut, batches } = await peer();
     shut();
-    const { transport, events } = member(url);
+    const { transport, events } = startMember(url);
     await vi.waitFor(() => expect(transport.isReachable(2n)).toBe(true));
     let sent = 0;
     while (!events.includes("unreachable") && sent < 100)
@@ -293,7 +293,7 @@ describe("RpcTransport, sending", () => {
   it("lets a heartbeat overtake megabytes of queued appends", async () => {
     const { url, shut, gate, batches } = await peer();
     shut();
-    const { transport } = member(url);
+    const { transport } = startMember(url);
     await vi.waitFor(() => expect(transport.isReachable(2n)).toBe(true));
     for (let i = 0; i < 12; i++) transport.send([append(i, 1_000_000)]);
     transport.send([heartbeat(1n, 2n, 77)]);
@@ -321,7 +321,7 @@ describe("RpcTransport, sending", () => {
         yield SnapshotResult.create();
       },
     });
-    const { transport } = member(await serve([service]));
+    const { transport } = startMember(await serve([service]));
     const metadata = { index: 5, term: 1, confState: { voters: [1n, 2n] } };
     const chunks = (async function* () {
       yield Uint8Array.of(1);
@@ -340,7 +340,7 @@ describe("RpcTransport, sending", () => {
     const warn = (text: string, fields: Record<string, unknown> = {}): void => {
       if (text === "cannot reach a peer") told.push(fields);
     };
-    member("http://127.0.0.1:9", { ...silentLogger, warn });
+    startMember("http://127.0.0.1:9", { ...silentLogger, warn });
     await vi.waitFor(() => expect(told.length).toBeGreaterThan(0), { timeout: 20_000 });
     expect(told[0]).toMatchObject({ peer: "2", attempts: 8 });
     expect(String(told[0]?.["error"])).toContain("ECONNREFUSED");

@@ -227,7 +227,7 @@ export class RpcTransport implements Transport {
     const header = { ...common, snapshot: snapshotToMessage(metadata) };
     const open = (until: AbortSignal): SnapshotCall =>
       this.#linkTo(to).channel.duplex(PeerService.methods.installSnapshot, { signal: until });
-    if (!resumes) return await sendAtOnce(open(signal), header, chunks);
+    if (!resumes) return await sendInSingleStream(open(signal), header, chunks);
     const { clock, logger } = this.#dependencies;
     const onBreak = (error: unknown): void => {
       logger.warn("sending an image was interrupted: it continues when the peer can be reached", {
@@ -400,7 +400,7 @@ function envelopeOf(header: SnapshotHeader): { from: NodeId; to: NodeId; term: n
  * Sends a snapshot in a single stream, for peers that cannot resume a transfer. A broken connection
  * ends the transfer.
  */
-async function sendAtOnce(
+async function sendInSingleStream(
   call: SnapshotCall,
   header: SnapshotHeader,
   chunks: AsyncIterable<Uint8Array>,

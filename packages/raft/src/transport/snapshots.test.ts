@@ -22,14 +22,14 @@ class Proxy {
   #server: Server | undefined;
 
   async listen(port: number): Promise<string> {
-    this.#server = createProxy((client) => this.#carry(client, port));
+    this.#server = createProxy((client) => this.#forwardConnection(client, port));
     await new Promise<void>((resolve) => this.#server?.listen(0, "127.0.0.1", resolve));
     const address = this.#server.address();
     if (address === null || typeof address === "string") throw new Error("no port");
     return `http://127.0.0.1:${address.port}`;
   }
 
-  #carry(client: Socket, port: number): void {
+  #forwardConnection(client: Socket, port: number): void {
     if (this.isCut) return void client.destroy();
     const peer = connect(port, "127.0.0.1");
     for (const socket of [client, peer]) {
@@ -187,7 +187,7 @@ describe("a snapshot transfer between two members", () => {
 
   it("is replaced by a transfer from a later leader", async () => {
     const ends: string[] = [];
-    install = recordTo(ends);
+    install = recordingInstaller(ends);
     await start();
     let goOn: () => void = () => {};
     const first = sender.sendSnapshot(
@@ -209,7 +209,7 @@ describe("a snapshot transfer between two members", () => {
   it("fails if the remaining chunks never arrive", async () => {
     const clock = new VirtualClock();
     const ends: string[] = [];
-    install = recordTo(ends);
+    install = recordingInstaller(ends);
     await start(clock);
     let goOn: () => void = () => {};
     const sent = sender.sendSnapshot(snapshot(haltingSnapshot((go) => (goOn = go))), never);
@@ -229,7 +229,7 @@ async function* haltingSnapshot(onHalt: (goOn: () => void) => void): AsyncGenera
   yield new Uint8Array(1);
 }
 
-function recordTo(ends: string[]): typeof install {
+function recordingInstaller(ends: string[]): typeof install {
   return async ({ term, chunks: received }) => {
     let count = 0;
     try {

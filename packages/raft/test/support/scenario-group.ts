@@ -45,7 +45,7 @@ import { isMessageText, parseMessage } from "./message-text.js";
 import { ScenarioMember, type StoredState } from "./scenario-member.js";
 
 /** The state of a member that is printed when it changes. */
-interface View {
+interface MemberView {
   readonly role: string;
   readonly log: string;
   readonly commit: number;
@@ -56,7 +56,7 @@ const ROUNDS_MAX = 200;
 
 export class ScenarioGroup {
   readonly #members = new Map<NodeId, ScenarioMember>();
-  readonly #shown = new Map<NodeId, View>();
+  readonly #shown = new Map<NodeId, MemberView>();
   #voters: readonly NodeId[] = [1n, 2n, 3n];
   #settings: Partial<RaftConfig> = {};
   #underWay: Message[] = [];
@@ -67,12 +67,12 @@ export class ScenarioGroup {
   /** Runs one step and returns the lines that describe the changes. Throws if the step cannot be parsed. */
   run(step: string): readonly string[] {
     this.#lines = [];
-    if (isMessageText(step)) this.#arrive(parseMessage(step, this.#voters));
-    else this.#command(step);
+    if (isMessageText(step)) this.#deliverMessage(parseMessage(step, this.#voters));
+    else this.#runCommand(step);
     return this.#lines;
   }
 
-  #command(step: string): void {
+  #runCommand(step: string): void {
     const [, verb = "", rest = ""] = /^(\S+)\s*(.*)$/.exec(step) ?? [];
     const words = rest.split(/\s+/).filter((word) => word !== "");
     switch (verb) {
@@ -98,12 +98,12 @@ export class ScenarioGroup {
         this.#sides = [];
         return;
       default:
-        return this.#act(verb, words);
+        return this.#runMemberStep(verb, words);
     }
   }
 
   /** Runs a step whose first argument is a member. */
-  #act(verb: string, [id = "0", ...words]: readonly string[]): void {
+  #runMemberStep(verb: string, [id = "0", ...words]: readonly string[]): void {
     const nodeId = BigInt(id);
     const member = this.#member(nodeId);
     const { raft } = member.node;
@@ -122,7 +122,8 @@ export class ScenarioGroup {
       write: () => this.#write(nodeId, member),
       "begin-write": () => this.#beginWrite(nodeId, member),
       "end-write": () => this.#send(member.endWrite()),
-      stall: () => member.stall(words[0] === "log" ? "logTicks" : "stateTicks", Number(words[1])),
+      stall: () =>
+        member.setWriteDuration(words[0] === "log" ? "logTicks" : "stateTicks", Number(words[1])),
       crash: () => member.crash(),
       start: () => member.start(),
       rejoin: () => {
@@ -134,11 +135,11 @@ export class ScenarioGroup {
       compact: () => member.compact(Number(words[0])),
       "snapshot-sent": () => raft.replication.reportSnapshot(peer, true),
       "snapshot-failed": () => raft.replication.reportSnapshot(peer, false),
-      show: () => this.#show(nodeId, member),
+      show: () => this.#printStatus(nodeId, member),
     };
     const action = actions[verb];
     if (action === undefined) throw new Error(`Cannot do "${verb}": it is no step of scenarios`);
-    this.#guarded(nodeId, action);
+    this.#runGuarded(nodeId, action);
   }
 
   // ── Members ──────────────────────────────────────────────────────────────────────────────────
@@ -147,7 +148,7 @@ export class ScenarioGroup {
     const [ids = "", details = ""] = text.split(":");
     for (const id of ids.trim().split(/\s+/).map(BigInt)) {
       const config = { ...this.#settings, nodeId: id, voters: this.#voters };
-      const member = new ScenarioMember(config, storedState(details));
+      const member = new ScenarioMember(config, parseStoredState(details));
       this.#members.set(id, member);
       this.#shown.set(id, viewOf(member));
     }
@@ -179,7 +180,7 @@ export class ScenarioGroup {
   #tick(id: NodeId, { member, times }: { member: ScenarioMember; times: number }): void {
     for (let i = 0; i < times; i++) {
       member.tick();
-      this.#observe(id);
+      this.#processOutput(id);
     }
     const counts = new Map<string, number>();
     for (const line of this.#lines) counts.set(line, (counts.get(line) ?? 0) + 1);
@@ -191,7 +192,7 @@ export class ScenarioGroup {
     for (let ticks = 1; ticks <= ticksMax; ticks++) {
       node.tick();
       if (node.raft.outbox.length === 0) continue;
-      return this.#say(`${id} waits ${ticks} ticks`);
+      return this.#print(`${id} waits ${ticks} ticks`);
     }
     throw new Error(`member ${id} does not campaign within ${ticksMax} ticks`);
   }
@@ -200,11 +201,11 @@ export class ScenarioGroup {
     const ready = member.beginWrite();
     const { hardState, mustSync, entries } = ready;
     this.#send(ready.messages);
-    this.#tellApplied(id, ready.committed);
+    this.#printApplied(id, ready.committed);
     if (!mustSync) return;
     const state =
       hardState === undefined ? [] : [`t${hardState.term} vote=${hardState.vote ?? "none"}`];
-    this.#say(`${id} writes ${[...state, ...entries.map(describeEntry)].join(" ")}`);
+    this.#print(`${id} writes ${[...state, ...entries.map(describeEntry)].join(" ")}`);
   }
 
   #write(id: NodeId, member: ScenarioMember): void {
@@ -212,13 +213,13 @@ export class ScenarioGroup {
     this.#send(member.endWrite());
   }
 
-  #show(id: NodeId, member: ScenarioMember): void {
+  #printStatus(id: NodeId, member: ScenarioMember): void {
     const { committed, applied } = member.node.status;
-    this.#say(`${id} ${member.role} commit=${committed} applied=${applied}`);
-    this.#say(`${id} log ${member.log}`);
-    this.#say(`${id} disk ${member.onDisk}`);
+    this.#print(`${id} ${member.role} commit=${committed} applied=${applied}`);
+    this.#print(`${id} log ${member.log}`);
+    this.#print(`${id} disk ${member.onDisk}`);
     for (const [peer, progress] of member.node.raft.replication.progress) {
-      this.#say(
+      this.#print(
         `${id} of ${peer}: ${progress.state} match=${progress.match} next=${progress.next}`,
       );
     }
@@ -228,7 +229,7 @@ export class ScenarioGroup {
    * Runs an action and prints a refusal as a line. After a broken invariant, the member does
    * nothing more.
    */
-  #guarded(id: NodeId, action: () => void): void {
+  #runGuarded(id: NodeId, action: () => void): void {
     const member = this.#members.get(id);
     try {
       action();
@@ -236,27 +237,27 @@ export class ScenarioGroup {
       if (!(error instanceof Error)) throw error;
       if (error.name === "AssertionError") member?.crash();
       else if (!error.name.endsWith("RefusedError")) throw error;
-      this.#say(`${id} ${member?.isDown === true ? "stops" : "refuses"}: ${error.message}`);
+      this.#print(`${id} ${member?.isDown === true ? "stops" : "refuses"}: ${error.message}`);
     }
-    this.#observe(id);
+    this.#processOutput(id);
   }
 
   /**
    * Prints the changes, sends the messages that may leave now, and applies the committed entries.
    */
-  #observe(id: NodeId): void {
+  #processOutput(id: NodeId): void {
     const member = this.#members.get(id);
     if (member === undefined) return;
     if (member.isDown) return void this.#shown.delete(id);
-    if (!this.#isQuiet) this.#sayChanges(id, member);
+    if (!this.#isQuiet) this.#printChanges(id, member);
     this.#send(member.node.takeMessages());
     for (const { context, index } of member.takeReads()) {
-      this.#say(`${id} read ${context} ${index === undefined ? "is refused" : `at ${index}`}`);
+      this.#print(`${id} read ${context} ${index === undefined ? "is refused" : `at ${index}`}`);
     }
-    this.#tellApplied(id, member.node.takeCommitted());
+    this.#printApplied(id, member.node.takeCommitted());
   }
 
-  #sayChanges(id: NodeId, member: ScenarioMember): void {
+  #printChanges(id: NodeId, member: ScenarioMember): void {
     const before = this.#shown.get(id);
     const now = viewOf(member);
     this.#shown.set(id, now);
@@ -265,14 +266,14 @@ export class ScenarioGroup {
       now.log === before?.log ? "" : `log ${now.log}`,
       now.commit === before?.commit ? "" : `commit ${now.commit}`,
     ].filter((change) => change !== "");
-    if (changes.length > 0) this.#say(`${id} ${changes.join(", ")}`);
+    if (changes.length > 0) this.#print(`${id} ${changes.join(", ")}`);
   }
 
   /** Prints the applied entries. An entry without data is a new leader's no-op (§8). */
-  #tellApplied(id: NodeId, entries: readonly Entry[]): void {
+  #printApplied(id: NodeId, entries: readonly Entry[]): void {
     if (entries.length === 0) return;
     const texts = entries.map((entry) => describeEntry(entry) + contentOf(entry));
-    this.#say(`${id} applies ${texts.join(" ")}`);
+    this.#print(`${id} applies ${texts.join(" ")}`);
   }
 
   // ── Network ──────────────────────────────────────────────────────────────────────────────────
@@ -280,7 +281,7 @@ export class ScenarioGroup {
   #send(messages: readonly Message[]): void {
     for (const message of messages) {
       const isLost = this.#isCut(message);
-      this.#say(`${describeMessage(message)}${isLost ? " ✗" : ""}`);
+      this.#print(`${describeMessage(message)}${isLost ? " ✗" : ""}`);
       if (!isLost && this.#members.has(message.to)) this.#underWay.push(message);
     }
   }
@@ -295,27 +296,29 @@ export class ScenarioGroup {
       link === undefined || link === `${from}→${to}`;
     const taken = this.#underWay.filter(isTaken);
     this.#underWay = this.#underWay.filter((message) => !isTaken(message));
-    if (verb === "deliver") for (const message of taken) this.#arrive(message);
+    if (verb === "deliver") for (const message of taken) this.#deliverMessage(message);
   }
 
-  #arrive(message: Message): void {
+  #deliverMessage(message: Message): void {
     const { from, to } = message;
     const member = this.#member(to);
     if (member.isDown) return;
-    this.#guarded(to, () => {
+    this.#runGuarded(to, () => {
       if (message.kind !== "snapshot") return member.node.step(message);
       const { index, term } = message.metadata;
       member.node.step(message);
-      const result = member.takeSnapshot(message.metadata, from);
+      const result = member.receiveSnapshot(message.metadata, from);
       const words = {
         old: "is behind what it has",
         known: "holds what it has",
         installed: "is installed",
       };
-      this.#say(`${to} snapshot ${index}@${term} ${words[result]}`);
+      this.#print(`${to} snapshot ${index}@${term} ${words[result]}`);
     });
     if (message.kind === "snapshot" && this.#members.get(from)?.isDown === false) {
-      this.#guarded(from, () => this.#member(from).node.raft.replication.reportSnapshot(to, true));
+      this.#runGuarded(from, () =>
+        this.#member(from).node.raft.replication.reportSnapshot(to, true),
+      );
     }
   }
 
@@ -326,15 +329,15 @@ export class ScenarioGroup {
       const busy = [...this.#members].filter(
         ([, member]) => !member.isDown && !member.isWriting && member.node.hasReady,
       );
-      for (const [id, member] of busy) this.#guarded(id, () => this.#write(id, member));
+      for (const [id, member] of busy) this.#runGuarded(id, () => this.#write(id, member));
       if (busy.length === 0 && this.#underWay.length === 0) break;
       this.#take(undefined, "deliver");
     }
     this.#isQuiet = false;
-    for (const [id, member] of this.#members) if (!member.isDown) this.#sayChanges(id, member);
+    for (const [id, member] of this.#members) if (!member.isDown) this.#printChanges(id, member);
   }
 
-  #say(line: string): void {
+  #print(line: string): void {
     if (!this.#isQuiet) this.#lines.push(line);
   }
 }
@@ -345,11 +348,11 @@ function contentOf(entry: Entry): string {
   return `=voters:${voters.join(",")}${learners.length > 0 ? ` learners:${learners.join(",")}` : ""}`;
 }
 
-function viewOf(member: ScenarioMember): View {
+function viewOf(member: ScenarioMember): MemberView {
   return { role: member.role, log: member.log, commit: member.node.status.committed };
 }
 
-function storedState(text: string): StoredState {
+function parseStoredState(text: string): StoredState {
   const [pairs, state]: [string[], { -readonly [K in keyof StoredState]: StoredState[K] }] = [
     text.split(/\s+/).filter((word) => word !== ""),
     {},

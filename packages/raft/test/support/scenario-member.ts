@@ -5,7 +5,7 @@
 import { seededRandom } from "@sagong/base";
 import { RAFT_DEFAULTS, type RaftConfig } from "../../src/core/raft-config.js";
 import { describeEntry } from "../../src/core/describe.js";
-import type { DiskWaits } from "../../src/core/disk-waits.js";
+import type { DiskWriteDurations } from "../../src/core/disk-waits.js";
 import type { ReadAnswer } from "../../src/core/leader-reads.js";
 import type { Message } from "../../src/core/message.js";
 import { RawNode } from "../../src/core/raw-node.js";
@@ -14,7 +14,7 @@ import type {
   Entry,
   HardState,
   LogIndex,
-  LogPoint,
+  LogPosition,
   NodeId,
   SnapshotMetadata,
   Term,
@@ -103,7 +103,7 @@ export class ScenarioMember {
   /**
    * Restarts with an empty disk. The other members are at `point` (core/rejoin-after-disk-loss.ts).
    */
-  rejoin(point: LogPoint): void {
+  rejoin(point: LogPosition): void {
     this.#hardState = { term: 0, vote: undefined, commit: 0 };
     this.#snapshot = { ...this.#snapshot, index: 0, term: 0 };
     this.#log = [];
@@ -134,7 +134,7 @@ export class ScenarioMember {
   }
 
   /** Sets how long a write has taken so far. */
-  stall(write: keyof DiskWaits, ticks: number): void {
+  setWriteDuration(write: keyof DiskWriteDurations, ticks: number): void {
     const { raft } = this.node;
     raft.diskWaits = { ...raft.diskWaits, [write]: ticks };
   }
@@ -142,7 +142,7 @@ export class ScenarioMember {
   tick(): void {
     for (const write of ["logTicks", "stateTicks"] as const) {
       const ticks = this.node.raft.diskWaits[write];
-      if (ticks > 0) this.stall(write, ticks + 1);
+      if (ticks > 0) this.setWriteDuration(write, ticks + 1);
     }
     this.node.tick();
   }
@@ -168,7 +168,7 @@ export class ScenarioMember {
   }
 
   /** Handles a completely received snapshot, as node/snapshot-traffic.ts does. */
-  takeSnapshot(metadata: SnapshotMetadata, from: NodeId): "old" | "known" | "installed" {
+  receiveSnapshot(metadata: SnapshotMetadata, from: NodeId): "old" | "known" | "installed" {
     const isNeeded = this.node.needsSnapshot(metadata);
     const isOld = metadata.index <= this.node.status.committed;
     if (isNeeded) {

@@ -52,7 +52,7 @@ function checkDelivered(
     const instead = delivered.find((of) => of.length > 0);
     const what = instead ? describeEvents(instead) : "nothing";
     const text = `Watches over all keys had ${what} at revision ${revision}; acknowledged was`;
-    violations.push(fault(`${text}\n    ${describeOperation(writer)}`, writer));
+    violations.push(durabilityViolation(`${text}\n    ${describeOperation(writer)}`, writer));
   }
   return violations;
 }
@@ -98,12 +98,14 @@ function checkFinalState(
     const text =
       `${member} ends at revision ${revision} with ${describePair(got)} ` +
       `under ${key}, expected ${describePair(expected)}`;
-    violations.push(fault(writer ? `${text}\n    ${describeOperation(writer)}` : text, writer));
+    violations.push(
+      durabilityViolation(writer ? `${text}\n    ${describeOperation(writer)}` : text, writer),
+    );
   }
   return violations;
 }
 
-function fault(text: string, writer: Operation | undefined): Violation {
+function durabilityViolation(text: string, writer: Operation | undefined): Violation {
   const atMs = writer?.returnedMs;
   return { guarantee: GUARANTEE, text, ...(atMs !== undefined && { atMs }) };
 }

@@ -99,7 +99,7 @@ describe("checkHistory()", () => {
 });
 
 describe("GUARANTEES", () => {
-  it("each have a kebab-case name and a description", () => {
+  it("every guarantee has a kebab-case name and a description", () => {
     for (const [name, sentence] of Object.entries(GUARANTEES)) {
       expect(name).toMatch(/^[a-z]+(-[a-z]+)*$/);
       expect(sentence).toMatch(/^[A-Z].*\.$/);

@@ -19,7 +19,7 @@ export interface UnexplainedRevision {
   readonly deadline: number | undefined;
 }
 
-export interface Explanation {
+export interface RevisionExplanation {
   /** Maps each revision that a request caused to that request. */
   readonly writers: ReadonlyMap<number, Operation>;
   /**
@@ -36,10 +36,10 @@ export interface Explanation {
 export function explainRevisions(
   revisions: readonly UnexplainedRevision[],
   { store, operations }: { readonly store: VersionedStore } & Pick<History, "operations">,
-): Explanation {
-  const candidates = new Candidates(store, operations);
-  const matching = new Matching();
-  const unexplained: Explanation["unexplained"][number][] = [];
+): RevisionExplanation {
+  const candidates = new WriterCandidates(store, operations);
+  const matching = new RevisionMatching();
+  const unexplained: RevisionExplanation["unexplained"][number][] = [];
   for (const { revision, deadline } of revisions) {
     const events = store.eventsOf(revision);
     assert(events !== undefined, `Cannot explain revision ${revision}: nobody saw its events`);
@@ -59,7 +59,7 @@ export function explainRevisions(
 /** A request, or the id of a lease. */
 type Explainer = Operation | string;
 
-class Candidates {
+class WriterCandidates {
   readonly #store: VersionedStore;
   readonly #byValue = new Map<string, Operation[]>();
   readonly #deleting: readonly Operation[];
@@ -113,7 +113,7 @@ class Candidates {
   }
 }
 
-class Matching {
+class RevisionMatching {
   readonly #candidates = new Map<number, readonly Explainer[]>();
   readonly #revisionOf = new Map<Explainer, number>();
 

@@ -27,7 +27,7 @@ type MajorityCheck = (
 /** The voters of one or several configurations. */
 export type Groups = readonly (readonly NodeId[])[];
 
-export interface GroupFactsOptions {
+export interface RaftGroupStateOptions {
   readonly nameOf: (id: NodeId) => string;
   readonly changes?: MembershipInvariants;
   readonly isOnMajority?: MajorityCheck;
@@ -43,8 +43,8 @@ interface CommittedEntry {
 }
 
 /** Facts about all members together. */
-export class GroupFacts {
-  readonly #options: GroupFactsOptions;
+export class RaftGroupState {
+  readonly #options: RaftGroupStateOptions;
   /** Each member's view since its latest start. */
   readonly views: Map<NodeId, RaftView> = new Map();
   /** The leader of each term. */
@@ -56,7 +56,7 @@ export class GroupFacts {
   /** Committed entries by index. */
   readonly #committed: (CommittedEntry | undefined)[] = [];
 
-  constructor(options: GroupFactsOptions) {
+  constructor(options: RaftGroupStateOptions) {
     this.#options = options;
   }
 
@@ -70,10 +70,10 @@ export class GroupFacts {
   }
 
   checkProposed(leader: RaftView, entry: Entry): Violation | undefined {
-    return this.#changeFault(leader.id, this.#options.changes?.onProposed(entry, leader));
+    return this.#membershipViolation(leader.id, this.#options.changes?.onProposed(entry, leader));
   }
 
-  #changeFault(id: NodeId, text: string | undefined): Violation | undefined {
+  #membershipViolation(id: NodeId, text: string | undefined): Violation | undefined {
     return text === undefined ? undefined : this.violation("raft-configuration", id, text);
   }
 
@@ -81,7 +81,7 @@ export class GroupFacts {
    * Checks a commit that a leader made by counting replicas. The leader must be allowed to commit
    * the entry, and a majority must have the entry on disk.
    */
-  checkCounted({ id, term, log }: RaftView, groups: Groups): Violation | undefined {
+  checkLeaderCommit({ id, term, log }: RaftView, groups: Groups): Violation | undefined {
     const index = log.committed;
     const fault = (text: string): Violation => this.violation("raft-commit", id, text);
     const entry = log.entryAt(index);
@@ -97,12 +97,12 @@ export class GroupFacts {
   }
 
   /** Checks a vote that one member has granted to another member. */
-  checkGrant(voter: RaftView): Violation | undefined {
+  checkGrantedVote(voter: RaftView): Violation | undefined {
     const candidate = voter.vote === undefined ? undefined : this.views.get(voter.vote);
     if (!candidate || candidate.term !== voter.term) return undefined;
     // Otherwise the election is over, and the candidate's log may have changed.
     if (candidate.role !== "candidate" && candidate.role !== "leader") return undefined;
-    const [ours, its] = [lastOf(voter), lastOf(candidate)];
+    const [ours, its] = [lastPositionOf(voter), lastPositionOf(candidate)];
     if (its.term > ours.term || (its.term === ours.term && its.index >= ours.index)) {
       return undefined;
     }
@@ -114,7 +114,7 @@ export class GroupFacts {
   #checkVotes({ id, term }: RaftView, groups: Groups): Violation | undefined {
     // A single voter needs no other votes, and commits nothing until its term's first entry is on
     // disk.
-    if (groups.some((voters) => isSole(voters, id))) return undefined;
+    if (groups.some((voters) => isOnlyVoter(voters, id))) return undefined;
     const has = ({ hardState }: DurableState): boolean =>
       hardState !== undefined &&
       (hardState.term > term || (hardState.term === term && hardState.vote === id));
@@ -163,14 +163,14 @@ export class GroupFacts {
     }
     for (let index = view.log.snapshot.index + 1; index < this.#committed.length; index++) {
       const committed = this.#committed[index];
-      const violation = committed && this.#checkComplete(view, committed);
+      const violation = committed && this.#checkLeaderCompleteness(view, committed);
       if (violation) return violation;
     }
-    return this.#changeFault(id, this.#options.changes?.leads(view));
+    return this.#membershipViolation(id, this.#options.changes?.onBecameLeader(view));
   }
 
   /** Forgets entries that the only voter has lost, unless a learner still has them. */
-  forgetBehind(last: number, sole: NodeId): void {
+  forgetLostEntries(last: number, sole: NodeId): void {
     const others = [...this.views.values()].filter(({ id }) => id !== sole);
     for (const [index, known] of this.#entries) {
       if (index <= last) continue;
@@ -190,7 +190,7 @@ export class GroupFacts {
       return undefined;
     }
     const name = `entry ${entry.index} of term ${entry.term}`;
-    if (!isSame(known.entry, entry)) {
+    if (!isSameEntry(known.entry, entry)) {
       return this.violation("raft-log-matching", id, `has another content in ${name} than others`);
     }
     if (known.before === before) return undefined;
@@ -201,7 +201,7 @@ export class GroupFacts {
   checkCommitted(id: NodeId, entry: Entry, term: Term): Violation | undefined {
     const known = this.#committed[entry.index];
     if (known) {
-      if (known.entry.term === entry.term && isSame(known.entry, entry)) return undefined;
+      if (known.entry.term === entry.term && isSameEntry(known.entry, entry)) return undefined;
       const text =
         `holds an entry of term ${entry.term} as committed at ${entry.index}, ` +
         `where one of term ${known.entry.term} was committed`;
@@ -211,10 +211,10 @@ export class GroupFacts {
     this.#committed[entry.index] = committed;
     for (const view of this.#leading.values()) {
       if (view.role !== "leader") continue;
-      const violation = this.#checkComplete(view, committed);
+      const violation = this.#checkLeaderCompleteness(view, committed);
       if (violation) return violation;
     }
-    return this.#changeFault(id, this.#options.changes?.onCommitted(entry));
+    return this.#membershipViolation(id, this.#options.changes?.onCommitted(entry));
   }
 
   /** Checks that the snapshot ends with the entry that was committed at its index. */
@@ -227,7 +227,10 @@ export class GroupFacts {
     return this.violation("raft-state-machine-safety", id, text);
   }
 
-  #checkComplete(leader: RaftView, { entry, term }: CommittedEntry): Violation | undefined {
+  #checkLeaderCompleteness(
+    leader: RaftView,
+    { entry, term }: CommittedEntry,
+  ): Violation | undefined {
     const { log } = leader;
     if (leader.term <= term || entry.index <= log.snapshot.index) return undefined;
     if (log.entryAt(entry.index)?.term === entry.term) return undefined;
@@ -238,15 +241,15 @@ export class GroupFacts {
   }
 }
 
-export function isSole(voters: readonly NodeId[], id: NodeId): boolean {
+export function isOnlyVoter(voters: readonly NodeId[], id: NodeId): boolean {
   return voters.length === 1 && voters[0] === id;
 }
 
-function isSame(a: Entry, b: Entry): boolean {
+function isSameEntry(a: Entry, b: Entry): boolean {
   return a.kind === b.kind && (a.data === b.data || equalBytes(a.data, b.data));
 }
 
 /** The position of the last entry, or of the snapshot's end. */
-function lastOf({ log }: RaftView): { readonly index: number; readonly term: Term } {
+function lastPositionOf({ log }: RaftView): { readonly index: number; readonly term: Term } {
   return { index: log.lastIndex, term: log.entryAt(log.lastIndex)?.term ?? log.snapshot.term };
 }

@@ -98,12 +98,12 @@ function findViolations(
 describe("checkLeases() on leases that end early", () => {
   const seenGoneAt = (ms: number): Operation => read(ms - 1, 3);
 
-  it("lets a lease end after its TTL, and not before", () => {
+  it("accepts a lease that ends after its TTL, but not a lease that ends earlier", () => {
     expect(findViolations([lease("7")], [ATTACHED, seenGoneAt(1_001)])).toEqual([]);
     expect(findViolations([lease("7")], [ATTACHED, seenGoneAt(999)])).toEqual(["lease-not-early"]);
   });
 
-  it("counts the TTL from the last renewal that was acknowledged before the lease disappeared", () => {
+  it("counts the TTL from the last acknowledged renewal before the lease disappeared", () => {
     const renewed = [lease("7", { renewals: [renewal(600, 650)] })];
     expect(findViolations(renewed, [ATTACHED, seenGoneAt(1_500)])).toEqual(["lease-not-early"]);
     expect(findViolations(renewed, [ATTACHED, seenGoneAt(1_601)])).toEqual([]);
@@ -241,7 +241,7 @@ describe("checkLeases() on TimeToLive responses and lease lists", () => {
     ]);
   });
 
-  it("allows at most the TTL plus a new leader's extension", () => {
+  it("accepts a remaining TTL up to the granted TTL plus a new leader's extension", () => {
     expect(violationsForLookups({ ...at(20), exists: true, ttlMs: 1_200 })).toEqual([]);
     expect(violationsForLookups({ ...at(20), exists: true, ttlMs: 1_201 })).toEqual([
       "lease-time-to-live",
@@ -284,7 +284,7 @@ describe("checkLocks()", () => {
     ).toBe(0);
   });
 
-  it("a timely renewal extends the hold, but a late one does not", () => {
+  it("counts a lock as held for longer after a timely renewal, but not after a late renewal", () => {
     const both = [take("x", 50, ["7", 2]), take("y", 1_300, ["8", 4])];
     const late = lease("8", { grantCalledMs: 1_200, grantedMs: 1_210 });
     expect(countViolations(both, [lease("7", { renewals: [renewal(500, 900)] }), late])).toBe(1);

@@ -51,8 +51,10 @@ export function checkLeases(
   return [
     ...stay,
     ...checkDeletions(history, { store, writers, known, bounds }),
-    ...history.leases.flatMap((lease) => checkSaidEarly(lease, puts.get(lease.id) ?? [], bounds)),
-    ...checkOutlived(history, { store, known, bounds }),
+    ...history.leases.flatMap((lease) =>
+      checkEarlyNotFound(lease, puts.get(lease.id) ?? [], bounds),
+    ),
+    ...checkLateExpiry(history, { store, known, bounds }),
     ...history.leases.flatMap((lease) => checkTimeToLive(lease, bounds)),
   ];
 }
@@ -113,19 +115,19 @@ function checkDeletions(
     const text =
       `revision ${revision} deleted ${key}, seen at ${seenMs} ms; ` +
       `it was promised to live until ${untilMs} ms`;
-    violations.push(leaseFault("lease-not-early", lease, { text, atMs: seenMs }));
+    violations.push(leaseViolation("lease-not-early", lease, { text, atMs: seenMs }));
   }
   return violations;
 }
 
 /** Finds "No such lease" errors during the lease's guaranteed lifetime. */
-function checkSaidEarly(
+function checkEarlyNotFound(
   lease: LeaseRecord,
   puts: readonly Operation[],
   bounds: LeaseBounds,
 ): readonly Violation[] {
   const said: { readonly calledMs: number; readonly ms: number; readonly what: string }[] = [];
-  for (const { calledMs, answeredMs, exists, question } of reportsOf(lease)) {
+  for (const { calledMs, answeredMs, exists, question } of existenceAnswersOf(lease)) {
     if (!exists)
       said.push({ calledMs, ms: answeredMs, what: `${question} was told that it is gone` });
   }
@@ -141,13 +143,13 @@ function checkSaidEarly(
     const untilMs = guaranteedAliveUntil(lease, calledMs, bounds);
     if (ms >= untilMs || isRevoked(lease, ms)) return [];
     const text = `${what} by ${ms} ms; it was promised to live until ${untilMs} ms`;
-    return [leaseFault("lease-not-early", lease, { text, atMs: ms })];
+    return [leaseViolation("lease-not-early", lease, { text, atMs: ms })];
   });
 }
 
 // ── Not outlived ───────────────────────────────────────────────────────────────────────────────
 
-function checkOutlived(
+function checkLateExpiry(
   { leases }: History,
   { store, known, bounds }: LeaseCheckContext,
 ): readonly Violation[] {
@@ -163,7 +165,7 @@ function checkOutlived(
       `${key} still hangs on it, which was to be gone by ${deadline.ms} ms (${deadline.why}):` +
       `\n    ${describeOperation(read)}`;
     violations.push(
-      leaseFault("lease-not-outlived", lease, { text, atMs: read.returnedMs ?? read.calledMs }),
+      leaseViolation("lease-not-outlived", lease, { text, atMs: read.returnedMs ?? read.calledMs }),
     );
   }
   return violations;
@@ -221,11 +223,11 @@ function attachmentsIn(store: VersionedStore): readonly Attachment[] {
 
 function checkStaysGone(lease: LeaseRecord, puts: readonly Operation[]): readonly Violation[] {
   let goneMs = lease.revoke?.answeredMs ?? Infinity;
-  const reports = reportsOf(lease);
+  const reports = existenceAnswersOf(lease);
   for (const { answeredMs, exists } of reports) if (!exists) goneMs = Math.min(goneMs, answeredMs);
   const fault = (what: string, atMs: number): Violation => {
     const text = `it was said to be gone by ${goneMs} ms, and later ${what}`;
-    return leaseFault("lease-stays-gone", lease, { text, atMs });
+    return leaseViolation("lease-stays-gone", lease, { text, atMs });
   };
   return [
     ...reports
@@ -243,12 +245,12 @@ function checkStaysGone(lease: LeaseRecord, puts: readonly Operation[]): readonl
 function checkTimeToLive(lease: LeaseRecord, { extensionMs }: LeaseBounds): readonly Violation[] {
   return (lease.lookups ?? []).flatMap(({ ttlMs = 0, answeredMs: atMs }) => {
     if (ttlMs <= lease.ttlMs + extensionMs) return [];
-    return [leaseFault("lease-time-to-live", lease, { text: `${ttlMs} ms were left`, atMs })];
+    return [leaseViolation("lease-time-to-live", lease, { text: `${ttlMs} ms were left`, atMs })];
   });
 }
 
 /** All answers that say whether the lease exists. */
-function reportsOf({
+function existenceAnswersOf({
   renewals,
   lookups = [],
 }: LeaseRecord): readonly (LeaseLookup & { readonly question: string })[] {
@@ -342,7 +344,7 @@ function putsByLease(operations: readonly Operation[]): ReadonlyMap<string, read
   return byLease;
 }
 
-function leaseFault(
+function leaseViolation(
   guarantee: string,
   { id, client, ttlMs }: LeaseRecord,
   { text, atMs }: { readonly text: string; readonly atMs: number },

@@ -17,7 +17,7 @@ import {
 } from "./written-history.js";
 
 describe("checkLinearizable() on histories of a correct store", () => {
-  it("finds no violation, whichever client saw the events", () => {
+  it("finds no violation, regardless of which client saw the events", () => {
     fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 6 }), (seed, clientCount) => {
         const random = seededRandom(seed);
@@ -31,7 +31,7 @@ describe("checkLinearizable() on histories of a correct store", () => {
     );
   });
 
-  it("needs no events if every outcome is known", () => {
+  it("needs no watch events if the outcome of every operation is known", () => {
     for (let seed = 0; seed < 30; seed++) {
       const options = { random: seededRandom(seed), clientCount: 5, keyCount: 3 };
       const right = referenceHistory({
@@ -251,7 +251,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...rows))).toHaveLength(1);
   });
 
-  it("finds a write whose revision is older than a revision seen before the write was called", () => {
+  it("finds a write with an older revision than a client saw before the write began", () => {
     const rows: readonly Row[] = [
       [1, 2, put("a", "1"), putAnswer(3)],
       [3, 4, put("b", "2"), putAnswer(2)],
@@ -259,7 +259,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...rows)).join()).toContain("Time goes back");
   });
 
-  it("finds a serializable read of a value written after the read returned", () => {
+  it("finds a serializable read that returns a value that was written only after the read", () => {
     const rows: readonly Row[] = [
       [1, 2, { ...get("a"), serializable: true }, rangeAnswer(2, pair("a", "1", [2, 2, 1]))],
       [3, 4, put("a", "1"), putAnswer(2)],

@@ -50,7 +50,7 @@ import { explainRevisions } from "./explain-revisions.js";
 import { describeEvents, differenceOf } from "./model/compare-answers.js";
 import { evaluate } from "./model/evaluate.js";
 import { FIRST_REVISION } from "./model/versioned-store.js";
-import { type Bound, RealTime } from "./real-time.js";
+import { type Bound, RealTimeOrder } from "./real-time.js";
 import { stepsOf } from "./request-effects.js";
 import {
   hasWritten,
@@ -68,7 +68,7 @@ export function checkLinearizable(
   return [
     ...sequence.violations,
     ...checkAnswers(history, sequence),
-    ...new Order(history, context, sequence).check(),
+    ...new OrderChecker(history, context, sequence).check(),
   ];
 }
 
@@ -112,7 +112,7 @@ function revisionBefore(response: KvResponse): number {
 }
 
 /** Checks the conditions (b) and (c) of the file comment. */
-class Order {
+class OrderChecker {
   readonly #history: History;
   readonly #context: CheckContext;
   readonly #sequence: StoreSequence;
@@ -124,7 +124,7 @@ class Order {
    * writes.
    */
   readonly #places: readonly number[];
-  readonly #time: RealTime;
+  readonly #time: RealTimeOrder;
   readonly #unknownCompactions: readonly Operation[];
 
   constructor(history: History, context: CheckContext, sequence: StoreSequence) {
@@ -152,14 +152,14 @@ class Order {
       ({ request, outcome }) => request.kind === "compact" && outcome.kind === "unknown",
     );
     this.#places = places;
-    this.#time = new RealTime(place);
+    this.#time = new RealTimeOrder(place);
   }
 
   check(): readonly Violation[] {
     this.#checkCompactions();
     for (const operation of this.#history.operations) this.#place(operation);
     this.#placeWatches();
-    this.#explain();
+    this.#explainUnreportedRevisions();
     for (const { notBefore, notAfter } of this.#time.contradictions()) {
       const text =
         `Time goes back: the first of these knew what the second, later, did not:` +
@@ -179,7 +179,7 @@ class Order {
     for (const [i, { operation, revision }] of this.#compactions.entries()) {
       const before = this.#compactions[i - 1];
       if (!before || before.revision < revision) continue;
-      this.#fault("A compaction of what was compacted already", operation, before.operation);
+      this.#addViolation("A compaction of what was compacted already", operation, before.operation);
     }
   }
 
@@ -188,22 +188,22 @@ class Order {
     if (outcome.kind === "unknown") return;
     if (outcome.kind === "refused") return this.#placeRefused(operation, outcome.error);
     const { response } = outcome;
-    const place = this.#placeOf(response.revision);
+    const place = this.#positionOf(response.revision);
     if (place === undefined) return;
     const { called, returned } = boundsOf(operation);
     if (request.kind === "compact") {
       const own = this.#compactions.find((one) => one.operation === operation);
       if (!own) return;
-      this.#time.notBefore(own.place, called);
-      this.#time.notAfter(own.place, returned);
+      this.#time.addLowerBound(own.place, called);
+      this.#time.addUpperBound(own.place, returned);
       return;
     }
-    this.#time.notAfter(place, returned);
+    this.#time.addUpperBound(place, returned);
     if (isSerializable(request)) return;
     // The operation's own change. For a read, this is the next change, which would have altered the
     // answer.
-    const next = hasWritten(response) ? place : this.#placeOf(response.revision + 1);
-    if (next !== undefined) this.#time.notBefore(next, called);
+    const next = hasWritten(response) ? place : this.#positionOf(response.revision + 1);
+    if (next !== undefined) this.#time.addLowerBound(next, called);
     this.#placeBeforeCompaction(operation, response, place);
   }
 
@@ -213,10 +213,10 @@ class Order {
       const compaction = this.#compactionAbove(past);
       if (!compaction) continue;
       if (compaction.place > place) {
-        this.#time.notBefore(compaction.place, boundsOf(operation).called);
+        this.#time.addLowerBound(compaction.place, boundsOf(operation).called);
       } else {
         const text = `A read of revision ${past}, which had been compacted`;
-        this.#fault(text, operation, compaction.operation);
+        this.#addViolation(text, operation, compaction.operation);
       }
     }
   }
@@ -230,14 +230,15 @@ class Order {
       const lowest = Math.min(...asked);
       if (this.#mayBeCompacted(lowest, operation)) return;
       const compaction = this.#compactionAbove(lowest);
-      if (compaction) this.#time.notAfter(compaction.place, returned);
-      else this.#fault("Refused as compacted, which it was not", operation);
+      if (compaction) this.#time.addUpperBound(compaction.place, returned);
+      else this.#addViolation("Refused as compacted, which it was not", operation);
     } else if (error.includes("required revision is a future revision")) {
       if (isSerializable(request)) return;
-      if (asked.length === 0) return this.#fault("Refused for the future, unasked", operation);
+      if (asked.length === 0)
+        return this.#addViolation("Refused for the future, unasked", operation);
       const highest = Math.max(...asked) + (request.kind === "compact" ? 1 : 0);
-      const place = this.#placeOf(highest);
-      if (place !== undefined) this.#time.notBefore(place, called);
+      const place = this.#positionOf(highest);
+      if (place !== undefined) this.#time.addLowerBound(place, called);
     }
   }
 
@@ -259,29 +260,29 @@ class Order {
       for (const { at: moment, atMs, headerRevision, events } of watch.responses) {
         const last = events.at(-1);
         const revision = Math.max(headerRevision, last ? eventRevision(last) : 0);
-        const place = this.#placeOf(revision);
+        const place = this.#positionOf(revision);
         if (place === undefined) continue;
         const witness = (): string =>
           `[${moment}] ${describeWatch(watch)} told of revision ${revision}`;
-        this.#time.notAfter(place, { moment, witness, atMs });
+        this.#time.addUpperBound(place, { moment, witness, atMs });
       }
     }
   }
 
   /** (b): revisions that no answer reported. */
-  #explain(): void {
+  #explainUnreportedRevisions(): void {
     const { store, writers } = this.#sequence;
     const deadlines = this.#time.deadlines();
     const revisions: { revision: number; deadline: number | undefined }[] = [];
     for (let revision = FIRST_REVISION + 1; revision <= store.lastRevision; revision++) {
       if (writers.has(revision) || !store.eventsOf(revision)) continue;
-      const deadline = deadlines[this.#placeOf(revision) ?? 0]?.moment;
+      const deadline = deadlines[this.#positionOf(revision) ?? 0]?.moment;
       revisions.push({ revision, deadline });
     }
     const operations = this.#history.operations.filter(({ outcome }) => outcome.kind === "unknown");
     const explanation = explainRevisions(revisions, { store, operations });
     for (const [revision, operation] of explanation.writers) {
-      this.#time.notBefore(this.#placeOf(revision) ?? 0, boundsOf(operation).called);
+      this.#time.addLowerBound(this.#positionOf(revision) ?? 0, boundsOf(operation).called);
     }
     for (const { revision, fitting } of explanation.unexplained) {
       const events = describeEvents(store.eventsOf(revision));
@@ -295,7 +296,7 @@ class Order {
   }
 
   /** The position of a revision; undefined if the store never reached it. */
-  #placeOf(revision: number): number | undefined {
+  #positionOf(revision: number): number | undefined {
     return this.#places[revision];
   }
 
@@ -304,7 +305,7 @@ class Order {
     return this.#compactions.find((one) => one.revision > revision);
   }
 
-  #fault(text: string, ...operations: readonly [Operation, ...Operation[]]): void {
+  #addViolation(text: string, ...operations: readonly [Operation, ...Operation[]]): void {
     const lines = operations.map((operation) => `\n    ${describeOperation(operation)}`);
     this.#violations.push(linearizabilityViolation(`${text}:${lines.join("")}`, operations[0]));
   }

@@ -27,7 +27,7 @@ export function checkLocks(
   const byKey = new Map<string, LockHold[]>();
   const deletions = operations.filter(isDeleting);
   for (const operation of operations) {
-    const holding = holdingOf(operation, { byId, deletions, bounds });
+    const holding = lockHoldOf(operation, { byId, deletions, bounds });
     if (!holding) continue;
     addToGroup(byKey, holding.key, holding);
   }
@@ -73,7 +73,7 @@ interface LockCheckContext {
  * Returns the period in which the client believes that it holds the lock. Returns undefined if
  * `operation` took no lock, or if the lease expired before the answer arrived.
  */
-function holdingOf(
+function lockHoldOf(
   operation: Operation,
   { byId, deletions, bounds }: LockCheckContext,
 ): LockHold | undefined {
@@ -84,7 +84,7 @@ function holdingOf(
   const { response } = outcome;
   if (response.kind !== "txn" || !response.succeeded) return undefined;
   const put = putsOf(request, response).find(
-    (step) => step.lease !== undefined && isIfAbsent(request, step.key),
+    (step) => step.lease !== undefined && isCreateIfAbsent(request, step.key),
   );
   const lease = byId.get(put?.lease ?? "");
   if (!put || !lease) return undefined;
@@ -106,7 +106,10 @@ function holdingOf(
 }
 
 /** Whether the transaction only succeeds if the key does not exist. */
-function isIfAbsent(request: Extract<Operation["request"], { kind: "txn" }>, key: string): boolean {
+function isCreateIfAbsent(
+  request: Extract<Operation["request"], { kind: "txn" }>,
+  key: string,
+): boolean {
   return request.compares.some(
     (compare) =>
       compare.key === key &&

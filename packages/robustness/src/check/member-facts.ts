@@ -4,10 +4,10 @@
  */
 import type { Entry, NodeId, RaftView, Term } from "@sagong/raft";
 import type { Violation } from "../history/history.js";
-import type { GroupFacts } from "./group-facts.js";
+import type { RaftGroupState } from "./group-facts.js";
 
 /** A member's state at the last check. Each restart gets a new instance. */
-export class MemberFacts {
+export class LastMemberState {
   readonly view: RaftView;
   /**
    * The configuration at the last check. The member may have kept using this configuration until
@@ -34,7 +34,7 @@ export class MemberFacts {
     this.#applied = view.log.snapshot.index;
   }
 
-  look(group: GroupFacts): Violation | undefined {
+  checkInvariants(group: RaftGroupState): Violation | undefined {
     const violation =
       this.#checkHardState(group) ??
       this.#checkLog(group) ??
@@ -48,7 +48,7 @@ export class MemberFacts {
     return [this.view.configuration.voters, this.#configuration.voters];
   }
 
-  #checkHardState(group: GroupFacts): Violation | undefined {
+  #checkHardState(group: RaftGroupState): Violation | undefined {
     const { id, term, vote } = this.view;
     if (term === this.#term && vote === this.#vote) return undefined;
     const [termBefore, voteBefore] = [this.#term, this.#vote];
@@ -61,10 +61,10 @@ export class MemberFacts {
       const votes = `${group.name(voteBefore)} and then for ${group.name(vote)}`;
       return group.violation("raft-hard-state", id, `voted in term ${term} for ${votes}`);
     }
-    return vote === undefined || vote === id ? undefined : group.checkGrant(this.view);
+    return vote === undefined || vote === id ? undefined : group.checkGrantedVote(this.view);
   }
 
-  #checkLog(group: GroupFacts): Violation | undefined {
+  #checkLog(group: RaftGroupState): Violation | undefined {
     const { log, id, role, term } = this.view;
     const last = this.#entries.at(-1);
     const isSame = last ? log.entryAt(last.index) === last : this.#base === log.snapshot.index;
@@ -99,7 +99,7 @@ export class MemberFacts {
     this.#base = snapshotIndex;
   }
 
-  #checkCommit(group: GroupFacts): Violation | undefined {
+  #checkCommit(group: RaftGroupState): Violation | undefined {
     const { log, id, term } = this.view;
     const { committed, applied, lastIndex, snapshot } = log;
     if (committed === this.#committed && applied === this.#applied) return undefined;
@@ -123,10 +123,10 @@ export class MemberFacts {
     // The member was already the leader at the last check, so any new commits were made by counting
     // replicas.
     if (this.view.role !== "leader" || this.#leads !== term) return undefined;
-    return committed > from ? group.checkCounted(this.view, this.#groups) : undefined;
+    return committed > from ? group.checkLeaderCommit(this.view, this.#groups) : undefined;
   }
 
-  #checkRole(group: GroupFacts): Violation | undefined {
+  #checkRole(group: RaftGroupState): Violation | undefined {
     const { role, term } = this.view;
     const leads = role === "leader" ? term : undefined;
     if (leads === this.#leads) return undefined;

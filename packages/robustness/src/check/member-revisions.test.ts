@@ -24,7 +24,7 @@ function watchCreated(createdAt: number, headerRevision: number): WatchRecord {
   };
 }
 
-function textsOf(of: History): string[] {
+function violationTextsOf(of: History): string[] {
   return checkMemberRevisions(of).map(({ text }) => text.split(":")[0] ?? "");
 }
 
@@ -32,22 +32,22 @@ describe("checkMemberRevisions()", () => {
   const back = history(WRITE, [5, 6, STALE, rangeAnswer(1)]);
 
   it("finds a read that is older than an earlier answer from the same member", () => {
-    expect(textsOf(back)).toEqual(["m1 went back from revision 2 to 1"]);
+    expect(violationTextsOf(back)).toEqual(["m1 went back from revision 2 to 1"]);
   });
 
-  it("accepts an old read that was called before the newer answer", () => {
-    expect(textsOf(history(WRITE, [3, 6, STALE, rangeAnswer(1)]))).toEqual([]);
+  it("accepts a stale read that began before the member gave the newer response", () => {
+    expect(violationTextsOf(history(WRITE, [3, 6, STALE, rangeAnswer(1)]))).toEqual([]);
   });
 
   it("accepts an old read on a different member or on a damaged member", () => {
     const operations = back.operations.map((one, i) => ({ ...one, member: `m${i}` }));
-    expect(textsOf({ ...back, operations })).toEqual([]);
+    expect(violationTextsOf({ ...back, operations })).toEqual([]);
     expect(checkMemberRevisions(back, { damagedMembers: ["m1"] })).toEqual([]);
   });
 
-  it("compares watches with reads in both directions", () => {
-    expect(textsOf({ ...history(WRITE), watches: [watchCreated(5, 1)] })).toHaveLength(1);
+  it("finds a watch that is older than an earlier read, and a read older than an earlier watch", () => {
+    expect(violationTextsOf({ ...history(WRITE), watches: [watchCreated(5, 1)] })).toHaveLength(1);
     const read = history([5, 6, STALE, rangeAnswer(1)]);
-    expect(textsOf({ ...read, watches: [watchCreated(1, 2)] })).toHaveLength(1);
+    expect(violationTextsOf({ ...read, watches: [watchCreated(1, 2)] })).toHaveLength(1);
   });
 });

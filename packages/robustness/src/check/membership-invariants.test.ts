@@ -45,13 +45,13 @@ describe("MembershipInvariants", () => {
     expect(group.onCommitted(change(2, 1, 1n, 2n, 3n, 4n))).toBeUndefined();
   });
 
-  it("leads() detects a leader elected by an outdated configuration, except in an old term", () => {
+  it("onBecameLeader() detects a leader elected with an outdated configuration, unless its term is old", () => {
     const group = new MembershipInvariants([1n, 2n, 3n]);
     group.onCommitted(change(2, 1, 1n, 2n, 3n, 4n));
-    expect(group.leads(leader(2, [1n, 2n, 3n]))).toBeUndefined();
+    expect(group.onBecameLeader(leader(2, [1n, 2n, 3n]))).toBeUndefined();
     group.onCommitted(change(3, 2, 1n, 2n, 3n, 4n, 5n));
-    expect(group.leads(leader(3, [1n, 2n, 3n]))).toContain("out of date");
-    expect(group.leads(leader(2, [1n, 2n, 3n]))).toBeUndefined();
+    expect(group.onBecameLeader(leader(3, [1n, 2n, 3n]))).toContain("out of date");
+    expect(group.onBecameLeader(leader(2, [1n, 2n, 3n]))).toBeUndefined();
   });
 
   it("proposed() requires a committed entry in the leader's term and no pending change", () => {

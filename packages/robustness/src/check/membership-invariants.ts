@@ -39,16 +39,16 @@ export class MembershipInvariants {
     const before = this.#voters;
     this.#voters = readChange(entry).confState.voters;
     this.#committedAt = entry.index;
-    if (overlap(before, this.#voters)) return undefined;
+    if (majoritiesOverlap(before, this.#voters)) return undefined;
     return `commits at ${entry.index} a group of which a majority can do without the one before`;
   }
 
   /** Called when a member becomes leader. */
-  leads({ term, configuration }: RaftView): string | undefined {
+  onBecameLeader({ term, configuration }: RaftView): string | undefined {
     // The member won an old term through late votes. It cannot commit anything.
     if (term < this.#newestTerm) return undefined;
     this.#newestTerm = term;
-    if (overlap(configuration.voters, this.#voters)) return undefined;
+    if (majoritiesOverlap(configuration.voters, this.#voters)) return undefined;
     return `leads term ${term} by the votes of a group that is out of date`;
   }
 
@@ -69,7 +69,7 @@ export class MembershipInvariants {
 }
 
 /** Whether every majority of `some` shares a member with every majority of `others`. */
-function overlap(some: Voters, others: Voters): boolean {
+function majoritiesOverlap(some: Voters, others: Voters): boolean {
   const all = new Set([...some, ...others]).size;
   return majorityOf(some.length) + majorityOf(others.length) > all;
 }

@@ -131,7 +131,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-log-matching");
   });
 
-  it("observe() detects one entry with two different contents", () => {
+  it("observe() detects entries with the same index and term but different contents", () => {
     const [a, b, , invariants] = three();
     a.append(1);
     b.entries.push({ index: 1, term: 1, kind: "normal", data: Uint8Array.of(9) });
@@ -146,7 +146,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-leader-completeness");
   });
 
-  it("observe() detects a commit that a later leader does not have", () => {
+  it("observe() detects a committed entry that a later leader lacks", () => {
     const [a, b, c, invariants] = three();
     b.lead(2).append(2);
     a.follow(1).append(1);
@@ -170,7 +170,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-state-machine-safety");
   });
 
-  it("observe() detects a snapshot of a history that was never committed", () => {
+  it("observe() detects a snapshot that contains uncommitted history", () => {
     const [a, b, , invariants] = three();
     a.follow(1).append(1, 1).commit(2);
     expect(invariants.observe([a, b])).toBeUndefined();
@@ -227,7 +227,7 @@ describe("RaftInvariants", () => {
       worse.vote = 2n;
       forget(worse);
       expect(invariants.observe([worse])?.guarantee).toBe("raft-hard-state");
-      invariants.forgive(1n);
+      invariants.allowDataLoss(1n);
       const forgiven = new FakeMember(1);
       expect(invariants.observe([forgiven])).toBeUndefined();
     }
@@ -320,7 +320,7 @@ describe("RaftInvariants", () => {
     [[1n], undefined],
     [[1n, 2n, 3n], "raft-log-matching"],
   ])(
-    "with voters %s, judges a leader that reuses a term after losing unsynced entries",
+    "checks a leader that reuses its term after losing unsynced entries (voters: %s)",
     async (voters, guarantee) => {
       const invariants = new RaftInvariants({ founders: voters });
       const storage = MemoryLogStorage.create(NO_SNAPSHOT);

@@ -35,9 +35,9 @@ import {
   type RaftView,
 } from "@sagong/raft";
 import type { Violation } from "../history/history.js";
-import { type DurableState, GroupFacts, isSole } from "./group-facts.js";
+import { type DurableState, RaftGroupState, isOnlyVoter } from "./group-facts.js";
 import { MembershipInvariants } from "./membership-invariants.js";
-import { MemberFacts } from "./member-facts.js";
+import { LastMemberState } from "./member-facts.js";
 
 export interface RaftInvariantsOptions {
   /** Names a member in messages. Default: its id in hexadecimal. */
@@ -47,7 +47,7 @@ export interface RaftInvariantsOptions {
 }
 
 export class RaftInvariants {
-  readonly #members = new Map<NodeId, MemberFacts>();
+  readonly #members = new Map<NodeId, LastMemberState>();
   readonly #durable = new Map<NodeId, DurableState>();
   /**
    * The content of each member's log when the log was opened. May include data that was not
@@ -56,10 +56,10 @@ export class RaftInvariants {
   readonly #found = new Map<NodeId, DurableState>();
   /** Members with unreliable disks, which may contain anything. */
   readonly #forgiven = new Set<NodeId>();
-  readonly #group: GroupFacts;
+  readonly #group: RaftGroupState;
 
   constructor({ nameOf = (id) => id.toString(16), founders }: RaftInvariantsOptions = {}) {
-    this.#group = new GroupFacts({
+    this.#group = new RaftGroupState({
       nameOf,
       ...(founders && {
         changes: new MembershipInvariants(founders),
@@ -74,7 +74,8 @@ export class RaftInvariants {
     for (const view of views) {
       const member = this.#members.get(view.id);
       // A new view means that the member was restarted.
-      const violation = member?.view === view ? member.look(this.#group) : this.#start(view);
+      const violation =
+        member?.view === view ? member.checkInvariants(this.#group) : this.#start(view);
       if (violation) return violation;
     }
     return undefined;
@@ -90,7 +91,7 @@ export class RaftInvariants {
     return {
       stored: storage.stored,
       append: async (batch) => {
-        this.#begin(id, batch);
+        this.#onWriteStarted(id, batch);
         await storage.append(batch);
         this.onPersisted(id, batch);
       },
@@ -109,7 +110,7 @@ export class RaftInvariants {
    * it may restart with either the old or the new entries, because the disk may have written the
    * batch without confirming it.
    */
-  #begin(id: NodeId, { entries }: LogBatch): void {
+  #onWriteStarted(id: NodeId, { entries }: LogBatch): void {
     const durable = this.#durable.get(id);
     const [first] = entries ?? [];
     if (!durable?.last || !first || first.index > durable.last.index) return;
@@ -132,7 +133,7 @@ export class RaftInvariants {
    * Must be called before a fault makes the disk lose confirmed data. Must also be called when the
    * disk has confirmed data that it did not write.
    */
-  forgive(id: NodeId): void {
+  allowDataLoss(id: NodeId): void {
     this.#durable.delete(id);
     this.#forgiven.add(id);
   }
@@ -145,21 +146,21 @@ export class RaftInvariants {
   }
 
   #start(view: RaftView): Violation | undefined {
-    const member = new MemberFacts(view);
+    const member = new LastMemberState(view);
     this.#group.views.set(view.id, view);
     this.#members.set(view.id, member);
     const found = this.#found.get(view.id);
     // A single voter may lead the same term again with other entries, if no other member has the
     // earlier ones.
-    const isAlone = isSole(view.configuration.voters, view.id);
+    const isAlone = isOnlyVoter(view.configuration.voters, view.id);
     if (isAlone && found)
-      this.#group.forgetBehind(found.last?.index ?? found.snapshotIndex, view.id);
+      this.#group.forgetLostEntries(found.last?.index ?? found.snapshotIndex, view.id);
     const durable = this.#durable.get(view.id);
     const violation = durable && this.#group.checkRestart(view, durable);
     // The batch has replaced the last entry, although the disk had not confirmed it.
     if (durable?.replacement && found) {
       this.#durable.set(view.id, { ...durable, last: found.last, replacement: undefined });
     }
-    return violation ?? member.look(this.#group);
+    return violation ?? member.checkInvariants(this.#group);
   }
 }

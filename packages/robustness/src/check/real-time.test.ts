@@ -1,6 +1,6 @@
 import { randomBelow, seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { RealTime } from "./real-time.js";
+import { RealTimeOrder } from "./real-time.js";
 
 interface Bounds {
   readonly notBefore: readonly (readonly [place: number, moment: number])[];
@@ -8,7 +8,11 @@ interface Bounds {
 }
 
 /** Checks by brute force whether moments from 1 to `last` can satisfy the bounds. */
-function canBe({ notBefore, notAfter }: Bounds, count: number, last: number): boolean {
+function areBoundsSatisfiable(
+  { notBefore, notAfter }: Bounds,
+  count: number,
+  last: number,
+): boolean {
   const fits = (place: number, moment: number): boolean =>
     notBefore.every(([at, bound]) => at !== place || moment >= bound) &&
     notAfter.every(([at, bound]) => at !== place || moment <= bound);
@@ -22,8 +26,8 @@ function canBe({ notBefore, notAfter }: Bounds, count: number, last: number): bo
   return from(1, 1);
 }
 
-describe("RealTime", () => {
-  it("contradictions() reports a contradiction exactly when no timing satisfies all bounds", () => {
+describe("RealTimeOrder", () => {
+  it("contradictions() reports a contradiction if and only if no timing satisfies all bounds", () => {
     const verdicts = { possible: 0, impossible: 0 };
     for (let seed = 0; seed < 2_000; seed++) {
       const random = seededRandom(seed);
@@ -34,22 +38,25 @@ describe("RealTime", () => {
           1 + randomBelow(random, last),
         ]);
       const bounds = { notBefore: draw(), notAfter: draw() };
-      const time = new RealTime(count);
+      const time = new RealTimeOrder(count);
       const bound = (moment: number) => ({ moment, witness: () => "", atMs: undefined });
-      for (const [place, moment] of bounds.notBefore) time.notBefore(place, bound(moment));
-      for (const [place, moment] of bounds.notAfter) time.notAfter(place, bound(moment));
+      for (const [place, moment] of bounds.notBefore) time.addLowerBound(place, bound(moment));
+      for (const [place, moment] of bounds.notAfter) time.addUpperBound(place, bound(moment));
       const isPossible = time.contradictions().length === 0;
-      expect({ seed, isPossible }).toEqual({ seed, isPossible: canBe(bounds, count, last) });
+      expect({ seed, isPossible }).toEqual({
+        seed,
+        isPossible: areBoundsSatisfiable(bounds, count, last),
+      });
       verdicts[isPossible ? "possible" : "impossible"]++;
     }
     expect(Math.min(verdicts.possible, verdicts.impossible)).toBeGreaterThan(300);
   });
 
   it("deadlines() returns, for each position, the earliest deadline at or after that position", () => {
-    const time = new RealTime(3);
+    const time = new RealTimeOrder(3);
     const bound = (moment: number) => ({ moment, witness: () => "", atMs: undefined });
-    time.notAfter(1, bound(9));
-    time.notAfter(2, bound(5));
+    time.addUpperBound(1, bound(9));
+    time.addUpperBound(2, bound(5));
     const moments = time.deadlines().slice(1);
     expect(moments.map((one) => one?.moment)).toEqual([5, 5, undefined]);
   });

@@ -4,12 +4,12 @@
  *
  * The changes are at the positions 1 to n, and happen at the moments t(1) <= t(2) <= … <= t(n).
  * Known facts:
- *   notBefore(i, m): t(i) >= m, because the change had not happened yet at m;
- *   notAfter(i, m): t(i) <= m, because someone knew of it at m.
- * Valid moments exist exactly if no `notBefore` of a position is later than a `notAfter` of the
+ *   addLowerBound(i, m): t(i) >= m, because the change had not happened yet at m;
+ *   addUpperBound(i, m): t(i) <= m, because someone knew of it at m.
+ * Valid moments exist exactly if no `addLowerBound` of a position is later than a `addUpperBound` of the
  * same or a later position. (Necessary, because t(i) <= t(j) for i <= j. Sufficient: let t(j) be
- * the latest `notBefore` of the positions up to j. These moments ascend, each is at or after its
- * own `notBefore`, and none is after its `notAfter`.) One pass over the positions decides it.
+ * the latest `addLowerBound` of the positions up to j. These moments ascend, each is at or after its
+ * own `addLowerBound`, and none is after its `addUpperBound`.) One pass over the positions decides it.
  *
  * An answer that changes nothing and fits between the changes i and j, i < j, needs a moment within
  * [call, return] and [t(i), t(j)]. There is one exactly if t(i) <= return and t(j) >= call.
@@ -28,7 +28,7 @@ export interface Contradiction {
   readonly notAfter: Bound;
 }
 
-export class RealTime {
+export class RealTimeOrder {
   readonly #notBefore: (Bound | undefined)[];
   readonly #notAfter: (Bound | undefined)[];
 
@@ -38,13 +38,13 @@ export class RealTime {
     this.#notAfter = Array.from({ length: count + 1 });
   }
 
-  notBefore(place: number, bound: Bound): void {
+  addLowerBound(place: number, bound: Bound): void {
     if (place < 1 || place >= this.#notBefore.length) return;
     const known = this.#notBefore[place];
     if (!known || bound.moment > known.moment) this.#notBefore[place] = bound;
   }
 
-  notAfter(place: number, bound: Bound): void {
+  addUpperBound(place: number, bound: Bound): void {
     if (place < 1 || place >= this.#notAfter.length) return;
     const known = this.#notAfter[place];
     if (!known || bound.moment < known.moment) this.#notAfter[place] = bound;

@@ -28,7 +28,7 @@ describe("RebuiltStates", () => {
     );
   });
 
-  it("checks a member that installed a snapshot once another member reaches the same index", () => {
+  it("checks a member's installed snapshot when another member reaches the same index", () => {
     const { serve } = setup();
     for (const member of ["m1", "m2"]) serve(member, 0, "");
     expect(serve("m2", 7, "", 1)).toBeUndefined();

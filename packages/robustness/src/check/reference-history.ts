@@ -37,7 +37,7 @@ export interface ReferenceHistory extends History {
 }
 
 export function referenceHistory(options: ReferenceHistoryOptions): ReferenceHistory {
-  return new Run(options).run();
+  return new HistoryGenerator(options).run();
 }
 
 interface Call {
@@ -48,7 +48,7 @@ interface Call {
   outcome: Outcome | undefined;
 }
 
-class Run {
+class HistoryGenerator {
   readonly #options: ReferenceHistoryOptions;
   readonly #store = new ReferenceStore();
   readonly #operations: Operation[] = [];
@@ -71,11 +71,11 @@ class Run {
       const client = randomBelow(random, calls.length);
       const call = calls[client];
       if (!call) {
-        if (called++ < operationCount) calls[client] = this.#call(client);
+        if (called++ < operationCount) calls[client] = this.#startCall(client);
       } else if (!call.outcome && !call.isLost) {
         call.outcome = this.#store.run(call.request, random);
       } else {
-        this.#return(call);
+        this.#finishCall(call);
         calls[client] = undefined;
       }
       this.#advanceWatchers();
@@ -101,16 +101,16 @@ class Run {
     if (lease !== undefined) this.#store.endLease(lease);
   }
 
-  #call(client: number): Call {
+  #startCall(client: number): Call {
     const { random, keyCount, unknownPercent, isPlain } = this.#options;
     const value = `${client}@${this.#now}`;
-    const make = isPlain ? plainRequest : anyRequest;
+    const make = isPlain ? plainRequest : randomRequest;
     const request = make({ random, keyCount, value, store: this.#store });
     const isLost = randomBelow(random, 100) < unknownPercent;
     return { client, calledAt: this.#now, request, isLost, outcome: undefined };
   }
 
-  #return(call: Call): void {
+  #finishCall(call: Call): void {
     const { client, calledAt, request, isLost } = call;
     if (isLost) this.#lost.push(call);
     const outcome = call.outcome ?? { kind: "unknown", error: "lost" };
@@ -138,7 +138,7 @@ class Run {
       this.#watch({ key: "k1", startRevision, ...(!single && { rangeEnd: "k3" }) });
     }
     const watcher = this.#watchers[randomBelow(random, 4 * this.#watchers.length)];
-    watcher?.goOn(++this.#now, this.#store, random);
+    watcher?.sendNextResponse(++this.#now, this.#store, random);
   }
 
   #watch(asked: Pick<WatchRecord, "key" | "rangeEnd" | "startRevision">): void {
@@ -166,14 +166,14 @@ function leaseRecord(id: string): History["leases"][number] {
   return { id, client: "nobody", ttlMs, grantCalledMs: 0, grantedMs, renewals: [], keys: [] };
 }
 
-interface RequestChoice {
+interface RequestInputs {
   readonly random: Random;
   readonly keyCount: number;
   readonly value: string;
   readonly store: ReferenceStore;
 }
 
-function plainRequest({ random, keyCount, value, store }: RequestChoice): KvRequest {
+function plainRequest({ random, keyCount, value, store }: RequestInputs): KvRequest {
   const key = `k${randomBelow(random, keyCount)}`;
   const found = store.get(key);
   const compare: TxnCompare =
@@ -191,7 +191,7 @@ function plainRequest({ random, keyCount, value, store }: RequestChoice): KvRequ
   return requests[randomBelow(random, requests.length)] as KvRequest; // The index is in range.
 }
 
-function anyRequest(choice: RequestChoice): KvRequest {
+function randomRequest(choice: RequestInputs): KvRequest {
   const { random, store, value, keyCount } = choice;
   const dice = randomBelow(random, 100);
   if (dice < 45) return plainRequest(choice);
@@ -228,7 +228,7 @@ function anyRequest(choice: RequestChoice): KvRequest {
   };
 }
 
-function rangeRequest({ random, store }: RequestChoice, keys: Pick<RangeOp, "key">): RangeOp {
+function rangeRequest({ random, store }: RequestInputs, keys: Pick<RangeOp, "key">): RangeOp {
   const chance = (): boolean => randomBelow(random, 4) === 0;
   const revision = Math.max(1, store.revision + 1 - randomBelow(random, 12));
   return {

@@ -42,7 +42,7 @@ export class ReferenceStore {
     const now = Math.max(this.#laggingRevision, this.revision - behind);
     if (isBehind) this.#laggingRevision = now;
     const compacted = isBehind ? Math.min(now, this.compacted) : this.compacted;
-    const change = new Change(this.#states, now);
+    const change = new PendingChange(this.#states, now);
     const refusal = (revision: number | undefined): Outcome | undefined => {
       if (revision === undefined || revision <= 0) return undefined;
       if (revision > now) return refusalOutcome("mvcc: required revision is a future revision");
@@ -56,7 +56,9 @@ export class ReferenceStore {
       const no = request.kind === "range" ? refusal(request.revision) : undefined;
       return no ?? this.#commitAndAnswer(change, change.step(request));
     }
-    const succeeded = request.compares.every((compare) => holds(change.get(compare.key), compare));
+    const succeeded = request.compares.every((compare) =>
+      isCompareTrue(change.get(compare.key), compare),
+    );
     const steps = succeeded ? request.success : request.failure;
     for (const step of steps) {
       if (isLeaseGone(step)) return refusalOutcome("requested lease not found");
@@ -73,7 +75,7 @@ export class ReferenceStore {
   }
 
   endLease(lease: string): void {
-    const change = new Change(this.#states, this.revision);
+    const change = new PendingChange(this.#states, this.revision);
     const pairs = [...(this.#states[this.revision] ?? new Map<string, KvPair>()).values()];
     this.endedLeases.push(lease);
     this.leases[this.leases.indexOf(lease)] = `${lease}${this.endedLeases.length}`;
@@ -92,19 +94,19 @@ export class ReferenceStore {
     return { kind: "answered", response: { kind: "compact", revision: this.revision } };
   }
 
-  #commitAndAnswer(change: Change, response: KvResponse): Outcome {
+  #commitAndAnswer(change: PendingChange, response: KvResponse): Outcome {
     this.#commitChange(change);
     return { kind: "answered", response };
   }
 
-  #commitChange({ events, pairs }: Change): void {
+  #commitChange({ events, pairs }: PendingChange): void {
     if (events.length === 0) return;
     this.#states.push(pairs);
     this.events.set(this.revision, events);
   }
 }
 
-class Change {
+class PendingChange {
   readonly events: WatchEvent[] = [];
   readonly pairs: Map<string, KvPair>;
   readonly #states: readonly Pairs[];
@@ -160,7 +162,7 @@ class Change {
       }
       case "txn": {
         const before = this.#states[this.#now];
-        const succeeded = step.compares.every((one) => holds(before?.get(one.key), one));
+        const succeeded = step.compares.every((one) => isCompareTrue(before?.get(one.key), one));
         const answers = (succeeded ? step.success : step.failure).map((one) => this.step(one));
         return { kind: "txn", revision: 0, succeeded, answers };
       }
@@ -187,7 +189,7 @@ export function isWithin(
   return key >= keys.key && (keys.rangeEnd === "\0" || key < keys.rangeEnd);
 }
 
-function holds(pair: KvPair | undefined, { target, result, operand }: TxnCompare): boolean {
+function isCompareTrue(pair: KvPair | undefined, { target, result, operand }: TxnCompare): boolean {
   if (target === "value") {
     assert(result === "=", "only equality of values is asked for here");
     return pair?.value === operand;

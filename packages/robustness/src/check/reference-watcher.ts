@@ -29,7 +29,7 @@ export class ReferenceWatcher {
   }
 
   /** Sends some new events, a bookmark, or a cancellation because the watch is too far behind. */
-  goOn(at: number, store: ReferenceStore, random: Random): void {
+  sendNextResponse(at: number, store: ReferenceStore, random: Random): void {
     if (this.#isOver) return;
     const { compacted, revision } = store;
     // The watch over all keys never falls behind the compaction, because it must see the events of

@@ -33,7 +33,7 @@ import { areSameEvents, describeEvents } from "./model/compare-answers.js";
 import { evaluate } from "./model/evaluate.js";
 import { FIRST_REVISION, type StoreEvent, VersionedStore } from "./model/versioned-store.js";
 import { putKeysOf, putValuesOf } from "./request-effects.js";
-import { batchesOf, describeWatch, seesAll } from "./watch/watch-batches.js";
+import { batchesOf, describeWatch, coversAllEvents } from "./watch/watch-batches.js";
 
 export interface StoreSequence {
   readonly store: VersionedStore;
@@ -46,7 +46,7 @@ export function sequenceOf(history: History, context: CheckContext = {}): StoreS
   const violations: Violation[] = [];
   const writers = writersOf(history, violations);
   const keys = new Set(history.operations.flatMap(({ request }) => putKeysOf(request)));
-  const witnesses: Witnesses = {
+  const witnesses: EventSources = {
     observed: context.events ?? new Map(),
     writers,
     watched: watchedEvents(history.watches, keys),
@@ -59,7 +59,7 @@ export function sequenceOf(history: History, context: CheckContext = {}): StoreS
   }
   violations.push(...checkObserved(store, witnesses));
   if (context.toleratesGaps !== true && store.gaps.length > 0) {
-    const text = `Nobody saw what was done by ${rangesOf(store.gaps)}: it cannot be judged`;
+    const text = `Nobody saw what was done by ${formatRevisionRanges(store.gaps)}: it cannot be judged`;
     violations.push({ guarantee: "history-complete", text });
   }
   return { store, writers, violations };
@@ -80,7 +80,7 @@ export function hasWritten(response: KvResponse): boolean {
 }
 
 /** Formats revisions: `revisions 3, 7 to 9`. */
-function rangesOf(revisions: readonly number[]): string {
+function formatRevisionRanges(revisions: readonly number[]): string {
   const ranges: [number, number][] = [];
   for (const revision of revisions) {
     const last = ranges.at(-1);
@@ -90,7 +90,7 @@ function rangesOf(revisions: readonly number[]): string {
   return `revisions ${ranges.map(([from, to]) => (from === to ? from : `${from} to ${to}`)).join(", ")}`;
 }
 
-interface Witnesses {
+interface EventSources {
   readonly observed: ReadonlyMap<number, readonly StoreEvent[]>;
   readonly writers: ReadonlyMap<number, Operation>;
   readonly watched: ReadonlyMap<number, readonly StoreEvent[]>;
@@ -100,7 +100,7 @@ interface Witnesses {
 function eventsAt(
   revision: number,
   store: VersionedStore,
-  { observed, writers, watched, read }: Witnesses,
+  { observed, writers, watched, read }: EventSources,
 ): readonly StoreEvent[] | undefined {
   const seen = observed.get(revision);
   if (seen) return seen;
@@ -153,7 +153,7 @@ function watchedEvents(
 ): ReadonlyMap<number, readonly StoreEvent[]> {
   const watched = new Map<number, readonly StoreEvent[]>();
   for (const watch of watches) {
-    if (!seesAll(watch, keys)) continue;
+    if (!coversAllEvents(watch, keys)) continue;
     const own = new Map<number, StoreEvent[]>();
     for (const { events, isWhole } of batchesOf(watch)) {
       if (!isWhole) continue;
@@ -237,7 +237,7 @@ function lastRevisionOf(
   return last;
 }
 
-function checkObserved(store: VersionedStore, { observed, writers }: Witnesses): Violation[] {
+function checkObserved(store: VersionedStore, { observed, writers }: EventSources): Violation[] {
   const violations: Violation[] = [];
   for (const [revision, events] of observed) {
     const writer = writers.get(revision);

@@ -122,7 +122,7 @@ describe("checkLinearizable() on compaction", () => {
     expect(violationsOf(history(...rows))).toEqual([]);
   });
 
-  it("accepts the old value or a compacted error during a pending or unanswered compaction", () => {
+  it("accepts the old value or a compaction error while a compaction's outcome is unknown", () => {
     const [first, second] = base as readonly [Row, Row, Row]; // Three rows, see above.
     for (const result of [past, asCompacted]) {
       const during: readonly Row[] = [

@@ -109,18 +109,21 @@ describe("SimulatedDisk and the log", () => {
     expect(hasCode(await causeOf(large), "ENOSPC")).toBe(true);
   });
 
-  it.each(["writeErrors", "syncErrors"] as const)("%s fail an append permanently", async (kind) => {
-    const log = await openLog();
-    await append(log, 1);
-    disk.faults[kind].add("log");
-    expect(hasCode(await causeOf(append(log, 2)), "EIO")).toBe(true);
-    disk.faults.clear();
-    // A failed sync must not be retried, because a successful retry would report the lost data as
-    // durable.
-    await expect(append(log, 3)).rejects.toThrow("Cannot write the raft log");
-    const found = await reopenAndReadEntries("power");
-    expect([[1], [1, 2]]).toContainEqual(found);
-  });
+  it.each(["writeErrors", "syncErrors"] as const)(
+    "%s make an append fail permanently",
+    async (kind) => {
+      const log = await openLog();
+      await append(log, 1);
+      disk.faults[kind].add("log");
+      expect(hasCode(await causeOf(append(log, 2)), "EIO")).toBe(true);
+      disk.faults.clear();
+      // A failed sync must not be retried, because a successful retry would report the lost data as
+      // durable.
+      await expect(append(log, 3)).rejects.toThrow("Cannot write the raft log");
+      const found = await reopenAndReadEntries("power");
+      expect([[1], [1, 2]]).toContainEqual(found);
+    },
+  );
 
   it("data lost by a failed sync stays lost, even if the next sync succeeds", async () => {
     const { logFiles } = mount();
@@ -136,7 +139,7 @@ describe("SimulatedDisk and the log", () => {
     expect([...(await mount().logFiles.read("f"))]).toEqual([...encodeUtf8("a")]);
   });
 
-  it("counts writes that follow a sync failure that was reported only once", async () => {
+  it("counts the writes after a failed sync, even if only one sync fails", async () => {
     const file = await mount().logFiles.create("f");
     disk.faults.syncErrors.add("log");
     disk.faults.failsSyncsOnce = true;
@@ -153,7 +156,7 @@ describe("SimulatedDisk and the log", () => {
     expect(hasCode(await causeOf(openLog()), "EIO")).toBe(true);
   });
 
-  it("a lying sync loses acknowledged data only on power loss", async () => {
+  it("a faked sync loses acknowledged data only on power loss", async () => {
     const log = await openLog();
     await append(log, 1);
     disk.faults.lyingSyncs.add("log");
@@ -184,7 +187,7 @@ describe("SimulatedDisk and the log", () => {
     expect(kept).toEqual(new Set([1, 2]));
   });
 
-  it("a stall blocks all I/O until it ends, and slowness delays it", async () => {
+  it("a stalled disk blocks all I/O until the stall ends, and a slow disk delays I/O", async () => {
     const log = await openLog();
     const begunMs = world.nowMs;
     disk.faults.stalledUntilMs = begunMs + 3_000;
@@ -300,7 +303,7 @@ describe("SimulatedDisk and the database", () => {
     expect(() => medium.get(blockKey(2))).toThrow(/Cannot read the database.*EIO/);
   });
 
-  it("unflushed data is lost from the end on power loss", async () => {
+  it("a power loss drops the most recent unflushed data", async () => {
     const kept = new Set<number>();
     for (let round = 0; round < 20; round++) {
       const medium = await openMedium();
@@ -344,7 +347,7 @@ describe("SimulatedDisk and the database", () => {
     expect(failures).toEqual([]);
   });
 
-  it("a disk is wiped, and an old copy is restored", async () => {
+  it("a disk can be wiped, and can be restored from an old copy", async () => {
     const medium = await openMedium();
     put(medium, "a", "1");
     await medium.flush();

@@ -59,7 +59,7 @@ export class DiskFaults {
    * Returns the faults that currently keep the disk from working. A disk that only lies about syncs
    * counts as working.
    */
-  troubles(nowMs: number): string[] {
+  activeFaults(nowMs: number): string[] {
     const { full, writeErrors, syncErrors, readErrors, hungUntilMs } = this;
     const troubles: string[] = [];
     if (this.quotaBytes !== undefined || full.size > 0) troubles.push("has a full disk");

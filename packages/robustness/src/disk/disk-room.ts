@@ -2,7 +2,7 @@
 import type { DiskArea, DiskFaults } from "./disk-faults.js";
 import { SystemError } from "./system-error.js";
 
-export class DiskReserve {
+export class DiskCapacity {
   readonly #faults: DiskFaults;
   readonly #usedBytes: () => number;
 
@@ -21,7 +21,7 @@ export class DiskReserve {
   }
 
   /** Returns how many of `wantedBytes` fit on the disk. */
-  for(area: DiskArea, wantedBytes: number): number {
+  bytesThatFit(area: DiskArea, wantedBytes: number): number {
     if (wantedBytes <= 0) return wantedBytes;
     if (this.#faults.full.has(area)) return 0;
     return Math.min(wantedBytes, this.freeBytes);
@@ -29,6 +29,7 @@ export class DiskReserve {
 
   /** Throws ENOSPC if there is not enough space. */
   take(area: DiskArea, wantedBytes: number): void {
-    if (this.for(area, wantedBytes) < wantedBytes) throw new SystemError("ENOSPC", "write");
+    if (this.bytesThatFit(area, wantedBytes) < wantedBytes)
+      throw new SystemError("ENOSPC", "write");
   }
 }

@@ -1,6 +1,6 @@
 /** The effects of system calls on a simulated file, including the disk's current faults. */
 import type { DiskArea, DiskFaults } from "./disk-faults.js";
-import type { DiskReserve } from "./disk-room.js";
+import type { DiskCapacity } from "./disk-room.js";
 import type { SimulatedFile } from "./simulated-file.js";
 import { SystemError } from "./system-error.js";
 
@@ -18,13 +18,13 @@ export function syncFile(file: SimulatedFile, area: DiskArea, faults: DiskFaults
  * Writes as much data as fits. As on a real system, the next attempt to write the rest throws
  * `SystemError`.
  */
-export function takeRoom(
+export function writeWhatFits(
   file: SimulatedFile,
   { bytes, position }: { readonly bytes: Uint8Array; readonly position: number },
-  { area, room }: { readonly area: DiskArea; readonly room: DiskReserve },
+  { area, room }: { readonly area: DiskArea; readonly room: DiskCapacity },
 ): void {
   const more = position + bytes.length - file.sizeBytes;
-  const short = more - room.for(area, more);
+  const short = more - room.bytesThatFit(area, more);
   if (short <= 0) return;
   file.write(bytes.subarray(0, bytes.length - short), position);
   throw new SystemError("ENOSPC", "write");

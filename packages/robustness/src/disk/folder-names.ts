@@ -11,7 +11,7 @@ type NameChange<T> =
   | { readonly kind: "remove"; readonly name: string }
   | { readonly kind: "rename"; readonly from: string; readonly to: string; readonly item: T };
 
-export class FolderNames<T> {
+export class FolderEntries<T> {
   #names = new Map<string, T>();
   #disk = new Map<string, T>();
   #unsynced: NameChange<T>[] = [];
@@ -29,7 +29,7 @@ export class FolderNames<T> {
   }
 
   /** Yields all items, including items that a power loss would restore or remove. */
-  *known(): Generator<T> {
+  *itemsIncludingUnsynced(): Generator<T> {
     const items = new Set([...this.#names.values(), ...this.#disk.values()]);
     for (const change of this.#unsynced) if (change.kind !== "remove") items.add(change.item);
     yield* items;
@@ -65,7 +65,7 @@ export class FolderNames<T> {
 
   losePower(random: Random): void {
     for (const change of this.#unsynced) {
-      if (randomBelow(random, 2) === 0) applyName(this.#disk, change);
+      if (randomBelow(random, 2) === 0) applyNameChange(this.#disk, change);
     }
     this.#unsynced = [];
     this.#names = new Map(this.#disk);
@@ -77,12 +77,12 @@ export class FolderNames<T> {
   }
 
   #change(change: NameChange<T>): void {
-    applyName(this.#names, change);
+    applyNameChange(this.#names, change);
     this.#unsynced.push(change);
   }
 }
 
-function applyName<T>(names: Map<string, T>, change: NameChange<T>): void {
+function applyNameChange<T>(names: Map<string, T>, change: NameChange<T>): void {
   switch (change.kind) {
     case "add":
       names.set(change.name, change.item);

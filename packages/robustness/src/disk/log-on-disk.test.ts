@@ -71,7 +71,7 @@ function machine(seed: number, segmentBytes = 2_000): Machine {
  * Runs calls until a crash at a random moment. Returns the possible log contents after the crash,
  * most likely first.
  */
-async function untilCrash(
+async function runUntilCrash(
   { world, disk, random }: Machine,
   { log, storage }: { readonly log: StoredLog; readonly storage: LogStorage },
 ): Promise<readonly StoredLog[]> {
@@ -115,13 +115,13 @@ async function runCrashLoop(machine: Machine): Promise<void> {
     const storage = await open();
     const log = storage.stored;
     expect(legal).toContainEqual(log);
-    legal = await untilCrash(machine, { log, storage });
+    legal = await runUntilCrash(machine, { log, storage });
   }
 }
 
 describe("WriteAheadLog on a simulated disk", () => {
   it.each(["sectors", "bytes"] as const)(
-    "keeps acknowledged writes after every crash, plus at most the call in progress (%s)",
+    "keeps all acknowledged writes after a crash, and at most one unacknowledged write (%s)",
     async (tearing) => {
       for (let seed = 1; seed <= SEEDS; seed++) {
         const one = machine(seed, 1_000 + (seed % 7) * 1_000);

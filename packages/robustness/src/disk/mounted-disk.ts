@@ -9,7 +9,7 @@ import {
   type Databases,
   DataDirError,
   LevelBackend,
-  logIn,
+  fileLogMethods,
   type LogOptions,
   type MediumOptions,
   type MemberDisk,
@@ -18,8 +18,8 @@ import {
 import type { LogStorage } from "@sagong/raft";
 import type { DiskDevice, DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DURATIONS } from "./disk-operations.js";
-import type { DiskReserve } from "./disk-room.js";
-import type { FolderNames } from "./folder-names.js";
+import type { DiskCapacity } from "./disk-room.js";
+import type { FolderEntries } from "./folder-names.js";
 import { SimulatedDatabase } from "./simulated-database.js";
 import { type MemberItem, SimulatedDatabases } from "./simulated-databases.js";
 import { SimulatedFile } from "./simulated-file.js";
@@ -36,10 +36,10 @@ export interface Mount {
   readonly databaseBufferBytes: number | undefined;
   readonly blockFiles: BlockFileLimits | undefined;
   readonly faults: DiskFaults;
-  readonly room: DiskReserve;
+  readonly room: DiskCapacity;
   readonly random: Random;
-  readonly member: FolderNames<MemberItem>;
-  readonly log: FolderNames<SimulatedFile>;
+  readonly member: FolderEntries<MemberItem>;
+  readonly log: FolderEntries<SimulatedFile>;
   readonly noteWrite: (how: "done" | "failed") => void;
   readonly takeMisdirection: () => boolean;
   readonly run: <T>(call: DiskCall<T>, device?: DiskDevice) => Promise<T>;
@@ -90,15 +90,15 @@ export class MountedDisk implements MemberDisk {
   }
 
   hasLog(): Promise<boolean> {
-    return logIn(this.logFiles).hasLog();
+    return fileLogMethods(this.logFiles).hasLog();
   }
 
   openLog(options: LogOptions): Promise<LogStorage> {
-    return logIn(this.logFiles).openLog(options);
+    return fileLogMethods(this.logFiles).openLog(options);
   }
 
   removeLog(): Promise<void> {
-    return logIn(this.logFiles).removeLog();
+    return fileLogMethods(this.logFiles).removeLog();
   }
 
   /** Does not count as a call to the disk, so it takes no time and draws no random number. */

@@ -2,13 +2,13 @@
  * Simulates `DatabaseFiles`, the files that the store keeps next to LevelDB's files in a database
  * folder.
  */
-import { bytesOf, concatBytes, type Random } from "@sagong/base";
+import { totalByteLength, concatBytes, type Random } from "@sagong/base";
 import type { DatabaseFile, DatabaseFiles } from "@sagong/kv/parts";
 import type { DiskArea, DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DURATIONS } from "./disk-operations.js";
-import type { DiskReserve } from "./disk-room.js";
-import { syncFile, takeRoom } from "./file-effects.js";
-import type { FolderNames } from "./folder-names.js";
+import type { DiskCapacity } from "./disk-room.js";
+import { syncFile, writeWhatFits } from "./file-effects.js";
+import type { FolderEntries } from "./folder-names.js";
 import { SimulatedFile } from "./simulated-file.js";
 import { SystemError } from "./system-error.js";
 
@@ -16,16 +16,16 @@ interface DatabaseFilesContext {
   readonly dir: string;
   readonly area: DiskArea;
   readonly faults: DiskFaults;
-  readonly room: DiskReserve;
+  readonly room: DiskCapacity;
   readonly random: Random;
   readonly run: <T>(call: DiskCall<T>) => Promise<T>;
 }
 
 export class SimulatedDatabaseFiles implements DatabaseFiles {
-  readonly #names: FolderNames<SimulatedFile>;
+  readonly #names: FolderEntries<SimulatedFile>;
   readonly #around: DatabaseFilesContext;
 
-  constructor(names: FolderNames<SimulatedFile>, around: DatabaseFilesContext) {
+  constructor(names: FolderEntries<SimulatedFile>, around: DatabaseFilesContext) {
     this.#names = names;
     this.#around = around;
   }
@@ -100,7 +100,7 @@ class SimulatedDatabaseFile implements DatabaseFile {
       file.interruptWrite(bytes, position, random);
       throw new SystemError("EIO", "write");
     }
-    takeRoom(file, { bytes, position }, { area, room });
+    writeWhatFits(file, { bytes, position }, { area, room });
     file.write(bytes, position);
   }
 
@@ -115,7 +115,7 @@ class SimulatedDatabaseFile implements DatabaseFile {
       for (const part of parts) done += this.readSync(part, position + done);
       return done;
     };
-    return this.#around.run({ takes: DURATIONS.read, bytes: bytesOf(parts), effect });
+    return this.#around.run({ takes: DURATIONS.read, bytes: totalByteLength(parts), effect });
   }
 
   readSync(bytes: Uint8Array, position: number): number {

@@ -15,7 +15,7 @@
  * read.
  */
 import { type Random, randomBelow } from "@sagong/base";
-import { FolderNames } from "./folder-names.js";
+import { FolderEntries } from "./folder-names.js";
 import { type SimulatedFile, type TornWriteUnit } from "./simulated-file.js";
 
 /** Undefined for a deletion. */
@@ -39,7 +39,7 @@ const PAIR_OVERHEAD_BYTES = 16;
 export class SimulatedDatabase {
   readonly #pairs = new Map<string, Uint8Array>();
   /** The store's own files. */
-  readonly files: FolderNames<SimulatedFile> = new FolderNames();
+  readonly files: FolderEntries<SimulatedFile> = new FolderEntries();
   #batches: LoggedBatch[] = [];
   /** The number of the current log, and its size. */
   #log = 0;
@@ -85,7 +85,7 @@ export class SimulatedDatabase {
 
   get unsyncedChanges(): number {
     let changes = this.#unsyncedBatches + this.files.unsyncedChanges;
-    for (const file of this.files.known()) changes += file.unsyncedChanges;
+    for (const file of this.files.itemsIncludingUnsynced()) changes += file.unsyncedChanges;
     return changes;
   }
 
@@ -114,7 +114,7 @@ export class SimulatedDatabase {
   }
 
   /** Switches to a new log. Returns the number of the old one, for `finishLog`. */
-  leaveLog(): number {
+  rotateLog(): number {
     this.#logBytes = 0;
     return this.#log++;
   }
@@ -140,15 +140,15 @@ export class SimulatedDatabase {
       if (this.#batches[fault]?.log !== this.#batches.at(-1)?.log) {
         throw new Error("a log is damaged, with a log behind it");
       }
-      this.#keep((batch) => before.has(batch));
+      this.#retainBatches((batch) => before.has(batch));
     }
-    this.finishLog(this.leaveLog(), { lies });
+    this.finishLog(this.rotateLog(), { lies });
   }
 
   /** Simulates a power loss (B1). */
   losePower(random: Random, tearing: TornWriteUnit): void {
     // Handle names last, because a file whose name is restored must also lose its unsynced data.
-    for (const file of this.files.known()) file.losePower(random, tearing);
+    for (const file of this.files.itemsIncludingUnsynced()) file.losePower(random, tearing);
     this.files.losePower(random);
     const cut = new Map<number, number>();
     const unsynced = new Map<number, number>();
@@ -162,7 +162,7 @@ export class SimulatedDatabase {
       cut.set(log, left - 1);
       return left > 0;
     };
-    if (this.#unsyncedBatches > 0) this.#keep(isKept);
+    if (this.#unsyncedBatches > 0) this.#retainBatches(isKept);
     for (const batch of this.#batches) batch.state = "synced";
   }
 
@@ -170,7 +170,7 @@ export class SimulatedDatabase {
   flipBit(random: Random): string | undefined {
     const at = randomBelow(random, this.usedBytes + 1);
     if (at >= this.tableBytes + this.#logBytes && this.#fileBytes > 0) {
-      const [name, file] = this.#anyFile(random);
+      const [name, file] = this.#randomFile(random);
       const bit = file.flipBit(random);
       return bit === undefined ? undefined : `bit ${bit} of ${name} is flipped`;
     }
@@ -199,10 +199,10 @@ export class SimulatedDatabase {
   /**
    * Truncates the log, or one of the store's files. If the log is empty, truncates a table instead.
    */
-  loseEnd(random: Random): string | undefined {
+  truncateRandomFile(random: Random): string | undefined {
     if (this.#fileBytes > 0 && randomBelow(random, 2) === 0) {
-      const [name, file] = this.#anyFile(random);
-      const length = file.loseEnd(random);
+      const [name, file] = this.#randomFile(random);
+      const length = file.truncateRandomly(random);
       return length === undefined ? undefined : `${name} is cut off at ${length}`;
     }
     if (this.#batches.length > 0) {
@@ -227,13 +227,13 @@ export class SimulatedDatabase {
   }
 
   /** A random file. There must be at least one. */
-  #anyFile(random: Random): readonly [string, SimulatedFile] {
+  #randomFile(random: Random): readonly [string, SimulatedFile] {
     const files = [...this.files.items()];
     return files[randomBelow(random, files.length)] as readonly [string, SimulatedFile];
   }
 
   /** Keeps the batches for which `isKept` is true, and reverts all others. */
-  #keep(isKept: (batch: LoggedBatch) => boolean): void {
+  #retainBatches(isKept: (batch: LoggedBatch) => boolean): void {
     const batches = this.#batches;
     for (const { writes, before } of batches.toReversed()) {
       for (let i = writes.length - 1; i >= 0; i--) {

@@ -10,8 +10,8 @@ import type {
 } from "@sagong/kv/parts";
 import type { DiskArea, DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DURATIONS } from "./disk-operations.js";
-import type { DiskReserve } from "./disk-room.js";
-import type { FolderNames } from "./folder-names.js";
+import type { DiskCapacity } from "./disk-room.js";
+import type { FolderEntries } from "./folder-names.js";
 import { SimulatedDatabaseFiles } from "./simulated-database-files.js";
 import { type PairWrite, SimulatedDatabase } from "./simulated-database.js";
 import type { SimulatedFile } from "./simulated-file.js";
@@ -21,9 +21,9 @@ import { SystemError } from "./system-error.js";
 export type MemberItem = SimulatedDatabase | SimulatedFile;
 
 export interface DatabasesContext {
-  readonly names: FolderNames<MemberItem>;
+  readonly names: FolderEntries<MemberItem>;
   readonly faults: DiskFaults;
-  readonly room: DiskReserve;
+  readonly room: DiskCapacity;
   readonly random: Random;
   readonly run: <T>(call: DiskCall<T>) => Promise<T>;
 }
@@ -152,27 +152,27 @@ class OpenDatabase implements Database {
 
   getSync(key: Uint8Array): Uint8Array | undefined {
     this.#checkReads();
-    return this.#database.get(nameOf(key));
+    return this.#database.get(keyToString(key));
   }
 
   batch(): DatabaseBatch {
     const writes: PairWrite[] = [];
     return {
-      put: (key, value) => writes.push([nameOf(key), new Uint8Array(value)]),
-      del: (key) => writes.push([nameOf(key), undefined]),
+      put: (key, value) => writes.push([keyToString(key), new Uint8Array(value)]),
+      del: (key) => writes.push([keyToString(key), undefined]),
       write: ({ sync = false } = {}) => this.#write(writes, sync),
     };
   }
 
   iterator(): DatabaseIterator {
-    return this.#iterate(this.#sorted());
+    return this.#iterate(this.#sortedPairs());
   }
 
   snapshot(): DatabaseSnapshot {
-    const pairs = this.#sorted();
+    const pairs = this.#sortedPairs();
     const index = new Map(pairs);
     return {
-      getSync: (key) => index.get(nameOf(key)),
+      getSync: (key) => index.get(keyToString(key)),
       iterator: () => this.#iterate(pairs),
       close: async () => {},
     };
@@ -187,7 +187,7 @@ class OpenDatabase implements Database {
     const { faults, area, run } = this.#around;
     const database = this.#database;
     // LevelDB switches to a new log at a time of its own choice.
-    const log = await run({ takes: DURATIONS.table, effect: () => database.leaveLog() });
+    const log = await run({ takes: DURATIONS.table, effect: () => database.rotateLog() });
     await this.#makeTables(log);
     const isAboveAll = first[0] === 0xff;
     if (isAboveAll) return;
@@ -227,7 +227,7 @@ class OpenDatabase implements Database {
     const database = this.#database;
     if (database.logBytes >= this.#around.writeBufferBytes) {
       // The next write reports the failure, as in LevelDB.
-      this.#makeTables(database.leaveLog()).catch(() => {});
+      this.#makeTables(database.rotateLog()).catch(() => {});
     }
     if (faults.writeErrors.has(area)) {
       // LevelDB cannot know whether the batch will be found when the database is opened again.
@@ -254,7 +254,7 @@ class OpenDatabase implements Database {
     return run({ takes: DURATIONS.table, effect });
   }
 
-  #sorted(): readonly (readonly [string, Uint8Array])[] {
+  #sortedPairs(): readonly (readonly [string, Uint8Array])[] {
     return [...this.#database.pairs()].toSorted(([a], [b]) => compareText(a, b));
   }
 
@@ -279,6 +279,6 @@ class OpenDatabase implements Database {
 }
 
 /** Encodes a key as a string whose UTF-16 order equals the order of the bytes. */
-function nameOf(key: Uint8Array): string {
+function keyToString(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.length).toString("latin1");
 }

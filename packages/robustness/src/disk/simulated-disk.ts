@@ -14,8 +14,8 @@ import type { BlockFileLimits } from "@sagong/kv/parts";
 import type { World } from "../world/world.js";
 import { type DiskArea, type DiskDevice, DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DiskOperations, type DiskProcess } from "./disk-operations.js";
-import { DiskReserve } from "./disk-room.js";
-import { FolderNames } from "./folder-names.js";
+import { DiskCapacity } from "./disk-room.js";
+import { FolderEntries } from "./folder-names.js";
 import { MountedDisk, STORE } from "./mounted-disk.js";
 import { SimulatedDatabase } from "./simulated-database.js";
 import type { MemberItem } from "./simulated-databases.js";
@@ -49,9 +49,9 @@ export class SimulatedDisk {
   /** Random numbers that decide the outcome of crashes and where damage occurs. */
   readonly #fate: Random;
   readonly #operations: DiskOperations;
-  readonly #room: DiskReserve;
-  readonly #member = new FolderNames<MemberItem>();
-  readonly #log = new FolderNames<SimulatedFile>();
+  readonly #room: DiskCapacity;
+  readonly #member = new FolderEntries<MemberItem>();
+  readonly #log = new FolderEntries<SimulatedFile>();
   #mounted: { isDead: boolean } | undefined;
   #misdirectsNext = false;
   #writesAfterFailure = 0;
@@ -62,7 +62,7 @@ export class SimulatedDisk {
     this.#fate = world.chance(`disk fate ${name}`);
     const pace = world.chance(`disk pace ${name}`);
     this.#operations = new DiskOperations({ world, faults: this.faults, pace });
-    this.#room = new DiskReserve(this.faults, () => this.usedBytes);
+    this.#room = new DiskCapacity(this.faults, () => this.usedBytes);
   }
 
   /**
@@ -127,11 +127,11 @@ export class SimulatedDisk {
     }
     let unsynced = this.#log.unsyncedChanges + this.#member.unsyncedChanges;
     // Handle names last, because a file whose name is restored must also lose its unsynced data.
-    for (const file of this.#log.known()) {
+    for (const file of this.#log.itemsIncludingUnsynced()) {
       unsynced += file.unsyncedChanges;
       file.losePower(this.#fate, this.faults.tearing);
     }
-    for (const item of this.#member.known()) {
+    for (const item of this.#member.itemsIncludingUnsynced()) {
       if (item instanceof SimulatedFile) item.losePower(this.#fate, this.faults.tearing);
       else {
         unsynced += item.unsyncedChanges;
@@ -148,7 +148,7 @@ export class SimulatedDisk {
     this.#operations.crash(this.#fate);
     if (this.#mounted) this.#mounted.isDead = true;
     this.#mounted = undefined;
-    for (const item of this.#member.known()) {
+    for (const item of this.#member.itemsIncludingUnsynced()) {
       if (item instanceof SimulatedDatabase) item.isOpen = false;
     }
   }
@@ -157,16 +157,17 @@ export class SimulatedDisk {
   flipBit(area: DiskArea): string | undefined {
     const random = this.#fate;
     if (area !== "log") return this.#traceIfDefined(this.#database(area)?.flipBit(random));
-    const [name, file] = this.#anyLogFile() ?? [];
+    const [name, file] = this.#randomLogFile() ?? [];
     const bit = file?.flipBit(random);
     return this.#traceIfDefined(bit === undefined ? undefined : `bit ${bit} of ${name} is flipped`);
   }
 
   truncateFile(area: DiskArea): string | undefined {
     const random = this.#fate;
-    if (area !== "log") return this.#traceIfDefined(this.#database(area)?.loseEnd(random));
-    const [name, file] = this.#anyLogFile() ?? [];
-    const length = file?.loseEnd(random);
+    if (area !== "log")
+      return this.#traceIfDefined(this.#database(area)?.truncateRandomFile(random));
+    const [name, file] = this.#randomLogFile() ?? [];
+    const length = file?.truncateRandomly(random);
     return this.#traceIfDefined(
       length === undefined ? undefined : `${name} is cut off at ${length}`,
     );
@@ -207,7 +208,7 @@ export class SimulatedDisk {
     return item instanceof SimulatedDatabase ? item : undefined;
   }
 
-  #anyLogFile(): readonly [string, SimulatedFile] | undefined {
+  #randomLogFile(): readonly [string, SimulatedFile] | undefined {
     const files = [...this.#log.items()];
     return files[randomBelow(this.#fate, Math.max(1, files.length))];
   }

@@ -103,7 +103,7 @@ export class SimulatedFile {
   /** Simulates a power loss. Each change is lost, complete or torn, independent of earlier ones. */
   losePower(random: Random, tearing: TornWriteUnit): void {
     for (const change of this.#unsynced) {
-      if (change.kind === "write") leave(this.#disk, change, { random, tearing });
+      if (change.kind === "write") applyTornWrite(this.#disk, change, { random, tearing });
       else if (randomBelow(random, 2) === 0) apply(this.#disk, change);
     }
     this.#unsynced = [];
@@ -121,7 +121,7 @@ export class SimulatedFile {
   }
 
   /** Cuts off a part of the written data. Returns the new length; undefined if the file is empty. */
-  loseEnd(random: Random): number | undefined {
+  truncateRandomly(random: Random): number | undefined {
     const end = Math.min(this.#disk.end, this.#cache.end);
     if (end === 0) return undefined;
     const length = randomBelow(random, end);
@@ -172,7 +172,7 @@ function endOf(change: Change): number {
 /**
  * Simulates what a power loss leaves of a write: nothing, everything, a prefix, or some sectors.
  */
-function leave(
+function applyTornWrite(
   disk: SparseBytes,
   { bytes, position }: { readonly bytes: Uint8Array; readonly position: number },
   { random, tearing }: { readonly random: Random; readonly tearing: TornWriteUnit },

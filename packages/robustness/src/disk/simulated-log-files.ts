@@ -3,17 +3,17 @@ import type { LogFile, LogFiles } from "@sagong/raft";
 import { concatBytes, type Random, randomBelow } from "@sagong/base";
 import type { DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DURATIONS } from "./disk-operations.js";
-import type { DiskReserve } from "./disk-room.js";
-import { syncFile, takeRoom } from "./file-effects.js";
-import type { FolderNames } from "./folder-names.js";
+import type { DiskCapacity } from "./disk-room.js";
+import { syncFile, writeWhatFits } from "./file-effects.js";
+import type { FolderEntries } from "./folder-names.js";
 import { SimulatedFile } from "./simulated-file.js";
 import { SystemError } from "./system-error.js";
 
 export interface LogFilesContext {
   readonly dir: string;
-  readonly names: FolderNames<SimulatedFile>;
+  readonly names: FolderEntries<SimulatedFile>;
   readonly faults: DiskFaults;
-  readonly room: DiskReserve;
+  readonly room: DiskCapacity;
   /** Random numbers for writes that do not fit on the disk. */
   readonly random: Random;
   /** Called with the result of each durable write. No write may follow a failed write. */
@@ -153,7 +153,7 @@ class SimulatedLogFile implements LogFile {
       file.interruptWrite(bytes, position, random);
       throw new SystemError("EIO", "write");
     }
-    takeRoom(file, { bytes, position }, { area: "log", room });
+    writeWhatFits(file, { bytes, position }, { area: "log", room });
     if (faults.syncErrors.has("log")) {
       file.write(bytes, position);
       file.failSync();

@@ -103,7 +103,7 @@ function digestOf({ store, lessor, machine: { appliedIndex } }: OpenState): stri
   });
 }
 
-interface Reference {
+interface ReferenceRun {
   readonly entries: readonly Entry[];
   /** Digests of the state after each index. */
   readonly digests: readonly string[];
@@ -111,13 +111,13 @@ interface Reference {
 }
 
 /** Runs a machine without faults, as the reference. */
-async function reference(world: SimulatedWorld): Promise<Reference> {
+async function runReference(world: SimulatedWorld): Promise<ReferenceRun> {
   const { open, random } = machine(world, "reference");
   const state = await open();
   const entries = Array.from({ length: LENGTH }, (_, i) => entryAt(i + 1, random));
   const digests = [digestOf(state)];
   const snapshotIndex = 60 + randomBelow(random, 40);
-  let image: Reference["image"] | undefined;
+  let image: ReferenceRun["image"] | undefined;
   for (const entry of entries) {
     state.machine.apply([entry]);
     digests.push(digestOf(state));
@@ -143,9 +143,9 @@ interface Progress {
   installing: boolean;
 }
 
-async function work(
+async function applyEntries(
   machine: Machine,
-  all: Reference,
+  all: ReferenceRun,
   state: OpenState,
   progress: Progress,
 ): Promise<void> {
@@ -188,7 +188,11 @@ async function* chunksOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
 }
 
 /** Opens the data as a member does after a crash, and checks the content. */
-async function restart(machine: Machine, all: Reference, progress: Progress): Promise<OpenState> {
+async function restart(
+  machine: Machine,
+  all: ReferenceRun,
+  progress: Progress,
+): Promise<OpenState> {
   const state = await machine.open();
   const { appliedIndex } = state.machine;
   const { snapshot, entries } = state.log.stored;
@@ -223,8 +227,8 @@ async function crashAfter({ world, disk, random }: Machine, withinMs: number): P
   });
 }
 
-async function live(world: SimulatedWorld): Promise<void> {
-  const all = await reference(world);
+async function runCrashLoop(world: SimulatedWorld): Promise<void> {
+  const all = await runReference(world);
   const one = machine(world, "m");
   const progress: Progress = { acknowledged: 0, durable: 0, installing: false };
   for (let start = 0; start < 8; start++) {
@@ -235,7 +239,7 @@ async function live(world: SimulatedWorld): Promise<void> {
     }
     const state = await restart(one, all, progress);
     if (state.machine.appliedIndex === LENGTH) break;
-    const working = work(one, all, state, progress);
+    const working = applyEntries(one, all, state, progress);
     await Promise.race([working, crashAfter(one, 150)]);
   }
   expect(one.failures).toEqual([]);
@@ -245,13 +249,13 @@ describe("a member's state on a simulated disk", () => {
   it("matches a log prefix after every crash, and includes all compacted entries", async () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const world = new SimulatedWorld(seed);
-      await world.settle(live(world), 600_000).catch((error: unknown) => {
+      await world.settle(runCrashLoop(world), 600_000).catch((error: unknown) => {
         throw new Error(`seed ${seed}`, { cause: error });
       });
     }
   });
 
-  it("is either rejected or matches a log prefix after damage", async () => {
+  it("either matches a log prefix or is rejected after the disk is damaged", async () => {
     const world = new SimulatedWorld(5);
     await world.settle(damageAndOpen(world), 600_000);
   });
@@ -262,7 +266,7 @@ describe("a member's state on a simulated disk", () => {
  * database.
  */
 async function damageAndOpen(world: SimulatedWorld): Promise<void> {
-  const all = await reference(world);
+  const all = await runReference(world);
   const { disk, open } = machine(world, "m");
   const damages = new Set<string>();
   let refused = 0;

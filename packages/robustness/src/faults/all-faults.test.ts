@@ -165,7 +165,7 @@ describe("chooseFaults()", () => {
 });
 
 describe("faultTable()", () => {
-  it("has a row for each entry, which names its fault or says why it has no fault", () => {
+  it("has a row for each matrix entry, with its fault or the reason why it is not covered", () => {
     const table = faultTable();
     expect(table).toContain("| process | kill -9 leader | `kill-leader` | nothing acknowledged");
     expect(table).toContain("| service | token expiry mid-stream | not covered | simulated");

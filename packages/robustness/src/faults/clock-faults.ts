@@ -3,15 +3,15 @@
  * not be affected.
  */
 import { randomBetween, oneOf } from "../traffic/random-choices.js";
-import { pickAnyMember, type Fault, numberOf } from "./fault.js";
+import { pickAnyMember, type Fault, numberParameter } from "./fault.js";
 
 const DAY_MS = 86_400_000;
 const MONOTONIC_RULES =
   "no election, no lease ended early, no time limit: the monotonic clock rules";
 
 export const CLOCK_FAULTS: readonly Fault[] = [
-  jump("clock-jump-forward", "jump forward", 1),
-  jump("clock-jump-back", "jump back", -1),
+  clockJumpFault("clock-jump-forward", "jump forward", 1),
+  clockJumpFault("clock-jump-back", "jump back", -1),
   {
     group: "clock",
     name: "clock-skew",
@@ -50,10 +50,10 @@ export const CLOCK_FAULTS: readonly Fault[] = [
       },
     }),
     apply: (context, planned) => {
-      const { clock } = context.member(numberOf(planned, "member"));
-      let byMs = numberOf(planned, "byMs");
+      const { clock } = context.member(numberParameter(planned, "member"));
+      let byMs = numberParameter(planned, "byMs");
       return context.repeat(
-        () => numberOf(planned, "everyMs"),
+        () => numberParameter(planned, "everyMs"),
         () => {
           clock.jumpWall(byMs);
           byMs = -byMs;
@@ -73,14 +73,14 @@ export const CLOCK_FAULTS: readonly Fault[] = [
       parameters: { ...pickAnyMember(random, setting), percent: oneOf(random, [-2, -1, 1, 2]) },
     }),
     apply: (context, planned) => {
-      const { clock } = context.member(numberOf(planned, "member"));
-      clock.setRate(1 + numberOf(planned, "percent") / 100);
+      const { clock } = context.member(numberParameter(planned, "member"));
+      clock.setRate(1 + numberParameter(planned, "percent") / 100);
       return () => clock.setRate(1);
     },
   },
 ];
 
-function jump(name: string, item: string, sign: 1 | -1): Fault {
+function clockJumpFault(name: string, item: string, sign: 1 | -1): Fault {
   return {
     group: "clock",
     name,
@@ -95,7 +95,9 @@ function jump(name: string, item: string, sign: 1 | -1): Fault {
       },
     }),
     apply: (context, planned) => {
-      context.member(numberOf(planned, "member")).clock.jumpWall(numberOf(planned, "byMs"));
+      context
+        .member(numberParameter(planned, "member"))
+        .clock.jumpWall(numberParameter(planned, "byMs"));
     },
   };
 }

@@ -1,7 +1,14 @@
 /** Disks that report problems: no space, errors, long delays. No data is lost, because the problem is reported. */
 import type { DiskArea, DiskFaults } from "../disk/disk-faults.js";
 import { randomBetween, randomChance, oneOf } from "../traffic/random-choices.js";
-import { pickAnyMember, type Fault, isSet, leaderOrMember, numberOf, textOf } from "./fault.js";
+import {
+  pickAnyMember,
+  type Fault,
+  isParameterSet,
+  leaderOrMember,
+  numberParameter,
+  textParameter,
+} from "./fault.js";
 
 /** A member stops after a log write or sync fails (ARCHITECTURE.md). */
 const STOPS =
@@ -39,11 +46,11 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
       },
     }),
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
+      const member = context.member(numberParameter(planned, "member"));
       const { disk } = member;
-      context.disturb(member);
-      disk.faults.quotaBytes = disk.usedBytes + numberOf(planned, "freeBytes");
-      disk.faults.foreignBytes = isSet(planned, "isShared") ? FOREIGN_BYTES : 0;
+      context.markDiskFailing(member);
+      disk.faults.quotaBytes = disk.usedBytes + numberParameter(planned, "freeBytes");
+      disk.faults.foreignBytes = isParameterSet(planned, "isShared") ? FOREIGN_BYTES : 0;
       return () => {
         disk.faults.quotaBytes = undefined;
         if (!member.isRunning) context.start(member);
@@ -68,11 +75,11 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
       },
     }),
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
-      const area = areaOf(textOf(planned, "area"));
-      context.distrust(member);
+      const member = context.member(numberParameter(planned, "member"));
+      const area = areaOf(textParameter(planned, "area"));
+      context.markDiskLying(member);
       member.disk.faults.syncErrors.add(area);
-      member.disk.faults.failsSyncsOnce = isSet(planned, "isOnce");
+      member.disk.faults.failsSyncsOnce = isParameterSet(planned, "isOnce");
       return () => {
         member.disk.faults.syncErrors.delete(area);
         member.disk.faults.failsSyncsOnce = false;
@@ -97,8 +104,8 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
       parameters: { ...pickAnyMember(random, setting), times: randomBetween(random, [3, 100]) },
     }),
     apply: (context, planned) => {
-      const { faults } = context.member(numberOf(planned, "member")).disk;
-      faults.slowdown = numberOf(planned, "times");
+      const { faults } = context.member(numberParameter(planned, "member")).disk;
+      faults.slowdown = numberParameter(planned, "times");
       return () => {
         faults.slowdown = 1;
       };
@@ -116,7 +123,7 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
       parameters: pickAnyMember(random, setting),
     }),
     apply: (context, planned) => {
-      const { faults } = context.member(numberOf(planned, "member")).disk;
+      const { faults } = context.member(numberParameter(planned, "member")).disk;
       const untilMs = context.world.nowMs + planned.durationMs;
       faults.stalledUntilMs = Math.max(faults.stalledUntilMs, untilMs);
       return () => {
@@ -142,7 +149,7 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     apply: (context, planned) => {
       const { hungUntilMs } = leaderOrMember(context, planned).disk.faults;
       const untilMs = context.world.nowMs + planned.durationMs;
-      const device = textOf(planned, "device");
+      const device = textParameter(planned, "device");
       if (device !== "database") hungUntilMs.log = Math.max(hungUntilMs.log, untilMs);
       if (device !== "log") hungUntilMs.database = Math.max(hungUntilMs.database, untilMs);
     },
@@ -163,8 +170,10 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
       },
     }),
     apply: (context, planned) => {
-      const members = isSet(planned, "all") ? context.members : [leaderOrMember(context, planned)];
-      for (const { disk } of members) disk.faults.slowdown = numberOf(planned, "times");
+      const members = isParameterSet(planned, "all")
+        ? context.members
+        : [leaderOrMember(context, planned)];
+      for (const { disk } of members) disk.faults.slowdown = numberParameter(planned, "times");
       return () => {
         for (const { disk } of members) disk.faults.slowdown = 1;
       };
@@ -189,10 +198,10 @@ function diskErrorFault(
       parameters: { ...pickAnyMember(random, setting), area: oneOf(random, areas) },
     }),
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
-      const area = areaOf(textOf(planned, "area"));
+      const member = context.member(numberParameter(planned, "member"));
+      const area = areaOf(textParameter(planned, "area"));
       const switched = switchOf(member.disk.faults);
-      context.disturb(member);
+      context.markDiskFailing(member);
       switched.add(area);
       return () => {
         switched.delete(area);

@@ -10,7 +10,13 @@
 import type { SimulatedMember } from "../member/simulated-member.js";
 import { randomBetween, oneOf } from "../traffic/random-choices.js";
 import { areaOf } from "./disk-error-faults.js";
-import { pickAnyMember, type Fault, numberOf, type ScheduledFault, textOf } from "./fault.js";
+import {
+  pickAnyMember,
+  type Fault,
+  numberParameter,
+  type ScheduledFault,
+  textParameter,
+} from "./fault.js";
 import type { DamageKind, FaultContext, Undo } from "./fault-context.js";
 
 const NOTHING_LOST = "nothing acknowledged is lost: a majority had synced it first";
@@ -23,8 +29,10 @@ const BEFORE_LOSS = 0.5;
 const SNAPSHOT_LOOK_MS = 5;
 
 export const DISK_LIE_FAULTS: readonly Fault[] = [
-  powerLoss("power-loss", (context, planned) => [context.member(numberOf(planned, "member"))]),
-  powerLoss("power-loss-all", ({ members }) => members),
+  powerLossFault("power-loss", (context, planned) => [
+    context.member(numberParameter(planned, "member")),
+  ]),
+  powerLossFault("power-loss-all", ({ members }) => members),
   {
     group: "disk-lies",
     name: "torn-write",
@@ -36,7 +44,7 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
       parameters: pickAnyMember(random, setting),
     }),
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
+      const member = context.member(numberParameter(planned, "member"));
       member.disk.faults.tearing = "bytes";
       const up = context.down([member], "power");
       member.disk.faults.tearing = "sectors";
@@ -44,7 +52,7 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
     },
   },
   lyingDiskFault("lying-sync", "lost synced writes (a sync that lies)", ({ disk }, planned) => {
-    const area = areaOf(textOf(planned, "area"));
+    const area = areaOf(textParameter(planned, "area"));
     disk.faults.lyingSyncs.add(area);
     return () => void disk.faults.lyingSyncs.delete(area);
   }),
@@ -76,14 +84,14 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
     }),
     // Damages the first snapshot that arrives.
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
+      const member = context.member(numberParameter(planned, "member"));
       let isDone = false;
       return context.repeat(
         () => SNAPSHOT_LOOK_MS,
         () => {
           if (isDone || member.disk.flipBit("image") === undefined) return;
           isDone = true;
-          context.damage(member);
+          context.markDataDamaged(member);
         },
       );
     },
@@ -116,18 +124,18 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
       parameters: { member: oneOf(random, damageable) },
     }),
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
+      const member = context.member(numberParameter(planned, "member"));
       const up = context.down([member], "process");
       const copy = member.disk.copy();
       up();
-      return later(context, planned, () =>
+      return scheduleFaultStart(context, planned, () =>
         context.restartWithDataLoss(member, () => member.disk.restore(copy)),
       );
     },
   },
 ];
 
-function powerLoss(
+function powerLossFault(
   name: string,
   whom: (context: FaultContext, planned: ScheduledFault) => readonly SimulatedMember[],
 ): Fault {
@@ -163,10 +171,10 @@ function lyingDiskFault(
       parameters: { member: oneOf(random, damageable), area: oneOf(random, ["log", "database"]) },
     }),
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
-      context.distrust(member);
+      const member = context.member(numberParameter(planned, "member"));
+      context.markDiskLying(member);
       const end = begin(member, planned);
-      const stop = later(context, planned, () =>
+      const stop = scheduleFaultStart(context, planned, () =>
         context.restartWithDataLoss(member, () => member.kill("power")),
       );
       return () => {
@@ -197,7 +205,7 @@ function diskDamageFault(
       parameters: { member: oneOf(random, damageable) },
     }),
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
+      const member = context.member(numberParameter(planned, "member"));
       return context.restartWithDataLoss(member, () => strike(member), options);
     },
   };
@@ -233,13 +241,17 @@ export function emptyDirectoryFault(
     }),
     apply: (context, planned) =>
       context.emptyAndRestart(
-        context.member(numberOf(planned, "member")),
-        numberOf(planned, "toldAfterMs"),
+        context.member(numberParameter(planned, "member")),
+        numberParameter(planned, "toldAfterMs"),
       ),
   };
 }
 
-function later(context: FaultContext, { durationMs }: ScheduledFault, begin: () => Undo): Undo {
+function scheduleFaultStart(
+  context: FaultContext,
+  { durationMs }: ScheduledFault,
+  begin: () => Undo,
+): Undo {
   let undo: Undo = () => {};
   const cancel = context.after(durationMs * BEFORE_LOSS, () => {
     undo = begin();

@@ -228,7 +228,7 @@ export class FaultContext {
   }
 
   /** Called when a member's disk fails or refuses a write: the member may stop itself. */
-  disturb(member: SimulatedMember): void {
+  markDiskFailing(member: SimulatedMember): void {
     if (this.standingOf(member) === "sound") this.#standings.set(member, "disturbed");
   }
 
@@ -236,14 +236,14 @@ export class FaultContext {
    * Called when a member's data was damaged. The member may then permanently refuse to start. If
    * the damage is always detectable, the member must not start with less data than before.
    */
-  damage(member: SimulatedMember, { isNoticed = false }: DamageKind = {}): void {
+  markDataDamaged(member: SimulatedMember, { isNoticed = false }: DamageKind = {}): void {
     this.#standings.set(member, "damaged");
     if (!isNoticed) this.#options.onForget(member);
   }
 
   /** Called when the member's disk confirms writes without making them durable. */
-  distrust(member: SimulatedMember): void {
-    this.disturb(member);
+  markDiskLying(member: SimulatedMember): void {
+    this.markDiskFailing(member);
     this.#liars.add(member);
   }
 
@@ -257,7 +257,7 @@ export class FaultContext {
     // form a majority.
     if (this.#replaced.size > 0) return () => {};
     const up = this.down([member], "process");
-    this.disturb(member);
+    this.markDiskFailing(member);
     this.#emptied.add(member);
     this.#options.onForget(member);
     member.disk.wipe();
@@ -290,7 +290,7 @@ export class FaultContext {
     this.#restarts++;
     const empty = (): void => {
       this.kill(member, "process");
-      this.disturb(member);
+      this.markDiskFailing(member);
       this.#emptied.add(member);
       this.#options.onForget(member);
       member.disk.wipe();
@@ -403,10 +403,10 @@ export class FaultContext {
       () => FORGET_CHECK_MS,
       () => {
         termBefore = Math.max(termBefore, member.raftStatus()?.term ?? 0);
-        if (isDone || !this.#canDoWithout(member, termBefore)) return;
+        if (isDone || !this.#isDataDispensable(member, termBefore)) return;
         isDone = true;
         member.kill("process"); // A supervisor may have started it again.
-        this.damage(member, kind);
+        this.markDataDamaged(member, kind);
         forget();
         up();
       },
@@ -418,7 +418,7 @@ export class FaultContext {
   }
 
   /** Checks F1. Members that have lost data through a fault do not count. */
-  #canDoWithout(member: SimulatedMember, termBefore: number): boolean {
+  #isDataDispensable(member: SimulatedMember, termBefore: number): boolean {
     const { leader } = this;
     const leading = leader?.raftView();
     if (!leading || leader === member || leading.term < termBefore) return false;

@@ -17,7 +17,7 @@ async function injectFaults(
 }
 
 describe("FaultInjector", () => {
-  it("heal() waits until members have their original flags again after a fault changed them", async () => {
+  it("heal() waits until the flags that a fault changed are restored on all members", async () => {
     const { cluster, injector } = await injectFaults(() => [
       {
         fault: "quota-hit",
@@ -41,7 +41,7 @@ describe("FaultInjector", () => {
     expect(ended).toBe(0);
   });
 
-  it("leaves a member unchanged if another member's damage makes the store refuse the removal", async () => {
+  it("leaves a member unchanged if the store refuses to remove it because another member is damaged", async () => {
     const { cluster, injector } = await injectFaults(({ members, leader }) => {
       // Members count as healthy only after five seconds, so the log is damaged before the leader
       // can be removed.

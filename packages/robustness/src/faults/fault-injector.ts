@@ -36,7 +36,7 @@ export class FaultInjector {
     if (unfair !== undefined) throw new Error(`Cannot inject a schedule: ${unfair}`);
     const known = schedule.map((planned) => ({ planned, fault: findCoveredFault(planned.fault) }));
     for (const { planned, fault } of known) {
-      const begin = (): void => this.#begin(planned, fault.apply(this.#context, planned));
+      const begin = (): void => this.#activateFault(planned, fault.apply(this.#context, planned));
       this.#timers.push(world.after(Math.max(0, planned.atMs - world.nowMs), begin));
     }
   }
@@ -76,7 +76,7 @@ export class FaultInjector {
     return this.#context.isAtRest;
   }
 
-  #begin(planned: ScheduledFault, undo: Undo | void): void {
+  #activateFault(planned: ScheduledFault, undo: Undo | void): void {
     const { world } = this.#context;
     const { fault, durationMs, parameters } = planned;
     this.struck[fault] = (this.struck[fault] ?? 0) + 1;

@@ -53,12 +53,12 @@ export interface CoveredFault extends FaultEntry {
   readonly damages?: true;
   /** Minimum number of members for this fault. */
   readonly membersMin?: number;
-  readonly plan: (random: Random, setting: PlanSetting) => PlannedFault;
+  readonly plan: (random: Random, setting: PlanContext) => PlannedFault;
   /** Starts the fault. Returns a function that ends it, or nothing if it ends immediately. */
   readonly apply: (context: FaultContext, planned: ScheduledFault) => Undo | void;
 }
 
-export interface PlanSetting {
+export interface PlanContext {
   /** Number of members. */
   readonly members: number;
   /** Zero-based numbers of the members that may be damaged. These members are always a minority. */
@@ -70,20 +70,20 @@ export type PlannedFault = Pick<ScheduledFault, "durationMs" | "parameters">;
 /** The parameters of a fault that may strike any member. */
 export function pickAnyMember(
   random: Random,
-  { members }: PlanSetting,
+  { members }: PlanContext,
 ): { readonly member: number } {
   return { member: randomBetween(random, [0, members - 1]) };
 }
 
 // ── Reading plans, which may come from a file ───────────────────────────────────────────────────
 
-export function numberOf({ fault, parameters }: ScheduledFault, name: string): number {
+export function numberParameter({ fault, parameters }: ScheduledFault, name: string): number {
   const value = parameters[name];
   if (typeof value === "number") return value;
   throw new Error(`Cannot apply ${fault}: ${name} is ${String(value)}, expected a number`);
 }
 
-export function textOf({ fault, parameters }: ScheduledFault, name: string): string {
+export function textParameter({ fault, parameters }: ScheduledFault, name: string): string {
   const value = parameters[name];
   if (typeof value === "string") return value;
   throw new Error(`Cannot apply ${fault}: ${name} is ${String(value)}, expected a text`);
@@ -91,11 +91,11 @@ export function textOf({ fault, parameters }: ScheduledFault, name: string): str
 
 /** The current leader if the parameter `leader` is set. Otherwise the member with the planned number. */
 export function leaderOrMember(context: FaultContext, planned: ScheduledFault): SimulatedMember {
-  const leader = isSet(planned, "leader") ? context.leader : undefined;
-  return leader ?? context.member(numberOf(planned, "member"));
+  const leader = isParameterSet(planned, "leader") ? context.leader : undefined;
+  return leader ?? context.member(numberParameter(planned, "member"));
 }
 
-export function isSet({ parameters }: ScheduledFault, name: string): boolean {
+export function isParameterSet({ parameters }: ScheduledFault, name: string): boolean {
   return parameters[name] === true;
 }
 

@@ -2,7 +2,7 @@
 import { randomBetween, oneOf } from "../traffic/random-choices.js";
 import { emptyDirectoryFault } from "./disk-lie-faults.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
-import { pickAnyMember, type Fault, numberOf, textOf } from "./fault.js";
+import { pickAnyMember, type Fault, numberParameter, textParameter } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 import { updateMember } from "./replace-member.js";
 
@@ -65,7 +65,7 @@ function replacementFault(name: string, item: string, learnsFirst: boolean): Fau
       parameters: { member: oneOf(random, damageable) },
     }),
     apply: (context, planned) =>
-      context.replaceMember(context.member(numberOf(planned, "member")), { learnsFirst }),
+      context.replaceMember(context.member(numberParameter(planned, "member")), { learnsFirst }),
   };
 }
 
@@ -88,7 +88,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
     apply: (context, planned) => {
       const { leader } = context;
       if (!leader || !context.isWhole) return undefined;
-      const what = textOf(planned, "next");
+      const what = textParameter(planned, "next");
       let end: Undo = () => {};
       const stop = context.whenRemoving(leader, () => {
         if (what !== "nothing")
@@ -113,7 +113,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
       parameters: pickAnyMember(random, setting),
     }),
     apply: (context, planned) => {
-      const member = context.member(numberOf(planned, "member"));
+      const member = context.member(numberParameter(planned, "member"));
       if (!context.isWhole) return undefined;
       const back = isolateMember(context, member, { hears: false, isKilled: false });
       context.replaceMember(member, { learnsFirst: false, leavesByItself: true });

@@ -7,8 +7,8 @@ import {
   type CoveredFault,
   type Fault,
   leaderOrMember,
-  numberOf,
-  textOf,
+  numberParameter,
+  textParameter,
 } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
@@ -18,12 +18,12 @@ const CUT_MS: readonly [number, number] = [300, 12_000];
 const SHAKY_MS: readonly [number, number] = [2_000, 12_000];
 
 export const NETWORK_FAULTS: readonly Fault[] = [
-  cut("symmetric-cut", "symmetric cut", {
+  partitionFault("symmetric-cut", "symmetric cut", {
     promise: SIDE_WITH_MAJORITY,
     pairs: (context) => {
       const order = shuffle(context.random, context.members);
       const size = randomBetween(context.random, [1, order.length - 1]);
-      return bothWays(order.slice(0, size), order.slice(size));
+      return bidirectionalPairs(order.slice(0, size), order.slice(size));
     },
   }),
   {
@@ -43,14 +43,14 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     }),
     apply: (context, planned) => {
       const member = leaderOrMember(context, planned);
-      const away = textOf(planned, "direction") === "from";
+      const away = textParameter(planned, "direction") === "from";
       return cutPairs(
         context,
         context.membersExcept(member).map((other) => (away ? [member, other] : [other, member])),
       );
     },
   },
-  cut("partial-one-way-cut", "asymmetric (one-way)", {
+  partitionFault("partial-one-way-cut", "asymmetric (one-way)", {
     membersMin: 3,
     promise: "some followers miss the leader, or it misses them: it goes on, or they elect another",
     pairs: (context) => {
@@ -63,16 +63,16 @@ export const NETWORK_FAULTS: readonly Fault[] = [
         );
     },
   }),
-  cut("bridge", "partial/bridge", {
+  partitionFault("bridge", "partial/bridge", {
     membersMin: 3,
     promise: "the one that hears both sides does not make them elect each other away for ever",
     pairs: (context) => {
       const [, ...others] = shuffle(context.random, context.members);
       const half = Math.ceil(others.length / 2);
-      return bothWays(others.slice(0, half), others.slice(half));
+      return bidirectionalPairs(others.slice(0, half), others.slice(half));
     },
   }),
-  cut("majorities-ring", "majorities ring", {
+  partitionFault("majorities-ring", "majorities ring", {
     membersMin: 5,
     promise: "each hears a majority, no two the same one: at most one leader a term all the same",
     pairs: (context) => {
@@ -99,13 +99,13 @@ export const NETWORK_FAULTS: readonly Fault[] = [
       let mend: Undo = () => {};
       let isCut = false;
       const stop = context.repeat(
-        () => numberOf(planned, "everyMs"),
+        () => numberParameter(planned, "everyMs"),
         () => {
           mend();
           isCut = !isCut;
           const member = oneOf(context.random, context.members);
           mend = isCut
-            ? cutPairs(context, bothWays([member], context.membersExcept(member)))
+            ? cutPairs(context, bidirectionalPairs([member], context.membersExcept(member)))
             : () => {};
         },
       );
@@ -115,11 +115,11 @@ export const NETWORK_FAULTS: readonly Fault[] = [
       };
     },
   },
-  cut("isolate-leader", "isolate leader", {
+  partitionFault("isolate-leader", "isolate leader", {
     promise: `${SIDE_WITH_MAJORITY}; who led steps down, since it hears no majority (thesis §6.2)`,
     pairs: (context) => {
       const leader = context.leader ?? context.member(0);
-      return bothWays([leader], context.membersExcept(leader));
+      return bidirectionalPairs([leader], context.membersExcept(leader));
     },
   }),
   {
@@ -134,7 +134,8 @@ export const NETWORK_FAULTS: readonly Fault[] = [
       durationMs: randomBetween(random, [5_000, 12_000]),
       parameters: { operations: randomBetween(random, [20, 100]) },
     }),
-    apply: (context, planned) => leaderReturns(context, numberOf(planned, "operations")),
+    apply: (context, planned) =>
+      staleLeaderScenario(context, numberParameter(planned, "operations")),
   },
   linkFault("drop", "drop", (random) => ({ dropShare: randomBetween(random, [5, 50]) / 100 })),
   linkFault("duplicate", "duplicate", (random) => ({
@@ -164,9 +165,9 @@ const RETURN_STEP_MS = 10;
  * Disconnects a leader, which keeps accepting many writes. Kills the next leader once it has
  * committed an entry of its own. The old leader then returns with a longer log.
  */
-function leaderReturns(context: FaultContext, operations: number): Undo {
+function staleLeaderScenario(context: FaultContext, operations: number): Undo {
   const old = context.leader ?? context.member(0);
-  const mend = cutPairs(context, bothWays([old], context.membersExcept(old)));
+  const mend = cutPairs(context, bidirectionalPairs([old], context.membersExcept(old)));
   context.clients?.writesAt(old.name, { operations, everyMs: RETURN_STEP_MS });
   let up: Undo | undefined;
   const stop = context.repeat(
@@ -188,7 +189,7 @@ function leaderReturns(context: FaultContext, operations: number): Undo {
 
 type Pair = readonly [from: SimulatedMember, to: SimulatedMember];
 
-function bothWays(
+function bidirectionalPairs(
   some: readonly SimulatedMember[],
   others: readonly SimulatedMember[],
 ): readonly Pair[] {
@@ -207,7 +208,7 @@ function cutPairs({ network }: FaultContext, pairs: readonly Pair[]): Undo {
   };
 }
 
-function cut(
+function partitionFault(
   name: string,
   item: string,
   {
@@ -255,7 +256,7 @@ function linkFault(
     apply: (context, planned) => {
       const { member, link } = planned.parameters;
       const some = typeof member === "number" ? [context.member(member)] : context.members;
-      const links = some.flatMap((from) => bothWays([from], context.membersExcept(from)));
+      const links = some.flatMap((from) => bidirectionalPairs([from], context.membersExcept(from)));
       for (const [from, to] of links) {
         // The value comes from `state` above, or from a person who edited the schedule. Either way,
         // it is a link state.
@@ -289,8 +290,8 @@ function clientFault(name: string, item: string, { resets }: { readonly resets: 
     }),
     apply: (context, planned) => {
       const { network, clients } = context;
-      const { name: member } = context.member(numberOf(planned, "member"));
-      const share = numberOf(planned, "share");
+      const { name: member } = context.member(numberParameter(planned, "member"));
+      const share = numberParameter(planned, "share");
       const struck = (clients?.clientNames ?? []).filter(() => randomChance(context.random, share));
       for (const client of struck) {
         network.cut(client, member);

@@ -11,7 +11,7 @@ function plan(seed: number, members = 3, faults?: readonly string[]): ScheduledF
 }
 
 describe("planSchedule()", () => {
-  it("is the same for the same seed, and differs for another", () => {
+  it("returns the same schedule for the same seed, and a different schedule for another seed", () => {
     expect(plan(1)).toEqual(plan(1));
     expect(plan(1)).not.toEqual(plan(2));
   });
@@ -28,7 +28,7 @@ describe("planSchedule()", () => {
     }
   });
 
-  it("places most faults during or just before busy periods, and some elsewhere", () => {
+  it("places most faults during or just before busy periods, and the rest at other times", () => {
     const busy = [
       { fromMs: 0, toMs: 10_000 },
       { fromMs: 100_000, toMs: 110_000 },
@@ -41,7 +41,7 @@ describe("planSchedule()", () => {
     expect(near).toBeLessThan(times.length);
   });
 
-  it("damages at most one minority of members (F3), and is fair for every cluster size", () => {
+  it("never damages more than a minority of the members (F3), for any cluster size", () => {
     for (const members of [1, 3, 5]) {
       for (let seed = 0; seed < 60; seed++) {
         expect(describeUnfairness(plan(seed, members), { members })).toBeUndefined();

@@ -14,14 +14,14 @@
 import type { Random } from "@sagong/base";
 import type { BusyTime } from "../traffic/busy-periods.js";
 import {
-  arrivalMs,
+  randomPauseMs,
   randomBetween,
   randomChance,
   oneOf,
   shuffle,
 } from "../traffic/random-choices.js";
 import { chooseFaults } from "./all-faults.js";
-import type { CoveredFault, PlanSetting, ScheduledFault } from "./fault.js";
+import type { CoveredFault, PlanContext, ScheduledFault } from "./fault.js";
 import { chooseDamageable } from "./minority-limit.js";
 
 export interface ScheduleOptions {
@@ -60,7 +60,7 @@ export function planSchedule(random: Random, options: ScheduleOptions): Schedule
   const schedule: ScheduledFault[] = [];
   let behindMs = 0;
   while (kinds.length > 0 && schedule.length < FAULTS_MAX) {
-    behindMs += Math.round(arrivalMs(random, meanMs));
+    behindMs += Math.round(randomPauseMs(random, meanMs));
     const busyAtMs = timeAt(windows, behindMs);
     if (busyAtMs === undefined) break;
     const atMs = randomChance(random, ANY_TIME_SHARE)
@@ -103,7 +103,7 @@ function timeAt(windows: readonly BusyTime[], behindMs: number): number | undefi
 
 function filterPossibleFaults(
   faults: readonly CoveredFault[],
-  { members, damageable: some }: PlanSetting,
+  { members, damageable: some }: PlanContext,
 ): CoveredFault[] {
   return faults.filter(
     ({ membersMin = 1, damages }) => members >= membersMin && (!damages || some.length > 0),

@@ -1,6 +1,12 @@
 /** Processes that die, pause, or get little CPU time. */
 import { randomBetween, randomChance, oneOf, shuffle } from "../traffic/random-choices.js";
-import { pickAnyMember, type Fault, isSet, leaderOrMember, numberOf } from "./fault.js";
+import {
+  pickAnyMember,
+  type Fault,
+  isParameterSet,
+  leaderOrMember,
+  numberParameter,
+} from "./fault.js";
 import type { FaultContext } from "./fault-context.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
 
@@ -13,12 +19,12 @@ const SHORT_PAUSE_MS: readonly [number, number] = [50, 900];
 const LONG_PAUSE_MS: readonly [number, number] = [1_500, 9_000];
 
 export const PROCESS_FAULTS: readonly Fault[] = [
-  kill("kill-leader", ["kill -9 leader"], (context) => [context.leader ?? context.member(0)]),
-  kill("kill-follower", ["kill -9 follower"], (context) => [context.follower]),
-  kill("kill-majority", ["kill -9 majority"], (context) =>
+  killFault("kill-leader", ["kill -9 leader"], (context) => [context.leader ?? context.member(0)]),
+  killFault("kill-follower", ["kill -9 follower"], (context) => [context.follower]),
+  killFault("kill-majority", ["kill -9 majority"], (context) =>
     shuffle(context.random, context.members).slice(0, Math.floor(context.members.length / 2) + 1),
   ),
-  kill("kill-all", ["kill -9 all"], ({ members }) => members),
+  killFault("kill-all", ["kill -9 all"], ({ members }) => members),
   {
     group: "process",
     name: "restart-storm",
@@ -31,7 +37,7 @@ export const PROCESS_FAULTS: readonly Fault[] = [
     }),
     apply: (context, planned) =>
       context.repeat(
-        () => numberOf(planned, "everyMs"),
+        () => numberParameter(planned, "everyMs"),
         () => {
           const member = oneOf(context.random, context.members);
           context.kill(member, "process");
@@ -39,8 +45,8 @@ export const PROCESS_FAULTS: readonly Fault[] = [
         },
       ),
   },
-  pause("pause-short", "SIGSTOP pause under election timeout", SHORT_PAUSE_MS),
-  pause("pause-long", "SIGSTOP pause over election timeout", LONG_PAUSE_MS),
+  pauseFault("pause-short", "SIGSTOP pause under election timeout", SHORT_PAUSE_MS),
+  pauseFault("pause-long", "SIGSTOP pause over election timeout", LONG_PAUSE_MS),
   {
     group: "process",
     name: "cpu-throttle",
@@ -55,7 +61,10 @@ export const PROCESS_FAULTS: readonly Fault[] = [
     apply: (context, planned) =>
       context.repeat(
         () => 100,
-        () => context.member(numberOf(planned, "member")).pause(numberOf(planned, "stoppedMs")),
+        () =>
+          context
+            .member(numberParameter(planned, "member"))
+            .pause(numberParameter(planned, "stoppedMs")),
       ),
   },
   {
@@ -74,9 +83,9 @@ export const PROCESS_FAULTS: readonly Fault[] = [
     }),
     apply: (context, planned) =>
       context.repeat(
-        () => numberOf(planned, "everyMs"),
+        () => numberParameter(planned, "everyMs"),
         () => {
-          const leader = isSet(planned, "leader") ? context.leader : undefined;
+          const leader = isParameterSet(planned, "leader") ? context.leader : undefined;
           const member = leader ?? oneOf(context.random, context.members);
           member.pause(randomBetween(context.random, [100, 1_500]));
         },
@@ -109,7 +118,7 @@ export const PROCESS_FAULTS: readonly Fault[] = [
   },
 ];
 
-function kill(
+function killFault(
   name: string,
   items: readonly string[],
   whom: (context: FaultContext) => readonly SimulatedMember[],
@@ -125,7 +134,7 @@ function kill(
   };
 }
 
-function pause(name: string, item: string, lengths: readonly [number, number]): Fault {
+function pauseFault(name: string, item: string, lengths: readonly [number, number]): Fault {
   return {
     group: "process",
     name,

@@ -8,7 +8,7 @@ import type { Channel } from "@sagong/rpc";
 import type { SimulatedMember } from "../member/simulated-member.js";
 import type { World } from "../world/world.js";
 
-export interface Replacement {
+export interface ReplaceMemberOptions {
   readonly member: SimulatedMember;
   readonly others: readonly SimulatedMember[];
   readonly world: World;
@@ -39,29 +39,29 @@ const PAUSE_MS = 500;
  * second case, the old member may not have been removed, and `onRemoved` is not called. Never
  * rejects.
  */
-export async function replaceMember(replacement: Replacement): Promise<void> {
+export async function replaceMember(replacement: ReplaceMemberOptions): Promise<void> {
   const { member, learnsFirst } = replacement;
   const { memberAdd, memberPromote, memberRemove } = ClusterService.methods;
   const { nodeId: formerId } = member;
   const peerUrls = [peerUrlOf(member)];
-  const isRemoved = await until(replacement, async (channel) => {
-    const known = await lookUp(channel, peerUrls, { linearizable: true });
+  const isRemoved = await retryOnOtherMembers(replacement, async (channel) => {
+    const known = await findMemberByUrls(channel, peerUrls, { linearizable: true });
     if (known) await channel.unary(memberRemove, { id: known.id }, OPTIONS);
     return !known;
   });
   if (!isRemoved) return;
   await replacement.onRemoved();
-  await until(replacement, async (channel) => {
+  await retryOnOtherMembers(replacement, async (channel) => {
     // In a group of two, a majority needs the new member, which is not running yet. Linearizable
     // reads are therefore impossible.
-    const known = await lookUp(channel, peerUrls, { linearizable: false });
+    const known = await findMemberByUrls(channel, peerUrls, { linearizable: false });
     if (known) return known.id !== formerId;
     await channel.unary(memberAdd, { peerUrls, isLearner: learnsFirst }, OPTIONS);
     return false;
   });
   replacement.onAdded();
-  await until(replacement, async (channel) => {
-    const known = await lookUp(channel, peerUrls, { linearizable: true });
+  await retryOnOtherMembers(replacement, async (channel) => {
+    const known = await findMemberByUrls(channel, peerUrls, { linearizable: true });
     if (known?.isLearner) await channel.unary(memberPromote, { id: known.id }, OPTIONS);
     return known?.isLearner === false;
   });
@@ -88,7 +88,7 @@ function peerUrlOf({ name }: SimulatedMember): string {
 }
 
 /** Finds the member at these URLs. */
-async function lookUp(
+async function findMemberByUrls(
   channel: Channel,
   peerUrls: readonly string[],
   request: { readonly linearizable: boolean },
@@ -99,8 +99,8 @@ async function lookUp(
 }
 
 /** Calls `step` on the other members, one after the other, until it succeeds. Returns whether it did. */
-async function until(
-  { others, world, isHopeless }: Replacement,
+async function retryOnOtherMembers(
+  { others, world, isHopeless }: ReplaceMemberOptions,
   step: (channel: Channel) => Promise<boolean>,
 ): Promise<boolean> {
   for (let i = 0; !isHopeless(); i++) {

@@ -3,7 +3,7 @@
  * while the leader is away.
  */
 import { randomBetween, randomChance } from "../traffic/random-choices.js";
-import { type Fault, numberOf } from "./fault.js";
+import { type Fault, numberParameter } from "./fault.js";
 
 /** Longer than the shortest lease (2 s with etcd's default election timeout). */
 const LEASE_MS: readonly [number, number] = [2_500, 10_000];
@@ -31,7 +31,7 @@ export const SERVICE_FAULTS: readonly Fault[] = [
       parameters: { count: randomChance(random, 0.02) ? 10_000 : randomBetween(random, [50, 500]) },
     }),
     apply: ({ clients }, planned) =>
-      clients?.manyWatchers(numberOf(planned, "count"), planned.durationMs),
+      clients?.manyWatchers(numberParameter(planned, "count"), planned.durationMs),
   },
   {
     group: "service",
@@ -96,6 +96,6 @@ export const SERVICE_FAULTS: readonly Fault[] = [
       durationMs: 0,
       parameters: { operations: randomBetween(random, [300, 2_000]) },
     }),
-    apply: ({ clients }, planned) => clients?.burst(numberOf(planned, "operations")),
+    apply: ({ clients }, planned) => clients?.burst(numberParameter(planned, "operations")),
   },
 ];

@@ -18,7 +18,7 @@ describe("shrinkSchedule()", () => {
     expect(shrunk.isMinimal).toBe(true);
   });
 
-  it("finds three faults that fail only together, and keeps their order", async () => {
+  it("finds three faults that cause the failure only in combination, and keeps their order", async () => {
     const guilty = ["fault-3", "fault-20", "fault-38"];
     const stillFails = (schedule: Schedule): Promise<boolean> =>
       Promise.resolve(guilty.every((name) => names(schedule).includes(name)));
@@ -27,7 +27,7 @@ describe("shrinkSchedule()", () => {
     expect(shrunk.schedule.map(({ durationMs }) => durationMs)).toEqual([125, 125, 125]);
   });
 
-  it("returns no faults if the run fails without any", async () => {
+  it("returns an empty schedule if the run also fails without faults", async () => {
     const shrunk = await shrinkSchedule(SCHEDULE, () => Promise.resolve(true), { attemptsMax: 9 });
     expect(shrunk).toMatchObject({ schedule: [], attempts: 1, isMinimal: true });
   });

@@ -53,7 +53,7 @@ async function removeFaults(
   let parts = 2;
   while (present.length > 1) {
     const size = Math.ceil(present.length / parts);
-    const smaller = await firstFailing(present, size, fails);
+    const smaller = await findFailingSubset(present, size, fails);
     if (smaller) {
       present = smaller;
       parts = Math.max(2, parts - 1);
@@ -67,7 +67,7 @@ async function removeFaults(
  * Returns the first subset that fails. Each subset is either a single part or everything except one
  * part.
  */
-async function firstFailing(
+async function findFailingSubset(
   present: Schedule,
   size: number,
   fails: (schedule: Schedule) => Promise<boolean>,

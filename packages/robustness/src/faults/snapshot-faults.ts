@@ -5,7 +5,7 @@
  */
 import type { SimulatedMember } from "../member/simulated-member.js";
 import { randomBetween } from "../traffic/random-choices.js";
-import { type Fault, numberOf } from "./fault.js";
+import { type Fault, numberParameter } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
 /**
@@ -113,7 +113,7 @@ function interruptedSnapshotFault(
       let end: Undo = () => {};
       const cancel = context.after(planned.durationMs * AWAY_SHARE, () => {
         back();
-        end = interrupt(context, member, numberOf(planned, "afterMs"));
+        end = interrupt(context, member, numberParameter(planned, "afterMs"));
       });
       return () => {
         cancel();

@@ -1,7 +1,7 @@
 /** Crashes during the store's background work, and requests that overload it. */
 import type { Loss, SimulatedMember } from "../member/simulated-member.js";
 import { randomBetween, oneOf, shuffle } from "../traffic/random-choices.js";
-import { type Fault, numberOf, type ScheduledFault, textOf } from "./fault.js";
+import { type Fault, numberParameter, type ScheduledFault, textParameter } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 import { restartWithFlags } from "./version-faults.js";
 
@@ -9,8 +9,8 @@ const AS_IF_NOT_BEGUN =
   "the work is done whole, goes on, or has not begun: revisions never go back";
 
 export const STORAGE_WORK_FAULTS: readonly Fault[] = [
-  crashDuring("crash-in-compaction", (context) => context.clients?.compactNow()),
-  crashDuring("crash-in-batch", (context) => context.clients?.burst(100)),
+  crashDuringWorkFault("crash-in-compaction", (context) => context.clients?.compactNow()),
+  crashDuringWorkFault("crash-in-batch", (context) => context.clients?.burst(100)),
   {
     group: "storage-work",
     name: "quota-hit",
@@ -23,7 +23,7 @@ export const STORAGE_WORK_FAULTS: readonly Fault[] = [
     }),
     apply: (context, planned) =>
       restartWithFlags(context, context.members, () => ({
-        quotaBackendBytes: numberOf(planned, "quotaBytes"),
+        quotaBackendBytes: numberParameter(planned, "quotaBytes"),
       })),
   },
   {
@@ -37,7 +37,7 @@ export const STORAGE_WORK_FAULTS: readonly Fault[] = [
   },
 ];
 
-function crashDuring(name: string, work: (context: FaultContext) => void): Fault {
+function crashDuringWorkFault(name: string, work: (context: FaultContext) => void): Fault {
   return {
     group: "storage-work",
     name,
@@ -60,13 +60,13 @@ function crashDuring(name: string, work: (context: FaultContext) => void): Fault
 }
 
 function crashAfter(context: FaultContext, planned: ScheduledFault): Undo {
-  const loss: Loss = textOf(planned, "loss") === "power" ? "power" : "process";
-  const isAll = textOf(planned, "members") === "all";
+  const loss: Loss = textParameter(planned, "loss") === "power" ? "power" : "process";
+  const isAll = textParameter(planned, "members") === "all";
   const struck: readonly SimulatedMember[] = isAll
     ? context.members
     : shuffle(context.random, context.members).slice(0, 1);
   let up: Undo = () => {};
-  const cancel = context.after(numberOf(planned, "afterMs"), () => {
+  const cancel = context.after(numberParameter(planned, "afterMs"), () => {
     up = context.down(struck, loss);
   });
   return () => {

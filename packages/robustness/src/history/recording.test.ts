@@ -100,9 +100,9 @@ describe("HistoryRecorder", () => {
     ]);
   });
 
-  it("call() appears in the history while it is in progress, and ends once", () => {
+  it("recordCall() appears in the history while it is in progress, and ends once", () => {
     const recording = recorder();
-    const operation = recording.call(ASKING, { kind: "range", key: "a" });
+    const operation = recording.recordCall(ASKING, { kind: "range", key: "a" });
     expect(recording.history.operations[0]).toMatchObject({
       outcome: { kind: "unknown" },
       returnedAt: undefined,
@@ -113,7 +113,7 @@ describe("HistoryRecorder", () => {
   });
 
   it("rethrows an error that does not come from the store", () => {
-    const operation = recorder().call(ASKING, { kind: "range", key: "a" });
+    const operation = recorder().recordCall(ASKING, { kind: "range", key: "a" });
     expect(() => operation.recordFailure(new TypeError("ours"))).toThrow("ours");
   });
 
@@ -170,13 +170,13 @@ describe("HistoryRecorder", () => {
     const recording = recorder();
     const lease = recording.lease({ client: "c", id: 7n, ttlMs: 1_000 });
     lease.recordGrant({ ttlMs: 2_000 });
-    const answered = lease.renew();
-    lease.renew();
+    const answered = lease.recordRenewal();
+    lease.recordRenewal();
     answered({ ttlMs: 2_000 });
     lease.recordAttachedKey("a");
     const revoked = lease.revoke();
     revoked();
-    lease.lookUp()({ exists: false });
+    lease.recordLookup()({ exists: false });
     expect(recording.history.leases).toEqual([
       {
         id: "7",
@@ -199,7 +199,7 @@ describe("HistoryRecorder", () => {
 describe("outcomeOf()", () => {
   const of = (code: StatusCode, text: string): string => outcomeOf(new RpcError(code, text)).kind;
 
-  it("is a refusal only if the store rules out an effect or the connection was refused", () => {
+  it("returns a refusal only if the store's error rules out an effect or the connection was refused", () => {
     expect(of(StatusCode.notFound, "etcdserver: requested lease not found")).toBe("refused");
     expect(of(StatusCode.resourceExhausted, "etcdserver: too many requests")).toBe("refused");
     expect(of(StatusCode.unavailable, "connect ECONNREFUSED 127.0.0.1:2379")).toBe("refused");

@@ -59,7 +59,7 @@ export class HistoryRecorder {
   }
 
   /** Must be called when the request is sent. */
-  call(asking: CallOrigin, request: KvRequest): PendingOperation {
+  recordCall(asking: CallOrigin, request: KvRequest): PendingOperation {
     const operation = new PendingOperation(() => this.#now(), asking, request);
     this.#operations.push(operation);
     return operation;
@@ -75,7 +75,7 @@ export class HistoryRecorder {
     options?: CallOptions,
   ): Promise<Outcome> {
     const { client, member, channel } = asking;
-    const operation = this.call({ client, member }, request);
+    const operation = this.recordCall({ client, member }, request);
     try {
       return operation.recordAnswer(await callStore(channel, request, options));
     } catch (error) {
@@ -324,7 +324,7 @@ export class RecordedLease {
    * Must be called when a renewal is sent. Call the returned function with the answer; 0 means that
    * the lease is gone.
    */
-  renew(): (answer: { readonly ttlMs: number }) => void {
+  recordRenewal(): (answer: { readonly ttlMs: number }) => void {
     const place = this.#renewals.length;
     const calledMs = this.#nowMs();
     this.#renewals.push({ calledMs, answeredMs: undefined, ttlMs: undefined });
@@ -334,7 +334,7 @@ export class RecordedLease {
   }
 
   /** Must be called when a lease lookup is sent. Call the returned function with the answer. */
-  lookUp(): (answer: Pick<LeaseLookup, "exists" | "ttlMs">) => void {
+  recordLookup(): (answer: Pick<LeaseLookup, "exists" | "ttlMs">) => void {
     const calledMs = this.#nowMs();
     return (answer) => void this.#lookups.push({ ...answer, calledMs, answeredMs: this.#nowMs() });
   }

@@ -108,7 +108,7 @@ describe("Cluster", () => {
     expect(await read(cluster, first, "a")).toBe("kept");
   });
 
-  it("lets a paused and replaced leader resume without serving stale reads", async () => {
+  it("serves no stale reads when a paused leader resumes after it was replaced", async () => {
     const cluster = await startCluster(4);
     const { world } = cluster;
     const first = await waitForLeader(cluster);

@@ -13,16 +13,16 @@ import type { AppliedDigest } from "./simulated-member.js";
  * the members' attributes. Undefined while a snapshot replaces the state, because nothing can be
  * read.
  */
-export function digestState(state: OpenState): AppliedDigest | undefined {
+export function digestFullState(state: OpenState): AppliedDigest | undefined {
   const { store, membership, machine } = state;
   if (machine.replacement) return undefined;
   const digest = new Digest();
   const steps = store.hash(0);
   let step = steps.next();
   while (!step.done) step = steps.next();
-  digest.word(step.value.hash);
+  digest.addUint32(step.value.hash);
   digest.number(store.index.size);
-  for (const part of Object.values(digestServed(state))) digest.text(part);
+  for (const part of Object.values(digestServedState(state))) digest.text(part);
   for (const { id, name, clientUrls } of membership.list()) {
     digest.text(`${id} ${name} ${clientUrls.join(" ")}`);
   }
@@ -39,12 +39,12 @@ export function servedStateOf({ state, raft }: RunningMember): ServedState | und
     // after a restart have the same index.
     index: lastEntryWithData(raft.inspect().log, state.machine.appliedIndex),
     rebuilds: state.store.loads,
-    digests: () => digestServed(state),
+    digests: () => digestServedState(state),
   };
 }
 
 /** Reads nothing from the disk, so it also works during disk faults. */
-function digestServed(state: OpenState): Record<string, string> {
+function digestServedState(state: OpenState): Record<string, string> {
   return { keys: digestKeys(state), leases: digestLeases(state), users: digestUsers(state) };
 }
 
@@ -61,7 +61,7 @@ function digestKeys({ store }: OpenState): string {
   store.index.forEach(all, (key, history) => {
     if (history.isDeleted) return;
     digest.text(key);
-    digest.word(store.index.get(key) === history ? 1 : 0);
+    digest.addUint32(store.index.get(key) === history ? 1 : 0);
     digest.number(history.created);
     digest.number(history.version);
     digest.number(history.modified);

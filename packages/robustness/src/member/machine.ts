@@ -3,14 +3,14 @@
  * the network), and the process that may run on it.
  */
 import { errorText, type Random, randomBelow, type Timer } from "@sagong/base";
-import { identify } from "@sagong/kv/parts";
+import { deriveIdentity } from "@sagong/kv/parts";
 import type { IdleFollowerLimits, LogStorage, RaftStatus, RaftView } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
 import type { ServedState } from "../check/rebuilt-states.js";
 import type { SimulatedDisk } from "../disk/simulated-disk.js";
 import type { Network } from "../network/network.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
-import { digestState, servedStateOf } from "./digest-state.js";
+import { digestFullState, servedStateOf } from "./digest-state.js";
 import { MemberClock } from "./member-clock.js";
 import { memberConfig } from "./member-config.js";
 import { MemberProcess } from "./member-process.js";
@@ -44,7 +44,7 @@ const UPTIME_MS_MAX = 86_400_000;
  * client uses them. Otherwise this feature would hardly be tested: simulated leaders are not busy
  * enough, and almost all members have clients.
  */
-function idleFollowersOf(chance: Random): IdleFollowerLimits | undefined {
+function randomIdleFollowerLimits(chance: Random): IdleFollowerLimits | undefined {
   if (randomBelow(chance, 2) === 0) return undefined;
   const heldMs = 5 + randomBelow(chance, 45);
   return {
@@ -88,7 +88,7 @@ export class Machine implements SimulatedMember {
     this.disk = options.disk;
     const uptimeMs = (world.chance(`uptime ${name}`).nextUint32() / 2 ** 32) * UPTIME_MS_MAX;
     this.clock = new MemberClock(world, Math.floor(uptimeMs));
-    this.nodeId = identify(memberConfig(name, names, flags)).memberId;
+    this.nodeId = deriveIdentity(memberConfig(name, names, flags)).memberId;
   }
 
   get isRunning(): boolean {
@@ -140,7 +140,7 @@ export class Machine implements SimulatedMember {
       randomSeed: world.chance(`member ${name}`).nextUint32(),
       segmentBytes: SEGMENT_BYTES,
       heldBytesMax: randomBelow(world.chance(`held by ${name}`), HELD_BYTES_MAX),
-      idleFollowers: idleFollowersOf(world.chance(`sparing of ${name}`)),
+      idleFollowers: randomIdleFollowerLimits(world.chance(`sparing of ${name}`)),
       aroundLog: this.#options.aroundLog,
       onLogLine: () => this.#pauseIfLogBlocked(process),
     });
@@ -184,7 +184,7 @@ export class Machine implements SimulatedMember {
         process.close().then(
           () => {
             timer.cancel();
-            this.#endInOrder(process);
+            this.#endGracefully(process);
             resolve();
           },
           (error: unknown) => {
@@ -262,7 +262,7 @@ export class Machine implements SimulatedMember {
 
   appliedDigest(): AppliedDigest | undefined {
     const state = this.#process?.composed?.state;
-    return state && digestState(state);
+    return state && digestFullState(state);
   }
 
   /** Undefined if the member is not running, has failed, or has no intact state. */
@@ -297,7 +297,7 @@ export class Machine implements SimulatedMember {
     this.#notifyEnded(`refuses to start: ${errorText(error)}`);
   }
 
-  #endInOrder(process: MemberProcess): void {
+  #endGracefully(process: MemberProcess): void {
     if (this.#process !== process) return;
     this.#end({ hasPower: true });
     this.disk.unmount();
@@ -314,7 +314,7 @@ export class Machine implements SimulatedMember {
     this.#started = undefined;
     this.#refuseStart?.(why); // Has no effect if the member already serves.
     this.#refuseStart = undefined;
-    this.#options.network.leave(this.name, power);
+    this.#options.network.detachProcess(this.name, power);
   }
 
   #notifyEnded(text: string): void {

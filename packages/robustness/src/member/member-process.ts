@@ -72,7 +72,7 @@ export class MemberProcess {
         [`${level}: ${message}`, ...Object.entries(fields).map(([key, v]) => `${key}=${v}`)].join(
           " ",
         );
-      world.trace.note({ kind: "process", who: name, text });
+      world.trace.addWithoutDigest({ kind: "process", who: name, text });
       options.onLogLine();
     });
   }

@@ -15,7 +15,7 @@ interface Removal {
 }
 
 /** Removes the leader. At that moment, no other member knows that the removal is committed. */
-async function leaderIsRemoved(members: number): Promise<Removal> {
+async function removeLeader(members: number): Promise<Removal> {
   const world = new SimulatedWorld(1);
   const cluster = new Cluster({ world, members });
   await world.settle(cluster.start(), LIMIT_MS);
@@ -46,8 +46,8 @@ async function expectOneLeft({ cluster, leader, other }: Removal): Promise<void>
 }
 
 describe("a leader that is removed", () => {
-  it("stays until the other member can continue alone, even after both have crashed", async () => {
-    const removal = await leaderIsRemoved(2);
+  it("keeps running until the remaining member can continue alone, even after both members crash", async () => {
+    const removal = await removeLeader(2);
     const { leader, other, cluster } = removal;
     const { world, network } = cluster;
     network.cut(leader.name, other.name);
@@ -63,7 +63,7 @@ describe("a leader that is removed", () => {
   });
 
   it("transfers leadership at once, so that clients do not wait for an election", async () => {
-    const { cluster, leader } = await leaderIsRemoved(3);
+    const { cluster, leader } = await removeLeader(3);
     const { world } = cluster;
     const isOver = (): boolean => cluster.leader !== undefined && cluster.leader !== leader;
     expect(await world.runUntilTrue(isOver, world.nowMs + 100)).toBe(true);

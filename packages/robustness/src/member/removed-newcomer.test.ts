@@ -23,7 +23,7 @@ function followersOf({ members, leader }: Cluster): readonly [Machine, Machine] 
 }
 
 /** Restarts the member without its data folder, configured to fetch its data from its peers. */
-async function comesBackEmpty({ world }: Cluster, member: Machine): Promise<void> {
+async function restartWithoutData({ world }: Cluster, member: Machine): Promise<void> {
   member.kill("process");
   member.disk.wipe();
   member.initialClusterState = "existing";
@@ -39,16 +39,16 @@ async function removeMember({ world, leader, network }: Cluster, member: Machine
   network.heal();
 }
 
-async function expectLeft({ world }: Cluster, member: Machine): Promise<void> {
+async function expectMemberStopped({ world }: Cluster, member: Machine): Promise<void> {
   await world.runUntilTrue(() => !member.isRunning, world.nowMs + LIMIT_MS);
   expect(String(member.failure)).toContain("was removed from the cluster for good");
 }
 
-it("a member without data stops when it is removed before its leader has reached it", async () => {
+it("a member without data stops if it is removed before the leader has contacted it", async () => {
   const cluster = await startCluster(3);
   const { world, network, members } = cluster;
   const [member] = followersOf(cluster);
-  await comesBackEmpty(cluster, member);
+  await restartWithoutData(cluster, member);
   const takesPart = (): boolean => (member.raftStatus()?.term ?? 0) > 0;
   expect(await world.runUntilTrue(takesPart, world.nowMs + LIMIT_MS)).toBe(true);
   expect(member.raftStatus()).toMatchObject({ lastIndex: 0, leaderId: undefined });
@@ -58,7 +58,7 @@ it("a member without data stops when it is removed before its leader has reached
     network.cut(member.name, name);
   }
   await removeMember(cluster, member);
-  await expectLeft(cluster, member);
+  await expectMemberStopped(cluster, member);
 });
 
 it("a member without data stops when it is removed while it waits for another member", async () => {
@@ -66,9 +66,9 @@ it("a member without data stops when it is removed while it waits for another me
   const { world } = cluster;
   const [member, away] = followersOf(cluster);
   away.kill("process");
-  await comesBackEmpty(cluster, member);
+  await restartWithoutData(cluster, member);
   await world.runUntil(world.nowMs + 6_000);
   expect(member.raftStatus()).toMatchObject({ term: 0 });
   await removeMember(cluster, member);
-  await expectLeft(cluster, member);
+  await expectMemberStopped(cluster, member);
 });

@@ -45,17 +45,20 @@ describe("a cluster whose disks all need up to two election timeouts for a write
 });
 
 describe("a leader whose disk hangs", () => {
-  it.each(["log", "database"] as const)("resigns once for its %s, and rejoins", async (device) => {
-    const { world, cluster, call, leader, others } = await start(3);
-    const { term } = assertDefined(leader.raftStatus(), "it runs");
-    const untilMs = world.nowMs + HANG_MS;
-    leader.disk.faults.hungUntilMs[device] = untilMs;
-    for (const other of others) await call(other, PUT);
-    await world.runUntil(untilMs - 1);
-    expect(others).toContain(cluster.leader);
-    await call(leader, PUT);
-    expect(leader.raftStatus()).toMatchObject({ role: "follower", term: term + 1 });
-  });
+  it.each(["log", "database"] as const)(
+    "resigns once when the disk of its %s hangs, and rejoins later",
+    async (device) => {
+      const { world, cluster, call, leader, others } = await start(3);
+      const { term } = assertDefined(leader.raftStatus(), "it runs");
+      const untilMs = world.nowMs + HANG_MS;
+      leader.disk.faults.hungUntilMs[device] = untilMs;
+      for (const other of others) await call(other, PUT);
+      await world.runUntil(untilMs - 1);
+      expect(others).toContain(cluster.leader);
+      await call(leader, PUT);
+      expect(leader.raftStatus()).toMatchObject({ role: "follower", term: term + 1 });
+    },
+  );
 
   it("ends a linearizable read with a timeout", async () => {
     const { world, call, leader, others } = await start(3);

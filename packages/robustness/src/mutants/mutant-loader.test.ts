@@ -10,7 +10,7 @@ const QUORUM = new URL("../../../raft/dist/core/quorum.js", import.meta.url).hre
  * Runs a separate process. Returns the commit index computed from three members' answers, and the
  * mutant's marker.
  */
-async function inProcess(mutant: string | undefined): Promise<unknown> {
+async function runMutantInSubprocess(mutant: string | undefined): Promise<unknown> {
   const script = `
     import { register } from "node:module";
     const mutant = ${JSON.stringify(mutant) ?? "undefined"};
@@ -26,15 +26,15 @@ async function inProcess(mutant: string | undefined): Promise<unknown> {
 
 describe("mutant-loader", () => {
   it("mutates the code of a process that requests it, and leaves a marker", async () => {
-    const mutated = await inProcess("ack-before-quorum");
+    const mutated = await runMutantInSubprocess("ack-before-quorum");
 
     expect(mutated).toEqual({ index: 5, mark: "ack-before-quorum" });
   });
 
   it("leaves other processes and other files unchanged", async () => {
     const [unchanged, other] = await Promise.all([
-      inProcess(undefined),
-      inProcess("renewal-forgotten"),
+      runMutantInSubprocess(undefined),
+      runMutantInSubprocess("renewal-forgotten"),
     ]);
 
     expect(unchanged).toEqual({ index: 3, mark: null });

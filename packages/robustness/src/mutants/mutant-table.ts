@@ -15,7 +15,7 @@ export function renderMutantTable(hunted: readonly TestedMutant[]): string {
   const rows = hunted.map(({ mutant, verdict, tookMs }) => [
     mutant.name,
     mutant.class,
-    ...describe(verdict, mutant),
+    ...verdictColumns(verdict, mutant),
     (tookMs / 1000).toFixed(1),
   ]);
   const table = [HEAD, ...rows];
@@ -42,7 +42,7 @@ export function renderMutantTable(hunted: readonly TestedMutant[]): string {
 }
 
 /** The columns `caught by` and `seed`. */
-function describe(verdict: Verdict, mutant: Mutant): readonly [string, string] {
+function verdictColumns(verdict: Verdict, mutant: Mutant): readonly [string, string] {
   switch (verdict.kind) {
     case "caught": {
       const { guarantee, seed } = verdict;

@@ -10,7 +10,7 @@ const violation = { guarantee: "linearizable", text: "a read saw what was overwr
  * A fake runner. `found` says which seeds catch the mutant. `control` returns the violations of the
  * unchanged code.
  */
-function runner(
+function fakeRunner(
   found: (seed: number) => boolean,
   control: (seed: number) => SeedRun["violations"] = () => [],
 ) {
@@ -31,7 +31,7 @@ function runner(
 
 describe("testMutant()", () => {
   it("reports the guarantee and seed that caught a mutant, and checks the original code", async () => {
-    const { run, requests } = runner((seed) => seed === 3);
+    const { run, requests } = fakeRunner((seed) => seed === 3);
 
     const verdict = await testMutant(mutant, run, limits);
 
@@ -45,13 +45,13 @@ describe("testMutant()", () => {
   it("ignores a violation that the original code also has, and keeps searching", async () => {
     const never = await testMutant(
       mutant,
-      runner(
+      fakeRunner(
         () => true,
         () => [violation],
       ).run,
       limits,
     );
-    const inSeed4 = runner(
+    const inSeed4 = fakeRunner(
       (seed) => seed % 2 === 0,
       (seed) => (seed === 2 ? [violation] : []),
     );
@@ -62,7 +62,7 @@ describe("testMutant()", () => {
   });
 
   it("distinguishes an undetected mutant from one that changes nothing", async () => {
-    const { run } = runner(() => false);
+    const { run } = fakeRunner(() => false);
 
     const seen = await testMutant(mutant, run, limits);
     const idle = await testMutant(mutant, run, { ...limits, seeds: 1 });

@@ -93,7 +93,7 @@ export async function testMutant(mutant: Mutant, run: Run, limits: SearchLimits)
       const runs = await ask(mutant.name, seeds);
       const caught = runs.find(({ violations }) => violations.length > 0);
       clean.push(...runs.filter((one) => one !== caught));
-      if (!caught) return unsound ?? (await survived(clean, ask));
+      if (!caught) return unsound ?? (await judgeSurvivor(clean, ask));
       const [control] = await ask(undefined, [caught.seed]);
       if (!control)
         return { kind: "failed", error: "the unchanged code was not run: no time left" };
@@ -119,7 +119,7 @@ function verdictOf({ seed, violations, members }: SeedRun, control: SeedRun): Ve
  * Decides whether a surviving mutant had any effect. If not, its code was not reached, and its
  * hints must be improved.
  */
-async function survived(
+async function judgeSurvivor(
   runs: readonly SeedRun[],
   ask: (who: string | undefined, seeds: readonly number[]) => Promise<readonly SeedRun[]>,
 ): Promise<Verdict> {

@@ -22,7 +22,7 @@ export interface ConnectionResource {
 }
 
 /** Callbacks for a message on a link that may lose or duplicate messages. */
-export interface LooseMessage {
+export interface LossyMessageCallbacks {
   readonly lost: () => void;
   /**
    * Whether a duplicate of the message is harmless. Only called when the link duplicates the
@@ -72,16 +72,16 @@ export class Connection {
    * Sends a message in order. `deliver` runs in the server's process, and receives that process as
    * its argument.
    */
-  toServer(bytes: number, deliver: (host: Host) => void): void {
+  sendToServer(bytes: number, deliver: (host: Host) => void): void {
     if (this.#isClosedAtClient) return;
     this.#transmit(this.there, bytes, () => this.#arriveAtServer(deliver));
   }
 
   /** Sends a message in order. `deliver` runs in the client's process. */
-  toClient(bytes: number, deliver: () => void): void {
+  sendToClient(bytes: number, deliver: () => void): void {
     if (this.#isClosedAtServer) return;
     this.#transmit(this.back, bytes, () => {
-      if (!this.#isClosedAtClient) this.#enterClient(deliver);
+      if (!this.#isClosedAtClient) this.#runOnClient(deliver);
     });
   }
 
@@ -91,14 +91,18 @@ export class Connection {
   }
 
   /** Sends a message that the link may lose, duplicate or reorder, if `isLossyToServer` is true. */
-  looselyToServer(bytes: number, deliver: (host: Host) => void, loose: LooseMessage): void {
+  sendLossyToServer(
+    bytes: number,
+    deliver: (host: Host) => void,
+    loose: LossyMessageCallbacks,
+  ): void {
     const { there } = this;
-    const fate = there.fateOfMessage(bytes);
+    const fate = there.deliveryDelays(bytes);
     if (fate.length === 0) return loose.lost();
     const copies = fate.length > 1 && !loose.isRepeatable() ? fate.slice(0, 1) : fate;
     for (const { delayMs, isOrdered } of copies) {
       const arrive = (): void => this.#arriveAtServer(deliver);
-      if (isOrdered) this.#inOrder(there, delayMs, arrive);
+      if (isOrdered) this.#scheduleInOrder(there, delayMs, arrive);
       else this.#world.after(delayMs, arrive);
     }
   }
@@ -106,36 +110,36 @@ export class Connection {
   /** Closes the connection from the client's side. The server is told, if the link allows it. */
   closeAtClient(reason: string): void {
     if (this.#isClosedAtClient) return;
-    this.toServer(0, () => this.#breakAtServer(reason));
+    this.sendToServer(0, () => this.#breakAtServer(reason));
     this.#breakAtClient(reason);
   }
 
   /** Closes the connection from the server's side, in order: earlier messages still arrive. */
   closeAtServer(reason: string): void {
     if (this.#isClosedAtServer) return;
-    this.toClient(0, () => this.#breakAtClient(reason));
+    this.sendToClient(0, () => this.#breakAtClient(reason));
     this.#breakAtServer(reason);
   }
 
   /** Called when the client's process has died. Its kernel tells the server, unless the machine has no power. */
-  clientDied({ isTold }: { readonly isTold: boolean }): void {
-    if (isTold) this.toServer(0, () => this.#breakAtServer("the client is gone"));
+  onClientDied({ isTold }: { readonly isTold: boolean }): void {
+    if (isTold) this.sendToServer(0, () => this.#breakAtServer("the client is gone"));
     this.#isClosedAtClient = true;
     this.client.outgoing.delete(this);
     this.clientCalls.clear();
   }
 
   /** Called when the server has died. Without a reset the client only notices the silence. */
-  serverDied({ isTold }: { readonly isTold: boolean }): void {
-    if (isTold) this.toClient(0, () => this.#breakAtClient("the connection was reset"));
-    else this.#world.after(SILENCE_MS, () => this.#giveUp());
+  onServerDied({ isTold }: { readonly isTold: boolean }): void {
+    if (isTold) this.sendToClient(0, () => this.#breakAtClient("the connection was reset"));
+    else this.#world.after(SILENCE_MS, () => this.#closeOnTimeout());
     this.#isClosedAtServer = true;
     this.serverCalls.clear();
   }
 
   /** Breaks the connection. Both sides notice it at once. */
   break(reason: string): void {
-    this.#enterClient(() => this.#breakAtClient(reason));
+    this.#runOnClient(() => this.#breakAtClient(reason));
     const host = this.#host;
     if (host) host.gate.enter(() => this.#breakAtServer(reason));
     else this.#isClosedAtServer = true;
@@ -145,29 +149,29 @@ export class Connection {
    * Called when a link of the connection is blocked. If it is still blocked after `SILENCE_MS`, the
    * client gives up.
    */
-  watchSilence(): void {
+  startSilenceTimer(): void {
     if (this.#isWatched || this.#isClosedAtClient) return;
     this.#isWatched = true;
     this.#world.after(SILENCE_MS, () => {
       this.#isWatched = false;
-      if (this.there.isBlocked || this.back.isBlocked) this.#giveUp();
+      if (this.there.isBlocked || this.back.isBlocked) this.#closeOnTimeout();
     });
   }
 
-  #giveUp(): void {
-    this.#enterClient(() => this.closeAtClient("nothing has come for long"));
+  #closeOnTimeout(): void {
+    this.#runOnClient(() => this.closeAtClient("nothing has come for long"));
   }
 
   #transmit(link: Link, bytes: number, arrive: () => void): void {
     if (link.isBlocked) {
       link.hold(() => this.#transmit(link, bytes, arrive));
-      this.watchSilence();
+      this.startSilenceTimer();
       return;
     }
-    this.#inOrder(link, link.delayMs(bytes), arrive);
+    this.#scheduleInOrder(link, link.delayMs(bytes), arrive);
   }
 
-  #inOrder(link: Link, delayMs: number, arrive: () => void): void {
+  #scheduleInOrder(link: Link, delayMs: number, arrive: () => void): void {
     const { nowMs } = this.#world;
     const isThere = link === this.there;
     const atMs = Math.max(nowMs + delayMs, isThere ? this.#lastThereMs : this.#lastBackMs);
@@ -183,8 +187,8 @@ export class Connection {
     if (!host || host.isGone || this.#isClosedAtServer) return this.#refuse();
     // This inlines `enter` to avoid a closure. There are very many messages, and hardly any of them
     // waits.
-    if (host.gate.admits()) this.#deliverAtServer(host, deliver);
-    else host.gate.wait(() => this.#deliverAtServer(host, deliver));
+    if (host.gate.tryEnter()) this.#deliverAtServer(host, deliver);
+    else host.gate.runWhenOpen(() => this.#deliverAtServer(host, deliver));
   }
 
   #deliverAtServer(host: Host, deliver: (host: Host) => void): void {
@@ -204,10 +208,10 @@ export class Connection {
    */
   #refuse(): void {
     const reason = this.#host ? "the connection was reset" : "the connection was refused";
-    this.#transmit(this.back, 0, () => this.#enterClient(() => this.#breakAtClient(reason)));
+    this.#transmit(this.back, 0, () => this.#runOnClient(() => this.#breakAtClient(reason)));
   }
 
-  #enterClient(deliver: () => void): void {
+  #runOnClient(deliver: () => void): void {
     if (this.#clientHost) this.#clientHost.gate.enter(deliver);
     else deliver();
   }

@@ -82,7 +82,7 @@ export class Link {
   }
 
   /** Returns one delay per copy of a message on a lossy link. Empty if the message is lost. */
-  fateOfMessage(
+  deliveryDelays(
     bytes: number,
   ): readonly { readonly delayMs: number; readonly isOrdered: boolean }[] {
     const { dropShare, duplicateShare, reorderShare, delayMs } = this.state;

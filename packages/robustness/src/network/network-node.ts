@@ -71,7 +71,7 @@ export class Host {
   }
 
   /** Called when the process has ended. */
-  leave(): void {
+  onProcessEnded(): void {
     this.#isGone = true;
     this.#ports.clear();
   }

@@ -78,7 +78,7 @@ describe("Network", () => {
     expect(ground.puts).toBe(1);
   });
 
-  it("executes a call whose response is lost, without the client knowing", async () => {
+  it("executes a call even if its response is lost and the client never learns the result", async () => {
     const ground = new NetworkFixture();
     ground.network.cut("server", "c");
     const call = ground.put(2_000);
@@ -98,13 +98,13 @@ describe("Network", () => {
     await expect(call).rejects.toThrow("nothing has come for long");
   });
 
-  it("refuses a connection without a listener, and stays silent for a powered-off machine", async () => {
+  it("refuses a connection if nothing listens, and does not respond for a powered-off machine", async () => {
     const ground = new NetworkFixture();
-    ground.network.leave("server", { hasPower: true });
+    ground.network.detachProcess("server", { hasPower: true });
     const refused = ground.put();
     await ground.run(100);
     await expect(refused).rejects.toThrow("refused");
-    ground.network.leave("server", { hasPower: false });
+    ground.network.detachProcess("server", { hasPower: false });
     const waits = ground.put(1_000);
     await ground.run(2_000);
     await expect(waits).rejects.toThrow("Deadline exceeded");
@@ -114,7 +114,7 @@ describe("Network", () => {
     const ground = new NetworkFixture();
     const over = ground.watch();
     await ground.run(10);
-    ground.network.leave("server", { hasPower: false });
+    ground.network.detachProcess("server", { hasPower: false });
     ground.network.enter("server", new ProcessGate(ground.world));
     await ground.run(14_000);
     let isOver = false;
@@ -159,7 +159,7 @@ describe("Network", () => {
     expect(stream?.waitingCount).toBe(0);
   });
 
-  it("delivers late and in order to a paused process, and nothing to a dead one", async () => {
+  it("delivers messages to a paused process later and in order, and never to a dead process", async () => {
     const ground = new NetworkFixture();
     ground.gate.shut();
     const call = ground.put();

@@ -13,12 +13,12 @@ import type { SimulatedWorld } from "../world/simulated-world.js";
 import { Connection } from "./connection.js";
 import { GOOD_LINK, Link } from "./link.js";
 import { Host, type NetworkNode, type Port } from "./network-node.js";
-import { type CarrierTap, SimulatedChannel } from "./simulated-channel.js";
+import { type MessageInterceptor, SimulatedChannel } from "./simulated-channel.js";
 import type { LinkState, SimulatedNetwork } from "./simulated-network.js";
 
 const ALL = "*";
 
-export class Network implements SimulatedNetwork, CarrierTap {
+export class Network implements SimulatedNetwork, MessageInterceptor {
   readonly #world: SimulatedWorld;
   readonly #nodes = new Map<string, NetworkNode>();
   readonly #links = new Map<string, Link>();
@@ -55,7 +55,7 @@ export class Network implements SimulatedNetwork, CarrierTap {
   }
 
   /** Whether the link is slow or lossy. */
-  isPoor(from: string, to: string): boolean {
+  isSlowOrLossy(from: string, to: string): boolean {
     return this.#links.get(pairOf(from, to))?.isPoor ?? false;
   }
 
@@ -87,15 +87,15 @@ export class Network implements SimulatedNetwork, CarrierTap {
   }
 
   /** Called when the process has died. If the machine has no power, the other sides are not told. */
-  leave(name: string, { hasPower }: { readonly hasPower: boolean }): void {
+  detachProcess(name: string, { hasPower }: { readonly hasPower: boolean }): void {
     const node = this.#node(name);
     const { host } = node;
     node.host = undefined;
     node.isOff = !hasPower;
     if (host) {
-      host.leave();
-      for (const connection of host.connections) connection.serverDied({ isTold: hasPower });
-      for (const connection of node.outgoing) connection.clientDied({ isTold: hasPower });
+      host.onProcessEnded();
+      for (const connection of host.connections) connection.onServerDied({ isTold: hasPower });
+      for (const connection of node.outgoing) connection.onClientDied({ isTold: hasPower });
     }
     this.#updateBlockedLinks();
   }
@@ -152,12 +152,12 @@ export class Network implements SimulatedNetwork, CarrierTap {
     if (!trace.isKeeping || method !== PeerService.methods.exchange) return undefined;
     const texts = decodeMessages(bytes).map((message) => describeMessage(message));
     if (texts.length === 0) return undefined; // The greeting of the stream.
-    const pair = trace.nextPair();
+    const pair = trace.nextPairId();
     // The trace event contains the names of the nodes anyway.
     const text = texts.map((line) => line.slice(line.indexOf(" ") + 1)).join("; ");
     const event = { kind: "message", who: client.name, to: server.name, text, pair } as const;
-    trace.note({ ...event, phase: "begin" });
-    return (isLost) => trace.note({ ...event, phase: isLost ? "lost" : "end" });
+    trace.addWithoutDigest({ ...event, phase: "begin" });
+    return (isLost) => trace.addWithoutDigest({ ...event, phase: isLost ? "lost" : "end" });
   }
 
   #node(name: string): NetworkNode {
@@ -182,7 +182,7 @@ export class Network implements SimulatedNetwork, CarrierTap {
   #updateBlockedLinks(): void {
     for (const link of this.#links.values()) this.#updateBlockedLink(link);
     for (const { connection } of this.#open()) {
-      if (connection.there.isBlocked || connection.back.isBlocked) connection.watchSilence();
+      if (connection.there.isBlocked || connection.back.isBlocked) connection.startSilenceTimer();
     }
   }
 

@@ -69,7 +69,7 @@ class CallOnServer implements ServerCall, ConnectionResource {
   breakWith(error: RpcError): void {
     if (this.isOver) return;
     this.#error = error;
-    this.done();
+    this.markDone();
     this.#controller?.abort(error);
     this.onBroken?.(error);
   }
@@ -77,7 +77,7 @@ class CallOnServer implements ServerCall, ConnectionResource {
   /** Set by the kind of call. */
   onBroken: ((error: RpcError) => void) | undefined;
 
-  done(): void {
+  markDone(): void {
     this.#connection?.serverCalls.delete(this);
     this.#connection = undefined;
   }
@@ -94,12 +94,12 @@ export function serveUnary(
   const call = new CallOnServer(connection, request.metadata, request.bytes);
   const resolved = (response: unknown): void => {
     if (call.isOver) return;
-    call.done();
+    call.markDone();
     reply.answer(encodeMessage(method.response, response));
   };
   const rejected = (error: unknown): void => {
     if (call.isOver) return;
-    call.done();
+    call.markDone();
     reply.refuse(toRpcError(error));
   };
   try {
@@ -126,23 +126,23 @@ export function serveStream(
   const { up, down } = lanes;
   const end = (ending: { readonly error: unknown } | "ended"): void => {
     if (call.isOver) return;
-    call.done();
+    call.markDone();
     up.close({ error: CALL_ENDED });
     down.finish(ending === "ended" ? ending : { error: toRpcError(ending.error) });
   };
   call.onBroken = (error) => up.close({ error });
-  void begin(method, handler, up, call).then(
+  void invokeHandler(method, handler, up, call).then(
     (responses) => {
       if (responses instanceof Outbox)
-        attach(responses, { call, down, end, type: method.response });
-      else void pull(responses, { call, down, end, type: method.response });
+        attachOutbox(responses, { call, down, end, type: method.response });
+      else void forwardResponses(responses, { call, down, end, type: method.response });
     },
     (error: unknown) => end({ error }),
   );
   return call;
 }
 
-async function begin(
+async function invokeHandler(
   { kind, request }: ServedMethod["method"],
   handler: unknown,
   up: HalfStream,
@@ -165,7 +165,7 @@ interface ResponsePath {
   readonly type: MessageType<unknown>;
 }
 
-function attach(outbox: Outbox<unknown>, { call, down, end, type }: ResponsePath): void {
+function attachOutbox(outbox: Outbox<unknown>, { call, down, end, type }: ResponsePath): void {
   if (call.isOver) return outbox.close(new RpcError(StatusCode.cancelled, "the call is over"));
   const { onBroken } = call;
   call.onBroken = (error) => {
@@ -183,7 +183,10 @@ function attach(outbox: Outbox<unknown>, { call, down, end, type }: ResponsePath
   });
 }
 
-async function pull(responses: Responses, { call, down, end, type }: ResponsePath): Promise<void> {
+async function forwardResponses(
+  responses: Responses,
+  { call, down, end, type }: ResponsePath,
+): Promise<void> {
   const iterator = responses[Symbol.asyncIterator]();
   const { onBroken } = call;
   const room: { wake?: () => void } = {};

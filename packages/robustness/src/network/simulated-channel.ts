@@ -27,14 +27,14 @@ export interface SimulatedChannelOptions {
   readonly clock: Clock;
   /** Returns the current connection, or opens a new one. */
   readonly connect: () => Connection;
-  readonly carrier: CarrierTap;
+  readonly carrier: MessageInterceptor;
 }
 
 /**
  * Inspects messages, and decides how a faulty link may treat the messages that clients stream to a
  * server.
  */
-export interface CarrierTap {
+export interface MessageInterceptor {
   /** Whether the link may lose, duplicate or reorder the messages of this method. */
   isLoose(method: AnyMethod): boolean;
   /** Whether a duplicate of this message is harmless. */
@@ -87,7 +87,7 @@ class ClientCall implements ConnectionResource {
   }
 
   /** Ends the call. Returns false if it was already over. */
-  done(): boolean {
+  markDone(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
     this.connection.clientCalls.delete(this);
@@ -97,13 +97,13 @@ class ClientCall implements ConnectionResource {
   }
 
   breakWith(error: RpcError): void {
-    if (this.done()) this.#fail(error);
+    if (this.markDone()) this.#fail(error);
   }
 
   /** Cancels the call from the client's side. The server is told. */
   cancel(error: RpcError): void {
-    if (!this.done()) return;
-    this.connection.toServer(0, () => this.server?.breakWith(error));
+    if (!this.markDone()) return;
+    this.connection.sendToServer(0, () => this.server?.breakWith(error));
     this.#fail(error);
   }
 
@@ -132,16 +132,16 @@ export class SimulatedChannel implements Channel {
       if (call.isOver) return;
       const told = this.#options.carrier.onClientMessage(method, connection, bytes);
       const refuse = (error: RpcError): void =>
-        connection.toClient(0, () => {
-          if (call.done()) reject(error);
+        connection.sendToClient(0, () => {
+          if (call.markDone()) reject(error);
         });
       const answer = (response: Uint8Array): void => {
         this.#options.carrier.onServerMessage(response);
-        connection.toClient(response.length, () => {
-          if (call.done()) resolve(method.response.decode(response));
+        connection.sendToClient(response.length, () => {
+          if (call.markDone()) resolve(method.response.decode(response));
         });
       };
-      connection.toServer(bytes.length, (host) => {
+      connection.sendToServer(bytes.length, (host) => {
         told?.(false);
         const served = this.#findMethodOrRefuse(host, method, refuse);
         const metadata = options.metadata ?? {};
@@ -240,17 +240,18 @@ export class SimulatedChannel implements Channel {
     readonly responses: AsyncIterable<Response>;
   } {
     const connection = this.#ensureConnection();
-    const down = new HalfStream(this.#downCarrier(connection));
+    const down = new HalfStream(this.#responseCarrier(connection));
     const over: { wake?: () => void } = {};
     const call = new ClientCall(connection, this.#options, options, (error) => {
       down.close({ error });
       over.wake?.();
     });
-    const up = new HalfStream(this.#upCarrier(method, call));
+    const up = new HalfStream(this.#requestCarrier(method, call));
     over.wake = () => up.onRoom?.();
     if (!call.isOver) {
-      const refuse = (error: RpcError): void => connection.toClient(0, () => call.breakWith(error));
-      connection.toServer(0, (host) => {
+      const refuse = (error: RpcError): void =>
+        connection.sendToClient(0, () => call.breakWith(error));
+      connection.sendToServer(0, (host) => {
         const served = this.#findMethodOrRefuse(host, method, refuse);
         if (!served) return;
         call.server = serveStream(connection, served, { up, down }, options.metadata ?? {});
@@ -259,7 +260,7 @@ export class SimulatedChannel implements Channel {
     return { up, call, responses: responsesOf(method, call, down) };
   }
 
-  #upCarrier(method: AnyMethod, call: ClientCall): HalfStreamCarrier {
+  #requestCarrier(method: AnyMethod, call: ClientCall): HalfStreamCarrier {
     const { connection } = call;
     const { carrier } = this.#options;
     const isLoose = carrier.isLoose(method);
@@ -274,9 +275,9 @@ export class SimulatedChannel implements Channel {
         };
         // The first message of a stream identifies the sender, and must not be lost.
         if (!isLoose || isFirst || !connection.isLossyToServer) {
-          connection.toServer(bytes.length, arrive);
+          connection.sendToServer(bytes.length, arrive);
         } else {
-          connection.looselyToServer(bytes.length, arrive, {
+          connection.sendLossyToServer(bytes.length, arrive, {
             lost: () => {
               told?.(true);
               reader.lost();
@@ -287,20 +288,20 @@ export class SimulatedChannel implements Channel {
         isFirst = false;
       },
       forwardEnd: (deliver) => {
-        if (!call.isOver) connection.toServer(0, deliver);
+        if (!call.isOver) connection.sendToServer(0, deliver);
       },
-      back: (deliver) => connection.toClient(0, deliver),
+      back: (deliver) => connection.sendToClient(0, deliver),
     };
   }
 
-  #downCarrier(connection: Connection): HalfStreamCarrier {
+  #responseCarrier(connection: Connection): HalfStreamCarrier {
     return {
       forward: (bytes, reader) => {
         this.#options.carrier.onServerMessage(bytes);
-        connection.toClient(bytes.length, () => reader.arrive(bytes));
+        connection.sendToClient(bytes.length, () => reader.arrive(bytes));
       },
-      forwardEnd: (deliver) => connection.toClient(0, deliver),
-      back: (deliver) => connection.toServer(0, deliver),
+      forwardEnd: (deliver) => connection.sendToClient(0, deliver),
+      back: (deliver) => connection.sendToServer(0, deliver),
     };
   }
 }
@@ -312,9 +313,9 @@ async function* responsesOf<Response>(
 ): AsyncGenerator<Response> {
   try {
     yield* down.messages<Response>(response);
-    call.done();
+    call.markDone();
   } catch (error) {
-    call.done();
+    call.markDone();
     throw error instanceof RpcError ? error : new RpcError(StatusCode.internal, errorText(error));
   } finally {
     if (!call.isOver)

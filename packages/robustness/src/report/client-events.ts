@@ -6,7 +6,7 @@ import type { TraceEvent } from "../trace/trace.js";
  * Adds client calls to a run's events. Each call is placed at the time of its answer, or at its
  * start if it got no answer.
  */
-export function withClients(
+export function addClientEvents(
   events: readonly TraceEvent[],
   history: History | undefined,
 ): readonly TraceEvent[] {

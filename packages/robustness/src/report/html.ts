@@ -13,7 +13,7 @@ import { timelineOf } from "./timeline.js";
 
 export function renderHtml(run: RecordedRun): string {
   const script = bundle();
-  const style = asset("timeline.css");
+  const style = readAsset("timeline.css");
   const policy = `default-src 'none'; script-src '${hashOf(script)}'; style-src '${hashOf(style)}'; base-uri 'none'; form-action 'none'`;
   return [
     "<!doctype html>",
@@ -68,7 +68,7 @@ const MODULES = [
 /** Combines the modules into one script with its own scope, because a single file has no modules to import. */
 function bundle(): string {
   const bodies = MODULES.map((name) =>
-    asset(`${name}.js`)
+    readAsset(`${name}.js`)
       .replaceAll(/^import [^;]* from "\.\/[a-z-]+\.js";\n/gm, "")
       .replaceAll(/^export (?=const|let|function)/gm, ""),
   );
@@ -76,6 +76,6 @@ function bundle(): string {
 }
 
 /** Reads a part of the page from its source folder. Also works from `dist`. */
-function asset(name: string): string {
+function readAsset(name: string): string {
   return readFileSync(new URL(`../../src/report/page/${name}`, import.meta.url), "utf8");
 }

@@ -21,14 +21,14 @@ export class MemberStates {
   add({ kind, who, phase, role, term }: TraceEvent): boolean {
     if (who === undefined) return false;
     const before = this.of(who);
-    const after = next(before, { kind, phase, role, term });
+    const after = nextState(before, { kind, phase, role, term });
     if (after === before) return false;
     this.#states.set(who, after);
     return true;
   }
 }
 
-function next(
+function nextState(
   before: MemberState,
   { kind, phase, role, term }: { [K in "kind" | "phase" | "role" | "term"]: TraceEvent[K] },
 ): MemberState {

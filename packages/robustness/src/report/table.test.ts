@@ -106,7 +106,7 @@ describe("renderTable()", () => {
     `);
   });
 
-  it("keeps the rows that lead to the violation, and counts the others", () => {
+  it("keeps the rows that lead to the violation, and counts the omitted rows", () => {
     const events: TraceEvent[] = Array.from({ length: 1_000 }, (_, atMs) =>
       atMs === 700
         ? { atMs, kind: "violation", text: "here" }
@@ -124,7 +124,7 @@ describe("renderTable()", () => {
     expect(rows).toHaveLength(8 + 5);
   });
 
-  it("adds rows from the other side if the violation is near the start or the end", () => {
+  it("still shows the maximum number of rows if the violation is near the start or the end", () => {
     const events: TraceEvent[] = Array.from({ length: 50 }, (_, atMs) => ({
       atMs,
       kind: atMs === 1 ? "violation" : "client",
@@ -136,7 +136,7 @@ describe("renderTable()", () => {
     expect(tail.at(-2)).toContain("event 49");
   });
 
-  it("derives a lane's state from events whose rows are omitted", () => {
+  it("shows a lane's state even if the rows of the events that caused it are omitted", () => {
     const events: TraceEvent[] = [
       { atMs: 0, kind: "raft", who: "m2", role: "leader", term: 7, text: "leader, term 7" },
       { atMs: 1, kind: "client", text: "put" },

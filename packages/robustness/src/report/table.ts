@@ -10,7 +10,7 @@
 import type { History, Violation } from "../history/history.js";
 import type { TraceEvent, TraceKind, TraceRole } from "../trace/trace.js";
 import { cleanText, fitText, textWidth } from "./clean-text.js";
-import { withClients } from "./client-events.js";
+import { addClientEvents } from "./client-events.js";
 import { type MemberState, MemberStates } from "./member-states.js";
 
 export interface TableOptions {
@@ -59,7 +59,10 @@ const LEGEND =
 /** Returns lines that end with a newline. */
 export function renderTable(events: readonly TraceEvent[], options: TableOptions): string {
   const { members, violations = [], isColored = false } = options;
-  const { rows, before, within, after } = chooseRows(withClients(events, options.history), options);
+  const { rows, before, within, after } = chooseRows(
+    addClientEvents(events, options.history),
+    options,
+  );
   const digits = digitsOf(rows);
   const heads = ["time", ...members.map(cleanText)];
   const cells = rows.map(({ event, states }) => [
@@ -83,11 +86,11 @@ export function renderTable(events: readonly TraceEvent[], options: TableOptions
   const lines = rows.map(({ event }, i) => {
     const start = `${lanes(cells[i] ?? [])}  ${fitText(event.kind, KIND_COLUMNS)}`;
     const text = fitText(textOf(event), textColumns).trimEnd();
-    return paint(`${start}${text}`.trimEnd(), isColored ? COLORS[event.kind] : undefined);
+    return colorize(`${start}${text}`.trimEnd(), isColored ? COLORS[event.kind] : undefined);
   });
   return [
     ...violations.map((violation) =>
-      paint(violationLine(violation), isColored ? COLORS.violation : undefined),
+      colorize(violationLine(violation), isColored ? COLORS.violation : undefined),
     ),
     head.trimEnd(),
     ...describeOmitted(before, "earlier"),
@@ -138,9 +141,9 @@ function chooseRows(
   };
   for (const [i, event] of events.entries()) {
     states.add(event);
-    if (i < from) count(counts.before, event.kind);
-    else if (i > to) count(counts.after, event.kind);
-    else if (!kinds.includes(event.kind)) count(counts.within, event.kind);
+    if (i < from) incrementCount(counts.before, event.kind);
+    else if (i > to) incrementCount(counts.after, event.kind);
+    else if (!kinds.includes(event.kind)) incrementCount(counts.within, event.kind);
     else rows.push({ event, states: members.map((member) => states.of(member)) });
   }
   return { rows, ...counts };
@@ -158,7 +161,7 @@ function anchorOf(
   return later === -1 ? shown.length - 1 : later - 1;
 }
 
-function count(counts: Counts, kind: TraceKind): void {
+function incrementCount(counts: Counts, kind: TraceKind): void {
   counts.set(kind, (counts.get(kind) ?? 0) + 1);
 }
 
@@ -225,6 +228,6 @@ const COLORS: Readonly<Record<TraceKind, string | undefined>> = {
   violation: "1;31",
 };
 
-function paint(line: string, color: string | undefined): string {
+function colorize(line: string, color: string | undefined): string {
   return color === undefined ? line : `${ESCAPE}${color}m${line}${ESCAPE}0m`;
 }

@@ -10,7 +10,7 @@ const spanText = (run: Parameters<typeof timelineOf>[0], lane: number): string[]
     .map(({ fromMs, toMs, label }) => `${fromMs}-${toMs} ${label}`);
 
 describe("timelineOf()", () => {
-  it("gives faults, members and clients their lanes", () => {
+  it("creates a lane for the faults, for each member and for each client", () => {
     expect(timelineOf(exampleRun()).lanes.map(({ name, kind }) => `${kind} ${name}`)).toEqual([
       "faults faults",
       "member m1",
@@ -70,7 +70,7 @@ describe("timelineOf()", () => {
     expect(lanes[0]?.rows).toBe(2);
   });
 
-  it("connects the send and receipt of messages, and marks lost ones", () => {
+  it("links each sent message to its receipt, and marks lost messages", () => {
     const { arrows } = timelineOf(exampleRun());
     const at = (ms: number): string[] =>
       arrows

@@ -9,7 +9,7 @@ import { describeOperation, describeRequest } from "../check/describe-operation.
 import type { History, Operation, Violation } from "../history/history.js";
 import type { TraceEvent, TraceKind } from "../trace/trace.js";
 import { cleanText } from "./clean-text.js";
-import { withClients } from "./client-events.js";
+import { addClientEvents } from "./client-events.js";
 import { type MemberState, MemberStates } from "./member-states.js";
 import type { RecordedRun } from "./recorded-run.js";
 
@@ -73,18 +73,14 @@ export function timelineOf(run: RecordedRun): Timeline {
     events.find(({ kind }) => kind === "violation")?.atMs ??
     violations.find(({ atMs }) => atMs !== undefined)?.atMs ??
     durationMs;
-  const calls = run.history === undefined ? tracedCalls(events) : historyCalls(run.history);
+  const calls = run.history === undefined ? tracedCallSpans(events) : historyCallSpans(run.history);
   const clients = [...new Set(calls.map(({ who }) => who))].toSorted();
   const names = ["", ...members, ...clients];
   const laneOf = new Map(names.map((name, i) => [name, i]));
-  const drafts = [
-    ...faultDrafts(events),
-    ...memberDrafts(events, { members, durationMs }),
-    ...calls,
-  ];
+  const drafts = [...faultSpans(events), ...memberSpans(events, { members, durationMs }), ...calls];
   const { spans, rows } = assignRows(drafts, { laneOf, durationMs });
   const arrows = arrowsOf(events, laneOf);
-  const others = withClients(events, run.history)
+  const others = addClientEvents(events, run.history)
     .filter(({ kind }) => kind !== "message")
     .map((event) => ({ ...event, text: cleanText(event.text) }));
   const keptArrows = selectNearest(arrows, {
@@ -124,8 +120,8 @@ type Draft = Omit<Span, "lane" | "row" | "toMs"> & {
   readonly toMs: number | undefined;
 };
 
-function faultDrafts(events: readonly TraceEvent[]): Draft[] {
-  return pairs(events, "fault").map(({ begin, end }) => ({
+function faultSpans(events: readonly TraceEvent[]): Draft[] {
+  return pairEvents(events, "fault").map(({ begin, end }) => ({
     who: "",
     fromMs: begin.atMs,
     toMs: end?.atMs,
@@ -136,7 +132,7 @@ function faultDrafts(events: readonly TraceEvent[]): Draft[] {
   }));
 }
 
-function memberDrafts(
+function memberSpans(
   events: readonly TraceEvent[],
   { members, durationMs }: { readonly members: readonly string[]; readonly durationMs: number },
 ): Draft[] {
@@ -145,7 +141,7 @@ function memberDrafts(
   const drafts: Draft[] = [];
   const close = (who: string, toMs: number): void => {
     const fromMs = since.get(who);
-    if (fromMs !== undefined) drafts.push(memberDraft(states.of(who), { who, fromMs, toMs }));
+    if (fromMs !== undefined) drafts.push(memberSpan(states.of(who), { who, fromMs, toMs }));
   };
   for (const event of events) {
     const { who, atMs } = event;
@@ -155,7 +151,7 @@ function memberDrafts(
     const fromMs = since.get(who);
     if (!states.add(event)) continue;
     if (fromMs !== undefined && atMs > fromMs) {
-      drafts.push(memberDraft(before, { who, fromMs, toMs: atMs }));
+      drafts.push(memberSpan(before, { who, fromMs, toMs: atMs }));
     }
     since.set(who, atMs);
   }
@@ -163,7 +159,7 @@ function memberDrafts(
   return drafts;
 }
 
-function memberDraft(
+function memberSpan(
   { role, term, isDown }: MemberState,
   span: { readonly who: string; readonly fromMs: number; readonly toMs: number },
 ): Draft {
@@ -179,8 +175,8 @@ function memberDraft(
   };
 }
 
-function historyCalls({ operations, watches, leases }: History): Draft[] {
-  const nextMs = nextCalls(operations);
+function historyCallSpans({ operations, watches, leases }: History): Draft[] {
+  const nextMs = nextCallTimes(operations);
   return [
     ...operations.map((operation): Draft => ({
       who: operation.client,
@@ -225,7 +221,7 @@ function historyCalls({ operations, watches, leases }: History): Draft[] {
  * Finds the time of a client's next call after an unanswered call. The client is assumed to have
  * waited until then.
  */
-function nextCalls(operations: readonly Operation[]): Map<Operation, number> {
+function nextCallTimes(operations: readonly Operation[]): Map<Operation, number> {
   const next = new Map<Operation, number>();
   const following = new Map<string, number>();
   for (const operation of operations.toSorted((a, b) => b.calledMs - a.calledMs)) {
@@ -236,8 +232,8 @@ function nextCalls(operations: readonly Operation[]): Map<Operation, number> {
   return next;
 }
 
-function tracedCalls(events: readonly TraceEvent[]): Draft[] {
-  return pairs(events, "client").map(({ begin, end }) => ({
+function tracedCallSpans(events: readonly TraceEvent[]): Draft[] {
+  return pairEvents(events, "client").map(({ begin, end }) => ({
     who: begin.who ?? "clients",
     fromMs: begin.atMs,
     toMs: end?.atMs,
@@ -249,7 +245,7 @@ function tracedCalls(events: readonly TraceEvent[]): Draft[] {
 }
 
 function arrowsOf(events: readonly TraceEvent[], laneOf: ReadonlyMap<string, number>): Arrow[] {
-  return pairs(events, "message").flatMap(({ begin, end }) => {
+  return pairEvents(events, "message").flatMap(({ begin, end }) => {
     const from = laneOf.get(begin.who ?? "");
     const to = laneOf.get(begin.to ?? "");
     if (!from || !to) return [];
@@ -268,7 +264,7 @@ function arrowsOf(events: readonly TraceEvent[], laneOf: ReadonlyMap<string, num
 }
 
 /** Matches the beginning of each event with its end, if there is one. An event without a number ends immediately. */
-function pairs(
+function pairEvents(
   events: readonly TraceEvent[],
   kind: TraceKind,
 ): { readonly begin: TraceEvent; readonly end: TraceEvent | undefined }[] {

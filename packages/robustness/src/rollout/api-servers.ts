@@ -110,7 +110,7 @@ export class ApiServers {
   }
 
   /** Hides changes of the store from the server's watch caches until `untilMs`. */
-  hold(index: number, untilMs: number): void {
+  delayWatchCache(index: number, untilMs: number): void {
     this.#heldUntilMs[index] = untilMs;
   }
 

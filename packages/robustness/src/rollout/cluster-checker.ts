@@ -51,7 +51,7 @@ export class ClusterChecker implements RequestObserver {
   }
 
   /** Describes an object whose owners are all deleted; undefined if there is none. */
-  orphan(): string | undefined {
+  describeOrphan(): string | undefined {
     const all = this.#store.list("/");
     const uids = new Set(all.map(({ metadata }) => metadata.uid));
     const orphan = all.find(({ metadata: { ownerReferences = [] } }) => {

@@ -14,7 +14,7 @@ export interface Program {
 }
 
 /** The dependencies of one run of a component. */
-export interface ProgramParts {
+export interface ProgramDependencies {
   readonly name: string;
   readonly client: ObjectClient;
   readonly clock: SimulatedProcess["clock"];
@@ -29,7 +29,7 @@ export interface ProgramOptions {
   readonly link: NetworkState;
   readonly connect: (process: SimulatedProcess, link: NetworkState) => ObjectClient;
   readonly loggerOf: (process: SimulatedProcess) => Logger;
-  readonly run: (parts: ProgramParts) => { close(): Promise<void> };
+  readonly run: (parts: ProgramDependencies) => { close(): Promise<void> };
 }
 
 export class ComponentProgram implements Program {

@@ -50,7 +50,7 @@ export function planFaults(random: Random, about: FaultPlanOptions): FaultStep[]
   const below = (limit: number): number => randomBelow(random, limit);
   const makers = FAULTS.filter(() => below(3) === 0);
   if (makers.length === 0) return [];
-  const favourite = below(2) === 0 ? program({ ...about, below }) : undefined;
+  const favourite = below(2) === 0 ? pickProgram({ ...about, below }) : undefined;
   return Array.from({ length: below(20) }, () => {
     const make = makers[below(makers.length)] ?? FAULTS[0];
     const change = changes[below(changes.length)];
@@ -64,7 +64,7 @@ export function planFaults(random: Random, about: FaultPlanOptions): FaultStep[]
 }
 
 /** Whether the fault strikes a machine, or the agent on it. */
-export function isOfNode(action: FaultAction): boolean {
+export function isNodeFault(action: FaultAction): boolean {
   return "node" in action || ("who" in action && action.who.startsWith("node-"));
 }
 
@@ -84,25 +84,29 @@ const FAULTS: readonly [FaultMaker, ...FaultMaker[]] = [
     return { kind: "stale-api-server", server: below(size.servers), forMs: 500 + below(4_000) };
   },
   () => ({ kind: "compact" }),
-  (context) => staleInformer(context),
-  (context) => staleInformer(context),
-  (context) => ({ kind: "break-watches", who: program(context) }),
-  (context) => ({ kind: "slow", who: program(context), forMs: 1_000 + context.below(10_000) }),
+  (context) => staleInformerFault(context),
+  (context) => staleInformerFault(context),
+  (context) => ({ kind: "break-watches", who: pickProgram(context) }),
+  (context) => ({ kind: "slow", who: pickProgram(context), forMs: 1_000 + context.below(10_000) }),
   (context) => ({
     kind: "lose-requests",
-    who: program(context),
+    who: pickProgram(context),
     forMs: 500 + context.below(6_000),
   }),
-  (context) => ({ kind: "lose-answers", who: program(context), forMs: 500 + context.below(6_000) }),
-  (context) => ({ kind: "cut", who: program(context), forMs: 500 + context.below(20_000) }),
+  (context) => ({
+    kind: "lose-answers",
+    who: pickProgram(context),
+    forMs: 500 + context.below(6_000),
+  }),
+  (context) => ({ kind: "cut", who: pickProgram(context), forMs: 500 + context.below(20_000) }),
   (context) => ({
     kind: context.below(3) === 0 ? "stop" : "kill",
-    who: program(context),
+    who: pickProgram(context),
     downMs: 1_000 + context.below(8_000),
   }),
   (context) => ({
     kind: "pause-process",
-    who: program(context),
+    who: pickProgram(context),
     forMs: 100 + context.below(2_500),
   }),
   ({ below, size }) => ({
@@ -117,14 +121,14 @@ const FAULTS: readonly [FaultMaker, ...FaultMaker[]] = [
   }),
 ];
 
-function staleInformer(context: FaultContext): FaultAction {
+function staleInformerFault(context: FaultContext): FaultAction {
   const { below, resources } = context;
   const resource = resources[below(resources.length)] ?? "*";
-  return { kind: "stale-informer", who: program(context), resource, forMs: 500 + below(6_000) };
+  return { kind: "stale-informer", who: pickProgram(context), resource, forMs: 500 + below(6_000) };
 }
 
 /** A random program. Controllers are more likely than others, because most mistakes would be in them. */
-function program({ below, size, favourite }: FaultContext): string {
+function pickProgram({ below, size, favourite }: FaultContext): string {
   if (favourite !== undefined && below(3) > 0) return favourite;
   const kind = below(5);
   if (kind < 3) return `controller-manager-${below(size.managers)}`;

@@ -48,7 +48,11 @@ function pod(name: string, of: string, isReady = true): Pod {
   };
 }
 
-function set(folder: string, after: Deployment | ReplicaSet | Pod, before?: typeof after): void {
+function storeObject(
+  folder: string,
+  after: Deployment | ReplicaSet | Pod,
+  before?: typeof after,
+): void {
   const key = `/${folder}/default/${after.metadata.name}`;
   checker.onChange({ key, version: ++version, before, after });
 }
@@ -57,51 +61,51 @@ function set(folder: string, after: Deployment | ReplicaSet | Pod, before?: type
 function writeSize(name: string, to: number, from?: number): void {
   checker.onWrite(manager, from === undefined ? "create" : "change", `replicasets/${name}`);
   const before = from === undefined ? undefined : replicaSet(name, from);
-  set("replicasets", replicaSet(name, to), before);
+  storeObject("replicasets", replicaSet(name, to), before);
   checker.onWatchEvent(manager, "replicasets", replicaSet(name, to));
 }
 
-function make(name: string, of: string, isReady = true): void {
+function createPod(name: string, of: string, isReady = true): void {
   checker.onWrite(manager, "create", `pods/${of}`);
-  set("pods", pod(name, of, isReady));
+  storeObject("pods", pod(name, of, isReady));
 }
 
-function take(name: string, of: string, isReady = true): void {
+function deletePod(name: string, of: string, isReady = true): void {
   checker.onWrite(manager, "delete", `pods/${name}`);
   const before = pod(name, of, isReady);
   const metadata = { ...before.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" };
-  set("pods", { ...before, metadata }, before);
+  storeObject("pods", { ...before, metadata }, before);
 }
 
 /** A Deployment of three, rolled out. */
-function begin(): void {
-  set("deployments", deployment(3));
+function setUpDeployment(): void {
+  storeObject("deployments", deployment(3));
   checker.onWatchEvent(manager, "deployments", deployment(3));
   writeSize("v1", 3);
-  for (const name of ["a", "b", "c"]) make(name, "v1");
+  for (const name of ["a", "b", "c"]) createPod(name, "v1");
 }
 
 const violatedGuarantees = (): string[] => checker.violations.map(({ guarantee }) => guarantee);
 
 describe("RolloutChecker", () => {
   it("finds nothing wrong with a rollout within its bounds", () => {
-    begin();
+    setUpDeployment();
     writeSize("v2", 1);
-    make("d", "v2", false);
+    createPod("d", "v2", false);
     writeSize("v1", 2, 3);
-    take("a", "v1");
+    deletePod("a", "v1");
     expect(violatedGuarantees()).toEqual([]);
   });
 
-  it("catches sizes beyond maxSurge", () => {
-    begin();
+  it("detects replica sets whose total size exceeds maxSurge", () => {
+    setUpDeployment();
     writeSize("v2", 2);
     expect(violatedGuarantees()).toEqual(["rollout-max-surge"]);
   });
 
   it("allows the controller to act on a stale Deployment for a limited time", async () => {
-    begin();
-    set("deployments", deployment(1), deployment(3));
+    setUpDeployment();
+    storeObject("deployments", deployment(1), deployment(3));
     writeSize("v2", 1);
     expect(violatedGuarantees()).toEqual([]);
     checker.onWatchEvent(manager, "deployments", deployment(1));
@@ -110,53 +114,56 @@ describe("RolloutChecker", () => {
     expect(violatedGuarantees()).toEqual(["rollout-max-surge"]);
   });
 
-  it("catches a pod beyond its replica set's size", () => {
-    begin();
-    make("d", "v1");
+  it("detects a new pod that exceeds its replica set's size", () => {
+    setUpDeployment();
+    createPod("d", "v1");
     expect(violatedGuarantees()).toContain("rollout-expectations");
   });
 
   it("catches a pod that is deleted although its replica set still needs it", () => {
-    begin();
-    take("a", "v1");
+    setUpDeployment();
+    deletePod("a", "v1");
     expect(violatedGuarantees()).toEqual(["rollout-expectations"]);
   });
 
-  it("catches available pods that are deleted beyond maxUnavailable", () => {
-    begin();
+  it("detects deletions of available pods that exceed maxUnavailable", () => {
+    setUpDeployment();
     writeSize("v1", 1, 3);
-    take("a", "v1");
+    deletePod("a", "v1");
     expect(violatedGuarantees()).toEqual([]);
-    take("b", "v1");
+    deletePod("b", "v1");
     expect(violatedGuarantees()).toEqual(["rollout-max-unavailable"]);
   });
 
   it("counts a failed pod as available while the controller may not know of the failure", async () => {
-    begin();
+    setUpDeployment();
     writeSize("v1", 1, 3);
-    set("pods", pod("c", "v1", false), pod("c", "v1"));
-    take("a", "v1");
+    storeObject("pods", pod("c", "v1", false), pod("c", "v1"));
+    deletePod("a", "v1");
     expect(violatedGuarantees()).toEqual([]);
     await world.runUntil(61_000);
-    take("b", "v1");
+    deletePod("b", "v1");
     expect(violatedGuarantees()).toContain("rollout-max-unavailable");
   });
 
-  it("catches a second replica set of one template", () => {
-    begin();
+  it("detects a second replica set for the same pod template", () => {
+    setUpDeployment();
     const twin = replicaSet("v1", 0);
-    set("replicasets", { ...twin, metadata: { ...twin.metadata, name: "twin", uid: "twin" } });
+    storeObject("replicasets", {
+      ...twin,
+      metadata: { ...twin.metadata, name: "twin", uid: "twin" },
+    });
     expect(violatedGuarantees()).toEqual(["rollout-one-replica-set"]);
   });
 
   it("catches a replica set that grows while old pods remain under the Recreate strategy", () => {
-    begin();
+    setUpDeployment();
     const { metadata, spec } = deployment(3);
     const recreate: Deployment = {
       metadata,
       spec: { selector: {}, template: {}, ...spec, strategy: { type: "Recreate" } },
     };
-    set("deployments", recreate, deployment(3));
+    storeObject("deployments", recreate, deployment(3));
     checker.onWatchEvent(manager, "deployments", recreate);
     return world.runUntil(11_000).then(() => {
       writeSize("v1", 0, 3);
@@ -166,7 +173,7 @@ describe("RolloutChecker", () => {
   });
 
   it("catches an event that reports a change that was not made", () => {
-    begin();
+    setUpDeployment();
     const event = (message: string) => ({
       metadata: { name: message },
       reason: "ScalingReplicaSet",

@@ -128,7 +128,7 @@ export class RolloutChecker implements RequestObserver {
     const uid = object?.metadata.uid ?? "";
     // The cast is safe, because the key prefix determines the type.
     if (key.startsWith("/deployments/"))
-      set(this.#deployments, uid, after as Deployment | undefined);
+      setOrDelete(this.#deployments, uid, after as Deployment | undefined);
     else if (key.startsWith("/replicasets/"))
       this.#onReplicaSetChanged(
         uid,
@@ -147,7 +147,7 @@ export class RolloutChecker implements RequestObserver {
     before: ReplicaSet | undefined,
     after: ReplicaSet | undefined,
   ): void {
-    set(this.#replicaSets, uid, after);
+    setOrDelete(this.#replicaSets, uid, after);
     if (!after) return;
     const owner = ownerOf(after);
     const deployment = this.#deployments.get(owner);
@@ -156,7 +156,7 @@ export class RolloutChecker implements RequestObserver {
     const [from, to] = [before ? sizeOf(before) : 0, sizeOf(after)];
     if (from !== to) this.#scalings.add(`${name} ${from} ${to}`);
     const asked = this.#asked.get(`${before ? "change" : "create"} replicasets/${name}`);
-    const versions = this.#shownDeployments(asked, owner);
+    const versions = this.#observedDeployments(asked, owner);
     if (!before) this.#checkTemplates(owner, after);
     if (to > from) this.#checkGrowth(owner, after, versions);
     if (before && to < from) {
@@ -213,7 +213,7 @@ export class RolloutChecker implements RequestObserver {
     const replicaSet = this.#replicaSets.get(ownerOf(after ?? before));
     const deployment = replicaSet && ownerOf(replicaSet);
     const wasAvailable = before !== undefined && this.#isAvailable(before, replicaSet);
-    set(this.#pods, uid, after);
+    setOrDelete(this.#pods, uid, after);
     if (!replicaSet || deployment === undefined) return;
     if (!before && after) return this.#onPodCreated(replicaSet, deployment);
     const isTaken = before !== undefined && isActive(before) && (!after || !isActive(after));
@@ -226,7 +226,7 @@ export class RolloutChecker implements RequestObserver {
     const { uid = "", name = "" } = replicaSet.metadata;
     const own = this.#activePods(uid).length;
     const asked = this.#asked.get(`create pods/${uid}`);
-    const size = Math.max(...this.#shownReplicaSets(asked, uid).map(sizeOf));
+    const size = Math.max(...this.#observedReplicaSets(asked, uid).map(sizeOf));
     if (own > size) {
       this.#violationLog.recordViolation(
         "rollout-expectations",
@@ -262,8 +262,8 @@ export class RolloutChecker implements RequestObserver {
       return;
     }
     const left = this.#activePods(uid).length;
-    const size = Math.min(...this.#shownReplicaSets(asked, uid).map(sizeOf));
-    const gone = this.#lostOf(deployment, uid);
+    const size = Math.min(...this.#observedReplicaSets(asked, uid).map(sizeOf));
+    const gone = this.#countRecentlyLostPods(deployment, uid);
     if (left + gone < size) {
       const text = `${name} has ${left} pods left (${gone} were lost), and never was below ${size}`;
       this.#violationLog.recordViolation("rollout-expectations", text);
@@ -271,8 +271,8 @@ export class RolloutChecker implements RequestObserver {
     if (!wasAvailable) return;
     const least = this.#least.get(uid);
     if (least === undefined) return this.#recordLoss(podUid, deployment);
-    const available = this.#availableOf(deployment);
-    const credit = this.#lostOf(deployment);
+    const available = this.#countAvailablePods(deployment);
+    const credit = this.#countRecentlyLostPods(deployment);
     if (available + credit >= least) return;
     const text = `${name} gave up ${podName}: ${available} are available (${credit} were lost), less than ${least}`;
     this.#violationLog.recordViolation("rollout-max-unavailable", text);
@@ -286,7 +286,7 @@ export class RolloutChecker implements RequestObserver {
    * Counts recently lost pods that controllers may not know about yet. Can be limited to one
    * replica set.
    */
-  #lostOf(deployment: string, replicaSet?: string): number {
+  #countRecentlyLostPods(deployment: string, replicaSet?: string): number {
     let count = 0;
     for (const [uid, { owner, atMs }] of this.#lost) {
       if (atMs < this.#world.nowMs - CREDIT_MS) this.#lost.delete(uid);
@@ -313,14 +313,14 @@ export class RolloutChecker implements RequestObserver {
 
   // ── Helpers ──────────────────────────────────────────────────────────────────────────────────
 
-  #shownDeployments(asked: RequestOrigin | undefined, uid: string): readonly Deployment[] {
+  #observedDeployments(asked: RequestOrigin | undefined, uid: string): readonly Deployment[] {
     const known = asked && this.#knowledge.get(asked.process)?.deployments.get(uid);
-    return since(known ?? [], asked) ?? this.#toList(this.#deployments.get(uid));
+    return versionsKnownSince(known ?? [], asked) ?? this.#toList(this.#deployments.get(uid));
   }
 
-  #shownReplicaSets(asked: RequestOrigin | undefined, uid: string): readonly ReplicaSet[] {
+  #observedReplicaSets(asked: RequestOrigin | undefined, uid: string): readonly ReplicaSet[] {
     const known = asked && this.#knowledge.get(asked.process)?.replicaSets.get(uid);
-    return since(known ?? [], asked) ?? this.#toList(this.#replicaSets.get(uid));
+    return versionsKnownSince(known ?? [], asked) ?? this.#toList(this.#replicaSets.get(uid));
   }
 
   #toList<T>(object: T | undefined): readonly T[] {
@@ -335,7 +335,7 @@ export class RolloutChecker implements RequestObserver {
     return [...this.#pods.values()].filter((pod) => ownerOf(pod) === replicaSet && isActive(pod));
   }
 
-  #availableOf(deployment: string): number {
+  #countAvailablePods(deployment: string): number {
     return this.#ownedBy(deployment).reduce(
       (sum, one) =>
         sum +
@@ -360,7 +360,7 @@ export class RolloutChecker implements RequestObserver {
  * The versions that were known `REASONING_MS` before the request, and all later ones; undefined if
  * there are none.
  */
-function since<T>(
+function versionsKnownSince<T>(
   shown: readonly ObservedObject<T>[],
   asked: RequestOrigin | undefined,
 ): readonly T[] | undefined {
@@ -370,7 +370,7 @@ function since<T>(
   return known.length === 0 ? undefined : known;
 }
 
-function set<T>(map: Map<string, T>, key: string, value: T | undefined): void {
+function setOrDelete<T>(map: Map<string, T>, key: string, value: T | undefined): void {
   if (value === undefined) map.delete(key);
   else map.set(key, value);
 }

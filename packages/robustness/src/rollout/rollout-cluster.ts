@@ -75,12 +75,12 @@ export class RolloutCluster {
     this.#user.begin(plan.begin);
     for (let i = 0; i < plan.nodes; i++) this.#addNode(`node-${i}`, i);
     for (let i = 0; i < plan.managers; i++) {
-      this.#add(`controller-manager-${i}`, new NetworkState(plan.watchDelayMs), (parts) =>
+      this.#addProgram(`controller-manager-${i}`, new NetworkState(plan.watchDelayMs), (parts) =>
         startControllerManager({ identity: parts.name }, parts),
       );
     }
     for (let i = 0; i < plan.schedulers; i++) {
-      this.#add(`scheduler-${i}`, new NetworkState(), (parts) =>
+      this.#addProgram(`scheduler-${i}`, new NetworkState(), (parts) =>
         startScheduler({ identity: parts.name, nextTurn: parts.nextTurn }, parts),
       );
     }
@@ -98,7 +98,7 @@ export class RolloutCluster {
   describeMissing(): string | undefined {
     if (!this.#user.isIdle) return "a change is not made yet";
     if (this.#lookedAt !== this.#changes) {
-      this.#missing = this.#checker.describeMissing() ?? this.#common.orphan();
+      this.#missing = this.#checker.describeMissing() ?? this.#common.describeOrphan();
     }
     this.#lookedAt = this.#changes;
     return this.#missing;
@@ -155,7 +155,7 @@ export class RolloutCluster {
       // A dead process may still log while its running operations finish.
       if (gate.isDead) return;
       const text = (): string => `${level} ${message} ${JSON.stringify(fields)}`;
-      this.#world.trace.note({ kind: "process", who: name, text });
+      this.#world.trace.addWithoutDigest({ kind: "process", who: name, text });
       if (level === "error")
         this.violationLog.recordViolation("rollout-nothing-breaks", `${name}: ${text()}`);
     });
@@ -175,7 +175,7 @@ export class RolloutCluster {
     });
   }
 
-  #add(name: string, link: NetworkState, run: ProgramOptions["run"]): void {
+  #addProgram(name: string, link: NetworkState, run: ProgramOptions["run"]): void {
     const program = new ComponentProgram({
       world: this.#world,
       name,
@@ -193,19 +193,19 @@ export class RolloutCluster {
     switch (action.kind) {
       case "kill-api-server":
         this.#servers.at(action.server)?.kill();
-        return this.#later(action.downMs, () => this.#servers.start(action.server));
+        return this.#runAfter(action.downMs, () => this.#servers.start(action.server));
       case "stop-api-server":
         void this.#servers.at(action.server)?.stop();
-        return this.#later(action.downMs, () => this.#servers.start(action.server));
+        return this.#runAfter(action.downMs, () => this.#servers.start(action.server));
       case "stale-api-server":
-        return this.#servers.hold(action.server, nowMs + action.forMs);
+        return this.#servers.delayWatchCache(action.server, nowMs + action.forMs);
       case "compact":
         return this.#store.memory.compact();
       case "power-loss":
         this.#nodes[action.node]?.kill(true);
-        return this.#later(action.downMs, () => this.#nodes[action.node]?.start());
+        return this.#runAfter(action.downMs, () => this.#nodes[action.node]?.start());
       case "unready-pod":
-        return void this.#nodes[action.node]?.hiccup(action.forMs);
+        return void this.#nodes[action.node]?.makePodUnready(action.forMs);
       default:
         return this.#applyProgramFault(action);
     }
@@ -236,18 +236,18 @@ export class RolloutCluster {
         break;
       case "kill":
         program.kill();
-        return this.#later(action.downMs, () => program.start());
+        return this.#runAfter(action.downMs, () => program.start());
       case "stop":
         // The shutdown may take a while. The program is only started again after the shutdown has
         // finished.
-        return void program.stop().then(() => this.#later(action.downMs, () => program.start()));
+        return void program.stop().then(() => this.#runAfter(action.downMs, () => program.start()));
       case "pause-process":
         return program.pause(action.forMs);
     }
-    this.#later(action.forMs, () => link.heal());
+    this.#runAfter(action.forMs, () => link.heal());
   }
 
-  #later(afterMs: number, act: () => void): void {
+  #runAfter(afterMs: number, act: () => void): void {
     this.#world.after(afterMs, act);
   }
 }

@@ -3,7 +3,7 @@
  * actions, and the faults with their times. A plan can be printed, shortened and run again.
  */
 import { randomBelow, seededRandom } from "@sagong/base";
-import { type ClusterSize, type FaultStep, isOfNode, planFaults } from "./fault-plan.js";
+import { type ClusterSize, type FaultStep, isNodeFault, planFaults } from "./fault-plan.js";
 import type { UserAction, UserStep, Workload } from "./workload.js";
 import { DEPLOYMENT } from "./workloads/deployment.js";
 
@@ -33,7 +33,7 @@ export function planRollout(seed: number, workload: Workload = DEPLOYMENT): Roll
   const { begin, steps: changes, settle } = workload.plan(random, { ...size, safetyMs });
   const resources = ["*", "pods", ...workload.resources];
   const faults = planFaults(random, { size, safetyMs, changes, resources }).filter(
-    (fault) => workload.faults === undefined || (workload.faults !== "own" && !isOfNode(fault)),
+    (fault) => workload.faults === undefined || (workload.faults !== "own" && !isNodeFault(fault)),
   );
   const steps = [...changes, ...faults].toSorted((a, b) => a.atMs - b.atMs);
   const storeDelayMs = below(2) === 0 ? 0 : 3;

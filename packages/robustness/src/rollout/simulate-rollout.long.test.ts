@@ -63,7 +63,7 @@ describe("simulateRollout()", () => {
   });
 
   it(
-    "gives the same run for the same seed, in any process, with or without kept events",
+    "produces the same run for the same seed in any process, whether or not events are recorded",
     async () => {
       const run = { seed: 1, workload: "owner-deletion" };
       const again = await simulateRollout({ ...run, keepEvents: 100 });

@@ -157,7 +157,7 @@ export class SimulatedApiClient implements ObjectClient {
   }
 
   async #reachServer(signal: AbortSignal | undefined): Promise<ApiServer> {
-    const server = this.#pick();
+    const server = this.#pickServer();
     await this.#awaitNetworkDelay(signal);
     if (!server?.isRunning || this.#options.state.isCut) throw unreachableError();
     return server;
@@ -176,7 +176,7 @@ export class SimulatedApiClient implements ObjectClient {
   }
 
   /** Returns the server of the last request if it still runs, otherwise another server. */
-  #pick(): ApiServer | undefined {
+  #pickServer(): ApiServer | undefined {
     const { servers, process } = this.#options;
     if (!this.#server?.isRunning) this.#server = servers.pick(process.random);
     return this.#server;
@@ -195,14 +195,14 @@ export class SimulatedApiClient implements ObjectClient {
     const { world, process, state } = this.#options;
     // The program's abort reasons are always errors.
     if (signal?.aborted) return Promise.reject(signal.reason as Error);
-    const server = this.#pick();
+    const server = this.#pickServer();
     const { random } = process;
     return new Promise<T>((resolve, reject) => {
       const call = new PendingCall(this.#options, { server, signal, reject });
       if (!server?.isRunning) return call.fail(this.#delayMs(), unreachableError());
       const isLost = state.isCut || randomFraction(random) < state.loseRequestShare;
       const isAnswerLost = randomFraction(random) < state.loseAnswerShare;
-      const silenceMs = silenceOf(randomBelow(random, NO_ANSWER_MS));
+      const silenceMs = failureDetectionMs(randomBelow(random, NO_ANSWER_MS));
       if (isLost) return call.fail(silenceMs, noAnswerError());
       const backMs = this.#delayMs();
       const back = (settle: () => void): void => {
@@ -261,7 +261,7 @@ class PendingCall {
 }
 
 /** Half of all broken connections are noticed at once. */
-function silenceOf(ms: number): number {
+function failureDetectionMs(ms: number): number {
   return ms < NO_ANSWER_MS / 2 ? ms % AT_ONCE_MS : ms;
 }
 

@@ -87,7 +87,7 @@ export class SimulatedNode {
     const dependencies = { client, clock: process.clock, logger: silentLogger };
     const agent = { process, client, statuses: new StatusManager(dependencies) };
     this.#agent = agent;
-    new Heartbeat(this.#facts(), dependencies).start();
+    new Heartbeat(this.#nodeFacts(), dependencies).start();
     const fieldSelector = `spec.nodeName=${this.name}`;
     const informer = new Informer<Pod>(
       { resource: PODS as Resource<Pod>, fieldSelector },
@@ -131,7 +131,7 @@ export class SimulatedNode {
   }
 
   /** Makes one of the ready pods unready for a while. Returns false if there is none. */
-  hiccup(forMs: number): boolean {
+  makePodUnready(forMs: number): boolean {
     const agent = this.#agent;
     const ready = [...this.#containers.values()].filter((one) => one.isReady && !one.timer);
     if (!agent || ready.length === 0) return false;
@@ -158,7 +158,7 @@ export class SimulatedNode {
     this.#containers.set(uid, container);
     if (pod.metadata.deletionTimestamp !== undefined) return this.#stop(agent, container);
     if (!known) this.#schedule(agent, container);
-    this.#report(agent, container);
+    this.#reportPodStatus(agent, container);
   }
 
   /** Schedules the next step in the container's life. */
@@ -176,7 +176,7 @@ export class SimulatedNode {
       container.timer = undefined;
       if (!isDoomed) return this.#setReady(agent, container, true);
       this.#recordCrash(container);
-      this.#report(agent, container);
+      this.#reportPodStatus(agent, container);
       // A pod that never becomes ready is restarted with growing delays. One restart is enough
       // here.
       if (crashes >= 0) this.#schedule(agent, container);
@@ -194,7 +194,7 @@ export class SimulatedNode {
     if (container.isStopping || container.isReady === isReady) return;
     container.isReady = isReady;
     container.changedAt = this.#nowText();
-    this.#report(agent, container);
+    this.#reportPodStatus(agent, container);
     if (isReady) this.#scheduleEnd(agent, container);
   }
 
@@ -211,7 +211,7 @@ export class SimulatedNode {
       container.exitCode = isFailing && !this.#isHealed ? 1 : 0;
       container.isReady = false;
       container.changedAt = this.#nowText();
-      this.#report(agent, container);
+      this.#reportPodStatus(agent, container);
     });
   }
 
@@ -224,11 +224,11 @@ export class SimulatedNode {
     container.timer = gate.after(randomBelow(random, STOP_MAX_MS), () => {
       container.isReady = false;
       container.exitCode ??= STOPPED;
-      void this.#finish(agent, container.pod);
+      void this.#deletePodObject(agent, container.pod);
     });
   }
 
-  async #finish(agent: Agent, pod: Stored<Pod>): Promise<void> {
+  async #deletePodObject(agent: Agent, pod: Stored<Pod>): Promise<void> {
     const uid = pod.metadata.uid;
     agent.statuses.remove(uid);
     try {
@@ -236,7 +236,7 @@ export class SimulatedNode {
       await agent.client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0, preconditions });
     } catch (error) {
       if (!isApiError(error, "NotFound", "Conflict")) {
-        agent.process.gate.after(FINISH_RETRY_MS, () => void this.#finish(agent, pod));
+        agent.process.gate.after(FINISH_RETRY_MS, () => void this.#deletePodObject(agent, pod));
         return;
       }
     }
@@ -253,7 +253,7 @@ export class SimulatedNode {
     for (const uid of this.#containers.keys()) if (!known.has(uid)) this.#drop(uid);
   }
 
-  #report(agent: Agent, { pod, isReady, restarts, changedAt, exitCode }: Container): void {
+  #reportPodStatus(agent: Agent, { pod, isReady, restarts, changedAt, exitCode }: Container): void {
     if (pod.metadata.deletionTimestamp !== undefined) return;
     const ready = isReady ? "True" : "False";
     const { name = "main", image = "" } = pod.spec?.containers[0] ?? {};
@@ -289,7 +289,7 @@ export class SimulatedNode {
     return `${new Date(wallMs).toISOString().slice(0, 19)}Z`;
   }
 
-  #facts(): NodeFacts {
+  #nodeFacts(): NodeFacts {
     const { name, index } = this.#options;
     return {
       name,

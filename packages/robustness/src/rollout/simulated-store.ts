@@ -136,7 +136,7 @@ export class StoreLink implements Storage {
 
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {
     const watch = this.#options.store.memory.watch(prefix, version, signal);
-    const batches = this.#held(watch, signal);
+    const batches = this.#delayedBatches(watch, signal);
     return {
       [Symbol.asyncIterator]: () => batches,
       requestProgress: () => watch.requestProgress(),
@@ -158,7 +158,7 @@ export class StoreLink implements Storage {
     });
   }
 
-  async *#held(watch: StorageWatch, signal: AbortSignal): AsyncGenerator<StorageBatch> {
+  async *#delayedBatches(watch: StorageWatch, signal: AbortSignal): AsyncGenerator<StorageBatch> {
     const { world, process, heldUntilMs } = this.#options;
     for await (const batch of watch) {
       while (world.nowMs < heldUntilMs() && !signal.aborted) {

@@ -61,25 +61,27 @@ export class SimulatedUser {
 
   begin(actions: readonly UserAction[]): void {
     for (const name of [NAMESPACE, "kube-system", "kube-node-lease"]) {
-      this.#do(async () => void (await this.#client.create(NAMESPACES, { metadata: { name } })));
+      this.#enqueue(
+        async () => void (await this.#client.create(NAMESPACES, { metadata: { name } })),
+      );
     }
     for (const action of actions) this.act(action);
   }
 
   act({ request }: UserAction): void {
-    this.#do(() => this.#perform(request));
+    this.#enqueue(() => this.#perform(request));
   }
 
   async #perform(request: UserRequest): Promise<void> {
     switch (request.verb) {
       case "create": {
         const { resource, object } = request;
-        return this.#compare(object, await this.#client.create(resource, object));
+        return this.#checkAnswer(object, await this.#client.create(resource, object));
       }
       case "patch": {
         const { resource, name, patch } = request;
         const key = keyIn(resource, name);
-        return this.#compare(
+        return this.#checkAnswer(
           patch,
           await this.#client.patch(resource, key, patch, { type: "merge" }),
         );
@@ -97,7 +99,7 @@ export class SimulatedUser {
     }
   }
 
-  #compare(asked: object, got: KubeObject): void {
+  #checkAnswer(asked: object, got: KubeObject): void {
     const missing = describeMissingField(got, asked, "");
     if (missing !== undefined) this.#onIgnored(`${got.metadata.name}${missing}`);
   }
@@ -118,7 +120,7 @@ export class SimulatedUser {
       const pods = await this.#retryUntilAccepted(() =>
         this.#client.list(PODS, { namespace: NAMESPACE, fieldSelector }),
       );
-      const left = pods.items.filter((pod) => !isOfDaemonSet(pod));
+      const left = pods.items.filter((pod) => !isDaemonSetPod(pod));
       if (left.length === 0 || clock.monotonicMs() > untilMs) break;
       for (const pod of left) {
         if (pod.metadata.deletionTimestamp === undefined) await this.#evict(pod);
@@ -155,11 +157,11 @@ export class SimulatedUser {
       await this.#client.patch(REPLICA_SETS, keyOf(one), patch, { type });
     }
     await this.#client.patch(DEPLOYMENTS, { namespace: NAMESPACE, name }, patch, { type });
-    await this.#bindSomething();
+    await this.#bindRandomPod();
   }
 
   /** Binds a random pod, as a second scheduler would that is unaware of ours. */
-  async #bindSomething(): Promise<void> {
+  async #bindRandomPod(): Promise<void> {
     const { random } = this.#process;
     const { items: pods } = await this.#client.list(PODS, { namespace: NAMESPACE });
     const { items: nodes } = await this.#client.list(NODES);
@@ -176,7 +178,7 @@ export class SimulatedUser {
     }
   }
 
-  #do(act: () => Promise<void>): void {
+  #enqueue(act: () => Promise<void>): void {
     this.#waiting++;
     this.#last = this.#last.then(async () => {
       await this.#retryUntilAccepted(act);
@@ -203,7 +205,7 @@ function keyIn(resource: Resource, name: string): { namespace?: string; name: st
   return resource.namespaced ? { namespace: NAMESPACE, name } : { name };
 }
 
-function isOfDaemonSet({ metadata }: Pod): boolean {
+function isDaemonSetPod({ metadata }: Pod): boolean {
   return metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet") ?? false;
 }
 

@@ -116,7 +116,7 @@ export class SimulatedWatch<T extends KubeObject> {
     try {
       for await (const event of events) {
         if (this.#abort.signal.aborted) return;
-        this.#scheduleDelivery(() => this.#show(event));
+        this.#scheduleDelivery(() => this.#deliverEvent(event));
       }
       this.#scheduleDelivery(() => this.end(undefined));
     } catch (error) {
@@ -138,7 +138,7 @@ export class SimulatedWatch<T extends KubeObject> {
     });
   }
 
-  #show(event: WatchEvent<Stored<T>>): void {
+  #deliverEvent(event: WatchEvent<Stored<T>>): void {
     const { observer, process } = this.#options;
     if (event.type === "ADDED" || event.type === "MODIFIED") {
       observer.onWatchEvent(process, this.#resource.resource, event.object);

@@ -8,7 +8,7 @@ import { type ProgramIo, runSimulate } from "./run-simulate.js";
 import { VirtualClock } from "@sagong/base";
 
 describe("readSimulateFlags()", () => {
-  it("has a default for everything", () => {
+  it("has a default for every flag", () => {
     expect(readSimulateFlags([])).toMatchObject({
       action: "run",
       seed: 1,

@@ -96,18 +96,19 @@ export function readSimulateFlags(argv: readonly string[]): SimulateFlags {
   }
   const optional = (name: "minutes" | "workers", least: number): number | undefined => {
     const text = values[name];
-    return text === undefined ? undefined : numberOf(name, text, least);
+    return text === undefined ? undefined : parseNumberFlag(name, text, least);
   };
   return {
     action: values.help ? "help" : values["list-faults"] ? "list-faults" : "run",
-    seed: wholeNumber("seed", values.seed, 0),
-    seeds: wholeNumber("seeds", values.seeds ?? "1", 1),
+    seed: parseIntegerFlag("seed", values.seed, 0),
+    seeds: parseIntegerFlag("seeds", values.seeds ?? "1", 1),
     minutes: optional("minutes", 0),
-    members: membersOf(values.members),
+    members: parseMemberCount(values.members),
     faults: values.faults?.split(",").map((name) => name.trim()),
     schedule: values.schedule,
-    safetyMs: numberOf("seconds", values.seconds, SECONDS_MIN) * 1_000,
-    workers: values.workers === undefined ? undefined : wholeNumber("workers", values.workers, 1),
+    safetyMs: parseNumberFlag("seconds", values.seconds, SECONDS_MIN) * 1_000,
+    workers:
+      values.workers === undefined ? undefined : parseIntegerFlag("workers", values.workers, 1),
     checksDeterminism: values["check-determinism"],
     html: values.html,
     json: values.json,
@@ -116,19 +117,19 @@ export function readSimulateFlags(argv: readonly string[]): SimulateFlags {
   };
 }
 
-function numberOf(flag: string, text: string, least: number): number {
+function parseNumberFlag(flag: string, text: string, least: number): number {
   const value = Number(text);
   if (text !== "" && Number.isFinite(value) && value >= least) return value;
   throw new RangeError(`--${flag} is "${text}", expected a number of at least ${least}`);
 }
 
-function wholeNumber(flag: string, text: string, least: number): number {
-  const value = numberOf(flag, text, least);
+function parseIntegerFlag(flag: string, text: string, least: number): number {
+  const value = parseNumberFlag(flag, text, least);
   if (Number.isSafeInteger(value)) return value;
   throw new RangeError(`--${flag} is "${text}", expected a whole number`);
 }
 
-function membersOf(text: string | undefined): 1 | 2 | 3 | 5 | undefined {
+function parseMemberCount(text: string | undefined): 1 | 2 | 3 | 5 | undefined {
   if (text === undefined) return undefined;
   if (text === "1") return 1;
   if (text === "2") return 2;

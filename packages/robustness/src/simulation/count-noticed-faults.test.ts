@@ -19,7 +19,7 @@ describe("countNoticedFaults()", () => {
     expect(countNoticedFaults([fault(2_000, 10_000), fault(0, 500)], operations)).toBe(1);
   });
 
-  it("treats an instant fault as lasting one second, and counts unfinished calls", () => {
+  it("treats an instantaneous fault as lasting one second, and counts unfinished calls", () => {
     expect(countNoticedFaults([fault(100, 0), fault(1_011, 0), fault(80_000, 0)], operations)).toBe(
       2,
     );

@@ -36,7 +36,7 @@ export interface LivenessOptions {
   readonly start: (member: Machine) => void;
 }
 
-export class Liveness {
+export class LivenessChecker {
   readonly #cluster: Cluster;
   readonly #options: LivenessOptions;
 
@@ -58,11 +58,13 @@ export class Liveness {
     const knowsLeader = (member: Machine): boolean => member.raftStatus()?.leaderId !== undefined;
     const isDone = (): boolean => this.members.every(knowsLeader);
     if (await world.runUntilTrue(isDone, world.nowMs + LEADER_MS)) return undefined;
-    const states = members.map((member) => `${member.name} ${stateOf(member)}`).join(", ");
+    const states = members
+      .map((member) => `${member.name} ${describeMemberState(member)}`)
+      .join(", ");
     return this.#violation(`no leader that all know within ${LEADER_MS} ms: ${states}`);
   }
 
-  async writeEverywhere(recorder: HistoryRecorder): Promise<Violation | undefined> {
+  async writeToEveryMember(recorder: HistoryRecorder): Promise<Violation | undefined> {
     const { world } = this.#cluster;
     let writes = 0;
     for (const member of this.members) {
@@ -82,7 +84,7 @@ export class Liveness {
     return undefined;
   }
 
-  async becomeEqual(): Promise<Violation | undefined> {
+  async awaitEqualState(): Promise<Violation | undefined> {
     const { world } = this.#cluster;
     // One member is damaged and all others were emptied, so no member is required to recover.
     if (this.members.length === 0) return undefined;
@@ -129,7 +131,7 @@ async function write(member: Machine, recorder: HistoryRecorder, value: string):
   }
 }
 
-function stateOf(member: Machine): string {
+function describeMemberState(member: Machine): string {
   const status = member.raftStatus();
   if (status) return `${status.role} in term ${status.term}`;
   const why = member.failure === undefined ? "" : ` (${errorText(member.failure)})`;

@@ -18,8 +18,8 @@ export class MemberHealth {
   }
 
   /** Everything that is wrong with the member's process and disk. */
-  troublesOf(member: Machine): string[] {
-    const troubles = member.disk.faults.troubles(this.#cluster.world.nowMs);
+  activeFaultsOf(member: Machine): string[] {
+    const troubles = member.disk.faults.activeFaults(this.#cluster.world.nowMs);
     if (!member.takesPart) troubles.push("does not take part");
     if (member.isPaused) troubles.push("is paused");
     if (this.#isDamaged(member)) troubles.push("has damaged data");
@@ -27,10 +27,12 @@ export class MemberHealth {
   }
 
   /** The worse of the two directions between two members. */
-  linkOf(a: Machine, b: Machine): "good" | "poor" | "cut" {
+  linkQualityOf(a: Machine, b: Machine): "good" | "poor" | "cut" {
     const { network } = this.#cluster;
     if (network.isCut(a.name, b.name) || network.isCut(b.name, a.name)) return "cut";
-    return network.isPoor(a.name, b.name) || network.isPoor(b.name, a.name) ? "poor" : "good";
+    return network.isSlowOrLossy(a.name, b.name) || network.isSlowOrLossy(b.name, a.name)
+      ? "poor"
+      : "good";
   }
 
   /**
@@ -43,12 +45,12 @@ export class MemberHealth {
     const [newest] = views.toSorted((a, b) => b.log.applied - a.log.applied);
     const voters = newest?.configuration.voters ?? [];
     const healthy = members.filter(
-      (member) => voters.includes(member.nodeId) && this.troublesOf(member).length === 0,
+      (member) => voters.includes(member.nodeId) && this.activeFaultsOf(member).length === 0,
     );
     let groups: Machine[][] = [[]];
     for (const member of healthy) {
       const open = groups.filter((group) =>
-        group.every((other) => this.linkOf(member, other) === "good"),
+        group.every((other) => this.linkQualityOf(member, other) === "good"),
       );
       groups = [...groups, ...open.map((group) => [...group, member])];
     }

@@ -43,7 +43,7 @@ export class MemberMonitor {
   }
 
   /** Returns the first violation. */
-  look(): Violation | undefined {
+  checkMembers(): Violation | undefined {
     const views: RaftView[] = [];
     for (const seen of this.#seen) {
       const { steps } = seen.member;

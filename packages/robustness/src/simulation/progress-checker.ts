@@ -90,7 +90,7 @@ export class ProgressChecker {
   #check(): void {
     const { cluster, health } = this.#options;
     const { nowMs } = cluster.world;
-    this.#recordTroubles();
+    this.#recordLeaderFaults();
     const before = this.#healthySinceMs;
     const majorities = health.majorities();
     this.#healthySinceMs = new Map(
@@ -108,42 +108,42 @@ export class ProgressChecker {
       if (this.#isDue(probe)) void this.#probe(probe);
       const fromMs = Math.max(probe.waitingSinceMs ?? nowMs, sinceOf(oldest), this.#leaderStruckMs);
       if (nowMs - fromMs > ELECTION_TIMEOUTS * health.electionMs) {
-        return this.#violate(probe, { majority: oldest, fromMs });
+        return this.#reportViolation(probe, { majority: oldest, fromMs });
       }
     }
   }
 
-  #recordTroubles(): void {
+  #recordLeaderFaults(): void {
     const { world, members, leader } = this.#options.cluster;
-    const troubles = members.flatMap((member) => this.#troublesOf(member)).join(", ");
+    const troubles = members.flatMap((member) => this.#activeFaultsOf(member)).join(", ");
     if (troubles !== this.#troubles) this.#changedMs = world.nowMs;
     this.#troubles = troubles;
     // Use the leader of the previous check, because a killed member no longer leads.
-    for (const trouble of this.#leader ? this.#troublesOf(this.#leader.member) : []) {
+    for (const trouble of this.#leader ? this.#activeFaultsOf(this.#leader.member) : []) {
       const key = `${trouble} in term ${this.#leader?.term}`;
       if (!this.#leaderTroubles.has(key)) this.#leaderStruckMs = world.nowMs;
       this.#leaderTroubles.add(key);
     }
     this.#leader = leader && { member: leader, term: leader.raftStatus()?.term ?? 0 };
-    const mayAlarm = members.some((member) => this.#mayAlarmAll(member));
+    const mayAlarm = members.some((member) => this.#mayRaiseSpaceAlarm(member));
     const isExcused = world.nowMs < this.#mayBeFullUntilMs;
     if (mayAlarm || (isExcused && troubles !== "")) this.#mayBeFullUntilMs = world.nowMs + ALARM_MS;
   }
 
   /** Whether the member may have raised the space alarm for the whole cluster (E3). */
-  #mayAlarmAll(member: Machine): boolean {
+  #mayRaiseSpaceAlarm(member: Machine): boolean {
     const { health } = this.#options;
     if (member.runningFlags.quotaBackendBytes !== undefined) return true;
     if (member.disk.faults.quotaBytes === undefined) return false;
-    const isReached = (other: Machine): boolean => health.linkOf(member, other) === "good";
+    const isReached = (other: Machine): boolean => health.linkQualityOf(member, other) === "good";
     return !health.majorities().some((majority) => majority.every(isReached));
   }
 
-  #troublesOf(member: Machine): string[] {
+  #activeFaultsOf(member: Machine): string[] {
     const { cluster, health } = this.#options;
-    const troubles = health.troublesOf(member);
+    const troubles = health.activeFaultsOf(member);
     for (const other of cluster.members) {
-      const link = other === member ? "good" : health.linkOf(member, other);
+      const link = other === member ? "good" : health.linkQualityOf(member, other);
       if (link !== "good") troubles.push(`has a ${link} link to ${other.name}`);
     }
     return troubles.map((trouble) => `${member.name} ${trouble}`);
@@ -155,12 +155,13 @@ export class ProgressChecker {
     if (!leader || leader === member) return false;
     const needsSnapshot =
       (member.raftStatus()?.lastIndex ?? 0) < (leader.raftView()?.log.snapshot.index ?? 0);
-    if (needsSnapshot && leader.disk.faults.troubles(cluster.world.nowMs).length > 0) return true; // Exception E4 of the file comment.
+    if (needsSnapshot && leader.disk.faults.activeFaults(cluster.world.nowMs).length > 0)
+      return true; // Exception E4 of the file comment.
     const others = cluster.members.filter((other) => other !== leader);
     const isInMajority = health.majorities().some((majority) => majority.includes(leader));
-    const link = health.linkOf(member, leader);
+    const link = health.linkQualityOf(member, leader);
     if (link === "poor") return true; // Exception E2 of the file comment.
-    if (!isInMajority && others.some((other) => health.linkOf(leader, other) === "poor")) {
+    if (!isInMajority && others.some((other) => health.linkQualityOf(leader, other) === "poor")) {
       return true; // Exception E2 of the file comment.
     }
     // E1. A leader that is in a healthy majority is probed directly.
@@ -187,7 +188,7 @@ export class ProgressChecker {
     const value = `${CLIENT}.${++this.#writes}`;
     const limit = { timeoutMs: CALL_TIMEOUT_MS };
     let outcome = await recorder.perform(asking, { kind: "put", key, value }, limit);
-    if (outcome.kind === "answered" || this.#isFull(outcome)) {
+    if (outcome.kind === "answered" || this.#isExpectedSpaceError(outcome)) {
       outcome = await recorder.perform(asking, { kind: "range", key }, limit);
     }
     if (outcome.kind === "answered") {
@@ -200,12 +201,12 @@ export class ProgressChecker {
   }
 
   /** Whether the request failed with an excused "database space exceeded" (E3). */
-  #isFull({ error }: Exclude<Outcome, { readonly kind: "answered" }>): boolean {
+  #isExpectedSpaceError({ error }: Exclude<Outcome, { readonly kind: "answered" }>): boolean {
     const isExcused = this.#options.cluster.world.nowMs < this.#mayBeFullUntilMs;
     return isExcused && error.includes("database space exceeded");
   }
 
-  #violate(
+  #reportViolation(
     { member, lastError }: Probe,
     { majority, fromMs }: { readonly majority: readonly Machine[]; readonly fromMs: number },
   ): void {

@@ -69,7 +69,7 @@ export async function runSimulate(argv: readonly string[], io: ProgramIo): Promi
   const startedMs = io.clock.monotonicMs();
   const results = await runAll(flags, options, io);
   const realMs = io.clock.monotonicMs() - startedMs;
-  const summary = summarize(results, { realMs, notCovered: notCovered() });
+  const summary = summarize(results, { realMs, notCovered: uncoveredFaults() });
   io.out(renderSummary(summary));
   const [only] = results;
   if (only && results.length === 1) io.out(`digest of seed ${only.seed}: ${only.digest}\n`);
@@ -78,7 +78,7 @@ export async function runSimulate(argv: readonly string[], io: ProgramIo): Promi
     .filter(({ violations }) => violations.length > 0)
     .toSorted((a, b) => a.seed - b.seed)[0];
   const shown = failed ?? (flags.html !== undefined && results.length === 1 ? only : undefined);
-  if (shown) await explain(shown, flags, { ...options, seed: shown.seed }, io);
+  if (shown) await reportFailedRun(shown, flags, { ...options, seed: shown.seed }, io);
   if (failed) return EXIT_VIOLATION;
   return io.signal?.aborted ? EXIT_STOPPED : EXIT_OK;
 }
@@ -103,7 +103,7 @@ async function runAll(
   let violations = 0;
   let saidMs = clock.monotonicMs();
   await runSeeds(next, {
-    workers: Math.min(flags.workers ?? availableParallelism(), Math.max(1, seedsAtMost(flags))),
+    workers: Math.min(flags.workers ?? availableParallelism(), Math.max(1, maxSeedCount(flags))),
     options,
     checksDeterminism: flags.checksDeterminism,
     onResult: (result) => {
@@ -127,7 +127,7 @@ async function runAll(
 }
 
 /** Shows the events of a failed run, its reduced schedule, and the command that repeats it. */
-async function explain(
+async function reportFailedRun(
   result: MeasuredResult,
   flags: SimulateFlags,
   options: SimulateOptions,
@@ -201,7 +201,7 @@ async function findSmallestSchedule(
   return shrunk.schedule;
 }
 
-function notCovered(): { readonly name: string; readonly reason: string }[] {
+function uncoveredFaults(): { readonly name: string; readonly reason: string }[] {
   return FAULTS.flatMap(({ group, name, isCovered }) =>
     isCovered === true ? [] : [{ name: `${group}/${name}`, reason: isCovered }],
   );
@@ -218,7 +218,7 @@ function optionsOf({ members, faults, safetyMs, schedule: file }: SimulateFlags)
   };
 }
 
-function seedsAtMost({ minutes, seeds }: SimulateFlags): number {
+function maxSeedCount({ minutes, seeds }: SimulateFlags): number {
   return minutes === undefined ? seeds : Number.POSITIVE_INFINITY;
 }
 

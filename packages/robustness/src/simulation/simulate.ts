@@ -24,12 +24,12 @@ import type { MemberFlags } from "../member/simulated-member.js";
 import type { Digest } from "../trace/digest.js";
 import { planBusyPeriods } from "../traffic/busy-periods.js";
 import { oneOf } from "../traffic/random-choices.js";
-import { trafficOn } from "../traffic/simulated-traffic.js";
+import { createTraffic } from "../traffic/simulated-traffic.js";
 import type { Traffic } from "../traffic/traffic.js";
 import { SimulatedWorld } from "../world/simulated-world.js";
 import { countNoticedFaults } from "./count-noticed-faults.js";
 import { finalStatesOf, LeaderlessTimes } from "./leaderless-times.js";
-import { Liveness } from "./liveness.js";
+import { LivenessChecker } from "./liveness.js";
 import { MemberHealth } from "./member-health.js";
 import { MemberMonitor } from "./member-monitor.js";
 import { MemberRestarter } from "./member-restarter.js";
@@ -50,7 +50,7 @@ const REST_MS = 60_000;
 const FINISH_MS = 40_000;
 
 export async function simulate(options: SimulateOptions): Promise<SimulationResult> {
-  const run = new Run(options);
+  const run = new SimulationRun(options);
   const onRejection = (error: unknown): void => run.recordCrash(error);
   process.on("unhandledRejection", onRejection);
   try {
@@ -76,7 +76,7 @@ function chooseFlags(random: Random): MemberFlags {
   };
 }
 
-class Run {
+class SimulationRun {
   readonly #options: SimulateOptions;
   readonly #world: SimulatedWorld;
   readonly #cluster: Cluster;
@@ -115,8 +115,8 @@ class Run {
     const watch = new MemberMonitor(members, this.#invariants, world.trace);
     watch.onLeader(() => this.#unsettled.add(world.nowMs));
     world.onSettled(() => {
-      const violation = watch.look();
-      if (violation) this.#add(violation);
+      const violation = watch.checkMembers();
+      if (violation) this.#recordViolation(violation);
     });
     await world.settle(this.#cluster.start(), START_MS);
     const { faults, profile } = this.#options;
@@ -124,11 +124,11 @@ class Run {
       fromMs: world.nowMs,
       untilMs: safetyMs,
     });
-    this.#traffic = trafficOn(this.#cluster, { rhythm, ...(profile && { profile }) });
+    this.#traffic = createTraffic(this.#cluster, { rhythm, ...(profile && { profile }) });
     this.#injector = new FaultInjector({
       cluster: this.#cluster,
       clients: this.#traffic,
-      onForget: ({ nodeId }) => this.#invariants.forgive(nodeId),
+      onForget: ({ nodeId }) => this.#invariants.allowDataLoss(nodeId),
     });
     this.#schedule =
       this.#options.schedule ??
@@ -144,13 +144,13 @@ class Run {
     const progress = this.#checkProgress(this.#traffic, this.#injector);
     await world.runUntilTrue(() => this.#violations.length > 0, safetyMs);
     progress.stop();
-    if (this.#violations.length === 0) await this.#liveness(this.#traffic, this.#injector);
+    if (this.#violations.length === 0) await this.#checkLiveness(this.#traffic, this.#injector);
     if (this.#violations.length === 0) this.#runCheckers(this.#traffic, this.#injector);
   }
 
   recordCrash(error: unknown): void {
     const text = error instanceof Error ? (error.stack ?? error.message) : errorText(error);
-    this.#add({ guarantee: "no-crash", text, atMs: this.#world.nowMs });
+    this.#recordViolation({ guarantee: "no-crash", text, atMs: this.#world.nowMs });
   }
 
   result(): SimulationResult {
@@ -175,13 +175,13 @@ class Run {
   #checkProgress({ recorder }: Traffic, injector: FaultInjector): ProgressChecker {
     const cluster = this.#cluster;
     const health = new MemberHealth(cluster, (member) => injector.standingOf(member) === "damaged");
-    const onViolation = (violation: Violation): void => void this.#add(violation);
+    const onViolation = (violation: Violation): void => void this.#recordViolation(violation);
     const checker = new ProgressChecker({ cluster, health, recorder, onViolation });
     checker.start();
     return checker;
   }
 
-  async #liveness(traffic: Traffic, injector: FaultInjector): Promise<void> {
+  async #checkLiveness(traffic: Traffic, injector: FaultInjector): Promise<void> {
     const healedMs = this.#world.nowMs;
     injector.heal();
     const isAtRest = await this.#world.runUntilTrue(() => injector.isAtRest, healedMs + REST_MS);
@@ -191,7 +191,7 @@ class Run {
       if (injector.standingOf(member) !== "damaged") this.#restarter.forget(member);
     }
     const isDamaged = (member: Machine): boolean => injector.standingOf(member) === "damaged";
-    const liveness = new Liveness(this.#cluster, {
+    const liveness = new LivenessChecker(this.#cluster, {
       // A member that lost all data needs every other member, and one of them may not come back.
       isLeftOut: (member) =>
         isDamaged(member) ||
@@ -199,13 +199,14 @@ class Run {
           this.#cluster.members.some((other) => isDamaged(other) && !other.isServing)),
       start: (member) => this.#restarter.start(member),
     });
-    const isRecovered = this.#add(await liveness.recover());
+    const isRecovered = this.#recordViolation(await liveness.recover());
     this.#unsettled.add(healedMs, this.#world.nowMs);
     if (!isRecovered) return;
-    if (!this.#add(await liveness.writeEverywhere(traffic.recorder))) return;
+    if (!this.#recordViolation(await liveness.writeToEveryMember(traffic.recorder))) return;
     const late = traffic.finish({ withinMs: FINISH_MS });
-    for (const violation of await this.#world.settle(late, 3 * FINISH_MS)) this.#add(violation);
-    if (!this.#add(await liveness.becomeEqual())) return;
+    for (const violation of await this.#world.settle(late, 3 * FINISH_MS))
+      this.#recordViolation(violation);
+    if (!this.#recordViolation(await liveness.awaitEqualState())) return;
     // A member that is still waiting for its data has none, and reports that.
     const members = this.#cluster.members.filter(
       (member) => !injector.wasEmptied(member) || liveness.members.includes(member),
@@ -214,7 +215,7 @@ class Run {
   }
 
   #runCheckers(traffic: Traffic, injector: FaultInjector): void {
-    for (const violation of traffic.violations) this.#add(violation);
+    for (const violation of traffic.violations) this.#recordViolation(violation);
     const context = {
       finalStates: this.#finalStates,
       leaseBounds: this.#unsettled.leaseBounds,
@@ -222,28 +223,29 @@ class Run {
         .filter((member) => injector.standingOf(member) === "damaged")
         .map(({ name }) => name),
     };
-    for (const violation of checkHistory(traffic.history, context)) this.#add(violation);
-    for (const violation of checkHashes(traffic.hashes)) this.#add(violation);
+    for (const violation of checkHistory(traffic.history, context))
+      this.#recordViolation(violation);
+    for (const violation of checkHashes(traffic.hashes)) this.#recordViolation(violation);
     for (const { name, disk } of this.#cluster.members) {
       if (disk.writesAfterFailure === 0) continue;
       const text = `${name} wrote to its log ${disk.writesAfterFailure} times after a write of it had failed`;
-      this.#add({ guarantee: "failed-write-is-last", text });
+      this.#recordViolation({ guarantee: "failed-write-is-last", text });
     }
     for (const member of this.#cluster.members) {
       if (!this.#restarter.hasGivenUp(member) || injector.standingOf(member) === "damaged")
         continue;
       const text = `${member.name} does not start, and its data is whole: ${errorText(member.failure)}`;
-      this.#add({ guarantee: "no-crash", text });
+      this.#recordViolation({ guarantee: "no-crash", text });
     }
     for (const { member, atMs, error } of this.#restarter.stopped) {
       if (injector.standingOf(member) !== "sound") continue;
       const text = `${member.name} stopped itself, and nothing was done to its disk: ${errorText(error)}`;
-      this.#add({ guarantee: "no-crash", text, atMs });
+      this.#recordViolation({ guarantee: "no-crash", text, atMs });
     }
   }
 
   /** Records the violation. Returns true if there was none. */
-  #add(violation: Violation | undefined): boolean {
+  #recordViolation(violation: Violation | undefined): boolean {
     if (!violation) return true;
     this.#violations.push(violation);
     this.#world.trace.add({ kind: "violation", text: `${violation.guarantee}: ${violation.text}` });
@@ -257,28 +259,28 @@ class Run {
  */
 function digestHistory(digest: Digest, { operations, watches, leases }: History): void {
   for (const { calledAt, returnedAt = 0, returnedMs = 0, outcome } of operations) {
-    digest.word(calledAt);
-    digest.word(returnedAt);
+    digest.addUint32(calledAt);
+    digest.addUint32(returnedAt);
     digest.number(returnedMs);
-    digest.text(wordsOf(outcome));
+    digest.text(describeOutcome(outcome));
   }
   for (const { createdAt = 0, responses, reachedEnd } of watches) {
-    digest.word(createdAt);
-    digest.word(reachedEnd ? 1 : 0);
+    digest.addUint32(createdAt);
+    digest.addUint32(reachedEnd ? 1 : 0);
     for (const { at, headerRevision, events } of responses) {
-      digest.word(at);
-      digest.word(headerRevision);
-      digest.word(events.length);
+      digest.addUint32(at);
+      digest.addUint32(headerRevision);
+      digest.addUint32(events.length);
     }
   }
   for (const { id, ttlMs, renewals, keys } of leases) {
     digest.text(id);
     digest.number(ttlMs);
-    digest.word(renewals.length);
-    digest.word(keys.length);
+    digest.addUint32(renewals.length);
+    digest.addUint32(keys.length);
   }
 }
 
-function wordsOf(outcome: Outcome): string {
+function describeOutcome(outcome: Outcome): string {
   return outcome.kind === "answered" ? outcome.kind : `${outcome.kind} ${outcome.error}`;
 }

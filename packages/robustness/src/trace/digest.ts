@@ -17,7 +17,7 @@ export class Digest {
   readonly #words = new Uint32Array(this.#float.buffer);
 
   /** Adds a 32-bit number. */
-  word(value: number): void {
+  addUint32(value: number): void {
     this.#a = Math.imul(this.#a ^ value, HIGH);
     this.#a ^= this.#a >>> 15;
     this.#b = Math.imul((this.#b + value) | 0, LOW) ^ (this.#a >>> 13);
@@ -26,18 +26,18 @@ export class Digest {
   /** Adds any number with all of its bits. */
   number(value: number): void {
     this.#float[0] = value;
-    this.word(this.#words[0] ?? 0);
-    this.word(this.#words[1] ?? 0);
+    this.addUint32(this.#words[0] ?? 0);
+    this.addUint32(this.#words[1] ?? 0);
   }
 
   bytes(bytes: Uint8Array): void {
-    this.word(crc32c(bytes));
-    this.word(bytes.length);
+    this.addUint32(crc32c(bytes));
+    this.addUint32(bytes.length);
   }
 
   text(text: string): void {
-    this.word(hashText(text));
-    this.word(text.length);
+    this.addUint32(hashText(text));
+    this.addUint32(text.length);
   }
 
   /** The digest as sixteen hexadecimal digits. More data can still be added afterwards. */

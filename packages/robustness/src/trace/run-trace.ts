@@ -37,15 +37,15 @@ export class RunTrace implements Trace {
   }
 
   /** A new number that connects the beginning and the end of an event. */
-  nextPair(): number {
+  nextPairId(): number {
     return ++this.#pairs;
   }
 
   add(event: NewEvent): void {
-    this.#digest.word(this.#hashName(event.kind));
-    this.#digest.word(this.#hashName(event.who));
-    this.#digest.word(this.#hashName(event.phase));
-    this.note(event);
+    this.#digest.addUint32(this.#hashName(event.kind));
+    this.#digest.addUint32(this.#hashName(event.who));
+    this.#digest.addUint32(this.#hashName(event.phase));
+    this.addWithoutDigest(event);
   }
 
   /**
@@ -53,7 +53,7 @@ export class RunTrace implements Trace {
    * built when events are kept (log lines, message descriptions), so that keeping them does not
    * change the run.
    */
-  note(event: NewEvent): void {
+  addWithoutDigest(event: NewEvent): void {
     if (this.#keepEvents === 0) return;
     const text = typeof event.text === "string" ? event.text : event.text();
     this.#events.push({ ...event, atMs: this.#nowMs(), text });

@@ -39,7 +39,7 @@ describe("planBusyPeriods()", () => {
 });
 
 describe("BusyPeriods", () => {
-  it("reports how long it stays quiet, and is busy after the last burst", () => {
+  it("returns the time until the next burst, and stays busy after the last burst", () => {
     const rhythm = new BusyPeriods([
       { fromMs: 10, toMs: 20 },
       { fromMs: 50, toMs: 60 },

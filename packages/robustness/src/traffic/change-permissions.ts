@@ -78,11 +78,11 @@ export async function changePermissions(
   const isOver = (): boolean => run.nowMs >= untilMs || run.isStopping;
   const done: GuestRequest[] = [];
   const guests = Array.from({ length: GUESTS }, (_, i) =>
-    visit(new TrafficClient(`${GUEST}${name}.${i}`, run), { isOver, done }),
+    runGuestClient(new TrafficClient(`${GUEST}${name}.${i}`, run), { isOver, done }),
   );
   const closed: RevokedPeriod[] = [];
   while (!isOver()) {
-    const one = await administrator.takeAndGive();
+    const one = await administrator.revokeAndRegrant();
     if (one) closed.push(one);
   }
   await Promise.all(guests);
@@ -92,7 +92,7 @@ export async function changePermissions(
   for (const one of done) {
     const without = closed.find((time) => isWithin(one, time));
     if (without) fault(one, `the guest had no right to it since ${Math.round(without.fromMs)} ms`);
-    const former = administrator.deleted.find((deleted) => isOfFormer(one, deleted));
+    const former = administrator.deleted.find((deleted) => isFromDeletedUser(one, deleted));
     if (former) fault(one, `whoever asked for it was deleted at ${Math.round(former.atMs)} ms`);
   }
   run.hasUsers = false;
@@ -103,11 +103,11 @@ function isWithin({ fromMs, toMs, revision }: GuestRequest, closed: RevokedPerio
   return revision !== undefined && revision > closed.fromRevision && revision < closed.toRevision;
 }
 
-function isOfFormer({ fromMs, revision }: GuestRequest, deleted: GuestDeletion): boolean {
+function isFromDeletedUser({ fromMs, revision }: GuestRequest, deleted: GuestDeletion): boolean {
   return revision !== undefined && fromMs < deleted.atMs && revision > deleted.revision;
 }
 
-async function visit(
+async function runGuestClient(
   client: TrafficClient,
   { isOver, done }: { readonly isOver: () => boolean; readonly done: GuestRequest[] },
 ): Promise<void> {
@@ -157,7 +157,7 @@ class Administrator {
    * Revokes the permission and grants it again. Returns undefined if the beginning or the end of
    * the period is unknown.
    */
-  async takeAndGive(): Promise<RevokedPeriod | undefined> {
+  async revokeAndRegrant(): Promise<RevokedPeriod | undefined> {
     const { run, random } = this.#client;
     await run.sleep(randomBetween(random, OPEN_MS));
     const atMs = run.nowMs;
@@ -218,7 +218,7 @@ class Administrator {
         if (!(error instanceof RpcError)) throw error;
         if (IS_SO.some((text) => error.message.includes(text))) return;
         this.#doubtUntilMs = run.nowMs + FORGOTTEN_MS;
-        this.#client.leave();
+        this.#client.switchMember();
         await run.sleep(RETRY_MS);
       }
     }

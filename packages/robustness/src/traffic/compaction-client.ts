@@ -76,7 +76,7 @@ async function chooseRevision(client: TrafficClient): Promise<number> {
     case "newest":
       return observedRevision;
     case "delete":
-      return await ownDelete(client);
+      return await deleteKey(client);
     case "again":
       return compactedRevision;
     case "future":
@@ -88,7 +88,7 @@ async function chooseRevision(client: TrafficClient): Promise<number> {
  * Deletes a key and returns the revision. etcd has lost deletions when it compacted at their
  * revision (#18089, #19179).
  */
-async function ownDelete(client: TrafficClient): Promise<number> {
+async function deleteKey(client: TrafficClient): Promise<number> {
   const { random, run } = client;
   const key = kvKey(randomBetween(random, DELETED_KEYS));
   const outcome = await client.perform({ kind: "delete", key });
@@ -97,6 +97,6 @@ async function ownDelete(client: TrafficClient): Promise<number> {
   if (randomChance(random, WRITTEN_AGAIN_SHARE)) {
     await client.perform({ kind: "put", key, value: run.uniqueValue(client.name) });
   }
-  await run.until(() => run.observedRevision >= revision, OBSERVED_WITHIN_MS);
+  await run.waitUntil(() => run.observedRevision >= revision, OBSERVED_WITHIN_MS);
   return Math.min(revision, run.observedRevision);
 }

@@ -76,7 +76,7 @@ async function hashOf(
   { member, revision }: { readonly member: string; readonly revision: number },
 ): Promise<MemberHash | undefined> {
   const request = HashKVRequest.create({ revision });
-  const answer = await orUndefined(
+  const answer = await ignoreRpcError(
     client.channel(member).unary(MaintenanceService.methods.hashKv, request, {
       timeoutMs: TIMEOUT_MS,
     }),
@@ -101,24 +101,24 @@ async function auditQuota(client: TrafficClient): Promise<void> {
   run.violations.push({ guarantee: "quota-kept", text, atMs: run.nowMs });
 }
 
-interface Sizes {
+interface DatabaseSizes {
   readonly dbSize: number;
   /** 0 means no limit. */
   readonly dbSizeQuota: number;
 }
 
-function isOverQuota({ dbSize, dbSizeQuota }: Sizes): boolean {
+function isOverQuota({ dbSize, dbSizeQuota }: DatabaseSizes): boolean {
   return dbSizeQuota > 0 && dbSize > dbSizeQuota;
 }
 
-function sizesOf(channel: Channel): Promise<Sizes | undefined> {
+function sizesOf(channel: Channel): Promise<DatabaseSizes | undefined> {
   const request = StatusRequest.create();
-  return orUndefined(
+  return ignoreRpcError(
     channel.unary(MaintenanceService.methods.status, request, { timeoutMs: TIMEOUT_MS }),
   );
 }
 
-async function orUndefined<T>(answer: Promise<T>): Promise<T | undefined> {
+async function ignoreRpcError<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {

@@ -32,10 +32,10 @@ export class FailoverCaller {
 
   async perform(request: KvRequest): Promise<Outcome> {
     const { run, name } = this.#owner;
-    const operation = run.recorder.call({ client: name, member: ANY_MEMBER }, request);
+    const operation = run.recorder.recordCall({ client: name, member: ANY_MEMBER }, request);
     try {
       const response = await this.#call(request);
-      run.learn(response);
+      run.trackRevisions(response);
       return operation.recordAnswer(response);
     } catch (error) {
       return operation.recordFailure(error);

@@ -32,16 +32,16 @@ export async function runKvClient({
   await client.pauseBetweenActions(profile.thinkMs);
   while (!run.isStopping) {
     const outcome = await perform(nextKvRequest(client, profile, known));
-    if (outcome.kind === "answered") remember(known, outcome.response);
+    if (outcome.kind === "answered") rememberRevisions(known, outcome.response);
     await client.pauseBetweenActions(profile.thinkMs);
   }
   await Promise.all([client.close(), failover?.close()]);
 }
 
 /** Remembers the revisions in a response, for later compare-and-swap requests. */
-function remember(known: Map<string, number>, response: KvResponse): void {
+function rememberRevisions(known: Map<string, number>, response: KvResponse): void {
   if (response.kind === "txn") {
-    for (const answer of response.answers) remember(known, answer);
+    for (const answer of response.answers) rememberRevisions(known, answer);
   }
   if (response.kind !== "range") return;
   for (const { key, modRevision } of response.kvs satisfies readonly KvPair[]) {

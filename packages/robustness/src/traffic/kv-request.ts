@@ -43,7 +43,7 @@ export function nextKvRequest(
     case "delete":
       return { kind: "delete", key, ...(randomChance(random, 0.3) && { prevKv: true }) };
     case "delete-range":
-      return { kind: "delete", ...span(client, keys), prevKv: randomChance(random, 0.5) };
+      return { kind: "delete", ...randomKeyRange(client, keys), prevKv: randomChance(random, 0.5) };
     case "compare-and-swap":
       return compareAndSwap(client, key, known);
     case "txn":
@@ -57,7 +57,7 @@ function put(client: TrafficClient, key: string) {
   return { kind: "put", key, value: client.run.uniqueValue(client.name) } as const;
 }
 
-function span(client: TrafficClient, keys: readonly string[]) {
+function randomKeyRange(client: TrafficClient, keys: readonly string[]) {
   const pair = [oneOf(client.random, keys), oneOf(client.random, keys)] as const;
   const [from, to] = pair[0] <= pair[1] ? pair : [pair[1], pair[0]];
   // A half-open range that is never empty. It ends before an existing key, or right after one.
@@ -70,7 +70,7 @@ function rangeOf(client: TrafficClient, action: KvAction, keys: readonly string[
   const all = { kind: "range", key: KV_PREFIX, rangeEnd: KV_PREFIX_END } as const;
   const one = { kind: "range", key: oneOf(random, keys) } as const;
   if (action === "limited") {
-    return { kind: "range", ...span(client, keys), limit: randomBetween(random, [1, 4]) };
+    return { kind: "range", ...randomKeyRange(client, keys), limit: randomBetween(random, [1, 4]) };
   }
   if (action === "old-revision") {
     return { ...(randomChance(random, 0.5) ? all : one), revision: oldRevision(client) };
@@ -80,7 +80,7 @@ function rangeOf(client: TrafficClient, action: KvAction, keys: readonly string[
   }
   const only = oneOf(random, [{}, {}, { keysOnly: true }, { countOnly: true }]);
   return {
-    ...(randomChance(random, 0.6) ? all : { kind: "range", ...span(client, keys) }),
+    ...(randomChance(random, 0.6) ? all : { kind: "range", ...randomKeyRange(client, keys) }),
     ...only,
   };
 }
@@ -109,12 +109,17 @@ function compareAndSwap(client: TrafficClient, key: string, known: KnownKeys): T
 function transaction(client: TrafficClient, keys: readonly string[], known: KnownKeys): TxnOp {
   const { random } = client;
   const compares = Array.from({ length: randomBetween(random, [0, 3]) }, () =>
-    comparison(client, oneOf(random, keys), known),
+    randomCompare(client, oneOf(random, keys), known),
   );
-  return { kind: "txn", compares, success: steps(client, keys), failure: steps(client, keys) };
+  return {
+    kind: "txn",
+    compares,
+    success: randomTxnSteps(client, keys),
+    failure: randomTxnSteps(client, keys),
+  };
 }
 
-function steps(client: TrafficClient, keys: readonly string[]): TxnStep[] {
+function randomTxnSteps(client: TrafficClient, keys: readonly string[]): TxnStep[] {
   const { random } = client;
   return shuffle(random, keys)
     .slice(0, randomBetween(random, [0, 4]))
@@ -128,7 +133,7 @@ function steps(client: TrafficClient, keys: readonly string[]): TxnStep[] {
     });
 }
 
-function comparison(client: TrafficClient, key: string, known: KnownKeys): TxnCompare {
+function randomCompare(client: TrafficClient, key: string, known: KnownKeys): TxnCompare {
   const { random, run } = client;
   const result = oneOf(random, ["=", "!=", "<", ">"] as const);
   const target = oneOf(random, ["mod", "create", "version", "value"] as const);

@@ -66,7 +66,7 @@ export class OwnedLease {
 
   /** Sends one renewal, by default to the client's current member. Returns "gone" only if the store says so. */
   async renew(member?: string): Promise<"renewed" | "gone" | "unknown"> {
-    const answered = this.record.renew();
+    const answered = this.record.recordRenewal();
     const answer = await callOrSwitchMember(this.#client, async () => {
       const call = this.#client
         .channel(member)
@@ -103,19 +103,19 @@ export class OwnedLease {
     );
     if (!answer) return;
     acknowledged();
-    await this.askEveryMember();
+    await this.lookUpOnAllMembers();
   }
 
   /**
    * Asks all members about the lease at once, using one of three kinds of request for each. This
    * also reaches a former leader that other clients no longer use.
    */
-  async askEveryMember(): Promise<void> {
+  async lookUpOnAllMembers(): Promise<void> {
     const { run, random } = this.#client;
     const questions = {
       renewal: (member: string) => this.renew(member),
       timeToLive: (member: string) => this.askTimeToLive(member),
-      list: (member: string) => this.#askList(member),
+      list: (member: string) => this.#listLeases(member),
     };
     await run.sleep(LATER_MS);
     await Promise.all(
@@ -128,7 +128,7 @@ export class OwnedLease {
   /** Reads the remaining TTL. After a change of leader it may be longer than the granted one, as in etcd. */
   async askTimeToLive(member?: string): Promise<void> {
     const client = this.#client;
-    const answered = this.record.lookUp();
+    const answered = this.record.recordLookup();
     const request = LeaseTimeToLiveRequest.create({
       id: this.id,
       keys: randomChance(client.random, 0.5),
@@ -139,9 +139,9 @@ export class OwnedLease {
     if (answer) answered({ exists: answer.ttl >= 0, ttlMs: answer.ttl * MS_PER_SECOND });
   }
 
-  async #askList(member: string): Promise<void> {
+  async #listLeases(member: string): Promise<void> {
     const client = this.#client;
-    const answered = this.record.lookUp();
+    const answered = this.record.recordLookup();
     const answer = await callOrSwitchMember(client, () =>
       client.channel(member).unary(leaseLeases, {}, { timeoutMs: RENEWAL_TIMEOUT_MS }),
     );
@@ -167,7 +167,7 @@ export async function awaitNoLeases(run: TrafficRun, withinMs: number): Promise<
       await client.close();
       return isDone;
     }
-    client.leave();
+    client.switchMember();
     await run.sleep(LEASES_LOOK_MS);
   }
 }
@@ -184,7 +184,7 @@ async function callOrSwitchMember<T>(
     return await call();
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
-    client.leave();
+    client.switchMember();
     return undefined;
   }
 }

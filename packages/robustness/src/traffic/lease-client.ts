@@ -26,13 +26,17 @@ export async function runLeaseClient(
   const client = new TrafficClient(name, run);
   for (let round = 0; !run.isStopping; round++) {
     const ttlSeconds = randomBetween(client.random, [TTL_SECONDS_MIN, profile.leaseSecondsMax]);
-    await ownLease(client, `${LEASE_PREFIX}${name}/${round}`, ttlSeconds);
+    await runLeaseLifecycle(client, `${LEASE_PREFIX}${name}/${round}`, ttlSeconds);
     await client.pauseBetweenActions(PAUSE_MS);
   }
   await client.close();
 }
 
-async function ownLease(client: TrafficClient, prefix: string, ttlSeconds: number): Promise<void> {
+async function runLeaseLifecycle(
+  client: TrafficClient,
+  prefix: string,
+  ttlSeconds: number,
+): Promise<void> {
   const { random, run } = client;
   const lease = new OwnedLease(client, { ttlSeconds });
   if (!(await lease.grant())) return;
@@ -41,7 +45,7 @@ async function ownLease(client: TrafficClient, prefix: string, ttlSeconds: numbe
   const keptMs = randomChance(random, 0.25) ? 0 : randomBetween(random, KEPT_MS);
   const kept = await lease.keepAlive(run.nowMs + keptMs);
   if (randomChance(random, 0.3)) await lease.askTimeToLive();
-  if (kept === "gone") return await lease.askEveryMember();
+  if (kept === "gone") return await lease.lookUpOnAllMembers();
   switch (pickWeighted(random, { expire: 3, revoke: 4, late: 2, leave: 2 })) {
     case "late":
       return await renewLate(client, lease);
@@ -50,10 +54,10 @@ async function ownLease(client: TrafficClient, prefix: string, ttlSeconds: numbe
       if (randomChance(random, 0.5)) await lease.renew();
       return await lease.revoke();
     case "expire":
-      return await lookUntilExpired(client, prefix, run.nowMs + 2 * lease.ttlMs);
+      return await pollUntilExpired(client, prefix, run.nowMs + 2 * lease.ttlMs);
     case "leave":
       // The last renewals may be answered by a member that no longer leads.
-      return await lease.askEveryMember();
+      return await lease.lookUpOnAllMembers();
   }
 }
 
@@ -61,8 +65,9 @@ async function ownLease(client: TrafficClient, prefix: string, ttlSeconds: numbe
 async function renewLate(client: TrafficClient, lease: OwnedLease): Promise<void> {
   const { random, run } = client;
   if ((await lease.renew()) !== "renewed") return;
-  if (await run.until(() => run.isStopping, lease.ttlMs + randomBetween(random, LATE_MS))) return;
-  if ((await lease.renew()) === "gone") await lease.askEveryMember();
+  if (await run.waitUntil(() => run.isStopping, lease.ttlMs + randomBetween(random, LATE_MS)))
+    return;
+  if ((await lease.renew()) === "gone") await lease.lookUpOnAllMembers();
 }
 
 async function attachKeys(
@@ -81,7 +86,7 @@ async function attachKeys(
 }
 
 /** Reads the keys until the lease has expired, and for a while after that. */
-async function lookUntilExpired(
+async function pollUntilExpired(
   client: TrafficClient,
   prefix: string,
   untilMs: number,

@@ -37,19 +37,19 @@ export async function runLockClient(
   const client = new TrafficClient(name, run);
   while (!run.isStopping) {
     const lease = new OwnedLease(client, { ttlSeconds: randomBetween(client.random, TTL_SECONDS) });
-    if (await lease.grant()) await contend(client, lease);
+    if (await lease.grant()) await competeForLock(client, lease);
     await client.pauseBetweenActions(PAUSE_MS);
   }
   await client.close();
 }
 
-async function contend(client: TrafficClient, lease: OwnedLease): Promise<void> {
+async function competeForLock(client: TrafficClient, lease: OwnedLease): Promise<void> {
   const { run, random } = client;
   const name = oneOf(random, LOCKS);
   for (let i = 0; i < TRIES_MAX && !run.isStopping; i++) {
     const taken = await tryLock(client, lease, name);
     if (taken === "unknown") return await lease.revoke();
-    if (taken !== "held by another") return await hold(client, lease, taken);
+    if (taken !== "held by another") return await holdLock(client, lease, taken);
     if ((await lease.renew()) === "gone") return;
     await run.sleep(randomBetween(random, RETRY_MS));
   }
@@ -77,7 +77,7 @@ async function tryLock(
   return { key, name, createRevision: response.revision };
 }
 
-async function hold(client: TrafficClient, lease: OwnedLease, lock: HeldLock): Promise<void> {
+async function holdLock(client: TrafficClient, lease: OwnedLease, lock: HeldLock): Promise<void> {
   const { random, run, name } = client;
   const mine = {
     key: lock.key,

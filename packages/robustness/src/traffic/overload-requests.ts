@@ -41,7 +41,7 @@ export async function sendBurst(
 }
 
 /** Sends `operations` puts to one member, one every `everyMs`, without waiting for answers. */
-export async function writesAt(
+export async function sendPacedWrites(
   run: TrafficRun,
   options: {
     readonly name: string;
@@ -72,7 +72,7 @@ export async function sendLargeRequests(
   const client = new TrafficClient(name, run);
   const untilMs = run.nowMs + durationMs;
   for (let i = 0; run.nowMs < untilMs && !run.isStopping; i++) {
-    const sizeBytes = (i === 0 ? TOO_LARGE_KIB : largeKib(client)) * KIB;
+    const sizeBytes = (i === 0 ? TOO_LARGE_KIB : randomLargeSizeKib(client)) * KIB;
     const value = run.uniqueValue(name, sizeBytes);
     await client.perform({ kind: "put", key: `large/${i % 2}`, value });
     await client.pause(LARGE_PAUSE_MS);
@@ -82,7 +82,7 @@ export async function sendLargeRequests(
   await client.close();
 }
 
-function largeKib({ random }: TrafficClient): number {
+function randomLargeSizeKib({ random }: TrafficClient): number {
   return randomBetween(random, randomChance(random, HUGE_SHARE) ? HUGE_KIB : LARGE_KIB);
 }
 
@@ -90,7 +90,7 @@ function largeKib({ random }: TrafficClient): number {
  * Opens `count` watches at once, and closes them after `durationMs`. One watch in ten covers many
  * keys.
  */
-export async function manyWatchers(
+export async function openManyWatches(
   run: TrafficRun,
   options: { readonly name: string; readonly count: number; readonly durationMs: number },
 ): Promise<void> {
@@ -99,10 +99,10 @@ export async function manyWatchers(
   const streams: WatchStream[] = [];
   for (let left = count; left > 0; left -= WATCHES_PER_STREAM) {
     const requests = Array.from({ length: Math.min(left, WATCHES_PER_STREAM) }, () =>
-      anyWatch(client),
+      randomWatchRequest(client),
     );
     streams.push(new WatchStream({ client, requests, progressMs: PROGRESS_MS }));
-    client.leave();
+    client.switchMember();
   }
   const timer = run.surroundings.clock.schedule(durationMs, () => {
     for (const stream of streams) stream.end();
@@ -112,7 +112,7 @@ export async function manyWatchers(
   await client.close();
 }
 
-function anyWatch({ random }: TrafficClient): WatchCreateRequest {
+function randomWatchRequest({ random }: TrafficClient): WatchCreateRequest {
   const isWide = randomChance(random, 0.1);
   return WatchCreateRequest.create({
     key: encodeUtf8(isWide ? KV_PREFIX : kvKey(randomBetween(random, [0, KEYS]))),

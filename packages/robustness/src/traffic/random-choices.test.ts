@@ -1,11 +1,11 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { arrivalMs, randomBetween, shuffle, pickWeighted } from "./random-choices.js";
+import { randomPauseMs, randomBetween, shuffle, pickWeighted } from "./random-choices.js";
 
 const DRAWS = 20_000;
 
 describe("weighted()", () => {
-  it("draws names in proportion to their weights, and never one of weight 0", () => {
+  it("picks names in proportion to their weights, and never picks a name with weight 0", () => {
     const random = seededRandom(1);
     const counts = { a: 0, b: 0, never: 0 };
     for (let i = 0; i < DRAWS; i++) counts[pickWeighted(random, { a: 3, b: 1, never: 0 })]++;
@@ -15,17 +15,17 @@ describe("weighted()", () => {
 });
 
 describe("between()", () => {
-  it("draws both bounds and nothing outside them", () => {
+  it("returns values in the range, including both bounds", () => {
     const random = seededRandom(2);
     const drawn = new Set(Array.from({ length: 1_000 }, () => randomBetween(random, [-1, 2])));
     expect([...drawn].toSorted((a, b) => a - b)).toEqual([-1, 0, 1, 2]);
   });
 });
 
-describe("arrivalMs()", () => {
+describe("randomPauseMs()", () => {
   it("has the given mean and an upper bound", () => {
     const random = seededRandom(3);
-    const waits = Array.from({ length: DRAWS }, () => arrivalMs(random, 100));
+    const waits = Array.from({ length: DRAWS }, () => randomPauseMs(random, 100));
     expect(Math.max(...waits)).toBeLessThanOrEqual(800);
     const mean = waits.reduce((sum, ms) => sum + ms, 0) / DRAWS;
     expect(mean).toBeGreaterThan(95);

@@ -42,7 +42,7 @@ export function pickWeighted<Name extends string>(
  * A random pause between independent events: exponentially distributed with this mean, and limited
  * to eight times the mean.
  */
-export function arrivalMs(random: Random, meanMs: number): number {
+export function randomPauseMs(random: Random, meanMs: number): number {
   return Math.min(8, -Math.log(1 - randomFraction(random))) * meanMs;
 }
 

@@ -10,7 +10,7 @@ export interface TrafficEnvironment {
 }
 
 /** Returns traffic that is not started yet. */
-export function trafficOn(
+export function createTraffic(
   { world, members }: TrafficEnvironment,
   options?: TrafficOptions,
 ): Traffic {

@@ -6,7 +6,7 @@ import type { Random } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
 import type { KvRequest, Outcome } from "../history/history.js";
 import type { CallOrigin } from "../history/recording.js";
-import { arrivalMs, randomChance, oneOf } from "./random-choices.js";
+import { randomPauseMs, randomChance, oneOf } from "./random-choices.js";
 import type { TrafficRun } from "./traffic-run.js";
 
 /** Longer than a member's own timeout (5 s and two election timeouts), so that the member can report the reason. */
@@ -50,7 +50,7 @@ export class TrafficClient {
   }
 
   /** Switches to another member, if there is one. */
-  leave(): void {
+  switchMember(): void {
     const others = this.run.surroundings.members.filter((member) => member !== this.#member);
     if (others.length > 0) this.#member = oneOf(this.random, others);
   }
@@ -61,8 +61,8 @@ export class TrafficClient {
     const timeoutMs = this.timeoutMs();
     const asking = { client: this.name, member: this.#member, channel: this.channel() };
     const outcome = await recorder.perform(asking, request, { timeoutMs });
-    if (outcome.kind === "answered") this.run.learn(outcome.response);
-    if (outcome.kind === "unknown" || randomChance(this.random, WANDER_SHARE)) this.leave();
+    if (outcome.kind === "answered") this.run.trackRevisions(outcome.response);
+    if (outcome.kind === "unknown" || randomChance(this.random, WANDER_SHARE)) this.switchMember();
     return outcome;
   }
 
@@ -73,7 +73,7 @@ export class TrafficClient {
   /** Waits for a random time with this mean, or until the run is stopping. */
   async pause(meanMs: number): Promise<void> {
     const { run } = this;
-    const untilMs = run.nowMs + arrivalMs(this.random, meanMs);
+    const untilMs = run.nowMs + randomPauseMs(this.random, meanMs);
     while (run.nowMs < untilMs && !run.isStopping) {
       await run.sleep(Math.min(PAUSE_STEP_MS, untilMs - run.nowMs));
     }

@@ -72,7 +72,7 @@ export class TrafficRun {
     return `${client}.${++this.#values}`.padEnd(sizeBytes, "~");
   }
 
-  learn(response: KvResponse): void {
+  trackRevisions(response: KvResponse): void {
     this.newestRevision = Math.max(this.newestRevision, response.revision);
   }
 
@@ -83,7 +83,7 @@ export class TrafficRun {
   }
 
   /** Waits until `isTrue` returns true, with a check every `POLL_MS`. Returns false after `withinMs`. */
-  async until(isTrue: () => boolean, withinMs: number): Promise<boolean> {
+  async waitUntil(isTrue: () => boolean, withinMs: number): Promise<boolean> {
     const untilMs = this.nowMs + withinMs;
     while (!isTrue()) {
       if (this.nowMs >= untilMs) return false;

@@ -4,7 +4,7 @@ import { checkHistory } from "../check/check-history.js";
 import { Cluster } from "../member/cluster.js";
 import { SimulatedWorld } from "../world/simulated-world.js";
 import { TRAFFIC_PROFILES, type TrafficProfile } from "./traffic-profile.js";
-import { trafficOn } from "./simulated-traffic.js";
+import { createTraffic } from "./simulated-traffic.js";
 
 const SAFETY_MS = 5_000;
 const FINISH_MS = 20_000;
@@ -13,7 +13,7 @@ async function run(seed: number, profile: TrafficProfile, disturb?: "surges") {
   const world = new SimulatedWorld(seed);
   const cluster = new Cluster({ world, members: 3 });
   await world.settle(cluster.start(), 60_000);
-  const traffic = trafficOn(cluster, { profile });
+  const traffic = createTraffic(cluster, { profile });
   traffic.start();
   if (disturb) {
     traffic.burst(100);
@@ -49,7 +49,7 @@ describe("Traffic", () => {
     expect(errors).toContain("etcdserver: request is too large");
   });
 
-  it("is the same for the same seed, and differs for another", async () => {
+  it("is identical for the same seed, and differs for another seed", async () => {
     const [profile] = TRAFFIC_PROFILES;
     const [a, b, c] = [await run(3, profile!), await run(3, profile!), await run(4, profile!)];
     expect(b.digest).toBe(a.digest);

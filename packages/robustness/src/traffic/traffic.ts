@@ -21,7 +21,12 @@ import { chooseProfile, type TrafficProfile } from "./traffic-profile.js";
 import { awaitNoLeases } from "./lease-calls.js";
 import type { BusyPeriods } from "./busy-periods.js";
 import { changePermissions } from "./change-permissions.js";
-import { sendBurst, sendLargeRequests, manyWatchers, writesAt } from "./overload-requests.js";
+import {
+  sendBurst,
+  sendLargeRequests,
+  openManyWatches,
+  sendPacedWrites,
+} from "./overload-requests.js";
 import { TrafficClient } from "./traffic-client.js";
 import { TrafficRun, type TrafficDependencies } from "./traffic-run.js";
 import { runUnusualClient } from "./unusual-client.js";
@@ -146,7 +151,7 @@ export class Traffic implements TrafficSurges {
 
   writesAt(member: string, options: { operations: number; everyMs: number }): void {
     const name = `writer${++this.#surges}`;
-    this.#writers.run(name, () => writesAt(this.#run, { ...options, name, member }));
+    this.#writers.run(name, () => sendPacedWrites(this.#run, { ...options, name, member }));
   }
 
   sendLargeRequests(durationMs: number): void {
@@ -156,7 +161,7 @@ export class Traffic implements TrafficSurges {
 
   manyWatchers(count: number, durationMs: number): void {
     const name = `crowd${++this.#surges}`;
-    this.#watchers.run(name, () => manyWatchers(this.#run, { name, count, durationMs }));
+    this.#watchers.run(name, () => openManyWatches(this.#run, { name, count, durationMs }));
   }
 
   slowDownReaders(durationMs: number): void {
@@ -189,14 +194,14 @@ export class Traffic implements TrafficSurges {
     const leftMs = (): number => Math.max(0, untilMs - run.nowMs);
     const missing: string[] = [];
     run.isStopping = true;
-    if (!(await run.until(() => this.#writers.size === 0, leftMs()))) {
+    if (!(await run.waitUntil(() => this.#writers.size === 0, leftMs()))) {
       missing.push(`${this.#writers.size} clients still wait for the end of a call`);
     }
     if (!(await awaitNoLeases(run, leftMs()))) missing.push("leases live that nobody renews");
-    missing.push(...(await this.#showLast(leftMs)));
+    missing.push(...(await this.#writeAndAwaitWatches(leftMs)));
     run.isOver = true;
     for (const stream of run.openStreams) stream.end();
-    await run.until(() => this.#watchers.size === 0, withinMs);
+    await run.waitUntil(() => this.#watchers.size === 0, withinMs);
     if (this.#failure) throw this.#failure.error;
     return missing.map((what) => ({
       guarantee: "progress-after-heal",
@@ -210,7 +215,7 @@ export class Traffic implements TrafficSurges {
    * long. A member that stopped in the meantime may have left watches that start after the first
    * write, and such watches get no progress notifications.
    */
-  async #showLast(leftMs: () => number): Promise<readonly string[]> {
+  async #writeAndAwaitWatches(leftMs: () => number): Promise<readonly string[]> {
     for (;;) {
       const revision = await this.#writeLast(leftMs());
       if (revision === undefined) return ["no write is acknowledged any more"];
@@ -246,9 +251,9 @@ export class Traffic implements TrafficSurges {
     const countLateStreams = (): number =>
       [...run.openStreams].filter((stream) => !stream.hasReached(revision)).length;
     const isSeen = (): boolean => run.observedRevision >= revision && countLateStreams() === 0;
-    const isComplete = await run.until(isSeen, withinMs);
+    const isComplete = await run.waitUntil(isSeen, withinMs);
     for (const stream of run.openStreams) {
-      if (stream.hasReached(revision)) stream.conclude();
+      if (stream.hasReached(revision)) stream.markWatchesComplete();
     }
     if (isComplete) return [];
     return [

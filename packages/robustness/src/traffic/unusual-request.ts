@@ -16,7 +16,7 @@ export const TO_THE_END = "\0";
 const DEPTH_MAX = 2;
 const STEPS: readonly [number, number] = [1, 4];
 
-export interface RequestMaterial {
+export interface RequestInputs {
   readonly random: Random;
   readonly keys: readonly string[];
   readonly newValue: () => string;
@@ -30,17 +30,17 @@ export function unusualKeys(longKeyBytes: number): readonly string[] {
   return ["", "\0", "a", "a\0", "é", `${long}1`, `${long}2`].map((end) => UNUSUAL_PREFIX + end);
 }
 
-export function nextUnusualRequest(material: RequestMaterial): TxnStep {
-  const generator = new Generator(material);
+export function nextUnusualRequest(material: RequestInputs): TxnStep {
+  const generator = new RequestGenerator(material);
   return randomChance(material.random, 0.7) ? generator.txn(0) : generator.step(DEPTH_MAX);
 }
 
-class Generator {
-  readonly #material: RequestMaterial;
+class RequestGenerator {
+  readonly #material: RequestInputs;
   /** Keys that the request has not put yet. Validation refuses most second puts. */
   readonly #unused: string[];
 
-  constructor(material: RequestMaterial) {
+  constructor(material: RequestInputs) {
     this.#material = material;
     this.#unused = shuffle(material.random, material.keys);
   }

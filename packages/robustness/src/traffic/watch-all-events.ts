@@ -40,7 +40,7 @@ export async function watchAllEvents(run: TrafficRun): Promise<void> {
       progressMs: PROGRESS_MS,
       onResponse,
     }).read();
-    client.leave();
+    client.switchMember();
     await run.sleep(RETRY_MS);
   }
   await client.close();

@@ -47,13 +47,13 @@ export async function runWatchClient(options: WatchClientOptions): Promise<void>
         ...(isSlow && { readDelayMs: () => randomBetween(random, SLOW_MS) }),
       });
       const over = run.surroundings.clock.schedule(Math.max(0, wantedUntilMs - run.nowMs), () => {
-        if (!run.isStopping) giveUp(client, stream);
+        if (!run.isStopping) cancelWatches(client, stream);
       });
       await stream.read();
       over.cancel();
       const isWanted = run.isStopping || run.nowMs < wantedUntilMs;
       requests = isWanted ? resumeRequests(client, stream) : [];
-      client.leave();
+      client.switchMember();
       await run.sleep(randomBetween(random, RETRY_MS));
     }
     await client.pauseBetweenActions(NEW_WATCH_MS);
@@ -62,7 +62,7 @@ export async function runWatchClient(options: WatchClientOptions): Promise<void>
 }
 
 /** Cancels each watch, without waiting for the answers, or ends the call. */
-function giveUp({ random }: TrafficClient, stream: WatchStream): void {
+function cancelWatches({ random }: TrafficClient, stream: WatchStream): void {
   if (randomChance(random, 0.5)) return stream.end();
   for (const watch of stream.watches) stream.cancel(watch);
 }

@@ -86,8 +86,8 @@ export class WatchStream {
     const { client } = this.#options;
     for (const { request } of this.watches) this.#send({ kind: "createRequest", value: request });
     // Requested before the old events can have arrived (etcd #15220).
-    if (randomChance(client.random, PROGRESS_AT_ONCE_SHARE)) this.askProgress();
-    this.#keepAskingProgress();
+    if (randomChance(client.random, PROGRESS_AT_ONCE_SHARE)) this.requestProgress();
+    this.#pollProgress();
     try {
       for await (const response of this.#call.responses) {
         this.#heardMs = client.run.nowMs;
@@ -104,11 +104,11 @@ export class WatchStream {
   }
 
   /** Marks all live watches as complete: nothing up to the run's last revision may be missing. */
-  conclude(): void {
+  markWatchesComplete(): void {
     for (const { record, isCanceled } of this.watches) record.end({ reachedEnd: !isCanceled });
   }
 
-  askProgress(): void {
+  requestProgress(): void {
     this.#send({ kind: "progressRequest", value: {} });
   }
 
@@ -176,15 +176,15 @@ export class WatchStream {
   }
 
   /** Requests progress regularly. A live stream always answers, so a missing answer shows that the stream is dead. */
-  #keepAskingProgress(): void {
+  #pollProgress(): void {
     const { progressMs, client } = this.#options;
     const { run } = client;
     const isQuiet = run.quietMs > 0;
     run.surroundings.clock.schedule(isQuiet ? QUIET_PROGRESS_MS : progressMs, () => {
       if (this.#isOver) return;
       if (run.nowMs - this.#heardMs > SILENCE_MS) return this.end();
-      this.askProgress();
-      this.#keepAskingProgress();
+      this.requestProgress();
+      this.#pollProgress();
     });
   }
 }

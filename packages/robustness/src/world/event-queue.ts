@@ -80,10 +80,11 @@ export class EventQueue {
   /** Called when an event from `at` was cancelled. It stays in the heap for now. */
   onCancelled(): void {
     this.#cancelled++;
-    if (this.#cancelled > this.#heap.size / 2 && this.#heap.size > CLEAN_MIN) this.#clean();
+    if (this.#cancelled > this.#heap.size / 2 && this.#heap.size > CLEAN_MIN)
+      this.#removeCancelled();
   }
 
-  #clean(): void {
+  #removeCancelled(): void {
     this.#heap.retain(({ callback }) => callback !== undefined);
     this.#cancelled = 0;
   }

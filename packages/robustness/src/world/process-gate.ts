@@ -30,19 +30,19 @@ export class ProcessGate {
 
   /** Lets `callback` in: now, when the process continues, or never. */
   enter(callback: () => void): void {
-    if (this.admits()) callback();
-    else this.wait(callback);
+    if (this.tryEnter()) callback();
+    else this.runWhenOpen(callback);
   }
 
   /** Whether the caller may enter now. If true, it has entered. Otherwise it may call `wait`. */
-  admits(): boolean {
+  tryEnter(): boolean {
     if (this.#isDead || this.#isShut) return false;
     this.#entered++;
     return true;
   }
 
   /** Lets `callback` in when the process continues, or never. */
-  wait(callback: () => void): void {
+  runWhenOpen(callback: () => void): void {
     if (!this.#isDead) this.#waiting.push(callback);
   }
 
@@ -69,7 +69,7 @@ export class ProcessGate {
   open(): void {
     if (this.#isDead || !this.#isShut) return;
     this.#isShut = false;
-    this.#letIn();
+    this.#runNextWaiting();
   }
 
   kill(): void {
@@ -81,7 +81,7 @@ export class ProcessGate {
    * Lets in one waiting callback per event. Later arrivals run afterwards, because the waiting
    * callbacks are deferred first.
    */
-  #letIn(): void {
+  #runNextWaiting(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const callback of waiting) this.#world.defer(() => this.enter(callback));
@@ -101,8 +101,8 @@ class GateTimer implements Timer {
     this.#timer = world?.after(delayMs, () => {
       // This inlines `enter` to avoid a closure. There are very many timers, and hardly any of them
       // waits.
-      if (this.#gate.admits()) this.#fire();
-      else this.#gate.wait(() => this.#fire());
+      if (this.#gate.tryEnter()) this.#fire();
+      else this.#gate.runWhenOpen(() => this.#fire());
     });
   }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { SimulatedWorld } from "./simulated-world.js";
 
 describe("SimulatedWorld", () => {
-  it("runs events in order of time, then of scheduling", async () => {
+  it("runs events in time order, and simultaneous events in the order of scheduling", async () => {
     const world = new SimulatedWorld(1);
     const seen: string[] = [];
     const note = (name: string) => () => seen.push(`${name}@${world.nowMs}`);
@@ -20,7 +20,7 @@ describe("SimulatedWorld", () => {
     expect(world.nowMs).toBe(10);
   });
 
-  it("settles ticks and promises of any depth between two events", async () => {
+  it("runs all nested nextTick and promise callbacks of an event before the next event", async () => {
     const world = new SimulatedWorld(1);
     const seen: string[] = [];
     for (const name of ["a", "b"]) {
@@ -106,7 +106,7 @@ describe("SimulatedWorld", () => {
     );
   });
 
-  it("has one digest per run, whether or not events are kept", async () => {
+  it("computes the same digest for a run whether or not events are recorded", async () => {
     const run = async (seed: number, keepEvents = 0, extra = 0): Promise<string> => {
       const world = new SimulatedWorld(seed, { keepEvents });
       const random = world.chance("times");

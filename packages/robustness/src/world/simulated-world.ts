@@ -127,8 +127,8 @@ export class SimulatedWorld implements World {
 
   /** The digest of everything so far. */
   digestValue(): string {
-    this.digest.word(this.#events);
-    this.digest.word(this.#draws);
+    this.digest.addUint32(this.#events);
+    this.digest.addUint32(this.#draws);
     this.digest.number(this.#nowMs);
     return this.digest.value();
   }
@@ -184,8 +184,8 @@ export class SimulatedWorld implements World {
     this.#events++;
     // Rounded to microseconds: smaller differences come from random numbers, which are included
     // anyway.
-    this.digest.word(event.atMs * MICROS_PER_MS);
-    this.digest.word(event.order);
+    this.digest.addUint32(event.atMs * MICROS_PER_MS);
+    this.digest.addUint32(event.order);
     const { callback } = event;
     event.callback = undefined;
     callback();

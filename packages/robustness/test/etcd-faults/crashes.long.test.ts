@@ -16,7 +16,7 @@ describe("a member that crashes", () => {
     let revision = 1;
     for (const afterMs of CRASH_AFTER_MS) {
       const stopLoad = scenario.startLoad();
-      await scenario.pass(afterMs);
+      await scenario.advanceTime(afterMs);
       follower.kill("process");
       revision += await stopLoad();
       await scenario.run(follower.start());
@@ -24,7 +24,7 @@ describe("a member that crashes", () => {
     }
   });
 
-  it("right after responding keeps the write, even as the only member (etcd #14370)", async () => {
+  it("keeps a write that it acknowledged just before, even as the only member (etcd #14370)", async () => {
     const scenario = await Scenario.start(1);
     const member = scenario.leader;
     for (const value of ["first", "second", "third"]) {
@@ -38,7 +38,7 @@ describe("a member that crashes", () => {
   });
 
   // Defragment has nothing to do here. The database rewrites its files after a compaction instead.
-  it("while it rewrites its database applies no entry twice (etcd #14685)", async () => {
+  it("applies no entry twice if it was rewriting its database (etcd #14685)", async () => {
     const scenario = await Scenario.start(3, { snapshotCatchUpEntries: 1_000 });
     const { follower } = scenario;
     let revision = 1;
@@ -47,7 +47,7 @@ describe("a member that crashes", () => {
       const stopLoad = scenario.startLoad();
       await scenario.run(scenario.client().compact({ revision }));
       await scenario.run(scenario.defragment(follower));
-      await scenario.pass(afterMs);
+      await scenario.advanceTime(afterMs);
       follower.kill("process");
       revision += await stopLoad();
       await scenario.run(follower.start());
@@ -55,7 +55,7 @@ describe("a member that crashes", () => {
     }
   });
 
-  it("while it compacts at a deletion keeps its revision (etcd #17780)", async () => {
+  it("keeps its revision if it was compacting at the revision of a deletion (etcd #17780)", async () => {
     const scenario = await Scenario.start(1);
     const member = scenario.leader;
     for (const afterMs of CRASH_AFTER_MS) {
@@ -65,7 +65,7 @@ describe("a member that crashes", () => {
         const deleted = await scenario.delete("key");
         const revision = isLastWrite ? deleted : await scenario.put("other");
         await scenario.run(scenario.client().compact({ revision: deleted }));
-        await scenario.pass(afterMs);
+        await scenario.advanceTime(afterMs);
         await scenario.crashAndRestart(member, "process");
         expect(await scenario.get(member, "key")).toEqual({ revision });
       }
@@ -79,7 +79,7 @@ describe("a member that installs a snapshot", () => {
     const { follower, world } = scenario;
     scenario.isolate(follower);
     await scenario.rejoinBySnapshot(follower);
-    await scenario.until("the snapshot is complete", () => follower.disk.isSnapshotComplete);
+    await scenario.waitUntil("the snapshot is complete", () => follower.disk.isSnapshotComplete);
     // The member cannot replace its database until the leader is ready to send the next snapshot.
     follower.disk.faults.stalledUntilMs = world.nowMs + 2_000;
     scenario.isolate(follower);
@@ -91,7 +91,7 @@ describe("a member that installs a snapshot", () => {
   });
 
   // In etcd, a defragmentation replaced the file of the new snapshot, and later writes were lost.
-  it("while it rewrites its database keeps later writes in a power loss (etcd #20271)", async () => {
+  it("keeps later writes after a power loss if it was rewriting its database (etcd #20271)", async () => {
     const scenario = await Scenario.start(3);
     const { follower } = scenario;
     for (const afterMs of [0, 100]) {
@@ -103,12 +103,12 @@ describe("a member that installs a snapshot", () => {
       scenario.isolate(follower);
       await scenario.rejoinBySnapshot(follower);
       const defragmented = scenario.defragment(follower);
-      await scenario.until("the snapshot is complete", () => follower.disk.isSnapshotComplete);
+      await scenario.waitUntil("the snapshot is complete", () => follower.disk.isSnapshotComplete);
       await scenario.run(Promise.all([defragmented, scenario.defragment(follower)]));
       follower.disk.faults.slowdown = 30;
       await scenario.expectMembersAt(await scenario.put("key"));
       const stopLoad = scenario.startLoad(LARGE_VALUE);
-      await scenario.pass(afterMs);
+      await scenario.advanceTime(afterMs);
       follower.kill("power");
       await stopLoad();
       follower.disk.faults.clear();

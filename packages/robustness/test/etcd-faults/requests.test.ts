@@ -16,7 +16,7 @@ import { Scenario } from "./scenario.js";
 const key = encodeUtf8("key");
 
 describe("all members", () => {
-  it("enforce the same permissions if one got them from a snapshot (etcd #14571)", async () => {
+  it("enforce the same permissions, even if one member was restored from a snapshot (etcd #14571)", async () => {
     const scenario = await Scenario.start(3);
     const { follower } = scenario;
     scenario.isolate(follower);
@@ -32,7 +32,7 @@ describe("all members", () => {
     await scenario.expectMembersAt(header?.revision ?? 0);
   });
 
-  it("refuse a transaction that writes and reads a compacted revision (etcd #18667)", async () => {
+  it("reject a transaction that writes a key and reads at a compacted revision (etcd #18667)", async () => {
     const scenario = await Scenario.start(3);
     const compacted = await scenario.put("key", "old");
     const revision = await scenario.put("key", "kept");
@@ -68,7 +68,7 @@ describe("a leader that was paused", () => {
     await scenario.run(read());
     leader.pause(pauseMs);
     cluster.network.cut(prompt?.name ?? "", leader.name);
-    await scenario.until("another member leads", () => scenario.leader !== leader);
+    await scenario.waitUntil("another member leads", () => scenario.leader !== leader);
     await scenario.put("key", "new");
 
     expect(leader.isPaused).toBe(true);

@@ -31,7 +31,7 @@ export class Scenario {
   static async start(members: 1 | 3, flags: MemberFlags = {}): Promise<Scenario> {
     const scenario = new Scenario(members, flags);
     await scenario.run(scenario.cluster.start());
-    await scenario.until("a leader is elected", () => scenario.cluster.leader !== undefined);
+    await scenario.waitUntil("a leader is elected", () => scenario.cluster.leader !== undefined);
     return scenario;
   }
 
@@ -53,11 +53,11 @@ export class Scenario {
     return this.world.settle(promise, STEP_LIMIT_MS);
   }
 
-  pass(ms: number): Promise<void> {
+  advanceTime(ms: number): Promise<void> {
     return this.world.runUntil(this.world.nowMs + ms);
   }
 
-  async until(what: string, isTrue: () => boolean): Promise<void> {
+  async waitUntil(what: string, isTrue: () => boolean): Promise<void> {
     if (await this.world.runUntilTrue(isTrue, this.world.nowMs + STEP_LIMIT_MS)) return;
     throw new Error(`${what}: not within ${STEP_LIMIT_MS} simulated ms`);
   }
@@ -129,7 +129,7 @@ export class Scenario {
   async crashAndRestart(member: Machine, loss: Loss): Promise<void> {
     member.kill(loss);
     await this.run(member.start());
-    await this.until("a leader is elected", () => this.cluster.leader !== undefined);
+    await this.waitUntil("a leader is elected", () => this.cluster.leader !== undefined);
   }
 
   /**
@@ -153,9 +153,9 @@ export class Scenario {
     const before = this.#countSnapshots(member);
     const revisions = await this.putMany(LOG_OVERRUN);
     // A log is shortened only when the database has its entries.
-    await this.pass(1_000);
+    await this.advanceTime(1_000);
     this.cluster.network.heal();
-    await this.until("a snapshot arrives", () => this.#countSnapshots(member) > before);
+    await this.waitUntil("a snapshot arrives", () => this.#countSnapshots(member) > before);
     return revisions;
   }
 
@@ -164,7 +164,7 @@ export class Scenario {
   /** Asserts that all members run, serve this revision, and have the same versions of all keys. */
   async expectMembersAt(revision: number): Promise<void> {
     const { members } = this.cluster;
-    await this.until("all members have applied the same entries", () => {
+    await this.waitUntil("all members have applied the same entries", () => {
       const index = this.cluster.leader?.raftStatus()?.lastIndex ?? -1;
       return members.every((one) => one.failure || one.appliedDigest()?.index === index);
     });

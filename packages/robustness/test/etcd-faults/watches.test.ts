@@ -9,7 +9,7 @@ import { isProgress, putEvents, WatchStream } from "./watch-stream.js";
 const QUIET_MS = 1_000;
 
 describe("a watch", () => {
-  it("gets no progress notification before all events up to that revision (etcd #15220)", async () => {
+  it("gets a progress notification only after all events up to its revision (etcd #15220)", async () => {
     const scenario = await Scenario.start(1);
     const written = await scenario.putMany(50);
     const stream = new WatchStream(scenario.leader).read();
@@ -17,9 +17,9 @@ describe("a watch", () => {
     scenario.leader.pause(10);
     await scenario.run(stream.watch({ startRevision: 1 }));
     await scenario.run(stream.requestProgress());
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     await scenario.run(stream.requestProgress());
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     expect(stream.events()).toEqual(putEvents(written));
     expect(new Set(stream.progress)).toEqual(new Set([written.at(-1)]));
     const lastEvents = stream.responses.findLastIndex(({ events }) => events.length > 0);
@@ -32,11 +32,14 @@ describe("a watch", () => {
     const stream = new WatchStream(follower).read();
     await scenario.run(stream.watch({ startRevision: 1 }));
     const before = await scenario.putMany(5);
-    await scenario.until("the watch is current", () => stream.events().length === before.length);
+    await scenario.waitUntil(
+      "the watch is current",
+      () => stream.events().length === before.length,
+    );
     scenario.isolate(follower);
     const missed = await scenario.rejoinBySnapshot(follower);
     const after = await scenario.putMany(5);
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     expect(stream.events()).toEqual(putEvents([...before, ...missed, ...after]));
   });
 
@@ -55,29 +58,29 @@ describe("a watch", () => {
       const { header } = await scenario.run(scenario.client().txn({ success }));
       written.push(...success.map(() => header?.revision ?? 0));
       await scenario.run(stream.watch({ startRevision: 1 }));
-      await scenario.pass(5);
+      await scenario.advanceTime(5);
     }
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     for (const id of ids) expect(stream.events(id)).toEqual(putEvents(written));
   });
 
-  it("on a full stream gets all events later, or learns of the compaction (etcd #17529)", async () => {
+  it("gets all events later or a compaction error if its stream is full (etcd #17529)", async () => {
     const scenario = await Scenario.start(1);
     const [early, late] = [new WatchStream(scenario.leader), new WatchStream(scenario.leader)];
     const ids = Array.from({ length: 8 }, (_, id) => id);
     for (const stream of [early, late]) for (const _ of ids) await scenario.run(stream.watch());
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     // Each stream gets 32 MB, which is more than a member keeps for a client that does not read.
     const written = await scenario.putMany(40, "x".repeat(100_000));
 
     early.read();
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     for (const id of ids) expect(early.events(id)).toEqual(putEvents(written));
 
     const compactRevision = await scenario.put("key");
     await scenario.compact(compactRevision);
     late.read();
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     for (const id of ids) {
       expect(late.events(id)).toEqual(putEvents(written).slice(0, late.events(id).length));
       const last = late.responses.findLast(({ watchId }) => watchId === id);
@@ -103,7 +106,7 @@ describe("a watch that starts at the revision of a compaction", () => {
     const deleted = await scenario.delete("key-1");
     await scenario.run(scenario.client().compact({ revision: deleted }));
     await scenario.crashAndRestart(scenario.leader, "process");
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     expect(await readFrom(scenario, deleted)).toEqual([`delete ${deleted}`]);
   });
 });
@@ -118,12 +121,12 @@ describe("a watch that starts after the revision of its member", () => {
     const stream = new WatchStream(follower).read();
     await scenario.run(stream.watch({ startRevision, progressNotify: true }));
     await scenario.run(stream.requestProgress());
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     expect(stream.progress).toEqual([]);
 
     scenario.cluster.network.heal();
     await scenario.put("other");
-    await scenario.until("progress is reported", () => stream.progress.length > 0);
+    await scenario.waitUntil("progress is reported", () => stream.progress.length > 0);
     expect(stream.progress).toEqual([startRevision]);
   });
 
@@ -137,7 +140,7 @@ describe("a watch that starts after the revision of its member", () => {
     const inSnapshot = (await scenario.rejoinBySnapshot(follower)).at(-1) ?? 0;
     await scenario.expectMembersAt(inSnapshot);
     const inLog = await scenario.putMany(20);
-    await scenario.pass(QUIET_MS);
+    await scenario.advanceTime(QUIET_MS);
     expect(inLog.indexOf(startRevision)).toBeGreaterThan(1);
     expect(stream.events()).toEqual(putEvents(inLog.slice(inLog.indexOf(startRevision))));
   });
@@ -146,6 +149,6 @@ describe("a watch that starts after the revision of its member", () => {
 async function readFrom(scenario: Scenario, startRevision: number): Promise<readonly string[]> {
   const stream = new WatchStream(scenario.leader).read();
   await scenario.run(stream.watch({ startRevision }));
-  await scenario.pass(QUIET_MS);
+  await scenario.advanceTime(QUIET_MS);
   return stream.events();
 }

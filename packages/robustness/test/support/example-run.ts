@@ -8,7 +8,7 @@ const DURATION_MS = 20_000;
 const VIOLATED_MS = 12_345;
 
 export function exampleRun(more: Partial<RecordedRun> = {}): RecordedRun {
-  const events = [...story(), ...messages()].toSorted((a, b) => a.atMs - b.atMs);
+  const events = [...scenarioEvents(), ...messages()].toSorted((a, b) => a.atMs - b.atMs);
   return {
     title: "seed 42, 3 members",
     members: MEMBERS,
@@ -32,12 +32,12 @@ export function exampleRun(more: Partial<RecordedRun> = {}): RecordedRun {
   };
 }
 
-function raft(atMs: number, who: string, state: readonly [TraceRole, number]): TraceEvent {
+function raftEvent(atMs: number, who: string, state: readonly [TraceRole, number]): TraceEvent {
   const [role, term] = state;
   return { atMs, kind: "raft", who, role, term, text: `${role}, term ${term}` };
 }
 
-function story(): TraceEvent[] {
+function scenarioEvents(): TraceEvent[] {
   return [
     ...MEMBERS.map((who): TraceEvent => ({
       atMs: 0,
@@ -46,29 +46,29 @@ function story(): TraceEvent[] {
       phase: "begin",
       text: "starts",
     })),
-    ...MEMBERS.map((who) => raft(10, who, ["follower", 1])),
-    raft(1_200, "m1", ["pre-candidate", 1]),
-    raft(1_260, "m1", ["candidate", 2]),
-    raft(1_320, "m1", ["leader", 2]),
-    raft(1_330, "m2", ["follower", 2]),
-    raft(1_331, "m3", ["follower", 2]),
+    ...MEMBERS.map((who) => raftEvent(10, who, ["follower", 1])),
+    raftEvent(1_200, "m1", ["pre-candidate", 1]),
+    raftEvent(1_260, "m1", ["candidate", 2]),
+    raftEvent(1_320, "m1", ["leader", 2]),
+    raftEvent(1_330, "m2", ["follower", 2]),
+    raftEvent(1_331, "m3", ["follower", 2]),
     { atMs: 8_000, kind: "fault", phase: "begin", pair: 1, text: "network/cut m1 from m2, m3" },
     { atMs: 8_400, kind: "disk", who: "m3", text: "sync takes 380 ms" },
-    raft(9_300, "m2", ["candidate", 3]),
-    raft(9_350, "m2", ["leader", 3]),
-    raft(9_360, "m3", ["follower", 3]),
-    raft(10_100, "m1", ["follower", 2]),
+    raftEvent(9_300, "m2", ["candidate", 3]),
+    raftEvent(9_350, "m2", ["leader", 3]),
+    raftEvent(9_360, "m3", ["follower", 3]),
+    raftEvent(10_100, "m1", ["follower", 2]),
     { atMs: 11_000, kind: "fault", phase: "end", pair: 1, text: "network/cut m1 from m2, m3" },
-    raft(11_050, "m1", ["follower", 3]),
+    raftEvent(11_050, "m1", ["follower", 3]),
     { atMs: VIOLATED_MS, kind: "violation", text: "linearizable: range of k1 answers v17" },
     { atMs: 14_000, kind: "fault", text: "process/kill m2", who: "m2" },
     { atMs: 14_000, kind: "process", who: "m2", phase: "end", text: "is killed" },
-    raft(15_200, "m3", ["pre-candidate", 3]),
-    raft(15_250, "m3", ["candidate", 4]),
-    raft(15_300, "m3", ["leader", 4]),
-    raft(15_310, "m1", ["follower", 4]),
+    raftEvent(15_200, "m3", ["pre-candidate", 3]),
+    raftEvent(15_250, "m3", ["candidate", 4]),
+    raftEvent(15_300, "m3", ["leader", 4]),
+    raftEvent(15_310, "m1", ["follower", 4]),
     { atMs: 17_000, kind: "process", who: "m2", phase: "begin", text: "starts" },
-    raft(17_100, "m2", ["follower", 4]),
+    raftEvent(17_100, "m2", ["follower", 4]),
   ];
 }
 

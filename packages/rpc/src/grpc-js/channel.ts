@@ -21,7 +21,7 @@ import {
   RECONNECT_MAX_MS,
   RECONNECT_MIN_MS,
 } from "../channel-options.js";
-import { faultOfServer, secureContextOf } from "../http2/client/connect-socket.js";
+import { verifyServerIdentity, secureContextOf } from "../http2/client/connect-socket.js";
 import { Interruption } from "../interruption.js";
 import { type EncodedMessage, encodeMessage } from "../message/encoded-message.js";
 import type { MessageType } from "../message/message-type.js";
@@ -72,7 +72,7 @@ function credentialsOf({ isTls, host }: Endpoint, { tls }: ChannelOptions): Chan
   const { key, cert } = material ?? tls ?? {};
   const verification = {
     checkServerIdentity: (_name: string, certificate: PeerCertificate) =>
-      faultOfServer(host, certificate, tls),
+      verifyServerIdentity(host, certificate, tls),
     rejectUnauthorized: tls?.skipsVerification !== true,
   };
   const ca = material?.ca ?? tls?.ca;
@@ -105,7 +105,7 @@ class GrpcJsChannel implements Channel {
     this.#clients = new ConnectingClient(createClient, {
       clock,
       connectMs,
-      onGivenUp: () => this.#giveUp(),
+      onGivenUp: () => this.#cancelUnconnectedCalls(),
     });
   }
 
@@ -115,7 +115,7 @@ class GrpcJsChannel implements Channel {
     options: CallOptions = {},
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      const refusal = this.#refusal(options);
+      const refusal = this.#startError(options);
       if (refusal) return reject(refusal);
       const call = this.#client.makeUnaryRequest(
         ...argumentsFor(method),
@@ -124,7 +124,7 @@ class GrpcJsChannel implements Channel {
         grpcOptions(options),
         (error, response) => {
           done();
-          if (error) reject(this.#failure(error, call, options));
+          if (error) reject(this.#toCallError(error, call, options));
           else if (response === undefined) reject(new RpcError(StatusCode.internal, "no response"));
           else resolve(response);
         },
@@ -138,7 +138,7 @@ class GrpcJsChannel implements Channel {
     request: Request | EncodedMessage,
     options: CallOptions = {},
   ): AsyncGenerator<Response> {
-    const refusal = this.#refusal(options);
+    const refusal = this.#startError(options);
     if (refusal) throw refusal;
     const call = this.#client.makeServerStreamRequest(
       ...argumentsFor(method),
@@ -150,7 +150,7 @@ class GrpcJsChannel implements Channel {
     try {
       for await (const response of call) yield response;
     } catch (error) {
-      throw this.#failure(error, call, options);
+      throw this.#toCallError(error, call, options);
     } finally {
       done();
       call.cancel();
@@ -162,7 +162,7 @@ class GrpcJsChannel implements Channel {
     requests: AsyncIterable<Request | EncodedMessage>,
     options: CallOptions = {},
   ): Promise<Response> {
-    const refusal = this.#refusal(options);
+    const refusal = this.#startError(options);
     if (refusal) throw refusal;
     const over = new Interruption();
     let settle: { resolve(response: Response): void; reject(error: unknown): void } | undefined;
@@ -183,7 +183,7 @@ class GrpcJsChannel implements Channel {
     const iterator = requests[Symbol.asyncIterator]();
     const send = async (): Promise<void> => {
       for (;;) {
-        const next = await over.until(iterator.next());
+        const next = await over.waitFor(iterator.next());
         if (next.done) return void call.end();
         await write(call, next.value);
       }
@@ -195,7 +195,7 @@ class GrpcJsChannel implements Channel {
     try {
       return await result;
     } catch (error) {
-      throw this.#failure(error, call, options);
+      throw this.#toCallError(error, call, options);
     } finally {
       done();
       call.cancel();
@@ -206,7 +206,7 @@ class GrpcJsChannel implements Channel {
     method: MethodDescriptor<Request, Response, "duplex">,
     options: CallOptions = {},
   ): DuplexCall<Request, Response> {
-    const refusal = this.#refusal(options);
+    const refusal = this.#startError(options);
     if (refusal) return refusedCall(refusal);
     const call = this.#client.makeBidiStreamRequest(
       ...argumentsFor(method),
@@ -216,8 +216,8 @@ class GrpcJsChannel implements Channel {
     const done = this.#track(call, options);
     return new GrpcJsDuplexCall(call, {
       done,
-      refusal: () => this.#refusal(options),
-      failure: (error) => this.#failure(error, call, options),
+      refusal: () => this.#startError(options),
+      failure: (error) => this.#toCallError(error, call, options),
     });
   }
 
@@ -230,10 +230,10 @@ class GrpcJsChannel implements Channel {
 
   /** The client for a new call. */
   get #client(): Client {
-    return this.#clients.forCall();
+    return this.#clients.getClient();
   }
 
-  #giveUp(): void {
+  #cancelUnconnectedCalls(): void {
     for (const call of this.#open) {
       this.#unconnected.add(call);
       call.cancel();
@@ -241,7 +241,7 @@ class GrpcJsChannel implements Channel {
   }
 
   /** The reason why a call cannot be started. */
-  #refusal({ signal }: CallOptions): RpcError | undefined {
+  #startError({ signal }: CallOptions): RpcError | undefined {
     if (this.#isClosed) return closedError();
     return signal?.aborted ? cancelledError(signal) : undefined;
   }
@@ -263,7 +263,7 @@ class GrpcJsChannel implements Channel {
     };
   }
 
-  #failure(error: unknown, call: Cancellable, { signal }: CallOptions): RpcError {
+  #toCallError(error: unknown, call: Cancellable, { signal }: CallOptions): RpcError {
     if (this.#isClosed) return closedError();
     if (this.#unconnected.has(call)) {
       const text = `Connecting failed: no answer within ${this.#connectMs} ms`;
@@ -273,7 +273,7 @@ class GrpcJsChannel implements Channel {
   }
 }
 
-interface DuplexEnd {
+interface DuplexCallbacks {
   readonly done: () => void;
   readonly refusal: () => RpcError | undefined;
   readonly failure: (error: unknown) => RpcError;
@@ -282,12 +282,12 @@ interface DuplexEnd {
 class GrpcJsDuplexCall<Request, Response> implements DuplexCall<Request, Response> {
   readonly #call: ClientDuplexStream<Request | EncodedMessage, Response>;
   readonly responses: AsyncIterable<Response>;
-  readonly #refusal: DuplexEnd["refusal"];
+  readonly #refusal: DuplexCallbacks["refusal"];
   #ended = false;
 
   constructor(
     call: ClientDuplexStream<Request | EncodedMessage, Response>,
-    { done, refusal, failure }: DuplexEnd,
+    { done, refusal, failure }: DuplexCallbacks,
   ) {
     this.#call = call;
     this.#refusal = refusal;
@@ -324,7 +324,7 @@ class GrpcJsDuplexCall<Request, Response> implements DuplexCall<Request, Respons
 
 async function* responsesOf<Response>(
   call: AsyncIterable<Response>,
-  failure: DuplexEnd["failure"],
+  failure: DuplexCallbacks["failure"],
 ): AsyncGenerator<Response> {
   try {
     for await (const response of call) yield response;

@@ -32,7 +32,7 @@ export class ConnectingClient {
   }
 
   /** Returns the client. Must be called for each call. */
-  forCall(): Client {
+  getClient(): Client {
     if (this.#timer === undefined && this.#state() !== grpcJs().connectivityState.READY) {
       const { clock, connectMs } = this.#options;
       this.#timer = clock.schedule(connectMs, () => this.#checkState());

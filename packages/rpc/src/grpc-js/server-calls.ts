@@ -117,7 +117,7 @@ export function adaptClientStream(
     context.closing.addEventListener("abort", stop);
     const answered = (async () => handler(requestsOf(call, context), serverCall))();
     void ended
-      .until(answered)
+      .waitFor(answered)
       .then(
         (response) => callback(null, response),
         (error: unknown) => {
@@ -161,9 +161,9 @@ async function respond(
   try {
     iterator = start()[Symbol.asyncIterator]();
     for (;;) {
-      const next = await ended.until(iterator.next());
+      const next = await ended.waitFor(iterator.next());
       if (next.done) break;
-      if (!call.write(next.value)) await ended.until(waitForDrain(call));
+      if (!call.write(next.value)) await ended.waitFor(waitForDrain(call));
     }
     call.end();
   } catch (error) {

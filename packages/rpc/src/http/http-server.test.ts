@@ -111,9 +111,9 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
       request.signal.addEventListener("abort", () => {
         seen.isOver = true;
       });
-      void flood(response, seen);
+      void writeUntilClosed(response, seen);
     });
-    const stream = await begin(port, http);
+    const stream = await startRequest(port, http);
     await vi.waitFor(() => expect(seen.isBehind).toBe(true));
     // Windows, queues and the kernel's buffers hold a few megabytes.
     expect(seen.bytes).toBeLessThan(64_000_000);
@@ -133,7 +133,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
         for await (const part of request.body) if (part.length > 0) begun();
       })().catch(over);
     });
-    const stream = await begin(port, http);
+    const stream = await startRequest(port, http);
     await vi.waitFor(() => expect(begun).toHaveBeenCalled());
     stream.destroy();
     await vi.waitFor(() => expect(over).toHaveBeenCalledTimes(1));
@@ -175,7 +175,7 @@ describe("createHttpServer()", () => {
   });
 });
 
-async function flood(
+async function writeUntilClosed(
   response: HttpResponse,
   seen: { bytes: number; isBehind: boolean },
 ): Promise<void> {
@@ -188,7 +188,7 @@ async function flood(
   }
 }
 
-interface Sent {
+interface TestRequest {
   readonly method?: string;
   readonly path: string;
   readonly body?: string;
@@ -196,7 +196,7 @@ interface Sent {
   readonly isOpen?: boolean;
 }
 
-async function sendHttp1(port: number, sent: Sent): Promise<Answer> {
+async function sendHttp1(port: number, sent: TestRequest): Promise<Answer> {
   const { method = "GET", path, body = "", isOpen = false } = sent;
   const headers = { mark: "yes", ...(isOpen ? { "content-length": 1_000_000 } : {}) };
   const request = httpRequest({ host: "127.0.0.1", port, method, path, headers, agent: false });
@@ -209,7 +209,7 @@ async function sendHttp1(port: number, sent: Sent): Promise<Answer> {
   return { status: response.statusCode ?? 0, headers: response.headers, text };
 }
 
-async function sendHttp2(port: number, sent: Sent): Promise<Answer> {
+async function sendHttp2(port: number, sent: TestRequest): Promise<Answer> {
   const session = connect(`http://127.0.0.1:${port}`);
   try {
     return await collect(session, sent);
@@ -220,7 +220,7 @@ async function sendHttp2(port: number, sent: Sent): Promise<Answer> {
 
 async function collect(
   session: ClientHttp2Session,
-  { method = "GET", path, body, isOpen = false }: Sent,
+  { method = "GET", path, body, isOpen = false }: TestRequest,
 ): Promise<Answer> {
   const headers = { ":method": method, ":path": path, mark: "yes" };
   const stream = session.request(headers, { endStream: body === undefined });
@@ -233,7 +233,7 @@ async function collect(
 }
 
 /** Starts a request and its body. Nobody reads the response yet. */
-async function begin(
+async function startRequest(
   port: number,
   http: 1 | 2,
 ): Promise<{ resume(): unknown; destroy(): unknown }> {
@@ -292,7 +292,7 @@ describe.each(TRANSPORTS)("createHttpServer() with upgrades over %s", (transport
   it("sends a full response and closes the connection if the handler does not upgrade", async () => {
     const port = await serve((_request, response) => {
       response.statusCode = 403;
-      void flood(response, { bytes: 0, isBehind: false });
+      void writeUntilClosed(response, { bytes: 0, isBehind: false });
     });
     const refused = ask(port);
     const [first] = (await once(refused, "data")) as [Buffer]; // Node emits the event with this type.

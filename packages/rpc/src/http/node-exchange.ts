@@ -9,7 +9,7 @@ import type { PeerIdentity } from "../handler.js";
 import {
   peerIdentityOf,
   type PeerCertificateInfo,
-  shownCertificateOf,
+  presentedCertificateOf,
 } from "../listener/peer-identity.js";
 import type { HttpHandler, HttpRequest, HttpResponse } from "./http-exchange.js";
 
@@ -133,7 +133,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
   }
 
   get shownCertificate(): PeerCertificateInfo | undefined {
-    return this.#tlsSocket && shownCertificateOf(this.#tlsSocket);
+    return this.#tlsSocket && presentedCertificateOf(this.#tlsSocket);
   }
 
   get #tlsSocket(): TLSSocket | undefined {

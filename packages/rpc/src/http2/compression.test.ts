@@ -129,7 +129,7 @@ describe("requests compressed by gzip", () => {
     expect(unnamed.head["grpc-status"]).not.toBe("0");
   });
 
-  it("other encodings are rejected with the list of accepted ones", async () => {
+  it("the error for an unsupported encoding lists the accepted encodings", async () => {
     const { head } = await call(path, prefixMessage(encodeRequest("a")), { "grpc-encoding": "br" });
     expect(head["grpc-status"]).toBe(String(StatusCode.unimplemented));
     expect(head["grpc-accept-encoding"]).toBe("identity,gzip");

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DeadlineHolder, DeadlineTimer } from "./deadline-timer.js";
 
-class Holder extends DeadlineHolder {
+class FakeDeadlineHolder extends DeadlineHolder {
   readonly #onExpired: () => void;
 
   constructor(onExpired: () => void) {
@@ -11,13 +11,13 @@ class Holder extends DeadlineHolder {
     this.#onExpired = onExpired;
   }
 
-  expired(): void {
+  onDeadlineExpired(): void {
     this.#onExpired();
   }
 }
 
 describe("DeadlineTimer", () => {
-  it("fires deadlines in order, never early and at most one slot late, unless removed", () => {
+  it("fires pending deadlines in order, never early and at most one time slot late", () => {
     const step = fc.record({
       delayMs: fc.nat(500),
       waitMs: fc.nat(40),
@@ -27,9 +27,9 @@ describe("DeadlineTimer", () => {
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const clock = new VirtualClock();
         const deadlines = new DeadlineTimer(clock);
-        const open = new Map<Holder, number>();
+        const open = new Map<FakeDeadlineHolder, number>();
         for (const { delayMs, waitMs, removes } of steps) {
-          const holder = new Holder(() => {
+          const holder = new FakeDeadlineHolder(() => {
             const lateMs = clock.monotonicMs() - (open.get(holder) ?? Number.NaN);
             expect(lateMs).toBeGreaterThanOrEqual(0);
             expect(lateMs).toBeLessThanOrEqual(5);
@@ -53,11 +53,11 @@ describe("DeadlineTimer", () => {
     );
   });
 
-  it("lets an expired deadline set another, and stop() cancels all of them", () => {
+  it("lets a deadline's callback set a new deadline, and stop() cancels all deadlines", () => {
     const clock = new VirtualClock();
     const deadlines = new DeadlineTimer(clock);
     let expired = 0;
-    const again = new Holder(() => {
+    const again = new FakeDeadlineHolder(() => {
       if (++expired < 5) deadlines.add(again, 10);
     });
     deadlines.add(again, 0);

@@ -17,7 +17,7 @@ export abstract class DeadlineHolder {
   deadlineBefore: DeadlineHolder | undefined = undefined;
   deadlineAfter: DeadlineHolder | undefined = undefined;
 
-  abstract expired(): void;
+  abstract onDeadlineExpired(): void;
 }
 
 interface DeadlineSlot {
@@ -94,7 +94,7 @@ export class DeadlineTimer {
         return;
       } else {
         this.remove(first);
-        first.expired();
+        first.onDeadlineExpired();
       }
     }
   }

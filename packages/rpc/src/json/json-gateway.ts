@@ -88,12 +88,15 @@ export class JsonGateway {
     const channel = this.#options.channel.actingFor(caller);
     const objects = jsonObjects(request.body, this.#options.maxMessageBytes);
     if (method.kind === "duplex") {
-      return await stream(response, callDuplex(channel, method as DuplexMethod, objects, signal));
+      return await streamResponses(
+        response,
+        callDuplex(channel, method as DuplexMethod, objects, signal),
+      );
     }
     const first = await objects.next();
     const asked = first.done ? {} : first.value;
     if (method.kind === "server-stream") {
-      return await stream(
+      return await streamResponses(
         response,
         channel.serverStream(method as ServerStreamMethod, asked, { signal }), // The method is of this kind.
       );
@@ -165,7 +168,10 @@ async function* callDuplex(
   }
 }
 
-async function stream(response: HttpResponse, answers: AsyncIterable<JsonObject>): Promise<void> {
+async function streamResponses(
+  response: HttpResponse,
+  answers: AsyncIterable<JsonObject>,
+): Promise<void> {
   for await (const result of answers) {
     response.write(encodeUtf8(`${JSON.stringify({ result })}\n`));
     if (response.writableNeedDrain) await response.drained();

@@ -61,7 +61,7 @@ describe("JsonMessages", () => {
     expect(roundTrip(json)).toEqual(json);
   });
 
-  it("accepts camel case, numbers in place of strings, both base64 forms, null and unknown fields", () => {
+  it("accepts camelCase names, numbers for strings, both base64 alphabets, null and unknown fields", () => {
     expect(
       roundTrip({ someBytes: "_-8", signed: 5, color: 1, small: null, nobody: { a: 1 } }),
     ).toEqual({

@@ -110,19 +110,19 @@ export class JsonMessages {
         return writer.double(number);
       }
       default: {
-        const number = this.#wholeNumber(field, value);
+        const number = this.#parseInteger(field, value);
         tag(0);
         return writer.int64Big(number);
       }
     }
   }
 
-  #wholeNumber(field: FieldSchema, value: unknown): bigint {
+  #parseInteger(field: FieldSchema, value: unknown): bigint {
     const named =
       field.type === FieldType.enum && typeof value === "string"
         ? this.#schemas.enum(field.typeName).byName.get(value)
         : undefined;
-    const number = named === undefined ? wholeNumber(value) : BigInt(named);
+    const number = named === undefined ? toBigInt(value) : BigInt(named);
     const { min, max } = rangeOf(field.type);
     if (number === undefined || number < min || number > max) throw invalidValueError(field, value);
     return number;
@@ -195,7 +195,7 @@ function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function wholeNumber(value: unknown): bigint | undefined {
+function toBigInt(value: unknown): bigint | undefined {
   if (typeof value === "number") return Number.isInteger(value) ? BigInt(value) : undefined;
   return typeof value === "string" && /^-?\d{1,20}$/.test(value) ? BigInt(value) : undefined;
 }

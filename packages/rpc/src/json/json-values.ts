@@ -19,7 +19,7 @@ export async function* jsonObjects(
   body: AsyncIterable<Uint8Array>,
   maxBytes: number,
 ): AsyncGenerator<JsonObject> {
-  const scan = new ObjectScan();
+  const scan = new ObjectEndScanner();
   let parts: Uint8Array[] = [];
   let heldBytes = 0;
   for await (const part of body) {
@@ -40,7 +40,7 @@ export async function* jsonObjects(
 }
 
 /** Finds the end of an object. The JSON parser checks whether it is valid. */
-class ObjectScan {
+class ObjectEndScanner {
   #depth = 0;
   #isText = false;
   #isEscaped = false;
@@ -70,7 +70,7 @@ class ObjectScan {
 function parse(parts: readonly Uint8Array[]): JsonObject {
   const text = decodeUtf8(concatBytes(parts));
   try {
-    return JSON.parse(withWholeNumbers(text)) as JsonObject; // The text begins with a brace.
+    return JSON.parse(quoteLargeIntegers(text)) as JsonObject; // The text begins with a brace.
   } catch (error) {
     throw invalidJsonError(errorText(error));
   }
@@ -80,7 +80,7 @@ function parse(parts: readonly Uint8Array[]): JsonObject {
  * Converts numbers that JSON.parse would round, such as lease ids, to strings. ProtoJSON treats
  * numbers and numeric strings alike.
  */
-function withWholeNumbers(text: string): string {
+function quoteLargeIntegers(text: string): string {
   if (!/[^\d"]\d{16}/.test(text)) return text;
   return text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/gs, (found) =>
     found.startsWith('"') ? found : `"${found}"`,

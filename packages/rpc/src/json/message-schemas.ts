@@ -55,11 +55,11 @@ export class MessageSchemas {
   }
 
   message(name: string): MessageSchema {
-    return found(this.#messages, name);
+    return requireType(this.#messages, name);
   }
 
   enum(name: string): EnumSchema {
-    return found(this.#enums, name);
+    return requireType(this.#enums, name);
   }
 
   #addMessage(scope: string, message: DescriptorProto): void {
@@ -96,7 +96,7 @@ function camelCase(name: string): string {
   return name.replaceAll(/_([a-z\d])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-function found<T>(types: ReadonlyMap<string, T>, name: string): T {
+function requireType<T>(types: ReadonlyMap<string, T>, name: string): T {
   const type = types.get(name);
   if (type === undefined) throw new Error(`No proto file describes ${name}`);
   return type;

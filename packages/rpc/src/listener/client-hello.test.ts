@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { connect } from "node:tls";
 import { expect, it } from "vitest";
-import { namesServer } from "./client-hello.js";
+import { hasServerName } from "./client-hello.js";
 
 /** The first message of Node's own client. */
 async function captureClientHello(servername: string): Promise<Buffer> {
@@ -19,7 +19,7 @@ async function captureClientHello(servername: string): Promise<Buffer> {
 }
 
 /** Splits a message into TLS records of `size` bytes. */
-function inRecords(bytes: Buffer, size: number): Buffer {
+function splitIntoRecords(bytes: Buffer, size: number): Buffer {
   const message = bytes.subarray(5);
   const records: Buffer[] = [];
   for (let at = 0; at < message.length; at += size) {
@@ -34,18 +34,18 @@ it.each([
   ["", false],
 ])("detects whether a ClientHello for %j has a server name: %s", async (name, isNamed) => {
   const bytes = await captureClientHello(name);
-  for (const form of [bytes, inRecords(bytes, 50)]) {
-    expect(namesServer(form)).toBe(isNamed);
+  for (const form of [bytes, splitIntoRecords(bytes, 50)]) {
+    expect(hasServerName(form)).toBe(isNamed);
     for (let end = 0; end < form.length; end++) {
-      expect(namesServer(form.subarray(0, end))).toBeUndefined();
+      expect(hasServerName(form.subarray(0, end))).toBeUndefined();
     }
   }
 });
 
 it("returns false at once for bytes that are not a valid ClientHello", () => {
-  expect(namesServer(Buffer.from("GET / HTTP/1.1\r\n"))).toBe(false);
-  expect(namesServer(Buffer.of(0x16, 3, 1, 0, 1, 2))).toBe(false);
-  expect(namesServer(Buffer.of(0x16, 3, 1, 0, 6, 1, 0, 0, 2, 3, 3))).toBe(false);
+  expect(hasServerName(Buffer.from("GET / HTTP/1.1\r\n"))).toBe(false);
+  expect(hasServerName(Buffer.of(0x16, 3, 1, 0, 1, 2))).toBe(false);
+  expect(hasServerName(Buffer.of(0x16, 3, 1, 0, 6, 1, 0, 0, 2, 3, 3))).toBe(false);
   const endless = Buffer.concat([Buffer.of(0x16, 3, 1, 0xff, 0xff, 1), Buffer.alloc(20_000, 1)]);
-  expect(namesServer(endless)).toBe(false);
+  expect(hasServerName(endless)).toBe(false);
 });

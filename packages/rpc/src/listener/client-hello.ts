@@ -19,8 +19,8 @@ const BYTES_MAX = 16 * 1024;
  * Whether the client names a server. Undefined until there are enough bytes. False if this is not a
  * client hello; the handshake then refuses it.
  */
-export function namesServer(bytes: Buffer): boolean | undefined {
-  const message = messageIn(bytes);
+export function hasServerName(bytes: Buffer): boolean | undefined {
+  const message = assembleClientHello(bytes);
   if (message === undefined) return bytes.length > BYTES_MAX ? false : undefined;
   try {
     return hasExtension(message, SERVER_NAME);
@@ -34,7 +34,7 @@ export function namesServer(bytes: Buffer): boolean | undefined {
  * Assembles the ClientHello from its records. Returns undefined if more bytes are needed, and an
  * empty buffer for any other kind of message.
  */
-function messageIn(bytes: Buffer): Buffer | undefined {
+function assembleClientHello(bytes: Buffer): Buffer | undefined {
   const parts: Buffer[] = [];
   for (let at = 0; at + RECORD_HEAD_BYTES <= bytes.length;) {
     if (bytes[at] !== HANDSHAKE_RECORD) return Buffer.alloc(0);

@@ -20,7 +20,7 @@ export class ConnectionLimit {
     const isFull = this.#taken >= this.#max;
     if (isFull && !this.#evictSilent()) return false;
     this.#taken++;
-    const name = nameOf(socket);
+    const name = connectionKeyOf(socket);
     this.#silent.set(name, socket);
     socket.once("close", () => {
       this.#taken--;
@@ -37,8 +37,8 @@ export class ConnectionLimit {
    * Marks the connection as no longer silent. `socket` may be the TLS socket, which is a different
    * object from the socket that reserved the slot.
    */
-  hasSpoken(socket: Socket): void {
-    this.#silent.delete(nameOf(socket));
+  markActive(socket: Socket): void {
+    this.#silent.delete(connectionKeyOf(socket));
   }
 
   #evictSilent(): boolean {
@@ -55,6 +55,6 @@ export class ConnectionLimit {
  * Identifies a connection by both of its ends. The connections of a Unix socket have no addresses,
  * and share one name.
  */
-function nameOf({ remoteAddress, remotePort, localPort }: Socket): string {
+function connectionKeyOf({ remoteAddress, remotePort, localPort }: Socket): string {
   return `${remoteAddress} ${remotePort} ${localPort}`;
 }

@@ -86,7 +86,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     return (await call).status;
   };
 
-  it("speaks HTTP/2 before the client sends anything if ALPN selects h2", async () => {
+  it("sends its HTTP/2 preface without waiting for the client if ALPN selects h2", async () => {
     const { port } = await serve(SERVER_TLS);
     const socket = await connectSecurely(port, { ALPNProtocols: ["h2", "http/1.1"] });
     expect(socket.alpnProtocol).toBe("h2");
@@ -140,7 +140,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     },
   );
 
-  it("rejects a client during the handshake if it offers neither protocol", async () => {
+  it("rejects a client during the handshake if it offers neither HTTP/2 nor HTTP/1.1", async () => {
     const { port } = await serve(SERVER_TLS);
     await expect(connectSecurely(port, { ALPNProtocols: ["spdy/3"] })).rejects.toThrow(/./);
   });
@@ -154,7 +154,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     expect(identity()).toMatchObject({ commonName: "localhost" });
   });
 
-  it("accepts every client if certificates are optional, but trusts only its CA", async () => {
+  it("accepts every client if certificates are optional, but trusts only certificates from its CA", async () => {
     const tls = { ...SERVER_TLS, clientCa: OURS.cert, clientCertificate: "optional" as const };
     const { port, identity } = await serve(tls);
     expect(await check(port)).toBe(1);
@@ -169,7 +169,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     });
   });
 
-  it("serves plain and TLS connections of both versions of HTTP on one port", async () => {
+  it("serves HTTP/1.1 and HTTP/2, with and without TLS, on one port", async () => {
     const tls = { ...SERVER_TLS, clientCa: OURS.cert };
     const { port, identity } = await serve(tls, { security: "either" });
     const answer = await fetch(`http://127.0.0.1:${port}/`);

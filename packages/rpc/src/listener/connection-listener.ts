@@ -117,7 +117,7 @@ export class ConnectionListener {
   constructor(options: ConnectionListenerOptions, { clock }: { readonly clock: Clock }) {
     this.#options = options;
     this.#clock = clock;
-    this.#places = new ConnectionLimit(options.connectionsMax ?? usualConnectionsMax());
+    this.#places = new ConnectionLimit(options.connectionsMax ?? defaultConnectionsMax());
     const limits = { keepAliveTimeout: IDLE_TIMEOUT_MS };
     this.#http = createHttpServer(limits, (request, response) => {
       if (this.#isClosing) response.setHeader("connection", "close");
@@ -158,7 +158,7 @@ export class ConnectionListener {
     security,
     reusesPort = false,
   }: ListenRequest): Promise<ListenAddress> {
-    const listener = createNetServer({ noDelay: true }, this.#acceptor(security));
+    const listener = createNetServer({ noDelay: true }, this.#createAcceptHandler(security));
     // Only available from Node 22.12 on, and missing in older types.
     const shared = reusesPort ? { reusePort: true } : {};
     listener.listen(path === undefined ? { host, port, ...shared } : { path });
@@ -173,7 +173,7 @@ export class ConnectionListener {
    * same socket.
    */
   adopt(listener: NetServer, security: ListenRequest["security"]): void {
-    const accept = this.#acceptor(security);
+    const accept = this.#createAcceptHandler(security);
     listener.on("connection", (socket: Socket) => accept(socket.setNoDelay(true)));
     this.#listeners.push(listener);
   }
@@ -190,7 +190,7 @@ export class ConnectionListener {
 
   traffic(): Traffic {
     let total = this.#closedTraffic;
-    for (const socket of this.#sockets) total = withSocket(total, socket);
+    for (const socket of this.#sockets) total = addSocketTraffic(total, socket);
     return total;
   }
 
@@ -236,7 +236,7 @@ export class ConnectionListener {
     });
   }
 
-  #acceptor(security: ListenRequest["security"]): (socket: Socket) => void {
+  #createAcceptHandler(security: ListenRequest["security"]): (socket: Socket) => void {
     const accepted = security ?? (this.#options.tls ? "tls" : "plain");
     const shakeHands = accepted === "plain" ? undefined : this.#createHandshake();
     return (socket) => {
@@ -245,7 +245,7 @@ export class ConnectionListener {
       if (!this.#places.take(socket)) return void socket.destroy();
       this.#trackSocket(socket);
       if (accepted === "tls" && shakeHands) shakeHands(socket);
-      else this.#sniff(socket, shakeHands);
+      else this.#detectProtocol(socket, shakeHands);
     };
   }
 
@@ -263,7 +263,7 @@ export class ConnectionListener {
     this.#sockets.add(socket);
     socket.once("close", () => {
       this.#sockets.delete(socket);
-      this.#closedTraffic = withSocket(this.#closedTraffic, socket);
+      this.#closedTraffic = addSocketTraffic(this.#closedTraffic, socket);
       if (this.#sockets.size === 0) this.#onLastClose?.();
     });
     socket.on("error", () => socket.destroy()); // A broken connection is the client's problem.
@@ -273,63 +273,63 @@ export class ConnectionListener {
     if (socket.alpnProtocol === "h2") {
       // RFC 9113 §9.2.1 forbids renegotiation, which clients could use to cause work.
       socket.disableRenegotiation();
-      this.#toHttp2(socket, Buffer.alloc(0));
+      this.#serveHttp2(socket, Buffer.alloc(0));
     } else if (socket.alpnProtocol === "http/1.1") {
-      this.#toHttp1(socket);
+      this.#serveHttp1(socket);
     } else {
-      this.#sniff(socket);
+      this.#detectProtocol(socket);
     }
   }
 
-  #sniff(socket: Socket, shakeHands?: Handshake): void {
+  #detectProtocol(socket: Socket, shakeHands?: Handshake): void {
     readUntil(socket, {
       tell: protocolOf,
       onTold: (protocol, seen) => {
-        if (protocol === "HTTP/2") return this.#toHttp2(socket, seen);
+        if (protocol === "HTTP/2") return this.#serveHttp2(socket, seen);
         socket.unshift(seen);
         if (protocol === "TLS" && shakeHands) shakeHands(socket);
-        else this.#toHttp1(socket);
+        else this.#serveHttp1(socket);
       },
       clock: this.#clock,
     });
   }
 
-  #toHttp1(socket: Socket): void {
+  #serveHttp1(socket: Socket): void {
     const { http1, hasStrangers } = this.#options;
-    if (hasStrangers !== true) this.#places.hasSpoken(socket);
+    if (hasStrangers !== true) this.#places.markActive(socket);
     if (typeof http1 !== "function") return http1.onConnection(socket);
     socket.allowHalfOpen = true;
     socket.once("end", () => {
-      if (socket.allowHalfOpen) this.#cutWhenQuiet(socket);
+      if (socket.allowHalfOpen) this.#closeWhenIdle(socket);
     });
     this.#http.emit("connection", socket);
   }
 
-  #cutWhenQuiet(socket: Socket): void {
+  #closeWhenIdle(socket: Socket): void {
     const sent = socket.bytesWritten;
     const isAnswering = this.#answers.get(socket)?.headersSent ?? false;
     const timer = this.#clock.schedule(HALF_OPEN_MS[isAnswering ? "answering" : "asked"], () => {
       socket.off("close", cancel);
       if (socket.bytesWritten === sent) socket.destroy();
-      else this.#cutWhenQuiet(socket);
+      else this.#closeWhenIdle(socket);
     });
     const cancel = (): void => timer.cancel();
     socket.once("close", cancel);
   }
 
-  #toHttp2(socket: Socket, first: Buffer): void {
-    const admit = (): void => this.#places.hasSpoken(socket);
+  #serveHttp2(socket: Socket, first: Buffer): void {
+    const admit = (): void => this.#places.markActive(socket);
     if (this.#options.hasStrangers !== true) admit();
     const peerIdentity = socket instanceof TLSSocket ? peerIdentityOf(socket) : undefined;
     this.#options.http2({ socket, first, peerIdentity, admit });
   }
 }
 
-function usualConnectionsMax(): number {
+function defaultConnectionsMax(): number {
   return Math.max(1, Math.min(CONNECTIONS_MAX, (openFilesMax() ?? Infinity) - OTHER_FILES));
 }
 
-function withSocket({ receivedBytes, sentBytes }: Traffic, socket: Socket): Traffic {
+function addSocketTraffic({ receivedBytes, sentBytes }: Traffic, socket: Socket): Traffic {
   return {
     receivedBytes: receivedBytes + socket.bytesRead,
     sentBytes: sentBytes + SocketWriter.bytesWritten(socket),

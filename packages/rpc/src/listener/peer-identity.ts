@@ -10,7 +10,7 @@ export interface PeerCertificateInfo {
 }
 
 /** The client's certificate; undefined if it has presented none or is disconnected. */
-export function shownCertificateOf(socket: TLSSocket): PeerCertificateInfo | undefined {
+export function presentedCertificateOf(socket: TLSSocket): PeerCertificateInfo | undefined {
   // Null after the connection is closed, and empty without a certificate, although the type does
   // not say so.
   const raw = (socket.getPeerCertificate() as Partial<PeerCertificate> | null)?.raw;

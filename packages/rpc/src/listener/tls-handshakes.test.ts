@@ -74,7 +74,7 @@ describe("createHandshake()", () => {
     expect(refused).toEqual([{ address: "127.0.0.1", reason: "TLS handshake timeout" }]);
   });
 
-  it("reports why it rejects a client, but not a client that disconnects silently", async () => {
+  it("reports why it rejects a client, but does not report a client that just disconnects", async () => {
     const { greet, port, refused } = await serve();
     expect(await greet()).toBe("in");
     const check = connectTcp(port, "127.0.0.1");
@@ -90,7 +90,7 @@ describe("createHandshake()", () => {
   });
 
   it.each(["at once", "later"])(
-    "rejects a client by the result of refusalOf(), which answers %s",
+    "rejects a client if refusalOf() returns a reason (answering %s)",
     async (when) => {
       const judge = ({ certificate }: { certificate: { subject: string } }) =>
         certificate.subject === "CN=alice" ? "not she" : undefined;

@@ -13,8 +13,8 @@ import {
   TLSSocket,
 } from "node:tls";
 import { type Clock, errorText } from "@sagong/base";
-import type { CertificateHolder, Refusal, ServerTls } from "../server.js";
-import { namesServer } from "./client-hello.js";
+import type { VerifiedPeer, Refusal, ServerTls } from "../server.js";
+import { hasServerName } from "./client-hello.js";
 import { readUntil } from "./read-until.js";
 
 /**
@@ -65,7 +65,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
   // without a default certificate.
   const named =
     contextOf &&
-    createOne(withoutPair(tls), (name, done) => done(null, withAlpn(contextOf(name) ?? own())));
+    createOne(withoutKeyPair(tls), (name, done) => done(null, withAlpn(contextOf(name) ?? own())));
   return (socket) => {
     const latest = current?.();
     if (latest !== shown) {
@@ -77,7 +77,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
     }
     if (!named) return void server.emit("connection", socket);
     readUntil(socket, {
-      tell: namesServer,
+      tell: hasServerName,
       onTold: (isNamed, seen) => {
         socket.unshift(seen);
         (isNamed ? named : server).emit("connection", socket);
@@ -109,7 +109,7 @@ function admitClient(
   socket.on("error", () => socket.destroy()); // A broken connection is the client's problem.
   const certificate = tls.refusalOf && socket.authorized && socket.getPeerX509Certificate();
   if (!certificate || !tls.refusalOf) return onSecure(socket);
-  const client: CertificateHolder = { certificate, address: addressOf(socket) };
+  const client: VerifiedPeer = { certificate, address: addressOf(socket) };
   const decide = (reason: Refusal): void => {
     if (reason === undefined) return socket.destroyed ? undefined : onSecure(socket);
     tls.onRefused?.({ ...client, reason });
@@ -145,7 +145,7 @@ function addressOf({ remoteAddress }: TLSSocket): string | undefined {
   return remoteAddress?.replace(/^::ffff:(?=\d+\.)/i, "");
 }
 
-function withoutPair({ key: _key, cert: _cert, ...tls }: ServerTls): CurrentTls {
+function withoutKeyPair({ key: _key, cert: _cert, ...tls }: ServerTls): CurrentTls {
   return tls;
 }
 

@@ -100,7 +100,7 @@ class MemoryChannel implements LocalChannel {
     options: CallOptions = {},
   ): Promise<Response> {
     const { handler, method: own } = this.#find<UnaryHandler<Request, Response>>(method);
-    const open = this.#begin(options);
+    const open = this.#openCall(options);
     try {
       open.call.signal.throwIfAborted();
       const received = copy(method.request, request, own.request);
@@ -119,11 +119,11 @@ class MemoryChannel implements LocalChannel {
     options: CallOptions = {},
   ): AsyncGenerator<Response> {
     const { handler, method: own } = this.#find<ServerStreamHandler<Request, Response>>(method);
-    const open = this.#begin(options);
+    const open = this.#openCall(options);
     try {
       open.call.signal.throwIfAborted();
       const responses = handler(copy(method.request, request, own.request), open.call);
-      yield* this.#pull(responses, open, { from: own.response, to: method.response });
+      yield* this.#streamResponses(responses, open, { from: own.response, to: method.response });
     } catch (error) {
       throw toRpcError(error);
     } finally {
@@ -138,10 +138,10 @@ class MemoryChannel implements LocalChannel {
     options: CallOptions = {},
   ): Promise<Response> {
     const { handler, method: own } = this.#find<ClientStreamHandler<Request, Response>>(method);
-    const open = this.#begin(options);
+    const open = this.#openCall(options);
     try {
       open.call.signal.throwIfAborted();
-      const answer = handler(copies(method.request, requests, own.request), open.call);
+      const answer = handler(copyMessages(method.request, requests, own.request), open.call);
       return copy(own.response, await Promise.race([answer, open.cut]), method.response);
     } catch (error) {
       const failure = toRpcError(error);
@@ -157,7 +157,7 @@ class MemoryChannel implements LocalChannel {
     method: MethodDescriptor<Request, Response, "duplex">,
     options: CallOptions = {},
   ): DuplexCall<Request, Response> {
-    const open = this.#begin(options);
+    const open = this.#openCall(options);
     const pipe = new Pipe<Request>(PIPE_MESSAGES);
     // If the method is missing, the error is reported through the response stream.
     const own = this.#served.get(method.path)?.method ?? method;
@@ -183,7 +183,7 @@ class MemoryChannel implements LocalChannel {
       const over = (): void =>
         requests.fail(new RpcError(StatusCode.unavailable, "the call has ended"));
       const types = { from: own.response, to: method.response };
-      yield* this.#pull(handler(requests, open.call), open, { ...types, over });
+      yield* this.#streamResponses(handler(requests, open.call), open, { ...types, over });
     } catch (error) {
       throw toRpcError(error);
     } finally {
@@ -199,7 +199,7 @@ class MemoryChannel implements LocalChannel {
     return Promise.resolve();
   }
 
-  async *#pull<Response>(
+  async *#streamResponses<Response>(
     responses: AsyncIterable<Response | EncodedMessage>,
     open: OpenCall,
     {
@@ -220,7 +220,7 @@ class MemoryChannel implements LocalChannel {
     signal.addEventListener("abort", interrupt);
     try {
       for (;;) {
-        const next = await cut.until(iterator.next());
+        const next = await cut.waitFor(iterator.next());
         if (next.done) return over?.();
         yield copy(from, next.value, to);
       }
@@ -245,7 +245,7 @@ class MemoryChannel implements LocalChannel {
     return served as ServedMethod<Handler>;
   }
 
-  #begin(options: CallOptions): OpenCall {
+  #openCall(options: CallOptions): OpenCall {
     const controller = new AbortController();
     let reject: (error: RpcError) => void = () => {};
     const cut = new Promise<never>((_, fail) => {
@@ -298,7 +298,7 @@ function copy<T>(from: MessageType<T>, message: T | EncodedMessage, to: MessageT
   return to.decode(encodeMessage(from, message));
 }
 
-async function* copies<T>(
+async function* copyMessages<T>(
   from: MessageType<T>,
   messages: AsyncIterable<T | EncodedMessage>,
   to: MessageType<T>,

@@ -58,7 +58,7 @@ const node = fc.letrec<{ node: Node; leaf: Node }>((tie) => ({
 })).node;
 
 /** Returns the class of the error that `action` throws, or undefined if it throws none. */
-function faultOf(action: () => void): unknown {
+function errorClassOf(action: () => void): unknown {
   try {
     action();
     return undefined;
@@ -80,7 +80,7 @@ describe("messageType()", () => {
   it("decode() accepts or rejects arbitrary bytes without hanging or crashing", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
-        expect([undefined, MessageDecodeError]).toContain(faultOf(() => Node.decode(bytes)));
+        expect([undefined, MessageDecodeError]).toContain(errorClassOf(() => Node.decode(bytes)));
       }),
     );
   });

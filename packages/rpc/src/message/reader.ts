@@ -88,7 +88,7 @@ export class Reader {
   /** Reads a signed number with all digits: as a bigint if a number would be rounded. */
   int64Exact(): number | bigint {
     const value = this.int64();
-    return Number.isSafeInteger(value) ? value : this.#signed();
+    return Number.isSafeInteger(value) ? value : this.#toSignedBigInt();
   }
 
   uint64(): number {
@@ -98,7 +98,7 @@ export class Reader {
 
   int64Big(): bigint {
     this.#varint();
-    return this.#signed();
+    return this.#toSignedBigInt();
   }
 
   uint64Big(): bigint {
@@ -132,7 +132,7 @@ export class Reader {
     const outer = this.#end;
     this.#end = end;
     const message = type.read(this, end);
-    this.#close(end, outer);
+    this.#leaveLengthDelimited(end, outer);
     return message;
   }
 
@@ -142,7 +142,7 @@ export class Reader {
     const outer = this.#end;
     this.#end = end;
     while (this.position < end) read();
-    this.#close(end, outer);
+    this.#leaveLengthDelimited(end, outer);
   }
 
   /** Skips an unknown field. */
@@ -165,7 +165,7 @@ export class Reader {
     }
   }
 
-  #signed(): bigint {
+  #toSignedBigInt(): bigint {
     return (BigInt(this.#high | 0) << 32n) | BigInt(this.#low);
   }
 
@@ -182,7 +182,7 @@ export class Reader {
     return this.position + length;
   }
 
-  #close(end: number, outer: number): void {
+  #leaveLengthDelimited(end: number, outer: number): void {
     if (this.position !== end)
       throw new MessageDecodeError("a field that passes its message's end");
     this.#depth--;

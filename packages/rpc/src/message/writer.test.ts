@@ -27,7 +27,7 @@ it("Writer keeps nested messages intact across slab boundaries", () => {
   );
 });
 
-it("Writer restores the largest uint64 after Reader has rounded it", () => {
+it("Writer writes the largest uint64 exactly, although Reader has rounded it", () => {
   const largest = Uint8Array.of(...Array.from({ length: 9 }, () => 0xff), 1);
   const writer = new Writer();
   writer.uint64(new Reader(largest).uint64());

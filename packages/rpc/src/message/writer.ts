@@ -162,7 +162,7 @@ export class Writer {
     this.#reserve(1);
     const before = ++this.#length - this.#start;
     type.write(value, this);
-    this.#close(before);
+    this.#insertLengthPrefix(before);
   }
 
   /** Writes a packed field. `write` writes its values without tags. */
@@ -170,11 +170,11 @@ export class Writer {
     this.#reserve(1);
     const before = ++this.#length - this.#start;
     write();
-    this.#close(before);
+    this.#insertLengthPrefix(before);
   }
 
   /** Inserts the length prefix for everything that was written after the first `before` bytes. */
-  #close(before: number): void {
+  #insertLengthPrefix(before: number): void {
     const length = this.#length - this.#start - before;
     if (length < 0x80) {
       this.#bytes[this.#start + before - 1] = length;

@@ -42,7 +42,7 @@ export function channelSuite(
   };
   describe(name, () => {
     unaryTests(withChannel);
-    endTests(withChannel);
+    interruptionTests(withChannel);
     serverStreamTests(withChannel);
     clientStreamTests(withChannel);
     duplexTests(withChannel);
@@ -60,12 +60,12 @@ type WithChannel = (test: (channel: Channel, server: Server) => Promise<void>) =
 const { unary, repeat, stream, collect, duplex, mirror, gated, leave, pushed, blocks, missing } =
   EchoService.methods;
 
-function ask(service: string): HealthCheckRequest {
+function checkRequest(service: string): HealthCheckRequest {
   return HealthCheckRequest.create({ service });
 }
 
-async function* askAll(...services: readonly string[]): AsyncGenerator<HealthCheckRequest> {
-  for (const service of services) yield ask(service);
+async function* checkRequests(...services: readonly string[]): AsyncGenerator<HealthCheckRequest> {
+  for (const service of services) yield checkRequest(service);
 }
 
 async function statusesOf(responses: AsyncIterable<{ status: number }>): Promise<number[]> {
@@ -87,28 +87,28 @@ function failureOf(promise: Promise<unknown>): Promise<unknown> {
 function unaryTests(withChannel: WithChannel): void {
   it("unary() carries a request and the response", () =>
     withChannel(async (channel) => {
-      expect(await channel.unary(unary, ask("four"))).toMatchObject({ status: 4 });
+      expect(await channel.unary(unary, checkRequest("four"))).toMatchObject({ status: 4 });
     }));
 
   it("unary() carries metadata, with binary values as base64", () =>
     withChannel(async (channel, { seen }) => {
       const metadata = { token: "x", "sagong-empty": "", "trace-bin": "3q2+7w==" };
-      await channel.unary(unary, ask("four"), { metadata, timeoutMs: 60_000 });
+      await channel.unary(unary, checkRequest("four"), { metadata, timeoutMs: 60_000 });
       expect(seen.metadata).toMatchObject(metadata);
     }));
 
-  it("unary() carries messages larger than any window, both ways", () =>
+  it("unary() carries messages larger than the flow control windows, in both directions", () =>
     withChannel(async (channel) => {
       const length = 1_000_000;
-      expect((await channel.unary(unary, ask("x".repeat(length)))).status).toBe(length);
-      const { service } = await channel.unary(repeat, ask("1000000"));
+      expect((await channel.unary(unary, checkRequest("x".repeat(length)))).status).toBe(length);
+      const { service } = await channel.unary(repeat, checkRequest("1000000"));
       expect(service.length).toBe(1_000_000);
     }));
 
   it("accepts pre-encoded messages of any size in both directions", () =>
     withChannel(async (channel) => {
       for (const length of [7, 100_000]) {
-        const bytes = HealthCheckRequest.encode(ask("encoded".padEnd(length)));
+        const bytes = HealthCheckRequest.encode(checkRequest("encoded".padEnd(length)));
         const request = new EncodedMessage([bytes.subarray(0, 3), bytes.subarray(3)]);
         expect((await channel.unary(unary, request)).status).toBe(length);
       }
@@ -116,7 +116,7 @@ function unaryTests(withChannel: WithChannel): void {
 
   it("unary() rejects with the handler's code, text and trailers", () =>
     withChannel(async (channel) => {
-      const refusal = await failureOf(channel.unary(unary, ask("refuse")));
+      const refusal = await failureOf(channel.unary(unary, checkRequest("refuse")));
       expect(refusal).toMatchObject({
         name: "RpcError",
         code: StatusCode.failedPrecondition,
@@ -124,7 +124,7 @@ function unaryTests(withChannel: WithChannel): void {
       });
       expect(refusal).toBeInstanceOf(RpcError);
       expect(refusal).toMatchObject({ trailers: { why: "because", "proof-bin": "3q2+7w==" } });
-      await expect(channel.unary(unary, ask("break"))).rejects.toMatchObject({
+      await expect(channel.unary(unary, checkRequest("break"))).rejects.toMatchObject({
         code: StatusCode.unknown,
         message: "broken",
       });
@@ -132,7 +132,7 @@ function unaryTests(withChannel: WithChannel): void {
 
   it("a method without a handler is Unimplemented", () =>
     withChannel(async (channel) => {
-      await expect(channel.unary(missing, ask(""))).rejects.toMatchObject({
+      await expect(channel.unary(missing, checkRequest(""))).rejects.toMatchObject({
         code: StatusCode.unimplemented,
       });
     }));
@@ -140,12 +140,14 @@ function unaryTests(withChannel: WithChannel): void {
   it("hundreds of concurrent calls of all types do not interfere", () =>
     withChannel(async (channel) => {
       const calls = Array.from({ length: 300 }, async (_, i) => {
-        expect((await channel.unary(unary, ask("x".repeat(i)))).status).toBe(i);
+        expect((await channel.unary(unary, checkRequest("x".repeat(i)))).status).toBe(i);
         if (i % 10 > 0) return;
-        expect(await statusesOf(channel.serverStream(stream, ask("3")))).toEqual([0, 1, 2]);
-        expect((await channel.clientStream(collect, askAll("a", "bb"))).status).toBe(3);
+        expect(await statusesOf(channel.serverStream(stream, checkRequest("3")))).toEqual([
+          0, 1, 2,
+        ]);
+        expect((await channel.clientStream(collect, checkRequests("a", "bb"))).status).toBe(3);
         const call = channel.duplex(duplex);
-        await call.send(ask("abc"));
+        await call.send(checkRequest("abc"));
         call.end();
         expect(await statusesOf(call.responses)).toEqual([3, -1]);
       });
@@ -154,12 +156,14 @@ function unaryTests(withChannel: WithChannel): void {
 }
 
 /** Calls that are not ended by their handler: deadlines, signals, a closed channel. */
-function endTests(withChannel: WithChannel): void {
+function interruptionTests(withChannel: WithChannel): void {
   it("unary() ends at its deadline, and notifies the handler", () =>
     withChannel(async (channel, { seen }) => {
       // Connects first, so that the timeout only covers the call.
-      await channel.unary(unary, ask(""));
-      await expect(channel.unary(unary, ask("hang"), { timeoutMs: 100 })).rejects.toMatchObject({
+      await channel.unary(unary, checkRequest(""));
+      await expect(
+        channel.unary(unary, checkRequest("hang"), { timeoutMs: 100 }),
+      ).rejects.toMatchObject({
         code: StatusCode.deadlineExceeded,
       });
       await vi.waitFor(() => expect(seen.aborted).toBe(true));
@@ -168,17 +172,17 @@ function endTests(withChannel: WithChannel): void {
   it("streams end at their deadlines, and notify their handlers", () =>
     withChannel(async (channel, { seen }) => {
       // Connects first, so that the timeout only covers the calls.
-      await channel.unary(unary, ask(""));
+      await channel.unary(unary, checkRequest(""));
       const options = { timeoutMs: 100 };
       const late = { code: StatusCode.deadlineExceeded };
-      const responses = channel.serverStream(stream, ask("hang"), options);
+      const responses = channel.serverStream(stream, checkRequest("hang"), options);
       await expect(statusesOf(responses)).rejects.toMatchObject(late);
       await vi.waitFor(() => expect(seen.aborted).toBe(true));
       const call = channel.duplex(duplex, options);
-      await call.send(ask("a"));
+      await call.send(checkRequest("a"));
       await expect(statusesOf(call.responses)).rejects.toMatchObject(late);
       await vi.waitFor(() => expect(seen.ended).toBe(1));
-      const { requests, leave: leaveThem } = endless();
+      const { requests, leave: leaveThem } = endlessRequests();
       await expect(channel.clientStream(collect, requests, options)).rejects.toMatchObject(late);
       leaveThem();
       await vi.waitFor(() => expect(seen.ended).toBe(2));
@@ -187,7 +191,7 @@ function endTests(withChannel: WithChannel): void {
   it("unary() ends when its signal is aborted, and notifies the handler", () =>
     withChannel(async (channel, { seen }) => {
       const controller = new AbortController();
-      const call = channel.unary(unary, ask("hang"), { signal: controller.signal });
+      const call = channel.unary(unary, checkRequest("hang"), { signal: controller.signal });
       await vi.waitFor(() => expect(seen.calls).toBe(1));
       controller.abort();
       await expect(call).rejects.toMatchObject({ code: StatusCode.cancelled });
@@ -200,20 +204,20 @@ function endTests(withChannel: WithChannel): void {
       const controller = new AbortController();
       const { signal } = controller;
       const reading = (async () => {
-        const responses = channel.serverStream(stream, ask("10000000"), { signal });
+        const responses = channel.serverStream(stream, checkRequest("10000000"), { signal });
         for await (const { status } of responses) if (status === 5) controller.abort();
       })();
       await expect(reading).rejects.toMatchObject(cancelled);
       await vi.waitFor(() => expect(seen.aborted).toBe(true));
       const second = new AbortController();
       const call = channel.duplex(duplex, { signal: second.signal });
-      await call.send(ask("a"));
+      await call.send(checkRequest("a"));
       const talking = (async () => {
         for await (const _ of call.responses) second.abort();
       })();
       await expect(talking).rejects.toMatchObject(cancelled);
       const third = new AbortController();
-      const { requests, leave: leaveThem } = endless();
+      const { requests, leave: leaveThem } = endlessRequests();
       const collecting = channel.clientStream(collect, requests, { signal: third.signal });
       await vi.waitFor(() => expect(seen.read).toBeGreaterThan(1));
       third.abort();
@@ -228,7 +232,7 @@ function endTests(withChannel: WithChannel): void {
       const controller = new AbortController();
       const { signal } = controller;
       const calls = Array.from({ length: 12 }, () =>
-        failureOf(channel.unary(unary, ask("hang"), { signal })),
+        failureOf(channel.unary(unary, checkRequest("hang"), { signal })),
       );
       await vi.waitFor(() => expect(seen.calls).toBe(12));
       controller.abort();
@@ -244,35 +248,35 @@ function endTests(withChannel: WithChannel): void {
       const options = { signal: AbortSignal.abort() };
       const call = channel.duplex(duplex, options);
       const failures = await Promise.all([
-        failureOf(channel.unary(unary, ask("a"), options)),
-        failureOf(statusesOf(channel.serverStream(stream, ask("1"), options))),
-        failureOf(channel.clientStream(collect, askAll("a"), options)),
+        failureOf(channel.unary(unary, checkRequest("a"), options)),
+        failureOf(statusesOf(channel.serverStream(stream, checkRequest("1"), options))),
+        failureOf(channel.clientStream(collect, checkRequests("a"), options)),
         failureOf(statusesOf(call.responses)),
       ]);
       for (const failure of failures) {
         expect(failure).toMatchObject({ name: "RpcError", code: StatusCode.cancelled });
       }
-      await channel.unary(repeat, ask("1"));
+      await channel.unary(repeat, checkRequest("1"));
       expect(seen).toMatchObject({ calls: 0, read: 0, ended: 0 });
     }));
 
   it("close() fails open and later calls as unavailable", () =>
     withChannel(async (channel, { seen }) => {
       const call = channel.duplex(duplex);
-      await call.send(ask("a"));
+      await call.send(checkRequest("a"));
       const responses = call.responses[Symbol.asyncIterator]();
       await responses.next();
-      const open = [channel.unary(unary, ask("hang")), responses.next()].map(failureOf);
+      const open = [channel.unary(unary, checkRequest("hang")), responses.next()].map(failureOf);
       await vi.waitFor(() => expect(seen.calls).toBe(2));
       await channel.close();
       const later = channel.duplex(duplex);
       const failures = await Promise.all([
         ...open,
-        failureOf(channel.unary(unary, ask("a"))),
-        failureOf(statusesOf(channel.serverStream(stream, ask("1")))),
-        failureOf(channel.clientStream(collect, askAll("a"))),
+        failureOf(channel.unary(unary, checkRequest("a"))),
+        failureOf(statusesOf(channel.serverStream(stream, checkRequest("1")))),
+        failureOf(channel.clientStream(collect, checkRequests("a"))),
         failureOf(statusesOf(later.responses)),
-        failureOf(call.send(ask("b"))),
+        failureOf(call.send(checkRequest("b"))),
       ]);
       for (const failure of failures) {
         expect(failure).toBeInstanceOf(RpcError);
@@ -282,14 +286,14 @@ function endTests(withChannel: WithChannel): void {
 }
 
 /** An endless stream of requests, which are produced one at a time until `leave` is called. */
-function endless(): {
+function endlessRequests(): {
   readonly requests: AsyncIterable<HealthCheckRequest>;
   readonly leave: () => void;
 } {
   let isLeft = false;
   async function* requests(): AsyncGenerator<HealthCheckRequest> {
     while (!isLeft) {
-      yield ask("a");
+      yield checkRequest("a");
       await new Promise((resolve) => setImmediate(resolve));
     }
   }
@@ -304,15 +308,17 @@ function endless(): {
 function serverStreamTests(withChannel: WithChannel): void {
   it("serverStream() ends when the handler ends", () =>
     withChannel(async (channel) => {
-      expect(await statusesOf(channel.serverStream(stream, ask("5")))).toEqual([0, 1, 2, 3, 4]);
-      expect(await statusesOf(channel.serverStream(stream, ask("0")))).toEqual([]);
+      expect(await statusesOf(channel.serverStream(stream, checkRequest("5")))).toEqual([
+        0, 1, 2, 3, 4,
+      ]);
+      expect(await statusesOf(channel.serverStream(stream, checkRequest("0")))).toEqual([]);
     }));
 
   it("serverStream() delivers earlier messages before the handler's error", () =>
     withChannel(async (channel) => {
       const statuses: number[] = [];
       const reading = (async () => {
-        const responses = channel.serverStream(stream, ask("fail"));
+        const responses = channel.serverStream(stream, checkRequest("fail"));
         for await (const { status } of responses) statuses.push(status);
       })();
       expect(await failureOf(reading)).toMatchObject({
@@ -325,7 +331,7 @@ function serverStreamTests(withChannel: WithChannel): void {
 
   it("serverStream() throttles for a slow reader, and stops when the reader disconnects", () =>
     withChannel(async (channel, { seen }) => {
-      for await (const { status } of channel.serverStream(stream, ask("10000000"))) {
+      for await (const { status } of channel.serverStream(stream, checkRequest("10000000"))) {
         if (status === 10) break;
       }
       await vi.waitFor(() => expect(seen.aborted).toBe(true));
@@ -339,7 +345,7 @@ function serverStreamTests(withChannel: WithChannel): void {
         const statuses: number[] = [];
         seen.produced = 0;
         seen.aborted = false;
-        const responses = channel.serverStream(pushed, ask(service));
+        const responses = channel.serverStream(pushed, checkRequest(service));
         const reading = (async () => {
           for await (const { status } of responses) statuses.push(status);
         })();
@@ -358,7 +364,7 @@ function serverStreamTests(withChannel: WithChannel): void {
 
   it("an outbox blocks for a slow reader, and closes when the reader disconnects", () =>
     withChannel(async (channel, { seen }) => {
-      for await (const { status } of channel.serverStream(pushed, ask("30000000"))) {
+      for await (const { status } of channel.serverStream(pushed, checkRequest("30000000"))) {
         if (status === 10) break;
       }
       await vi.waitFor(() => expect(seen.aborted).toBe(true));
@@ -370,8 +376,8 @@ function clientStreamTests(withChannel: WithChannel): void {
   it("clientStream() carries many requests, including large ones, and one response", () =>
     withChannel(async (channel) => {
       const texts = ["a", "bb", "x".repeat(700_000), "", "ccc"];
-      expect((await channel.clientStream(collect, askAll(...texts))).status).toBe(700_006);
-      expect((await channel.clientStream(collect, askAll())).status).toBe(0);
+      expect((await channel.clientStream(collect, checkRequests(...texts))).status).toBe(700_006);
+      expect((await channel.clientStream(collect, checkRequests())).status).toBe(0);
     }));
 
   it("clientStream() rejects with the handler's error, and closes the request iterator", () =>
@@ -380,7 +386,7 @@ function clientStreamTests(withChannel: WithChannel): void {
       async function* requests(): AsyncGenerator<HealthCheckRequest> {
         try {
           for (let i = 0; ; i++) {
-            yield ask(i === 3 ? "refuse" : "a");
+            yield checkRequest(i === 3 ? "refuse" : "a");
             await new Promise((resolve) => setImmediate(resolve));
           }
         } finally {
@@ -397,7 +403,7 @@ function clientStreamTests(withChannel: WithChannel): void {
   it("clientStream() rejects with the request iterator's error, and notifies the handler", () =>
     withChannel(async (channel, { seen }) => {
       async function* requests(): AsyncGenerator<HealthCheckRequest> {
-        yield ask("a");
+        yield checkRequest("a");
         await vi.waitFor(() => expect(seen.read).toBe(1));
         throw new RpcError(StatusCode.outOfRange, "no more of them");
       }
@@ -414,7 +420,7 @@ function duplexTests(withChannel: WithChannel): void {
     withChannel(async (channel) => {
       const call = channel.duplex(duplex);
       const statuses = statusesOf(call.responses);
-      for (const text of ["a", "bb", "ccc"]) await call.send(ask(text));
+      for (const text of ["a", "bb", "ccc"]) await call.send(checkRequest(text));
       call.end();
       expect(await statuses).toEqual([1, 2, 3, -1]);
     }));
@@ -427,7 +433,7 @@ function duplexTests(withChannel: WithChannel): void {
         for await (const { service } of call.responses) lengths.push(service.length);
       })();
       const wanted = Array.from({ length: 6 }, (_, i) => 300_000 + i);
-      for (const length of wanted) await call.send(ask("x".repeat(length)));
+      for (const length of wanted) await call.send(checkRequest("x".repeat(length)));
       call.end();
       await reading;
       expect(lengths).toEqual(wanted);
@@ -436,7 +442,7 @@ function duplexTests(withChannel: WithChannel): void {
   it("duplex() ends with an error when cancelled", () =>
     withChannel(async (channel, { seen }) => {
       const call = channel.duplex(duplex);
-      await call.send(ask("a"));
+      await call.send(checkRequest("a"));
       const read = (async () => {
         for await (const { status } of call.responses) {
           if (status === 1) call.cancel();
@@ -449,9 +455,9 @@ function duplexTests(withChannel: WithChannel): void {
   it("duplex() ends cleanly if the handler returns first, and rejects later sends", () =>
     withChannel(async (channel) => {
       const call = channel.duplex(leave);
-      await call.send(ask("four"));
+      await call.send(checkRequest("four"));
       expect(await statusesOf(call.responses)).toEqual([4]);
-      await expect(call.send(ask("more"))).rejects.toMatchObject({
+      await expect(call.send(checkRequest("more"))).rejects.toMatchObject({
         name: "RpcError",
         code: StatusCode.unavailable,
       });
@@ -465,11 +471,12 @@ function backpressureTests(withChannel: WithChannel): void {
       const statuses = statusesOf(call.responses);
       const progress = { sent: 0 };
       const sending = (async () => {
-        for (; progress.sent < 300; progress.sent++) await call.send(ask("x".repeat(20_000)));
+        for (; progress.sent < 300; progress.sent++)
+          await call.send(checkRequest("x".repeat(20_000)));
         call.end();
       })();
       // Without flow control all sends would be done before the first of these calls.
-      for (let i = 0; i < 5; i++) await channel.unary(unary, ask("a"));
+      for (let i = 0; i < 5; i++) await channel.unary(unary, checkRequest("a"));
       expect(progress.sent).toBeLessThan(200);
       openGate();
       await sending;
@@ -479,10 +486,10 @@ function backpressureTests(withChannel: WithChannel): void {
   it("a slow reader does not block other calls", () =>
     withChannel(async (channel) => {
       const streams = Array.from({ length: 20 }, () =>
-        channel.serverStream(blocks, ask("20000"))[Symbol.asyncIterator](),
+        channel.serverStream(blocks, checkRequest("20000"))[Symbol.asyncIterator](),
       );
       for (const one of streams) await one.next();
-      const { service } = await channel.unary(repeat, ask("1000000"));
+      const { service } = await channel.unary(repeat, checkRequest("1000000"));
       expect(service.length).toBe(1_000_000);
       for (const one of streams) await one.return?.();
     }));

@@ -78,8 +78,8 @@ export function echoService(seen: EchoLog, gate: Promise<void>): ServiceImplemen
   return implement(EchoService, {
     unary: (request, call) => answer(request.service, call, seen),
     repeat: ({ service }) => HealthCheckRequest.create({ service: "x".repeat(Number(service)) }),
-    stream: (request, call) => count(request.service, call, seen),
-    pushed: ({ service }) => push(service, seen),
+    stream: (request, call) => streamResponses(request.service, call, seen),
+    pushed: ({ service }) => pushToOutbox(service, seen),
     blocks: async function* ({ service }) {
       const block = HealthCheckRequest.create({ service: "x".repeat(Number(service)) });
       for (let i = 0; i < 100; i++) yield block;
@@ -149,10 +149,10 @@ function answer(
     });
   }
   const response = HealthCheckResponse.create({ status: service.length });
-  return service.startsWith("encoded") ? inParts(response) : response;
+  return service.startsWith("encoded") ? encodeInParts(response) : response;
 }
 
-async function* count(
+async function* streamResponses(
   service: string,
   call: ServerCall,
   seen: EchoLog,
@@ -167,7 +167,7 @@ async function* count(
     for (let i = 0; i < (service === "fail" ? 3 : Number(service)); i++) {
       seen.produced++;
       const response = HealthCheckResponse.create({ status: i });
-      yield i === 1 ? inParts(response) : response;
+      yield i === 1 ? encodeInParts(response) : response;
     }
     if (service === "fail") {
       throw new RpcError(StatusCode.dataLoss, "lost", { trailers: { at: "3" } });
@@ -181,13 +181,13 @@ async function* count(
  * Sends as many messages as `service` specifies, three at a time while there is room. Then ends or
  * fails.
  */
-function push(service: string, seen: EchoLog): Outbox<HealthCheckResponse> {
+function pushToOutbox(service: string, seen: EchoLog): Outbox<HealthCheckResponse> {
   const [amount, failure] = service.split(" ");
   const sendSome = (): void => {
     while (seen.produced < Number(amount)) {
       if (outbox.isBlocked && seen.produced > 0) return;
       const batch = [0, 1, 2].map((i) => HealthCheckResponse.create({ status: seen.produced + i }));
-      outbox.send(batch.map((response, i) => (i === 1 ? inParts(response) : response)));
+      outbox.send(batch.map((response, i) => (i === 1 ? encodeInParts(response) : response)));
       seen.produced += 3;
     }
     if (failure === undefined) outbox.end();
@@ -203,7 +203,7 @@ function push(service: string, seen: EchoLog): Outbox<HealthCheckResponse> {
   return outbox;
 }
 
-function inParts(response: HealthCheckResponse): EncodedMessage {
+function encodeInParts(response: HealthCheckResponse): EncodedMessage {
   const bytes = HealthCheckResponse.encode(response);
   return new EncodedMessage([bytes.subarray(0, 1), bytes.subarray(1)]);
 }

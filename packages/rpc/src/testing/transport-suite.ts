@@ -80,10 +80,10 @@ export function transportSuite(client: Transport): void {
     });
 
     it("refuses a server whose certificate is for another name", () =>
-      refusesCertificate(client, "elsewhere", testCertificate("elsewhere").cert));
+      expectCertificateRefused(client, "elsewhere", testCertificate("elsewhere").cert));
 
     it("refuses a server whose certificate it does not trust", () =>
-      refusesCertificate(client, "localhost", testCertificate("elsewhere").cert));
+      expectCertificateRefused(client, "localhost", testCertificate("elsewhere").cert));
 
     it("ends a call whose response exceeds maxResponseBytes as resourceExhausted", async () => {
       const server = createServer({ services: [healthService] });
@@ -136,7 +136,7 @@ async function expectReconnect(client: Transport, transport: Transport): Promise
   await fixtureOf(channel, second).close();
 }
 
-async function refusesCertificate(
+async function expectCertificateRefused(
   client: Transport,
   name: "localhost" | "elsewhere",
   ca: string,

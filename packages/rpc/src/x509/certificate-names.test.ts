@@ -1,7 +1,7 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { encodeName, writeCertificate } from "./certificate.js";
-import { areNamesOf, namesOf } from "./certificate-names.js";
+import { matchesHost, namesOf } from "./certificate-names.js";
 
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const SUBJECT = { commonName: "etcd.example", organization: "" };
@@ -24,14 +24,14 @@ describe("namesOf()", () => {
   });
 });
 
-describe("areNamesOf()", () => {
+describe("matchesHost()", () => {
   const names = namesOf(
     certificateFor(["m1.example", "*.pods.example", "*.local"], ["10.0.0.7", "fe80::1"]),
   );
 
   it.each(["m1.example", "M1.Example.", "a.pods.example", "m1.local", "10.0.0.7", "[fe80:0::1]"])(
     "is true for %s",
-    (host) => expect(areNamesOf(names, host)).toBe(true),
+    (host) => expect(matchesHost(names, host)).toBe(true),
   );
 
   it.each([
@@ -42,5 +42,5 @@ describe("areNamesOf()", () => {
     "10.0.0.8",
     "::1",
     "",
-  ])("is false for %j", (host) => expect(areNamesOf(names, host)).toBe(false));
+  ])("is false for %j", (host) => expect(matchesHost(names, host)).toBe(false));
 });

@@ -31,7 +31,7 @@ export function namesOf(certificate: X509Certificate): CertificateNames {
 }
 
 /** Whether a certificate with these names is valid for `host`, which is a name or an address (RFC 6125, 6.4.3). */
-export function areNamesOf({ dnsNames, addresses }: CertificateNames, host: string): boolean {
+export function matchesHost({ dnsNames, addresses }: CertificateNames, host: string): boolean {
   const address = host.replace(/^\[(.*)\]$/, "$1");
   if (isIP(address) !== 0) {
     return addresses.includes(Buffer.from(addressBytes(address)).toString("hex"));

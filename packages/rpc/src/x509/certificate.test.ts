@@ -54,7 +54,7 @@ describe("writeCertificate()", () => {
     for (const number of numbers) expect(number).toMatch(/^[4-7][0-9A-F]{31}$/);
   });
 
-  it("writes years from 2050 on in full", () => {
+  it("encodes years from 2050 with four digits", () => {
     expect(write({ notAfterMs: Date.UTC(2049, 11, 31) }).validTo).toBe("Dec 31 00:00:00 2049 GMT");
     expect(write({ notAfterMs: Date.UTC(2051, 6, 1) }).validTo).toBe("Jul  1 00:00:00 2051 GMT");
   });

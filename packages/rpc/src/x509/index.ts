@@ -9,7 +9,7 @@ export {
   subjectName,
   writeCertificate,
 } from "./certificate.js";
-export { areNamesOf, type CertificateNames, namesOf } from "./certificate-names.js";
+export { matchesHost, type CertificateNames, namesOf } from "./certificate-names.js";
 export { writeRevocationList } from "./write-revocation-list.js";
 export { readRevokedSerials } from "./read-revocation-list.js";
 export {

@@ -42,7 +42,7 @@ const client = (): ClientConnection => {
   return one;
 };
 
-function hold(connection: ServerConnection | ClientConnection): void {
+function checkInvariants(connection: ServerConnection | ClientConnection): void {
   const kinds = connection.takeEvents().map(({ kind }) => kind);
   const closed = kinds.indexOf("closed");
   expect([-1, kinds.length - 1]).toContain(closed);
@@ -53,7 +53,7 @@ function hold(connection: ServerConnection | ClientConnection): void {
 }
 
 /** Generates bytes that partly look like frames. */
-function noise(dice: Dice): Uint8Array {
+function randomFrameBytes(dice: Dice): Uint8Array {
   if (dice.oneIn(2)) return dice.bytes(dice.below(60));
   const payload = dice.bytes(dice.below(40));
   return frame({
@@ -74,14 +74,14 @@ describe("arbitrary bytes", () => {
       const connection = make();
       if (!dice.oneIn(10)) connection.receive(preface);
       if (!dice.oneIn(10)) connection.receive(settings());
-      hold(connection);
+      checkInvariants(connection);
       for (let i = 0; i < 40 && !connection.isClosed; i++) {
-        connection.receive(noise(dice));
-        hold(connection);
+        connection.receive(randomFrameBytes(dice));
+        checkInvariants(connection);
       }
       if (!connection.isClosed) return;
       // C3: a closed connection no longer reacts to anything.
-      for (let i = 0; i < 5; i++) connection.receive(noise(dice));
+      for (let i = 0; i < 5; i++) connection.receive(randomFrameBytes(dice));
       connection.send(1, new Uint8Array(10));
       connection.reset(1, 0);
       connection.ping(new Uint8Array(8));
@@ -140,7 +140,7 @@ function joinContent(events: readonly ReportedEvent[]): ReportedEvent[] {
 }
 
 /** The output and the events of a server that receives `chunks`. */
-function course(chunks: readonly Uint8Array[]): { events: ReportedEvent[]; output: number[] } {
+function runServerOn(chunks: readonly Uint8Array[]): { events: ReportedEvent[]; output: number[] } {
   const connection = server();
   const events: ReportedEvent[] = [];
   const output: number[] = [];
@@ -150,7 +150,7 @@ function course(chunks: readonly Uint8Array[]): { events: ReportedEvent[]; outpu
       for (const event of connection.takeEvents()) {
         events.push(structuredClone(event));
         if (event.kind === "request") {
-          connection.respond(event.streamId, OK, { endStream: false });
+          connection.sendResponseHead(event.streamId, OK, { endStream: false });
           connection.send(event.streamId, new Uint8Array(300).fill(event.streamId));
         }
         if (event.kind === "data" && event.data.length > 0) {
@@ -167,9 +167,9 @@ function course(chunks: readonly Uint8Array[]): { events: ReportedEvent[]; outpu
 describe("input split at any position", () => {
   const whole = concatBytes([encodeUtf8(CLIENT_PREFACE), ...CONVERSATION]);
   const byFrame = [encodeUtf8(CLIENT_PREFACE), ...CONVERSATION];
-  const expected = course(byFrame);
+  const expected = runServerOn(byFrame);
 
-  it("the sample input produces request, data, trailers, reset and closed events", () => {
+  it("the sample input causes these events: request, data, trailers, reset and closed", () => {
     const kinds = expected.events.map(({ kind }) => kind);
     expect(new Set(kinds)).toEqual(new Set(["request", "data", "trailers", "reset", "closed"]));
   });
@@ -178,13 +178,13 @@ describe("input split at any position", () => {
     for (let place = 0; place <= whole.length; place++) {
       // The endpoint answers each chunk as a whole. The events and the total output are still the
       // same.
-      const cut = course([whole.slice(0, place), whole.slice(place)]);
+      const cut = runServerOn([whole.slice(0, place), whole.slice(place)]);
       expect(cut.events).toEqual(expected.events);
     }
   });
 
   it("produces the same events and output when fed byte by byte", () => {
-    const cut = course(Array.from(whole, (byte) => Uint8Array.of(byte)));
+    const cut = runServerOn(Array.from(whole, (byte) => Uint8Array.of(byte)));
     expect(cut.events).toEqual(expected.events);
     expect(cut.output).toEqual(expected.output);
   });
@@ -195,7 +195,7 @@ describe("input split at any position", () => {
         const place = dice.below(bytes.length + 1);
         return [bytes.slice(0, place), bytes.slice(place)];
       });
-      expect(course(chunks)).toEqual(expected);
+      expect(runServerOn(chunks)).toEqual(expected);
     });
   });
 

@@ -14,7 +14,7 @@ import type { HeaderField } from "../../src/http2/hpack/header-field.js";
 import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.js";
 import { GET } from "../../src/http2/testing/raw-client.js";
 import { OK } from "../../src/http2/testing/raw-peer.js";
-import { Auditor, FrameSplitter } from "../support/auditor.js";
+import { ProtocolAuditor, FrameSplitter } from "../support/auditor.js";
 import { type Dice, forSeeds } from "../support/dice.js";
 import {
   ACK,
@@ -167,10 +167,10 @@ function mutate(dice: Dice, bytes: Uint8Array): Uint8Array {
   return wrong;
 }
 
-interface Run {
+interface FuzzRun {
   readonly dice: Dice;
   readonly connection: ServerConnection | ClientConnection;
-  readonly auditor: Auditor;
+  readonly auditor: ProtocolAuditor;
   readonly peer: Peer;
   /** Bytes that were delivered and not consumed, by stream. */
   readonly held: Map<number, number>;
@@ -180,7 +180,7 @@ interface Run {
 }
 
 /** Takes all output and events until none are left. */
-function settle(run: Run): void {
+function settle(run: FuzzRun): void {
   const { connection, auditor } = run;
   do {
     for (const event of connection.takeEvents()) onEvent(run, event);
@@ -191,7 +191,7 @@ function settle(run: Run): void {
 }
 
 function onEvent(
-  { connection, held, answering, dice }: Run,
+  { connection, held, answering, dice }: FuzzRun,
   event: ServerEvent | ClientEvent,
 ): void {
   if (event.kind === "data") {
@@ -200,12 +200,12 @@ function onEvent(
   if (event.kind !== "request" || !(connection instanceof ServerConnection)) return;
   if (!connection.isOpen(event.streamId) || dice.oneIn(5)) return;
   const endStream = dice.oneIn(4);
-  connection.respond(event.streamId, OK, { endStream });
+  connection.sendResponseHead(event.streamId, OK, { endStream });
   if (!endStream) answering.add(event.streamId);
 }
 
 /** Makes a random call that the user of a connection may make. */
-function act(run: Run): void {
+function makeRandomCall(run: FuzzRun): void {
   const { dice, connection, held, answering } = run;
   const [id] = answering;
   switch (dice.below(8)) {
@@ -249,8 +249,8 @@ function act(run: Run): void {
 }
 
 /** Delivers bytes frame by frame, so that no frames cross in flight. */
-function deliver(run: Run, cutter: FrameSplitter, bytes: Uint8Array): void {
-  for (const { frame: one, bytes: whole } of cutter.cut(bytes)) {
+function deliver(run: FuzzRun, cutter: FrameSplitter, bytes: Uint8Array): void {
+  for (const { frame: one, bytes: whole } of cutter.split(bytes)) {
     if (run.connection.isClosed) return;
     run.frames++;
     run.auditor.input(one);
@@ -262,15 +262,18 @@ function deliver(run: Run, cutter: FrameSplitter, bytes: Uint8Array): void {
   }
 }
 
-function converse(role: "server" | "client", dice: Dice, faultOneIn: number): Run {
+function runFuzzSession(role: "server" | "client", dice: Dice, faultOneIn: number): FuzzRun {
   const clock = new VirtualClock();
   const connection =
     role === "server"
       ? new ServerConnection(LIMITS, { clock })
       : new ClientConnection(LIMITS, { clock });
-  const auditor = new Auditor(role, { isInStep: true, connectionWindow: LIMITS.connectionWindow });
+  const auditor = new ProtocolAuditor(role, {
+    isInStep: true,
+    connectionWindow: LIMITS.connectionWindow,
+  });
   const peer = { dice, encoder: new HpackEncoder(), connection, nextStreamId: 1 };
-  const run: Run = {
+  const run: FuzzRun = {
     dice,
     connection,
     auditor,
@@ -288,7 +291,7 @@ function converse(role: "server" | "client", dice: Dice, faultOneIn: number): Ru
     for (const bytes of nextFrames(peer, role === "server" ? GET : OK)) {
       deliver(run, cutter, dice.oneIn(faultOneIn) ? mutate(dice, bytes) : bytes);
     }
-    act(run);
+    makeRandomCall(run);
     settle(run);
   }
   auditor.finish();
@@ -301,7 +304,7 @@ describe("sequences of frames", () => {
     (role) => {
       let [runs, frames, sentBytes, receivedBytes] = [0, 0, 0, 0];
       forSeeds(60, (dice) => {
-        const run = converse(role, dice, Number.MAX_SAFE_INTEGER);
+        const run = runFuzzSession(role, dice, Number.MAX_SAFE_INTEGER);
         runs++;
         frames += run.frames;
         sentBytes += run.auditor.sentBytes;
@@ -316,7 +319,7 @@ describe("sequences of frames", () => {
   it.each(["server", "client"] as const)(
     "a %s follows every rule when faults are injected",
     (role) => {
-      forSeeds(120, (dice) => converse(role, dice, dice.pick([8, 30])));
+      forSeeds(120, (dice) => runFuzzSession(role, dice, dice.pick([8, 30])));
     },
   );
 });

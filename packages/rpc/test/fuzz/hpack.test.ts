@@ -51,7 +51,7 @@ function decode(decoder: HpackDecoder, block: readonly number[]): Line[] | undef
 }
 
 describe("HPACK", () => {
-  it("round-trips, and both tables match after each block", () => {
+  it("round-trips, and the encoder's and decoder's tables match after each block", () => {
     forSeeds(60, (dice) => {
       const encoder = new HpackEncoder();
       const decoder = new HpackDecoder({ listBytesMax: 1_000_000 });
@@ -107,7 +107,7 @@ describe("HPACK", () => {
     });
   });
 
-  it("applies the size update of a repeated block again", () => {
+  it("applies a table size update again when its block is repeated", () => {
     forSeeds(100, (dice) => {
       const decoder = new HpackDecoder({ listBytesMax: 1_000_000 });
       const naive = new NaiveDecoder();

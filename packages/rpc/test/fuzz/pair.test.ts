@@ -15,7 +15,7 @@ import { ServerConnection } from "../../src/http2/connection/server-connection.j
 import { DEFAULT_WINDOW } from "../../src/http2/frames/frame.js";
 import { GET } from "../../src/http2/testing/raw-client.js";
 import { OK } from "../../src/http2/testing/raw-peer.js";
-import { Auditor, FrameSplitter } from "../support/auditor.js";
+import { ProtocolAuditor, FrameSplitter } from "../support/auditor.js";
 import { type Dice, forSeeds } from "../support/dice.js";
 
 const CALLS = 30;
@@ -45,9 +45,9 @@ interface Call {
   isReset: boolean;
 }
 
-class Side {
+class Endpoint {
   readonly connection: ClientConnection | ServerConnection;
-  readonly auditor: Auditor;
+  readonly auditor: ProtocolAuditor;
   readonly connectionWindow: number;
   readonly #cutter = new FrameSplitter();
   /** The bytes in flight to the other side. `#pipeBytesMax` limits them. */
@@ -64,7 +64,10 @@ class Side {
     this.connectionWindow = limits.connectionWindow;
     this.#pipeBytesMax = pipeBytesMax;
     const role = connection instanceof ClientConnection ? "client" : "server";
-    this.auditor = new Auditor(role, { isInStep: false, connectionWindow: this.connectionWindow });
+    this.auditor = new ProtocolAuditor(role, {
+      isInStep: false,
+      connectionWindow: this.connectionWindow,
+    });
     this.#prefaceLeft = role === "server" ? 24 : 0;
   }
 
@@ -81,14 +84,14 @@ class Side {
   }
 
   /** Takes some bytes of the other side's pipe. */
-  read(dice: Dice, from: Side): boolean {
+  read(dice: Dice, from: Endpoint): boolean {
     // A server with a backlog stops reading. If the client did so too, both could wait forever.
     const takes = this.connection instanceof ClientConnection || this.connection.wantsInput;
-    const bytes = takes ? from.#some(dice) : undefined;
+    const bytes = takes ? from.#takeRandomBytes(dice) : undefined;
     if (bytes === undefined) return false;
     const framed = bytes.subarray(Math.min(this.#prefaceLeft, bytes.length));
     this.#prefaceLeft -= bytes.length - framed.length;
-    for (const { frame } of this.#cutter.cut(framed)) this.auditor.input(frame);
+    for (const { frame } of this.#cutter.split(framed)) this.auditor.input(frame);
     const part = this.#cutter.takeData();
     if (part) this.auditor.input(part);
     this.connection.receive(bytes);
@@ -96,7 +99,7 @@ class Side {
   }
 
   /** Takes some of the bytes in flight. */
-  #some(dice: Dice): Uint8Array | undefined {
+  #takeRandomBytes(dice: Dice): Uint8Array | undefined {
     const [first] = this.#pipe;
     if (first === undefined) return undefined;
     const bytes = dice.oneIn(2) ? first : first.subarray(0, dice.below(first.length) + 1);
@@ -111,7 +114,7 @@ class Conversation {
   readonly dice: Dice;
   readonly client: ClientConnection;
   readonly server: ServerConnection;
-  readonly sides: readonly [Side, Side];
+  readonly sides: readonly [Endpoint, Endpoint];
   readonly calls = new Map<number, Call>();
   #toOpen = CALLS;
 
@@ -123,8 +126,8 @@ class Conversation {
     this.server = new ServerConnection(theirs, { clock });
     const pipeBytesMax = dice.pick([1, 10_000, Number.POSITIVE_INFINITY]);
     this.sides = [
-      new Side(this.client, { limits: ours, pipeBytesMax }),
-      new Side(this.server, { limits: theirs, pipeBytesMax }),
+      new Endpoint(this.client, { limits: ours, pipeBytesMax }),
+      new Endpoint(this.server, { limits: theirs, pipeBytesMax }),
     ];
   }
 
@@ -144,13 +147,13 @@ class Conversation {
     const [client, server] = this.sides;
     let isProgress = false;
     if (this.#toOpen > 0 && this.client.canOpen && !this.dice.oneIn(4)) isProgress = this.#open();
-    for (const call of this.calls.values()) isProgress = this.#speak(call) || isProgress;
+    for (const call of this.calls.values()) isProgress = this.#advanceCall(call) || isProgress;
     if (!this.dice.oneIn(3)) isProgress = client.write() || isProgress;
     if (!this.dice.oneIn(3)) isProgress = server.write() || isProgress;
-    this.#listen();
+    this.#handleEvents();
     if (!this.dice.oneIn(3)) isProgress = server.read(this.dice, client) || isProgress;
     if (!this.dice.oneIn(3)) isProgress = client.read(this.dice, server) || isProgress;
-    this.#listen();
+    this.#handleEvents();
     return isProgress;
   }
 
@@ -166,7 +169,7 @@ class Conversation {
   }
 
   /** Lets both sides of a call send and consume a little data, and sometimes reset the call. */
-  #speak(call: Call): boolean {
+  #advanceCall(call: Call): boolean {
     if (call.isReset) return false;
     const { dice, client, server } = this;
     let isProgress = this.#consume(server, call, call.request);
@@ -207,20 +210,20 @@ class Conversation {
   }
 
   /** Handles the events of both connections. */
-  #listen(): void {
+  #handleEvents(): void {
     for (const event of this.server.takeEvents()) {
       if (event.kind === "closed") throw new Error(`The server closed: ${event.message}`);
       if (event.kind === "pong") continue;
       const call = this.#call(event.streamId);
       if (event.kind === "request" && this.server.isOpen(call.id)) {
         call.hasHead = true;
-        this.server.respond(call.id, OK, { endStream: false, isShared: true });
+        this.server.sendResponseHead(call.id, OK, { endStream: false, isShared: true });
       }
       if (event.kind === "reset") call.isReset = true;
       if (event.kind === "writable") call.response.isHeld = false;
       if (event.kind === "data") checkReceivedBytes(call, call.request, event.data);
       const isEnd = (event.kind === "data" && event.endStream) || event.kind === "trailers";
-      if (isEnd) requireWhole(call.request);
+      if (isEnd) requireAllReceived(call.request);
     }
     for (const event of this.client.takeEvents()) {
       if (event.kind === "closed") throw new Error(`The client closed: ${event.message}`);
@@ -232,7 +235,7 @@ class Conversation {
       if (event.kind === "writable") call.request.isHeld = false;
       if (event.kind === "data") checkReceivedBytes(call, call.response, event.data);
       const isEnd = (event.kind === "data" && event.endStream) || event.kind === "trailers";
-      if (isEnd) requireWhole(call.response);
+      if (isEnd) requireAllReceived(call.response);
     }
   }
 
@@ -282,7 +285,7 @@ function checkReceivedBytes(call: Call, way: Direction, bytes: Uint8Array): void
   way.unconsumed += bytes.length;
 }
 
-function requireWhole({ received, total }: Direction): void {
+function requireAllReceived({ received, total }: Direction): void {
   if (received !== total) throw new Error(`${received} bytes came of ${total}`);
 }
 
@@ -293,7 +296,7 @@ describe("a client and a server", () => {
       const conversation = new Conversation(dice);
       conversation.run();
       for (const { isReset, response } of conversation.calls.values()) {
-        if (!isReset) requireWhole(response);
+        if (!isReset) requireAllReceived(response);
         whole += isReset ? 0 : 1;
         reset += isReset ? 1 : 0;
       }

@@ -111,7 +111,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       );
     });
 
-    it("a Timeout of years has no more than eight digits", async () => {
+    it("encodes a timeout of several years in at most eight digits", async () => {
       let seen: IncomingHttpHeaders = {};
       answer = (stream, headers) => {
         seen = headers;
@@ -170,7 +170,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect(await call()).toMatchObject({ status: 7 });
     });
 
-    it("Trailers-Only has the status in its headers", async () => {
+    it("reads the status from the headers of a Trailers-Only response", async () => {
       play({ head: { ...HEAD, "grpc-status": "5", "grpc-message": "not %E2%88%82 here%21" } });
       await expect(call()).rejects.toMatchObject({ code: 5, message: "not ∂ here!" });
     });
@@ -200,7 +200,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect([2, 13]).toContain(await codeOf({ head: HEAD }));
     });
 
-    it("OK with zero or two messages fails a unary call", async () => {
+    it("a unary call fails if the status is OK but there are zero or two messages", async () => {
       const trailers = { "grpc-status": "0" };
       const two = Buffer.concat([OK_MESSAGE, OK_MESSAGE]);
       for (const body of [undefined, new Uint8Array(0), two]) {
@@ -209,7 +209,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       }
     });
 
-    it("OK after a partial message is an error", async () => {
+    it("a call fails if the status OK follows a partial message", async () => {
       const script = { body: OK_MESSAGE.subarray(0, 6), trailers: { "grpc-status": "0" } };
       expect(await codeOf(script)).toBe(StatusCode.internal);
     });
@@ -218,13 +218,13 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect(await codeOf({ body: OK_MESSAGE, trailers: { "grpc-status": "9" } })).toBe(9);
     });
 
-    it("the Compressed-Flag without grpc-encoding MUST be INTERNAL", async () => {
+    it("the Compressed-Flag without grpc-encoding MUST fail the call as INTERNAL", async () => {
       const body = Buffer.from(OK_MESSAGE);
       body[0] = 1;
       expect(await codeOf({ body, trailers: { "grpc-status": "0" } })).toBe(StatusCode.internal);
     });
 
-    it("an encoding that was not offered is INTERNAL", async () => {
+    it("an encoding that the client did not offer fails the call as INTERNAL", async () => {
       const script = { head: { ...HEAD, "grpc-encoding": "snappy" }, body: OK_MESSAGE };
       expect(await codeOf({ ...script, trailers: { "grpc-status": "0" } })).toBe(
         StatusCode.internal,
@@ -265,7 +265,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect(await codeOf({ head, body: Buffer.from("<html>") })).toBe(code);
     });
 
-    it("200 with another content-type is UNKNOWN or INTERNAL", async () => {
+    it("maps HTTP status 200 with a non-gRPC content-type to UNKNOWN or INTERNAL", async () => {
       const head = { ":status": 200, "content-type": "text/html" };
       expect([unknown, internal]).toContain(await codeOf({ head, body: OK_MESSAGE }));
       expect([unknown, internal]).toContain(await codeOf({ head }));

@@ -88,7 +88,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       expect(answer.trailers?.["grpc-status"]).toBe("0");
     });
 
-    it("sends Trailers-Only without a message: status 200, content-type and grpc-status", async () => {
+    it("a Trailers-Only response has status 200, content-type and grpc-status, but no message", async () => {
       const answer = await caller.call(
         { ":path": "/test.Raw/fail" },
         addMessagePrefix(message("")),
@@ -98,7 +98,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       expect([answer.trailers, answer.body.length]).toEqual([undefined, 0]);
     });
 
-    it("grpc-message percent-encodes UTF-8, %, controls and surrounding white space", async () => {
+    it("grpc-message percent-encodes UTF-8, %, control characters and surrounding white space", async () => {
       const answer = await caller.call(
         { ":path": "/test.Raw/fail" },
         addMessagePrefix(message("")),
@@ -153,7 +153,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       }
     });
 
-    it("a Timeout ends a hanging call with DEADLINE_EXCEEDED, in any notation", async () => {
+    it("a Timeout in any unit ends a hanging call with DEADLINE_EXCEEDED", async () => {
       const hang = { ":path": "/test.Raw/hang" };
       for (const timeout of ["0n", "1n", "1u", "20m", "00000020m"]) {
         const headers = { ...hang, "grpc-timeout": timeout };
@@ -162,7 +162,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       }
     });
 
-    it("the longest Timeout, of 11,000 years, does not end a call at once", async () => {
+    it("the longest Timeout (11,000 years) does not end a call immediately", async () => {
       const before = aborted;
       const stream = caller.session.request({
         ":method": "POST",
@@ -261,7 +261,7 @@ describe("gRPC over HTTP/2, as a server", () => {
   });
 
   describe("Compressed-Flag and Message-Encoding", () => {
-    it("the flag without grpc-encoding MUST be INTERNAL", async () => {
+    it("the Compressed-Flag without grpc-encoding MUST fail the call as INTERNAL", async () => {
       const answer = await caller.call(path, addMessagePrefix(gzipSync(message("a")), 1));
       expect(statusOf(answer)[0]).toBe(internal);
       const identity = { ...path, "grpc-encoding": "identity" };
@@ -286,7 +286,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       );
     });
 
-    it("gzip is read, message by message, with and without the flag", async () => {
+    it("reads a gzip stream in which only some messages have the Compressed-Flag", async () => {
       const headers = { ":path": "/test.Raw/lengths", "grpc-encoding": "gzip" };
       const zipped = addMessagePrefix(gzipSync(message("x".repeat(1_000))), 1);
       const answer = await caller.call(headers, zipped, addMessagePrefix(message("ab")), zipped);

@@ -78,7 +78,7 @@ describe.skipIf(curl === undefined).each([
     ).toEqual(expected);
   });
 
-  it("has its cookie fields joined as in HTTP/1.1 (RFC 9113 §8.2.3)", async () => {
+  it("the server joins its cookie fields as in HTTP/1.1 (RFC 9113 §8.2.3)", async () => {
     const answer = await get("--cookie", "a=1; b=2", "--request", "POST", url("/count"));
     expect(JSON.parse(answer)).toMatchObject({ cookie: "a=1; b=2" });
   });

@@ -107,7 +107,7 @@ describe.skipIf(h2load === undefined).each(SECURITIES)("h2load, $name", ({ tls }
     await load(5_000, ...flags, `${origin()}/grpc.health.v1.Health/Check`);
   });
 
-  it("calls on 100 connections at once", async () => {
+  it("makes calls on 100 connections at once", async () => {
     const grpc = ["--header=content-type: application/grpc", "--header=te: trailers"];
     const flags = [
       `--data=${folder}/check`,

@@ -17,7 +17,7 @@ describe.each([
   beforeAll(async () => {
     server = await startInteropServer({ tls });
     const url = `${tls ? "https" : "http"}://localhost:${server.port}`;
-    session = connect(url, { rejectUnauthorized: false, lookup: toLoopback });
+    session = connect(url, { rejectUnauthorized: false, lookup: resolveToLoopback });
     await once(session, "connect");
   });
   afterAll(async () => {
@@ -66,7 +66,7 @@ describe.each([
  * Resolves every name to the loopback address on which the server listens, regardless of the
  * system's resolver.
  */
-function toLoopback(
+function resolveToLoopback(
   _name: string,
   options: { readonly all?: boolean | undefined },
   callback: (

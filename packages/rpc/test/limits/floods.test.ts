@@ -74,7 +74,7 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
     it(`${flood.name} end the connection`, () => {
       const talk = subject.connect();
       const id = talk.stream(talk.receiving);
-      if (talk.role === "client" && flood.name === "interim responses") openSecond(talk);
+      if (talk.role === "client" && flood.name === "interim responses") openSecondStream(talk);
       const one = flood.frame(id);
       const many = concatBytes(Array.from({ length: 100 }, () => one));
       let sentBytes = 0;
@@ -113,7 +113,7 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
   });
 });
 
-function openSecond(talk: TestSession): void {
+function openSecondStream(talk: TestSession): void {
   // The second stream, number 3, has no answer yet.
   if ("server" in talk && talk.server instanceof RawServer) talk.server.request();
   talk.forget();
@@ -138,22 +138,22 @@ describe("HPACK bombs", () => {
   it("a 50 KB block that expands to 200 MB gets 431 without expansion (CVE-2016-6581)", () => {
     const client = new RawClient().open();
     const before = performance.now();
-    client.raw(concatBytes(bomb(REQUEST_BLOCK)));
+    client.sendRaw(concatBytes(bomb(REQUEST_BLOCK)));
     expect(performance.now() - before).toBeLessThan(1_000);
     expect(client.fields(client.frames[0])).toEqual([":status: 431"]);
     expect(client.eventKinds).toEqual([]);
     expect(client.connection.isClosed).toBe(false);
   });
 
-  it("a client resets the stream of an HPACK bomb response, and continues", () => {
+  it("a client resets the stream if the response is an HPACK bomb, and keeps the connection", () => {
     const server = new RawServer().open();
     server.request();
-    server.forget().send(...bomb([0x88]));
+    server.clearReceived().send(...bomb([0x88]));
     expect(server.frames).toMatchObject([
       { kind: "rst-stream", streamId: 1, errorCode: ErrorCode.enhanceYourCalm },
     ]);
     const next = server.request();
-    server.forget().send(headers(next, [0x88, 0xbe], END_HEADERS | END_STREAM));
+    server.clearReceived().send(headers(next, [0x88, 0xbe], END_HEADERS | END_STREAM));
     expect(server.eventKinds).toEqual(["response"]);
   });
 
@@ -161,7 +161,7 @@ describe("HPACK bombs", () => {
     // The shortest code has 5 bits: 16,000 octets of "0" (00000) are 25,600 characters.
     const coded = new Uint8Array(16_000);
     const block = [...REQUEST_BLOCK, 0x00, 1, 0x61, 0xff, 0x81, 0x7c, ...coded];
-    const client = new RawClient().open().raw(headers(1, block, END_HEADERS | END_STREAM));
+    const client = new RawClient().open().sendRaw(headers(1, block, END_HEADERS | END_STREAM));
     expect(client.events).toMatchObject([{ kind: "request" }]);
     const [event] = client.events;
     const value = event?.kind === "request" ? event.fields.at(-1)?.value : "";
@@ -186,11 +186,11 @@ describe("peers that do not read", () => {
     expect(bytes).toBeLessThan(DEFAULT_LIMITS.outputBytesMax + many.length);
   });
 
-  it("a peer that never opens its windows is bounded by the per-stream queue limit", () => {
+  it("the per-stream queue limit bounds the output for a peer that never opens its windows", () => {
     const client = new RawClient().open([{ id: 4, value: 0 }]);
     for (let i = 0; i < 100; i++) {
       client.request(2 * i + 1);
-      client.connection.respond(2 * i + 1, [{ name: ":status", value: "200" }], {
+      client.connection.sendResponseHead(2 * i + 1, [{ name: ":status", value: "200" }], {
         endStream: false,
       });
       let sent = 0;

@@ -6,12 +6,12 @@ import { settings, windowUpdate } from "../support/frame-bytes.js";
 
 /** Opens streams that have more data to send than the connection's window allows. */
 function openBlockedStreams(streams: number): RawClient {
-  const client = new RawClient().open().raw(settings([4, 1_000_000]));
+  const client = new RawClient().open().sendRaw(settings([4, 1_000_000]));
   for (let i = 0; i < streams; i++) {
     client.request(2 * i + 1);
-    client.connection.respond(2 * i + 1, OK, { endStream: false, isShared: true });
+    client.connection.sendResponseHead(2 * i + 1, OK, { endStream: false, isShared: true });
     client.connection.send(2 * i + 1, new Uint8Array(20_000));
-    client.read().forget();
+    client.read().clearReceived();
   }
   return client;
 }
@@ -24,7 +24,7 @@ function servedStreamIds(client: RawClient): number[] {
 describe("a connection's window that opens byte by byte", () => {
   it("serves all streams round-robin", () => {
     const client = openBlockedStreams(20);
-    for (let i = 0; i < 60; i++) client.raw(windowUpdate(0, 1));
+    for (let i = 0; i < 60; i++) client.sendRaw(windowUpdate(0, 1));
     const turns = servedStreamIds(client);
     const streams = new Set(turns);
     expect(streams.size).toBeGreaterThanOrEqual(16); // Some had all their data sent before.
@@ -38,7 +38,7 @@ describe("a connection's window that opens byte by byte", () => {
     const [few, many] = [openBlockedStreams(100), openBlockedStreams(10_000)];
     const batchMs = (client: RawClient): number => {
       const before = performance.now();
-      for (let i = 0; i < 100; i++) client.forget().raw(windowUpdate(0, 1));
+      for (let i = 0; i < 100; i++) client.clearReceived().sendRaw(windowUpdate(0, 1));
       return performance.now() - before;
     };
     let [fewMs, manyMs] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
@@ -52,17 +52,17 @@ describe("a connection's window that opens byte by byte", () => {
 
   it("does not delay the end of a stream that has no data to send", () => {
     const client = openBlockedStreams(10).request(101);
-    client.connection.respond(101, OK, { endStream: false });
+    client.connection.sendResponseHead(101, OK, { endStream: false });
     client.connection.endWithTrailers(101, [{ name: "a", value: "b" }], { isShared: false });
     expect(client.read().frames.at(-1)).toMatchObject({ streamId: 101, endStream: true });
     expect(client.connection.isOpen(101)).toBe(false);
   });
 
-  it("removes a reset stream from the queue, and keeps the order of the others", () => {
+  it("removes a reset stream from the queue, and keeps the other streams in order", () => {
     const client = openBlockedStreams(12);
     for (const id of [15, 17, 19]) client.connection.reset(id, 8);
-    client.read().forget();
-    for (let i = 0; i < 20; i++) client.raw(windowUpdate(0, 1));
+    client.read().clearReceived();
+    for (let i = 0; i < 20; i++) client.sendRaw(windowUpdate(0, 1));
     for (const id of [15, 17, 19]) expect(servedStreamIds(client)).not.toContain(id);
     expect(new Set(servedStreamIds(client)).size).toBeGreaterThanOrEqual(5);
   });
@@ -71,14 +71,14 @@ describe("a connection's window that opens byte by byte", () => {
 describe("a stream's window that opens byte by byte", () => {
   it("sends each byte, and ends the stream after the last one", () => {
     const client = new RawClient().open([{ id: 4, value: 0 }]).request(1);
-    client.connection.respond(1, OK, { endStream: false });
+    client.connection.sendResponseHead(1, OK, { endStream: false });
     client.connection.send(
       1,
       Uint8Array.from({ length: 300 }, (_, i) => i),
     );
     client.connection.endWithTrailers(1, [{ name: "a", value: "b" }], { isShared: false });
-    client.read().forget();
-    for (let i = 0; i < 300; i++) client.raw(windowUpdate(1, 1));
+    client.read().clearReceived();
+    for (let i = 0; i < 300; i++) client.sendRaw(windowUpdate(1, 1));
     const bytes = client.frames.flatMap((frame) => (frame.kind === "data" ? [...frame.data] : []));
     expect(bytes).toEqual(Array.from({ length: 300 }, (_, i) => i & 0xff));
     expect(client.frames.at(-1)).toMatchObject({ kind: "headers", endStream: true });

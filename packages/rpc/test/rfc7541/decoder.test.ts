@@ -46,7 +46,7 @@ describe("RFC 7541 as a decoder: MUST be decoding errors", () => {
     it(rule, () => expect(() => decode(hex)).toThrow(HpackError));
 
     it(`${rule}: a COMPRESSION_ERROR of the connection (RFC 9113 §4.3)`, () => {
-      expect(new RawClient().open().raw(headers(1, bytesOf(hex))).goaway).toBe(
+      expect(new RawClient().open().sendRaw(headers(1, bytesOf(hex))).goaway).toBe(
         ErrorCode.compressionError,
       );
     });
@@ -54,7 +54,7 @@ describe("RFC 7541 as a decoder: MUST be decoding errors", () => {
 });
 
 describe("RFC 7541 as a decoder: MUST be accepted", () => {
-  it("§2.1: the list has the order of the block", () => {
+  it("§2.1: returns the fields in the same order as in the block", () => {
     expect(decode("82 40 01 61 01 62 86 be 84 be")).toEqual([
       ":method: GET",
       "a: b",
@@ -77,7 +77,7 @@ describe("RFC 7541 as a decoder: MUST be accepted", () => {
     expect(decode("40 01 61 01 62 40 01 63 01 64 be bf").slice(2)).toEqual(["c: d", "a: b"]);
   });
 
-  it("§5.1: decodes an integer at its prefix's limit, which takes one more octet", () => {
+  it("§5.1: decodes an integer that equals the prefix's maximum and needs one more octet", () => {
     expect(decode("40 01 61 01 62 40 01 63 01 64 7f 00 01 65").at(-1)).toBe("a: e");
     expect(decode("0f 00 01 61")).toEqual(["accept-charset: a"]);
     expect(decode("0f 80 00 01 61")).toEqual(["accept-charset: a"]);
@@ -88,7 +88,7 @@ describe("RFC 7541 as a decoder: MUST be accepted", () => {
     expect(decode("40 01 61 80")).toEqual(["a: "]);
   });
 
-  it("§5.2: Huffman padding of 0 to 7 bits", () => {
+  it("§5.2: accepts Huffman padding of 0 to 7 bits", () => {
     // The code of "a" is 00011, so n letters take 5n bits. Lengths from 1 to 8 cover every possible
     // padding.
     const texts = [
@@ -106,7 +106,7 @@ describe("RFC 7541 as a decoder: MUST be accepted", () => {
     expect(blocks.flatMap((block) => decode(block))).toEqual(expected);
   });
 
-  it("§4.1, §4.3: an entry's size is its octets plus 32; a smaller table evicts the oldest", () => {
+  it("§4.1, §4.3: an entry's size is its length plus 32; shrinking the table evicts the oldest entry", () => {
     const one = decoder();
     decode("40 81 1f 01 62 40 01 63 01 64", one);
     expect(one.table.bytes).toBe(2 * 34);
@@ -114,7 +114,7 @@ describe("RFC 7541 as a decoder: MUST be accepted", () => {
     expect([one.table.length, one.table.at(0)?.name]).toEqual([1, "c"]);
   });
 
-  it("§4.4: an entry larger than the table empties it, but is still decoded", () => {
+  it("§4.4: an entry larger than the table empties the table, but is still decoded", () => {
     const one = decoder();
     expect(decode("3f 09 40 01 61 00", one)).toEqual(["a: "]);
     decode("40 02 62 62 05 31 32 33 34 35", one);
@@ -123,7 +123,7 @@ describe("RFC 7541 as a decoder: MUST be accepted", () => {
     expect([one.table.length, one.table.bytes]).toEqual([0, 0]);
   });
 
-  it("§4.4: a new entry may take its name from one that it evicts", () => {
+  it("§4.4: a new entry may reuse the name of an entry that it evicts", () => {
     const one = decoder();
     decode("3f 0b 40 02 6b 6b 05 31 32 33 34 35", one); // 42 bytes of room, 39 taken.
     expect(decode("7e 05 35 34 33 32 31", one)).toEqual(["kk: 54321"]);

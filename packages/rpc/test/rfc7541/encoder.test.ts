@@ -70,7 +70,7 @@ describe("RFC 7541 as an encoder", () => {
     expect(other.table.length).toBe(encoder.table.length);
   });
 
-  it("§6.2.3, §7.1.3: a never-indexed field MUST always be a never-indexed literal", () => {
+  it("§6.2.3, §7.1.3: a never-indexed field MUST always be encoded as a never-indexed literal", () => {
     const encoder = new HpackEncoder();
     const secret: HeaderField = { name: "authorization", value: "x", indexing: "never" };
     const unnamed: HeaderField = { name: "my-key", value: "y", indexing: "never" };
@@ -90,7 +90,7 @@ describe("RFC 7541 as an encoder", () => {
     expect((new HpackEncoder().encode(fields)[0] ?? 0) & 0xf0).toBe(0x10);
   });
 
-  it("§4.4: a field larger than the table does not empty it", () => {
+  it("§4.4: a field larger than the table does not empty the table", () => {
     const encoder = new HpackEncoder();
     encoder.encode([indexedField("a", "b")]);
     encoder.encode([indexedField("big", "x".repeat(5_000))]);

@@ -44,7 +44,7 @@ describe("RFC 9113 §3.4 connection preface, as a client", () => {
       pushPromise(1, 2),
     ];
     for (const other of others) {
-      const server = new RawServer().read().forget().send(other, settings());
+      const server = new RawServer().read().clearReceived().send(other, settings());
       expect(server.frames).toMatchObject([{ kind: "goaway", errorCode: ErrorCode.protocolError }]);
     }
   });
@@ -59,7 +59,7 @@ describe("RFC 9113 §3.4 connection preface, as a client", () => {
 });
 
 describe("RFC 9113 §5.1 streams, as a client", () => {
-  it("§5.1.1: MUST use odd numbers, each higher than the one before", () => {
+  it("§5.1.1: MUST use odd, increasing stream IDs", () => {
     const server = new RawServer().open();
     expect([server.request(), server.request(), server.request()]).toEqual([1, 3, 5]);
   });
@@ -77,11 +77,11 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
     server.request();
     expect(server.connection.canOpen).toBe(false);
     expect(() => server.request()).toThrow("beyond what the server allows");
-    server.forget().respond(first, OK, { endStream: true });
+    server.clearReceived().respond(first, OK, { endStream: true });
     expect(server.eventKinds).toEqual(["response", "openable"]);
     server.request();
     expect(server.connection.canOpen).toBe(false);
-    server.forget().send(settings([maxConcurrentStreams, 3]));
+    server.clearReceived().send(settings([maxConcurrentStreams, 3]));
     expect(server.eventKinds).toEqual(["settings", "openable"]);
   });
 
@@ -90,10 +90,10 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
     const [a, b] = [server.request(), server.request()];
     server.send(settings([maxConcurrentStreams, 0]));
     expect(server.connection.canOpen).toBe(false);
-    server.forget().respond(a, OK, { endStream: true }).respond(b, OK, { endStream: true });
+    server.clearReceived().respond(a, OK, { endStream: true }).respond(b, OK, { endStream: true });
     expect(server.eventKinds).toEqual(["response", "response"]);
     expect(server.connection.canOpen).toBe(false);
-    server.forget().send(settings([maxConcurrentStreams, 1]));
+    server.clearReceived().send(settings([maxConcurrentStreams, 1]));
     expect(server.eventKinds).toEqual(["settings", "openable"]);
   });
 
@@ -102,7 +102,7 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
     for (const end of ["ours", "its"]) {
       const id = server.request();
       expect(server.connection.canOpen).toBe(false);
-      server.forget();
+      server.clearReceived();
       if (end === "ours") server.connection.reset(id, ErrorCode.cancel);
       else server.send(rstStream(id));
       expect(server.read().eventKinds).toContain("openable");
@@ -111,26 +111,26 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
 });
 
 describe("RFC 9113 §6.8, §8.7 unprocessed streams, as a client", () => {
-  it("§6.8: after GOAWAY MUST NOT open streams; streams up to the last ID continue", () => {
+  it("§6.8: MUST NOT open streams after GOAWAY, but streams up to its last stream ID continue", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
-    server.forget().send(goaway(a));
+    server.clearReceived().send(goaway(a));
     expect(server.events).toMatchObject([
       { kind: "draining" },
       { kind: "unprocessed", streamId: b },
     ]);
     expect(server.connection.canOpen).toBe(false);
     expect(server.connection.isOpen(b)).toBe(false);
-    server.forget().respond(a, OK, { endStream: true });
+    server.clearReceived().respond(a, OK, { endStream: true });
     expect(server.eventKinds).toEqual(["response", "closed"]);
   });
 
-  it("§6.8: a GOAWAY with 2^31-1 keeps all streams; the final GOAWAY marks unprocessed streams", () => {
+  it("§6.8: GOAWAY with ID 2^31-1 keeps all streams, and the final GOAWAY marks unprocessed streams", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
-    server.forget().send(goaway(2 ** 31 - 1));
+    server.clearReceived().send(goaway(2 ** 31 - 1));
     expect(server.eventKinds).toEqual(["draining"]);
-    server.forget().send(goaway(a));
+    server.clearReceived().send(goaway(a));
     expect(server.events).toMatchObject([{ kind: "unprocessed", streamId: b }]);
     expect(server.connection.isOpen(a)).toBe(true);
   });
@@ -138,7 +138,7 @@ describe("RFC 9113 §6.8, §8.7 unprocessed streams, as a client", () => {
   it("§6.8: frames for streams that GOAWAY excludes affect only HPACK and flow control", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
-    server.send(goaway(a)).forget();
+    server.send(goaway(a)).clearReceived();
     server.send(headers(b, [0x88, 0x40, 1, 0x61, 1, 0x62]), data(b, 10_000));
     server.send(headers(a, [0x88, 0xbe]));
     expect(server.events).toMatchObject([
@@ -150,7 +150,7 @@ describe("RFC 9113 §6.8, §8.7 unprocessed streams, as a client", () => {
   it("§8.7: REFUSED_STREAM reports a request as unprocessed; other codes do not", () => {
     const server = new RawServer().open();
     const [a, b, c] = [server.request(), server.request(), server.request()];
-    server.forget().send(rstStream(a, 7), rstStream(b, 8), rstStream(c, 0));
+    server.clearReceived().send(rstStream(a, 7), rstStream(b, 8), rstStream(c, 0));
     expect(server.eventKinds).toEqual(["unprocessed", "reset", "reset"]);
   });
 });
@@ -159,7 +159,7 @@ describe("RFC 9113 §6.9 windows, as a client", () => {
   it("§6.9.1: MUST NOT send more than the windows, even for the first request", () => {
     const server = new RawServer().openWith([initialWindowSize, 10]);
     const id = server.request({ endStream: false });
-    server.forget();
+    server.clearReceived();
     server.connection.send(id, new Uint8Array(25));
     const sent = (): number =>
       server.read().frames.reduce((sum, f) => sum + (f.kind === "data" ? f.flowBytes : 0), 0);
@@ -189,7 +189,7 @@ describe("RFC 9113 §6.9 windows, as a client", () => {
   it("§6.9: DATA beyond a stream's window is a FLOW_CONTROL_ERROR of the stream", () => {
     const server = new RawServer({ streamWindow: 65_535 }).open();
     const id = server.request();
-    server.send(headers(id, RESPONSE_BLOCK)).forget();
+    server.send(headers(id, RESPONSE_BLOCK)).clearReceived();
     for (let i = 0; i < 4; i++) server.send(data(id, 16_383));
     expect(server.kinds).not.toContain("rst-stream");
     server.send(data(id, 4));
@@ -200,7 +200,7 @@ describe("RFC 9113 §6.9 windows, as a client", () => {
     });
   });
 
-  it("§5.2.1: one unread stream does not close the connection's window for others", () => {
+  it("§5.2.1: an unread stream does not exhaust the connection's window for other streams", () => {
     const limits = { streamWindow: 65_536, connectionWindow: 65_536 };
     const server = new RawServer(limits).open();
     const slow = server.request();

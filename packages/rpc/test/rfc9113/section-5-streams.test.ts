@@ -170,18 +170,18 @@ describeRules("RFC 9113 §5.1.1 stream numbers", [
 ]);
 
 describe("RFC 9113 §5.1.2 concurrency, as a server", () => {
-  it("§5.1.2: a stream above the limit is refused, and its block still changes the table", () => {
+  it("§5.1.2: a stream above the limit is refused, but its field block still updates the HPACK table", () => {
     const client = new RawClient({ streamsMax: 1 }).open().request(1);
     // `a: b` goes into the table with the refused request.
-    client.raw(
+    client.sendRaw(
       headers(3, [...REQUEST_BLOCK, 0x40, 0x01, 0x61, 0x01, 0x62], END_HEADERS | END_STREAM),
     );
-    expect(client.resetOf(3)).toBe(ErrorCode.refusedStream);
-    client.connection.respond(1, OK, { endStream: true });
+    expect(client.resetCodeOf(3)).toBe(ErrorCode.refusedStream);
+    client.connection.sendResponseHead(1, OK, { endStream: true });
     client
       .read()
-      .forget()
-      .raw(headers(5, [...REQUEST_BLOCK, 0xbe], END_HEADERS | END_STREAM));
+      .clearReceived()
+      .sendRaw(headers(5, [...REQUEST_BLOCK, 0xbe], END_HEADERS | END_STREAM));
     expect(client.events).toMatchObject([{ kind: "request", streamId: 5 }]);
   });
 
@@ -192,7 +192,7 @@ describe("RFC 9113 §5.1.2 concurrency, as a server", () => {
     expect(client.kinds).toEqual(["rst-stream"]);
   });
 
-  it("§5.1.2: streams that are half-closed count, closed ones do not", () => {
+  it("§5.1.2: half-closed streams count towards the limit, but closed streams do not", () => {
     const client = new RawClient({ streamsMax: 2 }).open();
     for (let id = 1; id < 100; id += 2) {
       client.request(id).write((writer) => writer.rstStream(id, ErrorCode.cancel));
@@ -203,7 +203,7 @@ describe("RFC 9113 §5.1.2 concurrency, as a server", () => {
 });
 
 describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
-  it("§5.4: at most one connection error is reported, and nothing after it", () => {
+  it("§5.4: reports at most one connection error, and no event after that error", () => {
     const talk = subject.connect();
     talk.send(ping(0, [1]), data(0), ping(), windowUpdate(0, 0));
     talk.send(ping(0, [1]), ping());
@@ -219,7 +219,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
     expect(talk.eventKinds).toEqual(["reset"]);
   });
 
-  it("§5.4.2: MUST NOT send RST_STREAM for RST_STREAM, in any state", () => {
+  it("§5.4.2: MUST NOT answer RST_STREAM with RST_STREAM, in any state", () => {
     for (const state of subject.states) {
       const talk = subject.connect();
       const id = talk.stream(state);
@@ -237,14 +237,14 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
     expect(talk.isClosed).toBe(false);
   });
 
-  it("§5.4.1: SHOULD first send GOAWAY; MUST then close: `closed` is the last event", () => {
+  it("§5.4.1: a connection error SHOULD send GOAWAY and MUST close; `closed` is the last event", () => {
     const talk = subject.connect();
     talk.stream(talk.receiving);
     talk.send(data(0));
     expect(reactionOf(talk)).toBe(PROTOCOL);
   });
 
-  it("§7: unknown error codes MUST NOT cause anything special", () => {
+  it("§7: unknown error codes MUST NOT trigger any special behaviour", () => {
     const talk = subject.connect();
     const id = talk.stream(talk.receiving);
     talk.send(rstStream(id, 0xdeadbeef), ping());
@@ -254,13 +254,13 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
 });
 
 describe("RFC 9113 §5.4.1, as a server", () => {
-  it("§5.4.1: GOAWAY names the last stream that was, or may have been, acted on", () => {
+  it("§5.4.1: GOAWAY names the last stream that the server may have processed", () => {
     const client = new RawClient().open().request(1).request(7);
-    client.raw(data(0));
+    client.sendRaw(data(0));
     expect(client.frames).toMatchObject([{ kind: "goaway", lastStreamId: 7 }]);
   });
 
-  it("§6.8: MUST NOT raise the last stream from one GOAWAY to the next", () => {
+  it("§6.8: a later GOAWAY MUST NOT have a higher last stream ID", () => {
     const client = new RawClient().open().request(1);
     client.connection.shutdown();
     client.read();
@@ -269,7 +269,7 @@ describe("RFC 9113 §5.4.1, as a server", () => {
     client.write((writer) => writer.ping(answer, { isAck: true }));
     // The request is ignored, because it comes after the last stream in GOAWAY. DATA on stream 0 is
     // then an error.
-    client.request(3).raw(data(0));
+    client.request(3).sendRaw(data(0));
     const named = client.frames.flatMap((one) => (one.kind === "goaway" ? [one.lastStreamId] : []));
     expect(named).toEqual([2 ** 31 - 1, 1, 1]);
   });

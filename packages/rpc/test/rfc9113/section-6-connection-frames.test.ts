@@ -142,7 +142,7 @@ describe.each([...SUBJECTS])("RFC 9113 §6.5.3 synchronization, as a %s", (subje
     ]);
   });
 
-  it("§6.5.3: MUST NOT acknowledge an acknowledgement, even an unsolicited one", () => {
+  it("§6.5.3: MUST NOT acknowledge a SETTINGS ACK, even if it is unsolicited", () => {
     const talk = subject.connect();
     talk.send(SETTINGS_ACK, SETTINGS_ACK);
     expect(talk.frames).toEqual([]);
@@ -175,7 +175,7 @@ describe.each([...SUBJECTS])("RFC 9113 §6.7 PING, as a %s", (subject) => {
     );
   });
 
-  it("§6.7: MUST NOT answer a PING with ACK, even an unsolicited one", () => {
+  it("§6.7: MUST NOT reply to a PING that has the ACK flag, even if it is unsolicited", () => {
     const talk = subject.connect();
     talk.send(ping(ACK), ping(ACK));
     expect(talk.frames).toEqual([]);
@@ -212,9 +212,9 @@ describeRules("RFC 9113 §6.8 GOAWAY", [
 describe("RFC 9113 §6.8 GOAWAY, as a server", () => {
   it("§6.8: open streams run to completion, and new ones may still arrive", () => {
     const client = new RawClient().open().request(1, { endStream: false });
-    client.raw(goaway(0)).data(1, 10, true).request(3);
+    client.sendRaw(goaway(0)).data(1, 10, true).request(3);
     expect(client.eventKinds).toEqual(["request", "data", "request"]);
-    for (const id of [1, 3]) client.connection.respond(id, OK, { endStream: true });
+    for (const id of [1, 3]) client.connection.sendResponseHead(id, OK, { endStream: true });
     expect(client.read().kinds).toEqual(["headers", "headers"]);
   });
 
@@ -224,21 +224,21 @@ describe("RFC 9113 §6.8 GOAWAY, as a server", () => {
     client.connection.shutdown();
     const sent = client.read().frames.find(({ kind }) => kind === "ping");
     const answer = sent?.kind === "ping" ? [...sent.data] : [];
-    client.raw(ping(ACK, answer)).forget();
-    client.raw(headers(3, [...REQUEST_BLOCK, 0x40, 1, 0x61, 1, 0x62], END_HEADERS));
+    client.sendRaw(ping(ACK, answer)).clearReceived();
+    client.sendRaw(headers(3, [...REQUEST_BLOCK, 0x40, 1, 0x61, 1, 0x62], END_HEADERS));
     // The data is ten times the connection's window. Ignored data must be returned to the window.
-    for (let i = 0; i < 50; i++) client.raw(data(3, 13_000));
+    for (let i = 0; i < 50; i++) client.sendRaw(data(3, 13_000));
     // The trailer of stream 1 is `a: b`, which the ignored request has put into the table.
-    client.raw(headers(1, [0xbe], END_HEADERS | END_STREAM));
+    client.sendRaw(headers(1, [0xbe], END_HEADERS | END_STREAM));
     expect(client.events).toMatchObject([{ kind: "trailers", fields: [{ name: "a" }] }]);
     expect(client.goaway).toBeUndefined();
-    expect(client.resetOf(3)).toBeUndefined();
+    expect(client.resetCodeOf(3)).toBeUndefined();
   });
 
   it("§6.8: an error during shutdown is reported with another GOAWAY", () => {
     const client = new RawClient().open().request(1);
     client.connection.shutdown();
-    client.raw(data(0));
+    client.sendRaw(data(0));
     expect(client.frames.filter(({ kind }) => kind === "goaway")).toMatchObject([
       { errorCode: ErrorCode.noError },
       { errorCode: ErrorCode.protocolError, lastStreamId: 1 },
@@ -295,7 +295,7 @@ describeRules("RFC 9113 §6.9 WINDOW_UPDATE", [
 ]);
 
 describe("RFC 9113 §6.9 windows, as a server", () => {
-  it("§6.9: DATA in error MUST count for the connection's window, and is credited back", () => {
+  it("§6.9: DATA that causes an error MUST count against the connection's window, and is credited back", () => {
     const client = new RawClient({ connectionWindow: 65_536, streamWindow: 65_536 }).open();
     const bytes = 16_000;
     for (let id = 1; id < 100; id += 8) {
@@ -303,7 +303,7 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
       client.request(id + 2, { fields: [{ name: "bad", value: "1" }], endStream: false });
       client.data(id + 2, bytes); // malformed, and reset
       client.request(id + 4, { endStream: false });
-      client.raw(rstStream(id + 4)).request(id + 6, { endStream: false });
+      client.sendRaw(rstStream(id + 4)).request(id + 6, { endStream: false });
       client.connection.reset(id + 6, ErrorCode.cancel);
       client.data(id + 6, bytes);
     }
@@ -314,14 +314,14 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
     expect(given).toBeGreaterThan(13 * 3 * bytes - 65_536 / 2);
   });
 
-  it("§6.1, §6.9.1: padding and its length count for both windows", () => {
+  it("§6.1, §6.9.1: padding and the Pad Length field count against the stream and connection windows", () => {
     const client = new RawClient({ connectionWindow: 65_535, streamWindow: 1_000 }).open();
     client.request(1, { endStream: false });
     const payload = [255, ...new Uint8Array(255)];
     const block = frame({ type: Type.data, flags: PADDED, streamId: 1, payload });
     // Padding is consumed at once. Otherwise four of these frames would exceed the window.
-    for (let i = 0; i < 10; i++) client.raw(block);
-    expect(client.resetOf(1)).toBeUndefined();
+    for (let i = 0; i < 10; i++) client.sendRaw(block);
+    expect(client.resetCodeOf(1)).toBeUndefined();
     // Content is not consumed at once. Its padding counts against the window until the content is
     // consumed.
     const content = frame({
@@ -330,7 +330,7 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
       streamId: 1,
       payload: [255, ...new Uint8Array(1_000), ...new Uint8Array(255)],
     });
-    expect(client.raw(content).resetOf(1)).toBe(ErrorCode.flowControlError);
+    expect(client.sendRaw(content).resetCodeOf(1)).toBe(ErrorCode.flowControlError);
   });
 
   it("§6.9.1: a window allows exactly the granted bytes after every update", () => {
@@ -345,8 +345,8 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
     };
     expect(used(65_535).data(3, 1).goaway).toBe(ErrorCode.flowControlError);
     const client = used(1_000_000);
-    expect([client.resetOf(1), client.goaway]).toEqual([undefined, undefined]);
-    expect(client.data(1, 1).resetOf(1)).toBe(ErrorCode.flowControlError);
+    expect([client.resetCodeOf(1), client.goaway]).toEqual([undefined, undefined]);
+    expect(client.data(1, 1).resetCodeOf(1)).toBe(ErrorCode.flowControlError);
   });
 
   it("§6.9.3: a smaller window does not affect data that was already sent", () => {
@@ -354,13 +354,13 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
       [[initialWindowSize, 10]].map(([id = 0, value = 0]) => ({ id, value })),
     );
     client.request(1);
-    client.connection.respond(1, OK, { endStream: false });
+    client.connection.sendResponseHead(1, OK, { endStream: false });
     client.connection.send(1, new Uint8Array(100));
-    client.raw(settings([initialWindowSize, 0])).read();
-    client.raw(windowUpdate(1, 10)); // From -10 to 0.
+    client.sendRaw(settings([initialWindowSize, 0])).read();
+    client.sendRaw(windowUpdate(1, 10)); // From -10 to 0.
     const countSentBytes = (): number =>
       client.frames.reduce((sum, one) => sum + (one.kind === "data" ? one.flowBytes : 0), 0);
     expect(countSentBytes()).toBe(10);
-    expect(client.raw(windowUpdate(1, 1)) && countSentBytes()).toBe(11);
+    expect(client.sendRaw(windowUpdate(1, 1)) && countSentBytes()).toBe(11);
   });
 });

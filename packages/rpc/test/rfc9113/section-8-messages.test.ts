@@ -57,24 +57,24 @@ const ALLOWED: Lines = [
  * Returns the error code of the RST_STREAM that answers a request, or undefined if the request is
  * accepted. `trailers` are sent after the request.
  */
-function ofRequest(lines: Lines, trailers?: Lines): number | undefined {
+function requestResetCode(lines: Lines, trailers?: Lines): number | undefined {
   const client = new RawClient().open();
   client.request(1, { fields: fieldsOf(lines), endStream: trailers === undefined });
   if (trailers !== undefined) client.request(1, { fields: fieldsOf(trailers) });
   expect(client.goaway).toBeUndefined();
-  const isReset = client.resetOf(1) !== undefined;
+  const isReset = client.resetCodeOf(1) !== undefined;
   expect(client.eventKinds.includes("reset")).toBe(isReset && client.eventKinds.length > 0);
   // If the request is malformed from the start, the application gets no "request" event.
   const isTold = client.eventKinds.includes("request");
   expect(isTold).toBe(!isReset || trailers !== undefined);
-  return client.resetOf(1);
+  return client.resetCodeOf(1);
 }
 
-/** Like `ofRequest`, for responses to a client. */
-function ofResponse(lines: Lines, trailers?: Lines): number | undefined {
+/** Like `requestResetCode`, for responses to a client. */
+function responseResetCode(lines: Lines, trailers?: Lines): number | undefined {
   const server = new RawServer().open();
   const id = server.request();
-  server.forget().respond(id, fieldsOf(lines), { endStream: trailers === undefined });
+  server.clearReceived().respond(id, fieldsOf(lines), { endStream: trailers === undefined });
   if (trailers !== undefined) server.respond(id, fieldsOf(trailers), { endStream: true });
   expect(server.kinds).not.toContain("goaway");
   const reset = server.frames.find(({ kind }) => kind === "rst-stream");
@@ -91,18 +91,18 @@ describe("RFC 9113 §8.1.1, §8.2: fields that MUST make a message malformed (a 
     it(`${rule}, in a request, a response, and trailers`, () => {
       const pseudo = line[0].startsWith(":");
       const within = (lines: Lines): Lines => (pseudo ? [line, ...lines] : [...lines, line]);
-      expect(ofRequest(within(REQUEST))).toBe(MALFORMED);
-      expect(ofResponse(within(RESPONSE))).toBe(MALFORMED);
-      expect(ofRequest(REQUEST, [line])).toBe(MALFORMED);
-      expect(ofResponse(RESPONSE, [line])).toBe(MALFORMED);
+      expect(requestResetCode(within(REQUEST))).toBe(MALFORMED);
+      expect(responseResetCode(within(RESPONSE))).toBe(MALFORMED);
+      expect(requestResetCode(REQUEST, [line])).toBe(MALFORMED);
+      expect(responseResetCode(RESPONSE, [line])).toBe(MALFORMED);
     });
   }
 
   it("§8.2: valid fields are accepted", () => {
     for (const line of ALLOWED) {
-      expect([line, ofRequest([...REQUEST, line])]).toEqual([line, undefined]);
-      expect([line, ofResponse([...RESPONSE, line])]).toEqual([line, undefined]);
-      expect([line, ofResponse(RESPONSE, [line])]).toEqual([line, undefined]);
+      expect([line, requestResetCode([...REQUEST, line])]).toEqual([line, undefined]);
+      expect([line, responseResetCode([...RESPONSE, line])]).toEqual([line, undefined]);
+      expect([line, responseResetCode(RESPONSE, [line])]).toEqual([line, undefined]);
     }
   });
 });
@@ -136,7 +136,7 @@ describe("RFC 9113 §8.3 pseudo-header fields of a request", () => {
     ["§8.1: an empty section", []],
   ];
   for (const [rule, lines] of faults) {
-    it(rule, () => expect(ofRequest(lines)).toBe(MALFORMED));
+    it(rule, () => expect(requestResetCode(lines)).toBe(MALFORMED));
   }
 
   it("§8.3.1: valid requests are accepted", () => {
@@ -159,15 +159,16 @@ describe("RFC 9113 §8.3 pseudo-header fields of a request", () => {
         [":authority", "a:1"],
       ],
     ];
-    for (const lines of requests) expect([lines, ofRequest(lines)]).toEqual([lines, undefined]);
+    for (const lines of requests)
+      expect([lines, requestResetCode(lines)]).toEqual([lines, undefined]);
   });
 
   it("§8.3.1: Host and :authority are compared case-insensitively", () => {
-    expect(ofRequest([...REQUEST, ["host", "HOST"]])).toBeUndefined();
+    expect(requestResetCode([...REQUEST, ["host", "HOST"]])).toBeUndefined();
   });
 
   it("§8.1, §8.3: trailers MUST NOT have pseudo-header fields", () => {
-    for (const line of REQUEST) expect(ofRequest(REQUEST, [line])).toBe(MALFORMED);
+    for (const line of REQUEST) expect(requestResetCode(REQUEST, [line])).toBe(MALFORMED);
   });
 });
 
@@ -202,11 +203,11 @@ describe("RFC 9113 §8.3.2 the pseudo-header field of a response", () => {
     ["§8.6: HTTP/2 has no 101", [[":status", "101"]]],
   ];
   for (const [rule, lines] of faults) {
-    it(rule, () => expect(ofResponse(lines)).toBe(MALFORMED));
+    it(rule, () => expect(responseResetCode(lines)).toBe(MALFORMED));
   }
 
   it("§8.1, §8.3: trailers MUST NOT have :status", () => {
-    expect(ofResponse(RESPONSE, [[":status", "200"]])).toBe(MALFORMED);
+    expect(responseResetCode(RESPONSE, [[":status", "200"]])).toBe(MALFORMED);
   });
 });
 
@@ -214,31 +215,31 @@ describe("RFC 9113 §8.1 message framing, as a server", () => {
   it("§8.1: a second HEADERS without END_STREAM MUST be malformed", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.request(1, { fields: fieldsOf([["a", "b"]]), endStream: false });
-    expect(client.resetOf(1)).toBe(MALFORMED);
+    expect(client.resetCodeOf(1)).toBe(MALFORMED);
   });
 
-  it("§8.1: nothing comes after trailers", () => {
+  it("§8.1: DATA after trailers resets the stream with STREAM_CLOSED", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.request(1, { fields: fieldsOf([["a", "b"]]) }).data(1, 1);
-    expect(client.resetOf(1)).toBe(ErrorCode.streamClosed);
+    expect(client.resetCodeOf(1)).toBe(ErrorCode.streamClosed);
   });
 
-  it("§8.1: a response that ends before its request resets the stream with NO_ERROR", () => {
+  it("§8.1: resets the stream with NO_ERROR if the response ends before the request", () => {
     const client = new RawClient().open().request(1, { endStream: false });
-    client.connection.respond(1, OK, { endStream: false });
+    client.connection.sendResponseHead(1, OK, { endStream: false });
     client.connection.send(1, new Uint8Array(10));
     client.connection.end(1);
     expect(client.read().kinds).toEqual(["headers", "data", "data", "rst-stream"]);
-    expect(client.resetOf(1)).toBe(ErrorCode.noError);
+    expect(client.resetCodeOf(1)).toBe(ErrorCode.noError);
   });
 
-  it("§8.1.1: content-length MUST equal the content of all frames, excluding padding", () => {
+  it("§8.1.1: content-length MUST equal the total length of all DATA frames, excluding padding", () => {
     const of = (length: string, ...frames: readonly number[]): number | undefined => {
       const client = new RawClient().open();
       const fields = [...GET, { name: "content-length", value: length }];
       client.request(1, { fields, endStream: frames.length === 0 });
       frames.forEach((bytes, i) => client.data(1, bytes, i === frames.length - 1));
-      return client.resetOf(1);
+      return client.resetCodeOf(1);
     };
     expect([of("0"), of("5", 5), of("5", 2, 3), of("5", 0, 5, 0), of("0", 0)]).toEqual(
       Array.from({ length: 5 }, () => undefined),
@@ -251,16 +252,16 @@ describe("RFC 9113 §8.1 message framing, as a server", () => {
     );
   });
 
-  it("§8.1.1: content-length MUST equal the content before trailers too", () => {
+  it("§8.1.1: content-length MUST also match the content if trailers follow", () => {
     const client = new RawClient().open();
     const fields = [...GET, { name: "content-length", value: "5" }];
     client.request(1, { fields, endStream: false }).data(1, 4);
     client.request(1, { fields: fieldsOf([["a", "b"]]) });
-    expect(client.resetOf(1)).toBe(MALFORMED);
+    expect(client.resetCodeOf(1)).toBe(MALFORMED);
   });
 
   it("§8.7: a malformed request does not get REFUSED_STREAM, which would allow a retry", () => {
-    expect(ofRequest([["a", "b"]])).not.toBe(ErrorCode.refusedStream);
+    expect(requestResetCode([["a", "b"]])).not.toBe(ErrorCode.refusedStream);
   });
 });
 
@@ -268,7 +269,7 @@ describe("RFC 9113 §8.1 message framing, as a client", () => {
   const answered = (...steps: readonly (readonly [Lines, boolean])[]): RawServer => {
     const server = new RawServer().open();
     const id = server.request();
-    server.forget();
+    server.clearReceived();
     for (const [lines, endStream] of steps) server.respond(id, fieldsOf(lines), { endStream });
     return server;
   };
@@ -295,7 +296,7 @@ describe("RFC 9113 §8.1 message framing, as a client", () => {
     ]);
   });
 
-  it("§8.1: a second HEADERS without END_STREAM after a final one MUST be malformed", () => {
+  it("§8.1: HEADERS without END_STREAM after the final response headers MUST be malformed", () => {
     for (const lines of [RESPONSE, [["a", "b"]], [[":status", "100"]]] as readonly Lines[]) {
       const server = answered([RESPONSE, false], [lines, false]);
       expect(server.frames).toMatchObject([{ kind: "rst-stream", errorCode: MALFORMED }]);
@@ -313,7 +314,7 @@ describe("RFC 9113 §8.1 message framing, as a client", () => {
   it("§8.1: MUST NOT drop a response whose request was reset with NO_ERROR", () => {
     const server = new RawServer().open();
     const id = server.request({ endStream: false });
-    server.forget().respond(id, OK, { endStream: true });
+    server.clearReceived().respond(id, OK, { endStream: true });
     server.send(Uint8Array.of(0, 0, 4, 3, 0, 0, 0, 0, id, 0, 0, 0, 0));
     expect(server.events).toMatchObject([{ kind: "response", streamId: id, endStream: true }]);
     expect(server.connection.isClosed).toBe(false);
@@ -324,7 +325,7 @@ describe("RFC 9113 §8.1 message framing, as a client", () => {
       const server = new RawServer().open();
       const id = server.request();
       const fields = [...OK, { name: "content-length", value: length }];
-      server.forget().respond(id, fields, { endStream: frames.length === 0 });
+      server.clearReceived().respond(id, fields, { endStream: frames.length === 0 });
       frames.forEach((n, i) => server.send(data(id, n, i === frames.length - 1 ? 1 : 0)));
       const reset = server.frames.find(({ kind }) => kind === "rst-stream");
       return reset?.kind === "rst-stream" ? reset.errorCode : undefined;

@@ -24,7 +24,7 @@ describe("a server's socket", () => {
     const cutter = new FrameSplitter();
     const frames: { type: number; payload: Uint8Array }[] = [];
     socket.on("data", (bytes: Buffer) => {
-      frames.push(...cutter.cut(bytes).map(({ frame }) => frame));
+      frames.push(...cutter.split(bytes).map(({ frame }) => frame));
     });
     await once(socket, "close");
     return frames;

@@ -33,7 +33,7 @@ interface RawFrame {
 export class FrameSplitter {
   #rest: Uint8Array = new Uint8Array(0);
 
-  cut(bytes: Uint8Array): { readonly frame: RawFrame; readonly bytes: Uint8Array }[] {
+  split(bytes: Uint8Array): { readonly frame: RawFrame; readonly bytes: Uint8Array }[] {
     const all = new Uint8Array(this.#rest.length + bytes.length);
     all.set(this.#rest);
     all.set(bytes, this.#rest.length);
@@ -79,7 +79,7 @@ export class FrameSplitter {
   }
 }
 
-interface StreamAccount {
+interface StreamRecord {
   /** Number of bytes that the endpoint may still send. */
   credit: number;
   hasHead: boolean;
@@ -95,7 +95,7 @@ interface StreamAccount {
   granted: number;
 }
 
-export class Auditor {
+export class ProtocolAuditor {
   /** Total bytes of DATA that the endpoint has sent and received. */
   sentBytes = 0;
   receivedBytes = 0;
@@ -109,7 +109,7 @@ export class Auditor {
   readonly #isInStep: boolean;
   readonly #cutter = new FrameSplitter();
   readonly #decoder = new HpackDecoder({ listBytesMax: 10_000_000 });
-  readonly #streams = new Map<number, StreamAccount>();
+  readonly #streams = new Map<number, StreamRecord>();
   readonly #settings: (readonly (readonly [id: number, value: number])[])[] = [];
   readonly #pings: string[] = [];
   #preface: string;
@@ -143,13 +143,14 @@ export class Auditor {
     if (type === Type.windowUpdate && payload.length === 4) {
       const increment = view.getUint32(0) & 0x7fffffff;
       if (streamId === 0) this.#credit += increment;
-      else this.#account(streamId).credit += increment;
+      else this.#getOrCreateStream(streamId).credit += increment;
     }
-    if (type === Type.headers && this.#role === "server") this.#account(streamId);
-    if (type === Type.rstStream && payload.length === 4) this.#account(streamId).isGone = true;
+    if (type === Type.headers && this.#role === "server") this.#getOrCreateStream(streamId);
+    if (type === Type.rstStream && payload.length === 4)
+      this.#getOrCreateStream(streamId).isGone = true;
     if (type !== Type.data) return;
     this.receivedBytes += payload.length;
-    this.#account(streamId).received += payload.length;
+    this.#getOrCreateStream(streamId).received += payload.length;
   }
 
   /** Bytes that the endpoint has sent. */
@@ -161,7 +162,7 @@ export class Auditor {
       this.#preface = this.#preface.slice(start.length);
       rest = rest.subarray(start.length);
     }
-    for (const { frame } of this.#cutter.cut(rest)) this.#frame(frame);
+    for (const { frame } of this.#cutter.split(rest)) this.#checkFrame(frame);
   }
 
   /** Checks after a graceful end that no frame is incomplete and no answer is missing. */
@@ -173,7 +174,7 @@ export class Auditor {
     this.#require(this.#pings.length === 0, "every PING answered");
   }
 
-  #frame(frame: RawFrame): void {
+  #checkFrame(frame: RawFrame): void {
     const { type, flags, streamId, payload } = frame;
     this.#require(!this.isClosed, `nothing after GOAWAY with an error, not type ${type}`);
     this.#require(payload.length <= this.#frameBytesMax, `${payload.length} bytes in a frame`);
@@ -186,12 +187,12 @@ export class Auditor {
     const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
     switch (type) {
       case Type.data:
-        return this.#data(frame);
+        return this.#checkData(frame);
       case Type.headers:
         this.#block = { streamId, flags, fragments: [] };
-        return this.#fragment(frame);
+        return this.#checkFragment(frame);
       case Type.continuation:
-        return this.#fragment(frame);
+        return this.#checkFragment(frame);
       case Type.rstStream:
         return this.#reset(streamId);
       case Type.settings:
@@ -211,8 +212,8 @@ export class Auditor {
     }
   }
 
-  #data({ flags, streamId, payload }: RawFrame): void {
-    const stream = this.#sending(streamId, "DATA");
+  #checkData({ flags, streamId, payload }: RawFrame): void {
+    const stream = this.#requireSendingStream(streamId, "DATA");
     this.#require(stream.hasHead, "HEADERS before DATA");
     stream.credit -= payload.length;
     this.#credit -= payload.length;
@@ -222,7 +223,7 @@ export class Auditor {
     if (flags & END_STREAM) stream.isEnded = true;
   }
 
-  #fragment({ flags, streamId, payload }: RawFrame): void {
+  #checkFragment({ flags, streamId, payload }: RawFrame): void {
     const block = this.#block;
     if (block === undefined) return;
     block.fragments.push(...payload);
@@ -231,9 +232,9 @@ export class Auditor {
     if (this.#role === "client" && streamId > this.#highestOpened) {
       this.#require(streamId % 2 === 1, "odd numbers for a client's streams");
       this.#highestOpened = streamId;
-      this.#account(streamId);
+      this.#getOrCreateStream(streamId);
     }
-    const stream = this.#sending(streamId, "HEADERS");
+    const stream = this.#requireSendingStream(streamId, "HEADERS");
     const { fields } = this.#decoder.decode(Uint8Array.from(block.fragments));
     const endStream = (block.flags & END_STREAM) !== 0;
     const first = fields[0]?.name ?? "";
@@ -260,7 +261,7 @@ export class Auditor {
       this.grantedBytes += increment;
       return this.#require(this.grantedBytes <= this.receivedBytes, "no more given back than came");
     }
-    const stream = this.#account(streamId);
+    const stream = this.#getOrCreateStream(streamId);
     stream.granted += increment;
     this.#require(!stream.isReset, "no WINDOW_UPDATE after RST_STREAM");
     this.#require(stream.granted <= stream.received, "no more given back to a stream than came");
@@ -287,7 +288,7 @@ export class Auditor {
     }
   }
 
-  #sending(streamId: number, what: string): StreamAccount {
+  #requireSendingStream(streamId: number, what: string): StreamRecord {
     const stream = this.#streams.get(streamId);
     if (stream === undefined) throw new Error(`${what} on the idle stream ${streamId}`);
     this.#require(!stream.isEnded, `no ${what} after END_STREAM of ${streamId}`);
@@ -296,7 +297,7 @@ export class Auditor {
     return stream;
   }
 
-  #account(streamId: number): StreamAccount {
+  #getOrCreateStream(streamId: number): StreamRecord {
     let stream = this.#streams.get(streamId);
     if (stream === undefined) {
       const flags = { hasHead: false, isEnded: false, isReset: false, isGone: false };

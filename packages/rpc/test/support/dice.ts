@@ -1,5 +1,5 @@
 /** Seeded random choices, and the seeds that a test runs. */
-import { Dice as BasicDice } from "@sagong/base/testing";
+import { RandomPicker as BasicDice } from "@sagong/base/testing";
 
 export class Dice extends BasicDice {
   bytes(length: number): Uint8Array {

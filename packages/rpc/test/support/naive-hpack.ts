@@ -31,20 +31,20 @@ export class NaiveDecoder {
 
   #read(rest: number[], lines: Line[]): void {
     const first = rest[0] ?? 0;
-    if (first >= 0x80) return void lines.push(this.#line(integer(rest, 7)));
+    if (first >= 0x80) return void lines.push(this.#line(readInteger(rest, 7)));
     if (first >= 0x40) {
-      const line: Line = [this.#name(integer(rest, 6), rest), string(rest)];
+      const line: Line = [this.#name(readInteger(rest, 6), rest), readString(rest)];
       lines.push(line);
       this.table.unshift(line);
       return this.#evict();
     }
     if (first >= 0x20) {
       if (lines.length > 0) throw new RangeError("a size update after a field");
-      this.#bytesMax = integer(rest, 5);
+      this.#bytesMax = readInteger(rest, 5);
       if (this.#bytesMax > TABLE_BYTES_LIMIT) throw new RangeError("a table above the limit");
       return this.#evict();
     }
-    lines.push([this.#name(integer(rest, 4), rest), string(rest)]);
+    lines.push([this.#name(readInteger(rest, 4), rest), readString(rest)]);
   }
 
   #line(index: number): Line {
@@ -55,7 +55,7 @@ export class NaiveDecoder {
   }
 
   #name(index: number, rest: number[]): string {
-    return index === 0 ? string(rest) : this.#line(index)[0];
+    return index === 0 ? readString(rest) : this.#line(index)[0];
   }
 
   #evict(): void {
@@ -65,27 +65,27 @@ export class NaiveDecoder {
   }
 }
 
-function next(rest: number[]): number {
+function readOctet(rest: number[]): number {
   const octet = rest.shift();
   if (octet === undefined) throw new RangeError("the block ends within a field");
   return octet;
 }
 
-function integer(rest: number[], prefixBits: number): number {
+function readInteger(rest: number[], prefixBits: number): number {
   const limit = 2 ** prefixBits - 1;
-  let value = next(rest) & limit;
+  let value = readOctet(rest) & limit;
   if (value < limit) return value;
   for (let i = 0; i < INTEGER_OCTETS_MAX; i++) {
-    const octet = next(rest);
+    const octet = readOctet(rest);
     value += (octet % 128) * 128 ** i;
     if (octet < 128) return value;
   }
   throw new RangeError("an integer of too many octets");
 }
 
-function string(rest: number[]): string {
+function readString(rest: number[]): string {
   const isHuffman = (rest[0] ?? 0) >= 0x80;
-  const length = integer(rest, 7);
+  const length = readInteger(rest, 7);
   if (length > rest.length) throw new RangeError("a string longer than its block");
   const octets = Uint8Array.from(rest.splice(0, length));
   if (isHuffman) return huffmanDecode(octets, 0, octets.length);

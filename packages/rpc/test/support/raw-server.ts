@@ -7,11 +7,11 @@ import { settings, SETTINGS_ACK } from "./frame-bytes.js";
 export class RawServer extends FrameServer {
   /** Like `open`, with settings as pairs. */
   openWith(...list: readonly (readonly [id: number, value: number])[]): this {
-    return this.send(settings(...list), SETTINGS_ACK).forget();
+    return this.send(settings(...list), SETTINGS_ACK).clearReceived();
   }
 
   send(...frames: readonly Uint8Array[]): this {
-    return this.raw(concatBytes(frames));
+    return this.sendRaw(concatBytes(frames));
   }
 
   /** HEADERS of an answer, or of trailers. */

@@ -45,7 +45,7 @@ export interface TestSession {
   forget(): TestSession;
 }
 
-export interface Subject {
+export interface TestedEndpoint {
   /** Returns the role, for test titles. */
   readonly toString: () => string;
   readonly role: Role;
@@ -100,7 +100,7 @@ class ServerSession implements TestSession {
   }
 
   send(...frames: readonly Uint8Array[]): this {
-    this.client.raw(concatBytes(frames));
+    this.client.sendRaw(concatBytes(frames));
     return this;
   }
 
@@ -110,7 +110,7 @@ class ServerSession implements TestSession {
     const isOpen = state === "open" || state.startsWith("closed by our");
     this.send(headers(id, REQUEST_BLOCK, END_HEADERS | (isOpen ? 0 : END_STREAM)));
     if (state === "closed by END_STREAM")
-      this.client.connection.respond(id, OK, { endStream: true });
+      this.client.connection.sendResponseHead(id, OK, { endStream: true });
     if (state === "closed by its RST_STREAM") this.send(rstStream(id));
     if (state === "closed by our RST_STREAM") this.client.connection.reset(id, ErrorCode.cancel);
     this.client.read();
@@ -119,7 +119,7 @@ class ServerSession implements TestSession {
   }
 
   forget(): this {
-    this.client.forget();
+    this.client.clearReceived();
     return this;
   }
 }
@@ -166,12 +166,12 @@ class ClientSession implements TestSession {
   }
 
   forget(): this {
-    this.server.forget();
+    this.server.clearReceived();
     return this;
   }
 }
 
-export const SERVER: Subject = {
+export const SERVER: TestedEndpoint = {
   role: "server",
   toString: () => "server",
   connect: () => new ServerSession(new RawClient().open()),
@@ -186,7 +186,7 @@ export const SERVER: Subject = {
   ],
 };
 
-export const CLIENT: Subject = {
+export const CLIENT: TestedEndpoint = {
   role: "client",
   toString: () => "client",
   connect: () => new ClientSession(new RawServer().open()),
@@ -201,4 +201,4 @@ export const CLIENT: Subject = {
   ],
 };
 
-export const SUBJECTS: readonly Subject[] = [SERVER, CLIENT];
+export const SUBJECTS: readonly TestedEndpoint[] = [SERVER, CLIENT];

@@ -29,9 +29,9 @@ export function choosePlugins(
 ): ChosenPlugins {
   for (const point of [...EXTENSION_POINTS, "multiPoint"] as const)
     checkEnabled(plugins[point]?.enabled ?? [], { point, at: `${at}.${point}.enabled` }, errors);
-  const everywhere = atMultiPoint(plugins.multiPoint ?? {});
+  const everywhere = multiPointPlugins(plugins.multiPoint ?? {});
   const chosen = Object.fromEntries(
-    EXTENSION_POINTS.map((point) => [point, atPoint(point, plugins, everywhere)]),
+    EXTENSION_POINTS.map((point) => [point, pluginsAtPoint(point, plugins, everywhere)]),
   ) as ChosenPlugins; // The object has an entry for every extension point.
   checkSupported(chosen, at, errors);
   return chosen;
@@ -43,7 +43,7 @@ function checkEnabled(
   errors: FieldErrors,
 ): void {
   const acts = (name: string): boolean =>
-    point === "multiPoint" ? PLUGINS.has(name) : actsAt(name, point);
+    point === "multiPoint" ? PLUGINS.has(name) : hasExtensionPoint(name, point);
   const known = [...PLUGINS.keys()].filter(acts);
   for (const [i, { name = "", weight = 0 }] of enabled.entries()) {
     const path = `${at}[${i}]`;
@@ -55,11 +55,11 @@ function checkEnabled(
   }
 }
 
-function actsAt(name: string, point: ExtensionPoint): boolean {
+function hasExtensionPoint(name: string, point: ExtensionPoint): boolean {
   return PLUGINS.get(name)?.points.includes(point) === true;
 }
 
-function atMultiPoint({
+function multiPointPlugins({
   enabled = [],
   disabled = [],
 }: NonNullable<PluginsConfiguration["multiPoint"]>): readonly PluginChoice[] {
@@ -72,7 +72,7 @@ function atMultiPoint({
   return [...told, ...added];
 }
 
-function atPoint(
+function pluginsAtPoint(
   point: ExtensionPoint,
   plugins: PluginsConfiguration,
   everywhere: readonly PluginChoice[],
@@ -82,7 +82,7 @@ function atPoint(
     disabled.some((one) => one.name === name || one.name === "*");
   const inherited = disabled.some(({ name }) => name === "*")
     ? []
-    : everywhere.filter(({ name = "" }) => actsAt(name, point) && !isOff(name));
+    : everywhere.filter(({ name = "" }) => hasExtensionPoint(name, point) && !isOff(name));
   const isInherited = ({ name }: PluginChoice): boolean =>
     inherited.some((one) => one.name === name);
   const isEnabled = ({ name }: PluginChoice): boolean => enabled.some((one) => one.name === name);

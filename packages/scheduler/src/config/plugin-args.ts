@@ -5,7 +5,7 @@
 import type { TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import { checkNodeAffinity, checkSpread } from "@sagong/api/types";
 import { combineChecks, type Check, checkEach, checkFields } from "@sagong/api/validation";
-import type { ScoringStrategy, ShapePoint, WeighedResource } from "../plugins/allocation-score.js";
+import type { ScoringStrategy, ShapePoint, WeightedResource } from "../plugins/allocation-score.js";
 import type { PluginSettings } from "../plugins/plugin-definitions.js";
 import type {
   DefaultPreemptionArgs,
@@ -77,7 +77,7 @@ function strategyOf({
   };
 }
 
-function withDefaultWeight({ name = "", weight = 0 }: ResourceSpec): WeighedResource {
+function withDefaultWeight({ name = "", weight = 0 }: ResourceSpec): WeightedResource {
   return { name, weight: weight === 0 ? 1 : weight };
 }
 

@@ -205,7 +205,7 @@ describe("readSchedulerConfiguration()", () => {
       `${ARGS}.hardPodAffinityWeight: Invalid value: -1: not in valid range [0, 100]`,
     ],
     [args("DefaultPreemption", "minNodes: 1"), `${ARGS}: Invalid value: unknown field "minNodes"`],
-  ])("names the field, its value and what was expected: %s", (text, expected) => {
+  ])("reports the invalid field, its value and the expected value: %s", (text, expected) => {
     expect(() => read(text)).toThrow(`cannot use s.yaml: ${expected}`);
   });
 

@@ -99,11 +99,11 @@ function checkAgainstType(
 ): unknown {
   try {
     const checked = checkFields(schema, typeName, { value });
-    for (const error of checked.strictErrors) errors.wrong(at, error);
+    for (const error of checked.strictErrors) errors.invalidWithoutValue(at, error);
     return checked.value;
   } catch (error) {
     if (!(error instanceof FieldTypeError)) throw error;
-    errors.wrong(at, error.message.replace(/^json: /, ""));
+    errors.invalidWithoutValue(at, error.message.replace(/^json: /, ""));
     return {};
   }
 }
@@ -168,7 +168,7 @@ function profileOf(
   checkPercentage(percentageOfNodesToScore, `${at}.percentageOfNodesToScore`, errors);
   const chosen = choosePlugins(plugins, `${at}.plugins`, errors);
   const told = pluginSettings(pluginConfig, `${at}.pluginConfig`, reading);
-  const settings = leftOut.length === 0 ? told : withIgnored(told, leftOut);
+  const settings = leftOut.length === 0 ? told : withIgnoredResources(told, leftOut);
   return {
     filters: chosen.filter.flatMap(({ name }) => PLUGINS.get(name)?.filter?.(settings) ?? []),
     scores: chosen.score.flatMap(({ name, weight }) => {
@@ -181,7 +181,7 @@ function profileOf(
   };
 }
 
-function withIgnored(settings: PluginSettings, names: readonly string[]): PluginSettings {
+function withIgnoredResources(settings: PluginSettings, names: readonly string[]): PluginSettings {
   const { fit } = settings;
   const ignoredResources = [...(fit?.ignoredResources ?? []), ...names];
   return {

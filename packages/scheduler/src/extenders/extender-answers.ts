@@ -61,14 +61,14 @@ export class ExtenderAnswers {
     for (const name of nodes.map(nameOf)) this.#scores.set(name, scores.get(name) ?? 0);
   }
 
-  keepPods(nodeName: string): void {
+  protectNode(nodeName: string): void {
     this.#protectedNodes.add(nodeName);
   }
 
   /**
    * Returns the plugins for one node selection. Resets the open nodes from the previous selection.
    */
-  pluginsWith(plugins: Plugins): Plugins {
+  extendPlugins(plugins: Plugins): Plugins {
     this.#openNodes = new Map();
     this.#openScores = [];
     const { filters, scores, preemption } = plugins;

@@ -2,7 +2,7 @@
  * The field `extenders` of the scheduler's configuration: external programs that are asked about
  * nodes over HTTP. Pure.
  */
-import { isExtended } from "@sagong/api/types";
+import { isExtendedResource } from "@sagong/api/types";
 import type { FieldErrors } from "@sagong/api/validation";
 import { parseDurationMs } from "@sagong/base";
 
@@ -81,7 +81,8 @@ export function extenderSettings(
     const at = `extenders[${i}]`;
     for (const [j, { name = "" }] of (extender.managedResources ?? []).entries()) {
       const path = `${at}.managedResources[${j}].name`;
-      if (!isExtended(name)) errors.invalid(path, name, "is an invalid extended resource name");
+      if (!isExtendedResource(name))
+        errors.invalid(path, name, "is an invalid extended resource name");
       if (managed.has(name)) {
         errors.invalid(path, name, "duplicate extender managed resource name");
       }

@@ -16,7 +16,7 @@ import { nodeOf, podOf } from "../testing/cluster-objects.js";
 const WAIT = { timeout: 20_000, interval: 10 };
 const kubernetes = loadSchema();
 
-interface Question {
+interface ExtenderRequest {
   readonly Pod: Pod;
   readonly Nodes: { readonly items: readonly { readonly metadata: { readonly name: string } }[] };
   readonly NodeNames: readonly string[];
@@ -32,7 +32,7 @@ describe("Extenders", () => {
   let server: Server;
   let url: string;
   /** Responses by verb. */
-  let answers: Readonly<Record<string, (question: Question) => unknown>>;
+  let answers: Readonly<Record<string, (question: ExtenderRequest) => unknown>>;
   let asked: string[];
 
   beforeEach(async () => {
@@ -45,7 +45,7 @@ describe("Extenders", () => {
         for await (const part of request) text += String(part);
         const verb = request.url?.split("/").at(-1) ?? "";
         asked.push(verb);
-        const answer = answers[verb]?.(JSON.parse(text) as Question);
+        const answer = answers[verb]?.(JSON.parse(text) as ExtenderRequest);
         response.writeHead(answer === undefined ? 500 : 200).end(JSON.stringify(answer));
       })();
     }).listen(0, "127.0.0.1");

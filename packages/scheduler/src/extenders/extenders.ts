@@ -32,7 +32,7 @@ export class Extenders {
   }
 
   /** Whether any extender wants to decide about this pod. */
-  areInterested(pod: Pod): boolean {
+  isAnyInterested(pod: Pod): boolean {
     return this.#all.some((one) => {
       const { filter, prioritize, preempt } = one.settings.verbs;
       return (filter || prioritize || preempt) !== "" && one.isInterested(pod);
@@ -49,7 +49,7 @@ export class Extenders {
     const scorers = asked.filter(({ settings }) => settings.verbs.prioritize !== "");
     const answers = new ExtenderAnswers({ isScored: scorers.length > 0 });
     for (;;) {
-      const plugins = answers.pluginsWith(options.plugins);
+      const plugins = answers.extendPlugins(options.plugins);
       // Cached verdicts do not include the extenders' answers.
       const choice = chooseNode(pod, cluster, { ...options, plugins, memory: undefined });
       const { openNodes, openScores } = answers;
@@ -61,7 +61,7 @@ export class Extenders {
         const { preemption } = choice;
         const victims = await this.#preempt(asked, pod.pod, preemption);
         if (victims) return { ...choice, preemption: { ...preemption, victims } };
-        answers.keepPods(preemption.nodeName);
+        answers.protectNode(preemption.nodeName);
       } else {
         return choice;
       }

@@ -65,11 +65,13 @@ export class HttpExtender {
   /** The nodes that the extender refuses, by name. */
   async filter(pod: Pod, nodes: readonly Stored<Node>[]): Promise<ReadonlyMap<string, Refusal>> {
     const { verbs, url, knowsNodes } = this.settings;
-    const result = await this.#post(verbs.filter, { Pod: pod, ...this.#nodesText(nodes) });
-    const error = field(result, "Error");
+    const result = await this.#post(verbs.filter, { Pod: pod, ...this.#nodeArgs(nodes) });
+    const error = getFieldIgnoringCase(result, "Error");
     if (error) throw new Error(textOf(error));
-    const names = field(result, "NodeNames") as readonly string[] | null | undefined; // Types of the extender API.
-    const objects = field(result, "Nodes") as { readonly items?: readonly Stored<Node>[] } | null;
+    const names = getFieldIgnoringCase(result, "NodeNames") as readonly string[] | null | undefined; // Types of the extender API.
+    const objects = getFieldIgnoringCase(result, "Nodes") as {
+      readonly items?: readonly Stored<Node>[];
+    } | null;
     const taken = new Set(
       knowsNodes && names ? names : (objects?.items ?? []).map(({ metadata }) => metadata.name),
     );
@@ -80,8 +82,11 @@ export class HttpExtender {
         `extender "${url}" claims a filtered node "${stranger}" which is not found in the input node list`,
       );
     }
-    const failed = (field(result, "FailedNodes") ?? {}) as Readonly<Record<string, string>>;
-    const hopeless = (field(result, "FailedAndUnresolvableNodes") ?? {}) as typeof failed;
+    const failed = (getFieldIgnoringCase(result, "FailedNodes") ?? {}) as Readonly<
+      Record<string, string>
+    >;
+    const hopeless = (getFieldIgnoringCase(result, "FailedAndUnresolvableNodes") ??
+      {}) as typeof failed;
     return new Map(
       all.flatMap((name): [string, Refusal][] => {
         if (taken.has(name)) return [];
@@ -97,12 +102,12 @@ export class HttpExtender {
    */
   async prioritize(pod: Pod, nodes: readonly Node[]): Promise<ReadonlyMap<string, number>> {
     const { verbs, weight } = this.settings;
-    const result = await this.#post(verbs.prioritize, { Pod: pod, ...this.#nodesText(nodes) });
+    const result = await this.#post(verbs.prioritize, { Pod: pod, ...this.#nodeArgs(nodes) });
     const list = Array.isArray(result) ? (result as readonly object[]) : [];
     return new Map(
       list.map((one) => [
-        textOf(field(one, "Host")),
-        Number(field(one, "Score") ?? 0) * weight * SCORE_SCALE,
+        textOf(getFieldIgnoringCase(one, "Host")),
+        Number(getFieldIgnoringCase(one, "Score") ?? 0) * weight * SCORE_SCALE,
       ]),
     );
   }
@@ -120,13 +125,13 @@ export class HttpExtender {
       NodeNameToVictims: knowsNodes ? null : asked,
       NodeNameToMetaVictims: knowsNodes ? asked : null,
     });
-    const nodes = (field(result, "NodeNameToMetaVictims") ?? {}) as Readonly<
+    const nodes = (getFieldIgnoringCase(result, "NodeNameToMetaVictims") ?? {}) as Readonly<
       Record<string, object>
     >;
     const node = nodes[nodeName];
     if (node === undefined) return undefined;
-    const uids = ((field(node ?? {}, "Pods") ?? []) as readonly object[]).map((one) =>
-      textOf(field(one, "UID")),
+    const uids = ((getFieldIgnoringCase(node ?? {}, "Pods") ?? []) as readonly object[]).map(
+      (one) => textOf(getFieldIgnoringCase(one, "UID")),
     );
     if (uids.length === 0 && isIgnorable) return undefined;
     if (uids.length === 0) {
@@ -149,11 +154,11 @@ export class HttpExtender {
       PodUID: uid,
       Node: target.name,
     });
-    const error = field(result, "Error");
+    const error = getFieldIgnoringCase(result, "Error");
     if (error) throw new Error(textOf(error));
   }
 
-  #nodesText(nodes: readonly Node[]): object {
+  #nodeArgs(nodes: readonly Node[]): object {
     return this.settings.knowsNodes
       ? { Nodes: null, NodeNames: nodes.map(({ metadata }) => metadata.name) }
       : { Nodes: { metadata: {}, items: nodes }, NodeNames: null };
@@ -197,7 +202,7 @@ export class HttpExtender {
 }
 
 /** Finds a field by its name and ignores case, like Go's encoding/json. */
-function field(value: object, name: string): unknown {
+function getFieldIgnoringCase(value: object, name: string): unknown {
   const key = name.toLowerCase();
   return Object.entries(value).find(([one]) => one.toLowerCase() === key)?.[1];
 }

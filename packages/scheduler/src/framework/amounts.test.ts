@@ -30,7 +30,7 @@ describe("amounts", () => {
     );
   });
 
-  it("a sum with zero amounts is the same in any order", () => {
+  it("the order of addition does not matter if some amounts are zero", () => {
     expect(subtractAmounts(addAmounts({ cpu: 0 }, { cpu: 0, memory: 5 }), { cpu: 0 })).toEqual({
       memory: 5,
     });

@@ -90,7 +90,7 @@ describe("chooseNode()", () => {
     expect(choose(podOf("p"), nodes, 7)).toEqual(chosen[7]);
   });
 
-  it("stops after finding enough nodes, and continues from there next time", () => {
+  it("stops after finding enough nodes, and starts the next search at the following node", () => {
     const nodes = Array.from({ length: 300 }, (_, i) => node(`n${i}`));
     const choice = choose(podOf("p"), nodes, 1, 250);
     expect(choice).toMatchObject({ kind: "node", examined: 144 });
@@ -124,7 +124,7 @@ describe("numFeasibleNodesToFind()", () => {
     [1_000, 420],
     [6_000, 300],
     [10_000, 500],
-  ])("numFeasibleNodesToFind() of %d nodes is %d", (count, expected) => {
+  ])("numFeasibleNodesToFind() for %d nodes returns %d", (count, expected) => {
     expect(numFeasibleNodesToFind(count)).toBe(expected);
   });
 

@@ -6,8 +6,8 @@ import { type Random, randomBelow } from "@sagong/base";
 import type { ClusterView } from "./cluster-view.js";
 import { findFeasibleNodes } from "./find-feasible-nodes.js";
 import { fitErrorText } from "./fit-error.js";
-import { runFilters, type Stage, stagesOf } from "./run-filters.js";
-import { type EquivalenceCache, isCacheable, KnownNodes } from "./equivalence-cache.js";
+import { runFilters, type PreparedFilter, prepareFilters } from "./run-filters.js";
+import { type EquivalenceCache, isCacheable, NodeVerdictCache } from "./equivalence-cache.js";
 import type { CandidateNode, FilterPlugin, NodeScorer, Plugins, ScorePlugin } from "./plugin.js";
 import type { PodInfo } from "./pod-info.js";
 import {
@@ -53,9 +53,9 @@ export type Choice =
  */
 export function chooseNode(pod: PodInfo, cluster: ClusterView, options: ChooseOptions): Choice {
   const nodes = cluster.nodes();
-  const rejected = rejection(pod, cluster, options);
+  const rejected = preFilterRejection(pod, cluster, options);
   if (rejected) return rejected;
-  const stages = stagesOf(options.plugins.filters, pod, cluster);
+  const stages = prepareFilters(options.plugins.filters, pod, cluster);
   const named = preFilterNodeNames(options.plugins.filters, pod);
   const asked = named ? nodes.filter(({ node }) => named.names.has(nameOf(node))) : nodes;
   const own = cluster.node(cluster.nominations.of(pod.key)?.nodeName ?? "");
@@ -73,9 +73,9 @@ export function chooseNode(pod: PodInfo, cluster: ClusterView, options: ChooseOp
 interface SchedulingRequest {
   readonly pod: PodInfo;
   readonly cluster: ClusterView;
-  readonly stages: readonly Stage[];
-  readonly known: KnownNodes | undefined;
-  readonly named: NamedNodes | undefined;
+  readonly stages: readonly PreparedFilter[];
+  readonly known: NodeVerdictCache | undefined;
+  readonly named: AllowedNodeNames | undefined;
 }
 
 function chooseAmong(
@@ -101,7 +101,7 @@ function chooseAmong(
     excludedBy: named?.plugins ?? [],
     usesClaims: usesClaims(pod),
     rejection: named?.names.size === 0 ? "pod affinity terms conflict" : undefined,
-    preemption: textOf(preemption, nodeCount),
+    preemption: describePreemption(preemption, nodeCount),
   });
   const refusedBy = refused.refused.refusingPlugins();
   return { kind: "none", message, refusedBy, examined, preemption };
@@ -114,18 +114,24 @@ function chooseAmong(
 function fitsOnNode(
   node: CandidateNode,
   pod: PodInfo,
-  { stages, cluster }: { readonly stages: readonly Stage[]; readonly cluster: ClusterView },
+  {
+    stages,
+    cluster,
+  }: { readonly stages: readonly PreparedFilter[]; readonly cluster: ClusterView },
 ): boolean {
-  const waiting = cluster.nominations.higherOrEqual(pod, nameOf(node.node));
+  const waiting = cluster.nominations.othersWithPriorityAtLeast(pod, nameOf(node.node));
   return !runFilters(stages, node, { waiting });
 }
 
-function textOf(plan: PreemptionPlan | undefined, nodeCount: number): string | undefined {
+function describePreemption(
+  plan: PreemptionPlan | undefined,
+  nodeCount: number,
+): string | undefined {
   if (!plan) return "";
   return plan.kind === "evict" ? undefined : preemptionText(plan, nodeCount);
 }
 
-function rejection(
+function preFilterRejection(
   pod: PodInfo,
   cluster: ClusterView,
   { plugins, random }: ChooseOptions,
@@ -135,9 +141,9 @@ function rejection(
     if (reason === undefined) continue;
     const nodeCount = cluster.nodes().length;
     const limits = plugins.preemption;
-    const known = new KnownNodes(nodeCount);
+    const known = new NodeVerdictCache(nodeCount);
     const plan = limits && planPreemption(pod, { cluster, known, stages: [], limits, random });
-    const preemption = textOf(plan, nodeCount);
+    const preemption = describePreemption(plan, nodeCount);
     const { refused } = known;
     const failure = { nodeCount, refused, excludedBy: [], usesClaims: usesClaims(pod) };
     const message = fitErrorText({ ...failure, rejection: reason, preemption });
@@ -146,7 +152,7 @@ function rejection(
   return undefined;
 }
 
-interface NamedNodes {
+interface AllowedNodeNames {
   readonly names: ReadonlySet<string>;
   readonly plugins: readonly string[];
 }
@@ -155,8 +161,8 @@ interface NamedNodes {
 function preFilterNodeNames(
   plugins: readonly FilterPlugin[],
   pod: PodInfo,
-): NamedNodes | undefined {
-  let named: NamedNodes | undefined;
+): AllowedNodeNames | undefined {
+  let named: AllowedNodeNames | undefined;
   for (const plugin of plugins) {
     const names = plugin.nodeNames?.(pod);
     if (!names) continue;
@@ -197,7 +203,7 @@ function selectHost(
 interface ScoringInput {
   readonly cluster: ClusterView;
   readonly nodes: readonly CandidateNode[];
-  readonly known?: KnownNodes | undefined;
+  readonly known?: NodeVerdictCache | undefined;
   /** Index of each node in the cluster's list. */
   readonly slots?: readonly number[];
 }
@@ -227,7 +233,9 @@ export function totalScores(
       totals[i] = (totals[i] ?? 0) + (scores[i] ?? 0) * plugin.weight;
   }
   if (!known || fixed.length === 0) return totals;
-  return totals.map((sum, i) => sum + known.sum(slots[i] ?? 0, () => sumOf(fixed, nodes[i])));
+  return totals.map(
+    (sum, i) => sum + known.sum(slots[i] ?? 0, () => weightedScoreOf(fixed, nodes[i])),
+  );
 }
 
 interface PluginScorer {
@@ -235,7 +243,7 @@ interface PluginScorer {
   readonly scorer: NodeScorer;
 }
 
-function sumOf(fixed: readonly PluginScorer[], node: CandidateNode | undefined): number {
+function weightedScoreOf(fixed: readonly PluginScorer[], node: CandidateNode | undefined): number {
   let sum = 0;
   for (const { plugin, scorer } of fixed) if (node) sum += scorer.score(node) * plugin.weight;
   return sum;

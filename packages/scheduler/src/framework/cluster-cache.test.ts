@@ -75,7 +75,7 @@ describe("ClusterCache", () => {
     );
   });
 
-  it("setPod() keeps its sums when only the status changed", () => {
+  it("setPod() does not recompute a node's totals if only the pod's status changed", () => {
     const cache = new ClusterCache();
     cache.setNode("a", nodeOf("a"));
     const running = pod("p", 1, 250);
@@ -85,7 +85,7 @@ describe("ClusterCache", () => {
     expect(cache.nodes()[0]?.requested).toBe(before);
   });
 
-  it("setPod() records a pod's start time, although its sums do not change", () => {
+  it("setPod() records a pod's start time even though the node's totals do not change", () => {
     const cache = new ClusterCache();
     cache.setNode("a", nodeOf("a"));
     const running = pod("p", 1, 250);
@@ -101,7 +101,7 @@ describe("ClusterCache", () => {
     const cache = new ClusterCache();
     cache.setPod(pod("p", 1, 250, "x"), "a");
     cache.setPod(pod("p", 1, 250, "y"), "a");
-    const apps = [...cache.podClasses.in("default")].map(({ labels }) => labels?.["app"]);
+    const apps = [...cache.podClasses.inNamespace("default")].map(({ labels }) => labels?.["app"]);
     expect(apps).toEqual(["y"]);
   });
 

@@ -18,7 +18,7 @@ import {
   type StorageView,
 } from "./cluster-view.js";
 import { DefaultSelectors } from "./default-selectors.js";
-import { DomainTally, type Topology } from "./domain-tally.js";
+import { DomainCounter, type Topology } from "./domain-tally.js";
 import { EquivalenceCache } from "./equivalence-cache.js";
 import { ImageSpread } from "./image-spread.js";
 import { NodeInfo } from "./node-info.js";
@@ -36,7 +36,7 @@ interface PodPlacement {
 
 export class ClusterCache implements ClusterView {
   readonly podClasses: PodClasses;
-  readonly nodeDomains: DomainTally;
+  readonly nodeDomains: DomainCounter;
   readonly selectors: DefaultSelectors = new DefaultSelectors();
   storage: StorageView = NO_STORAGE;
   devices: DeviceView = NO_DEVICES;
@@ -66,7 +66,7 @@ export class ClusterCache implements ClusterView {
       labelsOf: (nodeName) => labelsOf(this.#nodes.get(nodeName)?.node),
     };
     this.podClasses = new PodClasses(topology);
-    this.nodeDomains = new DomainTally(topology);
+    this.nodeDomains = new DomainCounter(topology);
   }
 
   /** All existing nodes. */
@@ -128,7 +128,7 @@ export class ClusterCache implements ClusterView {
     // Most changes of a pod only concern its status, which does not matter here.
     const isSame = place?.nodeName === nodeName && isSameForScheduling(place.info, pod);
     if (!isSame) this.removePod(key);
-    if (isSame) return this.#refresh(place, pod);
+    if (isSame) return this.#refreshStartTime(place, pod);
     const info = known ?? podInfoOf(pod);
     this.#places.set(key, { nodeName, info });
     const node = this.#getOrCreateInfo(nodeName);
@@ -139,7 +139,7 @@ export class ClusterCache implements ClusterView {
   }
 
   /** Updates the start time, which affects the choice of victims. */
-  #refresh({ nodeName, info }: PodPlacement, pod: Pod): void {
+  #refreshStartTime({ nodeName, info }: PodPlacement, pod: Pod): void {
     if (info.pod.status?.startTime === pod.status?.startTime) return;
     const fresh = { ...info, pod };
     this.#places.set(info.key, { nodeName, info: fresh });

@@ -1,7 +1,7 @@
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { nodeOf, podOf } from "../testing/cluster-objects.js";
-import { nodeEvents, podEvents } from "./cluster-event.js";
+import { nodeEvents, assignedPodEvents } from "./cluster-event.js";
 
 const before = nodeOf("a", { labels: { zone: "x" } });
 const ready = { type: "Ready", status: "True" };
@@ -50,7 +50,7 @@ describe("nodeEvents()", () => {
   });
 });
 
-describe("podEvents()", () => {
+describe("assignedPodEvents()", () => {
   const placed = podOf("p", { labels: { app: "x" }, spec: { nodeName: "a" } });
   const changed = { ...placed, metadata: { ...placed.metadata, generation: 2 } };
   it.each<[string, Pod, Pod | undefined, string[]]>([
@@ -59,7 +59,7 @@ describe("podEvents()", () => {
     ["a status change", { ...placed, status: { phase: "Running" } }, placed, []],
     ["a label change", podOf("p", { spec: { nodeName: "a" } }), placed, ["pod-labels"]],
     ["a smaller request", changed, placed, ["pod-removed"]],
-  ])("podEvents() lists the requeue events for %s", (_, now, earlier, expected) => {
-    expect(podEvents(now, earlier)).toEqual(expected);
+  ])("assignedPodEvents() lists the requeue events for %s", (_, now, earlier, expected) => {
+    expect(assignedPodEvents(now, earlier)).toEqual(expected);
   });
 });

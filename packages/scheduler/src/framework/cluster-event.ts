@@ -67,7 +67,7 @@ export function nodeEvents(now: Node | undefined, before: Node | undefined): Clu
 }
 
 /** Lists the events in a change to an assigned pod that may help other pods. */
-export function podEvents(now: Pod, before: Pod | undefined): ClusterEvent[] {
+export function assignedPodEvents(now: Pod, before: Pod | undefined): ClusterEvent[] {
   if (!before?.spec?.nodeName) return ["pod-added"];
   const events: ClusterEvent[] = [];
   if (differs(now.metadata.labels, before.metadata.labels)) events.push("pod-labels");

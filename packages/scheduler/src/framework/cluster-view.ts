@@ -8,7 +8,7 @@ import type { NamespaceLabels } from "./affinity-term.js";
 import type { ImageSpread } from "./image-spread.js";
 import type { Nominations } from "./nominations.js";
 import type { CandidateNode } from "./plugin.js";
-import type { DomainTally } from "./domain-tally.js";
+import type { DomainCounter } from "./domain-tally.js";
 import type { PodClasses } from "./pod-classes.js";
 import type { DisruptionBudgets } from "./preemption/disruption-budgets.js";
 
@@ -19,7 +19,7 @@ export interface ClusterView {
   /** Pods that are bound or assumed to be bound, in groups. */
   readonly podClasses: PodClasses;
   /** Number of existing nodes in each topology domain. */
-  readonly nodeDomains: DomainTally;
+  readonly nodeDomains: DomainCounter;
   readonly namespaceLabels: NamespaceLabels;
   /** Selects the pods that belong to the same services and controller as this pod. */
   siblingSelector(pod: Pod): LabelSelector | undefined;

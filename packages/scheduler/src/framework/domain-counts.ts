@@ -43,7 +43,7 @@ export class DomainCounts {
   }
 
   /** Sum over all domains to which the node belongs. */
-  around(node: CandidateNode): number {
+  sumOverDomains(node: CandidateNode): number {
     let sum = 0;
     for (const topologyKey of this.#byKey.keys()) sum += this.at(node, topologyKey);
     return sum;

@@ -12,7 +12,7 @@ export interface Topology {
   labelsOf(nodeName: string): Labels;
 }
 
-export interface Domains {
+export interface CountsByDomain {
   /** Count by label value. Domains with a count of 0 are missing. */
   readonly counts: ReadonlyMap<string, number>;
   readonly total: number;
@@ -28,7 +28,7 @@ interface KeyCounts {
   total: number;
 }
 
-export class DomainTally {
+export class DomainCounter {
   readonly #topology: Topology;
   readonly #byNode = new Map<string, number>();
   readonly #byKey = new Map<string, KeyCounts>();
@@ -44,13 +44,13 @@ export class DomainTally {
   }
 
   /** Counts by domain. Valid until the cluster changes. */
-  countsBy(topologyKey: string): Domains {
+  countsBy(topologyKey: string): CountsByDomain {
     this.#refresh();
     const known = this.#byKey.get(topologyKey);
     if (known) return known;
     const counted: KeyCounts = { counts: new Map(), total: 0 };
     for (const [nodeName, count] of this.#byNode)
-      addTo(counted, this.#topology.labelsOf(nodeName)?.[topologyKey], count);
+      addToDomain(counted, this.#topology.labelsOf(nodeName)?.[topologyKey], count);
     if (this.#byKey.size >= MAX_KEYS) this.#byKey.clear();
     this.#byKey.set(topologyKey, counted);
     return counted;
@@ -62,7 +62,8 @@ export class DomainTally {
     addCount(this.#byNode, nodeName, count);
     if (this.#byKey.size === 0) return;
     const labels = this.#topology.labelsOf(nodeName);
-    for (const [topologyKey, counted] of this.#byKey) addTo(counted, labels?.[topologyKey], count);
+    for (const [topologyKey, counted] of this.#byKey)
+      addToDomain(counted, labels?.[topologyKey], count);
   }
 
   #refresh(): void {
@@ -72,7 +73,7 @@ export class DomainTally {
   }
 }
 
-function addTo(counted: KeyCounts, domain: string | undefined, count: number): void {
+function addToDomain(counted: KeyCounts, domain: string | undefined, count: number): void {
   if (domain === undefined) return;
   addCount(counted.counts, domain, count);
   counted.total += count;

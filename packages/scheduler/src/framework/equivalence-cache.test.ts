@@ -4,7 +4,7 @@ import { seededRandom } from "@sagong/base";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DEFAULT_PLUGINS as plugins } from "../plugins/default-plugins.js";
-import { nodeOf, podInfo, podOf, type PodParts } from "../testing/cluster-objects.js";
+import { nodeOf, podInfo, podOf, type PodOptions } from "../testing/cluster-objects.js";
 import { type Choice, chooseNode } from "./choose-node.js";
 import { ClusterCache } from "./cluster-cache.js";
 
@@ -22,7 +22,7 @@ const spread = (topologyKey: string, whenUnsatisfiable: string, more = {}) => ({
 });
 
 /** One pod for each kind of requirement that the plugins know. */
-const KINDS: readonly PodParts[] = [
+const KINDS: readonly PodOptions[] = [
   { requests: { cpu: "500m", memory: "1Gi" } },
   { requests: { cpu: "500m", memory: "1Gi" }, labels: web },
   { requests: { cpu: "3" }, labels: db },
@@ -74,7 +74,7 @@ const step = fc.oneof(
 );
 
 /** The same cluster in a new cache, without any stored counts or verdicts. */
-function afresh(cache: ClusterCache, places: ReadonlyMap<string, readonly [Pod, string]>) {
+function rebuildCache(cache: ClusterCache, places: ReadonlyMap<string, readonly [Pod, string]>) {
   const fresh = new ClusterCache();
   fresh.setNamespace("default", {});
   for (const { node } of cache.nodes()) fresh.setNode(node.metadata.name ?? "", node);
@@ -95,7 +95,7 @@ function toComparable(choice: Choice): unknown {
 }
 
 describe("NodeMemory", () => {
-  it("never changes a decision, after any history (NM1)", () => {
+  it("never changes a scheduling decision, after any sequence of changes (NM1)", () => {
     const steps = fc.array(step, { minLength: 10, maxLength: 40 });
     fc.assert(
       fc.property(steps, fc.nat(), (actions, seed) => {
@@ -126,7 +126,7 @@ describe("NodeMemory", () => {
             const choice = choose(pod, cache, true);
             decisions.push([
               toComparable(choice),
-              toComparable(choose(pod, afresh(cache, places), false)),
+              toComparable(choose(pod, rebuildCache(cache, places), false)),
             ]);
             if (choice.kind === "none") {
               const { preemption } = choice;

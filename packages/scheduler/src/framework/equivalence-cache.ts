@@ -20,16 +20,16 @@ import { ReasonCounts, VerdictCounts } from "./refusals.js";
 const MAX_KINDS = 32;
 
 export class EquivalenceCache {
-  readonly #kinds = new Map<string, KnownNodes>();
+  readonly #kinds = new Map<string, NodeVerdictCache>();
   readonly #profiles = new WeakMap<Plugins, Signer>();
   #profileCount = 0;
 
   /** Returns the cached verdicts for pods of this kind. */
-  getOrCreate(pod: PodInfo, plugins: Plugins, nodeCount: number): KnownNodes {
-    const sign = this.#profiles.get(plugins) ?? signerOf(plugins, ++this.#profileCount);
+  getOrCreate(pod: PodInfo, plugins: Plugins, nodeCount: number): NodeVerdictCache {
+    const sign = this.#profiles.get(plugins) ?? createPodSigner(plugins, ++this.#profileCount);
     this.#profiles.set(plugins, sign);
     const signature = sign(pod);
-    const known = this.#kinds.get(signature) ?? new KnownNodes(nodeCount);
+    const known = this.#kinds.get(signature) ?? new NodeVerdictCache(nodeCount);
     // The most recently used kind is the last in the map.
     this.#kinds.delete(signature);
     this.#kinds.set(signature, known);
@@ -63,7 +63,7 @@ interface VictimSearch {
   readonly holds: (victims: Victims) => boolean;
 }
 
-export class KnownNodes {
+export class NodeVerdictCache {
   readonly #states: Uint8Array;
   readonly #verdicts: (Verdict | undefined)[] = [];
   /** Refusal counts over all cached nodes. */
@@ -118,7 +118,7 @@ export class KnownNodes {
   }
 
   /** Index of the n-th node for which `isResolvable` is true, counted from 0. */
-  crowdedSlot(index: number): number {
+  resolvableSlotAt(index: number): number {
     let left = index;
     return this.#states.findIndex((state) => state === CROWDED && left-- === 0);
   }
@@ -208,7 +208,7 @@ type Signer = (pod: PodInfo) => string;
  * treat them alike and their priorities are equal. Equal priority means that they can evict the
  * same pods.
  */
-function signerOf({ filters, scores }: Plugins, profile: number): Signer {
+function createPodSigner({ filters, scores }: Plugins, profile: number): Signer {
   const signs = new Set(
     [...filters, ...scores].flatMap((one) => (isCacheable(one) ? one.sign : [])),
   );

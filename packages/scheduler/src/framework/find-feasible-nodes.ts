@@ -4,17 +4,17 @@
  * for equivalent pods are reused. An unchanged node then costs only a cache lookup. Pure.
  */
 import type { ClusterView } from "./cluster-view.js";
-import { runFilters, type Stage, type Verdict } from "./run-filters.js";
-import { isCacheable, KnownNodes } from "./equivalence-cache.js";
+import { runFilters, type PreparedFilter, type Verdict } from "./run-filters.js";
+import { isCacheable, NodeVerdictCache } from "./equivalence-cache.js";
 import type { CandidateNode } from "./plugin.js";
 import type { PodInfo } from "./pod-info.js";
 
-export interface Search {
+export interface NodeSearch {
   readonly pod: PodInfo;
   readonly cluster: ClusterView;
-  readonly stages: readonly Stage[];
+  readonly stages: readonly PreparedFilter[];
   /** Cached verdicts for equivalent pods. If undefined, all nodes are checked again. */
-  readonly known: KnownNodes | undefined;
+  readonly known: NodeVerdictCache | undefined;
   /** Nodes to check, in the order of the cluster's list. */
   readonly nodes: readonly CandidateNode[];
   readonly start: number;
@@ -27,10 +27,10 @@ export interface FeasibleNodes {
   readonly slots: readonly number[];
   readonly examined: number;
   /** Refusals of all checked nodes. Only complete if no node fits. */
-  readonly refused: KnownNodes;
+  readonly refused: NodeVerdictCache;
 }
 
-export function findFeasibleNodes(search: Search): FeasibleNodes {
+export function findFeasibleNodes(search: NodeSearch): FeasibleNodes {
   const { known, nodes, cluster, stages } = search;
   const isWhole = nodes === cluster.nodes();
   const isLocal = stages.every(({ plugin }) => isCacheable(plugin));
@@ -40,13 +40,13 @@ export function findFeasibleNodes(search: Search): FeasibleNodes {
 }
 
 function findWithCache(
-  { pod, cluster: { nominations }, stages, nodes, start, enough }: Search,
-  known: KnownNodes,
+  { pod, cluster: { nominations }, stages, nodes, start, enough }: NodeSearch,
+  known: NodeVerdictCache,
 ): FeasibleNodes {
   const fitting: CandidateNode[] = [];
   const slots: number[] = [];
   const judge = (node: CandidateNode): Verdict | undefined =>
-    runFilters(stages, node, { waiting: nominations.higherOrEqual(pod, nameOf(node)) });
+    runFilters(stages, node, { waiting: nominations.othersWithPriorityAtLeast(pod, nameOf(node)) });
   let examined = 0;
   for (; examined < nodes.length && fitting.length < enough; examined++) {
     const slot = (start + examined) % nodes.length;
@@ -60,7 +60,7 @@ function findWithCache(
 }
 
 function findWithFilters(
-  { pod, cluster, stages, known, nodes, start, enough }: Search,
+  { pod, cluster, stages, known, nodes, start, enough }: NodeSearch,
   isWhole: boolean,
 ): FeasibleNodes {
   const { nominations } = cluster;
@@ -78,7 +78,8 @@ function findWithFilters(
     // When the whole list is searched, the index is already known. Reading it from the node would
     // take longer than everything else here.
     const slot = isWhole ? at : node.slot;
-    const waiting = nominations.size === 0 ? NOBODY : nominations.higherOrEqual(pod, nameOf(node));
+    const waiting =
+      nominations.size === 0 ? NOBODY : nominations.othersWithPriorityAtLeast(pod, nameOf(node));
     const verdict =
       known && waiting.length === 0
         ? firstRefusal(known.verdict(node, slot, judge), others, node)
@@ -92,7 +93,7 @@ function findWithFilters(
     }
   }
   const examined = fitting.length + refusing.length;
-  const refused = new KnownNodes(fitting.length === 0 ? cluster.nodes().length : 0);
+  const refused = new NodeVerdictCache(fitting.length === 0 ? cluster.nodes().length : 0);
   if (fitting.length === 0)
     for (const [i, slot] of refusing.entries()) refused.setVerdict(slot, verdicts[i]);
   return { fitting, slots, examined, refused };
@@ -107,7 +108,7 @@ const ALONE = { waiting: NOBODY };
  */
 function firstRefusal(
   known: Verdict | undefined,
-  others: readonly Stage[],
+  others: readonly PreparedFilter[],
   node: CandidateNode,
 ): Verdict | undefined {
   for (const { order, plugin, filter } of others) {

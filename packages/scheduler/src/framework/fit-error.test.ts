@@ -11,7 +11,7 @@ const countReasons = (...nodes: readonly string[][]): ReasonCounts => {
 const plain = { excludedBy: [] };
 
 describe("fitErrorText()", () => {
-  it("counts the reasons and sorts them as text, including the count", () => {
+  it('counts the nodes per reason, and sorts the resulting "count reason" strings as text', () => {
     const nodes = countReasons(
       ...Array.from({ length: 10 }, () => ["node(s) were unschedulable"]),
       ["Insufficient cpu", "Insufficient memory"],

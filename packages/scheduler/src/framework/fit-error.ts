@@ -48,7 +48,7 @@ export function fitErrorText(failure: FitFailure): string {
 
 /** Formats counts like `0/3 nodes are available: 1 Insufficient cpu, 2 Too many pods.` */
 export function nodesText(nodeCount: number, counts: ReadonlyMap<string, number>): string {
-  return `${availableText(nodeCount)}: ${countedText(counts)}.`;
+  return `${availableText(nodeCount)}: ${formatReasonCounts(counts)}.`;
 }
 
 function availableText(nodeCount: number): string {
@@ -56,7 +56,7 @@ function availableText(nodeCount: number): string {
 }
 
 /** Counted reasons, sorted by their text including the number, as in kube-scheduler. */
-function countedText(counts: ReadonlyMap<string, number>): string {
+function formatReasonCounts(counts: ReadonlyMap<string, number>): string {
   return [...counts]
     .map(([reason, count]) => `${count} ${reason}`)
     .toSorted(compareText)

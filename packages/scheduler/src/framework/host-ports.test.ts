@@ -33,7 +33,7 @@ describe("portsConflict()", () => {
     ["another protocol", { ...port, protocol: "UDP" }, false],
     ["another address", { ...port, ip: "127.0.0.2" }, false],
     ["any address", { ...port, ip: "0.0.0.0" }, true],
-  ])("portsConflict() judges %s", (_, other, expected) => {
+  ])("portsConflict() checks %s", (_, other, expected) => {
     expect(portsConflict(port, other)).toBe(expected);
     expect(portsConflict(other, port)).toBe(expected);
   });

@@ -3,7 +3,7 @@ import { nodeOf } from "../testing/cluster-objects.js";
 import { ClusterCache } from "./cluster-cache.js";
 
 describe("ImageSpread", () => {
-  it("counts the nodes that have an image as images and nodes come and go", () => {
+  it("counts the nodes that have each image while images and nodes are added and removed", () => {
     const cache = new ClusterCache();
     const set = (name: string, ...names: string[]): void => {
       const images = names.map((image) => ({ names: [image], sizeBytes: 1 }));

@@ -22,13 +22,13 @@ describe("NodeInfo", () => {
     expect(info.podCount).toBe(0);
   });
 
-  it("without() and with() return copies and leave the original unchanged", () => {
+  it("withoutPods() and with() return copies and leave the original unchanged", () => {
     const pods = [podOf("p", { requests: { cpu: "1" } }), podOf("q", { requests: { cpu: "2" } })];
     const info = nodeInfoOf(nodeOf("a"), pods);
-    const less = info.without([podInfo(podOf("q"))]);
+    const less = info.withoutPods([podInfo(podOf("q"))]);
     expect(less.requested).toEqual({ cpu: 1000 });
     expect(less.allocatable).toEqual(info.allocatable);
-    const more = less.with([podInfo(podOf("r", { requests: { cpu: "5" } }))]);
+    const more = less.withPods([podInfo(podOf("r", { requests: { cpu: "5" } }))]);
     expect(more.requested).toEqual({ cpu: 6000 });
     expect([less.podCount, more.podCount, info.podCount]).toEqual([1, 2, 2]);
     expect(info.requested).toEqual({ cpu: 3000 });

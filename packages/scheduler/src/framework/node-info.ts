@@ -81,14 +81,14 @@ export class NodeInfo {
   }
 
   /** A copy of this node with additional pods. */
-  with(pods: readonly PodInfo[]): NodeInfo {
+  withPods(pods: readonly PodInfo[]): NodeInfo {
     const copy = this.#copy();
     for (const pod of pods) copy.add(pod);
     return copy;
   }
 
   /** A copy of this node without the given pods. */
-  without(pods: readonly PodInfo[]): NodeInfo {
+  withoutPods(pods: readonly PodInfo[]): NodeInfo {
     const copy = this.#copy();
     for (const { key } of pods) copy.remove(key);
     return copy;

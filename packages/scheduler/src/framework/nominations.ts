@@ -57,7 +57,7 @@ export class Nominations {
   }
 
   /** The other pods that are nominated for the node with at least the priority of `pod`. */
-  higherOrEqual({ key, pod }: PodInfo, nodeName: string): readonly PodInfo[] {
+  othersWithPriorityAtLeast({ key, pod }: PodInfo, nodeName: string): readonly PodInfo[] {
     const there = this.forNode(nodeName);
     if (there.length === 0) return NONE;
     const priority = priorityOf(pod);
@@ -71,7 +71,7 @@ export class Nominations {
    * nominated. A change to that node is reported to the other pods. The pod itself is retried when
    * its room is free.
    */
-  atLeastPriorityOf({ pod }: PodInfo, nodeName: string): readonly PodInfo[] {
+  allWithPriorityAtLeast({ pod }: PodInfo, nodeName: string): readonly PodInfo[] {
     const priority = priorityOf(pod);
     return this.forNode(nodeName).flatMap((one) =>
       priorityOf(one.pod.pod) >= priority ? one.pod : [],
@@ -79,7 +79,7 @@ export class Nominations {
   }
 
   /** The pods that are nominated for the node with a lower priority than `pod`. */
-  lowerPriority({ key, pod }: PodInfo, nodeName: string): readonly PodInfo[] {
+  othersWithLowerPriority({ key, pod }: PodInfo, nodeName: string): readonly PodInfo[] {
     const priority = priorityOf(pod);
     return this.forNode(nodeName).flatMap((one) =>
       one.pod.key !== key && priorityOf(one.pod.pod) < priority ? [one.pod] : [],

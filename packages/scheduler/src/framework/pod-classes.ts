@@ -7,11 +7,11 @@
  * PC1 A pod is counted in the groups and on the node that it had when it was added.
  */
 import type { AffinityTerms, PodIdentity } from "./affinity-term.js";
-import { DomainTally, type Topology } from "./domain-tally.js";
+import { DomainCounter, type Topology } from "./domain-tally.js";
 import type { PodInfo } from "./pod-info.js";
 
 export interface PodGroup {
-  readonly pods: DomainTally;
+  readonly pods: DomainCounter;
 }
 
 export interface PodClass extends PodGroup, PodIdentity {
@@ -37,11 +37,11 @@ export class PodClasses {
     for (const classes of this.#classes.values()) yield* classes.values();
   }
 
-  in(namespace: string): Iterable<PodClass> {
+  inNamespace(namespace: string): Iterable<PodClass> {
     return this.#classes.get(namespace)?.values() ?? [];
   }
 
-  circles(): Iterable<AffinityGroup> {
+  affinityGroups(): Iterable<AffinityGroup> {
     return this.#circles.values();
   }
 
@@ -79,8 +79,8 @@ class Groups<G extends PodGroup> {
     return this.#groups.values();
   }
 
-  add(key: string, nodeName: string, begin: (pods: DomainTally) => G): void {
-    const group = this.#groups.get(key) ?? begin(new DomainTally(this.#topology));
+  add(key: string, nodeName: string, begin: (pods: DomainCounter) => G): void {
+    const group = this.#groups.get(key) ?? begin(new DomainCounter(this.#topology));
     this.#groups.set(key, group);
     group.pods.add(nodeName, 1);
   }

@@ -24,7 +24,7 @@ export function podInfoOf(pod: Pod): PodInfo {
   return {
     key: podKey(pod),
     classKey: classKeyOf(pod),
-    circleKey: circleKeyOf(pod),
+    circleKey: affinityGroupKeyOf(pod),
     pod,
     namespace: pod.metadata.namespace ?? "",
     labels: pod.metadata.labels,
@@ -47,7 +47,7 @@ export function classKeyOf(pod: Pod): string {
   return JSON.stringify([pod.metadata.labels, isTerminating(pod)]);
 }
 
-function circleKeyOf({ metadata, spec }: Pod): string {
+function affinityGroupKeyOf({ metadata, spec }: Pod): string {
   const { podAffinity, podAntiAffinity } = spec?.affinity ?? {};
   if (!podAffinity && !podAntiAffinity) return "";
   return JSON.stringify([metadata.namespace, podAffinity, podAntiAffinity]);

@@ -13,7 +13,7 @@ const requestsOf = (spec: PodSpec): ReturnType<typeof podRequests> =>
   podRequests(podOf("pod", { spec }));
 
 describe("podRequests()", () => {
-  it("counts the larger of desired and allocated resources, unless the resize is infeasible", () => {
+  it("counts the larger of the desired and allocated amounts, unless the resize is infeasible", () => {
     const cpu = (amount: string) => ({ requests: { cpu: amount } });
     const requests = (wished: string, given: string, reason?: string) => {
       const pod = podOf("pod", { spec: { containers: [{ name: "a", resources: cpu(wished) }] } });
@@ -56,7 +56,7 @@ describe("podRequests()", () => {
   });
 
   // The example in the comment of computePodResourceRequest in kube-scheduler's fit.go.
-  it("uses the largest init container if it requests more, per resource", () => {
+  it("uses the largest init container's request for a resource if it exceeds the containers' total", () => {
     const initContainers = [init({ cpu: "2", memory: "1Mi" }), init({ cpu: "2", memory: "3Mi" })];
     const containers = [
       containerOf({ cpu: "2", memory: "1Mi" }),
@@ -65,7 +65,7 @@ describe("podRequests()", () => {
     expect(requestsOf({ initContainers, containers })).toEqual({ cpu: 3000, memory: 3 * MI });
   });
 
-  it("adds sidecars to the containers, and to the init containers that come after them", () => {
+  it("adds a sidecar's requests to the main containers and to later init containers", () => {
     const initContainers = [
       init({ cpu: "1" }),
       sidecar({ cpu: "300m" }),

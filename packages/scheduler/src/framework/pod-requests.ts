@@ -21,7 +21,10 @@ const NON_ZERO: Amounts = { cpu: 100, memory: 200 * 1024 * 1024 };
  * this result. The overhead is added in both cases.
  */
 export function podRequests({ spec, status }: Pod): Amounts {
-  const requests = { ...total(spec, requestsWith(status)), ...podLevelRequests(spec, status) };
+  const requests = {
+    ...aggregateRequests(spec, containerRequestsGetter(status)),
+    ...podLevelRequests(spec, status),
+  };
   return addAmounts(requests, amountsOf(spec?.overhead));
 }
 
@@ -30,9 +33,9 @@ export function podRequests({ spec, status }: Pod): Amounts {
  * request count with a small default, unless they explicitly request 0.
  */
 export function podNonZeroRequests({ spec, status }: Pod): Amounts {
-  const of = requestsWith(status);
+  const of = containerRequestsGetter(status);
   const requests = {
-    ...total(spec, (container) => ({ ...NON_ZERO, ...of(container) })),
+    ...aggregateRequests(spec, (container) => ({ ...NON_ZERO, ...of(container) })),
     ...podLevelRequests(spec, status),
   };
   const { cpu = 0, memory = 0 } = addAmounts(requests, amountsOf(spec?.overhead));
@@ -61,7 +64,7 @@ export function isBeingResized({ spec, status }: Pod): boolean {
  * Returns a function that computes a container's requests. If a resize is infeasible, the desired
  * resources do not count.
  */
-function requestsWith(status: Pod["status"]): (container: Container) => Amounts {
+function containerRequestsGetter(status: Pod["status"]): (container: Container) => Amounts {
   const statuses = [
     ...(status?.containerStatuses ?? []),
     ...(status?.initContainerStatuses ?? []),
@@ -100,7 +103,7 @@ function requestsOf({ resources }: Container): Amounts {
  */
 function podLevelRequests(spec: PodSpec | undefined, status: Pod["status"]): Amounts {
   if (!spec?.resources) return {};
-  const asked = total(spec, requestsOf);
+  const asked = aggregateRequests(spec, requestsOf);
   const limits = Object.entries(amountsOf(spec.resources.limits));
   const implied = Object.fromEntries(limits.filter(([name]) => asked[name] === undefined));
   const wished = amountsOf(spec.resources.requests);
@@ -126,7 +129,10 @@ function isPodLevel(name: string): boolean {
   return name === "cpu" || name === "memory" || name.startsWith("hugepages-");
 }
 
-function total(spec: PodSpec | undefined, of: (container: Container) => Amounts): Amounts {
+function aggregateRequests(
+  spec: PodSpec | undefined,
+  of: (container: Container) => Amounts,
+): Amounts {
   let running: Amounts = {};
   for (const container of spec?.containers ?? []) running = addAmounts(running, of(container));
   let sidecars: Amounts = {};

@@ -8,7 +8,7 @@ import type { ClusterView } from "./cluster-view.js";
 import type { CandidateNode, FilterPlugin, NodeFilter, PodChange, Refusal } from "./plugin.js";
 import type { PodInfo } from "./pod-info.js";
 
-export interface Stage {
+export interface PreparedFilter {
   /** Position of the plugin in the profile. */
   readonly order: number;
   readonly plugin: FilterPlugin;
@@ -22,11 +22,11 @@ export interface Verdict {
 }
 
 /** Prepares the plugins for a pod. Plugins that have nothing to check for this pod are omitted. */
-export function stagesOf(
+export function prepareFilters(
   plugins: readonly FilterPlugin[],
   pod: PodInfo,
   cluster: ClusterView,
-): readonly Stage[] {
+): readonly PreparedFilter[] {
   return plugins.flatMap((plugin, order) => {
     const filter = plugin.filter(pod, cluster);
     return filter ? [{ order, plugin, filter }] : [];
@@ -38,13 +38,13 @@ export function stagesOf(
  * the node, `gone` are pods that were removed from this copy of the node.
  */
 export function runFilters(
-  stages: readonly Stage[],
+  stages: readonly PreparedFilter[],
   node: CandidateNode,
   { waiting, gone }: { readonly waiting: readonly PodInfo[]; readonly gone?: readonly PodInfo[] },
 ): Verdict | undefined {
   if (waiting.length > 0) {
     const change = { come: waiting, gone: gone ?? [] };
-    const fuller = node.with(waiting) as CandidateNode; // A copy of an existing node is also an existing node.
+    const fuller = node.withPods(waiting) as CandidateNode; // A copy of an existing node is also an existing node.
     const verdict = firstRefusal(stages, fuller, change);
     if (verdict) return verdict;
   }
@@ -52,7 +52,7 @@ export function runFilters(
 }
 
 function firstRefusal(
-  stages: readonly Stage[],
+  stages: readonly PreparedFilter[],
   node: CandidateNode,
   change?: PodChange,
 ): Verdict | undefined {

@@ -6,7 +6,7 @@
 import { type CandidateNode, MAX_SCORE } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 
-export interface WeighedResource {
+export interface WeightedResource {
   readonly name: string;
   readonly weight: number;
 }
@@ -21,7 +21,7 @@ export interface ShapePoint {
 
 export interface ScoringStrategy {
   readonly type: "LeastAllocated" | "MostAllocated" | "RequestedToCapacityRatio";
-  readonly resources: readonly WeighedResource[];
+  readonly resources: readonly WeightedResource[];
   /** Curve for RequestedToCapacityRatio, sorted by utilization. */
   readonly shape: readonly ShapePoint[];
 }
@@ -29,7 +29,7 @@ export interface ScoringStrategy {
 /** Scores a resource, given the `requested` amount and the total amount `all`. */
 type Rate = (requested: number, all: number) => number;
 
-function rateOf({ type, shape }: ScoringStrategy): Rate {
+function resourceScorerOf({ type, shape }: ScoringStrategy): Rate {
   switch (type) {
     case "LeastAllocated":
       return (requested, all) =>
@@ -39,7 +39,7 @@ function rateOf({ type, shape }: ScoringStrategy): Rate {
       return (requested, all) => Math.floor((Math.min(requested, all) * MAX_SCORE) / all);
     case "RequestedToCapacityRatio":
       return (requested, all) =>
-        onCurve(shape, requested > all ? 100 : Math.floor((requested * 100) / all));
+        interpolateShape(shape, requested > all ? 100 : Math.floor((requested * 100) / all));
   }
 }
 
@@ -48,7 +48,7 @@ export function allocationScore(
   { requests, nonZeroRequests }: PodInfo,
   strategy: ScoringStrategy,
 ): (node: CandidateNode) => number {
-  const rate = rateOf(strategy);
+  const rate = resourceScorerOf(strategy);
   const isCurve = strategy.type === "RequestedToCapacityRatio";
   const resources = strategy.resources.flatMap(({ name, weight }) => {
     const isCounted = name === "cpu" || name === "memory";
@@ -79,7 +79,7 @@ export function isScalar(name: string): boolean {
 }
 
 /** Value of the curve, scaled from its maximum of 10 to `MAX_SCORE`. */
-function onCurve(shape: readonly ShapePoint[], percent: number): number {
+function interpolateShape(shape: readonly ShapePoint[], percent: number): number {
   const scale = MAX_SCORE / 10;
   const next = shape.findIndex(({ utilization }) => percent <= utilization);
   const [from, to] = [shape[next - 1], shape[next]];

@@ -72,11 +72,11 @@ export function configuredNodeAffinity({
           : NOT_OURS;
     },
     score: (pod, cluster, fitting) =>
-      nodeAffinity.score(withPreferred(pod, preferred), cluster, fitting),
+      nodeAffinity.score(withPreferredTerms(pod, preferred), cluster, fitting),
   };
 }
 
-function withPreferred(
+function withPreferredTerms(
   info: PodInfo,
   added: NonNullable<NodeAffinity["preferredDuringSchedulingIgnoredDuringExecution"]>,
 ): PodInfo {
@@ -117,7 +117,7 @@ export function configuredTopologySpread(constraints: readonly TopologySpreadCon
   };
 }
 
-export interface NeighbourSettings {
+export interface PodAffinitySettings {
   /**
    * Weight of an existing pod's required affinity terms when a matching pod is scored. Default: 1.
    */
@@ -129,7 +129,7 @@ export interface NeighbourSettings {
 export function configuredPodAffinity({
   hardPodAffinityWeight,
   ignorePreferredTermsOfExistingPods,
-}: NeighbourSettings): Plugin {
+}: PodAffinitySettings): Plugin {
   return {
     ...interPodAffinity,
     score: (pod, cluster, fitting) => {
@@ -138,13 +138,13 @@ export function configuredPodAffinity({
       if (!usual || hardPodAffinityWeight === 1) return usual;
       const { podClasses, namespaceLabels } = cluster;
       const more = new DomainCounts();
-      for (const one of podClasses.circles()) {
+      for (const one of podClasses.affinityGroups()) {
         for (const term of one.terms.affinity) {
           const weighed = { ...term, weight: hardPodAffinityWeight - 1 };
           if (term.matches(pod, namespaceLabels)) more.add(one, weighed);
         }
       }
-      return { ...usual, score: (node) => usual.score(node) + more.around(node) };
+      return { ...usual, score: (node) => usual.score(node) + more.sumOverDomains(node) };
     },
   };
 }

@@ -3,4 +3,4 @@ export { DEFAULT_PLUGINS } from "./default-plugins.js";
 export { devicesIn } from "./dynamic-resources/device-pools.js";
 export { nodeAffinity, requiredNodeAffinity } from "./node-affinity.js";
 export { nodePorts } from "./node-ports.js";
-export { findUntoleratedTaints, isKeptAway, taintToleration } from "./taint-toleration.js";
+export { findUntoleratedTaints, hasBlockingTaint, taintToleration } from "./taint-toleration.js";

@@ -68,13 +68,13 @@ describe("InterPodAffinity filter()", () => {
     ]);
   });
 
-  it("requires one pod that matches all terms, not one pod per term", () => {
+  it("requires a single pod to match all affinity terms", () => {
     const both = podAffinityWith(term("db"), term("cache"));
     const nodes = [node("a", "1", pod("db"), pod("cache"))];
     expect(reasons(pod("web", both), nodes)).toEqual([NO_FRIENDS]);
   });
 
-  it("places the first pod of a group with affinity to itself on a node with the topology key", () => {
+  it("lets the first pod of a group with self-affinity run on any node that has the topology key", () => {
     const nodes = [node("a", "1", pod("other")), node("b", undefined)];
     expect(reasons(pod("web", podAffinityWith(term("web"))), nodes)).toEqual([
       undefined,
@@ -101,7 +101,7 @@ describe("InterPodAffinity filter()", () => {
     ]);
   });
 
-  it("keeps a pod without rules away from pods whose anti-affinity matches it", () => {
+  it("keeps a pod without affinity rules away from pods whose anti-affinity matches it", () => {
     const nodes = [
       node("a", "1", pod("quiet", apart(term("loud")))),
       node("b", "1"),
@@ -172,7 +172,7 @@ describe("InterPodAffinity score()", () => {
     expect(scoresBy(interPodAffinity, avoiding, nodes)).toEqual({ a: 0, b: 50, c: 100, d: 100 });
   });
 
-  it("considers existing pods' preferences, and their required terms with a low weight", () => {
+  it("considers existing pods' preferred terms, and gives their required terms a low weight", () => {
     const nodes = [
       node("a", "1", pod("fan", rather("podAffinity", 4, term("star")))),
       node("b", "2", pod("fan", podAffinityWith(term("star")))),

@@ -7,7 +7,7 @@ import type { AffinityTerm, PodIdentity } from "../framework/affinity-term.js";
 import type { ClusterChange } from "../framework/cluster-event.js";
 import type { ClusterView } from "../framework/cluster-view.js";
 import { DomainCounts } from "../framework/domain-counts.js";
-import { DomainTally } from "../framework/domain-tally.js";
+import { DomainCounter } from "../framework/domain-tally.js";
 import {
   type CandidateNode,
   type FilterPlugin,
@@ -32,7 +32,7 @@ const UNWANTED: Refusal = {
   resolvable: true,
 };
 
-interface Neighbours {
+interface ExistingPodGroups {
   /**
    * Existing pods grouped by labels, to match against the new pod's terms. Empty if the new pod has
    * no terms.
@@ -43,7 +43,7 @@ interface Neighbours {
 }
 
 /** Counts of the existing pods that matter for the new pod, by domain. */
-interface Neighbourhood {
+interface AffinityCounts {
   /** Pods that match all affinity terms of the new pod. */
   readonly friends: DomainCounts;
   /** Pods that match one of the new pod's anti-affinity terms. */
@@ -63,15 +63,15 @@ export const interPodAffinity: FilterPlugin & ScorePlugin = {
     const hasTerms = affinity.length + antiAffinity.length > 0;
     const { podClasses, namespaceLabels } = cluster;
     const classes = hasTerms ? podClasses.all() : [];
-    const all = countNeighbours(pod, { classes, circles: podClasses.circles() }, cluster);
+    const all = countMatchingPods(pod, { classes, circles: podClasses.affinityGroups() }, cluster);
     if (!hasTerms && all.repelling.isEmpty) return undefined;
     const isOwnFriend = affinity.every((term) => term.matches(pod, namespaceLabels));
     return (node, change) => {
-      const less = change && countNeighbours(pod, neighboursOn(node, change.gone), cluster);
-      const more = change && countNeighbours(pod, neighboursOn(node, change.come), cluster);
-      const count = (of: keyof Neighbourhood, read: (counts: DomainCounts) => number): number =>
+      const less = change && countMatchingPods(pod, podGroupsOn(node, change.gone), cluster);
+      const more = change && countMatchingPods(pod, podGroupsOn(node, change.come), cluster);
+      const count = (of: keyof AffinityCounts, read: (counts: DomainCounts) => number): number =>
         read(all[of]) - (less ? read(less[of]) : 0) + (more ? read(more[of]) : 0);
-      const has = (of: keyof Neighbourhood, topologyKey: string): boolean =>
+      const has = (of: keyof AffinityCounts, topologyKey: string): boolean =>
         count(of, (counts) => counts.at(node, topologyKey)) > 0;
       // The first pod of a group with affinity to itself may use any node that has the topology
       // label.
@@ -98,13 +98,13 @@ export const interPodAffinity: FilterPlugin & ScorePlugin = {
     }
     // Preferences of existing pods also count. Their required affinity terms count as weak
     // preferences.
-    for (const one of podClasses.circles()) {
+    for (const one of podClasses.affinityGroups()) {
       for (const term of [...one.terms.affinity, ...one.terms.preferred]) {
         if (term.matches(pod, namespaceLabels)) scores.add(one, term);
       }
     }
     if (scores.isEmpty) return undefined;
-    return { score: (node) => scores.around(node), normalize: normalizeByRange };
+    return { score: (node) => scores.sumOverDomains(node), normalize: normalizeByRange };
   },
 };
 
@@ -129,11 +129,11 @@ function mayChangeHelp(
   return isFriend(now) || !podBefore || isFoe(podBefore) || isFriend(podBefore);
 }
 
-function countNeighbours(
+function countMatchingPods(
   pod: PodInfo,
-  { classes, circles }: Neighbours,
+  { classes, circles }: ExistingPodGroups,
   cluster: ClusterView,
-): Neighbourhood {
+): AffinityCounts {
   const { affinity, antiAffinity } = pod.terms;
   const { namespaceLabels } = cluster;
   const friends = new DomainCounts();
@@ -154,8 +154,8 @@ function countNeighbours(
   return { friends, foes, repelling };
 }
 
-function neighboursOn({ node }: CandidateNode, pods: readonly PodInfo[]): Neighbours {
-  const one = new DomainTally({ version: 0, labelsOf: () => node.metadata.labels ?? {} });
+function podGroupsOn({ node }: CandidateNode, pods: readonly PodInfo[]): ExistingPodGroups {
+  const one = new DomainCounter({ version: 0, labelsOf: () => node.metadata.labels ?? {} });
   one.add(node.metadata.name, 1);
   return {
     classes: pods.map(({ namespace, labels }) => ({ namespace, labels, pods: one })),

@@ -65,7 +65,7 @@ describe("NodeAffinity", () => {
       { a: "1", foo: "bar" },
       true,
     ],
-  ])("filter() for a pod %s", (_, pod, labels, fits) => {
+  ])("filter() checks a node for a pod %s", (_, pod, labels, fits) => {
     const reasons = ["node(s) didn't match Pod's node affinity/selector"];
     expect(refusalBy(nodeAffinity, pod, node("a", labels))).toEqual(
       fits ? undefined : { reasons, resolvable: false },
@@ -98,7 +98,7 @@ describe("NodeAffinity", () => {
       [],
     ],
     ["no terms", [], undefined],
-  ])("nodeNames() of %s", (_, terms, expected) => {
+  ])("nodeNames() returns the candidate nodes for %s", (_, terms, expected) => {
     const names = nodeAffinity.nodeNames?.(podInfo(podWithNodeAffinity(terms)));
     expect(names && [...names]).toEqual(expected);
   });

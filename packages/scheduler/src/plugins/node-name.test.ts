@@ -13,7 +13,7 @@ describe("NodeName", () => {
       "b",
       { reasons: ["node(s) didn't match the requested node name"], resolvable: false },
     ],
-  ])("filter() for a pod that names %s", (_, name, expected) => {
+  ])("filter() checks a node for a pod that names %s", (_, name, expected) => {
     expect(refusalBy(nodeName, podOf("p", { spec: { nodeName: name } }), node)).toEqual(expected);
   });
 });

@@ -29,7 +29,7 @@ describe("NodePorts", () => {
     ["the port on all addresses", ["TCP/0.0.0.0/8001"], ["TCP/127.0.0.1/8001"], false],
     ["all addresses of a port", ["TCP/127.0.0.1/8001"], ["TCP/0.0.0.0/8001"], false],
     ["all addresses, another protocol", ["UDP/0.0.0.0/8001"], ["TCP/0.0.0.0/8001"], true],
-  ])("filter() for a node that uses %s", (_, wanted, used, fits) => {
+  ])("filter() checks for port conflicts on a node that uses %s", (_, wanted, used, fits) => {
     const node = nodeInfoOf(nodeOf("a"), [pod("q", ...used)]);
     const refusal = {
       reasons: ["node(s) didn't have free ports for the requested pod ports"],

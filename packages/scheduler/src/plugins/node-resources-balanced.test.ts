@@ -36,7 +36,7 @@ describe("NodeResourcesBalancedAllocation", () => {
       75,
     ],
     ["a node with one resource", { cpu: "3" }, { cpu: "4" }, {}, 100],
-  ])("score() of %s", (_, requests, allocatable, taken, expected) => {
+  ])("score() rates %s", (_, requests, allocatable, taken, expected) => {
     const node = nodeInfoOf(nodeOf("a", { allocatable }), [podOf("q", { requests: taken })]);
     const scorer = scorerBy(nodeResourcesBalanced, podOf("p", { requests }));
     expect(scorer?.score(node)).toBe(expected);

@@ -17,7 +17,7 @@ export const nodeResourcesBalanced: ScorePlugin = {
   score: ({ requests }) =>
     BALANCED.every((name) => (requests[name] ?? 0) === 0)
       ? undefined
-      : { score: (node) => balance(requests, node) },
+      : { score: (node) => balanceScore(requests, node) },
 };
 
 /** Returns `nodeResourcesBalanced` for the given resources instead of CPU and memory. */
@@ -29,12 +29,12 @@ export function balancedAllocationFor(resources: readonly string[]): ScorePlugin
       const counted = resources.filter((name) => !isScalar(name) || (requests[name] ?? 0) > 0);
       return counted.every((name) => (requests[name] ?? 0) === 0)
         ? undefined
-        : { score: (node) => balance(requests, node, counted) };
+        : { score: (node) => balanceScore(requests, node, counted) };
     },
   };
 }
 
-function balance(
+function balanceScore(
   asked: Amounts,
   node: CandidateNode,
   resources: readonly string[] = BALANCED,
@@ -44,10 +44,10 @@ function balance(
     const all = node.allocatable[name] ?? 0;
     if (all > 0) shares.push(Math.min(1, ((node.requested[name] ?? 0) + (asked[name] ?? 0)) / all));
   }
-  return Math.floor((1 - deviation(shares)) * MAX_SCORE);
+  return Math.floor((1 - standardDeviation(shares)) * MAX_SCORE);
 }
 
-function deviation(shares: readonly number[]): number {
+function standardDeviation(shares: readonly number[]): number {
   const [first = 0, second = first] = shares;
   // For two values, this formula gives the standard deviation without the rounding errors of a
   // square root.

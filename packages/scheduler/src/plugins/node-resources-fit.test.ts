@@ -64,13 +64,13 @@ describe("NodeResourcesFit", () => {
       refusal(false, "Insufficient example.com/b"),
     ],
     ["that requests 0 of a resource that the node lacks", { "example.com/b": "0" }, {}, undefined],
-  ])("filter() for a pod %s", (_, requests, taken, expected) => {
+  ])("filter() checks a node's resources for a pod %s", (_, requests, taken, expected) => {
     expect(refusalBy(nodeResourcesFit, podOf("p", { requests }), nodeWithUsage(taken))).toEqual(
       expected,
     );
   });
 
-  it("filter() counts the pods", () => {
+  it("filter() rejects a node that has reached its pod limit", () => {
     const pods = ["x", "y", "z"].map((name) => podOf(name));
     const node = nodeInfoOf(nodeOf("a", { allocatable: ROOM }), pods);
     expect(refusalBy(nodeResourcesFit, podOf("p"), node)).toEqual(refusal(true, "Too many pods"));
@@ -109,7 +109,7 @@ describe("NodeResourcesFit", () => {
     ],
     ["a node that reports no memory", { cpu: "1", memory: "0" }, { cpu: "4" }, {}, 75],
     ["a node that reports neither cpu nor memory", {}, {}, {}, 0],
-  ])("score() of %s", (_, requests, allocatable, taken, expected) => {
+  ])("score() rates %s", (_, requests, allocatable, taken, expected) => {
     const others = Object.keys(taken).length > 0 ? [podOf("q", { requests: taken })] : [];
     const node = nodeInfoOf(nodeOf("a", { allocatable }), others);
     const scorer = scorerBy(nodeResourcesFit, podOf("p", { requests }));

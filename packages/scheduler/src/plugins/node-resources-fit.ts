@@ -23,8 +23,8 @@ export const nodeResourcesFit: FilterPlugin & ScorePlugin = {
   helps: (pod, { event, node, nodeBefore, waiting }) => {
     const { requests } = pod;
     // A change does not help if even the empty node is too small.
-    if (!node || !isWithin(requests, node.allocatable)) return false;
-    if (event === "pod-removed") return hasRoom(node, pod, waiting?.(pod) ?? []);
+    if (!node || !fitsAllocatable(requests, node.allocatable)) return false;
+    if (event === "pod-removed") return fitsAfterPreemption(node, pod, waiting?.(pod) ?? []);
     if (event !== "node-allocatable") return true;
     const before = amountsOf(nodeBefore?.status?.allocatable);
     return ["pods", ...Object.keys(requests)].some(
@@ -41,7 +41,11 @@ export const nodeResourcesFit: FilterPlugin & ScorePlugin = {
 /**
  * Whether the pod fits after all lower-priority pods are evicted and the `waiting` pods are added.
  */
-function hasRoom(node: CandidateNode, pod: PodInfo, waiting: readonly PodInfo[]): boolean {
+function fitsAfterPreemption(
+  node: CandidateNode,
+  pod: PodInfo,
+  waiting: readonly PodInfo[],
+): boolean {
   const priority = priorityOf(pod.pod);
   const kept = [...waiting];
   for (const one of node.pods()) if (priorityOf(one.pod) >= priority) kept.push(one);
@@ -52,7 +56,7 @@ function hasRoom(node: CandidateNode, pod: PodInfo, waiting: readonly PodInfo[])
   });
 }
 
-function isWithin(asked: Amounts, allocatable: Amounts): boolean {
+function fitsAllocatable(asked: Amounts, allocatable: Amounts): boolean {
   if ((allocatable["pods"] ?? 0) < 1) return false;
   return Object.entries(asked).every(([name, amount]) => amount <= (allocatable[name] ?? 0));
 }

@@ -7,7 +7,7 @@ import { nodeVolumeLimits } from "./node-volume-limits.js";
 const DRIVER = "disks.example.com";
 const FULL = "node(s) exceed max volume count";
 
-interface Case {
+interface NodeSetup {
   readonly there?: readonly Pod[];
   readonly limit?: number;
   readonly attached?: readonly string[];
@@ -17,7 +17,10 @@ interface Case {
  * Claims d1 … d9 each have a disk. The claim `new` will get a disk. The claim `folder` is not a
  * disk.
  */
-function refusal(incoming: Pod, { there = [], limit, attached = [] }: Case): string | undefined {
+function refusalReasonOf(
+  incoming: Pod,
+  { there = [], limit, attached = [] }: NodeSetup,
+): string | undefined {
   const disks = Array.from({ length: 9 }, (_, i) => `d${i + 1}`);
   const csi = (name: string) => ({ spec: { csi: { driver: DRIVER, volumeHandle: name } } });
   const node = nodeInfoOf(nodeOf("n"), there);
@@ -42,7 +45,7 @@ function refusal(incoming: Pod, { there = [], limit, attached = [] }: Case): str
 }
 
 describe("NodeVolumeLimits", () => {
-  it.each<[string, Pod, Case, string | undefined]>([
+  it.each<[string, Pod, NodeSetup, string | undefined]>([
     [
       "the last volume that fits",
       podWith("p", "d2"),
@@ -93,6 +96,6 @@ describe("NodeVolumeLimits", () => {
     ],
     ["any number of volumes without a limit", podWith("p", "d1", "d2", "d3"), {}, undefined],
   ])("enforces the volume limits of a node's drivers: %s", (_, incoming, facts, expected) => {
-    expect(refusal(incoming, facts)).toBe(expected);
+    expect(refusalReasonOf(incoming, facts)).toBe(expected);
   });
 });

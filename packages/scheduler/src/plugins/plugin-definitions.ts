@@ -24,7 +24,7 @@ import {
   configuredResourcesFit,
   configuredTopologySpread,
   type FitSettings,
-  type NeighbourSettings,
+  type PodAffinitySettings,
 } from "./configured-plugins.js";
 import { volumeBinding } from "./volume-binding/volume-binding.js";
 import { volumeRestrictions } from "./volume-restrictions.js";
@@ -34,7 +34,7 @@ import { volumeZone } from "./volume-zone.js";
 export interface PluginSettings {
   readonly fit?: FitSettings;
   readonly balancedResources?: readonly string[];
-  readonly neighbours?: NeighbourSettings;
+  readonly neighbours?: PodAffinitySettings;
   readonly spread?: readonly TopologySpreadConstraint[];
   readonly addedAffinity?: NodeAffinity;
   readonly preemption?: PreemptionLimits;

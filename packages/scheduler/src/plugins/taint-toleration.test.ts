@@ -19,7 +19,7 @@ describe("TaintToleration", () => {
       "node(s) had untolerated taint(s)",
     ],
     ["PreferNoSchedule", { ...GPU, effect: "PreferNoSchedule" }, undefined],
-  ])("filter() for a node with %s", (_, taint, reason) => {
+  ])("filter() checks a pod against a node with %s", (_, taint, reason) => {
     const expected = reason && { reasons: [reason], resolvable: false };
     expect(refusalBy(taintToleration, podOf("p"), nodeWithTaints(taint))).toEqual(expected);
   });

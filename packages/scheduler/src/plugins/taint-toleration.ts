@@ -18,11 +18,13 @@ export const taintToleration: FilterPlugin & ScorePlugin = {
   isLocal: true,
   sign: ({ pod }) => writeJson(pod.spec?.tolerations ?? []),
   helps: ({ pod }, { node, nodeBefore }) =>
-    !!node && !isKeptAway(pod, node.node) && (!nodeBefore || isKeptAway(pod, nodeBefore)),
+    !!node &&
+    !hasBlockingTaint(pod, node.node) &&
+    (!nodeBefore || hasBlockingTaint(pod, nodeBefore)),
   filter:
     ({ pod }) =>
     ({ node }) =>
-      isKeptAway(pod, node) ? REFUSAL : undefined,
+      hasBlockingTaint(pod, node) ? REFUSAL : undefined,
   score: ({ pod }) => ({
     score: ({ node }) => findUntoleratedTaints(pod, node, ["PreferNoSchedule"]).length,
     normalize: (scores) => normalizeByMax(scores, { reverse: true }),
@@ -30,7 +32,7 @@ export const taintToleration: FilterPlugin & ScorePlugin = {
 };
 
 /** Whether the node has a taint that excludes the pod. */
-export function isKeptAway(pod: Pod, node: Node): boolean {
+export function hasBlockingTaint(pod: Pod, node: Node): boolean {
   return findUntoleratedTaints(pod, node, ["NoSchedule", "NoExecute"]).length > 0;
 }
 

@@ -26,7 +26,7 @@ export const volumeRestrictions: FilterPlugin = {
     );
     const names = new Set(exclusive.map(({ metadata }) => metadata.name));
     const uses = (pods: Iterable<PodInfo>): number => countUses(pods, pod, names);
-    const all = names.size === 0 ? 0 : usesInCluster(cluster, uses);
+    const all = names.size === 0 ? 0 : countUsesInCluster(cluster, uses);
     if (disks.length === 0 && all === 0) return undefined;
     return (node, change) => {
       if (disks.length > 0 && hasConflict(node.pods(), disks)) return DISK_TAKEN;
@@ -36,7 +36,10 @@ export const volumeRestrictions: FilterPlugin = {
   },
 };
 
-function usesInCluster(cluster: ClusterView, uses: (pods: Iterable<PodInfo>) => number): number {
+function countUsesInCluster(
+  cluster: ClusterView,
+  uses: (pods: Iterable<PodInfo>) => number,
+): number {
   let count = 0;
   for (const node of cluster.nodes()) count += uses(node.pods());
   return count;

@@ -33,24 +33,24 @@ export const volumeZone: FilterPlugin = {
   filter: ({ pod }, { storage }) => {
     const places = claimsOf(pod, storage).flatMap(({ spec }) => {
       const volume = spec?.volumeName ? storage.volume(spec.volumeName) : undefined;
-      return volume ? placesOf(volume) : [];
+      return volume ? zoneConstraintsOf(volume) : [];
     });
     if (places.length === 0) return undefined;
-    return ({ node }) => (isWithin(node, places) ? undefined : ELSEWHERE);
+    return ({ node }) => (matchesZones(node, places) ? undefined : ELSEWHERE);
   },
 };
 
 /**
  * Zones and regions of a volume. A label can contain several zones, separated by two underscores.
  */
-function placesOf({ metadata }: PersistentVolume): readonly ZoneConstraint[] {
+function zoneConstraintsOf({ metadata }: PersistentVolume): readonly ZoneConstraint[] {
   return LABELS.flatMap((label) => {
     const value = metadata.labels?.[label];
     return value === undefined ? [] : [{ label, values: new Set(value.split("__")) }];
   });
 }
 
-function isWithin({ metadata }: Node, places: readonly ZoneConstraint[]): boolean {
+function matchesZones({ metadata }: Node, places: readonly ZoneConstraint[]): boolean {
   const { labels = {} } = metadata;
   // Nodes without any zone label are accepted, because a cluster with a single zone needs no
   // labels.

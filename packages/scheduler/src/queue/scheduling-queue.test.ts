@@ -32,7 +32,7 @@ describe("SchedulingQueue", () => {
     queue.addUnschedulable(key(name), helpedBy);
   };
 
-  it("next() takes the highest priority first, then the order of arrival (SQ1)", async () => {
+  it("next() returns pods by priority, and pods of equal priority in arrival order (SQ1)", async () => {
     for (const one of [pod("a"), pod("b", 10), pod("c"), pod("d", 10), pod("e", -1)])
       queue.set(one);
     const order = [
@@ -85,12 +85,12 @@ describe("SchedulingQueue", () => {
     queue.set(pod("b"));
     await fail("b", refuser("node-added", "node-labels"));
     queue.onClusterEvent({ event: "node-taints" });
-    expect([queue.placeOf(key("a")), queue.placeOf(key("b"))]).toEqual([
+    expect([queue.stateOf(key("a")), queue.stateOf(key("b"))]).toEqual([
       "unschedulable",
       "unschedulable",
     ]);
     queue.onClusterEvent({ event: "node-labels" });
-    expect([queue.placeOf(key("a")), queue.placeOf(key("b"))]).toEqual([
+    expect([queue.stateOf(key("a")), queue.stateOf(key("b"))]).toEqual([
       "unschedulable",
       "backoff",
     ]);
@@ -118,33 +118,33 @@ describe("SchedulingQueue", () => {
     expect([await nextPodName(), await nextPodName()]).toEqual(["a", "c"]);
   });
 
-  it("fail() moves an unschedulable pod to the error backoff", async () => {
+  it("onPreemptionFailed() moves an unschedulable pod to the error backoff", async () => {
     queue.set(pod("a"));
     await fail("a");
-    queue.fail(key("a"));
+    queue.onPreemptionFailed(key("a"));
     queue.onClusterEvent({ event: "pod-removed" });
-    expect(queue.placeOf(key("a"))).toBe("failed");
+    expect(queue.stateOf(key("a"))).toBe("failed");
     const waiting = nextPodName();
     clock.advance(1_000);
     expect(await waiting).toBe("a");
   });
 
-  it("onClusterEvent() applies to a pod that is being scheduled (SQ2)", async () => {
+  it("onClusterEvent() also requeues a pod whose scheduling attempt is in progress (SQ2)", async () => {
     queue.set(pod("a"));
     expect(await nextPodName()).toBe("a");
     queue.onClusterEvent({ event: "pod-removed" });
     queue.addUnschedulable(key("a"), ROOM);
-    expect(queue.placeOf(key("a"))).toBe("backoff");
+    expect(queue.stateOf(key("a"))).toBe("backoff");
   });
 
   it("onClusterEvent() ignores events from before the attempt", async () => {
     queue.onClusterEvent({ event: "pod-removed" });
     queue.set(pod("a"));
     await fail("a");
-    expect(queue.placeOf(key("a"))).toBe("unschedulable");
+    expect(queue.stateOf(key("a"))).toBe("unschedulable");
   });
 
-  it("next() prefers active pods, and takes a pod in backoff if none is active", async () => {
+  it("next() prefers active pods, and returns a pod in backoff if no pod is active", async () => {
     queue.set(pod("a", 100));
     await fail("a");
     queue.onClusterEvent({ event: "pod-removed" });
@@ -174,20 +174,20 @@ describe("SchedulingQueue", () => {
       queue.addFailed(key("a"));
       const waiting = nextPodName();
       clock.advance(waitMs - 1);
-      expect(queue.placeOf(key("a"))).toBe("failed");
+      expect(queue.stateOf(key("a"))).toBe("failed");
       clock.advance(1);
       expect(await waiting).toBe("a");
     }
   });
 
-  it("set() requeues an unschedulable pod when its spec or labels change, but not its status", async () => {
+  it("set() requeues an unschedulable pod on a spec or label change, but not on a status change", async () => {
     queue.set(pod("a"));
     await fail("a", NOTHING);
     queue.set({ ...pod("a"), status: { phase: "Pending" } });
-    expect(queue.placeOf(key("a"))).toBe("unschedulable");
+    expect(queue.stateOf(key("a"))).toBe("unschedulable");
     const changed = pod("a");
     queue.set({ ...changed, metadata: { ...changed.metadata, generation: 2 } });
-    expect(queue.placeOf(key("a"))).toBe("backoff");
+    expect(queue.stateOf(key("a"))).toBe("backoff");
   });
 
   it("next() returns the latest version of the pod", async () => {
@@ -200,7 +200,7 @@ describe("SchedulingQueue", () => {
     const gated = podOf("a", { spec: { schedulingGates: [{ name: "quota" }] } });
     queue.set(gated);
     queue.onClusterEvent({ event: "node-added" });
-    expect(queue.placeOf(key("a"))).toBe("gated");
+    expect(queue.stateOf(key("a"))).toBe("gated");
     queue.set(pod("a"));
     expect(await nextPodName()).toBe("a");
   });
@@ -209,7 +209,7 @@ describe("SchedulingQueue", () => {
     queue.set(pod("a"));
     await fail("a", NOTHING);
     clock.advance(299_999);
-    expect(queue.placeOf(key("a"))).toBe("unschedulable");
+    expect(queue.stateOf(key("a"))).toBe("unschedulable");
     clock.advance(30_000);
     expect(await nextPodName()).toBe("a");
   });

@@ -47,26 +47,28 @@ interface Entry {
   turn: number;
 }
 
-interface Turn {
+interface QueueOrder {
   readonly priority: number;
   readonly sequence: number;
 }
 
-interface Wait {
+interface BackoffDeadline {
   readonly untilMs: number;
   readonly sequence: number;
 }
 
-const byTurn = (a: Turn, b: Turn): number => b.priority - a.priority || a.sequence - b.sequence;
-const byWait = (a: Wait, b: Wait): number => a.untilMs - b.untilMs || a.sequence - b.sequence;
+const byTurn = (a: QueueOrder, b: QueueOrder): number =>
+  b.priority - a.priority || a.sequence - b.sequence;
+const byWait = (a: BackoffDeadline, b: BackoffDeadline): number =>
+  a.untilMs - b.untilMs || a.sequence - b.sequence;
 
 export class SchedulingQueue {
   readonly #clock: Clock;
   readonly #backoffTimes: BackoffPolicy;
   readonly #entries = new Map<string, Entry>();
-  readonly #active = new KeyedHeap<Turn>(byTurn);
-  readonly #backoff = new KeyedHeap<Wait>(byWait);
-  readonly #failed = new KeyedHeap<Wait>(byWait);
+  readonly #active = new KeyedHeap<QueueOrder>(byTurn);
+  readonly #backoff = new KeyedHeap<BackoffDeadline>(byWait);
+  readonly #failed = new KeyedHeap<BackoffDeadline>(byWait);
   readonly #unschedulable = new UnschedulablePods();
   /** Counter that orders activations and events. */
   #sequence = 0;
@@ -90,7 +92,7 @@ export class SchedulingQueue {
     return [...this.#entries.values()].filter((entry) => entry.place === place).length;
   }
 
-  placeOf(key: string): QueueState | undefined {
+  stateOf(key: string): QueueState | undefined {
     return this.#entries.get(key)?.place;
   }
 
@@ -176,7 +178,7 @@ export class SchedulingQueue {
 
   #moveToFailed(key: string, entry: Entry): void {
     entry.place = "failed";
-    this.#failed.set(key, { untilMs: this.#waitsUntilMs(entry), sequence: ++this.#sequence });
+    this.#failed.set(key, { untilMs: this.#backoffEndMs(entry), sequence: ++this.#sequence });
     this.#wake?.();
   }
 
@@ -194,7 +196,7 @@ export class SchedulingQueue {
    * Handles a failed attempt to make room for the pod. The pod backs off as it would after a
    * refused binding.
    */
-  fail(key: string): void {
+  onPreemptionFailed(key: string): void {
     const entry = this.#entries.get(key);
     if (entry?.place !== "unschedulable" && entry?.place !== "backoff") return;
     this.#dequeue(key);
@@ -203,7 +205,7 @@ export class SchedulingQueue {
 
   onClusterEvent(change: ClusterChange): void {
     this.#lastEvents.set(change.event, ++this.#sequence);
-    for (const key of this.#unschedulable.helpedBy(change)) {
+    for (const key of this.#unschedulable.podsToRetry(change)) {
       const entry = this.#entries.get(key);
       if (entry) this.#backOff(key, entry);
     }
@@ -227,7 +229,7 @@ export class SchedulingQueue {
   #backOff(key: string, entry: Entry): void {
     this.#dequeue(key);
     entry.place = "backoff";
-    this.#backoff.set(key, { untilMs: this.#waitsUntilMs(entry), sequence: ++this.#sequence });
+    this.#backoff.set(key, { untilMs: this.#backoffEndMs(entry), sequence: ++this.#sequence });
     this.#wake?.();
   }
 
@@ -270,7 +272,7 @@ export class SchedulingQueue {
     timer?.cancel();
   }
 
-  #waitsUntilMs({ attempts, triedMs }: Entry): number {
+  #backoffEndMs({ attempts, triedMs }: Entry): number {
     return triedMs + backoffMs(this.#backoffTimes, attempts);
   }
 

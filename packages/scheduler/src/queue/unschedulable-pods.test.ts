@@ -3,7 +3,7 @@ import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import type { ClusterChange } from "../framework/cluster-event.js";
 import { DEFAULT_PLUGINS } from "../plugins/default-plugins.js";
-import { nodeInfoOf, nodeOf, podInfo, podOf, type PodParts } from "../testing/cluster-objects.js";
+import { nodeInfoOf, nodeOf, podInfo, podOf, type PodOptions } from "../testing/cluster-objects.js";
 import { type RefusingPlugin, UnschedulablePods } from "./unschedulable-pods.js";
 
 const HOST = "kubernetes.io/hostname";
@@ -14,7 +14,7 @@ const requiredTerms = (matchLabels: Readonly<Record<string, string>>) => ({
   ],
 });
 const taint = { key: "k", effect: "NoSchedule" };
-const hostPort = (port: number): PodParts => ({
+const hostPort = (port: number): PodOptions => ({
   spec: { containers: [{ name: "main", ports: [{ containerPort: 80, hostPort: port }] }] },
 });
 const small = { allocatable: { cpu: "1", memory: "1Gi", pods: "10" } };
@@ -32,23 +32,23 @@ const nodeChanged = (
   node: nodeInfoOf(nodeOf("n", now)),
   nodeBefore: nodeOf("n", before) as Node,
 });
-const podChange = (event: ClusterChange["event"], parts: PodParts, node = {}): ClusterChange => ({
+const podChange = (event: ClusterChange["event"], parts: PodOptions, node = {}): ClusterChange => ({
   event,
   pod: podInfo(podOf("other", parts)),
   node: nodeInfoOf(nodeOf("n", node)),
   namespaceLabels: () => ({}),
 });
 
-function waits(plugin: string, pod: Pod, change: ClusterChange): boolean {
+function staysUnschedulable(plugin: string, pod: Pod, change: ClusterChange): boolean {
   const found = DEFAULT_PLUGINS.filters.find(({ name }) => name === plugin);
   if (!found) throw new Error(`There is no ${plugin}`);
   const waiting = new UnschedulablePods();
   waiting.add(podInfo(pod), [found]);
-  return waiting.helpedBy(change).length === 0;
+  return waiting.podsToRetry(change).length === 0;
 }
 
 /** Each case has the plugin, the refused pod, a change that helps, and one that does not. */
-const CASES: readonly (readonly [string, PodParts, ClusterChange, ClusterChange])[] = [
+const CASES: readonly (readonly [string, PodOptions, ClusterChange, ClusterChange])[] = [
   ["NodeUnschedulable", {}, nodeAdded(), nodeAdded({ spec: { unschedulable: true } })],
   [
     "NodeName",
@@ -147,12 +147,12 @@ describe("UnschedulablePods", () => {
     "a pod rejected by %s is requeued only by relevant events",
     (plugin, parts, good, bad) => {
       const pod = podOf("p", parts);
-      expect(waits(plugin, pod, good)).toBe(false);
-      expect(waits(plugin, pod, bad)).toBe(true);
+      expect(staysUnschedulable(plugin, pod, good)).toBe(false);
+      expect(staysUnschedulable(plugin, pod, bad)).toBe(true);
     },
   );
 
-  it("checks once for a thousand similar pods, and not at all for unrelated events", () => {
+  it("asks a plugin once for a thousand equivalent pods, and never for an unrelated event", () => {
     let asked = 0;
     const refuser: RefusingPlugin = {
       name: "Test",
@@ -165,19 +165,19 @@ describe("UnschedulablePods", () => {
     };
     const waiting = new UnschedulablePods();
     for (let i = 0; i < 1_000; i++) waiting.add(podInfo(podOf(`p${i}`)), [refuser]);
-    expect(waiting.helpedBy({ event: "pod-added" })).toEqual([]);
+    expect(waiting.podsToRetry({ event: "pod-added" })).toEqual([]);
     expect(asked).toBe(0);
-    expect(waiting.helpedBy({ event: "pod-removed" })).toEqual([]);
+    expect(waiting.podsToRetry({ event: "pod-removed" })).toEqual([]);
     expect(asked).toBe(1);
   });
 
-  it("returns all similar pods, except those that were deleted", () => {
+  it("returns all equivalent pods that an event helps, except deleted pods", () => {
     const waiting = new UnschedulablePods();
     const refuser: RefusingPlugin = { name: "Test", helpedBy: ["node-added"], sign: () => "" };
     for (const name of ["a", "b", "c"]) waiting.add(podInfo(podOf(name)), [refuser]);
     waiting.delete("uid-of-b");
-    expect(waiting.helpedBy({ event: "node-added" })).toEqual(["uid-of-a", "uid-of-c"]);
+    expect(waiting.podsToRetry({ event: "node-added" })).toEqual(["uid-of-a", "uid-of-c"]);
     for (const key of waiting.keys()) waiting.delete(key);
-    expect(waiting.helpedBy({ event: "node-added" })).toEqual([]);
+    expect(waiting.podsToRetry({ event: "node-added" })).toEqual([]);
   });
 });

@@ -15,7 +15,7 @@ export interface RefusingPlugin {
    * checked separately.
    */
   readonly sign?: ((pod: PodInfo) => string) | undefined;
-  /** Whether one of the events in `helpedBy` may really help. Default: always true. */
+  /** Whether one of the events in `podsToRetry` may really help. Default: always true. */
   readonly helps?: ((pod: PodInfo, change: ClusterChange) => boolean) | undefined;
 }
 
@@ -59,7 +59,7 @@ export class UnschedulablePods {
   }
 
   /** Keys of the pods that should be tried again. */
-  helpedBy(change: ClusterChange): readonly string[] {
+  podsToRetry(change: ClusterChange): readonly string[] {
     const helped: string[] = [];
     for (const { refusers, sample, pods } of this.#byEvent.get(change.event) ?? [])
       if (mayHelp(refusers, sample, change)) helped.push(...pods);

@@ -18,13 +18,13 @@ import { type PodInfo, podInfoOf } from "../framework/pod-info.js";
 
 type Texts = Readonly<Record<string, string>>;
 
-export interface NodeParts {
+export interface NodeOptions {
   readonly labels?: Texts;
   readonly allocatable?: Texts;
   readonly spec?: NodeSpec;
 }
 
-export interface PodParts {
+export interface PodOptions {
   readonly labels?: Texts;
   readonly requests?: Texts;
   readonly spec?: Partial<PodSpec>;
@@ -35,7 +35,7 @@ const ROOM: Texts = { cpu: "4", memory: "8Gi", "ephemeral-storage": "100Gi", pod
 /** Creates a node. Default: 4 CPUs, 8 GiB of memory and room for 110 pods. */
 export function nodeOf(
   name: string,
-  { labels, allocatable = ROOM, spec }: NodeParts = {},
+  { labels, allocatable = ROOM, spec }: NodeOptions = {},
 ): Stored<Node> {
   // The version is empty, so that tests can also create this node on a server.
   const metadata = { name, uid: `uid-of-${name}`, resourceVersion: "", labels };
@@ -43,7 +43,7 @@ export function nodeOf(
 }
 
 /** Creates a pod with one container in the namespace `default`. */
-export function podOf(name: string, { labels, requests, spec }: PodParts = {}): Pod {
+export function podOf(name: string, { labels, requests, spec }: PodOptions = {}): Pod {
   return {
     metadata: { name, namespace: "default", uid: `uid-of-${name}`, labels, generation: 1 },
     spec: { containers: [containerOf(requests)], ...spec },

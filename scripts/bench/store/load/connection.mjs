@@ -13,7 +13,7 @@ import { once } from "node:events";
 // Imported by path, because the package does not export the engine.
 import { HpackDecoder } from "../../../../packages/rpc/dist/http2/hpack/hpack-decoder.js";
 import { Flag, FrameReader, FrameType, FrameWriter, settingsPayload, uint32 } from "./frames.mjs";
-import { MessageCutter } from "./message-cutter.mjs";
+import { MessageSplitter } from "./message-cutter.mjs";
 import { RequestFields } from "./request-fields.mjs";
 
 /**
@@ -226,10 +226,10 @@ export class Connection {
 
   /** @type {import("./frames.mjs").OnFrame} */
   #take(type, flags, id, bytes, start, end) {
-    if (type === FrameType.data) this.#takeData(flags, id, bytes, start, end);
-    else if (type === FrameType.headers) this.#takeHeaders(flags, id, bytes, start, end);
-    else if (type === FrameType.windowUpdate) this.#takeWindow(id, bytes.readUInt32BE(start));
-    else if (type === FrameType.settings) this.#takeSettings(flags, bytes, start, end);
+    if (type === FrameType.data) this.#onData(flags, id, bytes, start, end);
+    else if (type === FrameType.headers) this.#onHeaders(flags, id, bytes, start, end);
+    else if (type === FrameType.windowUpdate) this.#onWindowUpdate(id, bytes.readUInt32BE(start));
+    else if (type === FrameType.settings) this.#onSettings(flags, bytes, start, end);
     else if (type === FrameType.ping) {
       if ((flags & Flag.ack) !== 0) return;
       this.#writer.frame(FrameType.ping, Flag.ack, 0, bytes.subarray(start, end));
@@ -238,12 +238,12 @@ export class Connection {
     } else if (type === FrameType.goAway) {
       throw new Error(`the server sent GOAWAY with ${bytes.readUInt32BE(start + 4)}`);
     } else if (type === FrameType.continuation) {
-      this.#takeContinuation(flags, bytes, start, end);
+      this.#onContinuation(flags, bytes, start, end);
     } else if (type === FrameType.pushPromise) throw new Error("the server pushed");
   }
 
   /** @type {(flags: number, id: number, bytes: Buffer, start: number, end: number) => void} */
-  #takeData(flags, id, bytes, start, end) {
+  #onData(flags, id, bytes, start, end) {
     const stream = this.#streams.get(id);
     this.#received += end - start;
     if (this.#received >= REFILL_BYTES) {
@@ -259,35 +259,35 @@ export class Connection {
     }
     const padding = (flags & Flag.padded) === 0 ? 0 : 1 + /** @type {number} */ (bytes[start]);
     const from = padding === 0 ? start : start + 1;
-    stream.cutter.cut(bytes, from, padding === 0 ? end : end - padding + 1, stream.handler);
+    stream.cutter.split(bytes, from, padding === 0 ? end : end - padding + 1, stream.handler);
     if (isEnd) this.#end(id, -1, "no trailers");
   }
 
   /** @type {(flags: number, id: number, bytes: Buffer, start: number, end: number) => void} */
-  #takeHeaders(flags, id, bytes, start, end) {
+  #onHeaders(flags, id, bytes, start, end) {
     let from = start;
     let to = end;
     if ((flags & Flag.padded) !== 0) to -= /** @type {number} */ (bytes[from++]);
     if ((flags & Flag.priority) !== 0) from += 5;
     if ((flags & Flag.endHeaders) !== 0) {
-      this.#takeBlock(id, flags, bytes.subarray(from, to));
+      this.#onHeaderBlock(id, flags, bytes.subarray(from, to));
       return;
     }
     this.#block = { stream: id, flags, parts: [Buffer.from(bytes.subarray(from, to))] };
   }
 
   /** @type {(flags: number, bytes: Buffer, start: number, end: number) => void} */
-  #takeContinuation(flags, bytes, start, end) {
+  #onContinuation(flags, bytes, start, end) {
     const block = this.#block;
     if (block === undefined) throw new Error("the server sent CONTINUATION out of place");
     block.parts.push(Buffer.from(bytes.subarray(start, end)));
     if ((flags & Flag.endHeaders) === 0) return;
     this.#block = undefined;
-    this.#takeBlock(block.stream, block.flags, Buffer.concat(block.parts));
+    this.#onHeaderBlock(block.stream, block.flags, Buffer.concat(block.parts));
   }
 
   /** @param {number} id @param {number} flags @param {Buffer} block */
-  #takeBlock(id, flags, block) {
+  #onHeaderBlock(id, flags, block) {
     const { fields } = this.#decoder.decode(block);
     if ((flags & Flag.endStream) === 0) return;
     let status = -1;
@@ -311,7 +311,7 @@ export class Connection {
   }
 
   /** @param {number} id @param {number} bytes */
-  #takeWindow(id, bytes) {
+  #onWindowUpdate(id, bytes) {
     if (id === 0) this.#sendWindow += bytes;
     else {
       const stream = this.#streams.get(id);
@@ -321,7 +321,7 @@ export class Connection {
   }
 
   /** @type {(flags: number, bytes: Buffer, start: number, end: number) => void} */
-  #takeSettings(flags, bytes, start, end) {
+  #onSettings(flags, bytes, start, end) {
     if ((flags & Flag.ack) !== 0) return;
     for (let at = start; at + 6 <= end; at += 6) {
       const id = bytes.readUInt16BE(at);
@@ -384,7 +384,7 @@ class Stream {
   handler;
   window;
   received = 0;
-  cutter = new MessageCutter();
+  cutter = new MessageSplitter();
   /** @type {Waiting[]} */
   waiting = [];
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http2";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { openConnection } from "./connection.mjs";
-import { withHead } from "./message-cutter.mjs";
+import { withPrefix } from "./message-cutter.mjs";
 import { runCalls } from "./run-calls.mjs";
 
 /**
@@ -70,7 +70,7 @@ describe("Connection", () => {
   it("call() sends the request, and returns the response and the status", async () => {
     answer = (stream, body) => respond(stream, [body], { "grpc-status": "0" });
     const requests = Array.from({ length: 50 }, (_, i) => Buffer.from(`request ${i}`));
-    const answers = await Promise.all(requests.map((message) => call(withHead(message))));
+    const answers = await Promise.all(requests.map((message) => call(withPrefix(message))));
     expect(answers).toEqual(
       requests.map((message) => ({ status: 0, text: "", messages: [message] })),
     );
@@ -78,7 +78,7 @@ describe("Connection", () => {
 
   it("call() respects flow control, and accepts responses larger than a frame", async () => {
     answer = (stream, body) => respond(stream, [body, body], { "grpc-status": "0" });
-    const large = withHead(Buffer.alloc(1_000_000, "large "));
+    const large = withPrefix(Buffer.alloc(1_000_000, "large "));
     const answers = await Promise.all([call(large), call(large)]);
     for (const { status, messages } of answers) {
       expect(status).toBe(0);
@@ -92,7 +92,7 @@ describe("Connection", () => {
         { ":status": 200, "grpc-status": "9", "grpc-message": "lease%20already exists" },
         { endStream: true },
       );
-    expect(await call(withHead(Buffer.of(1)))).toEqual({
+    expect(await call(withPrefix(Buffer.of(1)))).toEqual({
       status: 9,
       text: "lease already exists",
       messages: [],
@@ -101,11 +101,11 @@ describe("Connection", () => {
 
   it("treats a missing status, a truncated message and a reset as failures", async () => {
     answer = (stream) => respond(stream, [], {});
-    expect(await call(withHead(Buffer.of(1)))).toMatchObject({ status: -1 });
+    expect(await call(withPrefix(Buffer.of(1)))).toMatchObject({ status: -1 });
     answer = (stream) => respond(stream, [Buffer.of(0, 0, 0)], { "grpc-status": "0" });
-    expect(await call(withHead(Buffer.of(1)))).toMatchObject({ text: "a message was cut off" });
+    expect(await call(withPrefix(Buffer.of(1)))).toMatchObject({ text: "a message was cut off" });
     answer = (stream) => stream.close(2);
-    expect(await call(withHead(Buffer.of(1)))).toMatchObject({ text: "stream reset with 2" });
+    expect(await call(withPrefix(Buffer.of(1)))).toMatchObject({ text: "stream reset with 2" });
   });
 
   it("cancel() ends a call on the server, and does not call its handler", async () => {
@@ -115,7 +115,7 @@ describe("Connection", () => {
         connection.cancel(id);
       };
     });
-    const id = connection.call("/test/Call", withHead(Buffer.of(1)), {
+    const id = connection.call("/test/Call", withPrefix(Buffer.of(1)), {
       onMessage: () => expect.unreachable(),
       onEnd: () => expect.unreachable(),
     });
@@ -124,7 +124,7 @@ describe("Connection", () => {
 
   it("fails its calls when the server drops the connection", async () => {
     answer = (stream) => stream.session?.destroy();
-    expect(await call(withHead(Buffer.of(1)))).toMatchObject({ status: -1 });
+    expect(await call(withPrefix(Buffer.of(1)))).toMatchObject({ status: -1 });
     expect(connection.failure).toBeInstanceOf(Error);
   });
 });
@@ -142,7 +142,7 @@ describe("runCalls()", () => {
     requests: 100,
   };
   /** A PutResponse with a header. */
-  const right = withHead(Buffer.of(0x0a, 0x02, 0x18, 0x01));
+  const right = withPrefix(Buffer.of(0x0a, 0x02, 0x18, 0x01));
 
   it("counts only correct responses with the status OK", async () => {
     let calls = 0;
@@ -151,7 +151,7 @@ describe("runCalls()", () => {
       if (turn === 0)
         respond(stream, [right], { "grpc-status": "14", "grpc-message": "no leader" });
       else if (turn === 1) respond(stream, [], { "grpc-status": "0" });
-      else if (turn === 2) respond(stream, [withHead(Buffer.of())], { "grpc-status": "0" });
+      else if (turn === 2) respond(stream, [withPrefix(Buffer.of())], { "grpc-status": "0" });
       else respond(stream, [right], { "grpc-status": "0" });
     };
     const { acknowledged, refused } = await runCalls({ ...job, endpoints: [endpoint] });

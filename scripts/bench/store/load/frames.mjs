@@ -54,29 +54,29 @@ export class FrameReader {
     while (chunk.length - at >= FRAME_HEAD_BYTES) {
       const end = at + FRAME_HEAD_BYTES + lengthAt(chunk, at);
       if (end > chunk.length) break;
-      this.#give(chunk, at, end);
+      this.#emitFrame(chunk, at, end);
       at = end;
     }
-    if (at < chunk.length) this.#gather(chunk, at, chunk.length);
+    if (at < chunk.length) this.#bufferPartial(chunk, at, chunk.length);
   }
 
   /** @param {Buffer} chunk @returns {number} start of the remaining bytes */
   #finishPartial(chunk) {
     const headMissing = Math.max(0, FRAME_HEAD_BYTES - this.#partialLength);
     const head = Math.min(headMissing, chunk.length);
-    this.#gather(chunk, 0, head);
+    this.#bufferPartial(chunk, 0, head);
     if (this.#partialLength < FRAME_HEAD_BYTES) return head;
     const wanted = FRAME_HEAD_BYTES + lengthAt(this.#partial, 0);
     const end = Math.min(chunk.length, head + wanted - this.#partialLength);
-    this.#gather(chunk, head, end);
+    this.#bufferPartial(chunk, head, end);
     if (this.#partialLength < wanted) return end;
     this.#partialLength = 0;
-    this.#give(this.#partial, 0, wanted);
+    this.#emitFrame(this.#partial, 0, wanted);
     return end;
   }
 
   /** @param {Buffer} chunk @param {number} start @param {number} end */
-  #gather(chunk, start, end) {
+  #bufferPartial(chunk, start, end) {
     const length = this.#partialLength + end - start;
     if (length > this.#partial.length) {
       const larger = Buffer.allocUnsafe(2 * length);
@@ -88,7 +88,7 @@ export class FrameReader {
   }
 
   /** @param {Buffer} bytes @param {number} at @param {number} end end of one complete frame */
-  #give(bytes, at, end) {
+  #emitFrame(bytes, at, end) {
     // The highest bit of the stream id is reserved (RFC 9113 §4.1).
     const stream = bytes.readUInt32BE(at + 5) & 0x7fffffff;
     const type = /** @type {number} */ (bytes[at + 3]);

@@ -3,11 +3,11 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HpackDecoder } from "../../../../packages/rpc/dist/http2/hpack/hpack-decoder.js";
 import { FRAME_HEAD_BYTES, FrameReader, FrameWriter, settingsPayload } from "./frames.mjs";
-import { MessageCutter, withHead } from "./message-cutter.mjs";
+import { MessageSplitter, withPrefix } from "./message-cutter.mjs";
 import { RequestFields } from "./request-fields.mjs";
 
 /** @param {Buffer} bytes @param {readonly number[]} sizes sizes of the pieces, repeated */
-function* pieces(bytes, sizes) {
+function* splitIntoPieces(bytes, sizes) {
   for (let at = 0, i = 0; at < bytes.length; i++) {
     const size = sizes[i % sizes.length] ?? 1;
     yield bytes.subarray(at, at + size);
@@ -36,7 +36,7 @@ describe("FrameReader", () => {
         const reader = new FrameReader((type, flags, stream, bytes, start, end) => {
           found.push({ type, flags, stream, payload: Uint8Array.from(bytes.subarray(start, end)) });
         });
-        for (const piece of pieces(writer.written, sizes)) reader.read(piece);
+        for (const piece of splitIntoPieces(writer.written, sizes)) reader.read(piece);
         expect(found).toEqual(
           frames.map((one) => ({ ...one, payload: Uint8Array.from(one.payload) })),
         );
@@ -58,12 +58,12 @@ describe("FrameWriter", () => {
   });
 });
 
-describe("MessageCutter", () => {
+describe("MessageSplitter", () => {
   it("finds the messages, however the stream is split", () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 80 }));
     fc.assert(
       fc.property(messages, SIZES, (sent, sizes) => {
-        const cutter = new MessageCutter();
+        const cutter = new MessageSplitter();
         /** @type {Uint8Array[]} */
         const found = [];
         const handler = {
@@ -71,8 +71,9 @@ describe("MessageCutter", () => {
           onMessage: (bytes, start, end) =>
             void found.push(Uint8Array.from(bytes.subarray(start, end))),
         };
-        const bytes = Buffer.concat(sent.map(withHead));
-        for (const piece of pieces(bytes, sizes)) cutter.cut(piece, 0, piece.length, handler);
+        const bytes = Buffer.concat(sent.map(withPrefix));
+        for (const piece of splitIntoPieces(bytes, sizes))
+          cutter.split(piece, 0, piece.length, handler);
         expect(found).toEqual(sent.map((one) => Uint8Array.from(one)));
         expect(cutter.isBetweenMessages).toBe(true);
       }),
@@ -82,9 +83,9 @@ describe("MessageCutter", () => {
   it("rejects compressed messages, and detects a truncated message", () => {
     const handler = { onMessage: () => {} };
     const compressed = Buffer.of(1, 0, 0, 0, 0);
-    expect(() => new MessageCutter().cut(compressed, 0, 5, handler)).toThrow("flag 1, 0 bytes");
-    const cutter = new MessageCutter();
-    cutter.cut(withHead(Uint8Array.of(1, 2, 3)), 0, 7, handler);
+    expect(() => new MessageSplitter().split(compressed, 0, 5, handler)).toThrow("flag 1, 0 bytes");
+    const cutter = new MessageSplitter();
+    cutter.split(withPrefix(Uint8Array.of(1, 2, 3)), 0, 7, handler);
     expect(cutter.isBetweenMessages).toBe(false);
   });
 });

@@ -15,7 +15,7 @@ const NOTHING = Buffer.alloc(0);
 
 /** @typedef {{ onMessage(bytes: Buffer, start: number, end: number): void }} MessageHandler the bytes are valid until it returns */
 
-export class MessageCutter {
+export class MessageSplitter {
   #head = Buffer.alloc(MESSAGE_HEAD_BYTES);
   #headLength = 0;
   /** An incomplete message. Its first `#filled` bytes have arrived. */
@@ -33,7 +33,7 @@ export class MessageCutter {
    * @param {number} end
    * @param {MessageHandler} handler
    */
-  cut(bytes, start, end, handler) {
+  split(bytes, start, end, handler) {
     let at = start;
     while (at < end) {
       if (this.#headLength === 0 && end - at >= MESSAGE_HEAD_BYTES) {
@@ -45,7 +45,7 @@ export class MessageCutter {
           continue;
         }
       }
-      at = this.#gather(bytes, at, end, handler);
+      at = this.#bufferPartial(bytes, at, end, handler);
     }
   }
 
@@ -55,14 +55,14 @@ export class MessageCutter {
    * @param {number} end
    * @param {MessageHandler} handler
    */
-  #gather(bytes, start, end, handler) {
+  #bufferPartial(bytes, start, end, handler) {
     let at = start;
     while (this.#headLength < MESSAGE_HEAD_BYTES) {
       if (at === end) return at;
       this.#head[this.#headLength++] = /** @type {number} */ (bytes[at++]);
     }
     const length = lengthOf(this.#head, 0);
-    if (this.#message.length < length) this.#message = this.#larger(length);
+    if (this.#message.length < length) this.#message = this.#growBuffer(length);
     const taken = Math.min(end - at, length - this.#filled);
     bytes.copy(this.#message, this.#filled, at, at + taken);
     this.#filled += taken;
@@ -78,7 +78,7 @@ export class MessageCutter {
    * Allocates a larger buffer. Called only between messages, so nothing is copied.
    * @param {number} length
    */
-  #larger(length) {
+  #growBuffer(length) {
     // Leaves room for slightly larger messages. Messages of many megabytes are rare and get their
     // exact size.
     return Buffer.allocUnsafe(
@@ -98,7 +98,7 @@ function lengthOf(bytes, at) {
 }
 
 /** @param {Uint8Array} message @returns {Buffer} the message with its prefix */
-export function withHead(message) {
+export function withPrefix(message) {
   const framed = Buffer.alloc(MESSAGE_HEAD_BYTES + message.length);
   framed.writeUInt32BE(message.length, 1);
   framed.set(message, MESSAGE_HEAD_BYTES);

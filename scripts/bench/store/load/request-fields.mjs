@@ -56,7 +56,8 @@ export class RequestFields {
   #field(name, value) {
     const entry = `${name}\0${value}`;
     const position = this.#entries.indexOf(entry);
-    if (position >= 0) return integer(NEWEST + this.#entries.length - 1 - position, 7, INDEXED);
+    if (position >= 0)
+      return encodeInteger(NEWEST + this.#entries.length - 1 - position, 7, INDEXED);
     this.#entries.push(entry);
     this.#tableBytes += name.length + value.length + ENTRY_OVERHEAD_BYTES;
     if (this.#tableBytes > TABLE_BYTES) {
@@ -66,14 +67,14 @@ export class RequestFields {
     }
     const index = /** @type {Record<string, number>} */ (NAME)[name];
     return index === undefined
-      ? Buffer.concat([Uint8Array.of(INCREMENTAL), text(name), text(value)])
-      : Buffer.concat([integer(index, 6, INCREMENTAL), text(value)]);
+      ? Buffer.concat([Uint8Array.of(INCREMENTAL), encodeString(name), encodeString(value)])
+      : Buffer.concat([encodeInteger(index, 6, INCREMENTAL), encodeString(value)]);
   }
 }
 
 /** Encodes a string (RFC 7541 §5.2) without Huffman coding. @param {string} value */
-function text(value) {
-  return Buffer.concat([integer(value.length, 7, 0), Buffer.from(value, "latin1")]);
+function encodeString(value) {
+  return Buffer.concat([encodeInteger(value.length, 7, 0), Buffer.from(value, "latin1")]);
 }
 
 /**
@@ -82,7 +83,7 @@ function text(value) {
  * @param {number} prefixBits
  * @param {number} pattern
  */
-function integer(value, prefixBits, pattern) {
+function encodeInteger(value, prefixBits, pattern) {
   const limit = (1 << prefixBits) - 1;
   if (value < limit) return Buffer.of(pattern | value);
   const bytes = [pattern | limit];

@@ -13,7 +13,7 @@ import {
   TxnRequest,
 } from "@sagong/kv/client";
 import { bytesField, FieldReader, varintField } from "./field-reader.mjs";
-import { withHead } from "./message-cutter.mjs";
+import { withPrefix } from "./message-cutter.mjs";
 
 /**
  * @typedef {object} Keys the keys of a job: `prefix` and a number with leading zeros
@@ -78,7 +78,7 @@ class KeySlot {
 }
 
 /** @implements {Requests} */
-export class Puts {
+export class PutRequests {
   path = "/etcdserverpb.KV/Put";
   #framed;
   #key;
@@ -87,7 +87,7 @@ export class Puts {
   /** @param {Keys} keys @param {number} valueBytes */
   constructor(keys, valueBytes) {
     const message = PutRequest.create({ key: keyOf(keys, 0), value: valueOf(valueBytes) });
-    this.#framed = withHead(PutRequest.encode(message));
+    this.#framed = withPrefix(PutRequest.encode(message));
     this.#key = new KeySlot(this.#framed, keys);
   }
 
@@ -104,7 +104,7 @@ export class Puts {
 }
 
 /** @implements {Requests} */
-export class Ranges {
+export class RangeRequests {
   path = "/etcdserverpb.KV/Range";
   #framed;
   #key;
@@ -113,7 +113,7 @@ export class Ranges {
   /** @param {Keys} keys @param {{ serializable: boolean }} options */
   constructor(keys, { serializable }) {
     const message = RangeRequest.create({ key: keyOf(keys, 0), serializable });
-    this.#framed = withHead(RangeRequest.encode(message));
+    this.#framed = withPrefix(RangeRequest.encode(message));
     this.#key = new KeySlot(this.#framed, keys);
   }
 
@@ -130,7 +130,7 @@ export class Ranges {
 }
 
 /** Reads all keys in one response. @implements {Requests} */
-export class LargeRanges {
+export class LargeRangeRequests {
   path = "/etcdserverpb.KV/Range";
   #framed;
   #count;
@@ -141,7 +141,7 @@ export class LargeRanges {
     this.#count = count;
     const key = keyOf(keys, 0);
     const message = RangeRequest.create({ key, rangeEnd: keyOf(keys, count) });
-    this.#framed = withHead(RangeRequest.encode(message));
+    this.#framed = withPrefix(RangeRequest.encode(message));
   }
 
   next() {
@@ -170,7 +170,7 @@ function countKeys(reader) {
  * every transaction writes.
  * @implements {Requests}
  */
-export class Txns {
+export class TxnRequests {
   path = "/etcdserverpb.KV/Txn";
   #keys;
   #valueBytes;
@@ -202,7 +202,7 @@ export class Txns {
       success: [{ request: { kind: "requestPut", value: PutRequest.create({ key, value }) } }],
       failure: [{ request: { kind: "requestRange", value: RangeRequest.create({ key }) } }],
     });
-    return withHead(TxnRequest.encode(message));
+    return withPrefix(TxnRequest.encode(message));
   }
 
   /**

@@ -10,7 +10,7 @@ import {
 } from "@sagong/kv/client";
 import { describe, expect, it } from "vitest";
 import { MESSAGE_HEAD_BYTES } from "./message-cutter.mjs";
-import { keyOf, LargeRanges, Puts, Ranges, Txns } from "./requests.mjs";
+import { keyOf, LargeRangeRequests, PutRequests, RangeRequests, TxnRequests } from "./requests.mjs";
 
 const KEYS = { prefix: "k/", count: 1_000, bytes: 8 };
 
@@ -24,7 +24,7 @@ const HEADER = ResponseHeader.create({ clusterId: 2n ** 63n + 5n, memberId: 2n *
 
 describe("Puts", () => {
   it("next() writes the key's number in place", () => {
-    const puts = new Puts(KEYS, 20);
+    const puts = new PutRequests(KEYS, 20);
     for (const number of [0, 999, 12, 100, 0]) {
       const { key, value } = PutRequest.decode(messageOf(puts.next(number)));
       expect(text(key)).toBe(`k/${String(number).padStart(6, "0")}`);
@@ -35,7 +35,7 @@ describe("Puts", () => {
 
 describe("Ranges", () => {
   it("isAnswer() accepts only a response with exactly one key", () => {
-    const ranges = new Ranges(KEYS, { serializable: true });
+    const ranges = new RangeRequests(KEYS, { serializable: true });
     const request = RangeRequest.decode(messageOf(ranges.next(7)));
     expect(text(request.key)).toBe("k/000007");
     expect(request.serializable).toBe(true);
@@ -50,9 +50,9 @@ describe("Ranges", () => {
   });
 });
 
-describe("LargeRanges", () => {
+describe("LargeRangeRequests", () => {
   it("requests exactly the given keys, and rejects a response with fewer keys", () => {
-    const ranges = new LargeRanges(KEYS, { count: 3 });
+    const ranges = new LargeRangeRequests(KEYS, { count: 3 });
     const { key, rangeEnd } = RangeRequest.decode(messageOf(ranges.next()));
     expect([text(key), text(rangeEnd)]).toEqual(["k/000000", "k/000003"]);
     const kvs = [0, 1, 2].map((number) => KeyValue.create({ key: keyOf(KEYS, number) }));
@@ -64,7 +64,7 @@ describe("LargeRanges", () => {
 
 describe("Txns", () => {
   it("compares with the revision of the previous response, starting at 0", () => {
-    const txns = new Txns(KEYS, 10);
+    const txns = new TxnRequests(KEYS, 10);
     const compared = () => TxnRequest.decode(messageOf(txns.next(5))).compare[0]?.targetUnion;
     expect(compared()).toEqual({ kind: "modRevision", value: 0 });
     const answer = (/** @type {boolean} */ succeeded) =>

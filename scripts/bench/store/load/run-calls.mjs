@@ -6,7 +6,7 @@
  */
 import { openConnection } from "./connection.mjs";
 import { Histogram } from "./histogram.mjs";
-import { LargeRanges, Puts, Ranges, Txns } from "./requests.mjs";
+import { LargeRangeRequests, PutRequests, RangeRequests, TxnRequests } from "./requests.mjs";
 
 /** @typedef {"put" | "range linearizable" | "range serializable" | "txn" | "range of all"} CallKind */
 
@@ -50,13 +50,13 @@ export async function runCalls(job) {
     ),
   );
   try {
-    return await new Loop(job, connections).run();
+    return await new CallLoop(job, connections).run();
   } finally {
     for (const connection of connections) connection.close();
   }
 }
 
-class Loop {
+class CallLoop {
   /** @type {Record<string, number>} */
   acknowledged = {};
   /** @type {Record<string, number>} */
@@ -170,7 +170,7 @@ class Caller {
   #isRight = false;
 
   /**
-   * @param {Loop} loop
+   * @param {CallLoop} loop
    * @param {CallsJob} job
    * @param {number} index
    * @param {readonly Connection[]} connections
@@ -234,11 +234,11 @@ class Caller {
 function requestsOf({ mix, keys, valueBytes }) {
   /** @type {Record<CallKind, () => Requests>} */
   const make = {
-    put: () => new Puts(keys, valueBytes),
-    "range linearizable": () => new Ranges(keys, { serializable: false }),
-    "range serializable": () => new Ranges(keys, { serializable: true }),
-    txn: () => new Txns(keys, valueBytes),
-    "range of all": () => new LargeRanges(keys, { count: keys.count }),
+    put: () => new PutRequests(keys, valueBytes),
+    "range linearizable": () => new RangeRequests(keys, { serializable: false }),
+    "range serializable": () => new RangeRequests(keys, { serializable: true }),
+    txn: () => new TxnRequests(keys, valueBytes),
+    "range of all": () => new LargeRangeRequests(keys, { count: keys.count }),
   };
   return Object.fromEntries(
     Object.keys(mix).map((kind) => [kind, make[/** @type {CallKind} */ (kind)]()]),

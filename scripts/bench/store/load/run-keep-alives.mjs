@@ -8,7 +8,7 @@ import { LeaseGrantRequest, LeaseKeepAliveRequest } from "@sagong/kv/client";
 import { openConnection } from "./connection.mjs";
 import { FieldReader, varintField } from "./field-reader.mjs";
 import { Histogram } from "./histogram.mjs";
-import { withHead } from "./message-cutter.mjs";
+import { withPrefix } from "./message-cutter.mjs";
 
 /**
  * @typedef {object} KeepAlivesJob
@@ -43,10 +43,11 @@ export async function runKeepAlives(job) {
     const each = Math.ceil(job.inFlight / job.streams);
     await Promise.all(
       connections.map((connection, i) =>
-        new Renewals(connection, times, { leases: job.leases, first: i, step: job.streams }).run(
-          each,
-          endsAt,
-        ),
+        new LeaseRenewer(connection, times, {
+          leases: job.leases,
+          first: i,
+          step: job.streams,
+        }).run(each, endsAt),
       ),
     );
     const seconds = (performance.now() - began) / 1_000;
@@ -67,7 +68,7 @@ function grantAll(connection, leases) {
       const message = LeaseGrantRequest.create({ id, ttl: TTL_SECONDS });
       connection.call(
         "/etcdserverpb.Lease/LeaseGrant",
-        withHead(LeaseGrantRequest.encode(message)),
+        withPrefix(LeaseGrantRequest.encode(message)),
         {
           onMessage: () => {},
           onEnd: (status, text) => {
@@ -86,7 +87,7 @@ function grantAll(connection, leases) {
 }
 
 /** @implements {CallHandler} */
-class Renewals {
+class LeaseRenewer {
   #connection;
   #times;
   #requests;
@@ -116,7 +117,7 @@ class Renewals {
     this.#requests = Array.from({ length: Math.ceil((leases - first) / step) }, (_, i) => {
       const id = FIRST_ID + first + i * step;
       const message = LeaseKeepAliveRequest.create({ id: BigInt(id) });
-      return { id, framed: withHead(LeaseKeepAliveRequest.encode(message)) };
+      return { id, framed: withPrefix(LeaseKeepAliveRequest.encode(message)) };
     });
     this.#stream = connection.stream("/etcdserverpb.Lease/LeaseKeepAlive", this);
   }

@@ -12,8 +12,8 @@ import { WatchCreateRequest, WatchRequest } from "@sagong/kv/client";
 import { openConnection } from "./connection.mjs";
 import { bytesField, FieldReader, varintField } from "./field-reader.mjs";
 import { Histogram } from "./histogram.mjs";
-import { withHead } from "./message-cutter.mjs";
-import { keyOf, Puts } from "./requests.mjs";
+import { withPrefix } from "./message-cutter.mjs";
+import { keyOf, PutRequests } from "./requests.mjs";
 
 /**
  * @typedef {object} WatchJob
@@ -65,7 +65,7 @@ export async function runWatch(job) {
     return connection;
   };
   try {
-    const deliveries = new Deliveries(job.watchersPerKey);
+    const deliveries = new DeliveryTracker(job.watchersPerKey);
     const began = performance.now();
     await watchAll(job, deliveries, open);
     const setupMs = performance.now() - began;
@@ -78,7 +78,7 @@ export async function runWatch(job) {
 
 /**
  * @param {WatchJob} job
- * @param {Deliveries} deliveries
+ * @param {DeliveryTracker} deliveries
  * @param {(endpoint: string) => Promise<Connection>} open
  */
 async function watchAll({ endpoints, keys, watchersPerKey, ...shape }, deliveries, open) {
@@ -103,7 +103,7 @@ function openWriters({ writeTo, window }, open) {
 }
 
 /** Tracks how many watchers have received each put. */
-class Deliveries {
+class DeliveryTracker {
   times = new Histogram();
   events = 0;
   /** Number of puts that all their watchers have received. */
@@ -176,7 +176,7 @@ class Watches {
   /** @type {(error: Error) => void} */
   #failed = () => {};
 
-  /** @param {Connection} connection @param {Deliveries} deliveries */
+  /** @param {Connection} connection @param {DeliveryTracker} deliveries */
   constructor(connection, deliveries) {
     this.#connection = connection;
     this.#deliveries = deliveries;
@@ -192,14 +192,14 @@ class Watches {
     this.#wanted++;
     const value = WatchCreateRequest.create({ key });
     const message = WatchRequest.create({ requestUnion: { kind: "createRequest", value } });
-    this.#stream.send(withHead(WatchRequest.encode(message)));
+    this.#stream.send(withPrefix(WatchRequest.encode(message)));
   }
 
   /** @type {CallHandler["onMessage"]} */
   onMessage(bytes, start, end) {
     const reader = this.#reader.over(bytes, start, end);
     for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
-      if (tag === RESPONSE.event) this.#event(reader, reader.length());
+      if (tag === RESPONSE.event) this.#readEvent(reader, reader.length());
       else if (tag === RESPONSE.created) {
         if (reader.varint() === 1 && --this.#wanted === 0) this.#allCreated();
       } else if (tag === RESPONSE.canceled) {
@@ -209,7 +209,7 @@ class Watches {
   }
 
   /** @param {FieldReader} reader @param {number} length */
-  #event(reader, length) {
+  #readEvent(reader, length) {
     const end = reader.at + length;
     while (reader.at < end) {
       const tag = reader.varint();
@@ -256,7 +256,7 @@ class Writer {
 
   /**
    * @param {WatchJob} job
-   * @param {Deliveries} deliveries
+   * @param {DeliveryTracker} deliveries
    * @param {readonly Connection[]} connections
    */
   constructor(job, deliveries, connections) {
@@ -266,7 +266,7 @@ class Writer {
     this.#job = job;
     this.#deliveries = deliveries;
     this.#connections = connections;
-    this.#puts = new Puts(job.keys, job.valueBytes);
+    this.#puts = new PutRequests(job.keys, job.valueBytes);
   }
 
   /** @returns {Promise<Omit<WatchResult, "setupMs">>} */
@@ -281,7 +281,7 @@ class Writer {
       deliveries.onDone = () => this.#afterDelivery();
       const seconds = this.#job.seconds * 1_000;
       timers.push(setTimeout(() => this.#end(), seconds));
-      const rejectOnTimeout = () => reject(new Error(this.#state()));
+      const rejectOnTimeout = () => reject(new Error(this.#describeProgress()));
       timers.push(setTimeout(rejectOnTimeout, seconds + DRAIN_LIMIT_MS));
       if (this.#job.rate !== undefined) timers.push(setInterval(() => this.#pace(), TICK_MS));
       else for (let i = 0; i < (this.#job.window ?? 1); i++) this.#put();
@@ -301,7 +301,7 @@ class Writer {
 
   #afterDelivery() {
     if (this.#job.rate === undefined && !this.#isOver) this.#put();
-    else this.#rest();
+    else this.#finishIfDelivered();
   }
 
   #pace() {
@@ -334,20 +334,20 @@ class Writer {
   onEnd(status, text) {
     if (status !== 0) this.#deliveries.onFail(new Error(`a put was refused: ${status} ${text}`));
     this.#acknowledged++;
-    this.#rest();
+    this.#finishIfDelivered();
   }
 
   #end() {
     this.#isOver = true;
-    this.#rest();
+    this.#finishIfDelivered();
   }
 
-  #rest() {
+  #finishIfDelivered() {
     const { begun, done } = this.#deliveries;
     if (this.#isOver && done === begun && this.#acknowledged === begun) this.#done();
   }
 
-  #state() {
+  #describeProgress() {
     const { begun, done, events } = this.#deliveries;
     return (
       `Cannot finish: of ${begun} puts ${this.#acknowledged} are acknowledged and ${done} are with ` +

@@ -51,9 +51,9 @@ export const CALL_LOADS = [
     suite: "calls",
     figures: [rate()],
     run: async (cluster, context) => {
-      // A separate prefix. `fill()` checks only the last key to see whether all exist.
+      // A separate prefix. `ensureKeys()` checks only the last key to see whether all exist.
       const keys = { ...KEYS, prefix: "bench/mixed/" };
-      await fill(cluster, context, keys);
+      await ensureKeys(cluster, context, keys);
       return runCalls(cluster, context, {
         inFlight: 100,
         mix: { "range linearizable": 4, put: 1 },
@@ -129,7 +129,7 @@ async function runKeepAlives(cluster, { generator, seconds }) {
  * @param {Context} context
  * @param {import("../load/requests.mjs").Keys} keys
  */
-export async function fill(cluster, context, keys) {
+export async function ensureKeys(cluster, context, keys) {
   const last = await withStore(cluster.endpoints, (client) =>
     client.range({ key: keyOf(keys, keys.count - 1) }),
   );

@@ -7,7 +7,7 @@
  */
 import { PutRequest } from "@sagong/kv/client";
 import { openConnection } from "../load/connection.mjs";
-import { withHead } from "../load/message-cutter.mjs";
+import { withPrefix } from "../load/message-cutter.mjs";
 import { leaderOf, withStore } from "../measure.mjs";
 import { median, quantile } from "../../shared/statistics.mjs";
 
@@ -53,7 +53,7 @@ async function run(cluster, context) {
 async function killLeader(cluster, { valueBytes }) {
   const leader = await leaderOf(cluster);
   const before = await revisionOf(cluster);
-  const framed = withHead(
+  const framed = withPrefix(
     PutRequest.encode(PutRequest.create({ key: KEY, value: new Uint8Array(valueBytes) })),
   );
   const probes = await Promise.all(

@@ -3,7 +3,7 @@
  * Runs the same load with h2load and with Sagong's own generator, on the same cluster in turns. The
  * difference shows how reliable the generator's figures are.
  */
-import { fill, runCalls } from "./call-loads.mjs";
+import { ensureKeys, runCalls } from "./call-loads.mjs";
 import { H2LOAD_LOADS, KEY } from "./h2load-loads.mjs";
 
 /** @typedef {import("./load.mjs").Load} Load */
@@ -13,9 +13,9 @@ const ONE_KEY = { prefix: "bench/key-000", count: 1, bytes: KEY.length };
 
 /** @type {readonly Load[]} */
 export const GENERATOR_CHECKS = [
-  checkOf("put@100", "put", 100),
-  checkOf("put@1000", "put", 1_000),
-  checkOf("range serializable@100", "range serializable", 100),
+  generatorCheckLoad("put@100", "put", 100),
+  generatorCheckLoad("put@1000", "put", 1_000),
+  generatorCheckLoad("range serializable@100", "range serializable", 100),
 ];
 
 /**
@@ -24,7 +24,7 @@ export const GENERATOR_CHECKS = [
  * @param {number} inFlight
  * @returns {Load}
  */
-function checkOf(name, kind, inFlight) {
+function generatorCheckLoad(name, kind, inFlight) {
   const reference = H2LOAD_LOADS.find((load) => load.name === name);
   if (reference === undefined) throw new Error(`Cannot check ${name}: h2load does not make it`);
   return {
@@ -35,7 +35,7 @@ function checkOf(name, kind, inFlight) {
     run: async (cluster, full) => {
       // One figure consists of four runs here.
       const context = { ...full, seconds: full.seconds / 2 };
-      await fill(cluster, context, ONE_KEY);
+      await ensureKeys(cluster, context, ONE_KEY);
       const own = () =>
         runCalls(cluster, context, {
           inFlight,

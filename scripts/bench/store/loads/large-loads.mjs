@@ -5,9 +5,9 @@
  */
 import { RangeRequest } from "@sagong/kv/client";
 import { openConnection } from "../load/connection.mjs";
-import { withHead } from "../load/message-cutter.mjs";
+import { withPrefix } from "../load/message-cutter.mjs";
 import { keyOf } from "../load/requests.mjs";
-import { fill, runCalls } from "./call-loads.mjs";
+import { ensureKeys, runCalls } from "./call-loads.mjs";
 
 /** @typedef {import("./load.mjs").Load} Load */
 /** @typedef {import("./load.mjs").Context} Context */
@@ -33,7 +33,7 @@ export const LARGE_LOADS = [
     once: true,
     figures: [{ key: "residentMiB", title: "", unit: "MiB", better: "less", goal: 1 }],
     run: async (cluster, context) => {
-      await fill(cluster, context, largeKeys(context.keys));
+      await ensureKeys(cluster, context, largeKeys(context.keys));
       await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
       return memoryOf(cluster);
     },
@@ -47,7 +47,7 @@ export const LARGE_LOADS = [
       { key: "p99Ms", title: "p99", unit: "ms", better: "less" },
     ],
     run: async (cluster, context) => {
-      await fill(cluster, context, largeKeys(context.keys));
+      await ensureKeys(cluster, context, largeKeys(context.keys));
       return runCalls(cluster, context, {
         inFlight: 1,
         mix: { "range of all": 1 },
@@ -82,12 +82,12 @@ function memoryOf({ residentBytes, anonymousBytes }) {
 /** @param {Cluster} cluster @param {Context} context */
 async function restart(cluster, context) {
   const keys = largeKeys(context.keys);
-  await fill(cluster, context, keys);
+  await ensureKeys(cluster, context, keys);
   const member = cluster.members[0];
   if (member === undefined) throw new Error("Cannot restart a cluster without members");
   await cluster.stopMember(member);
   const message = RangeRequest.create({ key: keyOf(keys, context.keys - 1) });
-  const framed = withHead(RangeRequest.encode(message));
+  const framed = withPrefix(RangeRequest.encode(message));
   const began = performance.now();
   cluster.startMember(member);
   while (!(await isAnswered(member.endpoint, framed))) {

@@ -22,7 +22,7 @@
  * @property {number} valueBytes
  * @property {number} keys of the large store
  * @property {boolean} isWarmUp a run that is not counted
- * @property {() => import("../generator.mjs").Generator} generator
+ * @property {() => import("../generator.mjs").LoadGeneratorProcess} generator
  * @property {(text: string) => void} say progress
  *
  * @typedef {object} Load

@@ -7,8 +7,8 @@
  */
 import { readFileSync } from "node:fs";
 import { leaderOf, withStore } from "../measure.mjs";
-import { whileProbing } from "../prober.mjs";
-import { fill, putAll, runCalls } from "./call-loads.mjs";
+import { measureStallsDuring } from "../prober.mjs";
+import { ensureKeys, putAll, runCalls } from "./call-loads.mjs";
 import { largeKeys } from "./large-loads.mjs";
 
 /** @typedef {import("./load.mjs").Load} Load */
@@ -52,7 +52,7 @@ export const STALL_LOADS = [
       },
     };
   }),
-  stallLoad("image", "an image of the store to a member that was away", memberAway),
+  stallLoad("image", "an image of the store to a member that was away", memberDownStall),
   stallLoad("range 100k", "ranges of 100,000 keys", (cluster, context) => ({
     endpoints: cluster.endpoints,
     work: async () => {
@@ -111,15 +111,15 @@ function stallLoad(name, title, prepare) {
       { key: "readP99Ms", title: "small read p99", unit: "ms", better: "less" },
     ],
     run: async (cluster, context) => {
-      await fill(cluster, context, largeKeys(context.keys));
+      await ensureKeys(cluster, context, largeKeys(context.keys));
       const { endpoints, work } = await prepare(cluster, context);
-      return whileProbing(cluster, endpoints, work);
+      return measureStallsDuring(cluster, endpoints, work);
     },
   };
 }
 
 /** @type {(cluster: Cluster, context: Context) => Promise<Stall>} */
-async function memberAway(cluster, context) {
+async function memberDownStall(cluster, context) {
   const leader = await leaderOf(cluster);
   const away = cluster.members.find((member) => member !== leader);
   if (away === undefined) throw new Error("Cannot take a member away: there is one alone");

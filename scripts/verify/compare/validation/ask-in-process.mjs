@@ -8,7 +8,7 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { answerOf } from "./answers.mjs";
-import { atVersion } from "./cases.mjs";
+import { withResourceVersion } from "./cases.mjs";
 
 /** @typedef {import("./cases.mjs").Case} Case */
 
@@ -43,17 +43,17 @@ export class InProcessServer {
   async askAll(sample, cases) {
     const answers = [];
     for (const one of cases) {
-      if (one.way !== "create" && !this.#made.has(sample)) await this.#make(sample);
-      answers.push(await this.#ask(one));
+      if (one.way !== "create" && !this.#made.has(sample)) await this.#createSample(sample);
+      answers.push(await this.#sendCase(one));
     }
     return answers;
   }
 
   /** @param {import("./cases.mjs").Sample} sample */
-  async #make(sample) {
+  async #createSample(sample) {
     const { client } = this.#cluster;
     const resource = resourceOf(sample);
-    let made = await client.create(resource, this.#placed(sample, sample.object));
+    let made = await client.create(resource, this.#withNamespace(sample, sample.object));
     const { settled } = sample;
     if (settled) {
       const object = { ...made, status: settled };
@@ -63,7 +63,7 @@ export class InProcessServer {
   }
 
   /** @param {Case} one @returns {Promise<string>} */
-  async #ask(one) {
+  async #sendCase(one) {
     try {
       await this.#send(one);
       return "ok";
@@ -80,9 +80,9 @@ export class InProcessServer {
     const resource = resourceOf(sample);
     const { name } = sample.object.metadata;
     const key = { namespace: sample.isClusterWide ? undefined : "default", name };
-    const object = way === "json" ? undefined : this.#placed(sample, body);
+    const object = way === "json" ? undefined : this.#withNamespace(sample, body);
     if (way === "create") return client.create(resource, object, { dryRun: true });
-    const versioned = atVersion(object, this.#made.get(sample));
+    const versioned = withResourceVersion(object, this.#made.get(sample));
     if (way === "update") return client.update(resource, versioned, { dryRun: true });
     if (way === "status")
       return client.update(resource, versioned, { dryRun: true, subresource: "status" });
@@ -93,7 +93,7 @@ export class InProcessServer {
    * Adds the namespace that a URL would contain.
    * @param {import("./cases.mjs").Sample} sample @param {any} object
    */
-  #placed({ isClusterWide }, object) {
+  #withNamespace({ isClusterWide }, object) {
     const metadata = object.metadata ?? {};
     if (isClusterWide || typeof metadata !== "object" || Array.isArray(metadata))
       return { ...object, metadata };

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { answerOf } from "./answers.mjs";
-import { atVersion } from "./cases.mjs";
+import { withResourceVersion } from "./cases.mjs";
 import { pathOf } from "./objects.mjs";
 
 /** @typedef {import("./cases.mjs").Case} Case */
@@ -44,16 +44,16 @@ export class RunningServer {
   /** @param {Sample} sample @param {readonly Case[]} cases of the sample @returns {Promise<readonly string[]>} */
   async askAll(sample, cases) {
     const first = cases.findIndex(({ way }) => way !== "create");
-    const answers = await this.#askSome(cases.slice(0, first));
-    await this.#make(sample);
-    return [...answers, ...(await this.#askSome(cases.slice(first)))];
+    const answers = await this.#sendCases(cases.slice(0, first));
+    await this.#createSample(sample);
+    return [...answers, ...(await this.#sendCases(cases.slice(first)))];
   }
 
   /**
    * Creates the sample. Resolves when the server's controllers have stopped changing it.
    * @param {Sample} sample
    */
-  async #make(sample) {
+  async #createSample(sample) {
     const path = pathOf(sample);
     const { status, answer } = await this.#send("POST", path, "application/json", sample.object);
     if (status !== 201) throw new Error(`${path}: ${status} ${answer.message}`);
@@ -75,14 +75,14 @@ export class RunningServer {
   }
 
   /** @param {readonly Case[]} cases */
-  async #askSome(cases) {
+  async #sendCases(cases) {
     /** @type {string[]} */
     const answers = [];
     let next = 0;
     const work = async () => {
       for (let i = next++; i < cases.length; i = next++) {
         const one = cases[i];
-        if (one) answers[i] = await this.#ask(one);
+        if (one) answers[i] = await this.#sendCaseWithRetry(one);
       }
     };
     await Promise.all(Array.from({ length: CONCURRENT }, work));
@@ -93,20 +93,20 @@ export class RunningServer {
    * Sends a request. Sends it once more if a controller has changed the object in the meantime.
    * @param {Case} one
    */
-  async #ask(one) {
-    const answer = await this.#askOnce(one);
+  async #sendCaseWithRetry(one) {
+    const answer = await this.#sendCaseOnce(one);
     if (answer !== "409" || one.way === "create") return answer;
     this.#made.set(one.sample, await this.#versionOf(one.sample));
-    return this.#askOnce(one);
+    return this.#sendCaseOnce(one);
   }
 
   /** @param {Case} one */
-  async #askOnce({ sample, way, body }) {
+  async #sendCaseOnce({ sample, way, body }) {
     const [method, contentType] = REQUESTS[way];
     const name = way === "create" ? "" : `/${sample.object.metadata.name}`;
     const path = `${pathOf(sample)}${name}${way === "status" ? "/status" : ""}${QUERY}`;
     const isNew = way === "create" || method === "PATCH";
-    const sent = isNew ? body : atVersion(body, this.#made.get(sample));
+    const sent = isNew ? body : withResourceVersion(body, this.#made.get(sample));
     const { status, answer } = await this.#send(method, path, contentType, sent);
     return answerOf(status, answer);
   }

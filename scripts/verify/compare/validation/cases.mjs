@@ -23,7 +23,7 @@ const TEXTS = ["", "Upper Case!", LONG, "-x", "a_b", "a.b", "0", " x", "/a/../b"
 const NUMBERS = [-1, 0, 1, 65_536, 2_147_483_648, 1.5, "x", "1", null];
 
 /** @param {unknown} value @returns {readonly unknown[]} */
-function otherValues(value) {
+function alternativeValues(value) {
   if (typeof value === "string") return TEXTS;
   if (typeof value === "number") return NUMBERS;
   if (typeof value === "boolean") return [!value, "yes", null];
@@ -38,7 +38,7 @@ function* changesOf(node, path = []) {
   for (const [key, inner] of Object.entries(node)) {
     const field = [...path, key];
     yield { field, value: undefined };
-    for (const value of otherValues(inner)) yield { field, value };
+    for (const value of alternativeValues(inner)) yield { field, value };
     if (typeof inner === "object" && inner !== null) yield* changesOf(inner, field);
   }
 }
@@ -122,7 +122,7 @@ export function casesOf(sample) {
  * Adds the resource version to an update, which some kinds require.
  * @param {any} object @param {string | undefined} resourceVersion
  */
-export function atVersion(object, resourceVersion) {
+export function withResourceVersion(object, resourceVersion) {
   const { metadata } = object ?? {};
   const isTree = typeof metadata === "object" && metadata !== null && !Array.isArray(metadata);
   return isTree ? { ...object, metadata: { ...metadata, resourceVersion } } : object;

@@ -19,7 +19,7 @@ export function differencesOf(cases, right, own) {
 }
 
 /** Whether one server accepts the request and the other refuses it. @param {string} difference */
-export function isVerdict(difference) {
+export function isAcceptanceDifference(difference) {
   return /: ok, ours \d|, ours ok$/.test(difference);
 }
 

@@ -33,7 +33,7 @@ export async function followSites(client, config) {
   );
 
   /** @param {any} site */
-  async function lookAt({ metadata, spec, status }) {
+  async function reconcileSite({ metadata, spec, status }) {
     const { name, namespace, generation, uid, finalizers = [] } = metadata;
     const of = { group, version, plural, name, namespace, fieldManager };
     const listed = `${namespace}.${name}`;
@@ -108,7 +108,7 @@ export async function followSites(client, config) {
   const queue = new Set();
   let isBusy = false;
   /** Reconciles one site after another. Several reports of the same site are combined. */
-  async function work() {
+  async function processQueue() {
     if (isBusy) return;
     isBusy = true;
     for (const key of queue) {
@@ -116,7 +116,7 @@ export async function followSites(client, config) {
       const [namespace, name] = key.split("/");
       const site = sites.get(name, namespace);
       if (site)
-        await lookAt(site).catch((/** @type {{ code?: number }} */ error) => {
+        await reconcileSite(site).catch((/** @type {{ code?: number }} */ error) => {
           if (error.code !== 404 && error.code !== 409) throw error;
           console.log(`${key} again: ${error.code}`);
           setTimeout(() => look(namespace, name), 100);
@@ -127,7 +127,7 @@ export async function followSites(client, config) {
   /** @param {string} namespace @param {string} name */
   const look = (namespace, name) => {
     queue.add(`${namespace}/${name}`);
-    void work();
+    void processQueue();
   };
   for (const event of ["add", "update"])
     sites.on(event, ({ metadata }) => look(metadata.namespace, metadata.name));

@@ -15,7 +15,7 @@ const RETRY_MS = 500;
  * @param {any} config
  * @param {string} holderIdentity
  */
-export function leading(client, config, holderIdentity) {
+export function runLeaderElection(client, config, holderIdentity) {
   const api = config.makeApiClient(client.CoordinationV1Api);
   /** @type {any} as it was last written by this replica */
   let held;
@@ -26,10 +26,10 @@ export function leading(client, config, holderIdentity) {
    */
   let seen = { version: "", atMs: 0 };
 
-  async function take() {
+  async function acquireLease() {
     const now = new client.V1MicroTime();
     const spec = { holderIdentity, leaseDurationSeconds: LEASE_SECONDS, renewTime: now };
-    const lease = await api.readNamespacedLease({ namespace, name }).catch(absent);
+    const lease = await api.readNamespacedLease({ namespace, name }).catch(ignoreNotFound);
     if (!lease) {
       const body = { metadata: { name }, spec: { ...spec, acquireTime: now } };
       return api.createNamespacedLease({ namespace, body });
@@ -53,7 +53,7 @@ export function leading(client, config, holderIdentity) {
 
   const won = (async () => {
     while (!held) {
-      held = await take().catch(conflict);
+      held = await acquireLease().catch(ignoreConflict);
       if (!held) await setTimeout(RETRY_MS);
     }
     // A replica that cannot renew its lease is no longer the leader, and exits. Its container is
@@ -75,11 +75,11 @@ export function leading(client, config, holderIdentity) {
 }
 
 /** @param {{ code?: number }} error */
-function absent(error) {
+function ignoreNotFound(error) {
   if (error.code !== 404) throw error;
 }
 
 /** @param {{ code?: number }} error */
-function conflict(error) {
+function ignoreConflict(error) {
   if (error.code !== 409) throw error;
 }

@@ -8,7 +8,7 @@
  * Environment: `CLIENT_NODE` (the client's module), and the variables that every pod has.
  */
 import { followSites } from "./follow-sites.mjs";
-import { leading } from "./leading.mjs";
+import { runLeaderElection } from "./leading.mjs";
 import { serveWebhooks } from "./webhooks.mjs";
 
 const root = process.env["SAGONG_ROOT"] ?? "";
@@ -17,7 +17,7 @@ const config = new client.KubeConfig();
 config.loadFromCluster(root);
 
 await serveWebhooks(`${root}/etc/operator`, process.env["POD_IP"] ?? "");
-const lease = leading(client, config, process.env["POD_NAME"] ?? "");
+const lease = runLeaderElection(client, config, process.env["POD_NAME"] ?? "");
 process.once("SIGTERM", () => lease.release().finally(() => process.exit()));
 await lease.won;
 console.log("leads");

@@ -19,7 +19,8 @@ export async function serveWebhooks(folder, host) {
     const path = request.url?.replace(/\?.*/, "");
     if (path === "/readyz") return response.end("ok");
     const review = /** @type {any} */ (await json(request));
-    const answer = path === "/convert" ? convertAll(review.request) : judge(review.request);
+    const answer =
+      path === "/convert" ? convertAll(review.request) : reviewAdmission(review.request);
     const { apiVersion, kind, request: asked } = review;
     response.setHeader("content-type", "application/json");
     return response.end(
@@ -31,7 +32,7 @@ export async function serveWebhooks(folder, host) {
 }
 
 /** @param {{ object: any }} request of an AdmissionReview */
-function judge({ object }) {
+function reviewAdmission({ object }) {
   const rude = Object.entries(object.spec.pages).find(([, text]) => text.includes("damn"));
   if (!rude) return { allowed: true };
   return { allowed: false, status: { code: 422, message: `page ${rude[0]} is rude` } };

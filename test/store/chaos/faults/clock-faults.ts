@@ -18,12 +18,12 @@ export const CLOCK_FAULTS: readonly ChaosFault[] = [
   {
     group: "clock",
     name: "jump-forward",
-    strike: async (scene) => await jumpClock(scene, pickMember(scene), farOff(scene)),
+    strike: async (scene) => await jumpClock(scene, pickMember(scene), randomClockOffset(scene)),
   },
   {
     group: "clock",
     name: "jump-back",
-    strike: async (scene) => await jumpClock(scene, pickMember(scene), -farOff(scene)),
+    strike: async (scene) => await jumpClock(scene, pickMember(scene), -randomClockOffset(scene)),
   },
   { group: "clock", name: "skew", strike: skewClocks },
   { group: "clock", name: "strobe", strike: strobeClock },
@@ -31,7 +31,7 @@ export const CLOCK_FAULTS: readonly ChaosFault[] = [
 ];
 
 /** A difference of seconds, or of a year. */
-function farOff({ random }: FaultContext): number {
+function randomClockOffset({ random }: FaultContext): number {
   return randomBelow(random, 2) === 0 ? randomBelow(random, 30 * SECOND_MS) : 365 * DAY_MS;
 }
 

@@ -27,7 +27,7 @@ describe("Deck", () => {
     }
   });
 
-  it("combines some faults, but never those that must run alone", () => {
+  it("combines some faults, but never a fault that must run alone", () => {
     const pairs = Array.from({ length: 50 }, (_, seed) => drawRounds(seed, 2))
       .flat()
       .filter(({ length }) => length > 1);

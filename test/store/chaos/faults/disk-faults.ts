@@ -19,17 +19,17 @@ export const DISK_FAULTS: readonly ChaosFault[] = [
   {
     group: "disk-errors",
     name: "full-leader",
-    strike: async (scene) => await fill(scene, await scene.cluster.leader()),
+    strike: async (scene) => await fillMemberDisk(scene, await scene.cluster.leader()),
   },
   {
     group: "disk-errors",
     name: "full-follower",
-    strike: async (scene) => await fill(scene, await pickFollower(scene)),
+    strike: async (scene) => await fillMemberDisk(scene, await pickFollower(scene)),
   },
   {
     group: "disk-errors",
     name: "write-error",
-    strike: async (scene) => await fail(scene, pickMember(scene), "writeErrno"),
+    strike: async (scene) => await failDiskOperation(scene, pickMember(scene), "writeErrno"),
   },
   {
     group: "disk-errors",
@@ -77,19 +77,23 @@ export const DISK_FAULTS: readonly ChaosFault[] = [
   { group: "disk-lies", name: "lying-sync-everywhere", isFatal: true, strike: fakeSyncEverywhere },
 ];
 
-async function fill(scene: FaultContext, member: ChaosMember): Promise<void> {
+async function fillMemberDisk(scene: FaultContext, member: ChaosMember): Promise<void> {
   const leftBytes = randomBelow(scene.random, LEFT_BYTES_MAX);
   scene.note(`its disk is full but for ${leftBytes} bytes`, member);
-  member.suffer("its disk is full");
+  member.allowExitDuring("its disk is full");
   member.fillDisk(leftBytes);
   await scene.hold(...BAD_MS);
 }
 
-async function fail(scene: FaultContext, member: ChaosMember, what: Switch): Promise<void> {
+async function failDiskOperation(
+  scene: FaultContext,
+  member: ChaosMember,
+  what: Switch,
+): Promise<void> {
   const { surroundings } = member;
   const before = surroundings.count("failures");
   scene.note(`EIO: ${what}`, member);
-  member.suffer("its disk fails");
+  member.allowExitDuring("its disk fails");
   surroundings.set(what, EIO);
   await scene.hold(...BAD_MS);
   scene.note(`${surroundings.count("failures") - before} calls failed`, member);
@@ -97,7 +101,7 @@ async function fail(scene: FaultContext, member: ChaosMember, what: Switch): Pro
 
 /** The kernel drops data that it could not write, so the data is lost when the member ends. */
 async function failSync(scene: FaultContext, member: ChaosMember): Promise<void> {
-  await fail(scene, member, "syncErrno");
+  await failDiskOperation(scene, member, "syncErrno");
   await losePower(scene, [member]);
 }
 
@@ -137,7 +141,7 @@ async function fakeSyncOnFollower(scene: FaultContext): Promise<void> {
   scene.note("its syncs do nothing and say that they did", member);
   await scene.hold(...BAD_MS);
   member.surroundings.heal();
-  member.suffer("its disk has lied");
+  member.allowExitDuring("its disk has lied");
   await losePower(scene, [member]);
   try {
     await member.ready();
@@ -171,7 +175,7 @@ async function deletedDataDir(scene: FaultContext): Promise<void> {
  */
 async function fakeSyncEverywhere(scene: FaultContext): Promise<void> {
   const { members } = scene.cluster;
-  await Promise.all(members.map((member) => member.pauseWhole()));
+  await Promise.all(members.map((member) => member.pauseAllThreads()));
   for (const member of members) {
     member.saveDisk();
     member.surroundings.set("isLying", 1);

@@ -26,11 +26,11 @@ export const NETWORK_FAULTS: readonly ChaosFault[] = [
   { group: "network", name: "isolate-leader", strike: isolateLeader },
   { group: "network", name: "client-side-cut", strike: clientSideCut },
   { group: "network", name: "loss", strike: dropPackets },
-  { group: "network", name: "delay", strike: delay },
+  { group: "network", name: "delay", strike: delayPackets },
   { group: "network", name: "slow-link", strike: slowDownLink },
-  { group: "network", name: "stall", strike: stall },
-  { group: "network", name: "reset", strike: reset },
-  { group: "network", name: "half-open", strike: halfOpen },
+  { group: "network", name: "stall", strike: stallConnections },
+  { group: "network", name: "reset", strike: resetConnections },
+  { group: "network", name: "half-open", strike: makeHalfOpen },
 ];
 
 /** Cuts a minority off from all other members. */
@@ -39,7 +39,7 @@ async function symmetricCut(scene: FaultContext): Promise<void> {
   const order = shuffle(random, cluster.members);
   const size = 1 + randomBelow(random, cluster.members.length - cluster.majority);
   const links = linksBetween(order.slice(0, size), order.slice(size));
-  await cutFor(scene, bothWays(links));
+  await cutFor(scene, bidirectionalLinks(links));
 }
 
 /** One member can only send or only receive. */
@@ -55,7 +55,7 @@ async function partialCut(scene: FaultContext): Promise<void> {
   const leader = await scene.cluster.leader();
   await cutFor(
     scene,
-    bothWays(
+    bidirectionalLinks(
       linksBetween(
         [leader],
         [await pickFollower(scene)].filter((m) => m !== leader),
@@ -84,7 +84,7 @@ async function majoritiesRing(scene: FaultContext): Promise<void> {
 async function flapLinks(scene: FaultContext): Promise<void> {
   const { cluster } = scene;
   const member = pickMember(scene);
-  const links = bothWays(linksBetween([member], othersOf(scene, member)));
+  const links = bidirectionalLinks(linksBetween([member], othersOf(scene, member)));
   scene.note(`cut and mended ${FLAPS} times: ${describe(links)}`);
   for (let i = 0; i < FLAPS; i++) {
     cluster.network.cut(links);
@@ -97,12 +97,12 @@ async function flapLinks(scene: FaultContext): Promise<void> {
 /** Cuts the leader off from the other members. Clients still reach it. */
 async function isolateLeader(scene: FaultContext): Promise<void> {
   const leader = await scene.cluster.leader();
-  await cutFor(scene, bothWays(linksBetween([leader], othersOf(scene, leader))));
+  await cutFor(scene, bidirectionalLinks(linksBetween([leader], othersOf(scene, leader))));
 }
 
 async function clientSideCut(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
-  await cutFor(scene, bothWays([[CLIENTS, member.name]]));
+  await cutFor(scene, bidirectionalLinks([[CLIENTS, member.name]]));
 }
 
 async function dropPackets(scene: FaultContext): Promise<void> {
@@ -110,12 +110,12 @@ async function dropPackets(scene: FaultContext): Promise<void> {
   const share = (5 + randomBelow(random, 30)) / 100;
   const links = linksOfAll(cluster.members);
   scene.note(`${Math.round(share * 100)} % of all packets between members are lost`);
-  cluster.network.lose(links, share);
+  cluster.network.setPacketLoss(links, share);
   await scene.hold(...CUT_MS);
   cluster.network.restoreLinks(links);
 }
 
-async function delay(scene: FaultContext): Promise<void> {
+async function delayPackets(scene: FaultContext): Promise<void> {
   const { cluster, random } = scene;
   for (const [from, to] of linksOfAll(cluster.members)) {
     cluster.proxy.setLink(from, to, { delayMs: randomBelow(random, 300) });
@@ -130,7 +130,7 @@ async function slowDownLink(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   const bytesPerSecond = 2_000 + randomBelow(random, 30_000);
   scene.note(`its links carry ${bytesPerSecond} bytes a second`, member);
-  for (const [from, to] of bothWays(linksBetween([member], othersOf(scene, member)))) {
+  for (const [from, to] of bidirectionalLinks(linksBetween([member], othersOf(scene, member)))) {
     cluster.proxy.setLink(from, to, { bytesPerSecond });
   }
   await scene.hold(...CUT_MS);
@@ -138,18 +138,18 @@ async function slowDownLink(scene: FaultContext): Promise<void> {
 }
 
 /** Packets are acknowledged but no data arrives, so TCP does not consider the connection dead. */
-async function stall(scene: FaultContext): Promise<void> {
+async function stallConnections(scene: FaultContext): Promise<void> {
   const { cluster } = scene;
   const member = pickMember(scene);
   scene.note("its connections stall", member);
-  for (const [from, to] of bothWays(linksBetween([member], othersOf(scene, member)))) {
+  for (const [from, to] of bidirectionalLinks(linksBetween([member], othersOf(scene, member)))) {
     cluster.proxy.setLink(from, to, { isStalled: true });
   }
   await scene.hold(...CUT_MS);
   cluster.proxy.heal();
 }
 
-async function reset(scene: FaultContext): Promise<void> {
+async function resetConnections(scene: FaultContext): Promise<void> {
   const { cluster } = scene;
   const member = pickMember(scene);
   for (let i = 0; i < FLAPS; i++) {
@@ -161,10 +161,10 @@ async function reset(scene: FaultContext): Promise<void> {
   }
 }
 
-async function halfOpen(scene: FaultContext): Promise<void> {
+async function makeHalfOpen(scene: FaultContext): Promise<void> {
   const { cluster } = scene;
   const member = pickMember(scene);
-  for (const other of othersOf(scene, member)) cluster.proxy.halfOpen(member.name, other.name);
+  for (const other of othersOf(scene, member)) cluster.proxy.makeHalfOpen(member.name, other.name);
   scene.note("its connections are known to those only who made them", member);
   await scene.hold(...CUT_MS);
 }
@@ -195,7 +195,7 @@ function reverseLinks(links: readonly Link[]): readonly Link[] {
   return links.map(([from, to]): Link => [to, from]);
 }
 
-function bothWays(links: readonly Link[]): readonly Link[] {
+function bidirectionalLinks(links: readonly Link[]): readonly Link[] {
   return [...links, ...reverseLinks(links)];
 }
 

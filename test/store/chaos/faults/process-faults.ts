@@ -109,8 +109,8 @@ async function limitMemory(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   const moreKib = randomBelow(scene.random, MORE_KIB_MAX);
   scene.note(`gets ${moreKib} KiB more memory, and no more`, member);
-  member.suffer("its memory is short");
-  member.squeezeMemory(moreKib * BYTES_PER_KIB);
+  member.allowExitDuring("its memory is short");
+  member.limitMemory(moreKib * BYTES_PER_KIB);
   scene.clients.sendLargeRequests(SQUEEZE_MS[0]);
   await scene.hold(...SQUEEZE_MS);
 }

@@ -2,7 +2,7 @@
  * Faults of the leader alone. The other members are a healthy majority, so they must acknowledge
  * writes while the fault lasts (`FaultContext.othersWrite`).
  */
-import { until } from "../../../support/until.js";
+import { retryUntil } from "../../../support/until.js";
 import type { ChaosMember } from "../member.js";
 import type { ChaosFault, FaultContext } from "./fault.js";
 
@@ -13,33 +13,33 @@ const LEFT_BYTES = 8 * 1024 * 1024;
 const REPORT_LIMIT_MS = 30_000;
 
 export const PROGRESS_FAULTS: readonly ChaosFault[] = [
-  ofLeader("leader-disk-hangs", async (scene, leader) => {
+  leaderFault("leader-disk-hangs", async (scene, leader) => {
     leader.surroundings.set("syncDelayUs", HANG_US);
     await scene.othersWrite(leader);
-    await reportsDisk(leader, /^sagong_store_disk_stalled_seconds [1-9]/m);
+    await waitForDiskReport(leader, /^sagong_store_disk_stalled_seconds [1-9]/m);
   }),
-  ofLeader("leader-disk-fills", async (scene, leader) => {
-    leader.suffer("its disk is full");
+  leaderFault("leader-disk-fills", async (scene, leader) => {
+    leader.allowExitDuring("its disk is full");
     leader.fillDisk(LEFT_BYTES);
-    await reportsDisk(leader, /^sagong_store_disk_full 1/m);
+    await waitForDiskReport(leader, /^sagong_store_disk_full 1/m);
     await scene.othersWrite(leader);
   }),
-  ofLeader("leader-stops", async (scene, leader) => {
+  leaderFault("leader-stops", async (scene, leader) => {
     leader.pause();
     await scene.othersWrite(leader);
     leader.resume();
   }),
-  ofLeader("leader-cannot-send", async (scene, leader) => {
+  leaderFault("leader-cannot-send", async (scene, leader) => {
     scene.cluster.network.cut(othersOf(scene, leader).map((other) => [leader.name, other]));
     await scene.othersWrite(leader);
   }),
-  ofLeader("leader-cannot-receive", async (scene, leader) => {
+  leaderFault("leader-cannot-receive", async (scene, leader) => {
     scene.cluster.network.cut(othersOf(scene, leader).map((other) => [other, leader.name]));
     await scene.othersWrite(leader);
   }),
 ];
 
-function ofLeader(
+function leaderFault(
   name: string,
   strike: (scene: FaultContext, leader: ChaosMember) => Promise<void>,
 ): ChaosFault {
@@ -60,14 +60,14 @@ function othersOf({ cluster }: FaultContext, member: ChaosMember): readonly stri
 }
 
 /** Waits until the member shows its disk's trouble in `/readyz`, `/health` and the metric. */
-async function reportsDisk({ name, endpoint }: ChaosMember, metric: RegExp): Promise<void> {
+async function waitForDiskReport({ name, endpoint }: ChaosMember, metric: RegExp): Promise<void> {
   const answers = [
     { path: "/readyz", status: 503, text: /failed: the disk/ },
     { path: "/health", status: 503, text: /the disk|NOSPACE/ },
     { path: "/metrics", status: 200, text: metric },
   ];
   for (const { path, status, text } of answers) {
-    await until(`${name} reports its disk in ${path}`, REPORT_LIMIT_MS, async () => {
+    await retryUntil(`${name} reports its disk in ${path}`, REPORT_LIMIT_MS, async () => {
       const signal = AbortSignal.timeout(REPORT_LIMIT_MS);
       const response = await fetch(`http://${endpoint}${path}`, { signal });
       const body = await response.text();

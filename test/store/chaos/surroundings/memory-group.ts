@@ -7,7 +7,7 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-interface Version {
+interface CgroupVersion {
   /** Parent folder of the new groups. */
   readonly root: string;
   readonly usage: string;
@@ -17,7 +17,7 @@ interface Version {
   readonly events: string;
 }
 
-const VERSIONS: readonly Version[] = [
+const VERSIONS: readonly CgroupVersion[] = [
   {
     root: "/sys/fs/cgroup/memory",
     usage: "memory.usage_in_bytes",
@@ -36,7 +36,7 @@ const VERSIONS: readonly Version[] = [
 
 export class MemoryGroup {
   readonly #folder: string;
-  readonly #version: Version;
+  readonly #version: CgroupVersion;
 
   /**
    * Creates a group; undefined if this machine has no memory cgroups or does not allow creating
@@ -56,7 +56,7 @@ export class MemoryGroup {
     return undefined;
   }
 
-  private constructor(folder: string, version: Version) {
+  private constructor(folder: string, version: CgroupVersion) {
     this.#folder = folder;
     this.#version = version;
   }
@@ -80,7 +80,7 @@ export class MemoryGroup {
     this.#write(String(bytes));
   }
 
-  lift(): void {
+  removeLimit(): void {
     this.#write(this.#version.noLimit);
   }
 

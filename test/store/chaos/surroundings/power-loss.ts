@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Random, randomBelow } from "@sagong/base";
-import type { Surroundings } from "./surroundings.js";
+import type { SystemFaultControl } from "./surroundings.js";
 import { type UnsyncedFile, unsyncedFiles, withoutUnsynced } from "./unsynced-writes.js";
 
 export interface PowerLoss {
@@ -17,13 +17,17 @@ export interface PowerLoss {
  * Removes unsynced writes below `dir` and returns how many were lost. The process that wrote them
  * must have ended.
  */
-export function losePower(dir: string, surroundings: Surroundings, random: Random): PowerLoss {
+export function losePower(
+  dir: string,
+  surroundings: SystemFaultControl,
+  random: Random,
+): PowerLoss {
   const files = unsyncedFiles(readFileSync(surroundings.journal));
   const lost: number[] = [];
   for (const path of filesBelow(dir)) {
     const file = files.get(statSync(path, { bigint: true }).ino);
     if (!file) continue;
-    const cut = cutOf(file, random);
+    const cut = chooseLostWrites(file, random);
     writeFileSync(path, withoutUnsynced(readFileSync(path), file, cut));
     lost.push(file.writes.length - cut.kept);
   }
@@ -32,7 +36,7 @@ export function losePower(dir: string, surroundings: Surroundings, random: Rando
 }
 
 /** Chooses the writes to remove. In half of the cases all unsynced writes are lost. */
-function cutOf(
+function chooseLostWrites(
   { writes }: UnsyncedFile,
   random: Random,
 ): { readonly kept: number; readonly tornBytes: number } {

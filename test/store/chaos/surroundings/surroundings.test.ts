@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { repositoryRoot } from "../../../support/repository-root.js";
 import { run } from "../../../support/tools.js";
 import { isChaosPossible } from "../requirements.js";
-import { buildSurroundings, EIO, Surroundings } from "./surroundings.js";
+import { buildFaultLibrary, EIO, SystemFaultControl } from "./surroundings.js";
 import { unsyncedFiles } from "./unsynced-writes.js";
 
 const HOUR_NS = 3600 * 1_000_000_000;
@@ -17,8 +17,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(!isPossible)("surroundings.c", () => {
   const root = join(folder, "disk");
   mkdirSync(root);
-  const library = isPossible ? buildSurroundings(folder) : "";
-  const surroundings = new Surroundings({ library, folder, root });
+  const library = isPossible ? buildFaultLibrary(folder) : "";
+  const surroundings = new SystemFaultControl({ library, folder, root });
 
   /** Runs a program and returns its output. `root` is its `process.argv[1]`. */
   async function node(program: string): Promise<string> {
@@ -42,7 +42,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     expect(inodes).toEqual([statSync(join(root, "lost"), { bigint: true }).ino]);
   });
 
-  it("does not mistake a socket for the file whose descriptor it reuses", async () => {
+  it("does not mistake a socket for a closed file that had the same descriptor", async () => {
     surroundings.clearJournal();
     await node(`
       const fs = require("node:fs/promises"), net = require("node:net"), path = process.argv[1] + "/synced";
@@ -126,7 +126,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     expect(unsyncedFiles(readFileSync(surroundings.journal)).get(ino)?.writes).toHaveLength(1);
   });
 
-  it("changes the wall clock, and never the monotonic one", async () => {
+  it("shifts the wall clock, but never the monotonic clock", async () => {
     surroundings.set("wallOffsetNs", HOUR_NS);
     const told = await node("console.log(Date.now(), process.hrtime.bigint().toString())");
     surroundings.heal();

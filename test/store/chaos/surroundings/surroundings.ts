@@ -29,7 +29,7 @@ export type Counter = (typeof COUNTERS)[number];
 export const EIO: number = constants.errno.EIO;
 
 /** Compiles the library into `folder`. Throws with the error output of the compiler. */
-export function buildSurroundings(folder: string): string {
+export function buildFaultLibrary(folder: string): string {
   const library = join(folder, "surroundings.so");
   const source = join(repositoryRoot(), "test/store/chaos/surroundings/surroundings.c");
   const words = ["-O2", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-o", library, source];
@@ -37,7 +37,7 @@ export function buildSurroundings(folder: string): string {
   return library;
 }
 
-export class Surroundings {
+export class SystemFaultControl {
   /** Journal of the writes that are not durable yet (power-loss.ts). */
   readonly journal: string;
   readonly #library: string;

@@ -95,7 +95,7 @@ function fileAfter(steps: readonly Step[]): JournaledFile {
   return file;
 }
 
-function afterLoss(
+function bytesAfterPowerLoss(
   file: JournaledFile,
   cut: { readonly kept: number; readonly tornBytes: number },
 ) {
@@ -108,7 +108,7 @@ describe("withoutUnsynced()", () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(write, truncate, sync), { maxLength: 20 }), (steps) => {
         const file = fileAfter(steps);
-        expect([...afterLoss(file, NOTHING_KEPT)]).toEqual([...file.synced]);
+        expect([...bytesAfterPowerLoss(file, NOTHING_KEPT)]).toEqual([...file.synced]);
       }),
     );
   });
@@ -122,7 +122,7 @@ describe("withoutUnsynced()", () => {
           const file = fileAfter(steps);
           const kept = number % (file.since.length + 1);
           const expected = kept === 0 ? file.synced : (file.since[kept - 1] ?? []);
-          expect([...afterLoss(file, { kept, tornBytes: 0 })]).toEqual([...expected]);
+          expect([...bytesAfterPowerLoss(file, { kept, tornBytes: 0 })]).toEqual([...expected]);
         },
       ),
     );
@@ -137,7 +137,7 @@ describe("withoutUnsynced()", () => {
           const file = fileAfter(steps);
           const random = seededRandom(seed);
           const cut = { kept: randomBelow(random, 5), tornBytes: randomBelow(random, 5) };
-          const left = afterLoss(file, cut);
+          const left = bytesAfterPowerLoss(file, cut);
           for (const [at, byte] of file.durable) expect(left[at]).toBe(byte);
         },
       ),
@@ -150,7 +150,7 @@ describe("withoutUnsynced()", () => {
       { kind: "sync" },
       { kind: "write", offset: 1, bytes: [7, 8, 9] },
     ]);
-    expect([...afterLoss(file, { kept: 0, tornBytes: 1 })]).toEqual([1, 7, 3]);
+    expect([...bytesAfterPowerLoss(file, { kept: 0, tornBytes: 1 })]).toEqual([1, 7, 3]);
   });
 });
 

@@ -50,7 +50,7 @@ export function unsyncedFiles(journal: Buffer): ReadonlyMap<bigint, UnsyncedFile
   const files = new Map<bigint, GrowingFile>();
   for (const record of recordsOf(journal)) {
     const file = files.get(record.inode) ?? { writes: [], durableBytes: 0 };
-    note(file, record);
+    applyJournalRecord(file, record);
     if (file.writes.length === 0) files.delete(record.inode);
     else files.set(record.inode, file);
   }
@@ -74,7 +74,7 @@ export function withoutUnsynced(
   const [first, ...lost] = writes.slice(kept);
   if (!first) return bytes;
   let result = bytes;
-  for (const write of [tornAt(first, tornBytes), ...lost].toReversed()) {
+  for (const write of [tearWrite(first, tornBytes), ...lost].toReversed()) {
     result = undoWrite(result, write, durableBytes);
   }
   return result;
@@ -103,7 +103,7 @@ function* recordsOf(journal: Buffer): Generator<JournalRecord> {
 }
 
 /** Changes `file` in place, because a journal has about ten thousand records per file. */
-function note(file: GrowingFile, record: JournalRecord): void {
+function applyJournalRecord(file: GrowingFile, record: JournalRecord): void {
   const { kind, offset, length, sizeBefore, old } = record;
   switch (kind) {
     case "write":
@@ -116,14 +116,14 @@ function note(file: GrowingFile, record: JournalRecord): void {
       return;
     case "range-durable": {
       const range = { from: offset, to: offset + length };
-      file.writes = file.writes.flatMap((write) => withDurable(write, range));
+      file.writes = file.writes.flatMap((write) => withDurableRange(write, range));
       file.durableBytes = Math.max(file.durableBytes, range.to);
       return;
     }
   }
 }
 
-function withDurable(write: UnsyncedWrite, range: Range): readonly UnsyncedWrite[] {
+function withDurableRange(write: UnsyncedWrite, range: Range): readonly UnsyncedWrite[] {
   const to = write.offset + write.length;
   if (write.length === 0 || range.to <= write.offset || range.from >= to) return [write];
   if (range.from <= write.offset && range.to >= to) return [];
@@ -137,7 +137,7 @@ function withDurable(write: UnsyncedWrite, range: Range): readonly UnsyncedWrite
   return [{ ...write, durable: [...write.durable, range] }];
 }
 
-function tornAt(write: UnsyncedWrite, tornBytes: number): UnsyncedWrite {
+function tearWrite(write: UnsyncedWrite, tornBytes: number): UnsyncedWrite {
   const stays = Math.min(tornBytes, write.length);
   if (stays === 0) return write;
   return {

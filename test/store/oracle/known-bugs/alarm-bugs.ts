@@ -11,12 +11,12 @@ export const ALARM_BUGS: readonly KnownBug[] = [
     isMet: ({ ours, theirs, alarms }) => {
       // Later differences may be a consequence of the first one.
       const [first] = differingParts(ours, theirs);
-      const refusal = alarmThatRefused(first?.ours);
-      const otherRefusal = alarmThatRefused(first?.theirs);
+      const refusal = refusingAlarmOf(first?.ours);
+      const otherRefusal = refusingAlarmOf(first?.theirs);
       return (
         refusal !== undefined &&
-        alarms?.isOverlooked(refusal) === true &&
-        (otherRefusal === undefined || !alarms.isOverlooked(otherRefusal))
+        alarms?.isIgnoredByOldEtcd(refusal) === true &&
+        (otherRefusal === undefined || !alarms.isIgnoredByOldEtcd(otherRefusal))
       );
     },
   },
@@ -44,7 +44,7 @@ export const ALARM_BUGS: readonly KnownBug[] = [
       const isNoUser = (answer: unknown): boolean => String(answer).endsWith(NO_USER.slice(1));
       return (
         parts.length > 0 &&
-        parts.every((part) => isNoUser(part.ours) && alarmThatRefused(part.theirs) !== undefined)
+        parts.every((part) => isNoUser(part.ours) && refusingAlarmOf(part.theirs) !== undefined)
       );
     },
   },
@@ -56,8 +56,8 @@ export const ALARM_BUGS: readonly KnownBug[] = [
       if (step?.kind !== "call" || step.path !== KvService.methods.txn.path) return false;
       const { success, failure } = step.request as TxnRequest;
       return (
-        alarmThatRefused(ours) === AlarmType.NOSPACE &&
-        alarmThatRefused(theirs) === undefined &&
+        refusingAlarmOf(ours) === AlarmType.NOSPACE &&
+        refusingAlarmOf(theirs) === undefined &&
         [...success, ...failure].every(({ request }) => request?.kind !== "requestPut")
       );
     },
@@ -65,7 +65,7 @@ export const ALARM_BUGS: readonly KnownBug[] = [
 ];
 
 /** The alarm that caused a refusal; undefined for other answers and refusals. */
-function alarmThatRefused(
+function refusingAlarmOf(
   answer: unknown,
 ): typeof AlarmType.CORRUPT | typeof AlarmType.NOSPACE | undefined {
   if (typeof answer !== "string") return undefined;

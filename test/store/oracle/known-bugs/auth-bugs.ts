@@ -7,7 +7,7 @@ import {
   KvService,
   MaintenanceService,
 } from "@sagong/kv/testing";
-import { differingParts, isComposed, valueText } from "../step.js";
+import { differingParts, isObjectOrArray, valueText } from "../step.js";
 import { type KnownBug, DENIED, NO_USER } from "./known-bug.js";
 
 const BAD_TOKEN = "16 etcdserver: invalid auth token";
@@ -51,8 +51,8 @@ export const AUTH_BUGS: readonly KnownBug[] = [
     goneIn: Number.POSITIVE_INFINITY,
     endsProgram: true,
     isMet: ({ ours, theirs }) =>
-      hasRangeTwice(theirs) &&
-      !hasRangeTwice(ours) &&
+      hasDuplicateRange(theirs) &&
+      !hasDuplicateRange(ours) &&
       differingParts(ours, theirs).every(({ path }) => path.startsWith("answer.roles.")),
   },
   {
@@ -145,8 +145,8 @@ export const AUTH_BUGS: readonly KnownBug[] = [
 ];
 
 /** Whether a role in a readable state has two permissions for one range. */
-function hasRangeTwice(state: unknown): boolean {
-  if (!isComposed(state) || !isComposed(state["roles"])) return false;
+function hasDuplicateRange(state: unknown): boolean {
+  if (!isObjectOrArray(state) || !isObjectOrArray(state["roles"])) return false;
   return Object.values(state["roles"]).some((role) => {
     const { perm } = role as { readonly perm: readonly string[] };
     return new Set(perm.map((text) => text.slice(0, text.lastIndexOf(":")))).size < perm.length;

@@ -1,7 +1,7 @@
 /** Known bugs of etcd in transactions, locks and elections. */
 import { KvService } from "@sagong/kv/testing";
 import { type Contest, CONTEST_PATH, STAYS_QUEUED } from "../contest.js";
-import { differingParts, isComposed } from "../step.js";
+import { differingParts, isObjectOrArray } from "../step.js";
 import { type KnownBug, COMPACTED } from "./known-bug.js";
 
 const FUTURE = "11 etcdserver: mvcc: required revision is a future revision";
@@ -29,8 +29,8 @@ export const KEY_BUGS: readonly KnownBug[] = [
     isMet: ({ step, ours, theirs }) =>
       step?.kind === "call" &&
       step.path === CONTEST_PATH &&
-      isComposed(ours) &&
-      isComposed(theirs) &&
+      isObjectOrArray(ours) &&
+      isObjectOrArray(theirs) &&
       ours["ended"] === undefined &&
       theirs["ended"] === STAYS_QUEUED,
   },

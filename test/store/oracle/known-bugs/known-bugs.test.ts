@@ -40,7 +40,7 @@ describe("alarms", () => {
     return knownBugOf(minor, { step: put, ours, theirs, alarms });
   };
 
-  it("excuse an etcd that honours only the last of two alarms", () => {
+  it("etcd may enforce only the later of two alarms", () => {
     const both = [
       [ACTIVATE, AlarmType.CORRUPT],
       [ACTIVATE, AlarmType.NOSPACE],
@@ -52,7 +52,7 @@ describe("alarms", () => {
     expect(bugAfter(both, CORRUPT, NO_SPACE, 6)).toBeUndefined();
   });
 
-  it("excuse an etcd that ignores both alarms after one is cleared", () => {
+  it("etcd may ignore both alarms after one of them is cleared", () => {
     const left = [
       [ACTIVATE, AlarmType.CORRUPT],
       [ACTIVATE, AlarmType.NOSPACE],
@@ -62,7 +62,7 @@ describe("alarms", () => {
     expect(bugAfter(left, NO_SPACE, done)).toBeUndefined();
   });
 
-  it("excuse an etcd that skips permission checks during an alarm", () => {
+  it("etcd may skip permission checks during an alarm", () => {
     const denied = "7 etcdserver: permission denied";
     const on = [ACTIVATE, AlarmType.NOSPACE] as const;
     const off = [DEACTIVATE, AlarmType.NOSPACE] as const;
@@ -73,7 +73,7 @@ describe("alarms", () => {
     expect(bugAfter([], denied, done)).toBeUndefined();
   });
 
-  it("do not excuse ignoring a single alarm", () => {
+  it("an etcd that ignores a single alarm is not accepted as a known bug", () => {
     expect(bugAfter([[ACTIVATE, AlarmType.CORRUPT]], CORRUPT, done)).toBeUndefined();
     expect(bugAfter([[ACTIVATE, AlarmType.NOSPACE]], NO_SPACE, done)).toBeUndefined();
     expect(bugAfter([], NO_SPACE, done)).toBeUndefined();
@@ -90,7 +90,7 @@ describe("a transaction during a NOSPACE alarm", () => {
     return knownBugOf(MINOR, { step, ours: NO_SPACE, theirs });
   };
 
-  it("may succeed in etcd with a nested put, but not with a direct one", () => {
+  it("may succeed in etcd with a nested put, but not with a top-level put", () => {
     expect(bugOf([within], { succeeded: true })).toMatch(/no space left/);
     expect(bugOf([within, put], { succeeded: true })).toBeUndefined();
     expect(bugOf([within], CORRUPT)).toBeUndefined();
@@ -108,7 +108,7 @@ describe("a learner whose URLs are updated", () => {
     expect(bugOf({ members: [{ ...learner, isLearner: false }, voter] })).toMatch(/learner/);
   });
 
-  it("is excused only if nothing else differs", () => {
+  it("is accepted as a known etcd bug only if nothing else differs", () => {
     const moved = { ...learner, isLearner: false, peerUrls: ["http://second"] };
     expect(bugOf({ members: [moved, voter] })).toBeUndefined();
     expect(bugOf({ members: [learner] })).toBeUndefined();
@@ -134,7 +134,7 @@ describe("a client that waits for a lock or an election", () => {
     expect(bugOf({})).toMatch(/its lease has ended/);
   });
 
-  it("is not excused if its lease is alive, or for another difference", () => {
+  it("does not count as a known etcd bug if its lease is alive or something else differs", () => {
     expect(bugOf({ ending: "first leaves" })).toBeUndefined();
     expect(bugOf({ second: 1n })).toBeUndefined();
     const other = { ...theirs, left: { ...left, deleted: 0 } };
@@ -192,7 +192,7 @@ describe("a client without permission for a method", () => {
     expect(bugOf(hashKv, { ...untranslated, ours: { hash: 1 } })).toBeUndefined();
   });
 
-  it("may get the status from Sagong, but not from etcd before 3.7", () => {
+  it("may get a Status response from Sagong, although etcd before 3.7 denies the call", () => {
     const told = { errors: [], isLearner: false };
     expect(bugOf(status, { ours: told, theirs: DENIED })).toMatch(/role root/);
     expect(bugOf(status, { ours: told, theirs: DENIED }, 7)).toBeUndefined();
@@ -200,7 +200,7 @@ describe("a client without permission for a method", () => {
     expect(bugOf(hashKv, { ours: told, theirs: DENIED })).toBeUndefined();
   });
 
-  it("may get etcd's error about a new member's URLs before the denial", () => {
+  it("may get an invalid-URL error from etcd's MemberAdd instead of a permission error", () => {
     const { memberAdd, memberUpdate } = ClusterService.methods;
     const theirs = "3 etcdserver: given member URLs are invalid";
     expect(bugOf(memberAdd, { ours: DENIED, theirs })).toMatch(/URLs of a member/);
@@ -226,7 +226,7 @@ describe("the hash at a compacted revision", () => {
   const bugOf = (ours: unknown, theirs: unknown): string | undefined =>
     knownBugOf(MINOR, { step, ours, theirs });
 
-  it("may be the one from before the compaction", () => {
+  it("may be computed by etcd from the state before the compaction", () => {
     expect(bugOf(hashAt(5), hashAt(2))).toMatch(/before its compaction/);
     const compacted = "11 etcdserver: mvcc: required revision has been compacted";
     expect(bugOf(compacted, hashAt(2))).toMatch(/before its compaction/);

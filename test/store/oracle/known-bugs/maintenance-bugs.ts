@@ -1,7 +1,7 @@
 /** Known bugs of etcd in hashes, downgrades and missing methods. */
 import { type HashKVRequest, MaintenanceService } from "@sagong/kv/testing";
 import { isDeepStrictEqual } from "node:util";
-import { isComposed } from "../step.js";
+import { isObjectOrArray } from "../step.js";
 import { type KnownBug, COMPACTED } from "./known-bug.js";
 
 export const MAINTENANCE_BUGS: readonly KnownBug[] = [
@@ -27,7 +27,7 @@ export const MAINTENANCE_BUGS: readonly KnownBug[] = [
         return false;
       }
       const revision = (step.request as HashKVRequest).revision + shift;
-      if (!isComposed(theirs) || Number(theirs["compactRevision"]) >= revision) return false;
+      if (!isObjectOrArray(theirs) || Number(theirs["compactRevision"]) >= revision) return false;
       if (ours === COMPACTED) return true;
       return isDeepStrictEqual(ours, { ...theirs, compactRevision: revision });
     },

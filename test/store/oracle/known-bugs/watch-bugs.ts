@@ -2,7 +2,7 @@
 import { EventType } from "@sagong/kv/client";
 import { isDeepStrictEqual } from "node:util";
 import type { ReadableState } from "../readable-state.js";
-import { differingParts, isComposed } from "../step.js";
+import { differingParts, isObjectOrArray } from "../step.js";
 import type { KnownBug } from "./known-bug.js";
 
 export const WATCH_BUGS: readonly KnownBug[] = [
@@ -21,13 +21,13 @@ export const WATCH_BUGS: readonly KnownBug[] = [
   {
     name: "a watch from the compacted revision misses a put that the same transaction has deleted",
     goneIn: Number.POSITIVE_INFINITY,
-    isMet: ({ ours, theirs }) => lacksOldest(ours, theirs, isUndonePut),
+    isMet: ({ ours, theirs }) => lacksOldestEvents(ours, theirs, isUndonePut),
   },
   {
     name: "a watch from the compacted revision misses a deletion (its issues 18089, 19179)",
     goneIn: 5,
     isMet: ({ ours, theirs }) =>
-      lacksOldest(ours, theirs, (event, all) => isDeletion(event) || isUndonePut(event, all)),
+      lacksOldestEvents(ours, theirs, (event, all) => isDeletion(event) || isUndonePut(event, all)),
   },
 ];
 
@@ -36,7 +36,7 @@ export const WATCH_BUGS: readonly KnownBug[] = [
  * previous key-value pairs.
  */
 function lacksAllPreviousPairs(ours: unknown, theirs: unknown): boolean {
-  if (!isComposed(ours) || !Array.isArray(ours["events"])) return false;
+  if (!isObjectOrArray(ours) || !Array.isArray(ours["events"])) return false;
   const state = ours as unknown as ReadableState;
   // The events of the compacted revision must not have a previous pair.
   const isRight = state.events.every(
@@ -50,7 +50,7 @@ function lacksAllPreviousPairs(ours: unknown, theirs: unknown): boolean {
  * Whether all watches sent the same events, except for some in the first revision that each of them
  * reported. `mayBeLost` also gets all events of the watch.
  */
-function lacksOldest(
+function lacksOldestEvents(
   ours: unknown,
   theirs: unknown,
   mayBeLost: (event: unknown, all: readonly unknown[]) => boolean,
@@ -73,12 +73,12 @@ function lacksOldest(
   const fields = Object.entries(ours);
   return (
     fields.length === wanted.size &&
-    fields.every(([name, field]) => lacksOldest(field, wanted.get(name), mayBeLost))
+    fields.every(([name, field]) => lacksOldestEvents(field, wanted.get(name), mayBeLost))
   );
 }
 
 function isDeletion(event: unknown): boolean {
-  return isComposed(event) && event["type"] === EventType.DELETE;
+  return isObjectOrArray(event) && event["type"] === EventType.DELETE;
 }
 
 /**
@@ -95,6 +95,6 @@ function isUndonePut(event: unknown, all: readonly unknown[]): boolean {
 }
 
 function pairOf(event: unknown): Readonly<Record<string, unknown>> | undefined {
-  const kv = isComposed(event) ? event["kv"] : undefined;
-  return isComposed(kv) ? kv : undefined;
+  const kv = isObjectOrArray(event) ? event["kv"] : undefined;
+  return isObjectOrArray(kv) ? kv : undefined;
 }

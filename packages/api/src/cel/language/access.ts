@@ -16,12 +16,12 @@ import {
 
 /** `whole.field`. If `whole` is an optional, the result is an optional too. */
 export function fieldOf(whole: Value, field: string): Value {
-  if (whole instanceof MapValue) return orMissing(whole.get(field), `no such key: ${field}`);
+  if (whole instanceof MapValue) return valueOrError(whole.get(field), `no such key: ${field}`);
   if (whole instanceof ObjectValue) return whole.get(field);
   if (whole instanceof Optional) {
     return whole.value === undefined ? whole : itemAt(whole.value, field, { isOptional: true });
   }
-  return whole instanceof CelError ? whole : plainItem(whole, field);
+  return whole instanceof CelError ? whole : requiredItemAt(whole, field);
 }
 
 export function hasField(whole: Value, field: string): Value {
@@ -40,13 +40,13 @@ export function itemAt(
 ): Value {
   if (whole instanceof Optional)
     return whole.value === undefined ? whole : itemAt(whole.value, key, { isOptional: true });
-  const found = isOptional ? presentItem(whole, key) : plainItem(whole, key);
+  const found = isOptional ? findItem(whole, key) : requiredItemAt(whole, key);
   if (found instanceof CelError || (!isOptional && found !== undefined)) return found;
   return found === undefined ? Optional.none : new Optional(found);
 }
 
 /** The element, or undefined if it is missing. */
-function presentItem(whole: Value, key: Value): Value | undefined {
+function findItem(whole: Value, key: Value): Value | undefined {
   if (whole instanceof MapValue) return whole.get(key);
   if (whole instanceof ObjectValue && typeof key === "string") {
     const has = whole.has(key);
@@ -58,18 +58,18 @@ function presentItem(whole: Value, key: Value): Value | undefined {
   return typeof index === "bigint" ? whole[Number(index)] : NO_OVERLOAD;
 }
 
-function plainItem(whole: Value, key: Value): Value {
+function requiredItemAt(whole: Value, key: Value): Value {
   if (isList(whole)) {
     const index = keyOf(key);
     if (typeof index !== "bigint") return NO_OVERLOAD;
-    return orMissing(whole[Number(index)], `index out of bounds: ${index}`);
+    return valueOrError(whole[Number(index)], `index out of bounds: ${index}`);
   }
   if (whole instanceof ObjectValue) return typeof key === "string" ? whole.get(key) : NO_OVERLOAD;
   const found = whole instanceof MapValue ? whole.get(key) : undefined;
-  return orMissing(found, `no such key: ${String(keyOf(key) ?? "")}`);
+  return valueOrError(found, `no such key: ${String(keyOf(key) ?? "")}`);
 }
 
 /** The value, or an error if it is undefined. Null is a normal value. */
-function orMissing(value: Value | undefined, why: string): Value {
+function valueOrError(value: Value | undefined, why: string): Value {
   return value === undefined ? new CelError(why) : value;
 }

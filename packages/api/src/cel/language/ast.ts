@@ -35,10 +35,10 @@ export interface Call extends SourcePosition {
 
 export interface ListExpr extends SourcePosition {
   readonly kind: "list";
-  readonly items: readonly Item[];
+  readonly items: readonly ListItem[];
 }
 
-export interface Item {
+export interface ListItem {
   readonly value: Expr;
   /** True for `?value`. The item is omitted if the optional is empty. */
   readonly isOptional: boolean;
@@ -49,7 +49,7 @@ export interface MapExpr extends SourcePosition {
   readonly entries: readonly Entry[];
 }
 
-export interface Entry extends Item, SourcePosition {
+export interface Entry extends ListItem, SourcePosition {
   readonly key: Expr;
 }
 
@@ -59,7 +59,7 @@ export interface StructExpr extends SourcePosition {
   readonly fields: readonly StructField[];
 }
 
-export interface StructField extends Item, SourcePosition {
+export interface StructField extends ListItem, SourcePosition {
   readonly name: string;
 }
 
@@ -67,7 +67,7 @@ export interface StructField extends Item, SourcePosition {
  * A loop over `range` with an accumulator. `step` gives its next value; the loop ends when
  * `condition` is false.
  */
-export interface Fold extends SourcePosition {
+export interface FoldExpr extends SourcePosition {
   readonly kind: "fold";
   readonly range: Expr;
   /**
@@ -83,4 +83,4 @@ export interface Fold extends SourcePosition {
   readonly result: Expr;
 }
 
-export type Expr = Literal | Ident | Select | Call | ListExpr | MapExpr | StructExpr | Fold;
+export type Expr = Literal | Ident | Select | Call | ListExpr | MapExpr | StructExpr | FoldExpr;

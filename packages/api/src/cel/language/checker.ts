@@ -2,7 +2,16 @@
  * Type checker: resolves each name of an expression and finds the type of each part (cel-go,
  * checker/checker.go). It continues after an error, so that all errors are reported together.
  */
-import type { Call, Expr, Fold, Item, ListExpr, MapExpr, Select, StructExpr } from "./ast.js";
+import type {
+  Call,
+  Expr,
+  FoldExpr,
+  ListItem,
+  ListExpr,
+  MapExpr,
+  Select,
+  StructExpr,
+} from "./ast.js";
 import type { Environment } from "./environment.js";
 import type { Overload } from "./functions.js";
 import type { SourceError } from "./source-error.js";
@@ -12,7 +21,7 @@ import {
   type CelType,
   DYN,
   ERROR,
-  insideOptional,
+  unwrapOptionalType,
   INT,
   isDyn,
   listOf,
@@ -95,17 +104,17 @@ class Checker {
       case "ident":
         return this.#resolveName(expr, expr.name) ?? this.#reportUndeclared(expr.at, expr.name);
       case "select":
-        return this.#select(expr);
+        return this.#checkSelect(expr);
       case "call":
-        return this.#call(expr);
+        return this.#checkCall(expr);
       case "list":
-        return this.#list(expr);
+        return this.#checkList(expr);
       case "map":
-        return this.#map(expr);
+        return this.#checkMap(expr);
       case "struct":
-        return this.#struct(expr);
+        return this.#checkStruct(expr);
       case "fold":
-        return this.#fold(expr);
+        return this.#checkFold(expr);
     }
   }
 
@@ -144,23 +153,26 @@ class Checker {
     return [...parts.map((_, i) => [...parts.slice(0, parts.length - i), name].join(".")), name];
   }
 
-  #select(expr: Select): CelType {
+  #checkSelect(expr: Select): CelType {
     const name = expr.isTest ? undefined : qualifiedName(expr);
     const first = name?.split(".")[0] ?? "";
     const named =
       name !== undefined && !this.#scope.has(first) ? this.#resolveName(expr, name) : undefined;
     if (named) return named;
-    const type = this.#field(expr, expr.operand, { name: expr.field, isOptional: false });
+    const type = this.#checkFieldAccess(expr, expr.operand, {
+      name: expr.field,
+      isOptional: false,
+    });
     return expr.isTest ? BOOL : this.known.resolve(type);
   }
 
-  #field(
+  #checkFieldAccess(
     { at }: Expr,
     operand: Expr,
     { name, isOptional }: { readonly name: string; readonly isOptional: boolean },
   ): CelType {
     const whole = this.known.resolve(this.check(operand));
-    const inside = insideOptional(whole);
+    const inside = unwrapOptionalType(whole);
     const type = this.#fieldType(inside ?? whole, name, at);
     return inside || isOptional ? optionalOf(type) : type;
   }
@@ -177,7 +189,7 @@ class Checker {
     return DYN;
   }
 
-  #call(expr: Call): CelType {
+  #checkCall(expr: Call): CelType {
     const { name, target, args, at } = expr;
     const [operand, field] = args;
     if (
@@ -187,7 +199,7 @@ class Checker {
       typeof field.value === "string"
     ) {
       const place = { name: field.value, isOptional: true };
-      return this.known.resolve(this.#field(expr, operand, place));
+      return this.known.resolve(this.#checkFieldAccess(expr, operand, place));
     }
     // The arguments of `format()` may have different types.
     const isMixed = this.#isMixed;
@@ -198,17 +210,17 @@ class Checker {
     const path = target && qualifiedName(target);
     const isLocal = path !== undefined && this.#scope.has(path.split(".")[0] ?? "");
     const full = target ? (path === undefined || isLocal ? undefined : `${path}.${name}`) : name;
-    const global = full === undefined ? undefined : this.#function(full, false);
-    if (global) return this.#resolve(expr, global, args);
+    const global = full === undefined ? undefined : this.#findOverloads(full, false);
+    if (global) return this.#resolveOverload(expr, global, args);
     if (!target) return this.#reportUndeclared(at, name);
     this.check(target);
-    const methods = this.#function(name, true) ?? this.#function(name, false);
+    const methods = this.#findOverloads(name, true) ?? this.#findOverloads(name, false);
     return methods
-      ? this.#resolve(expr, methods, [target, ...args])
+      ? this.#resolveOverload(expr, methods, [target, ...args])
       : this.#reportUndeclared(at, name);
   }
 
-  #function(name: string, isMember: boolean): readonly Overload[] | undefined {
+  #findOverloads(name: string, isMember: boolean): readonly Overload[] | undefined {
     for (const candidate of this.#candidates(name)) {
       const overloads = this.#environment.functions.get(candidate);
       if (overloads?.some((one) => one.isMember === isMember)) return overloads;
@@ -216,11 +228,11 @@ class Checker {
     return undefined;
   }
 
-  #resolve(expr: Call, overloads: readonly Overload[], args: readonly Expr[]): CelType {
+  #resolveOverload(expr: Call, overloads: readonly Overload[], args: readonly Expr[]): CelType {
     const isMember = expr.target !== undefined && args[0] === expr.target;
     const candidates = overloads.filter((one) => one.isMember === isMember);
     const given = args.map((arg) => this.types.get(arg) ?? DYN);
-    if (STRICT_LOGIC.has(expr.name)) return this.#logic(expr, candidates);
+    if (STRICT_LOGIC.has(expr.name)) return this.#checkLogicalOperator(expr, candidates);
     const found: Overload[] = [];
     let result: CelType | undefined;
     for (const overload of candidates) {
@@ -228,7 +240,7 @@ class Checker {
       if (!this.known.acceptsAll(params, given)) continue;
       found.push(overload);
       const own = this.known.resolve(type);
-      result = result === undefined || sameText(result, own) ? own : DYN;
+      result = result === undefined || haveSameTypeText(result, own) ? own : DYN;
     }
     const likely = found.length > 0 ? found : candidates;
     this.references.set(expr, { kind: "function", overloads: likely, args });
@@ -242,7 +254,7 @@ class Checker {
     );
   }
 
-  #logic(expr: Call, overloads: readonly Overload[]): CelType {
+  #checkLogicalOperator(expr: Call, overloads: readonly Overload[]): CelType {
     this.references.set(expr, { kind: "function", overloads, args: expr.args });
     for (const arg of expr.args) this.#expect(arg, BOOL);
     return BOOL;
@@ -258,38 +270,38 @@ class Checker {
     return this.#reportError(at, `expected type '${expected}' but found '${actual}'`);
   }
 
-  #item({ value, isOptional }: Item): CelType {
+  #checkItem({ value, isOptional }: ListItem): CelType {
     const type = this.check(value);
     if (!isOptional) return type;
-    const inside = insideOptional(this.known.resolve(type));
+    const inside = unwrapOptionalType(this.known.resolve(type));
     if (inside) return inside;
     return isDyn(type) ? type : this.#reportMismatch(value.at, optionalOf(type), type);
   }
 
   /** The common type of several values. */
-  #join(at: number, before: CelType | undefined, type: CelType): CelType {
+  #commonType(at: number, before: CelType | undefined, type: CelType): CelType {
     if (!before) return type;
     if (this.known.accepts(before, type)) return mostGeneral(before, type);
     const isError = this.#environment.isHomogeneous && !this.#isMixed;
     return isError ? this.#reportMismatch(at, before, type) : DYN;
   }
 
-  #list({ items }: ListExpr): CelType {
+  #checkList({ items }: ListExpr): CelType {
     let inner: CelType | undefined;
-    for (const item of items) inner = this.#join(item.value.at, inner, this.#item(item));
+    for (const item of items) inner = this.#commonType(item.value.at, inner, this.#checkItem(item));
     return listOf(inner ?? this.known.unknown());
   }
 
-  #map({ entries }: MapExpr): CelType {
+  #checkMap({ entries }: MapExpr): CelType {
     let [key, value]: (CelType | undefined)[] = [];
     for (const entry of entries) {
-      key = this.#join(entry.key.at, key, this.check(entry.key));
-      value = this.#join(entry.value.at, value, this.#item(entry));
+      key = this.#commonType(entry.key.at, key, this.check(entry.key));
+      value = this.#commonType(entry.value.at, value, this.#checkItem(entry));
     }
     return mapOf(key ?? this.known.unknown(), value ?? this.known.unknown());
   }
 
-  #struct(expr: StructExpr): CelType {
+  #checkStruct(expr: StructExpr): CelType {
     const { types } = this.#environment;
     const name = this.#candidates(expr.type).find((candidate) => types.find(candidate));
     const type = name === undefined ? undefined : types.find(name);
@@ -299,7 +311,7 @@ class Checker {
     }
     this.references.set(expr, { kind: "struct", name });
     for (const field of expr.fields) {
-      const given = this.#item(field);
+      const given = this.#checkItem(field);
       const wanted = types.fieldType(name, field.name);
       if (!wanted) this.#reportError(field.at, `undefined field '${field.name}'`);
       else if (!this.known.accepts(wanted, given)) {
@@ -311,7 +323,7 @@ class Checker {
     return type;
   }
 
-  #fold(expr: Fold): CelType {
+  #checkFold(expr: FoldExpr): CelType {
     const { range, variable, second, grown, start, condition, step, result } = expr;
     const [first, other] = this.#rangeTypes(range, second !== undefined);
     const startType = this.check(start);
@@ -344,7 +356,7 @@ class Checker {
   }
 }
 
-function sameText(a: CelType, b: CelType): boolean {
+function haveSameTypeText(a: CelType, b: CelType): boolean {
   return typeText(a) === typeText(b);
 }
 

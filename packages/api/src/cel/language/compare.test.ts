@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { isEqual, placesOf, union } from "./compare.js";
+import { isEqual, indexesOf, union } from "./compare.js";
 import { type CelType, structType } from "./types.js";
 import { ObjectValue, UnorderedList, type Value } from "./values.js";
 
 const COUNT = 1_000;
 const setOf = (items: readonly Value[]): UnorderedList => UnorderedList.with(items, (item) => item);
 
-class Counted extends ObjectValue {
+class ComparisonCountingValue extends ObjectValue {
   static comparisons = 0;
   readonly type: CelType = structType("Counted");
   readonly isZero = false;
@@ -30,31 +30,31 @@ class Counted extends ObjectValue {
   }
 
   equals(other: ObjectValue): boolean {
-    Counted.comparisons++;
+    ComparisonCountingValue.comparisons++;
     return other.content() === this.#id;
   }
 }
 
 const objects = (first: number): readonly Value[] =>
-  Array.from({ length: COUNT }, (_, i) => new Counted(first + i));
+  Array.from({ length: COUNT }, (_, i) => new ComparisonCountingValue(first + i));
 
 describe("sets", () => {
   it("are compared with one comparison for each item", () => {
-    Counted.comparisons = 0;
+    ComparisonCountingValue.comparisons = 0;
     expect(isEqual(setOf(objects(0)), objects(0).toReversed())).toBe(true);
-    expect(Counted.comparisons).toBe(COUNT);
+    expect(ComparisonCountingValue.comparisons).toBe(COUNT);
     expect(isEqual(setOf(objects(0)), objects(1))).toBe(false);
   });
 
   it("are joined with one comparison for each item", () => {
-    Counted.comparisons = 0;
+    ComparisonCountingValue.comparisons = 0;
     expect(union(setOf(objects(0)), objects(10))).toHaveLength(COUNT + 10);
-    expect(Counted.comparisons).toBeLessThan(2 * COUNT);
+    expect(ComparisonCountingValue.comparisons).toBeLessThan(2 * COUNT);
   });
 
   it("match a list with the same items in another order", () => {
     const others = [1n, 2n, 3n, 4n];
-    const places = placesOf([[2n, 1n], ...others], [...others, [1n, 2n], setOf([1n, 2n])]);
+    const places = indexesOf([[2n, 1n], ...others], [...others, [1n, 2n], setOf([1n, 2n])]);
     expect(places).toEqual([5, 0, 1, 2, 3]);
   });
 });

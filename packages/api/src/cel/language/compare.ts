@@ -37,14 +37,14 @@ export function isEqual(a: Value, b: Value): boolean {
 }
 
 function isEqualSet(a: UnorderedList, b: readonly Value[]): boolean {
-  return a.length === b.length && !placesOf(a, b, isEqual).includes(-1);
+  return a.length === b.length && !indexesOf(a, b, isEqual).includes(-1);
 }
 
 /** If either list has at most this many items, comparing all pairs is faster than hashing. */
 const SHORT_ITEMS = 4;
 
 /** Returns the index of each wanted value's first match in the list, or -1 if there is no match. */
-export function placesOf(
+export function indexesOf(
   wanted: readonly Value[],
   list: readonly Value[],
   matches: (value: Value, item: Value) => boolean = (value, item) => isEqual(item, value),
@@ -64,7 +64,7 @@ export function union(a: readonly Value[], b: readonly Value[]): readonly Value[
   if (!(a instanceof UnorderedList)) return [...a, ...b];
   const { keyOf } = a;
   const [keysA, keysB] = [a.map((item) => keyOf(item)), b.map((item) => keyOf(item))];
-  const [inA, inB] = [placesOf(keysB, keysA), placesOf(keysA, keysB)];
+  const [inA, inB] = [indexesOf(keysB, keysA), indexesOf(keysA, keysB)];
   const kept = inB.map((at, i) => (at === -1 ? a[i] : b[at]) ?? null);
   return UnorderedList.with([...kept, ...b.filter((_, i) => inA[i] === -1)], keyOf);
 }
@@ -101,9 +101,9 @@ export function compareValues(a: Value, b: Value): number | CelError | undefined
     const [left, right] = typeof x === typeof y ? [x, y] : [Number(x), Number(y)];
     return left < right ? -1 : left > right ? 1 : 0;
   }
-  if (typeof a === "string" && typeof b === "string") return orderText(a, b);
+  if (typeof a === "string" && typeof b === "string") return compareText(a, b);
   if (typeof a === "boolean" && typeof b === "boolean") return Number(a) - Number(b);
-  if (a instanceof Uint8Array && b instanceof Uint8Array) return orderBytes(a, b);
+  if (a instanceof Uint8Array && b instanceof Uint8Array) return compareBytes(a, b);
   const isTime =
     (a instanceof Timestamp && b instanceof Timestamp) ||
     (a instanceof Duration && b instanceof Duration);
@@ -115,7 +115,7 @@ export function compareValues(a: Value, b: Value): number | CelError | undefined
  * Compares by code points, like UTF-8. JavaScript compares UTF-16 units, which gives another order
  * for some characters.
  */
-function orderText(a: string, b: string): number {
+function compareText(a: string, b: string): number {
   if (a === b) return 0;
   for (let i = 0; i < a.length && i < b.length; i++) {
     if (a.charCodeAt(i) === b.charCodeAt(i)) continue;
@@ -125,7 +125,7 @@ function orderText(a: string, b: string): number {
   return a.length - b.length;
 }
 
-function orderBytes(a: Uint8Array, b: Uint8Array): number {
+function compareBytes(a: Uint8Array, b: Uint8Array): number {
   for (const [i, byte] of a.entries()) {
     const other = b[i];
     if (other === undefined) return 1;

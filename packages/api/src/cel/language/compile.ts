@@ -2,7 +2,7 @@
 import { check, type CheckedExpression } from "./checker.js";
 import type { Environment } from "./environment.js";
 import { checkLiterals } from "./check-literals.js";
-import { spendOnItems } from "./nested-cost.js";
+import { chargeForItems } from "./nested-cost.js";
 import { parse } from "./parser.js";
 import { plan } from "./plan.js";
 import { type Inputs, Run } from "./run.js";
@@ -48,7 +48,7 @@ export function programOf(checked: CheckedExpression, environment: Environment):
       const run = new Run(inputs, maxCost);
       const value = step(run);
       // Callers walk the result, for example to convert it to JSON.
-      spendOnItems(run, [value]);
+      chargeForItems(run, [value]);
       return { value, cost: run.cost };
     },
   };

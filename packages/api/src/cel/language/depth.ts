@@ -9,12 +9,12 @@ export function isTooDeep(root: Expr): boolean {
   // Walks level by level. A part that a macro has put into several places is visited once per level.
   for (let depth = 0; depth < MAX_DEPTH; depth++) {
     if (level.length === 0) return false;
-    level = [...new Set(level.flatMap(partsOf))];
+    level = [...new Set(level.flatMap(childExpressionsOf))];
   }
   return true;
 }
 
-function partsOf(expr: Expr): readonly Expr[] {
+function childExpressionsOf(expr: Expr): readonly Expr[] {
   switch (expr.kind) {
     case "select":
       return [expr.operand];

@@ -80,14 +80,14 @@ export function extend(base: Environment = EMPTY, extension: Extension): Environ
     ...base,
     ...others,
     functions: byName,
-    types: types ? bothTypes(types, base.types) : base.types,
+    types: types ? combineTypeProviders(types, base.types) : base.types,
     variables: new Map([...base.variables, ...Object.entries(variables)]),
     macros: macros.length === 0 ? base.macros : [...base.macros, ...macros],
   };
 }
 
 /** Combines two type providers. The first one has priority. */
-function bothTypes(first: TypeProvider, second: TypeProvider): TypeProvider {
+function combineTypeProviders(first: TypeProvider, second: TypeProvider): TypeProvider {
   return {
     find: (name) => first.find(name) ?? second.find(name),
     fieldType: (type, field) => first.fieldType(type, field) ?? second.fieldType(type, field),

@@ -3,12 +3,12 @@
  * (cel-go, checker/cost.go). Nested loops over large lists are then reported when the policy is
  * written, instead of when it runs.
  */
-import type { Call, Expr, Fold, Select } from "./ast.js";
+import type { Call, Expr, FoldExpr, Select } from "./ast.js";
 import type { CheckedExpression } from "./checker.js";
 import type { Environment, Shape } from "./environment.js";
 import type { Extent } from "./functions.js";
 import { STEP_COSTS } from "./plan.js";
-import { insideOptional, type CelType } from "./types.js";
+import { unwrapOptionalType, type CelType } from "./types.js";
 import { isList, type Value } from "./values.js";
 
 /** Upper bound of all costs: the range of 64 bits. */
@@ -85,11 +85,11 @@ class Estimator {
     }
     switch (expr.kind) {
       case "literal":
-        return { cost: 0, known: knownLiteral(expr.value) };
+        return { cost: 0, known: literalFacts(expr.value) };
       case "ident": // A type, as in `type(self.port) == int`. Comparing it costs nothing.
         return { cost: STEP_COSTS.read, known: { size: 0 } };
       case "select":
-        return this.#select(expr, scope);
+        return this.#estimateSelect(expr, scope);
       case "list": {
         const parts = expr.items.map(({ value }) => this.estimate(value, scope));
         const size = expr.items.length;
@@ -97,7 +97,7 @@ class Estimator {
           parts,
           expr.items.map(({ value }) => value),
         );
-        return { cost: total(parts) + STEP_COSTS.list, known: { size, least: size, items } };
+        return { cost: totalCost(parts) + STEP_COSTS.list, known: { size, least: size, items } };
       }
       case "map": {
         const keys = expr.entries.map(({ key }) => this.estimate(key, scope));
@@ -115,31 +115,31 @@ class Estimator {
             expr.entries.map(({ value }) => value),
           ),
         };
-        return { cost: total(keys) + total(values) + STEP_COSTS.map, known };
+        return { cost: totalCost(keys) + totalCost(values) + STEP_COSTS.map, known };
       }
       case "struct": {
         const parts = expr.fields.map(({ value }) => this.estimate(value, scope));
-        return { cost: total(parts) + STEP_COSTS.struct, known: NOTHING };
+        return { cost: totalCost(parts) + STEP_COSTS.struct, known: NOTHING };
       }
       case "call":
-        return this.#call(expr, scope);
+        return this.#estimateCall(expr, scope);
       case "fold":
-        return this.#fold(expr, scope);
+        return this.#estimateFold(expr, scope);
     }
   }
 
-  #select({ operand, field, isTest }: Select, scope: Scope): Estimate {
+  #estimateSelect({ operand, field, isTest }: Select, scope: Scope): Estimate {
     const whole = this.estimate(operand, scope);
     if (isTest) return { cost: whole.cost, known: NOTHING };
-    return { cost: whole.cost + STEP_COSTS.read, known: this.#field(whole.known, field) };
+    return { cost: whole.cost + STEP_COSTS.read, known: this.#fieldFacts(whole.known, field) };
   }
 
-  #call(expr: Call, scope: Scope): Estimate {
+  #estimateCall(expr: Call, scope: Scope): Estimate {
     const reference = this.#checked.references.get(expr);
     const args = reference?.kind === "function" ? reference.args : expr.args;
     const parts = args.map((arg) => this.estimate(arg, scope));
     const [first, second, third] = parts;
-    const cost = total(parts);
+    const cost = totalCost(parts);
     switch (expr.name) {
       case "_&&_":
       case "_||_":
@@ -152,12 +152,12 @@ class Estimator {
       }
       case "_[_]":
       case "_[?_]":
-        return { cost: cost + 1, known: this.#items(first?.known ?? NOTHING) };
+        return { cost: cost + 1, known: this.#itemFacts(first?.known ?? NOTHING) };
       case "_?._": {
         const [, field] = args;
         const name =
           field?.kind === "literal" && typeof field.value === "string" ? field.value : "";
-        return { cost: cost + 1, known: this.#field(first?.known ?? NOTHING, name) };
+        return { cost: cost + 1, known: this.#fieldFacts(first?.known ?? NOTHING, name) };
       }
       case "dyn":
       case "value":
@@ -183,7 +183,7 @@ class Estimator {
     return { cost: cost + Math.max(0, ...costs), known };
   }
 
-  #fold(expr: Fold, scope: Scope): Estimate {
+  #estimateFold(expr: FoldExpr, scope: Scope): Estimate {
     const range = this.estimate(expr.range, scope);
     const start = this.estimate(expr.start, scope);
     const around = new Map([...scope, [expr.grown, start.known]]);
@@ -191,7 +191,7 @@ class Estimator {
     const result = this.estimate(expr.result, around);
     if (isBinding) return { cost: range.cost + start.cost + result.cost, known: result.known };
     const ofList = this.#checked.types.get(expr.range)?.kind === "list";
-    const [keys, items] = [this.#keys(range.known), this.#items(range.known)];
+    const [keys, items] = [this.#keyFacts(range.known), this.#itemFacts(range.known)];
     const inside = new Map([
       ...around,
       [expr.variable, ofList && expr.second === undefined ? items : keys],
@@ -214,19 +214,19 @@ class Estimator {
       size,
       least: known.least ?? 0,
       amount: known.amount ?? MAX_COST,
-      total: hasText ? Math.min(MAX_COST, size * this.#size(this.#items(known), inner)) : size,
+      total: hasText ? Math.min(MAX_COST, size * this.#size(this.#itemFacts(known), inner)) : size,
     };
   }
 
-  #field({ shape, items }: StaticFacts, name: string): StaticFacts {
+  #fieldFacts({ shape, items }: StaticFacts, name: string): StaticFacts {
     return this.#part(shape, shape?.field(name) ?? shape?.items, items);
   }
 
-  #items({ shape, items }: StaticFacts): StaticFacts {
+  #itemFacts({ shape, items }: StaticFacts): StaticFacts {
     return this.#part(shape, shape?.items, items);
   }
 
-  #keys({ shape, keys }: StaticFacts): StaticFacts {
+  #keyFacts({ shape, keys }: StaticFacts): StaticFacts {
     return this.#part(shape, shape?.keys, keys);
   }
 
@@ -244,7 +244,7 @@ class Estimator {
   #size({ size, shape }: StaticFacts, type: CelType | undefined): number {
     if (size !== undefined) return size;
     if (shape) return shape.maxSize;
-    const inside = type && (insideOptional(type) ?? type);
+    const inside = type && (unwrapOptionalType(type) ?? type);
     return inside && SCALARS.has(inside.kind) ? 1 : this.#unknownSize;
   }
 
@@ -271,7 +271,7 @@ class Estimator {
   }
 }
 
-function total(parts: readonly Estimate[]): number {
+function totalCost(parts: readonly Estimate[]): number {
   return parts.reduce((sum, { cost }) => sum + cost, 0);
 }
 
@@ -279,7 +279,7 @@ function capCost(cost: number): number {
   return Math.min(cost, MAX_COST);
 }
 
-function knownLiteral(value: Value): StaticFacts {
+function literalFacts(value: Value): StaticFacts {
   const isSized = typeof value === "string" || value instanceof Uint8Array || isList(value);
   const size = isSized ? value.length : 1;
   return { size, least: size, amount: typeof value === "bigint" ? Number(value) : 0 };

@@ -71,7 +71,7 @@ type Handler = (...args: never[]) => Value;
 /** Declares a function, for example `size(string): int`. The name may have a namespace: `math.abs(int): int`. */
 export function declareFunction(signature: string, call: Handler, costs: Costs = {}): Overload {
   const [name, params, result] = split(signature);
-  return overload({ name, isMember: false, params, result }, call, costs);
+  return createOverload({ name, isMember: false, params, result }, call, costs);
 }
 
 /** Declares a method, for example `string.size(): int`. */
@@ -79,10 +79,14 @@ export function declareMethod(signature: string, call: Handler, costs: Costs = {
   const [path, params, result] = split(signature);
   const dot = path.lastIndexOf(".");
   const all = [parseType(path.slice(0, dot)), ...params];
-  return overload({ name: path.slice(dot + 1), isMember: true, params: all, result }, call, costs);
+  return createOverload(
+    { name: path.slice(dot + 1), isMember: true, params: all, result },
+    call,
+    costs,
+  );
 }
 
-function overload(
+function createOverload(
   declared: Pick<Overload, "isMember" | "name" | "params" | "result">,
   call: Handler,
   { cost = ONE, estimate = cost, size }: Costs,

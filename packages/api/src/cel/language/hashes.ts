@@ -36,14 +36,14 @@ class Hasher {
     const isCollection = isList(value) || value instanceof MapValue;
     const known = isCollection ? this.#known.get(value) : undefined;
     if (known !== undefined) return known;
-    const summary = this.#summary(value);
+    const summary = this.#hashKeyOf(value);
     const hash = this.#numbers.get(summary) ?? this.#numbers.size;
     this.#numbers.set(summary, hash);
     if (isCollection) this.#known.set(value, hash);
     return hash;
   }
 
-  #summary(value: Value): unknown {
+  #hashKeyOf(value: Value): unknown {
     if (typeof value !== "object") return keyOf(value) ?? value;
     if (isList(value)) {
       this.hasMetSet ||= value instanceof UnorderedList;
@@ -55,8 +55,8 @@ class Hasher {
         `${this.hash(key)}:${this.hash(value.get(key) ?? null)}`;
       return `{${Array.from(value.keys(), entry).toSorted().join()}`;
     }
-    if (value instanceof ObjectValue) return this.#summary(value.content());
-    if (value instanceof Optional) return this.#summary(value.value ?? null);
+    if (value instanceof ObjectValue) return this.#hashKeyOf(value.content());
+    if (value instanceof Optional) return this.#hashKeyOf(value.value ?? null);
     if (value instanceof Timestamp || value instanceof Duration) return value.nanos;
     return value instanceof Uint8Array ? value.join() : keyOf(value);
   }

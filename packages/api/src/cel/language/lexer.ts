@@ -124,14 +124,14 @@ function textOf(inner: string, isRaw: boolean, at: number): string {
   });
 }
 
-interface Escaped {
+interface EscapeSequence {
   readonly hex: unknown;
   readonly short: unknown;
   readonly long: unknown;
   readonly octal: unknown;
 }
 
-function characterOf({ hex, short, long, octal }: Escaped, at: number): string {
+function characterOf({ hex, short, long, octal }: EscapeSequence, at: number): string {
   const digits = hex ?? short ?? long;
   const point = typeof digits === "string" ? parseInt(digits, 16) : parseInt(String(octal), 8);
   const isCharacter = point <= 0x10ffff && (point < 0xd800 || point > 0xdfff);

@@ -1,5 +1,5 @@
 /** Macros: calls that are expanded before type checking, such as `has(a.b)` and loops over lists and maps. */
-import type { Call, Expr, Fold } from "./ast.js";
+import type { Call, Expr, FoldExpr } from "./ast.js";
 import { ExpressionSyntaxError } from "./source-error.js";
 import type { Value } from "./values.js";
 
@@ -25,7 +25,7 @@ export function expandMacro(call: Call, macros: readonly Macro[]): Expr | undefi
 export const GROWN = "@result";
 
 /** Creates the syntax tree of a macro's expansion. */
-export class Builder {
+export class ExprBuilder {
   readonly #at: number;
   readonly grown: Expr;
 
@@ -55,7 +55,7 @@ export class Builder {
     return { kind: "call", name, target, args: [], at: this.#at };
   }
 
-  fold(fold: Pick<Fold, "range" | "start" | "step" | "variable"> & Partial<Fold>): Expr {
+  fold(fold: Pick<FoldExpr, "range" | "start" | "step" | "variable"> & Partial<FoldExpr>): Expr {
     return {
       kind: "fold",
       at: this.#at,
@@ -85,9 +85,9 @@ export class Builder {
 }
 
 type Quantifier = (
-  builder: Builder,
+  builder: ExprBuilder,
   predicate: Expr,
-) => Pick<Fold, "start" | "step"> & Partial<Fold>;
+) => Pick<FoldExpr, "start" | "step"> & Partial<FoldExpr>;
 
 const ALL: Quantifier = (builder, predicate) => ({
   start: builder.literal(true),
@@ -118,7 +118,10 @@ const QUANTIFIERS: readonly (readonly [string, Quantifier])[] = [
 function loopMacro(
   name: string,
   { variables, count }: { readonly variables: 1 | 2; readonly count: number },
-  make: (builder: Builder, args: readonly Expr[]) => Pick<Fold, "start" | "step"> & Partial<Fold>,
+  make: (
+    builder: ExprBuilder,
+    args: readonly Expr[],
+  ) => Pick<FoldExpr, "start" | "step"> & Partial<FoldExpr>,
   error = "argument must be a simple name",
 ): Macro {
   return {
@@ -132,7 +135,7 @@ function loopMacro(
         .map((arg) => variableName(arg, error));
       if (variable === second)
         throw new ExpressionSyntaxError(args[1]?.at ?? at, `duplicate variable name: ${variable}`);
-      const builder = new Builder(at);
+      const builder = new ExprBuilder(at);
       const made = make(builder, variables === 1 ? args : args.slice(1));
       return builder.fold({ range: target, variable, second, ...made });
     },
@@ -147,7 +150,7 @@ export function variableName(arg: Expr, error: string): string {
 }
 
 /** Wraps the step so that it runs only for elements that pass the optional filter. */
-function applyFilter(builder: Builder, filter: Expr | undefined, step: Expr): Expr {
+function applyFilter(builder: ExprBuilder, filter: Expr | undefined, step: Expr): Expr {
   return filter ? builder.call("_?_:_", filter, step, builder.grown) : step;
 }
 
@@ -155,7 +158,10 @@ function applyFilter(builder: Builder, filter: Expr | undefined, step: Expr): Ex
  * Builds a list. `args` starts with the last loop variable. An optional filter and the expression
  * for each element follow.
  */
-function collect(builder: Builder, args: readonly Expr[]): Pick<Fold, "start" | "step"> {
+function buildListFold(
+  builder: ExprBuilder,
+  args: readonly Expr[],
+): Pick<FoldExpr, "start" | "step"> {
   const transform = args.at(-1) ?? builder.grown;
   const step = builder.call("_+_", builder.grown, builder.list(transform));
   return {
@@ -181,8 +187,8 @@ export const STANDARD_MACROS: readonly Macro[] = [
       quantifier(builder, predicate),
     ),
   ),
-  loopMacro("map", { variables: 1, count: 2 }, collect, NO_NAME),
-  loopMacro("map", { variables: 1, count: 3 }, collect, NO_NAME),
+  loopMacro("map", { variables: 1, count: 2 }, buildListFold, NO_NAME),
+  loopMacro("map", { variables: 1, count: 3 }, buildListFold, NO_NAME),
   loopMacro(
     "filter",
     { variables: 1, count: 2 },
@@ -205,8 +211,8 @@ export const TWO_VARIABLE_MACROS: readonly Macro[] = [
       quantifier(builder, predicate),
     ),
   ),
-  loopMacro("transformList", { variables: 2, count: 3 }, collect),
-  loopMacro("transformList", { variables: 2, count: 4 }, collect),
+  loopMacro("transformList", { variables: 2, count: 3 }, buildListFold),
+  loopMacro("transformList", { variables: 2, count: 4 }, buildListFold),
   ...[3, 4].flatMap((count) => [
     transformMap("transformMap", count, (call) => [call.args[0], call.args.at(-1)]),
     transformMap("transformMapEntry", count, (call) => [call.args.at(-1)]),
@@ -241,7 +247,7 @@ export const BIND_MACRO: Macro = {
     if (target?.kind !== "ident" || target.name !== "cel" || !name || !value || !body)
       return undefined;
     const variable = variableName(name, "cel.bind() variable names must be simple identifiers");
-    return new Builder(at).bind(variable, value, body);
+    return new ExprBuilder(at).bind(variable, value, body);
   },
 };
 
@@ -253,7 +259,7 @@ export const OPTIONAL_MACROS: readonly Macro[] = ["optMap", "optFlatMap"].map((n
   expand: ({ target, args: [variable, body], at }) => {
     if (!target || !variable || !body) return undefined;
     const error = `${name}() variable name must be a simple identifier`;
-    const builder = new Builder(at);
+    const builder = new ExprBuilder(at);
     // The target is bound to a variable so that it appears only once. Otherwise a chain of calls
     // would double in size with each call.
     const whole = builder.ident("@optional");

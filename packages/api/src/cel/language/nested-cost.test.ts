@@ -16,7 +16,7 @@ function evaluate(text: string): Result {
 }
 
 /** A list that contains `item` 2 ** `times` times. */
-function doubled(item: string, times: number, pair = "[x, x]"): string {
+function repeatedListText(item: string, times: number, pair = "[x, x]"): string {
   return `[${item}]${`.map(x, ${pair})`.repeat(times)}`;
 }
 
@@ -24,33 +24,39 @@ describe("the cost of shared values", () => {
   it("is counted without visiting each copy", () => {
     const get = vi.spyOn(PlainMap.prototype, "get");
     onTestFinished(() => get.mockRestore());
-    const text = `${doubled("{'a': 7}", 40, "[1, 2, 3].map(y, x)")}.flatten(99)`;
+    const text = `${repeatedListText("{'a': 7}", 40, "[1, 2, 3].map(y, x)")}.flatten(99)`;
     expect(() => evaluate(text)).toThrow("cost limit exceeded");
     expect(get.mock.calls.length).toBeLessThan(1_000);
   });
 
-  it("covers a search, which hashes each value once", () => {
+  it("stays low for distinct(), which hashes each shared value only once", () => {
     const get = vi.spyOn(PlainMap.prototype, "get");
     onTestFinished(() => get.mockRestore());
-    const text = `[${doubled("{'a': 7}", 12)}, [], [], [], []].distinct().size()`;
+    const text = `[${repeatedListText("{'a': 7}", 12)}, [], [], [], []].distinct().size()`;
     expect(evaluate(text).value).toBe(2n);
     expect(get.mock.calls.length).toBeLessThan(10);
   });
 
   it.each([
-    ["a map of the input", `${doubled("object", 9)} == ${doubled("oldObject", 9)}`],
-    ["long bytes", `${doubled(`b'${"a".repeat(5_000)}'`, 12)} == []`],
-    ["a long key", `${doubled(`{'${"a".repeat(5_000)}': 1}`, 12)} == []`],
-    ["a list in the result", doubled("1", 40)],
-    ["a map in the result", doubled("1", 40, "{'a': x, 'b': x}")],
-    ["an object in the result", doubled("Object{}", 40, "Object{a: x, b: x}")],
-    ["a field of the result", `JSONPatch{op: 'add', path: '/a', value: ${doubled("1", 40)}}`],
-    ["short strings in the result", doubled(`'${"a".repeat(999)}'`, 15)],
+    [
+      "a map of the input",
+      `${repeatedListText("object", 9)} == ${repeatedListText("oldObject", 9)}`,
+    ],
+    ["long bytes", `${repeatedListText(`b'${"a".repeat(5_000)}'`, 12)} == []`],
+    ["a long key", `${repeatedListText(`{'${"a".repeat(5_000)}': 1}`, 12)} == []`],
+    ["a list in the result", repeatedListText("1", 40)],
+    ["a map in the result", repeatedListText("1", 40, "{'a': x, 'b': x}")],
+    ["an object in the result", repeatedListText("Object{}", 40, "Object{a: x, b: x}")],
+    [
+      "a field of the result",
+      `JSONPatch{op: 'add', path: '/a', value: ${repeatedListText("1", 40)}}`,
+    ],
+    ["short strings in the result", repeatedListText(`'${"a".repeat(999)}'`, 15)],
   ])("includes each copy of %s", (_, text) => {
     expect(() => evaluate(text)).toThrow("cost limit exceeded");
   });
 
-  it("includes the depth of a part that was counted before", () => {
+  it("includes the nesting depth of a shared value that was already counted", () => {
     const deepen = `.map(x, dyn(${"[".repeat(50)}x${"]".repeat(50)}))`.repeat(12);
     expect(() => evaluate(`[1]${deepen}.map(a, [a] == [a]${deepen})`)).toThrow("cost limit");
   });
@@ -59,7 +65,7 @@ describe("the cost of shared values", () => {
     ["object == oldObject", 3],
     ["[object, oldObject]", 12],
     ["[[1, 2]].map(x, [x, x])", 55],
-  ])("adds nothing to Kubernetes' cost of %s", (text, cost) => {
+  ])("equals the cost that Kubernetes computes for %s", (text, cost) => {
     expect(evaluate(text).cost).toBe(cost);
   });
 });

@@ -44,7 +44,7 @@ export function resultCost(result: Value): number {
  * Counts the items of the values and charges their cost to the run. Returns the cost. Throws
  * `CostExceeded`.
  */
-export function spendOnItems(run: Run, values: readonly Value[]): number {
+export function chargeForItems(run: Run, values: readonly Value[]): number {
   if (!values.some(isContainer)) return 0;
   const counter = new ItemCounter(run);
   for (const value of values) if (isContainer(value)) counter.visit(value, 0, false);
@@ -94,13 +94,13 @@ class ItemCounter {
       this.#add(counted.size * COPY_FACTOR, counted.size);
       return counted.levels;
     }
-    const made = madeParts(value);
+    const made = constructedChildrenOf(value);
     if (!made && !isCopy && !this.#inputs.has(value)) {
       this.#inputs.add(value);
       return 0;
     }
     const [sizeBefore, inputsBefore] = [this.#size, this.#inputs.size];
-    const parts = made ?? inputParts(value);
+    const parts = made ?? inputChildrenOf(value);
     const items = parts.length + (isList(value) || value instanceof Optional ? 0 : ITEMS_PER_MAP);
     this.#add(items, items);
     let levels = 0;
@@ -131,13 +131,13 @@ class ItemCounter {
 }
 
 /** Returns the nested values and keys, or undefined if the map or object comes from the input. */
-function madeParts(value: Container): readonly Value[] | undefined {
+function constructedChildrenOf(value: Container): readonly Value[] | undefined {
   if (isList(value)) return value;
   if (value instanceof Optional) return value.value === undefined ? [] : [value.value];
   return value.madeParts();
 }
 
-function inputParts(value: Container): readonly Value[] {
+function inputChildrenOf(value: Container): readonly Value[] {
   if (value instanceof ObjectValue) return [value.content()];
   if (!(value instanceof MapValue)) return [];
   const parts: Value[] = [];

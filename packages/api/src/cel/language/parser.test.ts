@@ -29,7 +29,7 @@ describe("compile()", () => {
   });
 
   it.each(["[x, x]", "{1: x, 2: x}"])(
-    "charges for comparing values that double in size as %s",
+    "charges for comparing values that grow exponentially by repeating %s",
     (pair) => {
       const doubled = `[1]${`.map(x, ${pair})`.repeat(40)}`;
       const compiled = compile(`${doubled} == ${doubled}`, kubernetesEnvironment());
@@ -57,7 +57,7 @@ describe("compile()", () => {
     expect(evaluate).toThrow("cost limit exceeded");
   });
 
-  it("provides sign() for quantities as a function, as kube-apiserver does", () => {
+  it("provides sign() as a global function for quantities, as kube-apiserver does", () => {
     expect(resultOf("sign(quantity('-1'))")).toBe(-1n);
   });
 

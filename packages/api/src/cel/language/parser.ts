@@ -2,7 +2,7 @@
  * Parses an expression into a tree, by the grammar of github.com/google/cel-spec. A macro is
  * expanded as soon as its arguments are parsed.
  */
-import type { Call, Entry, Expr, Item, StructField } from "./ast.js";
+import type { Call, Entry, Expr, ListItem, StructField } from "./ast.js";
 import { isTooDeep } from "./depth.js";
 import { type Token, tokenize } from "./lexer.js";
 import { expandMacro, type Macro } from "./macros.js";
@@ -100,7 +100,7 @@ class Parser {
     if (mark) {
       const yes = this.#binary(0);
       this.#expect(":");
-      expr = operation("_?_:_", mark.at, [condition, yes, this.#expr()]);
+      expr = operatorCall("_?_:_", mark.at, [condition, yes, this.#expr()]);
     }
     this.#depth--;
     return expr;
@@ -110,17 +110,17 @@ class Parser {
     const operators = BINARY[level];
     if (!operators) return this.#unary();
     let left = this.#binary(level + 1);
-    if (level < LOGIC_LEVELS) return this.#logic(left, level);
+    if (level < LOGIC_LEVELS) return this.#parseLogicalChain(left, level);
     while (operators.includes(this.#peek().kind)) {
       const { kind, at } = this.#take();
       const name = kind === "in" ? "@in" : `_${kind}_`;
-      left = operation(name, at, [left, this.#binary(level + 1)]);
+      left = operatorCall(name, at, [left, this.#binary(level + 1)]);
     }
     return left;
   }
 
   /** Combines the operands as a balanced tree, so that thousands of conditions do not nest deeply. */
-  #logic(first: Expr, level: number): Expr {
+  #parseLogicalChain(first: Expr, level: number): Expr {
     const [kind = ""] = BINARY[level] ?? [];
     const terms = [first];
     const places: number[] = [];
@@ -132,7 +132,7 @@ class Parser {
       const middle = Math.ceil((from + to) / 2);
       if (to - from <= 1) return terms[from] ?? first;
       const parts = [together(from, middle), together(middle, to)];
-      return operation(`_${kind}_`, places[middle - 1] ?? 0, parts);
+      return operatorCall(`_${kind}_`, places[middle - 1] ?? 0, parts);
     };
     return together(0, terms.length);
   }
@@ -148,7 +148,7 @@ class Parser {
       count++;
     }
     const operand = this.#member();
-    return count % 2 === 0 ? operand : operation(`${kind}_`, at, [operand]);
+    return count % 2 === 0 ? operand : operatorCall(`${kind}_`, at, [operand]);
   }
 
   #member(): Expr {
@@ -161,7 +161,7 @@ class Parser {
         const name = this.#accept("?") ? "_[?_]" : "_[_]";
         const index = this.#expr();
         this.#expect("]");
-        expr = operation(name, at, [expr, index]);
+        expr = operatorCall(name, at, [expr, index]);
       } else return expr;
     }
   }
@@ -183,7 +183,7 @@ class Parser {
     }
     if (isOptional) {
       const field: Expr = { kind: "literal", value: name.text, at: name.at };
-      return operation("_?._", dot.at, [operand, field]);
+      return operatorCall("_?._", dot.at, [operand, field]);
     }
     return { kind: "select", operand, field: name.text, isTest: false, at: dot.at };
   }
@@ -214,7 +214,7 @@ class Parser {
   #primary(): Expr {
     const { kind, at, text, value } = this.#take();
     if (value !== undefined) {
-      if (typeof value === "bigint") return wholeNumber(value, at);
+      if (typeof value === "bigint") return intLiteral(value, at);
       return { kind: "literal", value, at };
     }
     switch (kind) {
@@ -247,12 +247,12 @@ class Parser {
 
   #parseNegativeNumber(at: number): Expr {
     const { value } = this.#expect("number");
-    if (typeof value === "bigint") return wholeNumber(-value, at);
+    if (typeof value === "bigint") return intLiteral(-value, at);
     if (typeof value === "number") return { kind: "literal", value: -value, at };
     throw new ExpressionSyntaxError(at, "invalid uint literal");
   }
 
-  #item(): Item {
+  #item(): ListItem {
     const isOptional = this.#accept("?") !== undefined;
     return { isOptional, value: this.#expr() };
   }
@@ -299,11 +299,11 @@ class Parser {
   }
 }
 
-function operation(name: string, at: number, args: readonly Expr[]): Call {
+function operatorCall(name: string, at: number, args: readonly Expr[]): Call {
   return { kind: "call", name, target: undefined, args, at };
 }
 
-function wholeNumber(value: bigint, at: number): Expr {
+function intLiteral(value: bigint, at: number): Expr {
   if (value >= INT_END || value < -INT_END)
     throw new ExpressionSyntaxError(at, "invalid int literal");
   return { kind: "literal", value, at };

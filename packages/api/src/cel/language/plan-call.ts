@@ -2,7 +2,7 @@
  * Plans function calls. If the checker could not choose an overload, the run-time values decide.
  */
 import { type Extent, ONE, type Overload } from "./functions.js";
-import { resultCost, spendOnItems } from "./nested-cost.js";
+import { resultCost, chargeForItems } from "./nested-cost.js";
 import type { Step } from "./run.js";
 import { isOfType } from "./type-of.js";
 import { CelError, isList, MapValue, NO_OVERLOAD, Optional, type Value } from "./values.js";
@@ -27,7 +27,7 @@ export function planCall(
       run.spend(1);
       return overload.call(...values);
     }
-    const spent = spendOnItems(run, values);
+    const spent = chargeForItems(run, values);
     const cost = Math.max(spent, overload.cost(...values.map((value) => new ValueExtent(value))));
     run.spend(cost - spent);
     const result = overload.call(...values);

@@ -2,7 +2,16 @@
  * Turns a checked expression into evaluation functions. Each function returns a value or an error,
  * and adds its cost to the run (cel-go, interpreter/planner.go and runtimecost.go).
  */
-import type { Call, Expr, Fold, Item, Literal, MapExpr, Select, StructExpr } from "./ast.js";
+import type {
+  Call,
+  Expr,
+  FoldExpr,
+  ListItem,
+  Literal,
+  MapExpr,
+  Select,
+  StructExpr,
+} from "./ast.js";
 import type { CheckedExpression } from "./checker.js";
 import type { TypeProvider } from "./environment.js";
 import { planCall } from "./plan-call.js";
@@ -43,28 +52,29 @@ class Planner {
   plan(expr: Expr, slots: Slots): Step {
     const reference = this.#references.get(expr);
     if (reference?.kind === "constant") return constant(reference.value);
-    if (reference?.kind === "variable") return variable(reference.name, slots.get(reference.name));
+    if (reference?.kind === "variable")
+      return planVariable(reference.name, slots.get(reference.name));
     switch (expr.kind) {
       case "literal":
         return literal(expr);
       case "ident":
         return constant(new CelError(`no such attribute(s): ${expr.name}`));
       case "select":
-        return this.#select(expr, slots);
+        return this.#planSelect(expr, slots);
       case "call":
-        return this.#call(expr, slots);
+        return this.#planCall(expr, slots);
       case "list":
-        return this.#list(expr.items, slots);
+        return this.#planList(expr.items, slots);
       case "map":
-        return this.#map(expr, slots);
+        return this.#planMap(expr, slots);
       case "struct":
-        return this.#struct(expr, slots);
+        return this.#planStruct(expr, slots);
       case "fold":
-        return this.#fold(expr, slots);
+        return this.#planFold(expr, slots);
     }
   }
 
-  #select({ operand, field, isTest }: Select, slots: Slots): Step {
+  #planSelect({ operand, field, isTest }: Select, slots: Slots): Step {
     const whole = this.plan(operand, slots);
     if (isTest) return (run) => hasField(whole(run), field);
     return (run) => {
@@ -74,19 +84,19 @@ class Planner {
     };
   }
 
-  #call(expr: Call, slots: Slots): Step {
+  #planCall(expr: Call, slots: Slots): Step {
     const reference = this.#references.get(expr);
     const args = reference?.kind === "function" ? reference.args : expr.args;
     const steps = args.map((arg) => this.plan(arg, slots));
     const [first = NOTHING, second = NOTHING, third = NOTHING] = steps;
     switch (expr.name) {
       case "_&&_":
-        return logic(first, second, false);
+        return planLogicalOperator(first, second, false);
       case "_||_":
-        return logic(first, second, true);
+        return planLogicalOperator(first, second, true);
       case "_?:_":
       case "_?_:_":
-        return conditional(first, second, third);
+        return planConditional(first, second, third);
       case "@not_strictly_false":
         return (run) => {
           const value = first(run);
@@ -101,15 +111,15 @@ class Planner {
       default:
     }
     if ((expr.name === "or" || expr.name === "orValue") && expr.target && steps.length === 2)
-      return optionalOr(first, second, expr.name === "orValue");
+      return planOptionalOr(first, second, expr.name === "orValue");
     // Only the fold can see its accumulator, so the list can grow in place.
     const [grown, added] = args;
     const isGrowth = grown?.kind === "ident" && grown.name === GROWN && added?.kind === "list";
-    if (expr.name === "_+_" && isGrowth) return planBinaryStep(first, second, grow);
+    if (expr.name === "_+_" && isGrowth) return planBinaryStep(first, second, appendToAccumulator);
     return planCall(expr.name, reference?.kind === "function" ? reference.overloads : [], steps);
   }
 
-  #list(items: readonly Item[], slots: Slots): Step {
+  #planList(items: readonly ListItem[], slots: Slots): Step {
     const steps = items.map(({ value }) => this.plan(value, slots));
     return (run) => {
       const values: Value[] = [];
@@ -125,7 +135,7 @@ class Planner {
     };
   }
 
-  #map({ entries }: MapExpr, slots: Slots): Step {
+  #planMap({ entries }: MapExpr, slots: Slots): Step {
     const steps = entries.map(({ key, value, isOptional }) => ({
       key: this.plan(key, slots),
       value: this.plan(value, slots),
@@ -148,7 +158,7 @@ class Planner {
     };
   }
 
-  #struct(expr: StructExpr, slots: Slots): Step {
+  #planStruct(expr: StructExpr, slots: Slots): Step {
     const reference = this.#references.get(expr);
     if (reference?.kind !== "struct") return constant(new CelError(`unknown type: ${expr.type}`));
     const steps = expr.fields.map(({ value }) => this.plan(value, slots));
@@ -167,7 +177,7 @@ class Planner {
     };
   }
 
-  #fold(expr: Fold, outside: Slots): Step {
+  #planFold(expr: FoldExpr, outside: Slots): Step {
     const [first, second, grown] = [this.#slots, this.#slots + 1, this.#slots + 2];
     this.#slots += 3;
     const around = new Map([...outside, [expr.grown, grown]]);
@@ -208,7 +218,7 @@ function literal({ value }: Literal): Step {
   return constant(value);
 }
 
-function variable(name: string, slot: number | undefined): Step {
+function planVariable(name: string, slot: number | undefined): Step {
   if (slot !== undefined) {
     return (run) => {
       run.spend(STEP_COSTS.read);
@@ -234,7 +244,7 @@ function notOptionalError(what: string, name: string, value: Value): CelError {
  * Evaluates `&&` and `||`. If either side equals `decisive`, the result is `decisive`, even if the
  * other side is an error.
  */
-function logic(left: Step, right: Step, decisive: boolean): Step {
+function planLogicalOperator(left: Step, right: Step, decisive: boolean): Step {
   return (run) => {
     const a = left(run);
     if (a === decisive) return a;
@@ -246,7 +256,7 @@ function logic(left: Step, right: Step, decisive: boolean): Step {
 }
 
 /** `a.or(b)` and `a.orValue(b)`: `b` is only evaluated if `a` has no value. */
-function optionalOr(left: Step, right: Step, isUnwrapped: boolean): Step {
+function planOptionalOr(left: Step, right: Step, isUnwrapped: boolean): Step {
   return (run) => {
     const a = left(run);
     if (!(a instanceof Optional)) return a instanceof CelError ? a : NO_OVERLOAD;
@@ -256,7 +266,7 @@ function optionalOr(left: Step, right: Step, isUnwrapped: boolean): Step {
   };
 }
 
-function conditional(condition: Step, yes: Step, no: Step): Step {
+function planConditional(condition: Step, yes: Step, no: Step): Step {
   return (run) => {
     const is = condition(run);
     if (typeof is === "boolean") return is ? yes(run) : no(run);
@@ -281,7 +291,7 @@ function optionalItem(whole: Value, key: Value): Value {
   return itemAt(inside, key, { isOptional: true });
 }
 
-function grow(grown: Value, added: Value): Value {
+function appendToAccumulator(grown: Value, added: Value): Value {
   if (!isList(grown) || !isList(added)) return NO_OVERLOAD;
   (grown as Value[]).push(...added);
   return grown;

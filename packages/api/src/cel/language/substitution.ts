@@ -119,20 +119,20 @@ class SubstitutionAttempt {
       if (isSameType(type, known)) return true;
       if (!this.#fits(type, known)) return false;
       const wider = mostGeneral(type, known);
-      if (!this.#isWithin(unknown, wider)) this.#bind(unknown.name, wider);
+      if (!this.#occursIn(unknown, wider)) this.#bind(unknown.name, wider);
       return true;
     }
-    if (this.#isWithin(unknown, type)) return false;
+    if (this.#occursIn(unknown, type)) return false;
     this.#bind(unknown.name, type);
     return true;
   }
 
-  #isWithin(unknown: CelType, type: CelType, depth: number = 0): boolean {
+  #occursIn(unknown: CelType, type: CelType, depth: number = 0): boolean {
     this.#budget.visit(type, depth);
     if (isSameType(unknown, type)) return true;
     const known = type.kind === "param" ? this.#known.get(type.name) : undefined;
-    if (known) return this.#isWithin(unknown, known, depth + 1);
-    return type.params.some((param) => this.#isWithin(unknown, param, depth + 1));
+    if (known) return this.#occursIn(unknown, known, depth + 1);
+    return type.params.some((param) => this.#occursIn(unknown, param, depth + 1));
   }
 }
 

@@ -83,7 +83,7 @@ export function optionalOf(type: CelType): CelType {
 }
 
 /** The type inside an optional. Undefined if the type is not an optional. */
-export function insideOptional(type: CelType): CelType | undefined {
+export function unwrapOptionalType(type: CelType): CelType | undefined {
   return type.kind === "opaque" && type.name === OPTIONAL ? type.params[0] : undefined;
 }
 

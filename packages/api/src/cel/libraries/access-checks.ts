@@ -22,13 +22,13 @@ export type Decide = (
   asked: AccessAttributes,
 ) => { readonly isAllowed: boolean; readonly reason: string };
 
-abstract class Part extends OpaqueValue {
+abstract class AccessCheckValue extends OpaqueValue {
   equals(other: OpaqueValue): boolean {
     return this === other;
   }
 }
 
-export class AuthorizerValue extends Part {
+export class AuthorizerValue extends AccessCheckValue {
   readonly type: CelType = AUTHORIZER_TYPE;
   readonly user: User;
   readonly decide: Decide;
@@ -44,7 +44,7 @@ export class AuthorizerValue extends Part {
   }
 }
 
-class PathCheck extends Part {
+class PathCheck extends AccessCheckValue {
   readonly type: CelType = opaqueType(`${NAMES}.PathCheck`);
   readonly authorizer: AuthorizerValue;
   readonly path: string;
@@ -56,7 +56,7 @@ class PathCheck extends Part {
   }
 }
 
-class GroupCheck extends Part {
+class GroupCheck extends AccessCheckValue {
   readonly type: CelType = opaqueType(`${NAMES}.GroupCheck`);
   readonly authorizer: AuthorizerValue;
   readonly group: string;
@@ -72,7 +72,7 @@ export interface CheckedResource extends Omit<AccessAttributes, "path" | "verb">
   readonly subresource?: string;
 }
 
-export class ResourceCheck extends Part {
+export class ResourceCheck extends AccessCheckValue {
   readonly type: CelType = RESOURCE_CHECK_TYPE;
   readonly authorizer: AuthorizerValue;
   readonly asked: CheckedResource;
@@ -94,7 +94,7 @@ export class ResourceCheck extends Part {
   }
 }
 
-class DecisionValue extends Part {
+class DecisionValue extends AccessCheckValue {
   readonly type: CelType = opaqueType(`${NAMES}.Decision`);
   readonly isAllowed: boolean;
   readonly reason: string;

@@ -57,7 +57,7 @@ function ipOf(text: string): Ip | CelError {
     return new CelError(
       `IP Address ${JSON.stringify(text)} parse error during conversion from string: ParseAddr(${JSON.stringify(text)}): unable to parse IP`,
     );
-  return isMapped(address) ? mappedAddressError(text) : new Ip(address);
+  return isIpv4Mapped(address) ? mappedAddressError(text) : new Ip(address);
 }
 
 function cidrOf(text: string): Cidr | CelError {
@@ -65,10 +65,10 @@ function cidrOf(text: string): Cidr | CelError {
   const before = "network address parse error during conversion from string: ";
   if (!range)
     return new CelError(`${before}${before}netip.ParsePrefix(${JSON.stringify(text)}): no '/'`);
-  return isMapped(range.address) ? mappedAddressError(text) : new Cidr(range);
+  return isIpv4Mapped(range.address) ? mappedAddressError(text) : new Cidr(range);
 }
 
-function isMapped({ family, value }: IpAddress): boolean {
+function isIpv4Mapped({ family, value }: IpAddress): boolean {
   return family === "IPv6" && value >> 32n === 0xffffn;
 }
 
@@ -80,16 +80,16 @@ function cidrText({ range }: Cidr): string {
   return `${ipText(range.address)}/${range.prefix}`;
 }
 
-function isWithin(...ranges: readonly string[]): (ip: Ip) => boolean {
+function rangeMatcher(...ranges: readonly string[]): (ip: Ip) => boolean {
   const parsed = ranges.flatMap((text) => parseRange(text) ?? []);
   return ({ address }) => parsed.some((range) => rangeHolds(range, address));
 }
 
-const isUnspecified = isWithin("0.0.0.0/32", "::/128");
-const isLoopback = isWithin("127.0.0.0/8", "::1/128");
-const isLinkLocalMulticast = isWithin("224.0.0.0/24", "ff02::/16");
-const isLinkLocalUnicast = isWithin("169.254.0.0/16", "fe80::/10");
-const isMulticast = isWithin("224.0.0.0/4", "ff00::/8", "255.255.255.255/32");
+const isUnspecified = rangeMatcher("0.0.0.0/32", "::/128");
+const isLoopback = rangeMatcher("127.0.0.0/8", "::1/128");
+const isLinkLocalMulticast = rangeMatcher("224.0.0.0/24", "ff02::/16");
+const isLinkLocalUnicast = rangeMatcher("169.254.0.0/16", "fe80::/10");
+const isMulticast = rangeMatcher("224.0.0.0/4", "ff00::/8", "255.255.255.255/32");
 
 function containsCidr({ range }: Cidr, other: Cidr | CelError): Value {
   if (other instanceof CelError) return other;

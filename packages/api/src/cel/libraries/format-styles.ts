@@ -4,7 +4,7 @@ import { Duration, Timestamp, TypeValue, Uint, type Value } from "../language/va
 import { formatDouble, formatPlainDouble } from "../standard/format-double.js";
 import { durationText, timestampText } from "../standard/times.js";
 
-export interface Style {
+export interface FormatStyle {
   /** Formats a value for `%s`. Returns undefined if the value cannot be formatted. */
   readonly scalar: (value: Value) => string | undefined;
   /** Formats a value inside a list or map. Returns undefined if the value cannot be formatted. */
@@ -16,7 +16,7 @@ export interface Style {
 }
 
 /** The style of CEL's specification (cel-go, ext/formatting_v2.go). */
-export const SPECIFIED_STYLE: Style = {
+export const SPECIFIED_STYLE: FormatStyle = {
   scalar: scalarText,
   item: scalarText,
   colon: ": ",
@@ -25,7 +25,7 @@ export const SPECIFIED_STYLE: Style = {
 };
 
 /** Kubernetes' style (cel-go, ext/formatting.go). Formats `%f` and `%e` for the locale en-US. */
-export const KUBERNETES_STYLE: Style = {
+export const KUBERNETES_STYLE: FormatStyle = {
   scalar: (value) => (typeof value === "number" ? formatDouble(value) : scalarText(value)),
   item: literalText,
   colon: ":",
@@ -35,7 +35,7 @@ export const KUBERNETES_STYLE: Style = {
       .replace(/\d+/, (whole) => BigInt(whole).toLocaleString("en-US"))
       .replace("Infinity", "∞"),
   // The precision is used as the width.
-  scientific: (value, width) => powerText(value).padStart(width),
+  scientific: (value, width) => formatScientific(value).padStart(width),
 };
 
 function scalarText(value: Value): string | undefined {
@@ -87,7 +87,7 @@ function formatFixed(value: number, precision: number): string {
 const RAISED = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
 /** Formats a number with a power of ten, for example `3.140000×10⁰⁰`. */
-function powerText(value: number): string {
+function formatScientific(value: number): string {
   const [digits = "", exponent] = SPECIFIED_STYLE.scientific(value, 6).split("e");
   if (exponent === undefined) return digits.replace("Infinity", "∞");
   const raised = exponent.slice(1).replaceAll(/\d/g, (digit) => RAISED.charAt(Number(digit)));

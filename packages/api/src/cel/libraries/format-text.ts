@@ -3,13 +3,13 @@ import { compareText, encodeUtf8, toHex } from "@sagong/base";
 import { typeOf } from "../language/type-of.js";
 import { CelError, isList, MapValue, Uint, type Value } from "../language/values.js";
 import { formatPlainDouble } from "../standard/format-double.js";
-import type { Style } from "./format-styles.js";
+import type { FormatStyle } from "./format-styles.js";
 import { MAX_LENGTH, TOO_LONG } from "./text-limit.js";
 
 const CLAUSE = /%(?:%|(?:\.(\d+))?([^]?))/g;
 const MAX_PRECISION = 100;
 
-export function formatText(style: Style): (format: string, args: readonly Value[]) => Value {
+export function formatText(style: FormatStyle): (format: string, args: readonly Value[]) => Value {
   return (format, args) => {
     let [next, length] = [0, 0];
     let error: CelError | undefined;
@@ -28,7 +28,7 @@ export function formatText(style: Style): (format: string, args: readonly Value[
 interface ClauseContext {
   readonly index: number;
   readonly precision: number;
-  readonly style: Style;
+  readonly style: FormatStyle;
 }
 
 function clauseText(
@@ -59,7 +59,7 @@ const VERBS: Readonly<Record<string, (value: Value, place: ClauseContext) => For
     "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
   ],
   d: (value) => [
-    wholeText(value, 10) ?? (typeof value === "number" ? formatPlainDouble(value) : undefined),
+    integerText(value, 10) ?? (typeof value === "number" ? formatPlainDouble(value) : undefined),
     "decimal clause can only be used on numbers",
   ],
   f: (value, { precision, style }) => [
@@ -71,10 +71,10 @@ const VERBS: Readonly<Record<string, (value: Value, place: ClauseContext) => For
     "scientific clause can only be used on numbers",
   ],
   b: (value) => [
-    typeof value === "boolean" ? String(Number(value)) : wholeText(value, 2),
+    typeof value === "boolean" ? String(Number(value)) : integerText(value, 2),
     "only ints, uints, and bools can be formatted as binary",
   ],
-  o: (value) => [wholeText(value, 8), "octal clause can only be used on ints and uints"],
+  o: (value) => [integerText(value, 8), "octal clause can only be used on ints and uints"],
   x: (value) => [hexText(value), "only ints, uints, bytes, and strings can be formatted as hex"],
   X: (value) => [
     hexText(value)?.toUpperCase(),
@@ -82,21 +82,21 @@ const VERBS: Readonly<Record<string, (value: Value, place: ClauseContext) => For
   ],
 };
 
-function wholeText(value: Value, radix: number): string | undefined {
+function integerText(value: Value, radix: number): string | undefined {
   if (typeof value === "bigint") return value.toString(radix);
   return value instanceof Uint ? value.value.toString(radix) : undefined;
 }
 
 function hexText(value: Value): string | undefined {
   if (typeof value === "string") return toHex(encodeUtf8(value));
-  return value instanceof Uint8Array ? toHex(value) : wholeText(value, 16);
+  return value instanceof Uint8Array ? toHex(value) : integerText(value, 16);
 }
 
 function numberText(value: Value, ofDouble: (value: number) => string): string | undefined {
   if (typeof value === "number") return ofDouble(value);
   if (value === "NaN" || value === "Infinity" || value === "-Infinity")
     return ofDouble(Number(value));
-  const whole = wholeText(value, 10);
+  const whole = integerText(value, 10);
   return whole && ofDouble(Number(whole));
 }
 
@@ -106,7 +106,7 @@ function numberText(value: Value, ofDouble: (value: number) => string): string |
  */
 type ItemTexts = Map<Value, string>;
 
-function plainText(value: Value, style: Style): string | undefined {
+function plainText(value: Value, style: FormatStyle): string | undefined {
   return isCollection(value) ? collectionText(value, style, new Map()) : style.scalar(value);
 }
 
@@ -120,7 +120,7 @@ function isCollection(value: Value): value is readonly Value[] | MapValue {
  */
 function collectionText(
   value: readonly Value[] | MapValue,
-  style: Style,
+  style: FormatStyle,
   texts: ItemTexts,
 ): string | undefined {
   const entries = isList(value)
@@ -139,7 +139,7 @@ function collectionText(
   return isList(value) ? `[${text}]` : `{${text}}`;
 }
 
-function entriesOf(map: MapValue, style: Style): (readonly [label: string, item: Value])[] {
+function entriesOf(map: MapValue, style: FormatStyle): (readonly [label: string, item: Value])[] {
   return Array.from(map.keys(), (key) => [style.item(key) ?? "", map.get(key) ?? null] as const)
     .toSorted(([a], [b]) => compareText(a, b))
     .map(([name, item]) => [name + style.colon, item]);

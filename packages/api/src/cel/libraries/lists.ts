@@ -1,5 +1,5 @@
 /** List functions: Kubernetes' own (apiserver/pkg/cel/library/lists.go) and cel-go's (ext/lists.go). */
-import { isEqual, compareValues, placesOf } from "../language/compare.js";
+import { isEqual, compareValues, indexesOf } from "../language/compare.js";
 import type { Extension } from "../language/environment.js";
 import {
   type Costs,
@@ -9,7 +9,7 @@ import {
   type Overload,
   traversalCost,
 } from "../language/functions.js";
-import { Builder, type Macro, variableName } from "../language/macros.js";
+import { ExprBuilder, type Macro, variableName } from "../language/macros.js";
 import { typeOf } from "../language/type-of.js";
 import { CelError, Duration, isList, NO_OVERLOAD, Uint, type Value } from "../language/values.js";
 import { toDuration } from "../standard/times.js";
@@ -46,12 +46,12 @@ const OF_KUBERNETES: readonly Overload[] = [
     declareMethod(`list<${type}>.isSorted(): bool`, isSorted, walked),
     declareMethod(
       `list<${type}>.max(): ${type}`,
-      (list: List) => findBest(list, "max", (is) => is > 0),
+      (list: List) => findMinOrMax(list, "max", (is) => is > 0),
       walked,
     ),
     declareMethod(
       `list<${type}>.min(): ${type}`,
-      (list: List) => findBest(list, "min", (is) => is < 0),
+      (list: List) => findMinOrMax(list, "min", (is) => is < 0),
       walked,
     ),
   ]),
@@ -78,7 +78,7 @@ const SORT_BY: Macro = {
   expand: ({ target, args: [element, key], at }) => {
     if (!target || !element || !key) return undefined;
     const variable = variableName(element, "argument must be a simple name");
-    const builder = new Builder(at);
+    const builder = new ExprBuilder(at);
     const name = "@sortList";
     const list = builder.ident(name);
     const keys = builder.fold({
@@ -143,7 +143,7 @@ function isSorted(list: List): Value {
   return true;
 }
 
-function findBest(list: List, name: string, isBetter: (order: number) => boolean): Value {
+function findMinOrMax(list: List, name: string, isBetter: (order: number) => boolean): Value {
   if (list.length === 0) return new CelError(`${name} called on empty list`);
   if (!list.every(isComparable)) return NO_OVERLOAD;
   return list.reduce((found, item) => (isBetter(compare(item, found)) ? item : found));
@@ -180,7 +180,7 @@ function flatten(list: List, depth: number, flat: Value[] = []): List {
 }
 
 function distinct(list: List): List {
-  const places = placesOf(list, list);
+  const places = indexesOf(list, list);
   return list.filter((_, i) => places[i] === i);
 }
 

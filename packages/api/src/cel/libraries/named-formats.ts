@@ -1,7 +1,7 @@
 /** Checks of names: `format.dns1123Label().validate(name)` (k8s.io/apiserver/pkg/cel/library/format.go). */
 import {
   dnsLabelErrors,
-  dnsLetterLabelErrors,
+  dns1035LabelErrors,
   dnsSubdomainErrors,
   labelValueErrors,
   qualifiedNameErrors,
@@ -50,11 +50,11 @@ function schemaFormatCheck(format: string, error: string): FormatValidator {
 const FORMATS: Readonly<Record<string, FormatValidator>> = {
   dns1123Label: dnsLabelErrors,
   dns1123Subdomain: dnsSubdomainErrors,
-  dns1035Label: dnsLetterLabelErrors,
+  dns1035Label: dns1035LabelErrors,
   qualifiedName: qualifiedNameErrors,
   dns1123LabelPrefix: prefixCheck(dnsLabelErrors),
   dns1123SubdomainPrefix: prefixCheck(dnsSubdomainErrors),
-  dns1035LabelPrefix: prefixCheck(dnsLetterLabelErrors),
+  dns1035LabelPrefix: prefixCheck(dns1035LabelErrors),
   labelValue: labelValueErrors,
   uri: (text) => {
     const error = requestUriError(text);

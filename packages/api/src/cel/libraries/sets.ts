@@ -1,5 +1,5 @@
 /** Lists as sets (cel-go, ext/sets.go). */
-import { placesOf } from "../language/compare.js";
+import { indexesOf } from "../language/compare.js";
 import { type Costs, declareFunction, NO_EXTENT, type Overload } from "../language/functions.js";
 import type { Value } from "../language/values.js";
 
@@ -10,7 +10,7 @@ function pairwiseCosts(times: number): Costs {
 }
 
 function contains(list: List, others: List): boolean {
-  return !placesOf(others, list).includes(-1);
+  return !indexesOf(others, list).includes(-1);
 }
 
 export const SETS: readonly Overload[] = [
@@ -22,7 +22,7 @@ export const SETS: readonly Overload[] = [
   ),
   declareFunction(
     "sets.intersects(list<T>, list<T>): bool",
-    (a: List, b: List) => placesOf(b, a).some((at) => at !== -1),
+    (a: List, b: List) => indexesOf(b, a).some((at) => at !== -1),
     pairwiseCosts(1),
   ),
 ];

@@ -38,19 +38,22 @@ const formatted: Costs = { cost: (text = NO_EXTENT) => traversalCost(text.size) 
 export const STRINGS: readonly Overload[] = [
   declareMethod("string.charAt(int): string", (text: string, at: bigint) => {
     const chars = Array.from(text);
-    if (at < 0n || at > chars.length) return outOfRange(at);
+    if (at < 0n || at > chars.length) return outOfRangeError(at);
     return chars[Number(at)] ?? "";
   }),
   declareMethod("string.indexOf(string): int", indexOf, READS_FIRST),
   declareMethod("string.indexOf(string, int): int", indexOf, READS_FIRST),
   declareMethod("string.lastIndexOf(string): int", lastIndexOf, READS_FIRST),
   declareMethod("string.lastIndexOf(string, int): int", lastIndexOf, READS_FIRST),
-  declareMethod("string.lowerAscii(): string", lower, READS_FIRST),
-  declareMethod("string.upperAscii(): string", upper, READS_FIRST),
+  declareMethod("string.lowerAscii(): string", toLowerAscii, READS_FIRST),
+  declareMethod("string.upperAscii(): string", toUpperAscii, READS_FIRST),
   declareMethod("string.replace(string, string): string", replace, replaced),
   declareMethod("string.replace(string, string, int): string", replace, replaced),
-  declareMethod("string.split(string): list<string>", split, { ...twice, size: partsOfSplit }),
-  declareMethod("string.split(string, int): list<string>", split, { ...twice, size: partsOfSplit }),
+  declareMethod("string.split(string): list<string>", split, { ...twice, size: countSplitParts }),
+  declareMethod("string.split(string, int): list<string>", split, {
+    ...twice,
+    size: countSplitParts,
+  }),
   declareMethod("string.substring(int): string", substring, READS_FIRST),
   declareMethod("string.substring(int, int): string", substring, READS_FIRST),
   declareMethod(
@@ -86,17 +89,17 @@ export const LATER_STRINGS: readonly Overload[] = [
 const SPACE_AROUND =
   /^[\t-\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+|[\t-\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+$/g;
 
-function partsOfSplit(text = NO_EXTENT, _separator = NO_EXTENT, most?: Extent): number {
+function countSplitParts(text = NO_EXTENT, _separator = NO_EXTENT, most?: Extent): number {
   return most === undefined || most.amount < 0 ? text.size : Math.min(text.size, most.amount);
 }
 
-function outOfRange(at: bigint): CelError {
+function outOfRangeError(at: bigint): CelError {
   return new CelError(`index out of range: ${at}`);
 }
 
 function indexOf(text: string, part: string, from = 0n): Value {
   if (part === "") return from; // Kubernetes does not check the offset in this case.
-  if (from < 0n) return outOfRange(from);
+  if (from < 0n) return outOfRangeError(from);
   const chars = Array.from(text);
   const start = Number(from);
   const found = chars.slice(start).join("").indexOf(part);
@@ -110,18 +113,18 @@ function lastIndexOf(text: string, part: string, from?: bigint): Value {
   const last = from === undefined ? chars.length : Number(from);
   // Kubernetes does not check the offset in this case.
   if (part === "") return from ?? BigInt(last);
-  if (from !== undefined && from < 0n) return outOfRange(from);
+  if (from !== undefined && from < 0n) return outOfRangeError(from);
   if (from !== undefined && last >= chars.length) return -1n;
   const within = chars.slice(0, last + Array.from(part).length).join("");
   const found = within.lastIndexOf(part);
   return found === -1 ? -1n : BigInt(Array.from(within.slice(0, found)).length);
 }
 
-function lower(text: string): string {
+function toLowerAscii(text: string): string {
   return text.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
-function upper(text: string): string {
+function toUpperAscii(text: string): string {
   return text.replaceAll(/[a-z]+/g, (letters) => letters.toUpperCase());
 }
 
@@ -145,8 +148,8 @@ function split(text: string, separator: string, most = -1n): Value {
 function substring(text: string, start: bigint, end?: bigint): Value {
   const chars = Array.from(text);
   const last = end ?? BigInt(chars.length);
-  if (start < 0n || start > chars.length) return outOfRange(start);
-  if (last < 0n || last > chars.length) return outOfRange(last);
+  if (start < 0n || start > chars.length) return outOfRangeError(start);
+  if (last < 0n || last > chars.length) return outOfRangeError(last);
   if (start > last) return new CelError(`invalid substring range. start: ${start}, end: ${last}`);
   return chars.slice(Number(start), Number(last)).join("");
 }

@@ -1,5 +1,5 @@
 /** `url("https://example.com/a?b=c")`, with its methods (k8s.io/apiserver/pkg/cel/library/urls.go). */
-import { partsOfUri, requestUriError } from "../../meta/request-uri.js";
+import { splitUri, requestUriError } from "../../meta/request-uri.js";
 import {
   declareFunction,
   declareMethod,
@@ -22,7 +22,7 @@ class Url extends OpaqueValue {
 
   constructor(text: string) {
     super();
-    const { scheme, host, path, query } = partsOfUri(text);
+    const { scheme, host, path, query } = splitUri(text);
     this.text = text;
     this.scheme = scheme;
     this.host = host;

@@ -49,13 +49,13 @@ export const CONVERSIONS: readonly Overload[] = [
   declareFunction("duration(string): duration", parseDuration),
   declareFunction("int(uint): int", ({ value }: Uint) => checkedInt(value)),
   declareFunction("int(double): int", intOfDouble),
-  declareFunction("int(string): int", (text: string) => wholeNumber(text, "ParseInt")),
+  declareFunction("int(string): int", (text: string) => parseWholeNumber(text, "ParseInt")),
   declareFunction("int(timestamp): int", ({ nanos }: Timestamp) => floor(nanos)),
   declareFunction("int(duration): int", ({ nanos }: Duration) => nanos),
   declareFunction("uint(int): uint", checkedUint),
   declareFunction("uint(double): uint", uintOfDouble),
   declareFunction("uint(string): uint", (text: string) => {
-    const value = wholeNumber(text, "ParseUint");
+    const value = parseWholeNumber(text, "ParseUint");
     return value instanceof CelError ? value : checkedUint(value);
   }),
   declareFunction("string(bool): string", String, SHORT),
@@ -95,7 +95,7 @@ function doubleOf(text: string): Value {
   return new CelError("type conversion error from 'string' to 'double'");
 }
 
-function wholeNumber(text: string, parser: string): bigint | CelError {
+function parseWholeNumber(text: string, parser: string): bigint | CelError {
   if (/^[+-]?\d+$/.test(text) && !(parser === "ParseUint" && /^[+-]/.test(text)))
     return parser === "ParseInt" ? checkedInt(BigInt(text)) : BigInt(text);
   return new CelError(`strconv.${parser}: parsing ${JSON.stringify(text)}: invalid syntax`);

@@ -97,7 +97,7 @@ const COLLECTIONS: readonly Overload[] = [
     joined,
   ),
   declareFunction("_+_(list<A>, list<A>): list<A>", union, {
-    // Deliberately not the constant `ONE`. The lists are copied, so `spendOnItems` must charge for
+    // Deliberately not the constant `ONE`. The lists are copied, so `chargeForItems` must charge for
     // long lists.
     cost: () => 1,
     size: together,

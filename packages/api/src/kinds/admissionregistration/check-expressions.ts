@@ -4,9 +4,9 @@
  */
 import { compileMutation, mutationEnvironment } from "../../cel/mutations.js";
 import {
-  compileForWrite,
+  compileAdmissionExpression,
   compileVariables,
-  writeEnvironment,
+  createWriteEnvironment,
 } from "../../cel/admission-expressions.js";
 import type { Environment } from "../../cel/language/environment.js";
 import type {
@@ -18,19 +18,19 @@ import type {
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
-export interface CheckedConditions {
+export interface ConditionsToCheck {
   readonly conditions: readonly Given<MatchCondition>[] | undefined;
   readonly field: string;
   readonly hasParams: boolean;
 }
 
 export function checkConditions(
-  { conditions = [], field, hasParams }: CheckedConditions,
+  { conditions = [], field, hasParams }: ConditionsToCheck,
   errors: FieldErrors,
 ): void {
-  const environment = writeEnvironment({ hasParams });
+  const environment = createWriteEnvironment({ hasParams });
   for (const [i, { expression }] of conditions.entries())
-    check(
+    checkExpression(
       { field: `${field}[${i}].expression`, text: expression, types: ["bool"] },
       environment,
       errors,
@@ -44,20 +44,24 @@ export function checkPolicy(
   const { validations = [], auditAnnotations = [], matchConditions: conditions } = spec;
   const hasParams = spec.paramKind !== undefined;
   checkConditions({ conditions, field: "spec.matchConditions", hasParams }, errors);
-  const environment = checkVariables(spec.variables, writeEnvironment({ hasParams }), errors);
+  const environment = checkVariables(spec.variables, createWriteEnvironment({ hasParams }), errors);
   for (const [i, { expression, messageExpression }] of validations.entries()) {
     const at = `spec.validations[${i}]`;
-    check({ field: `${at}.expression`, text: expression, types: ["bool"] }, environment, errors);
+    checkExpression(
+      { field: `${at}.expression`, text: expression, types: ["bool"] },
+      environment,
+      errors,
+    );
     const message = {
       field: `${at}.messageExpression`,
       text: messageExpression,
       types: ["string"],
     };
-    check(message, environment, errors);
+    checkExpression(message, environment, errors);
   }
   for (const [i, { valueExpression: text }] of auditAnnotations.entries()) {
     const field = `spec.auditAnnotations[${i}].valueExpression`;
-    check({ field, text, types: ["string", "null"] }, environment, errors);
+    checkExpression({ field, text, types: ["string", "null"] }, environment, errors);
   }
 }
 
@@ -99,12 +103,12 @@ interface Expression {
   readonly types: readonly string[];
 }
 
-function check(
+function checkExpression(
   { field, text = "", types }: Expression,
   environment: Environment,
   errors: FieldErrors,
 ): void {
   if (text.trim() === "") return;
-  const compiled = compileForWrite(text, types, environment);
+  const compiled = compileAdmissionExpression(text, types, environment);
   if ("error" in compiled) errors.invalid(field, text, compiled.error);
 }

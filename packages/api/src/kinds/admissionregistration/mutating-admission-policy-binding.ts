@@ -6,9 +6,9 @@ import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { completeBinding, validateMutatedOperations } from "./operation-rules.js";
+import { applyBindingDefaults, validateMutatedOperations } from "./operation-rules.js";
 import { PARAM_REF, POLICY_NAME } from "./policy-columns.js";
-import { validateBoundPolicy } from "./policy-rules.js";
+import { validateCommonBindingFields } from "./policy-rules.js";
 
 export const MUTATING_ADMISSION_POLICY_BINDING: KindDefinition<MutatingAdmissionPolicyBinding> = {
   group: "admissionregistration.k8s.io",
@@ -22,7 +22,7 @@ export const MUTATING_ADMISSION_POLICY_BINDING: KindDefinition<MutatingAdmission
   verbs: COLLECTION_VERBS,
   subresources: [],
   storage: { folder: "mutatingadmissionpolicybindings" },
-  defaults: completeBinding,
+  defaults: applyBindingDefaults,
   strategy: {
     ...clientOwnedStrategy<MutatingAdmissionPolicyBinding>(),
     updatesUnconditionally: false,
@@ -38,6 +38,6 @@ function validateBinding(
   { spec = {} }: Given<MutatingAdmissionPolicyBinding>,
   errors: FieldErrors,
 ): void {
-  validateBoundPolicy(spec, errors);
+  validateCommonBindingFields(spec, errors);
   validateMutatedOperations(spec.matchResources, "spec.matchResources", errors);
 }

@@ -7,9 +7,9 @@ import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { expressionChecks, loadExpressionChecks } from "./load-expression-checks.js";
-import { completePolicy, validateMutatedOperations } from "./operation-rules.js";
+import { applyPolicyDefaults, validateMutatedOperations } from "./operation-rules.js";
 import { PARAM_KIND } from "./policy-columns.js";
-import { validateWhere } from "./policy-rules.js";
+import { validateCommonPolicyFields } from "./policy-rules.js";
 
 export const MUTATING_ADMISSION_POLICY: KindDefinition<MutatingAdmissionPolicy> = {
   group: "admissionregistration.k8s.io",
@@ -23,7 +23,7 @@ export const MUTATING_ADMISSION_POLICY: KindDefinition<MutatingAdmissionPolicy> 
   verbs: COLLECTION_VERBS,
   subresources: [],
   storage: { folder: "mutatingadmissionpolicies" },
-  defaults: completePolicy,
+  defaults: applyPolicyDefaults,
   strategy: {
     ...clientOwnedStrategy<MutatingAdmissionPolicy>(),
     updatesUnconditionally: false,
@@ -50,7 +50,7 @@ function validateMutatingPolicy(
   errors: FieldErrors,
 ): void {
   const { mutations = [], reinvocationPolicy = "", matchConstraints } = spec;
-  validateWhere(spec, errors);
+  validateCommonPolicyFields(spec, errors);
   validateMutatedOperations(matchConstraints, "spec.matchConstraints", errors);
   if (mutations.length === 0)
     errors.required("spec.mutations", "mutations must contain at least one item");

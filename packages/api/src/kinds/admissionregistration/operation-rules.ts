@@ -18,13 +18,13 @@ const OPERATIONS = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
 const SCOPES = ["*", "Cluster", "Namespaced"];
 
 /** Sets the default scope `*`: the rule applies to namespaced and cluster-scoped objects. */
-export function withScopes<Rule extends { readonly scope?: string | undefined }>(
+export function withDefaultScopes<Rule extends { readonly scope?: string | undefined }>(
   rules: readonly Rule[] | undefined,
 ): readonly Rule[] | undefined {
   return rules?.map((rule) => ({ ...rule, scope: rule.scope ?? "*" }));
 }
 
-function completeMatch(match: MatchResources): MatchResources {
+function applyMatchDefaults(match: MatchResources): MatchResources {
   const { resourceRules, excludeResourceRules } = match;
   return {
     ...withDefaults(match, {
@@ -32,8 +32,10 @@ function completeMatch(match: MatchResources): MatchResources {
       namespaceSelector: {},
       objectSelector: {},
     }),
-    ...(resourceRules ? { resourceRules: withScopes(resourceRules) } : {}),
-    ...(excludeResourceRules ? { excludeResourceRules: withScopes(excludeResourceRules) } : {}),
+    ...(resourceRules ? { resourceRules: withDefaultScopes(resourceRules) } : {}),
+    ...(excludeResourceRules
+      ? { excludeResourceRules: withDefaultScopes(excludeResourceRules) }
+      : {}),
   };
 }
 
@@ -42,10 +44,12 @@ interface PolicySpec {
   readonly failurePolicy?: string | undefined;
 }
 
-export function completePolicy<T extends { readonly spec?: PolicySpec | undefined }>(policy: T): T {
+export function applyPolicyDefaults<T extends { readonly spec?: PolicySpec | undefined }>(
+  policy: T,
+): T {
   const { spec = {} } = policy;
   const { matchConstraints: match, failurePolicy = "Fail" } = spec;
-  const matched = match ? { matchConstraints: completeMatch(match) } : {};
+  const matched = match ? { matchConstraints: applyMatchDefaults(match) } : {};
   return { ...policy, spec: { ...spec, ...matched, failurePolicy } };
 }
 
@@ -53,12 +57,12 @@ interface BindingSpec {
   readonly matchResources?: MatchResources | undefined;
 }
 
-export function completeBinding<T extends { readonly spec?: BindingSpec | undefined }>(
+export function applyBindingDefaults<T extends { readonly spec?: BindingSpec | undefined }>(
   binding: T,
 ): T {
   const { spec } = binding;
   if (!spec?.matchResources) return binding;
-  return { ...binding, spec: { ...spec, matchResources: completeMatch(spec.matchResources) } };
+  return { ...binding, spec: { ...spec, matchResources: applyMatchDefaults(spec.matchResources) } };
 }
 
 export function validateMatch(match: Given<MatchResources>, at: string, errors: FieldErrors): void {

@@ -10,7 +10,7 @@ import type {
   Variable,
 } from "../../gen/admissionregistration-v1.js";
 import {
-  dnsLetterLabelError,
+  dns1035LabelError,
   dnsSubdomainError,
   pathSegmentErrors,
   qualifiedNameErrors,
@@ -36,7 +36,7 @@ export function validatePolicy(
   errors: FieldErrors,
 ): void {
   const { validations = [], auditAnnotations = [] } = spec;
-  validateWhere(spec, errors);
+  validateCommonPolicyFields(spec, errors);
   if (validations.length + auditAnnotations.length === 0) {
     const why = "validations or auditAnnotations must contain at least one item";
     errors.required("spec.validations", why);
@@ -52,7 +52,7 @@ export function validatePolicy(
  * Validates the fields that all policies have: which requests they match, and the variables of
  * their expressions.
  */
-export function validateWhere(
+export function validateCommonPolicyFields(
   spec: NonNullable<Given<PolicyBase>["spec"]>,
   errors: FieldErrors,
 ): void {
@@ -76,11 +76,11 @@ function validateParamKind({ apiVersion = "", kind = "" }: ParamKind, errors: Fi
     errors.invalid(at, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
   else if (version === "") errors.invalid(at, apiVersion, "version must be specified");
   else {
-    const error = dnsLetterLabelError(version);
+    const error = dns1035LabelError(version);
     if (groupError !== undefined) errors.invalid(at, group, groupError);
     if (error !== undefined) errors.invalid(at, version, error);
   }
-  const error = dnsLetterLabelError(kind.toLowerCase());
+  const error = dns1035LabelError(kind.toLowerCase());
   if (kind === "") errors.required("spec.paramKind.kind");
   else if (error !== undefined) {
     const why = `may have mixed case, but should otherwise match: ${error}`;
@@ -159,7 +159,7 @@ export function validatePolicyBinding(
   errors: FieldErrors,
 ): void {
   const { validationActions: actions = [] } = spec;
-  validateBoundPolicy(spec, errors);
+  validateCommonBindingFields(spec, errors);
   const field = "spec.validationActions";
   for (const [i, action] of actions.entries()) {
     if (!ACTIONS.includes(action)) errors.notSupported(`${field}[${i}]`, action, ACTIONS);
@@ -177,7 +177,7 @@ export function validatePolicyBinding(
  * Validates the fields that all bindings have: the policy, its parameters, and the requests to
  * which the binding applies.
  */
-export function validateBoundPolicy(
+export function validateCommonBindingFields(
   { policyName = "", paramRef, matchResources }: Given<MutatingAdmissionPolicyBindingSpec>,
   errors: FieldErrors,
 ): void {

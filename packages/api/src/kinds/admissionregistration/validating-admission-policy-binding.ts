@@ -7,7 +7,7 @@ import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { completeBinding } from "./operation-rules.js";
+import { applyBindingDefaults } from "./operation-rules.js";
 import { PARAM_REF, POLICY_NAME } from "./policy-columns.js";
 import { validatePolicyBinding } from "./policy-rules.js";
 
@@ -24,7 +24,7 @@ export const VALIDATING_ADMISSION_POLICY_BINDING: KindDefinition<ValidatingAdmis
     verbs: COLLECTION_VERBS,
     subresources: [],
     storage: { folder: "validatingadmissionpolicybindings" },
-    defaults: completeBinding,
+    defaults: applyBindingDefaults,
     strategy: {
       ...clientOwnedStrategy<ValidatingAdmissionPolicyBinding>(),
       updatesUnconditionally: false,

@@ -7,7 +7,7 @@ import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "..
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { loadExpressionChecks } from "./load-expression-checks.js";
-import { completePolicy } from "./operation-rules.js";
+import { applyPolicyDefaults } from "./operation-rules.js";
 import { PARAM_KIND } from "./policy-columns.js";
 import { validatePolicy, validatePolicyStatus } from "./policy-rules.js";
 
@@ -27,7 +27,7 @@ export const VALIDATING_ADMISSION_POLICY: KindDefinition<ValidatingAdmissionPoli
   verbs: COLLECTION_VERBS,
   subresources: [statusSubresource(POLICIES)],
   storage: { folder: "validatingadmissionpolicies" },
-  defaults: completePolicy,
+  defaults: applyPolicyDefaults,
   strategy: {
     ...workloadStrategy<ValidatingAdmissionPolicy>(),
     updatesUnconditionally: false,

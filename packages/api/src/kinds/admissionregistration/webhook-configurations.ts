@@ -9,7 +9,7 @@ import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { loadExpressionChecks } from "./load-expression-checks.js";
-import { completeWebhook, validateWebhooks } from "./webhook-rules.js";
+import { applyWebhookDefaults, validateWebhooks } from "./webhook-rules.js";
 
 type Configuration = MutatingWebhookConfiguration | ValidatingWebhookConfiguration;
 
@@ -55,7 +55,7 @@ export const MUTATING_WEBHOOK_CONFIGURATION: KindDefinition<MutatingWebhookConfi
     ...(webhooks
       ? {
           webhooks: webhooks.map((webhook) =>
-            withDefaults(completeWebhook(webhook), { reinvocationPolicy: "Never" }),
+            withDefaults(applyWebhookDefaults(webhook), { reinvocationPolicy: "Never" }),
           ),
         }
       : {}),
@@ -70,6 +70,6 @@ export const VALIDATING_WEBHOOK_CONFIGURATION: KindDefinition<ValidatingWebhookC
   storage: { folder: "validatingwebhookconfigurations" },
   defaults: ({ webhooks, ...configuration }) => ({
     ...configuration,
-    ...(webhooks ? { webhooks: webhooks.map(completeWebhook) } : {}),
+    ...(webhooks ? { webhooks: webhooks.map(applyWebhookDefaults) } : {}),
   }),
 };

@@ -6,7 +6,7 @@ import type {
   WebhookClientConfig,
 } from "../../gen/admissionregistration-v1.js";
 import { indexIn } from "../../list-search.js";
-import { dnsLetterLabelError, dnsSubdomainError } from "../../meta/names.js";
+import { dns1035LabelError, dnsSubdomainError } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { withDefaults } from "../../validation/type-definition.js";
@@ -17,7 +17,7 @@ import {
   MATCH_POLICIES,
   validateMatchConditions,
   validateOperationRule,
-  withScopes,
+  withDefaultScopes,
 } from "./operation-rules.js";
 
 /**
@@ -26,7 +26,7 @@ import {
  */
 type Webhook = MutatingWebhook | ValidatingWebhook;
 
-export function completeWebhook<T extends Webhook>(webhook: T): T {
+export function applyWebhookDefaults<T extends Webhook>(webhook: T): T {
   const { rules, clientConfig } = webhook;
   const service = clientConfig?.service;
   const complete: Webhook = withDefaults<Webhook>(webhook, {
@@ -39,7 +39,7 @@ export function completeWebhook<T extends Webhook>(webhook: T): T {
   return {
     ...webhook,
     ...complete,
-    ...(rules ? { rules: withScopes(rules) } : {}),
+    ...(rules ? { rules: withDefaultScopes(rules) } : {}),
     ...(service
       ? { clientConfig: { ...clientConfig, service: withDefaults(service, { port: 443 }) } }
       : {}),
@@ -86,7 +86,7 @@ function validateWebhook(webhook: Given<Webhook>, at: string, errors: FieldError
   validateSelector(webhook.objectSelector, `${at}.objectSelector`, errors);
   if ("reinvocationPolicy" in webhook)
     oneOf("reinvocationPolicy", webhook.reinvocationPolicy, REINVOCATIONS);
-  validateClient(webhook.clientConfig ?? {}, `${at}.clientConfig`, errors);
+  validateClientConfig(webhook.clientConfig ?? {}, `${at}.clientConfig`, errors);
   const [conditions, field] = [webhook.matchConditions, `${at}.matchConditions`];
   validateMatchConditions(conditions, field, errors);
   if (conditions?.length)
@@ -113,15 +113,14 @@ export function validateVersions(
   const known = REVIEW_VERSIONS.join(", ");
   if (versions.length === 0) return errors.required(field, `must specify one of ${known}`);
   for (const [i, version] of versions.entries()) {
-    const error =
-      indexIn(versions, version) < i ? "duplicate version" : dnsLetterLabelError(version);
+    const error = indexIn(versions, version) < i ? "duplicate version" : dns1035LabelError(version);
     if (error !== undefined) errors.invalid(`${field}[${i}]`, version, error);
   }
   if (!versions.some((version) => REVIEW_VERSIONS.includes(version)))
     errors.invalid(field, versions, `must include at least one of ${known}`);
 }
 
-export function validateClient(
+export function validateClientConfig(
   { url, service }: Given<WebhookClientConfig>,
   at: string,
   errors: FieldErrors,

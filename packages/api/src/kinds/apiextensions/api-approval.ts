@@ -28,7 +28,7 @@ function approvalOf({ metadata }: KubeObject): Approval {
   return { state: "InvalidAnnotation", why };
 }
 
-function isProtected(group: string): boolean {
+function isProtectedGroup(group: string): boolean {
   return /(?:^|\.)(?:k8s|kubernetes)\.io$/.test(group);
 }
 
@@ -41,7 +41,7 @@ export function checkApproval(
   before: Given<CustomResourceDefinition> | undefined,
   errors: FieldErrors,
 ): void {
-  if (!isProtected(now.spec?.group ?? "")) return;
+  if (!isProtectedGroup(now.spec?.group ?? "")) return;
   const { state, why } = approvalOf(now);
   if (before && approvalOf(before).state === state) return;
   const at = `metadata.annotations[${ANNOTATION}]`;
@@ -54,7 +54,7 @@ export function checkApproval(
 export function approvalConditions(
   definition: CustomResourceDefinition,
 ): readonly DefinitionCondition[] {
-  if (!isProtected(definition.spec.group)) return [];
+  if (!isProtectedGroup(definition.spec.group)) return [];
   const { state, why } = approvalOf(definition);
   const status = state === "ApprovedAnnotation" ? "True" : "False";
   const type = "KubernetesAPIApprovalPolicyConformant";

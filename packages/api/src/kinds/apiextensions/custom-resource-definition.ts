@@ -9,7 +9,7 @@ import type {
 import type { Resource } from "../../resource.js";
 import { CREATED_AT, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { definitionCondition, withConditions } from "./definition-conditions.js";
@@ -37,7 +37,7 @@ export const CUSTOM_RESOURCE_DEFINITION: KindDefinition<CustomResourceDefinition
   storage: { folder: "apiextensions.k8s.io/customresourcedefinitions" },
   defaults: (definition) => ({ ...definition, spec: withDefaults(definition.spec) }),
   strategy: {
-    ...specAndStatus<CustomResourceDefinition>(),
+    ...specAndStatusStrategy<CustomResourceDefinition>(),
     updatesUnconditionally: false,
     generationOf: ({ spec }) => spec,
     prepareCreate: (definition) => withStoredVersion({ ...definition, status: {} }),

@@ -6,10 +6,10 @@ import type {
   CustomResourceDefinitionNames,
   CustomResourceDefinitionSpec,
 } from "../../gen/apiextensions-v1.js";
-import { dnsLetterLabelErrors, dnsSubdomainErrors } from "../../meta/names.js";
+import { dns1035LabelErrors, dnsSubdomainErrors } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateClient, validateVersions } from "../admissionregistration/webhook-rules.js";
+import { validateClientConfig, validateVersions } from "../admissionregistration/webhook-rules.js";
 import { checkApproval } from "./api-approval.js";
 import { isConditionTrue } from "./definition-conditions.js";
 import { checkVersions } from "./version-rules.js";
@@ -83,11 +83,11 @@ function checkNames(
 ): void {
   const { plural = "", singular = "", kind = "", listKind = "" } = names;
   const check = (field: string, name: string): void => {
-    const wrong = dnsLetterLabelErrors(name);
+    const wrong = dns1035LabelErrors(name);
     if (wrong.length > 0) errors.invalid(`${at}.${field}`, name, wrong.join(","));
   };
   const checkKind = (field: string, name: string): void => {
-    const wrong = name === "" ? [] : dnsLetterLabelErrors(name.toLowerCase());
+    const wrong = name === "" ? [] : dns1035LabelErrors(name.toLowerCase());
     const why = `may have mixed case, but should otherwise match: ${wrong.join(",")}`;
     if (wrong.length > 0) errors.invalid(`${at}.${field}`, name, why);
   };
@@ -133,7 +133,7 @@ function checkConversion(
   else if (!CONVERSION_STRATEGIES.includes(strategy))
     errors.notSupported(`${at}.strategy`, strategy, CONVERSION_STRATEGIES);
   if (strategy === "Webhook") {
-    if (clientConfig) validateClient(clientConfig, `${at}.webhookClientConfig`, errors);
+    if (clientConfig) validateClientConfig(clientConfig, `${at}.webhookClientConfig`, errors);
     else errors.required(`${at}.webhookClientConfig`, "required when strategy is set to Webhook");
     if (versions.length === 0) errors.required(`${at}.conversionReviewVersions`);
     else validateVersions(versions, `${at}.conversionReviewVersions`, errors);

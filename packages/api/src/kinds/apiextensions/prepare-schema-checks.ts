@@ -3,7 +3,7 @@
  * The validation itself is synchronous.
  */
 import type { CustomResourceDefinition } from "../../gen/apiextensions-v1.js";
-import { checkInTurns } from "../../structural/check-schema-once.js";
+import { precheckWithPauses } from "../../structural/check-schema-once.js";
 import type { JSONSchemaProps } from "../../structural/json-schema-props.js";
 import { loadSchemaRules } from "../../structural/load-schema-rules.js";
 
@@ -15,6 +15,6 @@ export async function prepareSchemaChecks(
   await loadSchemaRules();
   for (const { schema } of spec?.versions ?? []) {
     const props = schema?.openAPIV3Schema as JSONSchemaProps | undefined; // Decoded as this type.
-    if (props) await checkInTurns(props, nextTurn);
+    if (props) await precheckWithPauses(props, nextTurn);
   }
 }

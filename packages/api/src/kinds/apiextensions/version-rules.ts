@@ -6,7 +6,7 @@ import type {
   CustomResourceDefinitionVersion,
   CustomResourceSubresources,
 } from "../../gen/apiextensions-v1.js";
-import { dnsLetterLabelErrors } from "../../meta/names.js";
+import { dns1035LabelErrors } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import { checkCustomSchema } from "../../structural/check-schema-once.js";
 import type { JSONSchemaProps } from "../../structural/json-schema-props.js";
@@ -21,7 +21,7 @@ export function checkVersions(
 ): void {
   for (const [i, { name = "" }] of versions.entries()) {
     const at = `spec.versions[${i}]`;
-    const wrong = dnsLetterLabelErrors(name);
+    const wrong = dns1035LabelErrors(name);
     if (wrong.length === 0) continue;
     errors.invalid(`${at}.name`, name, wrong.join(","));
     // Kubernetes copies the first version's name to `spec.version` and reports the error there too.
@@ -32,11 +32,13 @@ export function checkVersions(
     if (!version.schema?.openAPIV3Schema) errors.required(`${at}.schema.openAPIV3Schema`);
     checkDeprecation(version, at, errors);
   }
-  checkEach(versions, "schema", "spec.validation", (one, at) => checkSchema(one, at, errors));
-  checkEach(versions, "subresources", "spec.subresources", ({ subresources }, at) =>
+  checkFieldInVersions(versions, "schema", "spec.validation", (one, at) =>
+    checkSchema(one, at, errors),
+  );
+  checkFieldInVersions(versions, "subresources", "spec.subresources", ({ subresources }, at) =>
     checkSubresources(subresources, at, errors),
   );
-  checkEach(
+  checkFieldInVersions(
     versions,
     "additionalPrinterColumns",
     "spec.additionalPrinterColumns",
@@ -44,7 +46,7 @@ export function checkVersions(
       for (const [i, column] of columns.entries()) checkColumn(column, `${at}[${i}]`, errors);
     },
   );
-  checkEach(versions, "selectableFields", "spec.selectableFields", (version, at) =>
+  checkFieldInVersions(versions, "selectableFields", "spec.selectableFields", (version, at) =>
     checkSelectableFields(version, at, errors),
   );
   const wrong = (why: string): void => errors.invalid("spec.versions", versions, why);
@@ -58,7 +60,7 @@ export function checkVersions(
  * Checks one field in every version. If the field is the same in all versions, it is checked once.
  * Errors are then reported at `ofAll`, the path of the definition-level field.
  */
-function checkEach(
+function checkFieldInVersions(
   versions: readonly Version[],
   field: "additionalPrinterColumns" | "schema" | "selectableFields" | "subresources",
   ofAll: string,

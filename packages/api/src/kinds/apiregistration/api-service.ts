@@ -5,12 +5,17 @@
  */
 import type { APIService, APIServiceCondition } from "../../gen/apiregistration-v1.js";
 import { base64ByteLength } from "../../codec/base64.js";
-import { dnsLetterLabelError, dnsSubdomainError } from "../../meta/names.js";
+import { dns1035LabelError, dnsSubdomainError } from "../../meta/names.js";
 import type { Given, Resource } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../strategies.js";
+import {
+  METADATA_ONLY,
+  NO_WARNINGS,
+  specAndStatusStrategy,
+  withMetadataOf,
+} from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
@@ -44,7 +49,7 @@ export const API_SERVICE: KindDefinition<APIService> = {
     return { ...service, spec: { ...spec, service: { ...spec.service, port: 443 } } };
   },
   strategy: {
-    ...specAndStatus<APIService>(),
+    ...specAndStatusStrategy<APIService>(),
     updatesUnconditionally: false,
     prepareCreate: (service) => {
       if (service.spec?.service) return { ...service, status: {} };
@@ -99,7 +104,7 @@ function validateService({ metadata, spec }: Given<APIService>, errors: FieldErr
   if (group === "" && version !== "v1")
     errors.required("spec.group", "only v1 may have an empty group and it better be legacy kube");
   if (groupError !== undefined) errors.invalid("spec.group", group, groupError);
-  const versionError = dnsLetterLabelError(version);
+  const versionError = dns1035LabelError(version);
   if (versionError !== undefined) errors.invalid("spec.version", version, versionError);
   for (const [field, most] of [
     ["groupPriorityMinimum", MAX_GROUP_PRIORITY],

@@ -6,22 +6,22 @@ import {
   isZero,
   checkNotNegative,
   validateAmount,
-  validateShare,
+  validateMaxPercent,
 } from "../../validation/validate-amount.js";
-import { validateRunsOn, validateSelection } from "./workload-rules.js";
+import { validateLongRunningTemplate, validateSelectorAndLabels } from "./workload-rules.js";
 
 const TYPES = ["RollingUpdate", "OnDelete"];
 
 export function validateDaemonSet({ spec }: DaemonSet, errors: FieldErrors): void {
   if (!spec) return errors.required("spec");
   const { template, updateStrategy: strategy } = spec;
-  validateSelection(spec, "daemonset", errors);
+  validateSelectorAndLabels(spec, "daemonset", errors);
   checkPodTemplate(template ?? {}, "spec.template", errors);
-  validateRunsOn(template, "DaemonSet", errors);
+  validateLongRunningTemplate(template, "DaemonSet", errors);
   checkNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   if (strategy?.type !== undefined && !TYPES.includes(strategy.type))
     errors.notSupported("spec.updateStrategy", strategy, TYPES);
-  else if (strategy?.type !== "OnDelete") validateRolling(strategy?.rollingUpdate, errors);
+  else if (strategy?.type !== "OnDelete") validateRollingUpdate(strategy?.rollingUpdate, errors);
   checkNotNegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
 }
 
@@ -33,12 +33,12 @@ type RollingUpdateLimits = NonNullable<
  * Exactly one of `maxUnavailable` and `maxSurge` must be non-zero. A node's old pod is removed
  * either before or after the new pod starts.
  */
-function validateRolling(rolling: RollingUpdateLimits, errors: FieldErrors): void {
+function validateRollingUpdate(rolling: RollingUpdateLimits, errors: FieldErrors): void {
   const { maxUnavailable, maxSurge } = rolling ?? {};
   const at = "spec.updateStrategy.rollingUpdate";
   for (const [field, amount] of Object.entries({ maxUnavailable, maxSurge })) {
     validateAmount(amount, `${at}.${field}`, errors);
-    validateShare(amount, `${at}.${field}`, errors);
+    validateMaxPercent(amount, `${at}.${field}`, errors);
   }
   if (isZero(maxUnavailable) && isZero(maxSurge))
     errors.required(`${at}.maxUnavailable`, "cannot be 0 when maxSurge is 0");

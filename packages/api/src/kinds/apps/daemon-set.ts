@@ -1,15 +1,15 @@
 /** Daemon sets: one pod on each selected node. */
-import { type Integer, parseInteger, successor } from "../../codec/integer.js";
+import { type Integer, parseInteger, increment } from "../../codec/integer.js";
 import { equalTrees } from "../../codec/json-tree.js";
 import type { DaemonSet } from "../../gen/apps-v1.js";
 import { DAEMON_SETS } from "../../resources.js";
 import { AGE, column, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS } from "../columns.js";
-import type { KindDefinition, Strategy } from "../kind-definition.js";
+import type { KindDefinition, WriteStrategy } from "../kind-definition.js";
 import { METADATA_ONLY, templateWarnings, workloadStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateDaemonSet } from "./daemon-set-rules.js";
-import { immutableSelector } from "./workload-rules.js";
+import { checkSelectorUnchanged } from "./workload-rules.js";
 import { validateDaemonSetStatus } from "./workload-status-rules.js";
 
 /** This annotation counts template changes. Before v1, the count was a field. */
@@ -22,7 +22,7 @@ const WORKLOAD = workloadStrategy<DaemonSet>({
   numberReady: 0,
 });
 
-const STRATEGY: Strategy<DaemonSet> = {
+const STRATEGY: WriteStrategy<DaemonSet> = {
   ...WORKLOAD,
   prepareCreate: (set) => withTemplateGeneration(WORKLOAD.prepareCreate(set), 1),
   prepareUpdate: (now, before) => {
@@ -30,7 +30,7 @@ const STRATEGY: Strategy<DaemonSet> = {
     const isSame = equalTrees(now.spec?.template, before.spec?.template);
     return withTemplateGeneration(
       WORKLOAD.prepareUpdate(now, before),
-      isSame ? known : successor(known),
+      isSame ? known : increment(known),
     );
   },
 };
@@ -43,13 +43,13 @@ export const DAEMON_SET: KindDefinition<DaemonSet> = {
   verbs: COLLECTION_VERBS,
   subresources: [statusSubresource(DAEMON_SETS)],
   storage: { folder: "daemonsets" },
-  defaults: completeDaemonSet,
+  defaults: applyDaemonSetDefaults,
   strategy: STRATEGY,
   rules: {
     ...METADATA_ONLY,
     always: validateDaemonSet,
     update: (now, before, errors) =>
-      immutableSelector(now.spec?.selector, before.spec?.selector, errors),
+      checkSelectorUnchanged(now.spec?.selector, before.spec?.selector, errors),
     status: validateDaemonSetStatus,
   },
   warnings: templateWarnings,
@@ -67,7 +67,7 @@ export const DAEMON_SET: KindDefinition<DaemonSet> = {
   selectableFields: [],
 };
 
-function completeDaemonSet(set: DaemonSet): DaemonSet {
+function applyDaemonSetDefaults(set: DaemonSet): DaemonSet {
   const { spec } = set;
   if (!spec) return set;
   const type = spec.updateStrategy?.type ?? "RollingUpdate";

@@ -6,7 +6,7 @@ import {
   isZero,
   checkNotNegative,
   validateAmount,
-  validateShare,
+  validateMaxPercent,
 } from "../../validation/validate-amount.js";
 
 const TYPES = ["Recreate", "RollingUpdate"];
@@ -21,7 +21,7 @@ export function validateStrategy(spec: Deployment["spec"], errors: FieldErrors):
   if (strategy.type === "Recreate" && strategy.rollingUpdate) {
     const type = "may not be specified when strategy `type` is 'Recreate'";
     errors.forbidden(AT, type);
-  } else if (strategy.rollingUpdate) validateRolling(strategy.rollingUpdate, errors);
+  } else if (strategy.rollingUpdate) validateRollingUpdate(strategy.rollingUpdate, errors);
   checkNotNegative(revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
   checkNotNegative(progressDeadlineSeconds ?? 0, "spec.progressDeadlineSeconds", errors);
   if (progressDeadlineSeconds !== undefined && progressDeadlineSeconds <= minReadySeconds) {
@@ -30,7 +30,7 @@ export function validateStrategy(spec: Deployment["spec"], errors: FieldErrors):
   }
 }
 
-function validateRolling(
+function validateRollingUpdate(
   { maxUnavailable, maxSurge }: { readonly maxUnavailable?: Amount; readonly maxSurge?: Amount },
   errors: FieldErrors,
 ): void {
@@ -40,5 +40,5 @@ function validateRolling(
     const why = "may not be 0 when `maxSurge` is 0";
     errors.invalid(`${AT}.maxUnavailable`, maxUnavailable ?? 0, why);
   }
-  validateShare(maxUnavailable, `${AT}.maxUnavailable`, errors);
+  validateMaxPercent(maxUnavailable, `${AT}.maxUnavailable`, errors);
 }

@@ -7,7 +7,7 @@ import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies
 import { scaleSubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateStrategy } from "./deployment-strategy-rules.js";
-import { immutableSelector, validateWorkload } from "./workload-rules.js";
+import { checkSelectorUnchanged, validateWorkload } from "./workload-rules.js";
 import { validateDeploymentStatus } from "./workload-status-rules.js";
 
 export const DEPLOYMENT: KindDefinition<Deployment> = {
@@ -18,7 +18,7 @@ export const DEPLOYMENT: KindDefinition<Deployment> = {
   verbs: COLLECTION_VERBS,
   subresources: [scaleSubresource<Deployment>(), statusSubresource(DEPLOYMENTS)],
   storage: { folder: "deployments" },
-  defaults: completeDeployment,
+  defaults: applyDeploymentDefaults,
   strategy: {
     ...workloadStrategy<Deployment>(),
     generationOf: ({ spec, metadata }) => ({ spec, annotations: metadata.annotations }),
@@ -34,7 +34,7 @@ export const DEPLOYMENT: KindDefinition<Deployment> = {
       validateStrategy(spec, errors);
     },
     update: (now, before, errors) =>
-      immutableSelector(now.spec?.selector, before.spec?.selector, errors),
+      checkSelectorUnchanged(now.spec?.selector, before.spec?.selector, errors),
     status: validateDeploymentStatus,
   },
   warnings: workloadWarnings,
@@ -52,7 +52,7 @@ export const DEPLOYMENT: KindDefinition<Deployment> = {
   selectableFields: [],
 };
 
-function completeDeployment(deployment: Deployment): Deployment {
+function applyDeploymentDefaults(deployment: Deployment): Deployment {
   const { spec } = deployment;
   if (!spec) return deployment;
   const type = spec.strategy?.type ?? "RollingUpdate";

@@ -6,7 +6,7 @@ import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
 import { scaleSubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { immutableSelector, validateWorkload } from "./workload-rules.js";
+import { checkSelectorUnchanged, validateWorkload } from "./workload-rules.js";
 import { validateReplicaSetStatus } from "./workload-status-rules.js";
 
 export const REPLICA_SET: KindDefinition<ReplicaSet> = {
@@ -26,7 +26,7 @@ export const REPLICA_SET: KindDefinition<ReplicaSet> = {
     ...METADATA_ONLY,
     always: ({ spec }, errors) => validateWorkload(spec, errors),
     update: (now, before, errors) =>
-      immutableSelector(now.spec?.selector, before.spec?.selector, errors),
+      checkSelectorUnchanged(now.spec?.selector, before.spec?.selector, errors),
     status: validateReplicaSetStatus,
   },
   warnings: workloadWarnings,

@@ -28,14 +28,14 @@ function errorsWith(spec: object): readonly string[] {
   return errorsOf(STATEFUL_SET, set);
 }
 
-it("a StatefulSet's template is checked with the volumes of its claims", () => {
+it("a StatefulSet's pod template is validated together with its claim templates' volumes", () => {
   expect(errorsWith({})).toEqual([]);
   expect(errorsWith({ volumeClaimTemplates: [] })).toEqual([
     'spec.template.spec.containers[0].volumeMounts[0].name: Not found: "data"',
   ]);
 });
 
-it("a new StatefulSet has valid claims and a valid service name", () => {
+it("a new StatefulSet must have valid claim templates and a valid service name", () => {
   const spec = { ...claim.spec, accessModes: [] };
   expect(errorsWith({ volumeClaimTemplates: [{ ...claim, spec }] })).toEqual([
     "spec.volumeClaimTemplates[0].spec.accessModes: Required value: at least 1 access mode is required",

@@ -11,9 +11,9 @@ import {
   isZero,
   checkNotNegative,
   validateAmount,
-  validateShare,
+  validateMaxPercent,
 } from "../../validation/validate-amount.js";
-import { validateRunsOn, validateSelection } from "./workload-rules.js";
+import { validateLongRunningTemplate, validateSelectorAndLabels } from "./workload-rules.js";
 
 type Spec = NonNullable<StatefulSet["spec"]>;
 
@@ -35,9 +35,9 @@ export function validateStatefulSet({ spec }: StatefulSet, errors: FieldErrors):
   checkNotNegative(spec.replicas, "spec.replicas", errors);
   checkNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   checkNotNegative(spec.ordinals?.start, "spec.ordinals.start", errors);
-  validateSelection(spec, "statefulset", errors);
+  validateSelectorAndLabels(spec, "statefulset", errors);
   validateTemplate(spec, errors);
-  validateRunsOn(template, "StatefulSet", errors);
+  validateLongRunningTemplate(template, "StatefulSet", errors);
 }
 
 /**
@@ -88,7 +88,7 @@ function validateUpdateStrategy(strategy: Spec["updateStrategy"], errors: FieldE
     const place = `${at}.rollingUpdate.maxUnavailable`;
     validateAmount(maxUnavailable, place, errors);
     if (isZero(maxUnavailable)) errors.invalid(place, maxUnavailable, "cannot be 0");
-    validateShare(maxUnavailable, place, errors);
+    validateMaxPercent(maxUnavailable, place, errors);
   }
 }
 
@@ -100,10 +100,11 @@ export function validateStatefulSetUpdate(
   before: StatefulSet,
   errors: FieldErrors,
 ): void {
-  if (!equalTrees(fixedPart(now), fixedPart(before))) errors.forbidden("spec", FIXED);
+  if (!equalTrees(immutableFieldsOf(now), immutableFieldsOf(before)))
+    errors.forbidden("spec", FIXED);
 }
 
-function fixedPart({ spec }: StatefulSet): unknown {
+function immutableFieldsOf({ spec }: StatefulSet): unknown {
   const {
     replicas: _r,
     ordinals: _o,

@@ -27,7 +27,7 @@ export const STATEFUL_SET: KindDefinition<StatefulSet> = {
   verbs: COLLECTION_VERBS,
   subresources: [scaleSubresource<StatefulSet>(), statusSubresource(STATEFUL_SETS)],
   storage: { folder: "statefulsets" },
-  defaults: completeStatefulSet,
+  defaults: applyStatefulSetDefaults,
   strategy: workloadStrategy<StatefulSet>({ replicas: 0, availableReplicas: 0 }),
   rules: {
     ...METADATA_ONLY,
@@ -48,7 +48,7 @@ export const STATEFUL_SET: KindDefinition<StatefulSet> = {
   selectableFields: [],
 };
 
-function completeStatefulSet(set: StatefulSet): StatefulSet {
+function applyStatefulSetDefaults(set: StatefulSet): StatefulSet {
   const { spec } = set;
   if (!spec) return set;
   const { persistentVolumeClaimRetentionPolicy: retention, volumeClaimTemplates: claims } = spec;
@@ -72,7 +72,7 @@ function completeStatefulSet(set: StatefulSet): StatefulSet {
         whenDeleted: retention?.whenDeleted ?? "Retain",
         whenScaled: retention?.whenScaled ?? "Retain",
       },
-      ...(claims ? { volumeClaimTemplates: claims.map(completeClaim) } : {}),
+      ...(claims ? { volumeClaimTemplates: claims.map(applyClaimTemplateDefaults) } : {}),
     },
   };
 }
@@ -81,7 +81,10 @@ function completeStatefulSet(set: StatefulSet): StatefulSet {
  * Completes a volume claim template as kube-apiserver does. The result is a full object in phase
  * Pending.
  */
-function completeClaim({ status: report, ...claim }: PersistentVolumeClaim): PersistentVolumeClaim {
+function applyClaimTemplateDefaults({
+  status: report,
+  ...claim
+}: PersistentVolumeClaim): PersistentVolumeClaim {
   return {
     ...claim,
     apiVersion: "v1",

@@ -22,16 +22,16 @@ export function validateWorkload(spec: WorkloadSpec | undefined, errors: FieldEr
   checkNotNegative(spec.replicas, "spec.replicas", errors);
   checkNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   const { template } = spec;
-  validateSelection(spec, "deployment", errors);
+  validateSelectorAndLabels(spec, "deployment", errors);
   checkPodTemplate(template ?? {}, "spec.template", errors);
-  validateRunsOn(template, "ReplicaSet", errors);
+  validateLongRunningTemplate(template, "ReplicaSet", errors);
 }
 
 /**
  * Checks that the selector is set and matches the template's labels. `controller` names the kind in
  * error messages.
  */
-export function validateSelection(
+export function validateSelectorAndLabels(
   { selector, template }: WorkloadSpec,
   controller: "deployment" | "statefulset" | "daemonset",
   errors: FieldErrors,
@@ -61,7 +61,7 @@ export function validateSelection(
 /**
  * These controllers' pods run forever. They must have the restart policy Always and no deadline.
  */
-export function validateRunsOn(
+export function validateLongRunningTemplate(
   template: PodTemplateSpec | undefined,
   controller: string,
   errors: FieldErrors,
@@ -74,7 +74,7 @@ export function validateRunsOn(
   errors.forbidden("spec.template.spec.activeDeadlineSeconds", why);
 }
 
-export function immutableSelector(
+export function checkSelectorUnchanged(
   now: LabelSelector | undefined,
   before: LabelSelector | undefined,
   errors: FieldErrors,

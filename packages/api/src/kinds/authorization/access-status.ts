@@ -43,7 +43,10 @@ function attributesOf({
 }
 
 /** Validates the access that a review asks about. `spec` may be missing. */
-export function checkAsked(spec: ReviewAttributes | undefined, errors: FieldErrors): void {
+export function checkReviewAttributes(
+  spec: ReviewAttributes | undefined,
+  errors: FieldErrors,
+): void {
   const { resourceAttributes, nonResourceAttributes } = spec ?? {};
   if (resourceAttributes && nonResourceAttributes) {
     const why = "cannot be specified in combination with resourceAttributes";

@@ -7,7 +7,7 @@ import type {
 } from "../../gen/authorization-v1.js";
 import { FieldErrors } from "../../validation/field-errors.js";
 import type { ReviewDefinition, ServedKind } from "../kind-definition.js";
-import { accessStatus, checkAsked } from "./access-status.js";
+import { accessStatus, checkReviewAttributes } from "./access-status.js";
 
 /** The common part of all access reviews. */
 export const REVIEW: Omit<ServedKind, "__object" | "kind" | "resource" | "singular"> = {
@@ -28,7 +28,7 @@ export const SELF_SUBJECT_ACCESS_REVIEW: ReviewDefinition<SelfSubjectAccessRevie
   review: async (object, { user, authorizer }) => {
     const { spec } = object;
     const errors = new FieldErrors();
-    checkAsked(spec, errors);
+    checkReviewAttributes(spec, errors);
     if (errors.causes.length > 0) throw invalid(SELF_SUBJECT_ACCESS_REVIEW, "", errors.causes);
     return { ...object, status: await accessStatus(user, spec, authorizer) };
   },

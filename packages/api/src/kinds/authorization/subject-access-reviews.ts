@@ -12,7 +12,7 @@ import type { Given } from "../../resource.js";
 import type { User } from "../../user.js";
 import { FieldErrors } from "../../validation/field-errors.js";
 import type { ReviewDefinition } from "../kind-definition.js";
-import { accessStatus, checkAsked } from "./access-status.js";
+import { accessStatus, checkReviewAttributes } from "./access-status.js";
 import { REVIEW } from "./self-subject-reviews.js";
 
 export const SUBJECT_ACCESS_REVIEW: ReviewDefinition<SubjectAccessReview> = {
@@ -61,7 +61,7 @@ function validateSpec(
   errors: FieldErrors,
 ): Given<SubjectAccessReviewSpec> {
   const { user = "", groups = [] } = spec ?? {};
-  checkAsked(spec, errors);
+  checkReviewAttributes(spec, errors);
   if (user === "" && groups.length === 0)
     errors.invalid("spec.user", user, "at least one of user or group must be specified");
   return spec ?? {};

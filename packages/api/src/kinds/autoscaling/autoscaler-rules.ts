@@ -7,7 +7,7 @@ import { errorText } from "@sagong/base";
 import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "../../types/scale-to-zero.js";
 import { parseQuantity } from "../../meta/quantity.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkNoneNegative, NOT_NEGATIVE } from "../../validation/validate-amount.js";
+import { checkFieldsNotNegative, NOT_NEGATIVE } from "../../validation/validate-amount.js";
 import { validateMetrics, validateScaleTarget } from "./metric-rules.js";
 
 export function validateAutoscaler(
@@ -78,5 +78,5 @@ export function validateAutoscalerStatus(
   _before: HorizontalPodAutoscaler,
   errors: FieldErrors,
 ): void {
-  checkNoneNegative(status, ["currentReplicas", "desiredReplicas"], { at: "status", errors });
+  checkFieldsNotNegative(status, ["currentReplicas", "desiredReplicas"], { at: "status", errors });
 }

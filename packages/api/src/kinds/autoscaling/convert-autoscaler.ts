@@ -15,7 +15,7 @@ import type {
   MetricSpec,
   MetricStatus,
 } from "../../gen/autoscaling-v2.js";
-import { metricOf, type OldMetric, oldMetricOf, statusOf } from "./v1-metrics.js";
+import { toV2MetricSpec, type OldMetric, toV1Metric, toV2MetricStatus } from "./v1-metrics.js";
 
 const PREFIX = "autoscaling.alpha.kubernetes.io";
 const METRICS = `${PREFIX}/metrics`;
@@ -30,22 +30,22 @@ const FIELD_ANNOTATIONS: readonly string[] = [METRICS, BEHAVIOR, CURRENT_METRICS
 
 type Annotations = Readonly<Record<string, string>>;
 
-export function oldAutoscalerOf(autoscaler: HorizontalPodAutoscaler): Old {
+export function toV1Autoscaler(autoscaler: HorizontalPodAutoscaler): Old {
   const { metadata, spec, status, ...rest } = autoscaler;
   const metrics = spec?.metrics ?? [];
   const cpu = metrics.find(isCpu)?.resource?.target.averageUtilization;
-  const others = metrics.filter((one) => !isCpuUse(one));
+  const others = metrics.filter((one) => !isCpuUtilization(one));
   const { currentMetrics = [], conditions = [], ...report } = status ?? { desiredReplicas: 0 };
   const currentCpu = currentMetrics.find(isCpu)?.resource?.current.averageUtilization;
   const added: Record<string, string> = {
-    ...(others.length > 0 && { [METRICS]: JSON.stringify(others.map(oldMetricOf)) }),
-    ...(spec?.behavior && { [BEHAVIOR]: JSON.stringify(goForm(spec.behavior)) }),
+    ...(others.length > 0 && { [METRICS]: JSON.stringify(others.map(toV1Metric)) }),
+    ...(spec?.behavior && { [BEHAVIOR]: JSON.stringify(toGoBehavior(spec.behavior)) }),
     ...(currentMetrics.length > 0 && {
-      [CURRENT_METRICS]: JSON.stringify(currentMetrics.map(oldMetricOf)),
+      [CURRENT_METRICS]: JSON.stringify(currentMetrics.map(toV1Metric)),
     }),
     ...(conditions.length > 0 && { [CONDITIONS]: JSON.stringify(conditions) }),
   };
-  const annotations = { ...withoutFields(metadata.annotations), ...added };
+  const annotations = { ...withoutFieldAnnotations(metadata.annotations), ...added };
   return {
     ...rest,
     metadata: Object.keys(annotations).length > 0 ? { ...metadata, annotations } : metadata,
@@ -68,13 +68,13 @@ export function oldAutoscalerOf(autoscaler: HorizontalPodAutoscaler): Old {
 }
 
 /** Converts a v1 object to v2. Throws `ApiError` BadRequest if an annotation is malformed. */
-export function autoscalerOf({ metadata, spec, status, ...rest }: Old): HorizontalPodAutoscaler {
+export function toV2Autoscaler({ metadata, spec, status, ...rest }: Old): HorizontalPodAutoscaler {
   const annotations = metadata.annotations ?? {};
   const cpu = spec?.targetCPUUtilizationPercentage;
-  const others = listIn<OldMetric>(annotations, METRICS)?.map(metricOf) ?? [];
+  const others = parseListAnnotation<OldMetric>(annotations, METRICS)?.map(toV2MetricSpec) ?? [];
   const metrics = [...others, ...(cpu === undefined ? [] : [cpuMetric(cpu)])];
-  const behavior = behaviorIn(annotations);
-  const kept = withoutFields(metadata.annotations);
+  const behavior = parseBehaviorAnnotation(annotations);
+  const kept = withoutFieldAnnotations(metadata.annotations);
   return {
     ...rest,
     metadata: { ...metadata, annotations: kept },
@@ -87,20 +87,20 @@ export function autoscalerOf({ metadata, spec, status, ...rest }: Old): Horizont
         ...(behavior ? { behavior } : {}),
       },
     }),
-    ...(status && { status: reportOf(status, annotations) }),
+    ...(status && { status: toV2Status(status, annotations) }),
   };
 }
 
-function reportOf(
+function toV2Status(
   { currentCPUUtilizationPercentage: cpu, ...report }: NonNullable<Old["status"]>,
   annotations: Annotations,
 ): NonNullable<HorizontalPodAutoscaler["status"]> {
   const currentMetrics: readonly MetricStatus[] | undefined =
-    listIn<OldMetric>(annotations, CURRENT_METRICS)?.map(statusOf) ??
+    parseListAnnotation<OldMetric>(annotations, CURRENT_METRICS)?.map(toV2MetricStatus) ??
     (cpu === undefined
       ? undefined
       : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: cpu } } }]);
-  const conditions = listIn<HorizontalPodAutoscalerCondition>(annotations, CONDITIONS);
+  const conditions = parseListAnnotation<HorizontalPodAutoscalerCondition>(annotations, CONDITIONS);
   return {
     ...report,
     ...(currentMetrics ? { currentMetrics } : {}),
@@ -117,17 +117,19 @@ function isCpu({ type, resource }: MetricSpec | MetricStatus): boolean {
   return type === "Resource" && resource?.name === "cpu";
 }
 
-function isCpuUse(metric: MetricSpec): boolean {
+function isCpuUtilization(metric: MetricSpec): boolean {
   return isCpu(metric) && metric.resource?.target.averageUtilization !== undefined;
 }
 
-export function withoutFields(annotations: Annotations | undefined): Annotations | undefined {
+export function withoutFieldAnnotations(
+  annotations: Annotations | undefined,
+): Annotations | undefined {
   if (!annotations || !FIELD_ANNOTATIONS.some((name) => name in annotations)) return annotations;
   const kept = Object.entries(annotations).filter(([name]) => !FIELD_ANNOTATIONS.includes(name));
   return kept.length > 0 ? Object.fromEntries(kept) : undefined;
 }
 
-function valueIn(annotations: Annotations, name: string): unknown {
+function parseAnnotation(annotations: Annotations, name: string): unknown {
   const text = annotations[name];
   if (text === undefined) return undefined;
   try {
@@ -137,8 +139,8 @@ function valueIn(annotations: Annotations, name: string): unknown {
   }
 }
 
-function listIn<T>(annotations: Annotations, name: string): readonly T[] | undefined {
-  const value = valueIn(annotations, name);
+function parseListAnnotation<T>(annotations: Annotations, name: string): readonly T[] | undefined {
+  const value = parseAnnotation(annotations, name);
   if (value === undefined || value === null) return undefined;
   if (Array.isArray(value) && value.every(isRecord)) return value as readonly T[]; // Validated later.
   throw badRequest(`metadata.annotations[${name}]: expected a list of objects`);
@@ -146,11 +148,11 @@ function listIn<T>(annotations: Annotations, name: string): readonly T[] | undef
 
 // The `behavior` annotation uses Go's field names instead of the JSON names.
 
-function goForm({ scaleUp, scaleDown }: HorizontalPodAutoscalerBehavior): object {
-  return { ScaleUp: goRules(scaleUp), ScaleDown: goRules(scaleDown) };
+function toGoBehavior({ scaleUp, scaleDown }: HorizontalPodAutoscalerBehavior): object {
+  return { ScaleUp: toGoRules(scaleUp), ScaleDown: toGoRules(scaleDown) };
 }
 
-function goRules(rules: HPAScalingRules | undefined): object | null {
+function toGoRules(rules: HPAScalingRules | undefined): object | null {
   if (!rules) return null;
   const policies = rules.policies?.map(({ type, value, periodSeconds }) => {
     return { Type: type, Value: value, PeriodSeconds: periodSeconds };
@@ -163,20 +165,22 @@ function goRules(rules: HPAScalingRules | undefined): object | null {
   };
 }
 
-function behaviorIn(annotations: Annotations): HorizontalPodAutoscalerBehavior | undefined {
-  const value = valueIn(annotations, BEHAVIOR);
-  return isRecord(value) ? (jsonForm(value) as HorizontalPodAutoscalerBehavior) : undefined; // Validated later.
+function parseBehaviorAnnotation(
+  annotations: Annotations,
+): HorizontalPodAutoscalerBehavior | undefined {
+  const value = parseAnnotation(annotations, BEHAVIOR);
+  return isRecord(value) ? (toJsonFieldNames(value) as HorizontalPodAutoscalerBehavior) : undefined; // Validated later.
 }
 
 /** Converts Go's field names to JSON names (`PeriodSeconds` to `periodSeconds`) and removes nulls. */
-function jsonForm(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(jsonForm);
+function toJsonFieldNames(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(toJsonFieldNames);
   if (!isRecord(value)) return value;
   const present = Object.entries(value).filter(([, inner]) => inner !== null);
   return Object.fromEntries(
     present.map(([key, inner]) => [
       `${key.charAt(0).toLowerCase()}${key.slice(1)}`,
-      jsonForm(inner),
+      toJsonFieldNames(inner),
     ]),
   );
 }

@@ -5,11 +5,16 @@ import type { Resource } from "../../resource.js";
 import { HORIZONTAL_POD_AUTOSCALERS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateAutoscaler, validateAutoscalerStatus } from "./autoscaler-rules.js";
-import { autoscalerOf, cpuMetric, oldAutoscalerOf, withoutFields } from "./convert-autoscaler.js";
+import {
+  toV2Autoscaler,
+  cpuMetric,
+  toV1Autoscaler,
+  withoutFieldAnnotations,
+} from "./convert-autoscaler.js";
 import { targetsText } from "./metric-cells.js";
 
 const DISCOVERED = {
@@ -25,8 +30,8 @@ export const HORIZONTAL_POD_AUTOSCALER: KindDefinition<HorizontalPodAutoscaler> 
   ...DISCOVERED,
   subresources: [statusSubresource(HORIZONTAL_POD_AUTOSCALERS)],
   storage: { folder: FOLDER },
-  defaults: completeAutoscaler,
-  strategy: specAndStatus<HorizontalPodAutoscaler>({ desiredReplicas: 0 }),
+  defaults: applyAutoscalerDefaults,
+  strategy: specAndStatusStrategy<HorizontalPodAutoscaler>({ desiredReplicas: 0 }),
   rules: {
     ...METADATA_ONLY,
     always: validateAutoscaler,
@@ -64,18 +69,18 @@ export const HORIZONTAL_POD_AUTOSCALER_V1: KindDefinition<Old, HorizontalPodAuto
     folder: FOLDER,
     form: {
       kind: HORIZONTAL_POD_AUTOSCALERS,
-      toStored: autoscalerOf,
-      fromStored: oldAutoscalerOf,
+      toStored: toV2Autoscaler,
+      fromStored: toV1Autoscaler,
     },
   },
-  defaults: completeAutoscaler,
+  defaults: applyAutoscalerDefaults,
   strategy: HORIZONTAL_POD_AUTOSCALER.strategy,
   rules: HORIZONTAL_POD_AUTOSCALER.rules,
   warnings: NO_WARNINGS,
   selectableFields: [],
   columns: HORIZONTAL_POD_AUTOSCALER.columns.map((one) => ({
     ...one,
-    cell: (autoscaler, nowMs) => one.cell(autoscalerOf(autoscaler), nowMs),
+    cell: (autoscaler, nowMs) => one.cell(toV2Autoscaler(autoscaler), nowMs),
   })),
 };
 
@@ -98,13 +103,13 @@ const SCALE_DOWN: HPAScalingRules = {
   policies: [{ type: "Percent", value: 100, periodSeconds: 15 }],
 };
 
-function completeAutoscaler(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutoscaler {
+function applyAutoscalerDefaults(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutoscaler {
   const { spec, metadata } = autoscaler;
   if (!spec) return autoscaler;
   const { behavior, metrics = [] } = spec;
   return {
     ...autoscaler,
-    metadata: { ...metadata, annotations: withoutFields(metadata.annotations) },
+    metadata: { ...metadata, annotations: withoutFieldAnnotations(metadata.annotations) },
     spec: {
       ...spec,
       minReplicas: spec.minReplicas ?? 1,

@@ -28,10 +28,10 @@ function targetText(metric: MetricSpec, current: MetricStatus | undefined): stri
     return `${now}/${pods.target.averageValue}`;
   }
   if (type === "Resource" && resource)
-    return `${resource.name}: ${useText(resource.target, current?.resource?.current)}`;
+    return `${resource.name}: ${utilizationText(resource.target, current?.resource?.current)}`;
   if (type !== "ContainerResource" || !containerResource) return "<unknown type>";
   const { name, target } = containerResource;
-  return `${name}: ${useText(target, current?.containerResource?.current)}`;
+  return `${name}: ${utilizationText(target, current?.containerResource?.current)}`;
 }
 
 function valueText(
@@ -43,7 +43,7 @@ function valueText(
     : `${current?.averageValue ?? UNKNOWN}/${averageValue} (avg)`;
 }
 
-function useText(
+function utilizationText(
   { averageValue, averageUtilization }: MetricTarget,
   current: MetricValueStatus | undefined,
 ): string {

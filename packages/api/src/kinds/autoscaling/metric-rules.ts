@@ -77,7 +77,7 @@ const SOURCE_RULES: Readonly<
   },
   resource: ({ resource }, at, errors) => {
     if (!resource?.name) errors.required(`${at}.name`, "must specify a resource name");
-    validateUse(validateTarget(resource?.target, at, errors), at, errors);
+    validateResourceTarget(validateTarget(resource?.target, at, errors), at, errors);
   },
   containerResource: ({ containerResource: resource }, at, errors) => {
     const container = resource?.container ?? "";
@@ -85,7 +85,7 @@ const SOURCE_RULES: Readonly<
     if (!resource?.name) errors.required(`${at}.name`, "must specify a resource name");
     if (container === "") errors.required(`${at}.container`, "must specify a container");
     else if (error !== undefined) errors.invalid(`${at}.container`, container, error);
-    validateUse(validateTarget(resource?.target, at, errors), at, errors);
+    validateResourceTarget(validateTarget(resource?.target, at, errors), at, errors);
   },
 };
 
@@ -154,7 +154,7 @@ function validateTarget(
 }
 
 /** A resource metric needs either an amount or a percentage of the requests. */
-function validateUse(
+function validateResourceTarget(
   { averageUtilization, averageValue }: Partial<MetricTarget>,
   at: string,
   errors: FieldErrors,

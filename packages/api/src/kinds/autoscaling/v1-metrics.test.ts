@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { MetricSpec, MetricStatus } from "../../gen/autoscaling-v2.js";
-import { metricOf, oldMetricOf, statusOf } from "./v1-metrics.js";
+import { toV2MetricSpec, toV1Metric, toV2MetricStatus } from "./v1-metrics.js";
 
 const METRIC = { name: "queue", selector: { matchLabels: { of: "web" } } };
 const OBJECT = { apiVersion: "v1", kind: "Service", name: "web" };
@@ -43,7 +43,7 @@ const SPECS: readonly MetricSpec[] = [
 ];
 
 it.each(SPECS)("a metric round-trips through v1: %j", (spec) => {
-  expect(metricOf(JSON.parse(JSON.stringify(oldMetricOf(spec))))).toEqual(spec);
+  expect(toV2MetricSpec(JSON.parse(JSON.stringify(toV1Metric(spec))))).toEqual(spec);
 });
 
 it("a metric status round-trips through v1, with v1's required fields added", () => {
@@ -51,13 +51,13 @@ it("a metric status round-trips through v1, with v1's required fields added", ()
     type: "Resource",
     resource: { name: "cpu", current: { averageUtilization: 7 } },
   };
-  const old = oldMetricOf(found);
+  const old = toV1Metric(found);
   expect(old.resource).toEqual({
     name: "cpu",
     currentAverageUtilization: 7,
     currentAverageValue: "0",
   });
-  expect(statusOf(old)).toEqual({
+  expect(toV2MetricStatus(old)).toEqual({
     type: "Resource",
     resource: { name: "cpu", current: { averageUtilization: 7, averageValue: "0" } },
   });

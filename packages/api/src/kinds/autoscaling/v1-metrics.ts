@@ -21,7 +21,7 @@ interface Metric<S> extends Readonly<Partial<Record<Source, S | undefined>>> {
 }
 
 /** All fields that a metric source can have in v2. Each source has some of them. */
-interface NewSource {
+interface V2MetricSource {
   readonly name?: string | undefined;
   readonly container?: string | undefined;
   readonly metric?: MetricIdentifier | undefined;
@@ -31,7 +31,7 @@ interface NewSource {
 }
 
 /** All fields that a metric source can have in v1. */
-interface OldSource {
+interface V1MetricSource {
   readonly name?: string | undefined;
   readonly container?: string | undefined;
   readonly metricName?: string | undefined;
@@ -47,33 +47,33 @@ interface OldSource {
   readonly currentValue?: string | undefined;
 }
 
-export type OldMetric = Metric<OldSource>;
+export type OldMetric = Metric<V1MetricSource>;
 
 /** Go's text for a missing amount. */
 const NOTHING = "0";
 
-export function oldMetricOf(metric: MetricSpec | MetricStatus): OldMetric {
-  return convertSources<NewSource, OldSource>(metric, (source, given) => ({
-    ...oldNames(source, given),
-    ...(given.target ? oldAmounts(source, given.target, "target") : {}),
-    ...(given.current ? oldAmounts(source, given.current, "current") : {}),
+export function toV1Metric(metric: MetricSpec | MetricStatus): OldMetric {
+  return convertSources<V2MetricSource, V1MetricSource>(metric, (source, given) => ({
+    ...toV1NameFields(source, given),
+    ...(given.target ? toV1Amounts(source, given.target, "target") : {}),
+    ...(given.current ? toV1Amounts(source, given.current, "current") : {}),
   }));
 }
 
 /** Converts the spec of a metric: the autoscaler's target. */
-export function metricOf(old: OldMetric): MetricSpec {
-  const metric = convertSources<OldSource, NewSource>(old, (source, given) => ({
-    ...newNames(source, given),
-    target: targetOf(source, newAmounts(source, given, "target")),
+export function toV2MetricSpec(old: OldMetric): MetricSpec {
+  const metric = convertSources<V1MetricSource, V2MetricSource>(old, (source, given) => ({
+    ...toV2NameFields(source, given),
+    target: targetOf(source, toV2Amounts(source, given, "target")),
   }));
   return metric as MetricSpec; // Each source has its own fields. Rules report missing ones.
 }
 
 /** Converts the status of a metric: the measured value. */
-export function statusOf(old: OldMetric): MetricStatus {
-  const metric = convertSources<OldSource, NewSource>(old, (source, given) => ({
-    ...newNames(source, given),
-    current: withoutUndefined(newAmounts(source, given, "current")),
+export function toV2MetricStatus(old: OldMetric): MetricStatus {
+  const metric = convertSources<V1MetricSource, V2MetricSource>(old, (source, given) => ({
+    ...toV2NameFields(source, given),
+    current: withoutUndefined(toV2Amounts(source, given, "current")),
   }));
   return metric as MetricStatus; // Rules report missing fields.
 }
@@ -94,13 +94,13 @@ function withoutUndefined<T extends object>(value: T): T {
   return Object.fromEntries(entries) as T; // These fields are optional.
 }
 
-function oldNames(source: Source, given: NewSource): OldSource {
+function toV1NameFields(source: Source, given: V2MetricSource): V1MetricSource {
   const { name, container, metric, describedObject: target } = given;
   if (source === "external") return { metricName: metric?.name, metricSelector: metric?.selector };
   return { name, container, metricName: metric?.name, selector: metric?.selector, target };
 }
 
-function newNames(source: Source, given: OldSource): NewSource {
+function toV2NameFields(source: Source, given: V1MetricSource): V2MetricSource {
   const { name, container, metricName, target } = given;
   if (source === "resource" || source === "containerResource") return { name, container };
   const selector = source === "external" ? given.metricSelector : given.selector;
@@ -112,14 +112,14 @@ function newNames(source: Source, given: OldSource): NewSource {
 
 type Amounts = Partial<Omit<MetricTarget, "type">>;
 
-function oldAmounts(
+function toV1Amounts(
   source: Source,
   { value, averageValue, averageUtilization }: Amounts,
   prefix: "current" | "target",
-): OldSource {
+): V1MetricSource {
   // Some amounts are not pointers in Go, so they are always written.
   const isFound = prefix === "current";
-  const amounts: Readonly<Record<Source, OldSource>> = {
+  const amounts: Readonly<Record<Source, V1MetricSource>> = {
     external: {
       [`${prefix}Value`]: value ?? (isFound ? NOTHING : undefined),
       [`${prefix}AverageValue`]: averageValue,
@@ -137,7 +137,7 @@ function oldAmounts(
   return amounts[source];
 }
 
-function newAmounts(source: Source, given: OldSource, prefix: "current" | "target"): Amounts {
+function toV2Amounts(source: Source, given: V1MetricSource, prefix: "current" | "target"): Amounts {
   return {
     value: given[`${prefix}Value`],
     averageValue: source === "object" ? given.averageValue : given[`${prefix}AverageValue`],

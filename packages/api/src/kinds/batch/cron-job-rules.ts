@@ -3,7 +3,7 @@ import type { CronJob } from "../../gen/batch-v1.js";
 import { CronError, parseCronSchedule } from "../../meta/cron-schedule.js";
 import { isTimeZone } from "../../meta/time-zones.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkNoneNegative } from "../../validation/validate-amount.js";
+import { checkFieldsNotNegative } from "../../validation/validate-amount.js";
 import { validateJobSpec } from "./job-rules.js";
 
 const POLICIES = ["Allow", "Forbid", "Replace"];
@@ -15,11 +15,11 @@ export function validateNewCronJob(job: CronJob, errors: FieldErrors): void {
   const { name = "" } = job.metadata;
   if (name.length > MAX_NAME_CHARACTERS)
     errors.invalid("metadata.name", name, `must be no more than ${MAX_NAME_CHARACTERS} characters`);
-  validateZones(job, undefined, errors);
+  validateTimeZone(job, undefined, errors);
 }
 
 export function validateCronJobUpdate(now: CronJob, before: CronJob, errors: FieldErrors): void {
-  validateZones(now, before, errors);
+  validateTimeZone(now, before, errors);
 }
 
 export function validateCronJob({ spec }: CronJob, errors: FieldErrors): void {
@@ -28,7 +28,7 @@ export function validateCronJob({ spec }: CronJob, errors: FieldErrors): void {
   const error = scheduleError(schedule ?? "");
   if (!schedule) errors.required("spec.schedule");
   else if (error !== undefined) errors.invalid("spec.schedule", schedule, error);
-  checkNoneNegative(spec, COUNTS, { at: "spec", errors });
+  checkFieldsNotNegative(spec, COUNTS, { at: "spec", errors });
   if (policy !== undefined && !POLICIES.includes(policy))
     errors.notSupported("spec.concurrencyPolicy", policy, POLICIES);
   const { spec: job } = jobTemplate ?? {};
@@ -55,7 +55,11 @@ function scheduleError(schedule: string): string | undefined {
  * An existing schedule may keep a time zone in its text. A new schedule must use the field
  * `timeZone`.
  */
-function validateZones({ spec }: CronJob, before: CronJob | undefined, errors: FieldErrors): void {
+function validateTimeZone(
+  { spec }: CronJob,
+  before: CronJob | undefined,
+  errors: FieldErrors,
+): void {
   if (!spec) return;
   const { timeZone } = spec;
   const schedule = spec.schedule ?? "";

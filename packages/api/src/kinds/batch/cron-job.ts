@@ -22,7 +22,7 @@ export const CRON_JOB: KindDefinition<CronJob> = {
   verbs: COLLECTION_VERBS,
   subresources: [statusSubresource(CRON_JOBS)],
   storage: { folder: "cronjobs" },
-  defaults: completeCronJob,
+  defaults: applyCronJobDefaults,
   strategy: workloadStrategy<CronJob>(),
   rules: {
     ...METADATA_ONLY,
@@ -52,7 +52,7 @@ export const CRON_JOB: KindDefinition<CronJob> = {
   selectableFields: [],
 };
 
-function completeCronJob(job: CronJob): CronJob {
+function applyCronJobDefaults(job: CronJob): CronJob {
   const { spec } = job;
   if (!spec) return job;
   return {

@@ -25,16 +25,16 @@ export function indexRanges(text: string, completions: number): readonly IndexRa
       const fragment = JSON.stringify(part);
       throw new IndexError(`the fragment ${fragment} violates the requirement that ${rule}`);
     }
-    const from = indexOf(first, completions);
+    const from = parseIndex(first, completions);
     if (previous >= from) throw notIncreasingError(previous, from);
-    const to = last === undefined ? from : indexOf(last, completions);
+    const to = last === undefined ? from : parseIndex(last, completions);
     if (last !== undefined && from >= to) throw notIncreasingError(from, to);
     previous = to;
     return [from, to] as const;
   });
 }
 
-function indexOf(text: string, completions: number): number {
+function parseIndex(text: string, completions: number): number {
   const shown = JSON.stringify(text);
   if (!/^\d+$/.test(text))
     throw new IndexError(`cannot convert string to integer for index: ${shown}`);

@@ -23,7 +23,7 @@ export function validateFailurePolicy(spec: JobSpec, at: string, errors: FieldEr
   if (rules.length > MAX_RULES) errors.tooMany(`${at}.rules`, rules.length, MAX_RULES);
   for (const [i, rule] of rules.entries()) {
     const place = `${at}.rules[${i}]`;
-    oneOf(rule.action, ACTIONS, { at: `${place}.action`, errors });
+    checkOneOf(rule.action, ACTIONS, { at: `${place}.action`, errors });
     if (rule.action === "FailIndex" && spec.backoffLimitPerIndex === undefined) {
       const why = "requires the backoffLimitPerIndex to be set";
       errors.invalid(`${place}.action`, rule.action, why);
@@ -32,9 +32,15 @@ export function validateFailurePolicy(spec: JobSpec, at: string, errors: FieldEr
     validateConditions(rule.onPodConditions ?? [], `${place}.onPodConditions`, errors);
     const hasConditions = (rule.onPodConditions ?? []).length > 0;
     if (rule.onExitCodes && hasConditions)
-      errors.wrong(place, "specifying both OnExitCodes and OnPodConditions is not supported");
+      errors.invalidWithoutValue(
+        place,
+        "specifying both OnExitCodes and OnPodConditions is not supported",
+      );
     if (!rule.onExitCodes && !hasConditions)
-      errors.wrong(place, "specifying one of OnExitCodes and OnPodConditions is required");
+      errors.invalidWithoutValue(
+        place,
+        "specifying one of OnExitCodes and OnPodConditions is required",
+      );
   }
 }
 
@@ -43,7 +49,7 @@ interface ValidationContext {
   readonly errors: FieldErrors;
 }
 
-function oneOf(
+function checkOneOf(
   value: string | undefined,
   values: readonly string[],
   { at, errors }: ValidationContext,
@@ -64,7 +70,7 @@ function validateConditions(
     const type = given ?? "";
     const error = qualifiedNameError(type);
     if (error !== undefined) errors.invalid(`${at}[${i}].type`, type, error);
-    oneOf(status, STATUSES, { at: `${at}[${i}].status`, errors });
+    checkOneOf(status, STATUSES, { at: `${at}[${i}].status`, errors });
   }
 }
 
@@ -76,7 +82,7 @@ function validateExitCodes(
   const { operator, containerName } = requirement;
   const values = requirement.values ?? [];
   const { containers = [], initContainers = [] } = spec.template?.spec ?? {};
-  oneOf(operator, OPERATORS, { at: `${at}.operator`, errors });
+  checkOneOf(operator, OPERATORS, { at: `${at}.operator`, errors });
   const isKnown = [containers, initContainers].some((list) => findBy(list, "name", containerName));
   if (containerName !== undefined && !isKnown) {
     const why = "must be one of the container or initContainer names in the pod template";

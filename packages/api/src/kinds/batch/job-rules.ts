@@ -4,7 +4,7 @@ import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
 import { matchesLabels } from "../../selectors/label-selector.js";
 import { checkPodTemplate } from "../../types/pod-template.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkNoneNegative } from "../../validation/validate-amount.js";
+import { checkFieldsNotNegative } from "../../validation/validate-amount.js";
 import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./job-labels.js";
 import { validateFailurePolicy, validateSuccessPolicy } from "./job-policy-rules.js";
 
@@ -64,12 +64,12 @@ const REPLACEMENTS = ["Failed", "TerminatingOrFailed"];
 /** Checks everything except the selector, which the template of a cron job does not have. */
 export function validateJobSpec(spec: JobSpec, at: string, errors: FieldErrors): void {
   const { completionMode: mode = "NonIndexed", podReplacementPolicy: replacement } = spec;
-  checkNoneNegative(spec, COUNTS, { at, errors });
+  checkFieldsNotNegative(spec, COUNTS, { at, errors });
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined)
     errors.required(`${at}.backoffLimitPerIndex`, "when maxFailedIndexes is specified");
-  if (spec.managedBy !== undefined) validateManager(spec.managedBy, `${at}.managedBy`, errors);
+  if (spec.managedBy !== undefined) validateManagedBy(spec.managedBy, `${at}.managedBy`, errors);
   if (!MODES.includes(mode)) errors.notSupported(`${at}.completionMode`, mode, MODES);
-  else if (mode === "Indexed") validateIndexed(spec, at, errors);
+  else if (mode === "Indexed") validateIndexedJob(spec, at, errors);
   else {
     for (const field of ["backoffLimitPerIndex", "maxFailedIndexes", "successPolicy"] as const) {
       if (spec[field] !== undefined)
@@ -111,7 +111,7 @@ const MAX_FAILED_INDEXES = 100_000;
 const MANY_COMPLETIONS = 100_000;
 const MAX_OF_MANY = 10_000;
 
-function validateIndexed(spec: JobSpec, at: string, errors: FieldErrors): void {
+function validateIndexedJob(spec: JobSpec, at: string, errors: FieldErrors): void {
   const { completions, parallelism = 0, maxFailedIndexes } = spec;
   const failed = maxFailedIndexes ?? 0;
   const atMost = (field: string, value: number, why: string): void =>
@@ -142,7 +142,7 @@ const PATH = /^[A-Za-z0-9/\-._~%!$&'()*+,;=:]+$/;
  * Checks the name of the external controller that manages the job, for example
  * `example.com/controller`.
  */
-function validateManager(manager: string, at: string, errors: FieldErrors): void {
+function validateManagedBy(manager: string, at: string, errors: FieldErrors): void {
   const slash = manager.indexOf("/");
   const [host, path] = [manager.slice(0, Math.max(slash, 0)), manager.slice(slash + 1)];
   const hostError = dnsSubdomainError(host);

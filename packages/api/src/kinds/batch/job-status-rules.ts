@@ -4,7 +4,7 @@
  */
 import type { Job, JobSpec, JobStatus } from "../../gen/batch-v1.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkNoneNegative } from "../../validation/validate-amount.js";
+import { checkFieldsNotNegative } from "../../validation/validate-amount.js";
 import { IndexError, indexesError, indexRanges } from "./job-indexes.js";
 
 export function hasCondition({ conditions = [] }: JobStatus, wanted: string): boolean {
@@ -15,16 +15,19 @@ const COUNTS = ["active", "succeeded", "failed", "ready", "terminating"];
 
 export function validateJobStatus(now: Job, before: Job, errors: FieldErrors): void {
   const { spec, status = {} } = now;
-  checkNoneNegative(status, COUNTS, { at: "status", errors });
-  validateUncounted(status, errors);
+  checkFieldsNotNegative(status, COUNTS, { at: "status", errors });
+  validateUncountedPods(status, errors);
   // A suspended job that needs no completions can finish without a start time.
   const isIdle = spec?.suspend === true && spec.completions === 0;
   validateOutcome(status, { isIdle, errors });
   if (spec) validateIndexes(status, spec, errors);
-  validateProgress(status, before.status ?? {}, { isSuspended: spec?.suspend === true, errors });
+  validateStatusTransition(status, before.status ?? {}, {
+    isSuspended: spec?.suspend === true,
+    errors,
+  });
 }
 
-function validateUncounted(
+function validateUncountedPods(
   { uncountedTerminatedPods: pods }: JobStatus,
   errors: FieldErrors,
 ): void {
@@ -60,11 +63,14 @@ function validateOutcome(
   const at = "status.conditions";
   for (const [one, other] of CONFLICTS) {
     if (is(one) && is(other))
-      errors.wrong(at, `cannot set ${one}=True and ${other}=true conditions`);
+      errors.invalidWithoutValue(at, `cannot set ${one}=True and ${other}=true conditions`);
   }
   for (const [last, first] of ORDER) {
     if (is(last) && !is(first))
-      errors.wrong(at, `cannot set ${last}=True condition without the ${first}=true condition`);
+      errors.invalidWithoutValue(
+        at,
+        `cannot set ${last}=True condition without the ${first}=true condition`,
+      );
   }
   const { startTime, completionTime, active = 0, terminating = 0, ready } = status;
   if (completionTime !== undefined && !is("Complete")) {
@@ -115,7 +121,7 @@ function validateIndexes(
     if (error !== undefined)
       errors.invalid(`status.${field}`, text, `error parsing ${field}: ${error}`);
   }
-  const both = overlap(completed, failed ?? "", completions);
+  const both = firstCommonIndex(completed, failed ?? "", completions);
   if (both === undefined) return;
   const why = `failedIndexes and completedIndexes overlap at index: ${both}`;
   errors.invalid("status.failedIndexes", failed, why);
@@ -124,7 +130,7 @@ function validateIndexes(
 /**
  * The first index that occurs in both texts. Undefined if there is none, or if a text is invalid.
  */
-function overlap(one: string, other: string, completions: number): number | undefined {
+function firstCommonIndex(one: string, other: string, completions: number): number | undefined {
   try {
     const others = indexRanges(other, completions);
     // The ranges of both texts are in increasing order.
@@ -142,17 +148,23 @@ function overlap(one: string, other: string, completions: number): number | unde
 
 const FINAL = ["Failed", "Complete", "FailureTarget"];
 
-function validateProgress(
+function validateStatusTransition(
   now: JobStatus,
   before: JobStatus,
   { isSuspended, errors }: { readonly isSuspended: boolean; readonly errors: FieldErrors },
 ): void {
   for (const type of FINAL) {
     if (hasCondition(before, type) && !hasCondition(now, type))
-      errors.wrong("status.conditions", `cannot disable the terminal ${type}=True condition`);
+      errors.invalidWithoutValue(
+        "status.conditions",
+        `cannot disable the terminal ${type}=True condition`,
+      );
   }
   if (hasCondition(before, "SuccessCriteriaMet") && !hasCondition(now, "SuccessCriteriaMet"))
-    errors.wrong("status.conditions", "cannot disable the SuccessCriteriaMet=True condition");
+    errors.invalidWithoutValue(
+      "status.conditions",
+      "cannot disable the SuccessCriteriaMet=True condition",
+    );
   for (const field of ["failed", "succeeded"] as const) {
     const count = now[field] ?? 0;
     if (count < (before[field] ?? 0))

@@ -3,7 +3,7 @@ import type { Job, JobSpec } from "../../gen/batch-v1.js";
 import { humanDuration } from "../../meta/duration.js";
 import { JOBS } from "../../resources.js";
 import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
-import type { KindDefinition, Strategy } from "../kind-definition.js";
+import type { KindDefinition, WriteStrategy } from "../kind-definition.js";
 import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
@@ -14,7 +14,7 @@ import { validateJobUpdate } from "./job-update.js";
 
 const WORKLOAD = workloadStrategy<Job>();
 
-const STRATEGY: Strategy<Job> = {
+const STRATEGY: WriteStrategy<Job> = {
   ...WORKLOAD,
   orphans: {
     warning:
@@ -31,7 +31,7 @@ export const JOB: KindDefinition<Job> = {
   verbs: COLLECTION_VERBS,
   subresources: [statusSubresource(JOBS)],
   storage: { folder: "jobs" },
-  defaults: completeJob,
+  defaults: applyJobDefaults,
   strategy: STRATEGY,
   rules: {
     ...METADATA_ONLY,
@@ -55,7 +55,7 @@ export const JOB: KindDefinition<Job> = {
 
 const MAX_INT32 = 2_147_483_647;
 
-function completeJob(job: Job): Job {
+function applyJobDefaults(job: Job): Job {
   const { spec, metadata } = job;
   if (!spec) return job;
   const { completions, parallelism, backoffLimitPerIndex, podFailurePolicy } = spec;

@@ -11,8 +11,8 @@ import { humanDuration } from "../../meta/duration.js";
 import type { KubeObject } from "../../resource.js";
 import { CERTIFICATE_SIGNING_REQUESTS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition, PartContext, Subresource } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
+import type { KindDefinition, SubresourceContext, Subresource } from "../kind-definition.js";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import {
   isDecision,
@@ -79,7 +79,7 @@ export const CERTIFICATE_SIGNING_REQUEST: KindDefinition<CertificateSigningReque
   storage: { folder: "certificatesigningrequests" },
   defaults: (request) => request,
   strategy: {
-    ...specAndStatus<CertificateSigningRequest>(),
+    ...specAndStatusStrategy<CertificateSigningRequest>(),
     prepareUpdate: (now, { spec, status }) => ({ ...now, spec, status }),
   },
   rules: {
@@ -119,7 +119,7 @@ function conditionsOf(given: KubeObject): readonly CertificateSigningRequestCond
 function withConditionTimes(
   conditions: readonly CertificateSigningRequestCondition[],
   { status: before }: CertificateSigningRequest,
-  { nowText }: PartContext,
+  { nowText }: SubresourceContext,
 ): readonly CertificateSigningRequestCondition[] {
   const stateOf = ({ type, status }: CertificateSigningRequestCondition): string =>
     JSON.stringify([type, status]);

@@ -34,7 +34,7 @@ describe("withAppArmorFields()", () => {
     expect(profileOf(annotation)).toEqual(profile);
   });
 
-  it("keeps an existing field, and does not repeat the pod-level profile", () => {
+  it("does not overwrite an existing field, or copy the pod-level profile to a container", () => {
     const own = { type: "RuntimeDefault" };
     expect(profileOf("unconfined", { own })).toEqual(own);
     expect(profileOf("unconfined", { ofPod: { type: "Unconfined" } })).toBeUndefined();

@@ -20,7 +20,7 @@ export function withAppArmorFields(pod: Pod): Pod {
   const withField = (container: Container): Container => {
     const { securityContext, name } = container;
     const said = profileOf(annotations[`${PREFIX}${name}`]);
-    if (!said || securityContext?.appArmorProfile || isSame(said, ofPod)) return container;
+    if (!said || securityContext?.appArmorProfile || isSameProfile(said, ofPod)) return container;
     return { ...container, securityContext: { ...securityContext, appArmorProfile: said } };
   };
   const { initContainers } = spec;
@@ -44,6 +44,6 @@ function profileOf(text: string | undefined): AppArmorProfile | undefined {
     : { type: "Localhost", localhostProfile: name };
 }
 
-function isSame(one: AppArmorProfile, other: AppArmorProfile | undefined): boolean {
+function isSameProfile(one: AppArmorProfile, other: AppArmorProfile | undefined): boolean {
   return one.type === other?.type && one.localhostProfile === other.localhostProfile;
 }

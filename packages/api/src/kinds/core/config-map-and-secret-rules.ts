@@ -3,7 +3,7 @@ import { decodeUtf8 } from "@sagong/base";
 import { base64ByteLength, decodeBase64 } from "../../codec/base64.js";
 import { equalTrees } from "../../codec/json-tree.js";
 import type { ConfigMap, Secret } from "../../gen/core-v1.js";
-import { isLonger } from "../../meta/byte-size.js";
+import { exceedsByteLimit } from "../../meta/byte-size.js";
 import { configKeyErrors } from "../../meta/formats.js";
 import { checkFormat } from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
@@ -26,7 +26,7 @@ export function validateConfigMap(
     KEY(key, `binaryData[${key}]`, errors);
     bytes += base64ByteLength(value);
   }
-  if (isLonger(Object.values(data), MAX_BYTES - bytes)) errors.tooLong("", MAX_BYTES);
+  if (exceedsByteLimit(Object.values(data), MAX_BYTES - bytes)) errors.tooLong("", MAX_BYTES);
 }
 
 export function validateConfigMapUpdate(

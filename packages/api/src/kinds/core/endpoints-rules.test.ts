@@ -38,7 +38,7 @@ describe("endpoints", () => {
     expect(errorsOf(ENDPOINTS, endpoints(subset))).toEqual(why);
   });
 
-  it("may use loopback addresses, because this cluster's pods do", () => {
+  it("may use loopback addresses, because pods in this cluster can have them", () => {
     const local = [{ ip: "127.0.0.1" }];
     expect(errorsOf(ENDPOINTS, endpoints({ addresses: local, ports }))).toEqual([]);
   });

@@ -17,13 +17,13 @@ import {
   checkFormat,
   isEmpty,
   oneOf,
-  evenIfMissing,
+  checkEvenIfMissing,
 } from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
 const ADDRESSES = checkEach(
   checkFields<EndpointAddress>({
-    ip: evenIfMissing((ip = "", at, errors) => {
+    ip: checkEvenIfMissing((ip = "", at, errors) => {
       checkIp(ip, at, errors);
       if (ipFamilyOf(ip) === undefined) errors.invalid(at, ip, "must be a valid IP address");
       else checkEndpointIp(ip, at, errors);
@@ -43,7 +43,7 @@ const PORTS: Check<readonly EndpointPort[]> = combineChecks(
       name: (name, ...to) => {
         if (name !== "") checkFormat(dnsLabelErrors)(name, ...to);
       },
-      port: evenIfMissing(checkPortReference),
+      port: checkEvenIfMissing(checkPortReference),
       protocol: oneOf(...PROTOCOLS),
       appProtocol: checkFormat(qualifiedNameErrors),
     }),

@@ -1,7 +1,7 @@
 import { hostAndPort } from "@sagong/base";
 import type { Endpoints } from "../../gen/core-v1.js";
 import { ENDPOINTS as RESOURCE } from "../../resources.js";
-import { AGE, column, firstOf, NAME } from "../columns.js";
+import { AGE, column, abbreviatedListText, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
@@ -20,11 +20,15 @@ export const ENDPOINTS: KindDefinition<Endpoints> = {
   strategy: { ...clientOwnedStrategy<Endpoints>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, always: validateEndpoints },
   warnings: NO_WARNINGS,
-  columns: [NAME, column("Endpoints", (endpoints) => firstOf(textsOf(endpoints), "<none>")), AGE],
+  columns: [
+    NAME,
+    column("Endpoints", (endpoints) => abbreviatedListText(addressTextsOf(endpoints), "<none>")),
+    AGE,
+  ],
   selectableFields: [],
 };
 
-function textsOf({ subsets = [] }: Endpoints): string[] {
+function addressTextsOf({ subsets = [] }: Endpoints): string[] {
   return subsets.flatMap(({ addresses = [], ports = [] }) =>
     ports.length === 0
       ? addresses.map(({ ip }) => ip)

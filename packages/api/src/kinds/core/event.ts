@@ -67,7 +67,7 @@ export const COMMON_FIELDS: readonly SelectableField<Event>[] = [
 ];
 
 /** Adds an empty reference to an event that names no object. */
-export function completeEvent(event: Event): Event {
+export function applyEventDefaults(event: Event): Event {
   const { involvedObject } = event as Partial<Event>; // Not validated yet.
   return involvedObject ? event : { ...event, involvedObject: {} };
 }
@@ -80,7 +80,7 @@ export const EVENT: KindDefinition<Event> = {
   verbs: COLLECTION_VERBS,
   subresources: [],
   storage: { folder: "events", ttlSeconds: EVENT_TTL_SECONDS },
-  defaults: completeEvent,
+  defaults: applyEventDefaults,
   strategy: { ...clientOwnedStrategy<Event>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, nameForm: "path-segment", always: validateCoreEvent },
   warnings: NO_WARNINGS,

@@ -4,7 +4,7 @@ import { qualifiedNameErrors } from "../../meta/names.js";
 import {
   checkContainerResource,
   checkResourceName,
-  isOvercommitted,
+  canBeOvercommitted,
 } from "../../types/resource-name.js";
 import { amountOf } from "../../types/resource-requirements.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
@@ -82,7 +82,7 @@ function validateAmounts(limit: LimitRangeItem, { name, at, errors }: QuantityCo
   }
   validateRatio(limit, { name, at, errors });
   const [most, request] = [limit.default?.[name], limit.defaultRequest?.[name]];
-  if (isOvercommitted(name) || most === undefined || request === undefined) return;
+  if (canBeOvercommitted(name) || most === undefined || request === undefined) return;
   if (amountOf(most) === amountOf(request)) return;
   const why = `default value ${most} must equal to defaultRequest value ${request} in ${name}`;
   errors.invalid(`${at}.defaultRequest[${name}]`, request, why);

@@ -18,7 +18,7 @@ export const LIMIT_RANGE: KindDefinition<LimitRange> = {
   defaults: (range) => {
     const { spec } = range;
     return spec?.limits
-      ? { ...range, spec: { ...spec, limits: spec.limits.map(completeItem) } }
+      ? { ...range, spec: { ...spec, limits: spec.limits.map(applyLimitDefaults) } }
       : range;
   },
   strategy: {
@@ -39,7 +39,7 @@ export const LIMIT_RANGE: KindDefinition<LimitRange> = {
  * Defaults for containers. The default limit is `max`. The default request is the default limit, or
  * `min` if there is none.
  */
-function completeItem(item: LimitRangeItem): LimitRangeItem {
+function applyLimitDefaults(item: LimitRangeItem): LimitRangeItem {
   if (item.type !== "Container") return item;
   const limits = { ...item.max, ...item.default };
   const requests = { ...item.min, ...limits, ...item.defaultRequest };

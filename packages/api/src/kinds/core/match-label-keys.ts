@@ -16,7 +16,8 @@ export function withMatchedLabels(pod: Pod): Pod {
   const { spec, metadata } = pod;
   if (!spec?.affinity && !spec?.topologySpreadConstraints) return pod;
   const { affinity, topologySpreadConstraints } = spec;
-  const matched = <T extends WithLabelKeys>(one: T): T => withLabels(one, metadata.labels ?? {});
+  const matched = <T extends WithLabelKeys>(one: T): T =>
+    addLabelKeysToSelector(one, metadata.labels ?? {});
   const { podAffinity, podAntiAffinity } = affinity ?? {};
   return {
     ...pod,
@@ -25,8 +26,8 @@ export function withMatchedLabels(pod: Pod): Pod {
       ...(affinity && {
         affinity: {
           ...affinity,
-          ...(podAffinity && { podAffinity: eachTerm(podAffinity, matched) }),
-          ...(podAntiAffinity && { podAntiAffinity: eachTerm(podAntiAffinity, matched) }),
+          ...(podAffinity && { podAffinity: mapAffinityTerms(podAffinity, matched) }),
+          ...(podAntiAffinity && { podAntiAffinity: mapAffinityTerms(podAntiAffinity, matched) }),
         },
       }),
       ...(topologySpreadConstraints && {
@@ -38,7 +39,7 @@ export function withMatchedLabels(pod: Pod): Pod {
 
 type Terms = NonNullable<NonNullable<NonNullable<Pod["spec"]>["affinity"]>["podAffinity"]>;
 
-function eachTerm(terms: Terms, change: (term: PodAffinityTerm) => PodAffinityTerm): Terms {
+function mapAffinityTerms(terms: Terms, change: (term: PodAffinityTerm) => PodAffinityTerm): Terms {
   const {
     requiredDuringSchedulingIgnoredDuringExecution: required,
     preferredDuringSchedulingIgnoredDuringExecution: preferred,
@@ -56,7 +57,7 @@ function eachTerm(terms: Terms, change: (term: PodAffinityTerm) => PodAffinityTe
 }
 
 /** Adds the keys to the selector. A missing selector selects nothing and stays as it is. */
-function withLabels<T extends WithLabelKeys>(
+function addLabelKeysToSelector<T extends WithLabelKeys>(
   keyed: T,
   labels: Readonly<Record<string, string>>,
 ): T {

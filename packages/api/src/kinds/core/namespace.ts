@@ -11,15 +11,15 @@ import { checkFormat } from "../../validation/checks.js";
 import { FieldErrors } from "../../validation/field-errors.js";
 import { checkFinalizerDomain } from "../../validation/validate-meta.js";
 import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition, Strategy, Subresource } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
+import type { KindDefinition, WriteStrategy, Subresource } from "../kind-definition.js";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 const FINALIZERS = ["kubernetes"];
 
-const STRATEGY: Strategy<Namespace> = {
-  ...specAndStatus<Namespace>(),
+const STRATEGY: WriteStrategy<Namespace> = {
+  ...specAndStatusStrategy<Namespace>(),
   prepareCreate: (namespace) => ({
     ...withNameLabel(namespace),
     spec: { finalizers: [...new Set([...(finalizersOf(namespace) ?? []), ...FINALIZERS])] },

@@ -9,7 +9,7 @@ export function validateNode(node: Node, errors: FieldErrors): void {
   const { taints, podCIDRs: networks = [] } = node.spec ?? {};
   // Kubernetes reports taints at this path.
   if (taints) checkTaints(taints, "metadata.taints", errors);
-  validateNodeReport(node, errors);
+  validateNodeStatus(node, errors);
   const at = "spec.podCIDRs";
   for (const [i, text] of networks.entries()) {
     const error = legacyRangeError(text);
@@ -21,7 +21,7 @@ export function validateNode(node: Node, errors: FieldErrors): void {
 }
 
 /** Validates the status of a node: amounts cannot be negative, and addresses cannot occur twice. */
-export function validateNodeReport({ status: report = {} }: Node, errors: FieldErrors): void {
+export function validateNodeStatus({ status: report = {} }: Node, errors: FieldErrors): void {
   for (const list of ["capacity", "allocatable"] as const) {
     for (const [name, text] of Object.entries(report[list] ?? {}))
       checkAmount(name, text, { at: `status.${list}.${name}`, errors });

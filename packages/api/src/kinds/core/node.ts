@@ -1,13 +1,13 @@
 /** Nodes. The node agent writes a node's status and labels, and the scheduler reads them. */
 import type { Node } from "../../gen/core-v1.js";
 import { NODES } from "../../resources.js";
-import { singularAndPlural } from "../../types/singular-and-plural-fields.js";
+import { syncSingularAndPlural } from "../../types/singular-and-plural-fields.js";
 import { AGE, column, listText, NAME, wideColumn } from "../columns.js";
 import type { Column, KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
 import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { validateNode, validateNodeReport, validateNodeUpdate } from "./node-rules.js";
+import { validateNode, validateNodeStatus, validateNodeUpdate } from "./node-rules.js";
 
 /** Node roles come from labels. Each role has its own label, or is the value of a legacy label. */
 const ROLE = "node-role.kubernetes.io/";
@@ -21,14 +21,14 @@ export const NODE: KindDefinition<Node> = {
   verbs: COLLECTION_VERBS,
   subresources: [proxySubresource(NODES), statusSubresource(NODES)],
   storage: { folder: "minions" },
-  defaults: completeNode,
+  defaults: applyNodeDefaults,
   // A new node keeps its status, because the agent sends the status when it registers the node.
-  strategy: { ...specAndStatus<Node>(), prepareCreate: (node) => node },
+  strategy: { ...specAndStatusStrategy<Node>(), prepareCreate: (node) => node },
   rules: {
     ...METADATA_ONLY,
     always: validateNode,
     update: validateNodeUpdate,
-    status: (node, _before, errors) => validateNodeReport(node, errors),
+    status: (node, _before, errors) => validateNodeStatus(node, errors),
   },
   warnings: NO_WARNINGS,
   columns: [
@@ -54,10 +54,10 @@ export const NODE: KindDefinition<Node> = {
   ],
 };
 
-function completeNode(node: Node): Node {
+function applyNodeDefaults(node: Node): Node {
   const { capacity, allocatable } = node.status ?? {};
   const { podCIDR, podCIDRs } = node.spec ?? {};
-  const networks = singularAndPlural(podCIDR, podCIDRs);
+  const networks = syncSingularAndPlural(podCIDR, podCIDRs);
   const isSame = networks.first === podCIDR && networks.all === podCIDRs;
   const complete = isSame
     ? node

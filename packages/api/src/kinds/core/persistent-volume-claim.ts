@@ -7,7 +7,7 @@ import { PERSISTENT_VOLUME_CLAIMS } from "../../resources.js";
 import { classNameOf } from "../../types/storage-class-name.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { accessModesText } from "./access-modes.js";
@@ -27,7 +27,7 @@ export const PERSISTENT_VOLUME_CLAIM: KindDefinition<PersistentVolumeClaim> = {
     status: { phase: "Pending", ...claim.status },
   }),
   strategy: {
-    ...specAndStatus<PersistentVolumeClaim>({ phase: "Pending" }),
+    ...specAndStatusStrategy<PersistentVolumeClaim>({ phase: "Pending" }),
     returnsDeleted: true,
   },
   rules: { ...METADATA_ONLY, always: validateClaim, update: validateClaimUpdate },

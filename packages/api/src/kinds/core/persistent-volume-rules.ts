@@ -7,7 +7,7 @@ import type {
   PersistentVolumeSpec,
   VolumeNodeAffinity,
 } from "../../gen/core-v1.js";
-import { backstepErrors } from "../../meta/formats.js";
+import { parentSegmentErrors } from "../../meta/formats.js";
 import { dnsSubdomainErrors } from "../../meta/names.js";
 import { checkNodeSelector } from "../../types/affinity.js";
 import { checkAccessModes } from "../../types/persistent-volume-claim-spec.js";
@@ -48,7 +48,7 @@ const SOURCES = {
   portworxVolume: ANY,
   azureDisk: ANY,
   scaleIO: ANY,
-  local: checkFields<LocalVolumeSource>({ path: required(checkFormat(backstepErrors)) }),
+  local: checkFields<LocalVolumeSource>({ path: required(checkFormat(parentSegmentErrors)) }),
   storageos: ANY,
   csi: checkFields<CSIPersistentVolumeSource>({
     driver: required(checkCsiDriver),

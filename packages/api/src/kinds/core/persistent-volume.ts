@@ -5,7 +5,7 @@ import { volumeWarnings } from "../../types/pod-warnings.js";
 import { classNameOf } from "../../types/storage-class-name.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition, Subresource } from "../kind-definition.js";
-import { METADATA_ONLY, specAndStatus } from "../strategies.js";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { accessModesText } from "./access-modes.js";
@@ -47,7 +47,7 @@ export const PERSISTENT_VOLUME: KindDefinition<PersistentVolume> = {
     status: { phase: "Pending", ...volume.status },
   }),
   strategy: {
-    ...specAndStatus<PersistentVolume>(),
+    ...specAndStatusStrategy<PersistentVolume>(),
     returnsDeleted: true,
     prepareCreate: (volume) => {
       const { creationTimestamp: lastPhaseTransitionTime } = volume.metadata;

@@ -11,10 +11,16 @@ export const BINDING: Subresource<Pod> = {
   version: "v1",
   kind: "Binding",
   verbs: ["create"],
-  access: { type: "part", read: (pod) => pod, check, write: bindPod, rules: "none" },
+  access: {
+    type: "part",
+    read: (pod) => pod,
+    check: validateBinding,
+    write: bindPod,
+    rules: "none",
+  },
 };
 
-function check(given: KubeObject): void {
+function validateBinding(given: KubeObject): void {
   const { target } = given as Binding; // The body was decoded as this kind.
   if (target?.kind && target.kind !== "Node") {
     const supported = 'supported values: "Node", "<empty>"';

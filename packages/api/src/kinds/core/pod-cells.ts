@@ -72,7 +72,7 @@ function initReason(pod: Pod): string | undefined {
     const sidecar = findBy(inits, "name", status.name)?.restartPolicy === "Always";
     const { terminated, waiting } = status.state ?? {};
     if (terminated?.exitCode === 0 || (sidecar && status.started)) continue;
-    if (terminated) return `Init:${endReason(terminated)}`;
+    if (terminated) return `Init:${terminationReason(terminated)}`;
     if (waiting?.reason && waiting.reason !== "PodInitializing") return `Init:${waiting.reason}`;
     return `Init:${i}/${inits.length}`;
   }
@@ -86,7 +86,7 @@ function containersReason(pod: Pod): string | undefined {
   for (const { state, ready } of (pod.status?.containerStatuses ?? []).toReversed()) {
     if (state?.waiting?.reason) reason = state.waiting.reason;
     else if (state?.terminated) {
-      reason = endReason(state.terminated);
+      reason = terminationReason(state.terminated);
       if (state.terminated.exitCode !== 0) failure = reason;
     } else if (ready && state?.running) running = true;
   }
@@ -98,7 +98,7 @@ function containersReason(pod: Pod): string | undefined {
   return failure ?? (running ? "NotReady" : reason);
 }
 
-function endReason({ reason, signal, exitCode }: ContainerStateTerminated): string {
+function terminationReason({ reason, signal, exitCode }: ContainerStateTerminated): string {
   return reason || (signal ? `Signal:${signal}` : `ExitCode:${exitCode}`);
 }
 

@@ -24,7 +24,7 @@ export function validatePodStatus(now: Pod, before: Pod, errors: FieldErrors): v
     if (error !== undefined) errors.invalid(`status.conditions[${i}].Type`, type, error);
   }
   for (const list of ["containerStatuses", "initContainerStatuses"] as const)
-    validateStates(now, { list, before: before.status?.[list] ?? [] }, errors);
+    validateContainerStates(now, { list, before: before.status?.[list] ?? [] }, errors);
   validateAddresses(status, errors);
 }
 
@@ -33,7 +33,7 @@ export function validatePodStatus(now: Pod, before: Pod, errors: FieldErrors): v
  * restart. Changing the image restarts a container regardless of its policy, and the node may
  * report the terminated state in between.
  */
-function validateStates(
+function validateContainerStates(
   { spec, status }: Pod,
   {
     list,

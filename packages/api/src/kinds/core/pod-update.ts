@@ -31,7 +31,7 @@ export function checkPodUpdate(now: Pod, before: Pod, errors: FieldErrors): void
   checkGates(spec, old, errors);
   const isGated = (old.schedulingGates ?? []).length > 0;
   if (isGated) checkPlacement(spec, old, errors);
-  if (!equalTrees(withChangeable(spec, old, isGated), old)) errors.forbidden("spec", FIXED);
+  if (!equalTrees(resetMutableFields(spec, old, isGated), old)) errors.forbidden("spec", FIXED);
 }
 
 /** The deadline of a pod can be shortened, but never extended. */
@@ -119,7 +119,7 @@ function isNarrowed(now: NodeSelectorTerm, before: NodeSelectorTerm): boolean {
  * The new spec with all changeable fields reset to their old values. Any remaining difference is a
  * forbidden change.
  */
-function withChangeable(now: PodSpec, before: PodSpec, isGated: boolean): PodSpec {
+function resetMutableFields(now: PodSpec, before: PodSpec, isGated: boolean): PodSpec {
   const { terminationGracePeriodSeconds: grace } = now;
   const oldGrace = before.terminationGracePeriodSeconds;
   const imaged = (list: readonly Container[] | undefined, old: readonly Container[] | undefined) =>

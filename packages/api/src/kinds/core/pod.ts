@@ -4,10 +4,10 @@ import { dnsLabelError } from "../../meta/names.js";
 import { qosClass } from "../../pod-qos.js";
 import { PODS } from "../../resources.js";
 import { podWarnings } from "../../types/pod-warnings.js";
-import { singularAndPlural } from "../../types/singular-and-plural-fields.js";
+import { syncSingularAndPlural } from "../../types/singular-and-plural-fields.js";
 import { withDefaults } from "../../validation/type-definition.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
-import type { KindDefinition, Strategy, Subresource } from "../kind-definition.js";
+import type { KindDefinition, WriteStrategy, Subresource } from "../kind-definition.js";
 import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
 import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
@@ -29,7 +29,7 @@ const GATED = {
   message: "Scheduling is blocked due to non-empty scheduling gates",
 };
 
-const STRATEGY: Strategy<Pod> = {
+const STRATEGY: WriteStrategy<Pod> = {
   ...workloadStrategy<Pod>(),
   returnsDeleted: true,
   prepareCreate: (pod) => {
@@ -81,7 +81,7 @@ export const POD: KindDefinition<Pod> = {
     statusSubresource(PODS),
   ],
   storage: { folder: "pods" },
-  defaults: (pod) => withAddresses(completePod(pod)),
+  defaults: (pod) => syncPodIps(applyPodDefaults(pod)),
   strategy: STRATEGY,
   rules: {
     ...METADATA_ONLY,
@@ -133,12 +133,12 @@ function streamSubresource(name: string, kind: string): Subresource<Pod> {
  * Defaults that apply to pods but not to templates (SetDefaults_Pod). Applying them to templates
  * would make every controller's template differ from its manifest.
  */
-export function completePod<T extends Pick<Pod, "spec">>(pod: T): T {
+export function applyPodDefaults<T extends Pick<Pod, "spec">>(pod: T): T {
   const { spec } = pod;
   if (!spec) return pod;
   const { hostNetwork = false } = spec;
   const completed = (containers: readonly Container[]): readonly Container[] => {
-    const complete = containers.map((one) => completeContainer(one, hostNetwork));
+    const complete = containers.map((one) => applyContainerDefaults(one, hostNetwork));
     return complete.some((one, i) => one !== containers[i]) ? complete : containers;
   };
   const defaults = withDefaults(spec, { enableServiceLinks: true, containers: [] });
@@ -153,15 +153,15 @@ export function completePod<T extends Pick<Pod, "spec">>(pod: T): T {
   };
 }
 
-function withAddresses(pod: Pod): Pod {
+function syncPodIps(pod: Pod): Pod {
   const { podIP, podIPs } = pod.status ?? {};
   if (podIP === podIPs?.[0]?.ip) return pod;
   const addresses = podIPs?.map(({ ip }) => ip);
-  const { first, all = [] } = singularAndPlural(podIP, addresses);
+  const { first, all = [] } = syncSingularAndPlural(podIP, addresses);
   return { ...pod, status: { ...pod.status, podIP: first, podIPs: all.map((ip) => ({ ip })) } };
 }
 
-function completeContainer(container: Container, hostNetwork: boolean): Container {
+function applyContainerDefaults(container: Container, hostNetwork: boolean): Container {
   const { ports = [], resources } = container;
   const { limits = {}, requests = {} } = resources ?? {};
   const isSized = Object.keys(limits).every((name) => requests[name] !== undefined);

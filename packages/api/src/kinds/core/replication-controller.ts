@@ -6,11 +6,11 @@ import { checkPodTemplate } from "../../types/pod-template.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { checkNotNegative } from "../../validation/validate-amount.js";
 import { validateReplicaSetStatus } from "../apps/workload-status-rules.js";
-import { validateRunsOn } from "../apps/workload-rules.js";
+import { validateLongRunningTemplate } from "../apps/workload-rules.js";
 import { AGE, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
-import { scaleOfPods, statusSubresource } from "../subresources.js";
+import { scaleSubresourceWithSelector, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const REPLICATION_CONTROLLER: KindDefinition<ReplicationController> = {
@@ -20,11 +20,13 @@ export const REPLICATION_CONTROLLER: KindDefinition<ReplicationController> = {
   categories: ["all"],
   verbs: COLLECTION_VERBS,
   subresources: [
-    scaleOfPods<ReplicationController>(({ spec }) => selectorText({ matchLabels: spec?.selector })),
+    scaleSubresourceWithSelector<ReplicationController>(({ spec }) =>
+      selectorText({ matchLabels: spec?.selector }),
+    ),
     statusSubresource(REPLICATION_CONTROLLERS),
   ],
   storage: { folder: "controllers" },
-  defaults: completeController,
+  defaults: applyControllerDefaults,
   strategy: { ...workloadStrategy<ReplicationController>({ replicas: 0 }), orphans: {} },
   rules: {
     ...METADATA_ONLY,
@@ -49,7 +51,7 @@ export const REPLICATION_CONTROLLER: KindDefinition<ReplicationController> = {
 };
 
 /** The controller's selector and labels default to the template's labels. */
-function completeController(controller: ReplicationController): ReplicationController {
+function applyControllerDefaults(controller: ReplicationController): ReplicationController {
   const { spec, metadata } = controller;
   if (!spec) return controller;
   const { labels } = spec.template?.metadata ?? {};
@@ -75,5 +77,5 @@ function validateController({ spec }: ReplicationController, errors: FieldErrors
     errors.invalid("spec.template.metadata.labels", labels, why);
   }
   checkPodTemplate(template, "spec.template", errors);
-  validateRunsOn(template, "ReplicationController", errors);
+  validateLongRunningTemplate(template, "ReplicationController", errors);
 }

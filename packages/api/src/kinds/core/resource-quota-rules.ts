@@ -37,7 +37,7 @@ export function validateQuota({ spec = {} }: ResourceQuota, errors: FieldErrors)
     if (!SCOPES.includes(scope)) errors.invalid("spec.scopes", scopes, "unsupported scope");
     else validateScope(scope, spec, { at: "spec.scopes", value: scopes, errors });
   }
-  validateOpposites(scopes, "spec.scopes", errors);
+  validateConflictingScopes(scopes, "spec.scopes", errors);
   const expressions = scopeSelector?.matchExpressions ?? [];
   const at = "spec.scopeSelector.matchExpressions";
   for (const expression of expressions) {
@@ -52,7 +52,7 @@ export function validateQuota({ spec = {} }: ResourceQuota, errors: FieldErrors)
     }
     validateOperator(operator, values, { at, errors });
   }
-  validateOpposites(
+  validateConflictingScopes(
     expressions.map(({ scopeName }) => scopeName),
     at,
     errors,
@@ -109,7 +109,11 @@ function validateScope(
   }
 }
 
-function validateOpposites(scopes: readonly string[], at: string, errors: FieldErrors): void {
+function validateConflictingScopes(
+  scopes: readonly string[],
+  at: string,
+  errors: FieldErrors,
+): void {
   for (const [one, other] of OPPOSITES) {
     if (scopes.includes(one) && scopes.includes(other))
       errors.invalid(at, scopes, "conflicting scopes");

@@ -3,7 +3,7 @@ import type { ResourceQuota } from "../../gen/core-v1.js";
 import { RESOURCE_QUOTAS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateQuota, validateQuotaStatus, validateQuotaUpdate } from "./resource-quota-rules.js";
@@ -17,7 +17,7 @@ export const RESOURCE_QUOTA: KindDefinition<ResourceQuota> = {
   subresources: [statusSubresource(RESOURCE_QUOTAS)],
   storage: { folder: "resourcequotas" },
   defaults: (quota) => quota,
-  strategy: { ...specAndStatus<ResourceQuota>(), returnsDeleted: true },
+  strategy: { ...specAndStatusStrategy<ResourceQuota>(), returnsDeleted: true },
   rules: {
     ...METADATA_ONLY,
     always: validateQuota,

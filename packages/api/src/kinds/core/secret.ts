@@ -16,7 +16,7 @@ export const SECRET: KindDefinition<Secret> = {
   verbs: COLLECTION_VERBS,
   subresources: [],
   storage: { folder: "secrets" },
-  defaults: completeSecret,
+  defaults: mergeStringData,
   strategy: clientOwnedStrategy<Secret>(),
   rules: { ...METADATA_ONLY, always: validateSecret, update: validateSecretUpdate },
   warnings: NO_WARNINGS,
@@ -30,7 +30,7 @@ export const SECRET: KindDefinition<Secret> = {
 };
 
 /** `stringData` is write-only: its values are moved to `data`. */
-function completeSecret({ stringData, ...secret }: Secret): Secret {
+function mergeStringData({ stringData, ...secret }: Secret): Secret {
   const added = Object.entries(stringData ?? {}).map(([key, text]) => [
     key,
     encodeBase64(encodeUtf8(text)),

@@ -7,7 +7,7 @@ import { isIn } from "../../list-search.js";
 import { ipFamilyOf, specialIpError } from "../../meta/ip-address.js";
 import { legacyIpError } from "../../meta/ip-range.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { isOpenToAll } from "./service-defaults.js";
+import { isHeadlessWithoutSelector } from "./service-defaults.js";
 import type { ServiceSpec } from "./service-types.js";
 import { checkHostName } from "../../types/address.js";
 
@@ -38,7 +38,7 @@ export function validateClusterIps(
     errors.invalid(at, clusterIPs, `may only hold up to ${MAX_IPS} values`);
   for (const [i, ip] of clusterIPs.entries())
     validateClusterIp(ip, { i, clusterIPs, ipFamilies }, errors);
-  if (!isOpenToAll(spec)) validateFamilies(spec, cluster, errors);
+  if (!isHeadlessWithoutSelector(spec)) validateFamilies(spec, cluster, errors);
 }
 
 function validateClusterIp(

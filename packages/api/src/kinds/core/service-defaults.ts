@@ -3,11 +3,11 @@ import { equalTrees } from "../../codec/json-tree.js";
 import type { Service, ServicePort } from "../../gen/core-v1.js";
 import { ipFamilyOf } from "../../meta/ip-address.js";
 import { withDefaults } from "../../validation/type-definition.js";
-import { hasClusterIp, isReachable, type ServiceSpec } from "./service-types.js";
+import { hasClusterIp, isExternallyReachable, type ServiceSpec } from "./service-types.js";
 
 const AFFINITY_SECONDS = 10_800;
 
-export function completeService(service: Service): Service {
+export function applyServiceDefaults(service: Service): Service {
   const { spec } = service;
   if (!spec) return service;
   const { sessionAffinityConfig: _config, ...rest } = spec;
@@ -18,7 +18,7 @@ export function completeService(service: Service): Service {
     type,
     sessionAffinity,
     ...(sessionAffinity === "None" ? {} : { sessionAffinityConfig: affinityOf(spec) }),
-    ...(ports ? { ports: ports.map(completePort) } : {}),
+    ...(ports ? { ports: ports.map(applyPortDefaults) } : {}),
     ...(type === "ExternalName"
       ? {}
       : { internalTrafficPolicy: spec.internalTrafficPolicy ?? "Cluster" }),
@@ -26,7 +26,7 @@ export function completeService(service: Service): Service {
       ? { allocateLoadBalancerNodePorts: spec.allocateLoadBalancerNodePorts ?? true }
       : {}),
   };
-  const { externalTrafficPolicy = isReachable(complete) ? "Cluster" : undefined } = spec;
+  const { externalTrafficPolicy = isExternallyReachable(complete) ? "Cluster" : undefined } = spec;
   return {
     ...(type === "LoadBalancer" ? withIpModes(service) : service),
     spec: externalTrafficPolicy === undefined ? complete : { ...complete, externalTrafficPolicy },
@@ -50,7 +50,7 @@ function affinityOf({ sessionAffinityConfig: config }: ServiceSpec): typeof conf
     : config;
 }
 
-function completePort(port: ServicePort): ServicePort {
+function applyPortDefaults(port: ServicePort): ServicePort {
   return {
     ...port,
     protocol: port.protocol ?? "TCP",
@@ -69,7 +69,7 @@ export function withFamilies(
   before?: ServiceSpec,
 ): ServiceSpec {
   if (!hasClusterIp(spec)) return spec;
-  const isOpen = isOpenToAll(spec);
+  const isOpen = isHeadlessWithoutSelector(spec);
   const ipFamilyPolicy =
     spec.ipFamilyPolicy ?? before?.ipFamilyPolicy ?? (isOpen ? "RequireDualStack" : "SingleStack");
   if (before && isUnchangedPreferDualStack({ ...spec, ipFamilyPolicy }, before))
@@ -115,6 +115,6 @@ function withoutSecondFamily(spec: ServiceSpec, before: ServiceSpec): ServiceSpe
 /**
  * Whether the service is headless and has no selector. Another program then writes its endpoints.
  */
-export function isOpenToAll({ clusterIP, selector = {} }: ServiceSpec): boolean {
+export function isHeadlessWithoutSelector({ clusterIP, selector = {} }: ServiceSpec): boolean {
   return clusterIP === "None" && Object.keys(selector).length === 0;
 }

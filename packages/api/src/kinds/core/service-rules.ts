@@ -7,7 +7,12 @@ import { checkPortReference, PROTOCOLS } from "../../types/container-port.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { checkLabels } from "../../validation/label-selector.js";
 import { validateClusterIps, validateExternalIps } from "./service-address-rules.js";
-import { hasHealthCheck, hasNodePorts, isReachable, type ServiceSpec } from "./service-types.js";
+import {
+  hasHealthCheck,
+  hasNodePorts,
+  isExternallyReachable,
+  type ServiceSpec,
+} from "./service-types.js";
 
 const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 const AFFINITIES = ["ClientIP", "None"];
@@ -40,7 +45,7 @@ export function validateService(
   if (!TYPES.includes(type)) errors.notSupported("spec.type", type, TYPES);
   validateNodePorts(spec, errors);
   validateLoadBalancer(spec, errors);
-  validateTraffic(spec, errors);
+  validateTrafficPolicies(spec, errors);
 }
 
 export function validateServiceUpdate(now: Service, before: Service, errors: FieldErrors): void {
@@ -50,7 +55,7 @@ export function validateServiceUpdate(now: Service, before: Service, errors: Fie
     if (i === 0 && spec.clusterIPs?.[i] !== known)
       errors.invalid(`spec.clusterIPs[${i}]`, spec.clusterIPs, "may not change once set");
   }
-  validateReduction(spec, old, errors);
+  validateSecondIpRemoval(spec, old, errors);
   const [family] = old.ipFamilies ?? [];
   if (family !== undefined && spec.ipFamilies?.[0] !== family)
     errors.invalid("spec.ipFamilies[0]", spec.ipFamilies, "may not change once set");
@@ -65,7 +70,7 @@ export function validateServiceUpdate(now: Service, before: Service, errors: Fie
 }
 
 /** The second address can only be removed by changing the policy to SingleStack. */
-function validateReduction(now: ServiceSpec, old: ServiceSpec, errors: FieldErrors): void {
+function validateSecondIpRemoval(now: ServiceSpec, old: ServiceSpec, errors: FieldErrors): void {
   const { ipFamilyPolicy } = now;
   if (ipFamilyPolicy === "SingleStack") return;
   for (const [field, what] of [
@@ -102,14 +107,14 @@ function validatePorts({ ports = [] }: ServiceSpec, errors: FieldErrors): void {
     if (ports.length > 1 && name === "") errors.required(`${at}.name`);
     if (name !== "" && names.has(name)) errors.duplicate(`${at}.name`, name);
     names.add(name);
-    validateOne(port, at, errors);
+    validateServicePort(port, at, errors);
     const key = `${protocol}/${port.port}`;
     if (taken.has(key)) errors.duplicate(at, { protocol, port: port.port });
     taken.add(key);
   }
 }
 
-function validateOne(port: ServicePort, at: string, errors: FieldErrors): void {
+function validateServicePort(port: ServicePort, at: string, errors: FieldErrors): void {
   const { name, protocol = "TCP", appProtocol } = port;
   const error = name ? dnsLabelError(name) : undefined;
   if (error !== undefined) errors.invalid(`${at}.name`, name, error);
@@ -164,11 +169,11 @@ function validateLoadBalancer(spec: ServiceSpec, errors: FieldErrors): void {
     if (spec[field] !== undefined) errors.forbidden(`spec.${field}`, OF_LOAD_BALANCERS);
 }
 
-function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
+function validateTrafficPolicies(spec: ServiceSpec, errors: FieldErrors): void {
   const { externalTrafficPolicy, internalTrafficPolicy, trafficDistribution } = spec;
   if (externalTrafficPolicy !== undefined) {
     const at = "spec.externalTrafficPolicy";
-    if (!isReachable(spec)) {
+    if (!isExternallyReachable(spec)) {
       const why = "may only be set for externally-accessible services";
       errors.invalid(at, externalTrafficPolicy, why);
     } else if (!POLICIES.includes(externalTrafficPolicy))

@@ -16,12 +16,12 @@ export function hasNodePorts({ type }: ServiceSpec): boolean {
 }
 
 /** Whether node ports are allocated. A load balancer can disable that. */
-export function takesNodePorts(spec: ServiceSpec): boolean {
+export function allocatesNodePorts(spec: ServiceSpec): boolean {
   return hasNodePorts(spec) && spec.allocateLoadBalancerNodePorts !== false;
 }
 
 /** Whether the service receives traffic from outside of the cluster. */
-export function isReachable(spec: ServiceSpec): boolean {
+export function isExternallyReachable(spec: ServiceSpec): boolean {
   const { type = "ClusterIP", externalIPs = [] } = spec;
   return hasNodePorts(spec) || (type === "ClusterIP" && externalIPs.length > 0);
 }

@@ -11,7 +11,7 @@ import {
   hasClusterIp,
   hasHealthCheck,
   hasNodePorts,
-  isReachable,
+  isExternallyReachable,
   type ServiceSpec,
 } from "./service-types.js";
 
@@ -21,13 +21,13 @@ export function prepareServiceUpdate(
   families: readonly string[],
 ): Service {
   const old = before.spec ?? {};
-  const held = withPorts(withAddresses(now.spec ?? {}, old), old);
-  const spec = withFamilies(withoutLeftovers(held, old), families, old);
+  const held = preserveNodePorts(preserveClusterIps(now.spec ?? {}, old), old);
+  const spec = withFamilies(dropOldTypeFields(held, old), families, old);
   const status = spec.type === "LoadBalancer" ? before.status : { loadBalancer: {} };
   return { ...now, spec, status };
 }
 
-function withAddresses(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
+function preserveClusterIps(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
   const isHeld = hasClusterIp(spec) && hasClusterIp(old);
   const clusterIP = spec.clusterIP || (isHeld ? old.clusterIP : undefined);
   const clusterIPs = spec.clusterIPs ?? (isHeld ? old.clusterIPs : undefined);
@@ -37,12 +37,12 @@ function withAddresses(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
 }
 
 /** Keeps the node ports. Ports are matched by name, because their numbers may change. */
-function withPorts(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
+function preserveNodePorts(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
   const healthCheckNodePort = spec.healthCheckNodePort ?? old.healthCheckNodePort;
   const checked =
     hasHealthCheck(spec) && hasHealthCheck(old) ? { ...spec, healthCheckNodePort } : spec;
   if (!hasNodePorts(spec) || !hasNodePorts(old)) return checked;
-  const used = new Set(numbersOf(spec));
+  const used = new Set(nodePortsOf(spec));
   const ports = spec.ports?.map((port) => {
     const known = findBy(old.ports, "name", port.name)?.nodePort;
     return port.nodePort || !known || used.has(known) ? port : { ...port, nodePort: known };
@@ -50,7 +50,7 @@ function withPorts(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
   return { ...checked, ports };
 }
 
-function numbersOf({ ports = [] }: ServiceSpec): number[] {
+function nodePortsOf({ ports = [] }: ServiceSpec): number[] {
   return ports.flatMap(({ nodePort }) => nodePort || []);
 }
 
@@ -62,7 +62,7 @@ const BY_TYPE: readonly {
   readonly isFor: (spec: ServiceSpec) => boolean;
 }[] = [
   { fields: ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"], isFor: hasClusterIp },
-  { fields: ["externalTrafficPolicy"], isFor: isReachable },
+  { fields: ["externalTrafficPolicy"], isFor: isExternallyReachable },
   { fields: ["healthCheckNodePort"], isFor: hasHealthCheck },
   {
     fields: ["allocateLoadBalancerNodePorts", "loadBalancerClass"],
@@ -70,16 +70,16 @@ const BY_TYPE: readonly {
   },
 ];
 
-function withoutLeftovers(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
+function dropOldTypeFields(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
   const left = BY_TYPE.filter(({ isFor }) => isFor(old) && !isFor(spec))
     .flatMap(({ fields }) => fields)
     .filter((field) => equalTrees(spec[field], old[field]));
   const kept = Object.fromEntries(
     Object.entries(spec).filter(([field]) => !left.includes(field as Field)), // The keys of `spec`.
   ) as ServiceSpec;
-  const known = new Set(numbersOf(old));
+  const known = new Set(nodePortsOf(old));
   const isLeft = hasNodePorts(old) && !hasNodePorts(spec);
-  if (!isLeft || !numbersOf(spec).every((port) => known.has(port))) return kept;
+  if (!isLeft || !nodePortsOf(spec).every((port) => known.has(port))) return kept;
   return { ...kept, ports: kept.ports?.map(withoutNodePort) };
 }
 

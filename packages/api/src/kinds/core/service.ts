@@ -4,11 +4,11 @@ import { SERVICES } from "../../resources.js";
 import { DEFAULT_SERVICE_RANGES, familiesOf, type ServiceRanges } from "../../service-ranges.js";
 import { AGE, column, labelsText, listText, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, specAndStatus } from "../strategies.js";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
 import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateServiceStatus } from "./service-address-rules.js";
-import { completeService, withFamilies } from "./service-defaults.js";
+import { applyServiceDefaults, withFamilies } from "./service-defaults.js";
 import { validateService, validateServiceUpdate } from "./service-rules.js";
 import { prepareServiceUpdate } from "./service-update.js";
 
@@ -19,7 +19,7 @@ export function serviceKind(ranges: ServiceRanges): KindDefinition<Service> {
     ...KIND,
     storage: { folder: "services/specs", allocator: { name: "service-addresses", ranges } },
     strategy: {
-      ...specAndStatus<Service>(),
+      ...specAndStatusStrategy<Service>(),
       createsOnUpdate: true,
       returnsDeleted: true,
       prepareCreate: (service) => prepareService(service, families),
@@ -42,7 +42,7 @@ const KIND: Omit<KindDefinition<Service>, "storage" | "strategy" | "rules"> = {
   categories: ["all"],
   verbs: COLLECTION_VERBS,
   subresources: [proxySubresource(SERVICES), statusSubresource(SERVICES)],
-  defaults: completeService,
+  defaults: applyServiceDefaults,
   warnings: serviceWarnings,
   columns: [
     NAME,

@@ -34,7 +34,7 @@ const MAX_TOPOLOGY_LABELS = 16;
 const MAX_HINTS = 8;
 
 /** Checks the length of a list. If the list is too long, its items are not checked. */
-function atMost<T>(most: number, check: Check<readonly T[]>): Check<readonly T[]> {
+function checkMaxItems<T>(most: number, check: Check<readonly T[]>): Check<readonly T[]> {
   return (list, at, errors) => {
     if (list.length > most) errors.tooMany(at, list.length, most);
     else check(list, at, errors);
@@ -44,7 +44,7 @@ function atMost<T>(most: number, check: Check<readonly T[]>): Check<readonly T[]
 const hints = (
   errorsOf: (name: string) => readonly string[],
 ): Check<readonly { readonly name: string }[]> =>
-  atMost(
+  checkMaxItems(
     MAX_HINTS,
     combineChecks(checkDistinct("name"), checkEach(checkFields({ name: checkFormat(errorsOf) }))),
   );
@@ -63,7 +63,7 @@ const ENDPOINT = checkFields<Endpoint>({
   }),
 });
 
-const PORTS: Check<readonly EndpointPort[]> = atMost(
+const PORTS: Check<readonly EndpointPort[]> = checkMaxItems(
   MAX_PORTS,
   combineChecks(
     checkEach(
@@ -104,7 +104,7 @@ export function validateEndpointSlice(slice: EndpointSlice, errors: FieldErrors)
       checkAddress({ address, addressType, list: field }, `${field}[${i}]`, to);
     ENDPOINT(endpoint, at, to);
   });
-  atMost(MAX_ENDPOINTS, checkAll)(endpoints, "endpoints", errors);
+  checkMaxItems(MAX_ENDPOINTS, checkAll)(endpoints, "endpoints", errors);
 }
 
 interface Address {

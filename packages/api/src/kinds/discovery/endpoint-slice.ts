@@ -1,6 +1,6 @@
 import type { EndpointSlice } from "../../gen/discovery-v1.js";
 import { ENDPOINT_SLICES } from "../../resources.js";
-import { AGE, column, firstOf, NAME } from "../columns.js";
+import { AGE, column, abbreviatedListText, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
@@ -33,13 +33,13 @@ export const ENDPOINT_SLICE: KindDefinition<EndpointSlice> = {
     NAME,
     column("AddressType", ({ addressType }) => addressType),
     column("Ports", ({ ports }) =>
-      firstOf(
+      abbreviatedListText(
         (ports ?? []).map(({ port, name = "*" }) => String(port ?? name)),
         "<unset>",
       ),
     ),
     column("Endpoints", ({ endpoints }) =>
-      firstOf(
+      abbreviatedListText(
         (endpoints ?? []).flatMap(({ addresses }) => addresses),
         "<unset>",
       ),

@@ -44,7 +44,7 @@ describe("conversion between the two event groups", () => {
     );
   });
 
-  it("gives an event without a subject the empty reference that core requires", () => {
+  it("adds the empty object reference that core/v1 requires if an event has no subject", () => {
     expect(coreEventOf({ metadata: { name: "e" }, eventTime: "t" }).involvedObject).toEqual({});
   });
 });

@@ -7,7 +7,7 @@ import type { Event } from "../../gen/events-v1.js";
 import { validateEventUpdate, validateNewEvent } from "../core/event-rules.js";
 import {
   COMMON_FIELDS,
-  completeEvent,
+  applyEventDefaults,
   EVENT_COLUMNS,
   EVENT_TTL_SECONDS,
   referenceFields,
@@ -37,7 +37,7 @@ export const EVENT_OF_EVENTS: KindDefinition<Event, CoreEvent> = {
       fromStored: (event) => eventsV1Of(event) as Event, // `eventTime` may be missing.
     },
   },
-  defaults: completeEvent,
+  defaults: applyEventDefaults,
   strategy: { ...clientOwnedStrategy<CoreEvent>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, create: validateNewEvent, update: validateEventUpdate },
   warnings: NO_WARNINGS,

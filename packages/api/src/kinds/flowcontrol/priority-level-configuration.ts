@@ -32,7 +32,7 @@ export const PRIORITY_LEVEL_CONFIGURATION: KindDefinition<PriorityLevelConfigura
   verbs: COLLECTION_VERBS,
   subresources: [statusSubresource(PRIORITY_LEVELS)],
   storage: { folder: "prioritylevelconfigurations" },
-  defaults: (level) => (level.spec ? { ...level, spec: completeSpec(level.spec) } : level),
+  defaults: (level) => (level.spec ? { ...level, spec: applySpecDefaults(level.spec) } : level),
   strategy: { ...workloadStrategy<PriorityLevelConfiguration>(), prepareStatus: withMetadataOf },
   rules: { ...METADATA_ONLY, always: validateLevel, status: validateConditionTypes },
   warnings: NO_WARNINGS,
@@ -61,18 +61,18 @@ function sharesOf(spec: PriorityLevelConfigurationSpec | undefined): number | un
   return spec?.limited?.nominalConcurrencyShares;
 }
 
-function completeSpec(spec: PriorityLevelConfigurationSpec): PriorityLevelConfigurationSpec {
+function applySpecDefaults(spec: PriorityLevelConfigurationSpec): PriorityLevelConfigurationSpec {
   const { exempt, limited } = spec;
   return {
     ...spec,
     ...(exempt
       ? { exempt: withDefaults(exempt, { nominalConcurrencyShares: 0, lendablePercent: 0 }) }
       : {}),
-    ...(limited ? { limited: completeLimited(limited) } : {}),
+    ...(limited ? { limited: applyLimitedDefaults(limited) } : {}),
   };
 }
 
-function completeLimited(
+function applyLimitedDefaults(
   limited: LimitedPriorityLevelConfiguration,
 ): LimitedPriorityLevelConfiguration {
   const complete = withDefaults(limited, { nominalConcurrencyShares: 30, lendablePercent: 0 });

@@ -1,7 +1,7 @@
 import type { Condition } from "../../gen/meta-v1.js";
 
 /** Conditions of an object that no controller has processed yet. */
-export function waitingConditions(...types: readonly string[]): readonly Condition[] {
+export function pendingConditions(...types: readonly string[]): readonly Condition[] {
   return types.map((type) => ({
     type,
     status: "Unknown",

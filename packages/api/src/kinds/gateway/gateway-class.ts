@@ -6,7 +6,7 @@ import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { conditionText, waitingConditions } from "./conditions.js";
+import { conditionText, pendingConditions } from "./conditions.js";
 
 const CONTROLLER =
   /^[a-z\d]([-a-z\d]*[a-z\d])?(\.[a-z\d]([-a-z\d]*[a-z\d])?)*\/[\w/\-.~%!$&'()*+,;=:]+$/;
@@ -20,7 +20,7 @@ export const GATEWAY_CLASS: KindDefinition<GatewayClass> = {
   subresources: [statusSubresource(GATEWAY_CLASSES)],
   storage: { folder: "gateway.networking.k8s.io/gatewayclasses" },
   defaults: (gatewayClass) => gatewayClass,
-  strategy: workloadStrategy<GatewayClass>({ conditions: waitingConditions("Accepted") }),
+  strategy: workloadStrategy<GatewayClass>({ conditions: pendingConditions("Accepted") }),
   rules: {
     ...METADATA_ONLY,
     anyFinalizer: true,

@@ -10,7 +10,7 @@ import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { conditionText, waitingConditions } from "./conditions.js";
+import { conditionText, pendingConditions } from "./conditions.js";
 
 export const GATEWAY: KindDefinition<Gateway> = {
   ...GATEWAYS,
@@ -24,10 +24,10 @@ export const GATEWAY: KindDefinition<Gateway> = {
     gateway.spec?.listeners
       ? {
           ...gateway,
-          spec: { ...gateway.spec, listeners: gateway.spec.listeners.map(completeListener) },
+          spec: { ...gateway.spec, listeners: gateway.spec.listeners.map(applyListenerDefaults) },
         }
       : gateway,
-  strategy: workloadStrategy<Gateway>({ conditions: waitingConditions("Accepted", "Programmed") }),
+  strategy: workloadStrategy<Gateway>({ conditions: pendingConditions("Accepted", "Programmed") }),
   rules: { ...METADATA_ONLY, anyFinalizer: true, always: validateGateway },
   warnings: NO_WARNINGS,
   columns: [
@@ -42,7 +42,7 @@ export const GATEWAY: KindDefinition<Gateway> = {
   selectableFields: [],
 };
 
-function completeListener(listener: Listener): Listener {
+function applyListenerDefaults(listener: Listener): Listener {
   const { allowedRoutes, tls } = listener;
   const { from = "Same", ...namespaces } = allowedRoutes?.namespaces ?? {};
   return {

@@ -16,7 +16,7 @@ export const HTTP_ROUTE: KindDefinition<HTTPRoute> = {
   verbs: COLLECTION_VERBS,
   subresources: [statusSubresource(HTTP_ROUTES)],
   storage: { folder: "gateway.networking.k8s.io/httproutes" },
-  defaults: completeRoute,
+  defaults: applyRouteDefaults,
   strategy: workloadStrategy<HTTPRoute>({ parents: [] }),
   rules: { ...METADATA_ONLY, anyFinalizer: true, always: validateHttpRoute },
   warnings: NO_WARNINGS,
@@ -30,7 +30,7 @@ export const HTTP_ROUTE: KindDefinition<HTTPRoute> = {
 
 const ALL = { type: "PathPrefix", value: "/" };
 
-function completeRoute(route: HTTPRoute): HTTPRoute {
+function applyRouteDefaults(route: HTTPRoute): HTTPRoute {
   const { spec } = route;
   if (!spec) return route; // Validation refuses a missing spec.
   return {
@@ -46,12 +46,12 @@ function completeRoute(route: HTTPRoute): HTTPRoute {
             })),
           }
         : {}),
-      rules: (spec.rules ?? [{}]).map(completeRule),
+      rules: (spec.rules ?? [{}]).map(applyRuleDefaults),
     },
   };
 }
 
-function completeRule(rule: HTTPRouteRule): HTTPRouteRule {
+function applyRuleDefaults(rule: HTTPRouteRule): HTTPRouteRule {
   const { backendRefs, filters } = rule;
   const typed = <T extends { readonly type?: string | undefined }>(
     values: readonly T[] | undefined,

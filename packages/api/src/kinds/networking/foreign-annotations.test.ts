@@ -4,7 +4,7 @@ import { findForeignSettings } from "./foreign-annotations.js";
 const NGINX = "nginx.ingress.kubernetes.io";
 const TRAEFIK = "traefik.ingress.kubernetes.io";
 
-function effect(key: string, value: string): string {
+function annotationEffect(key: string, value: string): string {
   const settings = findForeignSettings({ metadata: { annotations: { [key]: value } }, spec: {} });
   const found = Object.entries(settings).filter(([, one]) => one === true || one.length > 0);
   return found.map(([name]) => name).join() || "nothing";
@@ -42,5 +42,5 @@ it.each([
   ["cert-manager.io/cluster-issuer", "auth", "nothing"],
   ["example.com/author", "shop", "nothing"],
 ])("findForeignSettings() reads %s: %s as %s", (key, value, expected) => {
-  expect(effect(key, value)).toBe(expected);
+  expect(annotationEffect(key, value)).toBe(expected);
 });

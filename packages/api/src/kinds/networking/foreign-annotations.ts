@@ -9,7 +9,7 @@ import { CLASS_ANNOTATION } from "./ingress-rules.js";
 
 export interface ForeignSettings {
   /** Reasons why the ingress must refuse all requests. */
-  readonly closedBy: readonly ClosingAnnotation[];
+  readonly closedBy: readonly BlockingAnnotation[];
   /** A client must be in each of these lists. */
   readonly allowLists: readonly (readonly IpRange[])[];
   readonly denied: readonly IpRange[];
@@ -19,7 +19,7 @@ export interface ForeignSettings {
   readonly ignored: readonly string[];
 }
 
-export interface ClosingAnnotation {
+export interface BlockingAnnotation {
   readonly key: string;
   /** The reason, worded to follow the annotation's name in a sentence. */
   readonly why: string;
@@ -79,8 +79,10 @@ function effectOf(key: string, value: string, ingress: Ingress): Effect {
   const isOff = SWITCHED_OFF.test(value);
   if (key.endsWith("/ingress.allow-http")) return { type: isOff ? "https" : "nothing" };
   if (HARMLESS.test(key)) return { type: "ignore" };
-  if (ALLOW_LIST.test(key)) return isOff ? { type: "nothing" } : listOf("allow", value, ingress);
-  if (DENY_LIST.test(key)) return isOff ? { type: "nothing" } : listOf("deny", value, ingress);
+  if (ALLOW_LIST.test(key))
+    return isOff ? { type: "nothing" } : addressListEffect("allow", value, ingress);
+  if (DENY_LIST.test(key))
+    return isOff ? { type: "nothing" } : addressListEffect("deny", value, ingress);
   if (PROTECTS.test(key)) return isOff ? { type: "nothing" } : UNSUPPORTED;
   if (FORCES_HTTPS.test(key)) return { type: isOff ? "nothing" : "https" };
   if (key.endsWith("/ssl-redirect")) {
@@ -89,11 +91,11 @@ function effectOf(key: string, value: string, ingress: Ingress): Effect {
     const hasTls = (ingress.spec?.tls ?? []).length > 0 || /^\d+$/.test(value);
     return { type: !isOff && hasTls ? "https" : "nothing" };
   }
-  if (/\/(?:router\.entrypoints|protocols)$/.test(key)) return entryEffect(value);
+  if (/\/(?:router\.entrypoints|protocols)$/.test(key)) return entryPointEffect(value);
   return key.endsWith("/scheme") && value === "internal" ? UNSUPPORTED : { type: "ignore" };
 }
 
-function listOf(type: "allow" | "deny", value: string, { spec }: Ingress): Effect {
+function addressListEffect(type: "allow" | "deny", value: string, { spec }: Ingress): Effect {
   const paths = (spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? []);
   const expression = paths.find(({ path = "" }) => EXPRESSION_SYNTAX.test(path))?.path;
   if (expression !== undefined) {
@@ -111,7 +113,7 @@ function listOf(type: "allow" | "deny", value: string, { spec }: Ingress): Effec
 }
 
 /** The effect of Traefik's entry points or Kong's protocols. Unknown names may be private ports. */
-function entryEffect(value: string): Effect {
+function entryPointEffect(value: string): Effect {
   const names = value.split(/[\s,]+/).filter(Boolean);
   if (names.length === 0 || names.some((name) => /^(?:web|http|grpc|ws)$/.test(name)))
     return { type: "nothing" };

@@ -34,7 +34,7 @@ export function validateIngress({ spec = {} }: Given<Ingress>, errors: FieldErro
  * An older annotation can also set the class. If both the annotation and the field are set, they
  * must match.
  */
-export function validateIngressClassOnce(
+export function validateClassAnnotation(
   { metadata, spec }: Given<Ingress>,
   errors: FieldErrors,
 ): void {

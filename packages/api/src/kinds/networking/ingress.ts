@@ -9,7 +9,7 @@ import { COLLECTION_VERBS } from "../verbs.js";
 import {
   CLASS_ANNOTATION,
   validateIngress,
-  validateIngressClassOnce,
+  validateClassAnnotation,
   validateIngressStatus,
 } from "./ingress-rules.js";
 
@@ -29,7 +29,7 @@ export const INGRESS: KindDefinition<Ingress> = {
   rules: {
     ...METADATA_ONLY,
     always: validateIngress,
-    create: validateIngressClassOnce,
+    create: validateClassAnnotation,
     status: validateIngressStatus,
   },
   warnings: ({ metadata, spec }, before) =>

@@ -29,7 +29,7 @@ interface RuleDirection {
 }
 
 /** Returns the ingress and egress rules in one common format. */
-function sidesOf({ spec = {} }: Given<NetworkPolicy>): readonly RuleDirection[] {
+function ruleDirectionsOf({ spec = {} }: Given<NetworkPolicy>): readonly RuleDirection[] {
   const { ingress = [], egress = [] } = spec;
   return [
     ...ingress.map(({ ports = [], from = [] }, i) => ({
@@ -53,9 +53,9 @@ export function validateNetworkPolicy(
   before: Given<NetworkPolicy> | undefined,
   errors: FieldErrors,
 ): void {
-  const known = new Set(before ? blocksOf(before).flatMap(({ block }) => rangesOf(block)) : []);
+  const known = new Set(before ? ipBlocksOf(before).flatMap(({ block }) => rangesOf(block)) : []);
   validateSelector(policy.spec?.podSelector, "spec.podSelector", errors);
-  for (const { at, ports, peers, peersField } of sidesOf(policy)) {
+  for (const { at, ports, peers, peersField } of ruleDirectionsOf(policy)) {
     for (const [i, port] of ports.entries()) validatePolicyPort(port, `${at}.ports[${i}]`, errors);
     for (const [i, peer] of peers.entries())
       validatePeer(peer, `${at}.${peersField}[${i}]`, { known, errors });
@@ -97,13 +97,13 @@ function validatePeer(peer: Given<NetworkPolicyPeer>, at: string, context: PeerC
   const { errors } = context;
   validateSelector(podSelector, `${at}.podSelector`, errors);
   validateSelector(namespaceSelector, `${at}.namespaceSelector`, errors);
-  if (ipBlock) validateBlock(ipBlock, `${at}.ipBlock`, context);
+  if (ipBlock) validateIpBlock(ipBlock, `${at}.ipBlock`, context);
   const isSelecting = podSelector !== undefined || namespaceSelector !== undefined;
   if (!isSelecting && !ipBlock) errors.required(at, "must specify a peer");
   if (isSelecting && ipBlock) errors.forbidden(at, "may not specify both ipBlock and another peer");
 }
 
-function validateBlock(
+function validateIpBlock(
   { cidr, except = [] }: Given<IPBlock>,
   at: string,
   context: PeerContext,
@@ -126,10 +126,10 @@ function validateBlock(
   }
 }
 
-function blocksOf(
+function ipBlocksOf(
   policy: Given<NetworkPolicy>,
 ): { readonly at: string; readonly block: Given<IPBlock> }[] {
-  return sidesOf(policy).flatMap(({ at, peersField, peers }) =>
+  return ruleDirectionsOf(policy).flatMap(({ at, peersField, peers }) =>
     peers.flatMap(({ ipBlock }, i) =>
       ipBlock ? { at: `${at}.${peersField}[${i}].ipBlock`, block: ipBlock } : [],
     ),
@@ -142,7 +142,7 @@ function rangesOf({ cidr = "", except = [] }: Given<IPBlock>): readonly string[]
 
 /** Warns about IP ranges that some programs may read differently. */
 export function networkPolicyWarnings(policy: Given<NetworkPolicy>): string[] {
-  return blocksOf(policy).flatMap(({ at, block: { cidr = "", except = [] } }) => [
+  return ipBlocksOf(policy).flatMap(({ at, block: { cidr = "", except = [] } }) => [
     ...rangeWarnings(cidr, `${at}.cidr`),
     ...except.flatMap((text, i) => rangeWarnings(text, `${at}.except[${i}]`)),
   ]);

@@ -24,7 +24,7 @@ export const NETWORK_POLICY: KindDefinition<NetworkPolicy> = {
     isAttendedBy: ({ spec }) => !spec?.podCIDR?.startsWith("127."),
   },
   storage: { folder: "networkpolicies" },
-  defaults: completePolicy,
+  defaults: applyPolicyDefaults,
   strategy: { ...clientOwnedStrategy<NetworkPolicy>(), generationOf: ({ spec }) => spec },
   rules: {
     ...METADATA_ONLY,
@@ -44,23 +44,23 @@ export const NETWORK_POLICY: KindDefinition<NetworkPolicy> = {
  * Sets the default policy types. A policy with egress rules applies to both directions. Other
  * policies apply to ingress only.
  */
-function completePolicy({ spec = {}, ...policy }: NetworkPolicy): NetworkPolicy {
+function applyPolicyDefaults({ spec = {}, ...policy }: NetworkPolicy): NetworkPolicy {
   const { podSelector = {}, ingress, egress, policyTypes } = spec;
   const types = egress?.length ? ["Ingress", "Egress"] : ["Ingress"];
   return {
     ...policy,
     spec: {
       podSelector,
-      ...(ingress ? { ingress: ingress.map(withProtocols) } : {}),
-      ...(egress ? { egress: egress.map(withProtocols) } : {}),
+      ...(ingress ? { ingress: ingress.map(withDefaultProtocols) } : {}),
+      ...(egress ? { egress: egress.map(withDefaultProtocols) } : {}),
       policyTypes: policyTypes?.length ? policyTypes : types,
     },
   };
 }
 
-function withProtocols<Rule extends { readonly ports?: readonly NetworkPolicyPort[] | undefined }>(
-  rule: Rule,
-): Rule {
+function withDefaultProtocols<
+  Rule extends { readonly ports?: readonly NetworkPolicyPort[] | undefined },
+>(rule: Rule): Rule {
   if (!rule.ports) return rule;
   return {
     ...rule,

@@ -5,7 +5,12 @@ import type { Resource } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../strategies.js";
+import {
+  METADATA_ONLY,
+  NO_WARNINGS,
+  specAndStatusStrategy,
+  withMetadataOf,
+} from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
@@ -27,7 +32,7 @@ export const SERVICE_CIDR: KindDefinition<ServiceCIDR> = {
   unattended: "services get their addresses from the server's own range only",
   storage: { folder: "servicecidrs" },
   defaults: (range) => ({ ...range, status: range.status ?? {} }),
-  strategy: { ...specAndStatus<ServiceCIDR>(), prepareStatus: withMetadataOf },
+  strategy: { ...specAndStatusStrategy<ServiceCIDR>(), prepareStatus: withMetadataOf },
   rules: {
     ...METADATA_ONLY,
     create: ({ spec }, errors) => validateRanges(spec?.cidrs ?? [], errors),

@@ -33,7 +33,7 @@ export function withDisruptionAllowed(
 }
 
 /** The reason why a budget allows no disruption, in kube-apiserver's words. */
-export function whyNoneAllowed(name: string, status: PodDisruptionBudgetStatus): string {
+export function disruptionDeniedReason(name: string, status: PodDisruptionBudgetStatus): string {
   const { conditions = [], currentHealthy, desiredHealthy } = status;
   const told = conditions.find(({ type }) => type === TYPE);
   const why = told?.status === "False" ? told.message : "";

@@ -3,9 +3,9 @@ import type { PodDisruptionBudget } from "../../gen/policy-v1.js";
 import { POD_DISRUPTION_BUDGETS } from "../../resources.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import {
-  checkNoneNegative,
+  checkFieldsNotNegative,
   validateAmount,
-  validateShare,
+  validateMaxPercent,
 } from "../../validation/validate-amount.js";
 import { AGE, column, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
@@ -39,7 +39,7 @@ export const POD_DISRUPTION_BUDGET: KindDefinition<PodDisruptionBudget> = {
     nameForm: "path-segment",
     always: validateBudget,
     status: (now, _before, errors) =>
-      checkNoneNegative(now.status, COUNTS, { at: "status", errors }),
+      checkFieldsNotNegative(now.status, COUNTS, { at: "status", errors }),
   },
   warnings: NO_WARNINGS,
   columns: [
@@ -58,7 +58,7 @@ function validateBudget({ spec = {} }: PodDisruptionBudget, errors: FieldErrors)
     errors.invalid("spec", spec, "minAvailable and maxUnavailable cannot be both set");
   for (const [field, amount] of Object.entries({ minAvailable, maxUnavailable })) {
     validateAmount(amount, `spec.${field}`, errors);
-    validateShare(amount, `spec.${field}`, errors);
+    validateMaxPercent(amount, `spec.${field}`, errors);
   }
   if (policy !== undefined && !EVICTION_POLICIES.includes(policy))
     errors.notSupported("spec.unhealthyPodEvictionPolicy", policy, EVICTION_POLICIES);

@@ -5,7 +5,7 @@ import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
-import type { Column, KindDefinition, Rules } from "../kind-definition.js";
+import type { Column, KindDefinition, KindValidationRules } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { RBAC } from "./rbac-group.js";
@@ -33,7 +33,7 @@ export const ROLE_BINDING: KindDefinition<RoleBinding> = {
   verbs: COLLECTION_VERBS,
   subresources: [],
   storage: { folder: "rolebindings" },
-  defaults: completeBinding,
+  defaults: applyBindingDefaults,
   strategy: clientOwnedStrategy<RoleBinding>(),
   rules: bindingRules({ roles: ["Role", "ClusterRole"], isNamespaced: true }),
   warnings: NO_WARNINGS,
@@ -52,7 +52,7 @@ export const CLUSTER_ROLE_BINDING: KindDefinition<ClusterRoleBinding> = {
   verbs: COLLECTION_VERBS,
   subresources: [],
   storage: { folder: "clusterrolebindings" },
-  defaults: completeBinding,
+  defaults: applyBindingDefaults,
   strategy: clientOwnedStrategy<ClusterRoleBinding>(),
   rules: bindingRules({ roles: ["ClusterRole"], isNamespaced: false }),
   warnings: NO_WARNINGS,
@@ -60,12 +60,12 @@ export const CLUSTER_ROLE_BINDING: KindDefinition<ClusterRoleBinding> = {
   selectableFields: [],
 };
 
-function completeBinding<T extends Binding>(binding: T): T {
+function applyBindingDefaults<T extends Binding>(binding: T): T {
   const { roleRef, subjects } = binding;
   return {
     ...binding,
     ...(roleRef ? { roleRef: { ...roleRef, apiGroup: roleRef.apiGroup || RBAC.group } } : {}),
-    ...(subjects ? { subjects: subjects.map(completeSubject) } : {}),
+    ...(subjects ? { subjects: subjects.map(applySubjectDefaults) } : {}),
   };
 }
 
@@ -73,7 +73,7 @@ function completeBinding<T extends Binding>(binding: T): T {
  * Only users and groups get the default API group. Service accounts belong to the core API group,
  * whose name is empty.
  */
-function completeSubject(subject: Subject): Subject {
+function applySubjectDefaults(subject: Subject): Subject {
   const isOfGroup = subject.kind === "User" || subject.kind === "Group";
   return isOfGroup && !subject.apiGroup ? { ...subject, apiGroup: RBAC.group } : subject;
 }
@@ -87,13 +87,13 @@ function subjectsText({ subjects = [] }: Binding, wanted: string): string {
     .join(", ");
 }
 
-interface BindingForm {
+interface BindingKindOptions {
   /** Kinds of roles that can be bound. */
   readonly roles: readonly string[];
   readonly isNamespaced: boolean;
 }
 
-function bindingRules({ roles, isNamespaced }: BindingForm): Rules<Binding> {
+function bindingRules({ roles, isNamespaced }: BindingKindOptions): KindValidationRules<Binding> {
   return {
     ...METADATA_ONLY,
     nameForm: "path-segment",

@@ -20,7 +20,7 @@ export const ROLE: KindDefinition<Role> = {
   verbs: COLLECTION_VERBS,
   subresources: [],
   storage: { folder: "roles" },
-  defaults: withRules,
+  defaults: withDefaultRules,
   strategy: clientOwnedStrategy<Role>(),
   rules: {
     ...METADATA_ONLY,
@@ -43,7 +43,7 @@ export const CLUSTER_ROLE: KindDefinition<ClusterRole> = {
   verbs: COLLECTION_VERBS,
   subresources: [],
   storage: { folder: "clusterroles" },
-  defaults: withRules,
+  defaults: withDefaultRules,
   strategy: clientOwnedStrategy<ClusterRole>(),
   rules: {
     ...METADATA_ONLY,
@@ -59,7 +59,7 @@ export const CLUSTER_ROLE: KindDefinition<ClusterRole> = {
 };
 
 /** A role without rules gets an empty list. */
-function withRules<T extends Role>(role: T): T {
+function withDefaultRules<T extends Role>(role: T): T {
   return role.rules ? role : { ...role, rules: [] };
 }
 

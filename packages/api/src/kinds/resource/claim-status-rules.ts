@@ -17,9 +17,9 @@ import { validateConditions } from "../../validation/validate-conditions.js";
 import { validateCsiDriverName } from "../storage/driver-parameters.js";
 import {
   requestNames,
-  validateCount,
-  validateLabel,
-  validateOpaque,
+  validateMaxItems,
+  validateDnsLabel,
+  validateOpaqueConfig,
   validateReference,
   validateReferences,
 } from "./device-request-rules.js";
@@ -65,7 +65,7 @@ function validateConsumers(
   consumers: readonly Given<ResourceClaimConsumerReference>[],
   errors: FieldErrors,
 ): void {
-  validateCount(consumers, MAX_CONSUMERS, "status.reservedFor", errors);
+  validateMaxItems(consumers, MAX_CONSUMERS, "status.reservedFor", errors);
   const uids = consumers.map(({ uid }) => uid);
   for (const [i, consumer] of consumers.entries()) {
     const at = `status.reservedFor[${i}]`;
@@ -88,7 +88,7 @@ function validateDevice(
 ) {
   validateCsiDriverName(driver, `${at}.driver`, errors);
   validatePoolName(pool, `${at}.pool`, errors);
-  validateLabel(device, `${at}.device`, errors);
+  validateDnsLabel(device, `${at}.device`, errors);
 }
 
 /** Checks the name of a pool: `node-1`, or several names separated by slashes. */
@@ -109,18 +109,18 @@ function validateAllocation(
 ): void {
   const { results = [], config = [] } = devices ?? {};
   const field = "status.allocation.devices";
-  validateCount(results, MAX_RESULTS, `${field}.results`, errors);
+  validateMaxItems(results, MAX_RESULTS, `${field}.results`, errors);
   for (const [i, result] of results.entries()) {
     const at = `${field}.results[${i}]`;
     validateReference(result.request ?? "", { at: `${at}.request`, names, errors });
     validateDevice(result, at, errors);
   }
-  validateCount(config, MAX_CONFIGURATIONS, `${field}.config`, errors);
+  validateMaxItems(config, MAX_CONFIGURATIONS, `${field}.config`, errors);
   for (const [i, { source = "", requests, opaque }] of config.entries()) {
     const at = `${field}.config[${i}]`;
     if (source === "") errors.required(`${at}.source`);
     else if (!SOURCES.includes(source)) errors.notSupported(`${at}.source`, source, SOURCES);
     validateReferences(requests, { at: `${at}.requests`, names, errors });
-    validateOpaque(opaque, `${at}.opaque`, errors);
+    validateOpaqueConfig(opaque, `${at}.opaque`, errors);
   }
 }

@@ -13,27 +13,27 @@ import type {
 type OldDevice = Pick<Device, "name"> & { readonly basic?: Omit<Device, "name"> };
 type OldRequest = Omit<DeviceRequest, "exactly"> & Partial<NonNullable<DeviceRequest["exactly"]>>;
 
-interface Form<T> {
+interface VersionConverter<T> {
   toStored(object: T): T;
   fromStored(object: T): T;
 }
 
-export const FIRST_BETA_SLICE: Form<ResourceSlice> = {
-  toStored: (slice) => withDevices(slice, ({ name, basic }: OldDevice) => ({ name, ...basic })),
-  fromStored: (slice) => withDevices(slice, ({ name, ...basic }: Device) => ({ name, basic })),
+export const FIRST_BETA_SLICE: VersionConverter<ResourceSlice> = {
+  toStored: (slice) => mapDevices(slice, ({ name, basic }: OldDevice) => ({ name, ...basic })),
+  fromStored: (slice) => mapDevices(slice, ({ name, ...basic }: Device) => ({ name, basic })),
 };
 
-export const FIRST_BETA_CLAIM: Form<ResourceClaim> = {
-  toStored: (claim) => ({ ...claim, spec: withRequests(claim.spec, toV1Request) }),
-  fromStored: (claim) => ({ ...claim, spec: withRequests(claim.spec, toV1beta1Request) }),
+export const FIRST_BETA_CLAIM: VersionConverter<ResourceClaim> = {
+  toStored: (claim) => ({ ...claim, spec: mapRequests(claim.spec, toV1Request) }),
+  fromStored: (claim) => ({ ...claim, spec: mapRequests(claim.spec, toV1beta1Request) }),
 };
 
-export const FIRST_BETA_TEMPLATE: Form<ResourceClaimTemplate> = {
-  toStored: (template) => withTemplate(template, toV1Request),
-  fromStored: (template) => withTemplate(template, toV1beta1Request),
+export const FIRST_BETA_TEMPLATE: VersionConverter<ResourceClaimTemplate> = {
+  toStored: (template) => mapTemplateSpec(template, toV1Request),
+  fromStored: (template) => mapTemplateSpec(template, toV1beta1Request),
 };
 
-function withDevices<From>(
+function mapDevices<From>(
   slice: ResourceSlice,
   change: (device: From) => OldDevice | Device,
 ): ResourceSlice {
@@ -45,7 +45,7 @@ function withDevices<From>(
 
 type Spec = ResourceClaim["spec"];
 
-function withRequests<From>(
+function mapRequests<From>(
   spec: Spec,
   change: (request: From) => OldRequest | DeviceRequest,
 ): Spec {
@@ -56,14 +56,14 @@ function withRequests<From>(
   return { ...spec, devices: { ...spec.devices, requests: changed } };
 }
 
-function withTemplate<From>(
+function mapTemplateSpec<From>(
   template: ResourceClaimTemplate,
   change: (request: From) => OldRequest | DeviceRequest,
 ): ResourceClaimTemplate {
   if (!template.spec) return template;
   return {
     ...template,
-    spec: { ...template.spec, spec: withRequests(template.spec.spec, change) },
+    spec: { ...template.spec, spec: mapRequests(template.spec.spec, change) },
   };
 }
 

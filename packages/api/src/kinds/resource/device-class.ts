@@ -10,9 +10,9 @@ import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import {
-  validateConditions,
-  validateCount,
-  validateOpaque,
+  validateSelectorExpressions,
+  validateMaxItems,
+  validateOpaqueConfig,
   validateSelectors,
 } from "./device-request-rules.js";
 
@@ -36,10 +36,11 @@ export const DEVICE_CLASS: KindDefinition<DeviceClass> = {
     ...METADATA_ONLY,
     load: loadDeviceSelectors,
     always: validateClass,
-    create: ({ spec }, errors) => validateConditions(spec?.selectors, "spec.selectors", errors),
+    create: ({ spec }, errors) =>
+      validateSelectorExpressions(spec?.selectors, "spec.selectors", errors),
     update: ({ spec }, before, errors) => {
       if (!equalTrees(spec?.selectors, before.spec.selectors))
-        validateConditions(spec?.selectors, "spec.selectors", errors);
+        validateSelectorExpressions(spec?.selectors, "spec.selectors", errors);
     },
   },
   warnings: NO_WARNINGS,
@@ -50,9 +51,9 @@ export const DEVICE_CLASS: KindDefinition<DeviceClass> = {
 function validateClass({ spec = {} }: Given<DeviceClass>, errors: FieldErrors): void {
   const { selectors, config = [], extendedResourceName: name } = spec;
   validateSelectors(selectors, "spec.selectors", errors);
-  validateCount(config, MAX_CONFIGURATIONS, "spec.config", errors);
+  validateMaxItems(config, MAX_CONFIGURATIONS, "spec.config", errors);
   for (const [i, { opaque }] of config.entries())
-    validateOpaque(opaque, `spec.config[${i}].opaque`, errors);
+    validateOpaqueConfig(opaque, `spec.config[${i}].opaque`, errors);
   if (name !== undefined && !isExtendedResource(name))
     errors.invalid("spec.extendedResourceName", name, "must be a valid extended resource name");
 }

@@ -34,7 +34,7 @@ const MAX_EXPRESSION = 10 * 1_024;
 const MAX_PARAMETERS = 10 * 1_024;
 
 /** Defaults: a request is for exactly one device of its class. */
-export function completeClaimSpec(spec: ResourceClaimSpec): ResourceClaimSpec {
+export function applyClaimSpecDefaults(spec: ResourceClaimSpec): ResourceClaimSpec {
   const { devices } = spec;
   if (!devices?.requests) return spec;
   const requests = devices.requests.map((request): DeviceRequest => {
@@ -63,23 +63,23 @@ export function validateClaimSpec(
   const { requests = [], constraints = [], config = [] } = spec?.devices ?? {};
   const names = requestNames(spec);
   const at = `${field}.devices`;
-  validateCount(requests, MAX_REQUESTS, `${at}.requests`, errors);
-  validateUnique(requests, `${at}.requests`, errors);
+  validateMaxItems(requests, MAX_REQUESTS, `${at}.requests`, errors);
+  validateUniqueNames(requests, `${at}.requests`, errors);
   for (const [i, one] of requests.entries()) validateRequest(one, `${at}.requests[${i}]`, errors);
-  validateCount(constraints, MAX_CONSTRAINTS, `${at}.constraints`, errors);
+  validateMaxItems(constraints, MAX_CONSTRAINTS, `${at}.constraints`, errors);
   for (const [i, constraint] of constraints.entries()) {
     const place = `${at}.constraints[${i}]`;
     validateReferences(constraint.requests, { at: `${place}.requests`, names, errors });
     validateConstraint(constraint, place, errors);
   }
-  validateCount(config, MAX_CONFIGURATIONS, `${at}.config`, errors);
+  validateMaxItems(config, MAX_CONFIGURATIONS, `${at}.config`, errors);
   for (const [i, one] of config.entries()) {
     validateReferences(one.requests, { at: `${at}.config[${i}].requests`, names, errors });
-    validateOpaque(one.opaque, `${at}.config[${i}].opaque`, errors);
+    validateOpaqueConfig(one.opaque, `${at}.config[${i}].opaque`, errors);
   }
 }
 
-export function validateCount(
+export function validateMaxItems(
   list: readonly unknown[],
   most: number,
   at: string,
@@ -88,7 +88,7 @@ export function validateCount(
   if (list.length > most) errors.tooMany(at, list.length, most);
 }
 
-export function validateUnique(
+export function validateUniqueNames(
   list: readonly { readonly name?: string | undefined }[],
   at: string,
   errors: FieldErrors,
@@ -108,7 +108,7 @@ export function requestNames(spec: Given<ResourceClaimSpec> | undefined): Readon
   );
 }
 
-interface References {
+interface ReferenceContext {
   readonly at: string;
   readonly names: ReadonlySet<string>;
   readonly errors: FieldErrors;
@@ -116,17 +116,17 @@ interface References {
 
 export function validateReferences(
   references: readonly string[] | undefined,
-  { at, names, errors }: References,
+  { at, names, errors }: ReferenceContext,
 ): void {
   const list = references ?? [];
-  validateCount(list, MAX_REQUESTS, at, errors);
+  validateMaxItems(list, MAX_REQUESTS, at, errors);
   for (const [i, name] of list.entries()) {
     if (indexIn(list, name) < i) errors.duplicate(`${at}[${i}]`, name);
     validateReference(name, { at: `${at}[${i}]`, names, errors });
   }
 }
 
-export function validateReference(name: string, { at, names, errors }: References): void {
+export function validateReference(name: string, { at, names, errors }: ReferenceContext): void {
   if (names.has(name)) return;
   const why =
     "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
@@ -135,21 +135,21 @@ export function validateReference(name: string, { at, names, errors }: Reference
 
 function validateRequest(request: Given<DeviceRequest>, at: string, errors: FieldErrors): void {
   const { name = "", exactly, firstAvailable = [] } = request;
-  validateLabel(name, `${at}.name`, errors);
+  validateDnsLabel(name, `${at}.name`, errors);
   const rule = "exactly one of `exactly` or `firstAvailable` is required";
   if (exactly && firstAvailable.length > 0)
     return errors.invalid(at, undefined, `${rule}, but multiple fields are set`);
   if (exactly) return validateDevices(exactly, `${at}.exactly`, errors);
   if (firstAvailable.length === 0) return errors.required(at, rule);
-  validateCount(firstAvailable, MAX_ALTERNATIVES, `${at}.firstAvailable`, errors);
-  validateUnique(firstAvailable, `${at}.firstAvailable`, errors);
+  validateMaxItems(firstAvailable, MAX_ALTERNATIVES, `${at}.firstAvailable`, errors);
+  validateUniqueNames(firstAvailable, `${at}.firstAvailable`, errors);
   for (const [i, one] of firstAvailable.entries()) {
-    validateLabel(one.name ?? "", `${at}.firstAvailable[${i}].name`, errors);
+    validateDnsLabel(one.name ?? "", `${at}.firstAvailable[${i}].name`, errors);
     validateDevices(one, `${at}.firstAvailable[${i}]`, errors);
   }
 }
 
-export function validateLabel(name: string, at: string, errors: FieldErrors): void {
+export function validateDnsLabel(name: string, at: string, errors: FieldErrors): void {
   const error = dnsLabelError(name);
   if (error !== undefined) errors.invalid(at, name, error);
 }
@@ -166,7 +166,7 @@ function validateDevices(
   if (deviceClassName === "") errors.required(`${at}.deviceClassName`);
   else if (error !== undefined) errors.invalid(`${at}.deviceClassName`, deviceClassName, error);
   validateSelectors(selectors, `${at}.selectors`, errors);
-  validateConditions(selectors, `${at}.selectors`, errors);
+  validateSelectorExpressions(selectors, `${at}.selectors`, errors);
   if (!MODES.includes(allocationMode))
     errors.notSupported(`${at}.allocationMode`, allocationMode, MODES);
   else if (allocationMode === "All" && count !== 0)
@@ -178,7 +178,7 @@ function validateDevices(
 }
 
 /** Checks that conditions compile. Used only for new conditions, so that stored objects stay valid. */
-export function validateConditions(
+export function validateSelectorExpressions(
   selectors: readonly Given<DeviceSelector>[] | undefined,
   field: string,
   errors: FieldErrors,
@@ -197,7 +197,7 @@ export function validateSelectors(
   field: string,
   errors: FieldErrors,
 ): void {
-  validateCount(selectors ?? [], MAX_SELECTORS, field, errors);
+  validateMaxItems(selectors ?? [], MAX_SELECTORS, field, errors);
   for (const [i, { cel }] of (selectors ?? []).entries()) {
     const at = `${field}[${i}].cel`;
     if (!cel) errors.required(at);
@@ -256,7 +256,7 @@ export function validateAttributeName(name: string, at: string, errors: FieldErr
 }
 
 /** Validates a configuration that only the device's driver understands. */
-export function validateOpaque(
+export function validateOpaqueConfig(
   opaque: Given<OpaqueDeviceConfiguration> | undefined,
   at: string,
   errors: FieldErrors,

@@ -7,7 +7,7 @@ import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { completeClaimSpec, validateClaimSpec } from "./device-request-rules.js";
+import { applyClaimSpecDefaults, validateClaimSpec } from "./device-request-rules.js";
 
 export const RESOURCE_CLAIM_TEMPLATE: KindDefinition<ResourceClaimTemplate> = {
   group: "resource.k8s.io",
@@ -23,7 +23,7 @@ export const RESOURCE_CLAIM_TEMPLATE: KindDefinition<ResourceClaimTemplate> = {
   storage: { folder: "resourceclaimtemplates" },
   defaults: (template) => ({
     ...template,
-    spec: { ...template.spec, spec: completeClaimSpec(template.spec?.spec ?? {}) },
+    spec: { ...template.spec, spec: applyClaimSpecDefaults(template.spec?.spec ?? {}) },
   }),
   strategy: clientOwnedStrategy<ResourceClaimTemplate>(),
   rules: {

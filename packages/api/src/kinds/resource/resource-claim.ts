@@ -5,11 +5,16 @@ import type { ResourceClaim } from "../../gen/resource-v1.js";
 import type { Resource } from "../../resource.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../strategies.js";
+import {
+  METADATA_ONLY,
+  NO_WARNINGS,
+  specAndStatusStrategy,
+  withMetadataOf,
+} from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateClaimStatus } from "./claim-status-rules.js";
-import { completeClaimSpec, validateClaimSpec } from "./device-request-rules.js";
+import { applyClaimSpecDefaults, validateClaimSpec } from "./device-request-rules.js";
 
 const CLAIMS: Resource<ResourceClaim> = {
   group: "resource.k8s.io",
@@ -27,8 +32,8 @@ export const RESOURCE_CLAIM: KindDefinition<ResourceClaim> = {
   verbs: COLLECTION_VERBS,
   subresources: [statusSubresource(CLAIMS)],
   storage: { folder: "resourceclaims" },
-  defaults: (claim) => ({ ...claim, spec: completeClaimSpec(claim.spec ?? {}) }),
-  strategy: { ...specAndStatus<ResourceClaim>(), prepareStatus: withMetadataOf },
+  defaults: (claim) => ({ ...claim, spec: applyClaimSpecDefaults(claim.spec ?? {}) }),
+  strategy: { ...specAndStatusStrategy<ResourceClaim>(), prepareStatus: withMetadataOf },
   rules: {
     ...METADATA_ONLY,
     load: loadDeviceSelectors,

@@ -14,9 +14,9 @@ import { validatePoolName } from "./claim-status-rules.js";
 import {
   EFFECTS,
   validateAttributeName,
-  validateCount,
-  validateLabel,
-  validateUnique,
+  validateMaxItems,
+  validateDnsLabel,
+  validateUniqueNames,
 } from "./device-request-rules.js";
 
 const MAX_DEVICES = 128;
@@ -38,21 +38,21 @@ export function validateSlice({ spec = {} }: Given<ResourceSlice>, errors: Field
     errors.invalid("spec.pool.resourceSliceCount", resourceSliceCount, "must be greater than zero");
   if (generation < 0)
     errors.invalid("spec.pool.generation", generation, "must be greater than or equal to zero");
-  validatePlace(spec, errors);
+  validateNodeSelection(spec, errors);
   if (spec.sharedCounters && spec.devices)
     errors.invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed");
   const isLarge = devices.some((one) => one.taints?.length || one.consumesCounters?.length);
-  validateCount(devices, isLarge ? MAX_LARGE_DEVICES : MAX_DEVICES, "spec.devices", errors);
-  validateUnique(devices, "spec.devices", errors);
+  validateMaxItems(devices, isLarge ? MAX_LARGE_DEVICES : MAX_DEVICES, "spec.devices", errors);
+  validateUniqueNames(devices, "spec.devices", errors);
   const isEachPlaced = spec.perDeviceNodeSelection === true;
   for (const [i, device] of devices.entries())
     validateDevice(device, `spec.devices[${i}]`, { isEachPlaced, errors });
-  validateCount(sharedCounters, MAX_COUNTER_SETS, "spec.sharedCounters", errors);
-  validateUnique(sharedCounters, "spec.sharedCounters", errors);
+  validateMaxItems(sharedCounters, MAX_COUNTER_SETS, "spec.sharedCounters", errors);
+  validateUniqueNames(sharedCounters, "spec.sharedCounters", errors);
   for (const [i, set] of sharedCounters.entries()) {
     const at = `spec.sharedCounters[${i}]`;
     if (!set.name) errors.required(`${at}.name`);
-    else validateLabel(set.name, `${at}.name`, errors);
+    else validateDnsLabel(set.name, `${at}.name`, errors);
     validateCounters(set.counters, `${at}.counters`, errors);
   }
 }
@@ -60,7 +60,7 @@ export function validateSlice({ spec = {} }: Given<ResourceSlice>, errors: Field
 const PLACES = ["nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection"] as const;
 
 /** Exactly one field must specify which nodes can use the devices. */
-function validatePlace(spec: Given<ResourceSliceSpec>, errors: FieldErrors): void {
+function validateNodeSelection(spec: Given<ResourceSliceSpec>, errors: FieldErrors): void {
   const { nodeName, nodeSelector } = spec;
   const error = nodeName ? dnsSubdomainError(nodeName) : undefined;
   if (nodeName === "")
@@ -87,7 +87,7 @@ function validateDevice(
   { isEachPlaced, errors }: { readonly isEachPlaced: boolean; readonly errors: FieldErrors },
 ): void {
   const { name = "", attributes = {}, capacity = {}, taints = [], consumesCounters = [] } = device;
-  validateLabel(name, `${at}.name`, errors);
+  validateDnsLabel(name, `${at}.name`, errors);
   const properties = Object.keys(attributes).length + Object.keys(capacity).length;
   if (properties > MAX_PROPERTIES) {
     const why = `the total number of attributes and capacities must not exceed ${MAX_PROPERTIES}`;
@@ -99,7 +99,7 @@ function validateDevice(
   }
   for (const key of Object.keys(capacity))
     validateAttributeName(key, `${at}.capacity[${key}]`, errors);
-  validateCount(taints, MAX_TAINTS, `${at}.taints`, errors);
+  validateMaxItems(taints, MAX_TAINTS, `${at}.taints`, errors);
   for (const [i, { key = "", value = "", effect = "" }] of taints.entries()) {
     const place = `${at}.taints[${i}]`;
     for (const why of qualifiedNameErrors(key)) errors.invalid(`${place}.key`, key, why);
@@ -107,11 +107,11 @@ function validateDevice(
     if (effect === "") errors.required(`${place}.effect`);
     else if (!EFFECTS.includes(effect)) errors.notSupported(`${place}.effect`, effect, EFFECTS);
   }
-  validateCount(consumesCounters, MAX_CONSUMPTIONS, `${at}.consumesCounters`, errors);
+  validateMaxItems(consumesCounters, MAX_CONSUMPTIONS, `${at}.consumesCounters`, errors);
   for (const [i, { counterSet, counters }] of consumesCounters.entries()) {
     const place = `${at}.consumesCounters[${i}]`;
     if (!counterSet) errors.required(`${place}.counterSet`);
-    else validateLabel(counterSet, `${place}.counterSet`, errors);
+    else validateDnsLabel(counterSet, `${place}.counterSet`, errors);
     validateCounters(counters, `${place}.counters`, errors);
   }
   const places = ["nodeName", "nodeSelector", "allNodes"] as const;
@@ -135,8 +135,8 @@ function validateCounters(
 ): void {
   const names = Object.keys(counters ?? {});
   if (names.length === 0) errors.required(at);
-  validateCount(names, MAX_COUNTERS, at, errors);
-  for (const name of names) validateLabel(name, `${at}[${name}]`, errors);
+  validateMaxItems(names, MAX_COUNTERS, at, errors);
+  for (const name of names) validateDnsLabel(name, `${at}[${name}]`, errors);
 }
 
 /** Semantic version (semver.org, 2.0.0). */

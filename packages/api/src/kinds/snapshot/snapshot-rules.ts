@@ -34,7 +34,7 @@ export function validateSource<T extends object>(
     );
 }
 
-export function keepSource<T extends object>(
+export function checkSourceUnchanged<T extends object>(
   now: T | undefined,
   before: T | undefined,
   fields: readonly [keyof T & string, keyof T & string],

@@ -1,11 +1,11 @@
-import type { Strategy } from "../kind-definition.js";
+import type { WriteStrategy } from "../kind-definition.js";
 import { workloadStrategy, type WithSpecAndStatus } from "../strategies.js";
 
 /**
  * The strategy for objects that have no status until a controller writes it. Snapshot controllers
  * look for objects without a status.
  */
-export function reportedStatusStrategy<S extends WithSpecAndStatus>(): Strategy<S> {
+export function controllerStatusStrategy<S extends WithSpecAndStatus>(): WriteStrategy<S> {
   return {
     ...workloadStrategy<S>(),
     prepareCreate: ({ status: _given, ...object }) => object as S, // The status is optional.

@@ -7,12 +7,12 @@ import { METADATA_ONLY, NO_WARNINGS } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import {
-  keepSource,
+  checkSourceUnchanged,
   validateDeletionPolicy,
   validateDriver,
   validateSource,
 } from "./snapshot-rules.js";
-import { reportedStatusStrategy } from "./strategy.js";
+import { controllerStatusStrategy } from "./strategy.js";
 
 const SOURCES = ["volumeHandle", "snapshotHandle"] as const;
 
@@ -25,7 +25,7 @@ export const VOLUME_SNAPSHOT_CONTENT: KindDefinition<VolumeSnapshotContent> = {
   subresources: [statusSubresource(VOLUME_SNAPSHOT_CONTENTS)],
   storage: { folder: "snapshot.storage.k8s.io/volumesnapshotcontents" },
   defaults: (content) => content,
-  strategy: reportedStatusStrategy<VolumeSnapshotContent>(),
+  strategy: controllerStatusStrategy<VolumeSnapshotContent>(),
   rules: {
     ...METADATA_ONLY,
     anyFinalizer: true,
@@ -42,7 +42,7 @@ export const VOLUME_SNAPSHOT_CONTENT: KindDefinition<VolumeSnapshotContent> = {
         );
     },
     update: ({ spec }, before, errors) => {
-      keepSource(spec?.source, before.spec?.source, SOURCES, errors);
+      checkSourceUnchanged(spec?.source, before.spec?.source, SOURCES, errors);
       const mode = before.spec?.sourceVolumeMode;
       if (mode !== undefined && spec?.sourceVolumeMode !== mode)
         errors.invalid(

@@ -7,8 +7,8 @@ import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { keepSource, validateSource } from "./snapshot-rules.js";
-import { reportedStatusStrategy } from "./strategy.js";
+import { checkSourceUnchanged, validateSource } from "./snapshot-rules.js";
+import { controllerStatusStrategy } from "./strategy.js";
 
 const SOURCES = ["volumeSnapshotContentName", "persistentVolumeClaimName"] as const;
 
@@ -21,7 +21,7 @@ export const VOLUME_SNAPSHOT: KindDefinition<VolumeSnapshot> = {
   subresources: [statusSubresource(VOLUME_SNAPSHOTS)],
   storage: { folder: "snapshot.storage.k8s.io/volumesnapshots" },
   defaults: (snapshot) => snapshot,
-  strategy: reportedStatusStrategy<VolumeSnapshot>(),
+  strategy: controllerStatusStrategy<VolumeSnapshot>(),
   rules: {
     ...METADATA_ONLY,
     anyFinalizer: true,
@@ -35,7 +35,7 @@ export const VOLUME_SNAPSHOT: KindDefinition<VolumeSnapshot> = {
         );
     },
     update: ({ spec }, before, errors) =>
-      keepSource(spec?.source, before.spec?.source, SOURCES, errors),
+      checkSourceUnchanged(spec?.source, before.spec?.source, SOURCES, errors),
   },
   warnings: NO_WARNINGS,
   columns: [

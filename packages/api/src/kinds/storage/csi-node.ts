@@ -25,7 +25,7 @@ export const CSI_NODE: KindDefinition<CSINode> = {
   storage: { folder: "csinodes" },
   defaults: (node) => (node.spec?.drivers ? node : { ...node, spec: { drivers: [] } }),
   strategy: { ...clientOwnedStrategy<CSINode>(), updatesUnconditionally: false },
-  rules: { ...METADATA_ONLY, always: validateDrivers, update: validateKnownDrivers },
+  rules: { ...METADATA_ONLY, always: validateDrivers, update: validateDriversUnchanged },
   warnings: NO_WARNINGS,
   columns: [NAME, integerColumn("Drivers", ({ spec }) => spec.drivers.length), AGE],
   selectableFields: [],
@@ -56,15 +56,15 @@ function validateDrivers({ spec }: Given<CSINode>, errors: FieldErrors): void {
 }
 
 /** An existing driver is immutable, except for its volume limit. */
-function validateKnownDrivers({ spec }: CSINode, before: CSINode, errors: FieldErrors): void {
+function validateDriversUnchanged({ spec }: CSINode, before: CSINode, errors: FieldErrors): void {
   const known = new Map(before.spec.drivers.map((driver) => [driver.name, driver]));
   for (const driver of spec.drivers) {
     const old = known.get(driver.name);
-    if (old && !equalTrees(withoutCount(driver), withoutCount(old)))
+    if (old && !equalTrees(withoutAllocatable(driver), withoutAllocatable(old)))
       errors.invalid("spec.drivers", driver, "field is immutable");
   }
 }
 
-function withoutCount({ allocatable: _allocatable, ...driver }: CSINodeDriver): object {
+function withoutAllocatable({ allocatable: _allocatable, ...driver }: CSINodeDriver): object {
   return driver;
 }

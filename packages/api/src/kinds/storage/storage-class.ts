@@ -6,7 +6,7 @@ import { indexIn } from "../../list-search.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import { STORAGE_CLASSES } from "../../resources.js";
-import { deprecatedNodeLabel } from "../../types/deprecated-node-labels.js";
+import { nodeLabelDeprecation } from "../../types/deprecated-node-labels.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, booleanColumn, column } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
@@ -59,7 +59,7 @@ export const STORAGE_CLASS: KindDefinition<StorageClass> = {
   warnings: ({ allowedTopologies = [] }) =>
     allowedTopologies.flatMap(({ matchLabelExpressions = [] }, i) =>
       matchLabelExpressions.flatMap(({ key }, j) => {
-        const why = deprecatedNodeLabel(key);
+        const why = nodeLabelDeprecation(key);
         const at = `allowedTopologies[${i}].matchLabelExpressions[${j}].key`;
         return why === undefined ? [] : `${at}: ${why}`;
       }),

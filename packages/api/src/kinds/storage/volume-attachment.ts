@@ -11,7 +11,12 @@ import type { Given, Resource } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, booleanColumn, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../strategies.js";
+import {
+  METADATA_ONLY,
+  NO_WARNINGS,
+  specAndStatusStrategy,
+  withMetadataOf,
+} from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { bytesOf, validateCsiDriverName } from "./driver-parameters.js";
@@ -34,7 +39,7 @@ export const VOLUME_ATTACHMENT: KindDefinition<VolumeAttachment> = {
   storage: { folder: "volumeattachments" },
   defaults: (attachment) => attachment,
   strategy: {
-    ...specAndStatus<VolumeAttachment>(),
+    ...specAndStatusStrategy<VolumeAttachment>(),
     updatesUnconditionally: false,
     prepareCreate: (attachment) => ({ ...attachment, status: { attached: false } }),
     prepareStatus: withMetadataOf,

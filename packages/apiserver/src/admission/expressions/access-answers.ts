@@ -6,8 +6,8 @@ import type { AccessAttributes, User } from "@sagong/api";
 import type { Authorizer, Decision } from "@sagong/api/access";
 import type { Decide } from "@sagong/api/cel";
 
-class AnswerPending extends Error {
-  override readonly name: string = "AnswerPending";
+class DecisionPendingError extends Error {
+  override readonly name: string = "DecisionPendingError";
   readonly answer: Promise<unknown>;
 
   constructor(answer: Promise<unknown>) {
@@ -16,7 +16,7 @@ class AnswerPending extends Error {
   }
 }
 
-export class AccessAnswers {
+export class AccessDecisionCache {
   readonly #authorizer: Authorizer;
   readonly #known = new Map<string, Decision>();
 
@@ -35,19 +35,19 @@ export class AccessAnswers {
       try {
         return evaluate();
       } catch (error) {
-        if (!(error instanceof AnswerPending)) throw error;
+        if (!(error instanceof DecisionPendingError)) throw error;
         await error.answer;
       }
     }
   }
 
-  /** Throws `AnswerPending`. */
+  /** Throws `DecisionPendingError`. */
   #decisionOf(user: User, attributes: AccessAttributes): Decision {
     const key = JSON.stringify([user.name, attributes]);
     const known = this.#known.get(key);
     if (known) return known;
     const decided = this.#authorizer.decide(user, attributes);
     if (!("then" in decided)) return decided;
-    throw new AnswerPending(decided.then((decision) => this.#known.set(key, decision)));
+    throw new DecisionPendingError(decided.then((decision) => this.#known.set(key, decision)));
   }
 }

@@ -17,7 +17,7 @@ import {
 } from "@sagong/api/cel";
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { VersionedAttributes } from "../matching/versioned-attributes.js";
-import type { AccessAnswers } from "./access-answers.js";
+import type { AccessDecisionCache } from "./access-answers.js";
 
 /** The cost budget of a policy, per binding (RuntimeCELCostBudget). */
 export const POLICY_BUDGET = 10_000_000;
@@ -30,8 +30,8 @@ export class ExpressionError extends Error {
 }
 
 /** The common budget is used up. No more expressions are evaluated. */
-export class BudgetExceeded extends Error {
-  override readonly name: string = "BudgetExceeded";
+export class BudgetExceededError extends Error {
+  override readonly name: string = "BudgetExceededError";
 
   constructor() {
     super(
@@ -44,7 +44,7 @@ export interface EvaluationInput {
   readonly attributes: VersionedAttributes;
   /** The version of the objects that expressions see. */
   readonly view: KindDefinition;
-  readonly access: AccessAnswers;
+  readonly access: AccessDecisionCache;
   readonly params?: KubeObject | undefined;
   readonly namespace?: KubeObject | undefined;
 }
@@ -59,7 +59,7 @@ export function inputsOf({ attributes, view, access, params, namespace }: Evalua
   return {
     object: jsonValue(attributes.objectAs(view)),
     oldObject: jsonValue(attributes.oldObjectAs(view)),
-    request: jsonValue(attributes.factsAs(view)),
+    request: jsonValue(attributes.requestFieldsAs(view)),
     params: jsonValue(params),
     namespaceObject: jsonValue(namespace),
     authorizer,
@@ -67,18 +67,18 @@ export function inputsOf({ attributes, view, access, params, namespace }: Evalua
   };
 }
 
-export class Evaluation {
+export class BudgetedEvaluator {
   readonly #inputs: Inputs;
   #left: number;
 
   constructor(inputs: Inputs, budget: number, variables?: ReadonlyMap<string, CompiledExpression>) {
     this.#left = budget;
     this.#inputs = variables
-      ? { ...inputs, variables: new Variables(variables, (one) => this.#run(one)) }
+      ? { ...inputs, variables: new LazyVariables(variables, (one) => this.#run(one)) }
       : inputs;
   }
 
-  /** Evaluates an expression. Throws `ExpressionError` and `BudgetExceeded`. */
+  /** Evaluates an expression. Throws `ExpressionError` and `BudgetExceededError`. */
   valueOf(text: string, compiled: CompiledExpression): Value {
     if ("error" in compiled) throw new ExpressionError(`compilation error: ${compiled.error}`);
     const value = this.#run(compiled);
@@ -101,12 +101,12 @@ export class Evaluation {
 
   #spend(cost: number): void {
     this.#left -= cost;
-    if (this.#left < 0) throw new BudgetExceeded();
+    if (this.#left < 0) throw new BudgetExceededError();
   }
 }
 
 /** `variables.name` in expressions. Each variable is evaluated at its first use. */
-class Variables extends MapValue {
+class LazyVariables extends MapValue {
   readonly #expressions: ReadonlyMap<string, CompiledExpression>;
   readonly #evaluate: (compiled: CompiledExpression) => Value;
   readonly #values = new Map<string, Value>();

@@ -1,13 +1,13 @@
 /** Match conditions of a webhook or policy (plugin/webhook/matchconditions). */
 import {
   type CompiledExpression,
-  compileForWrite,
+  compileAdmissionExpression,
   type Environment,
   type Inputs,
 } from "@sagong/api/cel";
 import type { MatchCondition } from "@sagong/api/gen/admissionregistration-v1";
 import { errorText } from "@sagong/base";
-import { CONDITIONS_BUDGET, Evaluation, ExpressionError } from "./evaluation.js";
+import { CONDITIONS_BUDGET, BudgetedEvaluator, ExpressionError } from "./evaluation.js";
 
 export class MatchConditions {
   readonly #conditions: readonly (readonly [string, CompiledExpression])[];
@@ -15,7 +15,7 @@ export class MatchConditions {
   constructor(conditions: readonly MatchCondition[], environment: Environment) {
     this.#conditions = conditions.map(({ expression }) => [
       expression,
-      compileForWrite(expression, ["bool"], environment),
+      compileAdmissionExpression(expression, ["bool"], environment),
     ]);
   }
 
@@ -24,7 +24,7 @@ export class MatchConditions {
    * is false.
    */
   areMet(inputs: Inputs): boolean {
-    const evaluation = new Evaluation(inputs, CONDITIONS_BUDGET);
+    const evaluation = new BudgetedEvaluator(inputs, CONDITIONS_BUDGET);
     const errors: string[] = [];
     for (const [text, compiled] of this.#conditions) {
       try {

@@ -1,11 +1,11 @@
 // The CEL functions that webhooks need. Loaded with the first match condition.
-import { writeEnvironment } from "@sagong/api/cel";
+import { createWriteEnvironment } from "@sagong/api/cel";
 import type { MatchCondition } from "@sagong/api/gen/admissionregistration-v1";
 import { MatchConditions } from "./match-conditions.js";
 
-export { AccessAnswers } from "./access-answers.js";
+export { AccessDecisionCache } from "./access-answers.js";
 export { inputsOf } from "./evaluation.js";
 
 export function webhookConditions(conditions: readonly MatchCondition[]): MatchConditions {
-  return new MatchConditions(conditions, writeEnvironment({ hasParams: false }));
+  return new MatchConditions(conditions, createWriteEnvironment({ hasParams: false }));
 }

@@ -6,7 +6,7 @@ import {
 } from "@sagong/api/kinds";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { openDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
+import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { webhookServer } from "@sagong/fixtures/webhook-server";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, expect, it } from "vitest";
@@ -17,7 +17,7 @@ interface Note extends KubeObject {
   readonly spec?: { readonly text?: string; readonly words?: readonly string[] };
 }
 
-interface Question {
+interface ReviewRequest {
   readonly uid: string;
   readonly object: Note;
   readonly objects: readonly Note[];
@@ -48,7 +48,7 @@ it("a webhook sees and changes a custom resource in the version that it register
   const clock = realClock();
   const seen: unknown[] = [];
   const server = await webhookServer((body, path) => {
-    const { request, ...review } = body as { request: Question };
+    const { request, ...review } = body as { request: ReviewRequest };
     const { uid, objects, desiredAPIVersion } = request;
     if (path.startsWith("/convert")) {
       const convertedObjects = objects.map((one) => convert(one, desiredAPIVersion));
@@ -75,7 +75,7 @@ it("a webhook sees and changes a custom resource in the version that it register
     serveCustomResources(cluster, clock),
   );
 
-  const { metadata, spec } = openDefinition("notes", "Note");
+  const { metadata, spec } = schemalessDefinition("notes", "Note");
   const [version] = spec.versions;
   if (!version) throw new Error("the definition has no version");
   const webhook = { conversionReviewVersions: ["v1"], clientConfig: at("convert") };

@@ -2,7 +2,7 @@
 import { apiVersionOf, type KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 
-export interface Versions {
+export interface VersionPair {
   readonly from: KindDefinition;
   readonly into: KindDefinition;
 }
@@ -11,7 +11,7 @@ export interface Versions {
  * Whether objects must be converted asynchronously. Built-in kinds never need this: their versions
  * are identical, or `fromStored` converts them.
  */
-export function areConverted({ from, into }: Versions): boolean {
+export function needsAsyncConversion({ from, into }: VersionPair): boolean {
   return from !== into && from.storage.versions !== undefined;
 }
 
@@ -21,7 +21,7 @@ export function areConverted({ from, into }: Versions): boolean {
  */
 export async function convertToVersion(
   objects: readonly KubeObject[],
-  { from, into }: Versions,
+  { from, into }: VersionPair,
 ): Promise<readonly KubeObject[]> {
   const { versions } = into.storage;
   if (from === into || !versions) return objects;

@@ -5,9 +5,9 @@ import { timeText } from "@sagong/api/meta";
 import { applyDefaults, fromStored, toStored } from "../../storage/stored-form.js";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
 import { convertToVersion } from "./convert-to-version.js";
-import { partOf } from "./subresource.js";
+import { findSubresource } from "./subresource.js";
 
-export interface ChangedView {
+export interface MutatedObject {
   /** Version of the changed object. */
   readonly view: KindDefinition;
   /** The changed object, not validated yet. */
@@ -20,11 +20,11 @@ export interface ChangedView {
  */
 export async function finishMutation(
   request: AdmissionRequest,
-  { view, tree }: ChangedView,
+  { view, tree }: MutatedObject,
   { schema, clock }: AdmissionReader,
 ): Promise<KubeObject> {
   const { object: current, before, context, sent } = request;
-  const part = partOf(view, context.subresource);
+  const part = findSubresource(view, context.subresource);
   const expected = part ?? view;
   const given = readObject(
     { tree, errors: [] },

@@ -31,7 +31,7 @@ export class Reinvocation {
    * Whether the webhook or policy must run. In the second round, it runs only if it needs
    * reinvocation.
    */
-  isDue(id: string): boolean {
+  mustRun(id: string): boolean {
     return !this.#isSecond || this.#due.has(id);
   }
 

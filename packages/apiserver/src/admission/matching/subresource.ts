@@ -2,7 +2,7 @@ import type { KindDefinition, Subresource } from "@sagong/api/kinds";
 import type { AdmissionRequest } from "../admission.js";
 
 /** The subresource with this name. Undefined for whole objects. */
-export function partOf(
+export function findSubresource(
   { subresources }: KindDefinition,
   name: string | undefined,
 ): Subresource | undefined {
@@ -13,8 +13,8 @@ export function partOf(
  * Whether the write is a side effect of a subresource request that admission has already seen.
  * Examples are deleting an evicted pod and binding a pod.
  */
-export function isConsequence({ kind, context, sent }: AdmissionRequest): boolean {
+export function isSubresourceSideEffect({ kind, context, sent }: AdmissionRequest): boolean {
   if (sent || context.subresource === undefined) return false;
-  const verbs = partOf(kind, context.subresource)?.verbs ?? [];
+  const verbs = findSubresource(kind, context.subresource)?.verbs ?? [];
   return !verbs.includes("update") && !verbs.includes("patch");
 }

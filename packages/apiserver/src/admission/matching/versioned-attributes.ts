@@ -8,8 +8,8 @@ import type { Labels } from "@sagong/api/selectors";
 import { fromStored } from "../../storage/stored-form.js";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
 import type { KindOfWrite } from "../write-kind-cache.js";
-import { areConverted, convertToVersion } from "./convert-to-version.js";
-import { partOf } from "./subresource.js";
+import { needsAsyncConversion, convertToVersion } from "./convert-to-version.js";
+import { findSubresource } from "./subresource.js";
 
 export class VersionedAttributes {
   readonly request: AdmissionRequest;
@@ -55,7 +55,7 @@ export class VersionedAttributes {
   async convertTo(view: KindDefinition): Promise<void> {
     const { kind, operation, object, before, sent } = this.request;
     const versions = { from: kind, into: view };
-    if (sent || this.#converted.has(view) || !areConverted(versions)) return;
+    if (sent || this.#converted.has(view) || !needsAsyncConversion(versions)) return;
     const asked = (operation === "delete" ? [before] : [object, before]).filter(
       (one) => one !== undefined,
     );
@@ -91,18 +91,18 @@ export class VersionedAttributes {
   }
 
   /** The fields of the AdmissionRequest except the objects and the uid. */
-  factsAs(view: KindDefinition): Readonly<Record<string, unknown>> {
+  requestFieldsAs(view: KindDefinition): Readonly<Record<string, unknown>> {
     const { kind, context } = this.request;
     const { subresource = "" } = context;
     const part = subresource === "" ? {} : { subResource: subresource };
     const requestedPart = subresource === "" ? {} : { requestSubResource: subresource };
     const { name, namespace } = this;
     return {
-      kind: kindNames(partOf(view, context.subresource) ?? view),
-      resource: resourceNames(view),
+      kind: groupVersionKindOf(findSubresource(view, context.subresource) ?? view),
+      resource: groupVersionResourceOf(view),
       ...part,
-      requestKind: kindNames(partOf(kind, context.subresource) ?? kind),
-      requestResource: resourceNames(kind),
+      requestKind: groupVersionKindOf(findSubresource(kind, context.subresource) ?? kind),
+      requestResource: groupVersionResourceOf(kind),
       ...requestedPart,
       ...(name === "" ? {} : { name }),
       ...(namespace === "" ? {} : { namespace }),
@@ -117,7 +117,7 @@ export class VersionedAttributes {
     const { sent, context } = this.request;
     if (sent) return object;
     const served = fromStored(view, this.#converted.get(view)?.get(object) ?? object);
-    const part = partOf(view, context.subresource);
+    const part = findSubresource(view, context.subresource);
     if (part?.access.type !== "part" || part.kind === view.kind) return served;
     return part.access.read(served);
   }
@@ -136,11 +136,11 @@ export function kindOfWrite({ kind, operation, context }: AdmissionRequest): Kin
 
 type KindNames = Pick<Resource, "group" | "kind" | "version">;
 
-function kindNames({ group, version, kind }: KindNames): KindNames {
+function groupVersionKindOf({ group, version, kind }: KindNames): KindNames {
   return { group, version, kind };
 }
 
-function resourceNames({ group, version, resource }: Resource): object {
+function groupVersionResourceOf({ group, version, resource }: Resource): object {
   return { group, version, resource };
 }
 

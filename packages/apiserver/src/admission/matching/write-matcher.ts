@@ -36,17 +36,19 @@ export class WriteMatcher {
     this.#ofNamespace = matcherUnlessEmpty(match.namespaceSelector);
     this.#ofObject = matcherUnlessEmpty(match.objectSelector);
     this.#places = new WriteKindCache((write) => {
-      const views = matchPolicy === "Exact" ? [write.kind] : equivalentsOf(write.kind, catalogue);
+      const views =
+        matchPolicy === "Exact" ? [write.kind] : equivalentKindsOf(write.kind, catalogue);
       const whole = { view: write.kind, names: [] };
       return {
-        included: resourceRules.length === 0 ? [whole] : placesOf(resourceRules, views, write),
-        excluded: placesOf(excludeResourceRules, views, write),
+        included:
+          resourceRules.length === 0 ? [whole] : findRuleMatches(resourceRules, views, write),
+        excluded: findRuleMatches(excludeResourceRules, views, write),
       };
     });
   }
 
   /** Whether any write of this kind can match. */
-  mayConcern(write: KindOfWrite): boolean {
+  mayMatch(write: KindOfWrite): boolean {
     return this.#places.of(write).included.length > 0;
   }
 
@@ -54,19 +56,19 @@ export class WriteMatcher {
    * Converts the object to the version that the webhook or policy must see, and returns that
    * version. Returns undefined if the write does not match.
    */
-  async viewOf(attributes: VersionedAttributes): Promise<KindDefinition | undefined> {
+  async matchAndConvert(attributes: VersionedAttributes): Promise<KindDefinition | undefined> {
     const { included, excluded } = this.#places.of(attributes.write);
     const fits = ({ names }: RuleMatch): boolean =>
       names.length === 0 || names.includes(attributes.name);
     const place = included.find(fits);
     if (!place || excluded.some(fits)) return undefined;
     if (this.#ofObject && !attributes.labels.some(this.#ofObject)) return undefined;
-    if (this.#ofNamespace && !(await this.#isInNamespace(attributes))) return undefined;
+    if (this.#ofNamespace && !(await this.#matchesNamespaceSelector(attributes))) return undefined;
     if (place.view !== attributes.request.kind) await attributes.convertTo(place.view);
     return place.view;
   }
 
-  async #isInNamespace(attributes: VersionedAttributes): Promise<boolean> {
+  async #matchesNamespaceSelector(attributes: VersionedAttributes): Promise<boolean> {
     if (attributes.namespace === "") return true;
     return this.#ofNamespace?.(await attributes.namespaceLabels()) ?? true;
   }
@@ -80,21 +82,21 @@ function matcherUnlessEmpty(selector: LabelSelector = {}): LabelMatcher | undefi
 }
 
 /** Returns all matches of the rules. Matches for the requested version come first. */
-function placesOf(
+function findRuleMatches(
   rules: readonly NamedRuleWithOperations[],
   views: readonly KindDefinition[],
   write: KindOfWrite,
 ): readonly RuleMatch[] {
   const [own, ...others] = views;
   const places = (view: KindDefinition, rule: NamedRuleWithOperations): RuleMatch[] =>
-    isMet(rule, view, write) ? [{ view, names: rule.resourceNames ?? [] }] : [];
+    ruleMatchesWrite(rule, view, write) ? [{ view, names: rule.resourceNames ?? [] }] : [];
   return [
     ...rules.flatMap((rule) => (own ? places(own, rule) : [])),
     ...rules.flatMap((rule) => others.flatMap((view) => places(view, rule))),
   ];
 }
 
-function isMet(
+function ruleMatchesWrite(
   rule: NamedRuleWithOperations,
   { group, version, resource, namespaced }: KindDefinition,
   { operation, subresource = "" }: KindOfWrite,
@@ -102,17 +104,17 @@ function isMet(
   const { operations = [], apiGroups = [], apiVersions = [], resources = [], scope = "*" } = rule;
   return (
     (scope === "*" || scope === (namespaced ? "Namespaced" : "Cluster")) &&
-    isOneOf(operations, operation) &&
-    isOneOf(apiGroups, group) &&
-    isOneOf(apiVersions, version) &&
+    includesOrWildcard(operations, operation) &&
+    includesOrWildcard(apiGroups, group) &&
+    includesOrWildcard(apiVersions, version) &&
     resources.some((text) => {
       const [name = "", part = ""] = text.split("/", 2);
-      return isOneOf([name], resource) && isOneOf([part], subresource);
+      return includesOrWildcard([name], resource) && includesOrWildcard([part], subresource);
     })
   );
 }
 
-function isOneOf(items: readonly string[], value: string): boolean {
+function includesOrWildcard(items: readonly string[], value: string): boolean {
   return items.includes("*") || items.includes(value);
 }
 
@@ -120,7 +122,7 @@ function isOneOf(items: readonly string[], value: string): boolean {
  * Finds the other versions and names of the same resource. Resources are equivalent if they share
  * their storage (EquivalentResourceRegistry).
  */
-function equivalentsOf(
+function equivalentKindsOf(
   kind: KindDefinition,
   catalogue: ResourceCatalogue,
 ): readonly KindDefinition[] {

@@ -4,12 +4,12 @@ import type { Container, LifecycleHandler, Probe } from "@sagong/api/gen/core-v1
 import {
   type Check,
   containersText,
-  contextsOf,
+  securityContextsOf,
   pluralize,
-  namesWhere,
-  type PodShape,
+  matchingContainerNames,
+  type PodOrTemplate,
   quoteAll,
-  settersOf,
+  offendingPartsText,
   sortUnique,
 } from "./violation.js";
 
@@ -18,8 +18,12 @@ const isFreeAppArmor = (type: string | undefined): boolean =>
   type !== undefined && type !== "RuntimeDefault" && type !== "Localhost";
 
 export const appArmorProfile: Check = (pod) => {
-  const setters = settersOf(pod, ({ appArmorProfile: profile }) => isFreeAppArmor(profile?.type));
-  const types = contextsOf(pod).flatMap(({ appArmorProfile: profile }) => profile?.type ?? []);
+  const setters = offendingPartsText(pod, ({ appArmorProfile: profile }) =>
+    isFreeAppArmor(profile?.type),
+  );
+  const types = securityContextsOf(pod).flatMap(
+    ({ appArmorProfile: profile }) => profile?.type ?? [],
+  );
   const annotations = Object.entries(pod.metadata?.annotations ?? {})
     .filter(
       ([key, value]) =>
@@ -59,7 +63,10 @@ const CAPABILITIES: readonly string[] = [
 export const checkCapabilities: Check = (pod) => {
   const beyond = (added: readonly string[] = []): string[] =>
     added.filter((one) => !CAPABILITIES.includes(one));
-  const names = namesWhere(pod, ({ capabilities: given }) => beyond(given?.add).length > 0);
+  const names = matchingContainerNames(
+    pod,
+    ({ capabilities: given }) => beyond(given?.add).length > 0,
+  );
   if (names.length === 0) return undefined;
   const found = allContainers(pod).flatMap(({ securityContext }) =>
     beyond(securityContext?.capabilities?.add),
@@ -84,7 +91,7 @@ export const hostPathVolumes: Check = ({ spec: { volumes = [] } }) => {
 export const hostPorts: Check = (pod) => {
   const portsOf = ({ ports = [] }: Container): string[] =>
     ports.flatMap(({ hostPort }) => (hostPort ? String(hostPort) : []));
-  const names = namesWhere(pod, (_, container) => portsOf(container).length > 0);
+  const names = matchingContainerNames(pod, (_, container) => portsOf(container).length > 0);
   if (names.length === 0) return undefined;
   const ports = sortUnique(allContainers(pod).flatMap(portsOf));
   const detail = `${containersText(names)} ${pluralize("uses", "use", names)} ${pluralize("hostPort", "hostPorts", ports)} ${ports.join(", ")}`;
@@ -104,7 +111,9 @@ export const hostProbes: Check = (pod) => {
       [asker?.httpGet?.host, asker?.tcpSocket?.host].flatMap((host) => host || []),
     );
   };
-  const names = sortUnique(namesWhere(pod, (_, container) => hostsOf(container).length > 0));
+  const names = sortUnique(
+    matchingContainerNames(pod, (_, container) => hostsOf(container).length > 0),
+  );
   if (names.length === 0) return undefined;
   const hosts = sortUnique(allContainers(pod).flatMap(hostsOf));
   const what = pluralize("probe or lifecycle host", "probe or lifecycle hosts", hosts);
@@ -113,7 +122,7 @@ export const hostProbes: Check = (pod) => {
 };
 
 export const checkPrivileged: Check = (pod) => {
-  const names = namesWhere(pod, (security) => security.privileged === true);
+  const names = matchingContainerNames(pod, (security) => security.privileged === true);
   if (names.length === 0) return undefined;
   const detail = `${containersText(names)} must not set securityContext.privileged=true`;
   return { reason: "privileged", detail };
@@ -121,7 +130,7 @@ export const checkPrivileged: Check = (pod) => {
 
 export const procMount: Check = (pod) => {
   const isOther = (type = "Default"): boolean => type !== "Default";
-  const names = namesWhere(pod, (security) => isOther(security.procMount));
+  const names = matchingContainerNames(pod, (security) => isOther(security.procMount));
   if (names.length === 0) return undefined;
   const types = allContainers(pod).flatMap(
     ({ securityContext }) => securityContext?.procMount ?? [],
@@ -145,11 +154,11 @@ export const seLinuxOptions =
   (...more: readonly string[]): Check =>
   (pod) => {
     const allowed = [...SELINUX_TYPES, ...more];
-    const setters = settersOf(pod, ({ seLinuxOptions: { type = "", user, role } = {} }) =>
+    const setters = offendingPartsText(pod, ({ seLinuxOptions: { type = "", user, role } = {} }) =>
       Boolean(!allowed.includes(type) || user || role),
     );
     if (setters === "") return undefined;
-    const options = contextsOf(pod).flatMap(({ seLinuxOptions: own }) => own ?? []);
+    const options = securityContextsOf(pod).flatMap(({ seLinuxOptions: own }) => own ?? []);
     const types = sortUnique(
       options.flatMap(({ type = "" }) => (allowed.includes(type) ? [] : type)),
     );
@@ -168,7 +177,10 @@ const SECCOMP_OF_CONTAINER = "container.seccomp.security.alpha.kubernetes.io/";
 /** Checks the seccomp annotations, which predate the seccomp fields of version 1.19. */
 export const seccompAnnotations: Check = (pod) => {
   const { annotations = {} } = pod.metadata ?? {};
-  const keys = [SECCOMP, ...namesWhere(pod, () => true).map((name) => SECCOMP_OF_CONTAINER + name)];
+  const keys = [
+    SECCOMP,
+    ...matchingContainerNames(pod, () => true).map((name) => SECCOMP_OF_CONTAINER + name),
+  ];
   const found = keys.flatMap((key) => {
     const value = annotations[key];
     const isFine =
@@ -183,10 +195,14 @@ export const seccompAnnotations: Check = (pod) => {
 const isFreeSeccomp = (type: string | undefined): boolean =>
   type !== undefined && type !== "RuntimeDefault" && type !== "Localhost";
 
-export const seccompProfile: Check = (pod: PodShape) => {
-  const setters = settersOf(pod, ({ seccompProfile: profile }) => isFreeSeccomp(profile?.type));
+export const seccompProfile: Check = (pod: PodOrTemplate) => {
+  const setters = offendingPartsText(pod, ({ seccompProfile: profile }) =>
+    isFreeSeccomp(profile?.type),
+  );
   if (setters === "") return undefined;
-  const types = contextsOf(pod).flatMap(({ seccompProfile: profile }) => profile?.type ?? []);
+  const types = securityContextsOf(pod).flatMap(
+    ({ seccompProfile: profile }) => profile?.type ?? [],
+  );
   const found = quoteAll(sortUnique(types.filter(isFreeSeccomp)));
   return {
     reason: "seccompProfile",
@@ -213,7 +229,10 @@ export const createSysctlCheck =
   };
 
 export const windowsHostProcess: Check = (pod) => {
-  const setters = settersOf(pod, ({ windowsOptions }) => windowsOptions?.hostProcess === true);
+  const setters = offendingPartsText(
+    pod,
+    ({ windowsOptions }) => windowsOptions?.hostProcess === true,
+  );
   if (setters === "") return undefined;
   const detail = `${setters} must not set securityContext.windowsOptions.hostProcess=true`;
   return { reason: "hostProcess", detail };

@@ -7,12 +7,12 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, PROCESS_HANDLER } from "@sagong/api/types";
 import { addToGroup } from "@sagong/base";
 import { findViolations } from "./find-violations.js";
-import { type LevelVersion, textOf } from "./pod-policy.js";
+import { type LevelVersion, levelVersionText } from "./pod-policy.js";
 
 /** Maximum number of checked pods (defaultNamespaceMaxPodsToCheck). */
 const MAX_PODS = 3_000;
 
-export function warningsOfPods(
+export function existingPodWarnings(
   pods: readonly Stored<Pod>[],
   { namespace, enforce }: { readonly namespace: string; readonly enforce: LevelVersion },
 ): readonly string[] {
@@ -32,7 +32,9 @@ export function warningsOfPods(
           `new PodSecurity enforce level only checked against the first ${some} of ${all} existing pods`,
         ]
       : []),
-    ...(found.size > 0 ? [`existing pods in namespace ${quoted} "${textOf(enforce)}"`] : []),
+    ...(found.size > 0
+      ? [`existing pods in namespace ${quoted} "${levelVersionText(enforce)}"`]
+      : []),
     ...[...found].map(([why, names]) => `${namesText(names.toSorted())}: ${why}`).toSorted(),
     ...hostProcessWarnings(pods),
   ];

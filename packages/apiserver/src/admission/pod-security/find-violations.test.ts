@@ -30,7 +30,7 @@ const GOOD: SecurityContext = {
 };
 
 describe("findViolations()", () => {
-  it("reports the violations that kubectl shows for a typical pod at the restricted level", () => {
+  it("reports a typical pod's violations of the restricted level, as kubectl shows them", () => {
     expect(describeViolations({}, "restricted")).toBe(
       'allowPrivilegeEscalation != false (container "a" must set securityContext.allowPrivilegeEscalation=false), ' +
         'unrestricted capabilities (container "a" must set securityContext.capabilities.drop=["ALL"]), ' +

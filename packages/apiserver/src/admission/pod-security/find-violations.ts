@@ -26,7 +26,7 @@ import {
   seccompDemanded,
   unlessOnWindows,
 } from "./restricted-checks.js";
-import type { Check, PodShape, Violation } from "./violation.js";
+import type { Check, PodOrTemplate, Violation } from "./violation.js";
 
 /** The variants of a check. Each variant names the first Kubernetes minor version that uses it. */
 type Forms = readonly (readonly [since: number, check: Check])[];
@@ -127,7 +127,7 @@ const RESTRICTED: readonly RestrictedCheck[] = [
 
 /** All violations of the level; empty if the pod complies. */
 export function findViolations(
-  pod: PodShape,
+  pod: PodOrTemplate,
   { level, version }: LevelVersion,
 ): readonly Violation[] {
   if (level === "privileged") return [];

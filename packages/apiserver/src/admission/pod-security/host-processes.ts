@@ -5,7 +5,7 @@
 import { nodeNameOf } from "@sagong/api/access";
 import { HOST_PROCESS_CHECK, isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
 import type { AdmissionRequest } from "../admission.js";
-import { type Check, containersText, namesWhere } from "./violation.js";
+import { type Check, containersText, matchingContainerNames } from "./violation.js";
 
 export const hostProcesses: Check = (pod) => {
   const reason = "host processes";
@@ -14,7 +14,7 @@ export const hostProcesses: Check = (pod) => {
     const detail = `pod must not use runtime class ${name}, which runs programs of the node's machine`;
     return { reason, detail };
   }
-  const names = namesWhere(pod, (_, { image = "" }) => isHostImage(image));
+  const names = matchingContainerNames(pod, (_, { image = "" }) => isHostImage(image));
   if (names.length === 0) return undefined;
   const detail = `${containersText(names)} must not use the image "host", which runs programs of the node's machine`;
   return { reason, detail };

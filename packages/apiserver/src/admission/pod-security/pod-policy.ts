@@ -25,7 +25,7 @@ export interface PodPolicy {
 export const MODES: readonly (keyof PodPolicy)[] = ["enforce", "audit", "warn"];
 export const PREFIX = "pod-security.kubernetes.io/";
 
-export function textOf({ level, version }: LevelVersion): string {
+export function levelVersionText({ level, version }: LevelVersion): string {
   return `${level}:${version}`;
 }
 

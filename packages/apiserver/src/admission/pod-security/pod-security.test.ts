@@ -13,9 +13,9 @@ import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
 import { createAdmission } from "../create-admission.js";
-import { WriteNotes } from "../warnings-and-audit-annotations.js";
+import { WarningsAndAnnotations } from "../warnings-and-audit-annotations.js";
 import { SERVER_CONTEXT, type WriteContext } from "../write-context.js";
-import { warningsOfPods } from "./existing-pods.js";
+import { existingPodWarnings } from "./existing-pods.js";
 
 let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());
@@ -31,7 +31,7 @@ async function openCluster(configuration?: unknown) {
     object: KubeObject,
     context?: Partial<WriteContext>,
   ): Promise<readonly string[]> => {
-    const notes = new WriteNotes();
+    const notes = new WarningsAndAnnotations();
     const kind = registry.catalogue.find(resource);
     if (!kind || !("storage" in kind)) throw new Error("there is no such kind");
     await registry.create(kind, object, { ...SERVER_CONTEXT, ...context, notes });
@@ -125,7 +125,7 @@ describe("PodSecurity and host processes", () => {
     ]);
   });
 
-  it("answers the dry-run check only for nodes, and applies the cluster default", async () => {
+  it("answers the host process dry run only for nodes, and applies the cluster's default level", async () => {
     const name = "system:node:a";
     const { create, namespace } = await openCluster({
       defaults: { enforce: "restricted" },
@@ -147,7 +147,7 @@ describe("PodSecurity and host processes", () => {
     await expect(check("free", { dryRun: true })).rejects.toThrow("no PriorityClass");
   });
 
-  it("warns that a new level stops the pods that run as host processes", () => {
+  it("warns that a stricter level will stop pods that run as host processes", () => {
     const containerStatuses = [
       { ...plain, imageID: "", ready: true, restartCount: 0, containerID: "process://1" },
     ];
@@ -157,7 +157,7 @@ describe("PodSecurity and host processes", () => {
       status: { containerStatuses },
     });
     const enforce = { level: "baseline", version: "latest" } as const;
-    expect(warningsOfPods([running], { namespace: "strict", enforce })).toEqual([
+    expect(existingPodWarnings([running], { namespace: "strict", enforce })).toEqual([
       "nodes will stop the pods that run as host processes: p",
     ]);
   });

@@ -8,12 +8,19 @@ import type { Namespace, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { FieldErrors } from "@sagong/api/validation";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
 import { admissionForbidden } from "../admission-forbidden.js";
-import { warningsOfPods } from "./existing-pods.js";
+import { existingPodWarnings } from "./existing-pods.js";
 import { findViolations, violationText } from "./find-violations.js";
 import { isHostProcessCheck } from "./host-processes.js";
-import { isStricter, MODES, type PodPolicy, policyOf, PREFIX, textOf } from "./pod-policy.js";
+import {
+  isStricter,
+  MODES,
+  type PodPolicy,
+  policyOf,
+  PREFIX,
+  levelVersionText,
+} from "./pod-policy.js";
 import type { PodSecuritySettings } from "./pod-security-settings.js";
-import type { PodShape } from "./violation.js";
+import type { PodOrTemplate } from "./violation.js";
 
 const TEMPLATES: readonly string[] = [
   "cronjobs.batch",
@@ -38,7 +45,7 @@ export function podSecurity(settings: PodSecuritySettings): AdmissionPlugin {
       if (request.kind.resource === "namespaces")
         return validateNamespace(request, reader, settings);
       const isPod = request.kind.resource === "pods";
-      if (isPod && !isOtherPod(request)) return undefined;
+      if (isPod && !isSignificantPodChange(request)) return undefined;
       return validatePods(request, reader, settings);
     },
   };
@@ -66,7 +73,7 @@ async function validatePods(
   const isPod = kind.resource === "pods";
   const relevant = isPod ? MODES : (["audit", "warn"] as const);
   if (relevant.every((mode) => policy[mode].level === "privileged")) return;
-  const pod = shapeOf(object);
+  const pod = podOrTemplateOf(object);
   if (!pod) return;
   if (exemptions.runtimeClasses.has(pod.spec.runtimeClassName ?? ""))
     return annotate("exempt", "runtimeClass");
@@ -88,18 +95,18 @@ function validatePod(
     pod,
     policy,
     isPod,
-  }: { readonly pod: PodShape; readonly policy: PodPolicy; readonly isPod: boolean },
+  }: { readonly pod: PodOrTemplate; readonly policy: PodPolicy; readonly isPod: boolean },
 ): void {
   const { notes } = request.context;
   const errorOf = (mode: keyof PodPolicy): string | undefined => {
     const violations = findViolations(pod, policy[mode]);
     if (violations.length === 0) return undefined;
-    return `violate PodSecurity "${textOf(policy[mode])}": ${violationText(violations)}`;
+    return `violate PodSecurity "${levelVersionText(policy[mode])}": ${violationText(violations)}`;
   };
   const audited = errorOf("audit");
   if (audited !== undefined) notes?.annotate(`${PREFIX}audit-violations`, `would ${audited}`);
   if (isPod) {
-    notes?.annotate(`${PREFIX}enforce-policy`, textOf(policy.enforce));
+    notes?.annotate(`${PREFIX}enforce-policy`, levelVersionText(policy.enforce));
     const enforced = errorOf("enforce");
     if (enforced !== undefined)
       throw admissionForbidden(request, enforced.replace("violate", "violates"));
@@ -119,7 +126,7 @@ interface WithPodTemplate extends KubeObject {
 }
 
 /** The pod or its template in the object; undefined if there is none. */
-function shapeOf(object: KubeObject): PodShape | undefined {
+function podOrTemplateOf(object: KubeObject): PodOrTemplate | undefined {
   const { metadata, spec, template } = object as WithPodTemplate; // The resource determines the type.
   if (spec?.containers) return { metadata, spec: (object as Pod).spec ?? { containers: [] } };
   const found = template ?? spec?.template ?? spec?.jobTemplate?.spec?.template;
@@ -127,7 +134,7 @@ function shapeOf(object: KubeObject): PodShape | undefined {
 }
 
 /** Whether the write creates a pod, changes its images, or adds an ephemeral container. */
-function isOtherPod({ object, before }: AdmissionRequest): boolean {
+function isSignificantPodChange({ object, before }: AdmissionRequest): boolean {
   if (!before) return true;
   const imagesOf = ({ spec }: Pod): string[] =>
     [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ image = "" }) => image);
@@ -153,15 +160,15 @@ async function validateNamespace(
   const isKnown = before && JSON.stringify(errors.causes) === JSON.stringify(former.causes);
   if (errors.causes.length > 0 && !isKnown) throw invalid(kind, name, errors.causes);
   if (exemptions.namespaces.has(name)) {
-    const ignored = ignoredPolicy(now, labels);
-    const isNew = !then || textOf(then.enforce) !== textOf(now.enforce);
+    const ignored = labelPolicyText(now, labels);
+    const isNew = !then || levelVersionText(then.enforce) !== levelVersionText(now.enforce);
     if (ignored !== "" && isNew)
       context.notes?.warn(
         `namespace ${JSON.stringify(name)} is exempt from Pod Security, and the policy (${ignored}) will be ignored`,
       );
     return;
   }
-  if (!then || textOf(then.enforce) === textOf(now.enforce)) return;
+  if (!then || levelVersionText(then.enforce) === levelVersionText(now.enforce)) return;
   if (now.enforce.level === "privileged") return;
   const isSameVersion = now.enforce.version === then.enforce.version;
   if (isSameVersion && !isStricter(now.enforce.level, then.enforce.level)) return;
@@ -169,17 +176,17 @@ async function validateNamespace(
   const checked = pods.filter(
     ({ spec }) => !exemptions.runtimeClasses.has(spec?.runtimeClassName ?? ""),
   );
-  for (const text of warningsOfPods(checked, { namespace: name, enforce: now.enforce }))
+  for (const text of existingPodWarnings(checked, { namespace: name, enforce: now.enforce }))
     context.notes?.warn(text);
 }
 
 /** The part of the policy that comes from the namespace's labels, as text: `enforce=restricted:latest, warn=…`. */
-function ignoredPolicy(policy: PodPolicy, labels: Namespace["metadata"]["labels"] = {}): string {
+function labelPolicyText(policy: PodPolicy, labels: Namespace["metadata"]["labels"] = {}): string {
   return MODES.filter(
     (mode) =>
       policy[mode].level !== "privileged" &&
       [mode, `${mode}-version`].some((key) => labels[PREFIX + key] !== undefined),
   )
-    .map((mode) => `${mode}=${textOf(policy[mode])}`)
+    .map((mode) => `${mode}=${levelVersionText(policy[mode])}`)
     .join(", ");
 }

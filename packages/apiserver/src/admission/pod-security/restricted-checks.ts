@@ -6,9 +6,9 @@ import {
   type Check,
   containersText,
   pluralize,
-  namesWhere,
+  matchingContainerNames,
   quoteAll,
-  settersOf,
+  offendingPartsText,
   sortUnique,
 } from "./violation.js";
 
@@ -19,7 +19,10 @@ export const unlessOnWindows =
     pod.spec.os?.name === "windows" ? undefined : check(pod);
 
 export const allowPrivilegeEscalation: Check = (pod) => {
-  const names = namesWhere(pod, (security) => security.allowPrivilegeEscalation !== false);
+  const names = matchingContainerNames(
+    pod,
+    (security) => security.allowPrivilegeEscalation !== false,
+  );
   if (names.length === 0) return undefined;
   const detail = `${containersText(names)} must set securityContext.allowPrivilegeEscalation=false`;
   return { reason: "allowPrivilegeEscalation != false", detail };
@@ -28,8 +31,14 @@ export const allowPrivilegeEscalation: Check = (pod) => {
 export const fewCapabilities: Check = (pod) => {
   const beyond = (added: readonly string[] = []): string[] =>
     added.filter((one) => one !== "NET_BIND_SERVICE");
-  const keeping = namesWhere(pod, ({ capabilities }) => !capabilities?.drop?.includes("ALL"));
-  const adding = namesWhere(pod, ({ capabilities }) => beyond(capabilities?.add).length > 0);
+  const keeping = matchingContainerNames(
+    pod,
+    ({ capabilities }) => !capabilities?.drop?.includes("ALL"),
+  );
+  const adding = matchingContainerNames(
+    pod,
+    ({ capabilities }) => beyond(capabilities?.add).length > 0,
+  );
   const added = allContainers(pod).flatMap(({ securityContext }) =>
     beyond(securityContext?.capabilities?.add),
   );
@@ -75,18 +84,18 @@ export const checkRestrictedVolumes: Check = ({ spec: { volumes = [] } }) => {
 
 export const runAsNonRoot: Check = (pod) => {
   const reason = "runAsNonRoot != true";
-  const setters = settersOf(pod, (security) => security.runAsNonRoot === false);
+  const setters = offendingPartsText(pod, (security) => security.runAsNonRoot === false);
   if (setters !== "")
     return { reason, detail: `${setters} must not set securityContext.runAsNonRoot=false` };
   if (pod.spec.securityContext?.runAsNonRoot) return undefined;
-  const names = namesWhere(pod, (security) => security.runAsNonRoot === undefined);
+  const names = matchingContainerNames(pod, (security) => security.runAsNonRoot === undefined);
   if (names.length === 0) return undefined;
   const detail = `pod or ${containersText(names)} must set securityContext.runAsNonRoot=true`;
   return { reason, detail };
 };
 
 export const runAsUser: Check = (pod) => {
-  const setters = settersOf(pod, (security) => security.runAsUser === 0);
+  const setters = offendingPartsText(pod, (security) => security.runAsUser === 0);
   if (setters === "") return undefined;
   return { reason: "runAsUser=0", detail: `${setters} must not set runAsUser=0` };
 };
@@ -94,7 +103,7 @@ export const runAsUser: Check = (pod) => {
 export const seccompDemanded: Check = (pod) => {
   const free = seccompProfile(pod);
   if (free || pod.spec.securityContext?.seccompProfile) return free;
-  const names = namesWhere(pod, (security) => !security.seccompProfile);
+  const names = matchingContainerNames(pod, (security) => !security.seccompProfile);
   if (names.length === 0) return undefined;
   const detail = `pod or ${containersText(names)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`;
   return { reason: "seccompProfile", detail };

@@ -9,7 +9,7 @@ import type {
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 
 /** A pod, or a pod template. */
-export interface PodShape {
+export interface PodOrTemplate {
   readonly metadata?: ObjectMeta | undefined;
   readonly spec: PodSpec;
   /**
@@ -24,7 +24,7 @@ export interface Violation {
   readonly detail: string;
 }
 
-export type Check = (pod: PodShape) => Violation | undefined;
+export type Check = (pod: PodOrTemplate) => Violation | undefined;
 
 export function quoteAll(items: Iterable<string>): string {
   return [...items].map((item) => `"${item}"`).join(", ");
@@ -43,8 +43,8 @@ export function containersText(names: readonly string[]): string {
   return `${pluralize("container", "containers", names)} ${quoteAll(names)}`;
 }
 
-export function namesWhere(
-  { spec }: PodShape,
+export function matchingContainerNames(
+  { spec }: PodOrTemplate,
   isMeant: (security: SecurityContext, container: Container) => boolean,
 ): string[] {
   return allContainers({ spec })
@@ -61,11 +61,11 @@ export function sortUnique(values: Iterable<string>): string[] {
  * Names the parts of the pod that contain a forbidden setting, for example `pod and container "a"`.
  * Returns "" if there are none.
  */
-export function settersOf(
-  pod: PodShape,
+export function offendingPartsText(
+  pod: PodOrTemplate,
   isBad: (security: SecurityContext | PodSecurityContext) => boolean,
 ): string {
-  const containers = namesWhere(pod, isBad);
+  const containers = matchingContainerNames(pod, isBad);
   return [
     ...(isBad(pod.spec.securityContext ?? {}) ? ["pod"] : []),
     ...(containers.length > 0 ? [containersText(containers)] : []),
@@ -73,7 +73,9 @@ export function settersOf(
 }
 
 /** All security contexts of the pod and its containers. */
-export function contextsOf({ spec }: PodShape): (SecurityContext | PodSecurityContext)[] {
+export function securityContextsOf({
+  spec,
+}: PodOrTemplate): (SecurityContext | PodSecurityContext)[] {
   const own = spec.securityContext ? [spec.securityContext] : [];
   return [
     ...own,

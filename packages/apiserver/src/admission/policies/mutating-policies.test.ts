@@ -101,7 +101,7 @@ describe("a MutatingAdmissionPolicy", () => {
     });
   });
 
-  it("is served as the same object in the beta version", async () => {
+  it("can be read as the same object through the beta API version", async () => {
     const mutation: Mutation = {
       patchType: "ApplyConfiguration",
       applyConfiguration: { expression: 'Object{data: {"b": "2"}}' },
@@ -118,7 +118,7 @@ describe("a MutatingAdmissionPolicy", () => {
     expect((await client.get(MUTATING_ADMISSION_POLICY, { name: "q" })).spec).toEqual(spec);
   });
 
-  it("needs a binding that names it and matches object writes", async () => {
+  it("rejects a binding that names no policy or does not match object writes", async () => {
     await openCluster({ patchType: "JSONPatch", jsonPatch: { expression: "[]" } });
     const refused = (spec: object) =>
       opened!.client // `cluster()` has opened it.

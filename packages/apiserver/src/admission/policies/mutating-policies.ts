@@ -11,7 +11,7 @@ import type {
 import { MUTATING_ADMISSION_POLICY, MUTATING_ADMISSION_POLICY_BINDING } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
-import { FinalRefusal } from "../final-refusal.js";
+import { NonRetryableRefusal } from "../final-refusal.js";
 import { finishMutation } from "../matching/mutated-object.js";
 import { Reinvocation } from "../matching/reinvocation.js";
 import { VersionedAttributes } from "../matching/versioned-attributes.js";
@@ -61,8 +61,8 @@ async function change(
     for (const { binding, matcher: own } of bindings) {
       const id = `${policy.metadata.name}/${binding.metadata.name}`;
       const attributes = new VersionedAttributes({ ...request, object }, reader);
-      if (!reinvocation.isDue(id) || !(await matcher.viewOf(attributes))) continue;
-      if (own && !(await own.viewOf(attributes))) continue;
+      if (!reinvocation.mustRun(id) || !(await matcher.matchAndConvert(attributes))) continue;
+      if (own && !(await own.matchAndConvert(attributes))) continue;
       const next = await applyMutations(
         { policy, binding, matcher, mutations },
         attributes,
@@ -91,11 +91,11 @@ async function applyMutations(
   first: VersionedAttributes,
   reader: AdmissionReader,
 ): Promise<KubeObject> {
-  const { AccessAnswers } = cel ?? (await import("./policy-mutations.js"));
-  const access = new AccessAnswers(reader.authorizer);
+  const { AccessDecisionCache } = cel ?? (await import("./policy-mutations.js"));
+  const access = new AccessDecisionCache(reader.authorizer);
   const { kind } = first.request;
   const namespace = kind.namespaced ? await first.namespaceObject() : undefined;
-  const view = (await matcher.viewOf(first)) ?? kind;
+  const view = (await matcher.matchAndConvert(first)) ?? kind;
   let attributes = first;
   try {
     for (const params of await findParams(policy, binding, {
@@ -103,7 +103,7 @@ async function applyMutations(
       reader,
     })) {
       const seen = () => ({ attributes, view, access, params, namespace });
-      if (!(await access.of(() => mutations.isFor(seen())))) continue;
+      if (!(await access.of(() => mutations.matchesConditions(seen())))) continue;
       for (let i = 0; i < mutations.count; i++) {
         const tree = await access.of(() => mutations.after(i, seen()));
         const object = await finishMutation(attributes.request, { view, tree }, reader);
@@ -117,6 +117,6 @@ async function applyMutations(
     const by = `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'`;
     const message = `${by} denied request: ${errorText(error)}`;
     const details = { ...detailsOf(kind, first.name), causes: [{ message }] };
-    throw new FinalRefusal("Invalid", message, details, { code: 403 });
+    throw new NonRetryableRefusal("Invalid", message, details, { code: 403 });
   }
 }

@@ -1,7 +1,7 @@
 /** Caches the policies of one kind. They are prepared again only after a change. */
 import type { Resource } from "@sagong/api";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
-import { isConsequence } from "../matching/subresource.js";
+import { isSubresourceSideEffect } from "../matching/subresource.js";
 import { kindOfWrite } from "../matching/versioned-attributes.js";
 import { type Binding, type BoundPolicy, type Policy, PolicyList } from "./policy-list.js";
 
@@ -35,7 +35,7 @@ export class PolicyCache<P extends Policy, B extends Binding> {
     if (bindings instanceof Promise) return bindings.then(() => this.of(request, reader));
     // Writes of policies themselves are exempt, so that a broken policy can always be deleted.
     const isExempt = request.kind.group === "admissionregistration.k8s.io";
-    if (bindings.length === 0 || isExempt || isConsequence(request)) return NONE;
+    if (bindings.length === 0 || isExempt || isSubresourceSideEffect(request)) return NONE;
     if (this.#known?.policies !== policies || this.#known.bindings !== bindings) {
       const list = new PolicyList(policies, bindings, reader.catalogue);
       this.#known = { policies, bindings, list };

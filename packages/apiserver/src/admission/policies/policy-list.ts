@@ -58,7 +58,7 @@ export class PolicyList<P extends Policy, B extends Binding> {
       };
     });
     this.#concerned = new WriteKindCache((write) =>
-      bound.filter(({ matcher }) => matcher.mayConcern(write)),
+      bound.filter(({ matcher }) => matcher.mayMatch(write)),
     );
   }
 

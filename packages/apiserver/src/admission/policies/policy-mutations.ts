@@ -15,14 +15,14 @@ import { FieldShapes, mergeApplied } from "@sagong/api/managed-fields";
 import { jsonPatch } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import {
-  Evaluation,
+  BudgetedEvaluator,
   inputsOf,
   POLICY_BUDGET,
   type EvaluationInput,
 } from "../expressions/evaluation.js";
 import { MatchConditions } from "../expressions/match-conditions.js";
 
-export { AccessAnswers } from "../expressions/access-answers.js";
+export { AccessDecisionCache } from "../expressions/access-answers.js";
 
 export class PolicyMutations {
   readonly #conditions: MatchConditions;
@@ -46,7 +46,7 @@ export class PolicyMutations {
     return this.#steps.length;
   }
 
-  isFor(seen: EvaluationInput): boolean {
+  matchesConditions(seen: EvaluationInput): boolean {
     return this.#conditions.areMet(inputsOf(seen));
   }
 
@@ -55,7 +55,7 @@ export class PolicyMutations {
     const step = this.#steps[index];
     const object = seen.attributes.objectAs(seen.view);
     if (!step || !object) return object;
-    const evaluation = new Evaluation(inputsOf(seen), POLICY_BUDGET, this.#variables);
+    const evaluation = new BudgetedEvaluator(inputsOf(seen), POLICY_BUDGET, this.#variables);
     const value = evaluation.valueOf(step.text, step.compiled);
     if (step.isPatch) return jsonPatch(object, toCheckedJson(value));
     const applied = toCheckedJson(value, "Object") as object; // The expression was compiled for the type Object.

@@ -5,9 +5,9 @@
  */
 import {
   type CompiledExpression,
-  compileForWrite,
+  compileAdmissionExpression,
   compileVariables,
-  writeEnvironment,
+  createWriteEnvironment,
 } from "@sagong/api/cel";
 import type {
   ValidatingAdmissionPolicy,
@@ -15,8 +15,8 @@ import type {
 } from "@sagong/api/gen/admissionregistration-v1";
 import { errorText } from "@sagong/base";
 import {
-  BudgetExceeded,
-  Evaluation,
+  BudgetExceededError,
+  BudgetedEvaluator,
   ExpressionError,
   inputsOf,
   POLICY_BUDGET,
@@ -24,7 +24,7 @@ import {
 } from "../expressions/evaluation.js";
 import { MatchConditions } from "../expressions/match-conditions.js";
 
-export { AccessAnswers } from "../expressions/access-answers.js";
+export { AccessDecisionCache } from "../expressions/access-answers.js";
 
 export interface Denial {
   readonly message: string;
@@ -59,42 +59,47 @@ export class PolicyValidator {
   readonly #isIgnoring: boolean;
 
   constructor({ spec = {} }: ValidatingAdmissionPolicy) {
-    const base = writeEnvironment({ hasParams: spec.paramKind !== undefined });
+    const base = createWriteEnvironment({ hasParams: spec.paramKind !== undefined });
     const { environment, variables } = compileVariables(base, spec.variables ?? []);
     this.#conditions = new MatchConditions(spec.matchConditions ?? [], base);
     this.#variables = variables;
     this.#validations = (spec.validations ?? []).map((validation) => ({
       validation,
-      condition: compileForWrite(validation.expression, ["bool"], environment),
+      condition: compileAdmissionExpression(validation.expression, ["bool"], environment),
       message: validation.messageExpression
-        ? compileForWrite(validation.messageExpression, ["string"], environment)
+        ? compileAdmissionExpression(validation.messageExpression, ["string"], environment)
         : undefined,
     }));
     this.#annotations = (spec.auditAnnotations ?? []).map(({ key, valueExpression: text }) => [
       key,
       text,
-      compileForWrite(text, ["string", "null"], environment),
+      compileAdmissionExpression(text, ["string", "null"], environment),
     ]);
     this.#isIgnoring = spec.failurePolicy === "Ignore";
   }
 
   /** Rethrows errors that mean "waiting for the authorizer's answer". */
-  judge(seen: EvaluationInput): PolicyVerdict {
+  validate(seen: EvaluationInput): PolicyVerdict {
     const inputs = inputsOf(seen);
     try {
       if (!this.#conditions.areMet(inputs)) return NOTHING;
-      const evaluation = new Evaluation(inputs, POLICY_BUDGET, this.#variables);
-      const denials = this.#validations.flatMap((one, i) => this.#denial(one, i, evaluation) ?? []);
-      return this.#buildVerdict(denials, new Evaluation(inputs, POLICY_BUDGET, this.#variables));
+      const evaluation = new BudgetedEvaluator(inputs, POLICY_BUDGET, this.#variables);
+      const denials = this.#validations.flatMap(
+        (one, i) => this.#findDenial(one, i, evaluation) ?? [],
+      );
+      return this.#buildVerdict(
+        denials,
+        new BudgetedEvaluator(inputs, POLICY_BUDGET, this.#variables),
+      );
     } catch (error) {
       return { denials: this.#failureResult(error, 0), annotations: [] };
     }
   }
 
-  #denial(
+  #findDenial(
     { validation, condition, message }: CompiledValidation,
     index: number,
-    evaluation: Evaluation,
+    evaluation: BudgetedEvaluator,
   ): Denial | undefined {
     const { expression, message: said = "", reason = "Invalid" } = validation;
     try {
@@ -108,7 +113,7 @@ export class PolicyValidator {
     return { message: text, reason, index };
   }
 
-  #buildVerdict(denials: readonly Denial[], evaluation: Evaluation): PolicyVerdict {
+  #buildVerdict(denials: readonly Denial[], evaluation: BudgetedEvaluator): PolicyVerdict {
     const errors: Denial[] = [];
     const annotations = this.#annotations.flatMap(([key, text, compiled]) => {
       try {
@@ -126,13 +131,17 @@ export class PolicyValidator {
 
   /** The result of a failed expression: a denial, unless the failure policy ignores errors. */
   #failureResult(error: unknown, index: number): readonly Denial[] {
-    if (!(error instanceof ExpressionError || error instanceof BudgetExceeded)) throw error;
+    if (!(error instanceof ExpressionError || error instanceof BudgetExceededError)) throw error;
     return this.#isIgnoring ? [] : [{ message: errorText(error), reason: "Invalid", index }];
   }
 }
 
 /** The message of a `messageExpression`; empty if it is invalid. */
-function messageOf(text: string, compiled: CompiledExpression, evaluation: Evaluation): string {
+function messageOf(
+  text: string,
+  compiled: CompiledExpression,
+  evaluation: BudgetedEvaluator,
+): string {
   try {
     const value = evaluation.valueOf(text, compiled);
     const message = typeof value === "string" ? value.trim() : "";

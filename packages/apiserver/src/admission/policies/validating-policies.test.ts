@@ -21,7 +21,7 @@ import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
 import { createAdmission } from "../create-admission.js";
-import { WriteNotes } from "../warnings-and-audit-annotations.js";
+import { WarningsAndAnnotations } from "../warnings-and-audit-annotations.js";
 import { SERVER_CONTEXT } from "../write-context.js";
 
 let opened: MemoryCluster | undefined;
@@ -34,7 +34,7 @@ const MAPS: NamedRuleWithOperations = {
   resources: ["configmaps"],
 };
 
-interface Bound {
+interface BindingOptions {
   readonly validationActions?: readonly string[];
   readonly paramRef?: ParamRef;
 }
@@ -56,7 +56,7 @@ async function openCluster() {
   const enforce = async (
     name: string,
     spec: Partial<ValidatingAdmissionPolicySpec>,
-    binding: Bound = {},
+    binding: BindingOptions = {},
   ): Promise<void> => {
     const whole = { matchConstraints: { resourceRules: [MAPS] }, ...spec };
     await createAndWaitForCache(VALIDATING_ADMISSION_POLICY, { metadata: { name }, spec: whole });
@@ -70,8 +70,8 @@ async function openCluster() {
     name: string,
     data: Record<string, string> = {},
     { user = SERVER_CONTEXT.user }: { readonly user?: User } = {},
-  ): Promise<WriteNotes> => {
-    const notes = new WriteNotes();
+  ): Promise<WarningsAndAnnotations> => {
+    const notes = new WarningsAndAnnotations();
     const kind = registry.catalogue.find(CONFIG_MAPS);
     if (!kind || !("storage" in kind)) throw new Error("there are no config maps");
     const object = { metadata: { namespace: "default", name }, data };

@@ -15,7 +15,7 @@ import {
 import { errorText } from "@sagong/base";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
 import type { EvaluationInput } from "../expressions/evaluation.js";
-import { FinalRefusal } from "../final-refusal.js";
+import { NonRetryableRefusal } from "../final-refusal.js";
 import { VersionedAttributes } from "../matching/versioned-attributes.js";
 import { ConfigurationError, findParams } from "./find-params.js";
 import { PolicyCache } from "./policy-cache.js";
@@ -66,7 +66,7 @@ async function evaluatePolicies(
   if (bound.length === 0) return;
   const attributes = new VersionedAttributes(request, reader);
   cel ??= await import("./policy-validator.js");
-  const access = new cel.AccessAnswers(reader.authorizer);
+  const access = new cel.AccessDecisionCache(reader.authorizer);
   const namespace = request.kind.namespaced ? await attributes.namespaceObject() : undefined;
   const found: PolicyResults[] = [];
   for (const one of bound)
@@ -88,14 +88,14 @@ async function evaluatePolicy(
   { attributes, access, namespace }: Omit<EvaluationInput, "params" | "view">,
   { reader, cel: { PolicyValidator } }: { readonly reader: AdmissionReader; readonly cel: Cel },
 ): Promise<readonly PolicyResults[]> {
-  const view = await matcher.viewOf(attributes);
+  const view = await matcher.matchAndConvert(attributes);
   if (!view) return [];
   const rules = RULES.get(policy) ?? new PolicyValidator(policy);
   RULES.set(policy, rules);
   const annotations = new Map<string, Set<string>>();
   const found: PolicyResults[] = [];
   for (const { binding, matcher: own } of bindings) {
-    if (own && !(await own.viewOf(attributes))) continue;
+    if (own && !(await own.matchAndConvert(attributes))) continue;
     const place = { namespace: attributes.namespace, reader };
     let params: readonly (KubeObject | undefined)[];
     try {
@@ -110,7 +110,7 @@ async function evaluatePolicy(
     }
     for (const one of params) {
       const seen = { attributes, view, access, params: one, namespace };
-      const verdict = await access.of(() => rules.judge(seen));
+      const verdict = await access.of(() => rules.validate(seen));
       found.push(
         ...verdict.denials.map((denial) =>
           applyValidationActions({ policy, binding, denial }, attributes),
@@ -172,7 +172,7 @@ const CODES: ReadonlyMap<string, number> = new Map([
 function refusalOf(
   { kind, object, key }: AdmissionRequest,
   { by, denial }: PolicyResults["denied"][number],
-): FinalRefusal {
+): NonRetryableRefusal {
   const why = `${by} denied request: ${denial.message}`;
   const { name = "", generateName = "" } = object.metadata;
   const about = { resource: kind, name: (key?.name ?? name) || generateName };
@@ -180,5 +180,5 @@ function refusalOf(
   // The API server has validated the reason.
   const reason = denial.reason as StatusReason;
   const { message } = forbidden(why, about);
-  return new FinalRefusal(reason, message, details, { code: CODES.get(reason) ?? 422 });
+  return new NonRetryableRefusal(reason, message, details, { code: CODES.get(reason) ?? 422 });
 }

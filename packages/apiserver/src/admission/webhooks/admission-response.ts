@@ -6,7 +6,7 @@ import { internalError, REASON_CODES } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText, isRecord } from "@sagong/base";
-import { FinalRefusal } from "../final-refusal.js";
+import { NonRetryableRefusal } from "../final-refusal.js";
 
 export const REVIEW_GROUP = "admission.k8s.io";
 
@@ -30,16 +30,16 @@ export interface SentReview {
 type Tree = Readonly<Record<string, unknown>>;
 
 /** Throws if the response does not belong to the request. */
-export function admissionResponse(answer: unknown, asked: SentReview): AdmissionResponse {
-  const { kind, apiVersion, response } = treeOf(answer, "the answer");
+export function parseAdmissionResponse(answer: unknown, asked: SentReview): AdmissionResponse {
+  const { kind, apiVersion, response } = requireRecord(answer, "the answer");
   if (response === undefined || response === null) throw new Error("webhook response was absent");
-  const given = treeOf(response, "response");
+  const given = requireRecord(response, "response");
   // v1beta1 has fewer requirements, so its responses are accepted without these checks.
   if (asked.version === "v1") {
     if (given["uid"] !== asked.uid)
-      throw new Error(`expected response.uid="${asked.uid}", got ${quoted(given["uid"])}`);
+      throw new Error(`expected response.uid="${asked.uid}", got ${quoteString(given["uid"])}`);
     const [found, expected] = [
-      `${textOf(apiVersion)}, Kind=${textOf(kind)}`,
+      `${stringOrEmpty(apiVersion)}, Kind=${stringOrEmpty(kind)}`,
       "admission.k8s.io/v1, Kind=AdmissionReview",
     ];
     if (found !== expected)
@@ -50,17 +50,17 @@ export function admissionResponse(answer: unknown, asked: SentReview): Admission
   if (!Array.isArray(warnings)) throw new Error("response.warnings is no list");
   return {
     isAllowed: given["allowed"] === true,
-    status: treeOf(given["status"] ?? {}, "response.status"),
-    patch: asked.mayPatch ? textOf(given["patch"]) : "",
-    warnings: warnings.map(textOf),
+    status: requireRecord(given["status"] ?? {}, "response.status"),
+    patch: asked.mayPatch ? stringOrEmpty(given["patch"]) : "",
+    warnings: warnings.map(stringOrEmpty),
     annotations: Object.entries(
-      treeOf(given["auditAnnotations"] ?? {}, "response.auditAnnotations"),
-    ).map(([key, value]) => [key, textOf(value)]),
+      requireRecord(given["auditAnnotations"] ?? {}, "response.auditAnnotations"),
+    ).map(([key, value]) => [key, stringOrEmpty(value)]),
   };
 }
 
 function checkPatch({ patch, patchType }: Tree, mayPatch: boolean): void {
-  const [isPatched, isTyped] = [textOf(patch) !== "", textOf(patchType) !== ""];
+  const [isPatched, isTyped] = [stringOrEmpty(patch) !== "", stringOrEmpty(patchType) !== ""];
   if (!mayPatch && isPatched) throw new Error("validating webhook may not return response.patch");
   if (!mayPatch && isTyped) throw new Error("validating webhook may not return response.patchType");
   if (isPatched && !isTyped)
@@ -68,20 +68,20 @@ function checkPatch({ patch, patchType }: Tree, mayPatch: boolean): void {
   if (isTyped && !isPatched)
     throw new Error("webhook returned response.patchType but not response.patch");
   if (isTyped && patchType !== "JSONPatch")
-    throw new Error(`unsupported patch type ${quoted(patchType)}`);
+    throw new Error(`unsupported patch type ${quoteString(patchType)}`);
 }
 
-function treeOf(value: unknown, what: string): Tree {
+function requireRecord(value: unknown, what: string): Tree {
   if (isRecord(value)) return value;
   throw new Error(`${what} is no object`);
 }
 
-function textOf(value: unknown): string {
+function stringOrEmpty(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
-function quoted(value: unknown): string {
-  return writeJson(textOf(value));
+function quoteString(value: unknown): string {
+  return writeJson(stringOrEmpty(value));
 }
 
 /** Throws `ApiError` InternalError if the patch is not valid JSON. */
@@ -94,11 +94,11 @@ export function decodePatch(patch: string): unknown {
 }
 
 /** The error for a refusal. The webhook's status only adds details: it cannot turn the refusal into a success. */
-export function refusalBy(name: string, { status }: AdmissionResponse): FinalRefusal {
+export function webhookRefusal(name: string, { status }: AdmissionResponse): NonRetryableRefusal {
   const { code = 0, reason = "", message = "", details } = status;
   const deniedBy = `admission webhook ${JSON.stringify(name)} denied the request`;
-  const why = textOf(message) || textOf(reason);
-  return FinalRefusal.of({
+  const why = stringOrEmpty(message) || stringOrEmpty(reason);
+  return NonRetryableRefusal.of({
     metadata: {},
     message: why === "" ? `${deniedBy} without explanation` : `${deniedBy}: ${why}`,
     reason: Object.hasOwn(REASON_CODES, reason) ? reason : "",

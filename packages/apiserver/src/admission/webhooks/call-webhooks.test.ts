@@ -21,7 +21,7 @@ afterEach(async () => {
   for (const close of closers.splice(0).toReversed()) await close();
 });
 
-interface AskedRequest {
+interface ReceivedReview {
   readonly uid: string;
   readonly name?: string;
   readonly operation: string;
@@ -31,16 +31,16 @@ interface AskedRequest {
 }
 
 interface RecordingWebhook extends WebhookServer {
-  readonly questions: AskedRequest[];
+  readonly questions: ReceivedReview[];
 }
 
 /** A webhook whose responses come from `respond`. By default it allows the request. */
 async function startWebhook(
-  respond: (request: AskedRequest, path: string) => object | undefined = () => ({}),
+  respond: (request: ReceivedReview, path: string) => object | undefined = () => ({}),
 ): Promise<RecordingWebhook> {
-  const questions: AskedRequest[] = [];
+  const questions: ReceivedReview[] = [];
   const server = await webhookServer((question, path) => {
-    const { request, ...review } = question as { request: AskedRequest };
+    const { request, ...review } = question as { request: ReceivedReview };
     questions.push(request);
     const response = respond(request, path);
     if (response === undefined) return undefined;
@@ -131,7 +131,7 @@ describe("a mutating webhook", () => {
 
   it("is called in name order, and again if a later webhook changes the object", async () => {
     const { client, register } = await openCluster();
-    const append = (letter: string) => (request: AskedRequest) => {
+    const append = (letter: string) => (request: ReceivedReview) => {
       const seen = request.object?.metadata.labels?.["seen"] ?? "";
       if (seen.endsWith(letter)) return {};
       return patchTo({ op: "add", path: "/metadata/labels", value: { seen: seen + letter } });
@@ -283,7 +283,7 @@ describe("a validating webhook", () => {
     expect(server.questions.map(({ name }) => name)).toEqual(["a"]);
   });
 
-  it("blocks writes when broken under the Fail policy, but can be removed", async () => {
+  it("blocks writes if it is broken and its policy is Fail, but can still be deleted", async () => {
     const { client, register } = await openCluster();
     const silent = await startWebhook(() => undefined);
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "ignored", silent, {

@@ -22,11 +22,11 @@ import type { WebhookClient } from "../../webhook/webhook-client.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
 import { finishMutation } from "../matching/mutated-object.js";
 import { Reinvocation } from "../matching/reinvocation.js";
-import { isConsequence } from "../matching/subresource.js";
+import { isSubresourceSideEffect } from "../matching/subresource.js";
 import { VersionedAttributes, kindOfWrite } from "../matching/versioned-attributes.js";
 import { checkMatchConditions } from "./check-match-conditions.js";
 import { sendAdmissionReview, WebhookFailure } from "./send-admission-review.js";
-import { type Configuration, type Hook, WebhookList } from "./webhook-list.js";
+import { type Configuration, type PreparedWebhook, WebhookList } from "./webhook-list.js";
 
 export interface WebhookPluginDependencies {
   readonly webhooks: WebhookClient;
@@ -40,7 +40,7 @@ const ALWAYS = {
 } as const;
 
 export function mutatingWebhooks(dependencies: WebhookPluginDependencies): AdmissionPlugin {
-  const hooks = new KnownHooks(MUTATING_WEBHOOK_CONFIGURATION);
+  const hooks = new WebhookCache(MUTATING_WEBHOOK_CONFIGURATION);
   return {
     name: MUTATING,
     ...ALWAYS,
@@ -57,7 +57,7 @@ export function mutatingWebhooks(dependencies: WebhookPluginDependencies): Admis
 }
 
 export function validatingWebhooks(dependencies: WebhookPluginDependencies): AdmissionPlugin {
-  const hooks = new KnownHooks(VALIDATING_WEBHOOK_CONFIGURATION);
+  const hooks = new WebhookCache(VALIDATING_WEBHOOK_CONFIGURATION);
   return {
     name: "ValidatingAdmissionWebhook",
     ...ALWAYS,
@@ -73,10 +73,10 @@ export function validatingWebhooks(dependencies: WebhookPluginDependencies): Adm
   };
 }
 
-const NONE: readonly Hook[] = [];
+const NONE: readonly PreparedWebhook[] = [];
 
 /** The cached webhooks of one kind. They are prepared again only after a change. */
-class KnownHooks {
+class WebhookCache {
   readonly #resource: Resource<Configuration>;
   readonly #lists = new WeakMap<readonly Configuration[], WebhookList>();
 
@@ -87,11 +87,11 @@ class KnownHooks {
   of(
     request: AdmissionRequest,
     reader: AdmissionReader,
-  ): readonly Hook[] | Promise<readonly Hook[]> {
+  ): readonly PreparedWebhook[] | Promise<readonly PreparedWebhook[]> {
     const configurations = reader.all(this.#resource);
     if (configurations instanceof Promise)
       return configurations.then(() => this.of(request, reader));
-    if (configurations.length === 0 || isExempt(request.kind) || isConsequence(request))
+    if (configurations.length === 0 || isExempt(request.kind) || isSubresourceSideEffect(request))
       return NONE;
     let list = this.#lists.get(configurations);
     if (!list) {
@@ -111,21 +111,21 @@ interface CallContext extends WebhookPluginDependencies {
 }
 
 async function callMutatingWebhooks(
-  hooks: readonly Hook[],
+  hooks: readonly PreparedWebhook[],
   request: AdmissionRequest,
   { reader, webhooks, logger }: CallContext,
 ): Promise<KubeObject> {
   const reinvocation = Reinvocation.of(request, MUTATING);
   let { object } = request;
   for (const hook of hooks) {
-    if (!reinvocation.isDue(hook.id)) continue;
+    if (!reinvocation.mustRun(hook.id)) continue;
     const now = { ...request, object };
     const attributes = new VersionedAttributes(now, reader);
-    const view = await hook.matcher.viewOf(attributes);
+    const view = await hook.matcher.matchAndConvert(attributes);
     if (!view || !(await checkMatchConditions(hook.webhook, { attributes, view }, reader)))
       continue;
     const question = { attributes, view, mayPatch: true };
-    const patch = await unlessIgnored(hook, request, logger, () =>
+    const patch = await callWithFailurePolicy(hook, request, logger, () =>
       sendAdmissionReview(hook.webhook, question, webhooks),
     );
     const next =
@@ -148,7 +148,7 @@ interface Patch {
 }
 
 async function applyWebhookPatch(
-  { webhook }: Hook,
+  { webhook }: PreparedWebhook,
   { attributes, view, patch }: Patch,
   reader: AdmissionReader,
 ): Promise<KubeObject> {
@@ -169,16 +169,16 @@ async function applyWebhookPatch(
 }
 
 async function callValidatingWebhooks(
-  hooks: readonly Hook[],
+  hooks: readonly PreparedWebhook[],
   request: AdmissionRequest,
   { reader, webhooks, logger }: CallContext,
 ): Promise<void> {
   const attributes = new VersionedAttributes(request, reader);
-  const judge = async (hook: Hook): Promise<void> => {
-    const view = await hook.matcher.viewOf(attributes);
+  const judge = async (hook: PreparedWebhook): Promise<void> => {
+    const view = await hook.matcher.matchAndConvert(attributes);
     if (!view || !(await checkMatchConditions(hook.webhook, { attributes, view }, reader))) return;
     const question = { attributes, view, mayPatch: false };
-    await unlessIgnored(hook, request, logger, () =>
+    await callWithFailurePolicy(hook, request, logger, () =>
       sendAdmissionReview(hook.webhook, question, webhooks),
     );
   };
@@ -189,8 +189,8 @@ async function callValidatingWebhooks(
 }
 
 /** Resolves with undefined if the webhook fails and its failure policy is Ignore. */
-async function unlessIgnored(
-  { webhook }: Hook,
+async function callWithFailurePolicy(
+  { webhook }: PreparedWebhook,
   { context }: AdmissionRequest,
   logger: Logger,
   ask: () => Promise<unknown>,

@@ -23,7 +23,7 @@ export async function checkMatchConditions(
   const cel = await import("../expressions/webhook-conditions.js");
   const conditions = COMPILED.get(webhook) ?? cel.webhookConditions(matchConditions);
   COMPILED.set(webhook, conditions);
-  const access = new cel.AccessAnswers(authorizer);
+  const access = new cel.AccessDecisionCache(authorizer);
   try {
     const inputs = cel.inputsOf({ attributes, view, access });
     return await access.of(() => conditions.areMet(inputs));

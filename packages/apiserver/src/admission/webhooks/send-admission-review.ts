@@ -7,10 +7,10 @@ import type { WebhookClient } from "../../webhook/webhook-client.js";
 import type { VersionedAttributes } from "../matching/versioned-attributes.js";
 import {
   decodePatch,
-  refusalBy,
+  webhookRefusal,
   REVIEW_GROUP,
   type AdmissionResponse,
-  admissionResponse,
+  parseAdmissionResponse,
 } from "./admission-response.js";
 import type { Webhook } from "./webhook-list.js";
 
@@ -48,7 +48,7 @@ export async function sendAdmissionReview(
   const uid = randomUUID();
   const request = {
     uid,
-    ...attributes.factsAs(view),
+    ...attributes.requestFieldsAs(view),
     object: attributes.objectAs(view) ?? null,
     oldObject: attributes.oldObjectAs(view) ?? null,
   };
@@ -66,12 +66,12 @@ export async function sendAdmissionReview(
   });
   let answer: AdmissionResponse;
   try {
-    answer = admissionResponse(said, { uid, version, mayPatch });
+    answer = parseAdmissionResponse(said, { uid, version, mayPatch });
   } catch (error) {
     throw failure("received invalid webhook response", error);
   }
   for (const text of answer.warnings) notes?.warn(text);
   for (const [key, value] of answer.annotations) notes?.annotate(`${name}/${key}`, value);
-  if (!answer.isAllowed) throw refusalBy(name, answer);
+  if (!answer.isAllowed) throw webhookRefusal(name, answer);
   return answer.patch === "" ? undefined : decodePatch(answer.patch);
 }

@@ -12,7 +12,7 @@ import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
 export type Webhook = MutatingWebhook | ValidatingWebhook;
 export type Configuration = MutatingWebhookConfiguration | ValidatingWebhookConfiguration;
 
-export interface Hook {
+export interface PreparedWebhook {
   readonly webhook: Webhook;
   readonly configuration: string;
   /** Unique id of the webhook. */
@@ -21,24 +21,27 @@ export interface Hook {
 }
 
 export class WebhookList {
-  readonly #concerned: WriteKindCache<readonly Hook[]>;
+  readonly #concerned: WriteKindCache<readonly PreparedWebhook[]>;
 
   constructor(configurations: readonly Stored<Configuration>[], catalogue: ResourceCatalogue) {
     const hooks = configurations
       .toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
-      .flatMap((configuration) => hooksOf(configuration, catalogue));
+      .flatMap((configuration) => prepareWebhooks(configuration, catalogue));
     this.#concerned = new WriteKindCache((write) =>
-      hooks.filter(({ matcher }) => matcher.mayConcern(write)),
+      hooks.filter(({ matcher }) => matcher.mayMatch(write)),
     );
   }
 
   /** The webhooks that may apply to this kind of write. */
-  of(write: KindOfWrite): readonly Hook[] {
+  of(write: KindOfWrite): readonly PreparedWebhook[] {
     return this.#concerned.of(write);
   }
 }
 
-function hooksOf({ metadata, webhooks = [] }: Configuration, catalogue: ResourceCatalogue): Hook[] {
+function prepareWebhooks(
+  { metadata, webhooks = [] }: Configuration,
+  catalogue: ResourceCatalogue,
+): PreparedWebhook[] {
   const { name: configuration = "" } = metadata;
   return webhooks.flatMap((webhook, i) => {
     const { rules = [], matchPolicy, namespaceSelector, objectSelector } = webhook;

@@ -8,7 +8,7 @@ import type {
   JwtIssuer,
   PrefixedClaim,
 } from "./authentication-configuration.js";
-import { compileFor } from "./claim-expressions.js";
+import { compileClaimExpression } from "./claim-expressions.js";
 
 const MAX_AUTHENTICATORS = 64;
 /**
@@ -176,7 +176,7 @@ function checkExpression(
   { path, types }: ExpressionContext,
   errors: FieldErrors,
 ): void {
-  const compiled = compileFor(about, text, types);
+  const compiled = compileClaimExpression(about, text, types);
   if ("error" in compiled) errors.invalid(path, text, compiled.error);
 }
 
@@ -186,10 +186,10 @@ function checkMappings(
   errors: FieldErrors,
 ): void {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
-  checkPrefixed(username, { path: `${path}.username`, types: ANY }, errors);
+  checkPrefixedClaim(username, { path: `${path}.username`, types: ANY }, errors);
   if (!username.claim && !username.expression)
     errors.required(`${path}.username`, "claim or expression is required");
-  checkPrefixed(groups, { path: `${path}.groups`, types: ANY }, errors);
+  checkPrefixedClaim(groups, { path: `${path}.groups`, types: ANY }, errors);
   if (uid.claim && uid.expression)
     errors.invalid(`${path}.uid`, "", "claim and expression can't both be set");
   else if (uid.expression)
@@ -217,7 +217,7 @@ function checkMappings(
     );
 }
 
-function checkPrefixed(
+function checkPrefixedClaim(
   { claim, expression, prefix }: PrefixedClaim,
   { path, types }: ExpressionContext,
   errors: FieldErrors,

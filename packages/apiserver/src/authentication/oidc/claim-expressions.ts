@@ -28,18 +28,18 @@ const rules = new Map<string, CompileOptions>();
 const compiled = new Map<string, ClaimExpression>();
 
 /** `types` are the allowed result types in CEL's notation. */
-export function compileFor(
+export function compileClaimExpression(
   name: "claims" | "user",
   text: string,
   types: readonly string[],
 ): ClaimExpression {
   const key = JSON.stringify([name, text, types]);
-  const known = compiled.get(key) ?? compileAnew(name, text, types);
+  const known = compiled.get(key) ?? compileUncached(name, text, types);
   compiled.set(key, known);
   return known;
 }
 
-function compileAnew(name: string, text: string, types: readonly string[]): ClaimExpression {
+function compileUncached(name: string, text: string, types: readonly string[]): ClaimExpression {
   const known = rules.get(name) ?? {
     environment: extend(kubernetesEnvironment(), { variables: { [name]: { type: DYN } } }),
     maxCost: MAX_COST,

@@ -11,7 +11,7 @@ import { exportJWK, SignJWT } from "jose";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { JwtAuthenticator } from "./authentication-configuration.js";
 import { configurationErrors } from "./check-configuration.js";
-import { JwtTokens } from "./jwt-authenticator.js";
+import { JwtTokenAuthenticator } from "./jwt-authenticator.js";
 import { SIGNING_ALGORITHMS } from "./signing-algorithms.js";
 
 const DAY_SECONDS = 86_400;
@@ -79,9 +79,9 @@ function rulesOf(rules: Partial<JwtAuthenticator> = {}): JwtAuthenticator {
 }
 
 const tokensOf = (rules?: Partial<JwtAuthenticator>) =>
-  new JwtTokens({ rules: rulesOf(rules), algorithms: SIGNING_ALGORITHMS }, { clock });
+  new JwtTokenAuthenticator({ rules: rulesOf(rules), algorithms: SIGNING_ALGORITHMS }, { clock });
 
-describe("JwtTokens", () => {
+describe("JwtTokenAuthenticator", () => {
   it("authenticates a user by the claims that the issuer has signed", async () => {
     expect(await tokensOf().authenticate(await tokenOf())).toEqual({
       name: "oidc:ada@example.com",
@@ -121,7 +121,7 @@ describe("JwtTokens", () => {
     expect(asked).toBe(before);
   });
 
-  it("accepts a new key with the same ID as the previous one", async () => {
+  it("accepts a new key that reuses the previous key's ID", async () => {
     const tokens = tokensOf();
     await tokens.authenticate(await tokenOf());
     keys = [{ id: keys[0]!.id, ...newKey() }];

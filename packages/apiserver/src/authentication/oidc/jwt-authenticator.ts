@@ -15,7 +15,7 @@ export interface JwtOptions {
   readonly algorithms: readonly string[];
 }
 
-export class JwtTokens implements ApiTokens {
+export class JwtTokenAuthenticator implements ApiTokens {
   readonly #options: JwtOptions;
   readonly #issuer: Issuer;
   readonly #clock: Clock;
@@ -31,11 +31,11 @@ export class JwtTokens implements ApiTokens {
     // Ignore tokens of other issuers.
     if (issuerOf(token) !== rules.issuer.url) return undefined;
     const claims = await this.#issuer.verifyToken(token, algorithms);
-    this.#check(claims);
+    this.#checkStandardClaims(claims);
     return mapClaims(claims, rules);
   }
 
-  #check({ iss, aud, exp, nbf }: Claims): void {
+  #checkStandardClaims({ iss, aud, exp, nbf }: Claims): void {
     const refuse = (why: string): never => {
       throw new AuthenticationError(`oidc: verify token: oidc: ${why}`);
     };

@@ -4,7 +4,7 @@ import { userInfo } from "@sagong/api/kinds";
 import { AuthenticationError } from "../authenticator.js";
 import { CREDENTIAL_ID } from "../client-certificate.js";
 import type { JwtAuthenticator } from "./authentication-configuration.js";
-import { type ClaimExpression, compileFor } from "./claim-expressions.js";
+import { type ClaimExpression, compileClaimExpression } from "./claim-expressions.js";
 
 export type Claims = Readonly<Record<string, unknown>>;
 
@@ -16,7 +16,7 @@ export function mapClaims(claims: Claims, rules: JwtAuthenticator): User {
     groups:
       groups.claim !== undefined && claims[groups.claim] !== undefined
         ? groupsOf(claims, groups.claim).map((group) => `${groups.prefix ?? ""}${group}`)
-        : textsOf(valueOf(groups.expression, claims, "group claim")),
+        : nonEmptyStringsOf(evaluateMapping(groups.expression, claims, "group claim")),
     ...uidOf(claims, uid),
     extra: {
       ...(typeof claims["jti"] === "string" ? { [CREDENTIAL_ID]: [`JTI=${claims["jti"]}`] } : {}),
@@ -24,7 +24,10 @@ export function mapClaims(claims: Claims, rules: JwtAuthenticator): User {
         extra
           .map(
             ({ key, valueExpression }) =>
-              [key, textsOf(valueOf(valueExpression, claims, "extra claim"))] as const,
+              [
+                key,
+                nonEmptyStringsOf(evaluateMapping(valueExpression, claims, "extra claim")),
+              ] as const,
           )
           .filter(([, values]) => values.length > 0),
       ),
@@ -38,12 +41,12 @@ export function mapClaims(claims: Claims, rules: JwtAuthenticator): User {
 
 function usernameOf(claims: Claims, { claimMappings: { username } }: JwtAuthenticator): string {
   if (username.expression) {
-    const value = valueOf(username.expression, claims, "username claim");
+    const value = evaluateMapping(username.expression, claims, "username claim");
     if (typeof value === "string" && value !== "") return value;
     throw oidcError("empty username via CEL expression is not allowed");
   }
   const { claim = "", prefix = "" } = username;
-  const name = textOf(claims, claim, "username claims");
+  const name = requireStringClaim(claims, claim, "username claims");
   const { email_verified: isVerified = true } = claims;
   if (claim === "email" && isVerified !== true) throw oidcError("email not verified");
   return prefix + name;
@@ -53,16 +56,17 @@ function uidOf(
   claims: Claims,
   { claim, expression }: NonNullable<JwtAuthenticator["claimMappings"]["uid"]>,
 ): Pick<User, "uid"> {
-  if (claim) return claims[claim] === null ? {} : { uid: textOf(claims, claim, "uid claim") };
+  if (claim)
+    return claims[claim] === null ? {} : { uid: requireStringClaim(claims, claim, "uid claim") };
   if (!expression) return {};
-  const value = valueOf(expression, claims, "uid claim");
+  const value = evaluateMapping(expression, claims, "uid claim");
   if (typeof value === "string") return { uid: value };
   throw oidcError(
     "error evaluating uid claim expression: uid claim expression must return a string",
   );
 }
 
-function textOf(claims: Claims, claim: string, what: string): string {
+function requireStringClaim(claims: Claims, claim: string, what: string): string {
   const value = claims[claim];
   if (typeof value === "string") return value;
   const why = value === undefined ? "claim not present" : "it is no string";
@@ -101,14 +105,14 @@ function enforceRule(
   }: { readonly expression: string; readonly message?: string | undefined },
   value: unknown,
 ): void {
-  const isMet = evaluate(compileFor(about, expression, ["bool"]), value, expression);
+  const isMet = evaluate(compileClaimExpression(about, expression, ["bool"]), value, expression);
   if (isMet !== true) throw oidcError(`validation expression '${expression}' failed: ${message}`);
 }
 
-function valueOf(expression: string | undefined, claims: Claims, what: string): unknown {
+function evaluateMapping(expression: string | undefined, claims: Claims, what: string): unknown {
   if (!expression) return undefined;
   try {
-    return evaluate(compileFor("claims", expression, ["dyn"]), claims, expression);
+    return evaluate(compileClaimExpression("claims", expression, ["dyn"]), claims, expression);
   } catch (error) {
     if (!(error instanceof AuthenticationError)) throw error;
     throw new AuthenticationError(
@@ -128,7 +132,7 @@ function evaluate(compiled: ClaimExpression, json: unknown, expression: string):
 }
 
 /** Returns the strings in a value. Skips nulls and empty strings. */
-function textsOf(value: unknown): readonly string[] {
+function nonEmptyStringsOf(value: unknown): readonly string[] {
   const texts = [value ?? []].flat();
   if (!texts.every((one) => typeof one === "string"))
     throw oidcError("expression must return a string or a list of strings");

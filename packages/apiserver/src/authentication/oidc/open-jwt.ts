@@ -6,12 +6,12 @@ import type { Clock } from "@sagong/base";
 import type { AuthenticationOptions } from "../authentication-options.js";
 import type { AnonymousSettings } from "./authentication-configuration.js";
 import { configurationErrors } from "./check-configuration.js";
-import { JwtTokens } from "./jwt-authenticator.js";
+import { JwtTokenAuthenticator } from "./jwt-authenticator.js";
 import { readAuthenticationFile } from "./read-configuration.js";
 import { SIGNING_ALGORITHMS } from "./signing-algorithms.js";
 
 export interface OpenedJwt {
-  readonly authenticators: readonly JwtTokens[];
+  readonly authenticators: readonly JwtTokenAuthenticator[];
   /** Settings for anonymous requests in the configuration file, if any. */
   readonly anonymous: AnonymousSettings | undefined;
 }
@@ -35,7 +35,7 @@ export function openJwt(
     throw new Error(`invalid authentication configuration: ${text}`);
   }
   return {
-    authenticators: all.map((one) => new JwtTokens(one, { clock })),
+    authenticators: all.map((one) => new JwtTokenAuthenticator(one, { clock })),
     anonymous: file?.anonymous,
   };
 }

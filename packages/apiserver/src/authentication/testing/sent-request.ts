@@ -2,7 +2,7 @@
 import type { PeerIdentity, PeerCertificateInfo } from "@sagong/rpc";
 import type { SentRequest } from "../authenticator.js";
 
-export interface SentParts {
+export interface SentRequestOptions {
   readonly url?: string;
   /** A list creates one header field per value. */
   readonly headers?: Readonly<Record<string, readonly string[] | string>>;
@@ -11,7 +11,7 @@ export interface SentParts {
   readonly isUpgrade?: boolean;
 }
 
-export function createSentRequest(parts: SentParts = {}): SentRequest {
+export function createSentRequest(parts: SentRequestOptions = {}): SentRequest {
   const { url = "/api", headers = {}, peerIdentity, shownCertificate, isUpgrade } = parts;
   const joined = Object.entries(headers).map(([name, value]) => [name, [value].flat().join(", ")]);
   return {

@@ -29,11 +29,11 @@ const OWN_RULES: Partial<Readonly<Record<string, readonly PolicyRule[]>>> = {
 export function controllerRules(): readonly (readonly [string, readonly PolicyRule[]])[] {
   return Object.entries(CONTROLLER_ROLES).map(([account, rules]) => [
     account,
-    [...rules.map(withPatch), ...(OWN_RULES[account] ?? [])],
+    [...rules.map(withPatchVerb), ...(OWN_RULES[account] ?? [])],
   ]);
 }
 
-function withPatch(rule: PolicyRule): PolicyRule {
+function withPatchVerb(rule: PolicyRule): PolicyRule {
   const { verbs } = rule;
   if (!verbs.includes("update") || verbs.includes("patch")) return rule;
   return { ...rule, verbs: [...verbs, "patch"].toSorted() };

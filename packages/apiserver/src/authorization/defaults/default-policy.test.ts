@@ -43,7 +43,7 @@ describe("defaultPolicy()", () => {
         expect(may(userOf(name), verb, "services/status")).toBe(false);
   });
 
-  it("lets the controller manager impersonate its controllers, but not do their work", () => {
+  it("lets the controller manager impersonate its controllers, but denies it their permissions", () => {
     const manager = userOf("system:kube-controller-manager");
     const account = (name: string, namespace = "kube-system") =>
       policy.decide(manager, {

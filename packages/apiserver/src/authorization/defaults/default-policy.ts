@@ -90,7 +90,7 @@ function metadataOf(
 
 function clusterRole(name: string, rules: readonly PolicyRule[]): ClusterRole {
   const [, to] = /^system:aggregate-to-(\w+)$/.exec(name) ?? [];
-  return { metadata: metadataOf({ name }, labelFor(to)), rules };
+  return { metadata: metadataOf({ name }, aggregationLabel(to)), rules };
 }
 
 /**
@@ -100,9 +100,9 @@ function clusterRole(name: string, rules: readonly PolicyRule[]): ClusterRole {
 function aggregatedRoles(general: readonly ClusterRole[]): readonly ClusterRole[] {
   const made: ClusterRole[] = [];
   for (const [name, to] of AGGREGATED) {
-    const clusterRoleSelectors = [{ matchLabels: labelFor(name) }];
+    const clusterRoleSelectors = [{ matchLabels: aggregationLabel(name) }];
     const role = {
-      metadata: metadataOf({ name }, labelFor(to)),
+      metadata: metadataOf({ name }, aggregationLabel(to)),
       aggregationRule: { clusterRoleSelectors },
     };
     made.push({ ...role, rules: aggregateRules(role, [...general, ...made]) });
@@ -110,7 +110,7 @@ function aggregatedRoles(general: readonly ClusterRole[]): readonly ClusterRole[
   return made;
 }
 
-function labelFor(role: string | undefined): Readonly<Record<string, string>> {
+function aggregationLabel(role: string | undefined): Readonly<Record<string, string>> {
   return role === undefined ? {} : { [`${AGGREGATE}${role}`]: "true" };
 }
 

@@ -17,8 +17,11 @@ import { findUncoveredRules } from "../rbac/rule-coverage.js";
 export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
 /** The completed role; undefined if nothing is missing or the role is protected. */
-export function completeRole(stored: ClusterRole, wanted: ClusterRole): ClusterRole | undefined {
-  const { aggregationRule, rules = [], ...rest } = withMarks(stored, wanted);
+export function reconcileClusterRole(
+  stored: ClusterRole,
+  wanted: ClusterRole,
+): ClusterRole | undefined {
+  const { aggregationRule, rules = [], ...rest } = withMissingMetadata(stored, wanted);
   const selectors = aggregationRule?.clusterRoleSelectors ?? [];
   const lacking = (wanted.aggregationRule?.clusterRoleSelectors ?? []).filter(
     (selector) => !selectors.some((one) => equalTrees(one, selector)),
@@ -37,34 +40,34 @@ export function completeRole(stored: ClusterRole, wanted: ClusterRole): ClusterR
   return pickObjectToWrite(stored, completed);
 }
 
-/** Like `completeRole()`. Returns "other-role" if the binding refers to another role and must be replaced. */
-export function completeBinding<T extends ClusterRoleBinding | RoleBinding>(
+/** Like `reconcileClusterRole()`. Returns "other-role" if the binding refers to another role and must be replaced. */
+export function reconcileBinding<T extends ClusterRoleBinding | RoleBinding>(
   stored: T,
   wanted: T,
 ): T | "other-role" | undefined {
-  if (isKept(stored)) return undefined;
+  if (isAutoUpdateDisabled(stored)) return undefined;
   if (!equalTrees(stored.roleRef, wanted.roleRef)) return "other-role";
   const { subjects = [] } = stored;
   const missing = (wanted.subjects ?? []).filter(
     (subject) => !subjects.some((one) => equalTrees(one, subject)),
   );
-  const marked = withMarks(stored, wanted);
+  const marked = withMissingMetadata(stored, wanted);
   return pickObjectToWrite(
     stored,
     missing.length === 0 ? marked : { ...marked, subjects: [...subjects, ...missing] },
   );
 }
 
-function isKept({ metadata }: KubeObject): boolean {
+function isAutoUpdateDisabled({ metadata }: KubeObject): boolean {
   return metadata.annotations?.[AUTO_UPDATE] === "false";
 }
 
 function pickObjectToWrite<T extends KubeObject>(stored: T, completed: T): T | undefined {
-  return isKept(stored) || equalTrees(stored, completed) ? undefined : completed;
+  return isAutoUpdateDisabled(stored) || equalTrees(stored, completed) ? undefined : completed;
 }
 
 /** Adds missing labels and annotations. Stored values have priority. */
-function withMarks<T extends KubeObject>(stored: T, { metadata }: T): T {
+function withMissingMetadata<T extends KubeObject>(stored: T, { metadata }: T): T {
   const labels = { ...metadata.labels, ...stored.metadata.labels };
   const annotations = { ...metadata.annotations, ...stored.metadata.annotations };
   return { ...stored, metadata: { ...stored.metadata, labels, annotations } };

@@ -14,15 +14,15 @@ export function resourceRule(
   names = "",
 ): PolicyRule {
   return {
-    verbs: sorted(verbs),
-    apiGroups: sorted(groups).map((group) => (group === "core" ? "" : group)),
-    resources: sorted(resources),
-    ...(names === "" ? {} : { resourceNames: sorted(names) }),
+    verbs: splitAndSort(verbs),
+    apiGroups: splitAndSort(groups).map((group) => (group === "core" ? "" : group)),
+    resources: splitAndSort(resources),
+    ...(names === "" ? {} : { resourceNames: splitAndSort(names) }),
   };
 }
 
 export function nonResourceRule(verbs: string, urls: string): PolicyRule {
-  return { verbs: sorted(verbs), nonResourceURLs: sorted(urls) };
+  return { verbs: splitAndSort(verbs), nonResourceURLs: splitAndSort(urls) };
 }
 
 /** The right to write events, which most components need. */
@@ -32,6 +32,6 @@ export const EVENTS: PolicyRule = resourceRule(
   "core events.k8s.io",
 );
 
-function sorted(text: string): readonly string[] {
+function splitAndSort(text: string): readonly string[] {
   return text.split(" ").toSorted();
 }

@@ -3,11 +3,11 @@ import type { Decision } from "@sagong/api/access";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { CLUSTER_ROLES } from "../defaults/cluster-roles.js";
-import { NodeAccess } from "./node-access.js";
+import { NodeAuthorizer } from "./node-access.js";
 import { NodeGraph } from "./node-graph.js";
 
 const graph = new NodeGraph();
-const access = new NodeAccess({ graph, rules: CLUSTER_ROLES["system:node"] ?? [] });
+const access = new NodeAuthorizer({ graph, rules: CLUSTER_ROLES["system:node"] ?? [] });
 const NODE = { name: "system:node:one", groups: ["system:nodes"] };
 const NAMESPACE = "shop";
 

@@ -41,7 +41,7 @@ export interface NodeAccessDependencies {
   readonly catchUp?: () => Promise<void>;
 }
 
-export class NodeAccess implements Authorizer {
+export class NodeAuthorizer implements Authorizer {
   readonly #dependencies: NodeAccessDependencies;
 
   constructor(dependencies: NodeAccessDependencies) {
@@ -52,13 +52,13 @@ export class NodeAccess implements Authorizer {
     const node = nodeNameOf(user);
     if (node === undefined) return UNDECIDED;
     if (node === "") return noOpinion(`unknown node for user ${JSON.stringify(user.name)}`);
-    const decision = this.#decideFor(node, attributes);
+    const decision = this.#decideForNode(node, attributes);
     if (decision !== "unrelated") return decision;
     const refusal = noOpinion(`no relationship found between node '${node}' and this object`);
     const { catchUp } = this.#dependencies;
     if (!catchUp) return refusal;
     return catchUp().then(() => {
-      const latest = this.#decideFor(node, attributes);
+      const latest = this.#decideForNode(node, attributes);
       return latest === "unrelated" ? refusal : latest;
     });
   }
@@ -70,11 +70,12 @@ export class NodeAccess implements Authorizer {
     return { ...none, incomplete: true, evaluationError };
   }
 
-  #decideFor(node: string, attributes: AccessAttributes): Decision | "unrelated" {
+  #decideForNode(node: string, attributes: AccessAttributes): Decision | "unrelated" {
     const { verb, name = "", resource: part, path } = attributes;
     const [resource = "", subresource] = part.split("/");
     const qualified = qualifiedResource({ group: attributes.group, resource });
-    if (path === undefined && USED[qualified]) return this.#decideUsed(node, attributes, qualified);
+    if (path === undefined && USED[qualified])
+      return this.#decideUsedObject(node, attributes, qualified);
     switch (qualified) {
       case "leases.coordination.k8s.io":
         if (attributes.namespace !== LEASE_NAMESPACE)
@@ -88,7 +89,7 @@ export class NodeAccess implements Authorizer {
         if (subresource) return noOpinion("cannot authorize ResourceSlice subresources");
         if (verb === "create") return ALLOWED; // NodeRestriction checks the created object.
         if (["get", "update", "patch", "delete"].includes(verb))
-          return this.#decideRelated(node, attributes, resource);
+          return this.#decideRelatedObject(node, attributes, resource);
         if (requiredValueOf(attributes.fieldSelector ?? "", "spec.nodeName") === node)
           return ALLOWED;
         return noOpinion(
@@ -106,7 +107,7 @@ export class NodeAccess implements Authorizer {
           requiredValueOf(attributes.fieldSelector ?? "", "spec.nodeName") === node
         )
           return ALLOWED;
-        if (name !== "") return this.#decideRelated(node, attributes, resource);
+        if (name !== "") return this.#decideRelatedObject(node, attributes, resource);
         return noOpinion("can only list/watch pods with spec.nodeName field selector");
     }
     return this.#dependencies.rules.some((rule) => ruleAllows(rule, attributes))
@@ -114,7 +115,7 @@ export class NodeAccess implements Authorizer {
       : UNDECIDED;
   }
 
-  #decideUsed(
+  #decideUsedObject(
     node: string,
     attributes: AccessAttributes,
     qualified: string,
@@ -123,10 +124,10 @@ export class NodeAccess implements Authorizer {
     const verbs = USED[subresource ? `${qualified}/${subresource}` : qualified];
     if (!verbs) return noOpinion("cannot read subresource");
     if (!verbs.includes(attributes.verb)) return noOpinion(`can only ${verbs.join("/")} this type`);
-    return this.#decideRelated(node, attributes, resource);
+    return this.#decideRelatedObject(node, attributes, resource);
   }
 
-  #decideRelated(
+  #decideRelatedObject(
     node: string,
     { name, namespace }: AccessAttributes,
     resource: string,

@@ -35,7 +35,7 @@ export class NodeGraph {
 
   /** Whether the object is related to the node. */
   isRelated(node: string, resource: string, key: ObjectKey): boolean {
-    const text = textOf(resource, key);
+    const text = graphKey(resource, key);
     if (resource === "pods") return this.#pods.get(text)?.node === node;
     if (resource === "persistentvolumes") return this.#isMounted(node, key.name);
     if (this.#users.get(text)?.has(node) || this.#owned.get(text) === node) return true;
@@ -52,9 +52,9 @@ export class NodeGraph {
 
   /** `pod` is undefined if it was deleted. */
   setPod(key: ObjectKey, pod: Pod | undefined): void {
-    const text = textOf("pods", key);
+    const text = graphKey("pods", key);
     const before = this.#pods.get(text);
-    if (pod && before && isSameUse(pod, before.pod)) return;
+    if (pod && before && hasSameReferences(pod, before.pod)) return;
     if (before) {
       for (const one of before.references) this.#count(one, before.node, -1);
       this.#pods.delete(text);
@@ -63,7 +63,7 @@ export class NodeGraph {
     if (!pod || !node) return;
     const { namespace } = key;
     const references = podReferences(pod).map(({ resource, name }) =>
-      textOf(resource, { namespace, name }),
+      graphKey(resource, { namespace, name }),
     );
     for (const one of references) this.#count(one, node, 1);
     this.#pods.set(text, { pod, node, references });
@@ -78,13 +78,13 @@ export class NodeGraph {
     this.#volumes.delete(name);
     const claim = volume?.spec?.claimRef;
     if (!volume || !claim?.name) return;
-    const secrets = secretsOf(volume).map((key) => textOf("secrets", key));
+    const secrets = secretsOf(volume).map((key) => graphKey("secrets", key));
     for (const secret of secrets) {
       const volumes = this.#mounted.get(secret) ?? new Set();
       this.#mounted.set(secret, volumes.add(name));
     }
     const { namespace } = claim;
-    const text = textOf("persistentvolumeclaims", { namespace, name: claim.name });
+    const text = graphKey("persistentvolumeclaims", { namespace, name: claim.name });
     this.#volumes.set(name, { claim: text, secrets });
   }
 
@@ -93,8 +93,8 @@ export class NodeGraph {
    * owns it.
    */
   setOwner(resource: string, key: ObjectKey, node: string | undefined): void {
-    if (node) this.#owned.set(textOf(resource, key), node);
-    else this.#owned.delete(textOf(resource, key));
+    if (node) this.#owned.set(graphKey(resource, key), node);
+    else this.#owned.delete(graphKey(resource, key));
   }
 
   #count(text: string, node: string, by: number): void {
@@ -107,7 +107,7 @@ export class NodeGraph {
   }
 }
 
-function textOf(resource: string, key: ObjectKey): string {
+function graphKey(resource: string, key: ObjectKey): string {
   return `${resource} ${keyText(key)}`;
 }
 
@@ -115,7 +115,7 @@ function textOf(resource: string, key: ObjectKey): string {
  * Whether the pod still uses the same objects. A bound pod gets new references only from ephemeral
  * containers and generated claims.
  */
-function isSameUse(now: Pod, before: Pod): boolean {
+function hasSameReferences(now: Pod, before: Pod): boolean {
   return (
     now.metadata.uid === before.metadata.uid &&
     now.spec?.nodeName === before.spec?.nodeName &&

@@ -28,8 +28,8 @@ export function podReferences(pod: Pod): readonly PodReference[] {
   return [
     ...referenceIfNamed("serviceaccounts", spec.serviceAccountName || "default"),
     ...imagePullSecrets.flatMap(({ name }) => referenceIfNamed("secrets", name)),
-    ...allContainers(pod).flatMap(ofContainer),
-    ...volumes.flatMap((volume) => ofVolume(volume, metadata.name ?? "")),
+    ...allContainers(pod).flatMap(referencesOfContainer),
+    ...volumes.flatMap((volume) => referencesOfVolume(volume, metadata.name ?? "")),
     ...resourceClaims.flatMap((entry) => {
       const claim = claimNameOf(pod, entry);
       return claim.kind === "named" ? referenceIfNamed("resourceclaims", claim.name) : [];
@@ -45,7 +45,7 @@ function referenceIfNamed(
   return name ? [{ resource, name }] : [];
 }
 
-function ofContainer({ env = [], envFrom = [] }: Container): readonly PodReference[] {
+function referencesOfContainer({ env = [], envFrom = [] }: Container): readonly PodReference[] {
   return [
     ...envFrom.flatMap(({ configMapRef, secretRef }) => [
       ...referenceIfNamed("configmaps", configMapRef?.name),
@@ -58,7 +58,7 @@ function ofContainer({ env = [], envFrom = [] }: Container): readonly PodReferen
   ];
 }
 
-function ofVolume(volume: Volume, podName: string): readonly PodReference[] {
+function referencesOfVolume(volume: Volume, podName: string): readonly PodReference[] {
   const { configMap, csi, ephemeral, persistentVolumeClaim, projected, secret } = volume;
   const { azureFile, cephfs, cinder, flexVolume, iscsi, rbd, scaleIO, storageos } = volume;
   const storage = [cephfs, cinder, flexVolume, iscsi, rbd, scaleIO, storageos];

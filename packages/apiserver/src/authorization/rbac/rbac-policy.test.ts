@@ -11,14 +11,14 @@ const WEB: User = {
   groups: ["system:serviceaccounts", "system:serviceaccounts:shop", "system:authenticated"],
 };
 
-interface Given {
+interface PolicyOptions {
   readonly rules: readonly PolicyRule[];
   readonly to: readonly Subject[];
   /** Namespace of the binding. Default: the whole cluster. */
   readonly namespace?: string;
 }
 
-function policyOf({ rules, to, namespace }: Given): RbacPolicy {
+function policyOf({ rules, to, namespace }: PolicyOptions): RbacPolicy {
   const policy = new RbacPolicy();
   policy.setRole({ name: "r" }, { metadata: { name: "r" }, rules });
   policy.setBinding(
@@ -109,7 +109,7 @@ describe("RbacPolicy.decide()", () => {
     [{ kind: "ServiceAccount", name: "ada", namespace: "shop" }, ADA, false],
     [{ kind: "Group", name: "system:serviceaccounts:shop" }, WEB, true],
     [{ kind: "User", name: "system:serviceaccount:shop:web" }, WEB, true],
-  ])("a binding in shop for %j applies to %j: %s", (subject, user, isFor) => {
+  ])("a binding in the namespace shop for %j applies to %j: %s", (subject, user, isFor) => {
     const policy = policyOf({
       rules: [resourceRule("get", "pods")],
       to: [subject],

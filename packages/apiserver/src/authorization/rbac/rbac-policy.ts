@@ -13,7 +13,7 @@ import { ruleAllows } from "./rule-matches.js";
 /** A binding without a namespace is a cluster role binding. */
 type Binding = Pick<RoleBinding, "metadata" | "roleRef" | "subjects">;
 
-interface Bindings {
+interface BindingIndex {
   /** Bindings by user name. Service accounts are indexed by their user name too. */
   readonly users: Map<string, Set<Binding>>;
   readonly groups: Map<string, Set<Binding>>;
@@ -32,36 +32,36 @@ export class RbacPolicy implements Authorizer {
   readonly #roles = new Map<string, ClusterRole | Role>();
   readonly #bindings = new Map<string, Binding>();
   /** Indexes by namespace. */
-  readonly #indexes = new Map<string, Bindings>();
+  readonly #indexes = new Map<string, BindingIndex>();
 
   // ── Roles and bindings ───────────────────────────────────────────────────────────────────────
 
   hasRole(key: ObjectKey): boolean {
-    return this.#roles.has(textOf(key));
+    return this.#roles.has(mapKeyOf(key));
   }
 
   hasBinding(key: ObjectKey): boolean {
-    return this.#bindings.has(textOf(key));
+    return this.#bindings.has(mapKeyOf(key));
   }
 
   /** `role` is undefined if it was deleted. */
   setRole(key: ObjectKey, role: ClusterRole | Role | undefined): void {
-    if (role) this.#roles.set(textOf(key), role);
-    else this.#roles.delete(textOf(key));
+    if (role) this.#roles.set(mapKeyOf(key), role);
+    else this.#roles.delete(mapKeyOf(key));
   }
 
   /** `binding` is undefined if it was deleted. */
   setBinding(key: ObjectKey, binding: Binding | undefined): void {
-    const text = textOf(key);
+    const text = mapKeyOf(key);
     const { namespace = CLUSTER } = key;
     const before = this.#bindings.get(text);
     const index = this.#indexes.get(namespace) ?? { users: new Map(), groups: new Map() };
-    for (const [map, name] of before ? placesOf(before, index) : []) {
+    for (const [map, name] of before ? indexEntriesOf(before, index) : []) {
       const bindings = map.get(name);
       if (bindings?.delete(before as Binding) && bindings.size === 0) map.delete(name);
     }
     if (binding) {
-      for (const [map, name] of placesOf(binding, index)) {
+      for (const [map, name] of indexEntriesOf(binding, index)) {
         const bindings = map.get(name);
         if (bindings) bindings.add(binding);
         else map.set(name, new Set([binding]));
@@ -79,9 +79,9 @@ export class RbacPolicy implements Authorizer {
     for (const namespace of scopesOf(attributes.namespace)) {
       for (const binding of this.#bindingsOf(user, namespace)) {
         const role = this.#roleOf(binding);
-        if (!role) missing.add(missingText(binding));
+        if (!role) missing.add(missingRoleText(binding));
         else if (role.rules?.some((rule) => ruleAllows(rule, attributes)))
-          return { verdict: "allow", reason: `RBAC: allowed by ${sourceText(binding, user)}` };
+          return { verdict: "allow", reason: `RBAC: allowed by ${bindingText(binding, user)}` };
       }
     }
     return { verdict: "none", reason: missing.size === 0 ? "" : `RBAC: ${listText(missing)}` };
@@ -113,7 +113,7 @@ export class RbacPolicy implements Authorizer {
       for (const binding of new Set(this.#bindingsOf(user, scope))) {
         const role = this.#roleOf(binding);
         if (role) rules.push(...(role.rules ?? []));
-        else missing.add(missingText(binding));
+        else missing.add(missingRoleText(binding));
       }
     }
     return { rules, missing: [...missing] };
@@ -131,13 +131,13 @@ export class RbacPolicy implements Authorizer {
   }
 
   #roleOf({ metadata: { namespace }, roleRef: { kind, name } }: Binding): Role | undefined {
-    if (kind === "ClusterRole") return this.#roles.get(textOf({ name }));
-    return namespace === undefined ? undefined : this.#roles.get(textOf({ namespace, name }));
+    if (kind === "ClusterRole") return this.#roles.get(mapKeyOf({ name }));
+    return namespace === undefined ? undefined : this.#roles.get(mapKeyOf({ namespace, name }));
   }
 }
 
 /** Names never contain a slash. */
-function textOf({ namespace = CLUSTER, name }: ObjectKey): string {
+function mapKeyOf({ namespace = CLUSTER, name }: ObjectKey): string {
   return `${namespace}/${name}`;
 }
 
@@ -145,9 +145,9 @@ function scopesOf(namespace: string | undefined): readonly string[] {
   return namespace ? [CLUSTER, namespace] : [CLUSTER];
 }
 
-function* placesOf(
+function* indexEntriesOf(
   { subjects = [], metadata: { namespace } }: Binding,
-  { users, groups }: Bindings,
+  { users, groups }: BindingIndex,
 ): Generator<readonly [Map<string, Set<Binding>>, string]> {
   for (const subject of subjects) {
     if (subject.kind === "Group") yield [groups, subject.name];
@@ -167,7 +167,7 @@ function userNameOf({ kind, name, namespace }: Subject, own = ""): string {
 
 // ── Kubernetes' messages (pkg/registry/rbac/validation/rule.go) ──────────────────────────────────
 
-function sourceText({ metadata, roleRef, subjects = [] }: Binding, user: User): string {
+function bindingText({ metadata, roleRef, subjects = [] }: Binding, user: User): string {
   const { name = "", namespace } = metadata;
   const source =
     namespace === undefined
@@ -187,7 +187,7 @@ function subjectText(subject: Subject | undefined, own = ""): string {
   return `${kind} ${JSON.stringify(full)}`;
 }
 
-function missingText({ roleRef: { kind, name } }: Binding): string {
+function missingRoleText({ roleRef: { kind, name } }: Binding): string {
   return `${kind.toLowerCase()}.rbac.authorization.k8s.io ${JSON.stringify(name)} not found`;
 }
 

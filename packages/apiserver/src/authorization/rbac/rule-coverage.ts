@@ -3,7 +3,7 @@
  * (k8s.io/component-helpers auth/rbac/validation, k8s.io/kubernetes pkg/registry/rbac/validation).
  * Pure.
  */
-import { runAtOnce, type Steps } from "@sagong/api";
+import { runWithoutPauses, type Steps } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { ALL, pathCovers } from "./rule-matches.js";
 
@@ -15,16 +15,16 @@ export function findUncoveredRules(
   wanted: readonly PolicyRule[],
   held: readonly PolicyRule[],
 ): readonly PolicyRule[] {
-  return runAtOnce(uncoveredInSteps(wanted, held));
+  return runWithoutPauses(findUncoveredInSteps(wanted, held));
 }
 
 /** Like `findUncoveredRules()`, with a step for each action. */
-export function* uncoveredInSteps(
+export function* findUncoveredInSteps(
   wanted: readonly PolicyRule[],
   held: readonly PolicyRule[],
 ): Steps<readonly PolicyRule[]> {
   const missing: SingleRule[] = [];
-  for (const one of wanted.flatMap(singleRules)) {
+  for (const one of wanted.flatMap(splitRule)) {
     if (!held.some((rule) => covers(rule, one))) missing.push(one);
     yield;
   }
@@ -39,7 +39,7 @@ export function countActions(rules: readonly PolicyRule[]): number {
   }, 0);
 }
 
-function singleRules(rule: PolicyRule): readonly SingleRule[] {
+function splitRule(rule: PolicyRule): readonly SingleRule[] {
   const { verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } = rule;
   const names =
     resourceNames.length === 0 ? [{}] : resourceNames.map((name) => ({ resourceNames: [name] }));

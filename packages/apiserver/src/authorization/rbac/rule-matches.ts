@@ -8,16 +8,16 @@ import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 export const ALL = "*";
 
 export function ruleAllows(rule: PolicyRule, attributes: AccessAttributes): boolean {
-  if (!hasOrAll(rule.verbs, attributes.verb)) return false;
+  if (!includesOrWildcard(rule.verbs, attributes.verb)) return false;
   if (attributes.path !== undefined) return pathMatches(rule.nonResourceURLs, attributes.path);
   return (
-    hasOrAll(rule.apiGroups, attributes.group) &&
+    includesOrWildcard(rule.apiGroups, attributes.group) &&
     resourceMatches(rule.resources, attributes.resource) &&
     nameMatches(rule.resourceNames, attributes.name)
   );
 }
 
-function hasOrAll(values: readonly string[] | undefined, wanted: string): boolean {
+function includesOrWildcard(values: readonly string[] | undefined, wanted: string): boolean {
   return values !== undefined && (values.includes(wanted) || values.includes(ALL));
 }
 

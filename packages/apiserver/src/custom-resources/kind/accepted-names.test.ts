@@ -2,7 +2,7 @@ import type {
   CustomResourceDefinition,
   CustomResourceDefinitionNames,
 } from "@sagong/api/gen/apiextensions-v1";
-import { openDefinition } from "@sagong/fixtures/custom-resources";
+import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { describe, expect, it } from "vitest";
 import { acceptNames } from "./accepted-names.js";
 
@@ -11,7 +11,7 @@ function definition(
   names: Partial<CustomResourceDefinitionNames>,
   acceptedNames?: CustomResourceDefinitionNames,
 ): CustomResourceDefinition {
-  const { metadata, spec } = openDefinition(plural, names.kind ?? plural);
+  const { metadata, spec } = schemalessDefinition(plural, names.kind ?? plural);
   return {
     metadata,
     spec: { ...spec, names: { ...spec.names, ...names } },
@@ -48,7 +48,7 @@ describe("acceptNames()", () => {
       "ShortNamesConflict",
       '["t" is already in use, "table" is already in use]',
     ],
-  ])("reports which name in %j is already in use", (names, reason, message) => {
+  ])("reports the conflicting name in %j", (names, reason, message) => {
     const { condition } = acceptNames(definition("chairs", names), [TAKEN]);
     expect(condition).toMatchObject({ status: "False", reason, message });
   });

@@ -22,18 +22,18 @@ export function columnsOf(
 function columnOf(column: CustomResourceColumnDefinition): Column<KubeObject> {
   const { name, jsonPath, priority = 0 } = column;
   const type = typeOf(column.type);
-  const path = unlessPathFails(() => parseRelaxedPath(jsonPath));
+  const path = ignorePathError(() => parseRelaxedPath(jsonPath));
   return {
     name,
     type,
     priority: priority > 0 ? 1 : 0,
     cell: (object, nowMs) =>
-      cellOf(type, path && unlessPathFails(() => evaluatePath(path, object)[0]), nowMs),
+      cellOf(type, path && ignorePathError(() => evaluatePath(path, object)[0]), nowMs),
   };
 }
 
 /** A path that is invalid or too expensive leaves its cells empty. The other columns still work. */
-function unlessPathFails<T>(use: () => T): T | undefined {
+function ignorePathError<T>(use: () => T): T | undefined {
   try {
     return use();
   } catch (error) {

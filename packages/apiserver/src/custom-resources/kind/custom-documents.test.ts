@@ -29,7 +29,7 @@ function documentOf(schema: JSONSchemaProps | undefined, dialect: "v2" | "v3") {
 }
 
 /** The parts of `document` other than the standard fields of every object. */
-function ownPart(document: ReturnType<typeof documentOf>) {
+function customFieldsOf(document: ReturnType<typeof documentOf>) {
   const { "x-kubernetes-group-version-kind": gvk, properties, ...rest } = document ?? {};
   expect(gvk).toEqual([GVK]);
   const { apiVersion, kind, metadata, ...own } = properties as Tree;
@@ -58,8 +58,8 @@ const SHIP: JSONSchemaProps = {
 };
 
 it("customDocuments() publishes a schema unchanged in OpenAPI v2 and v3", () => {
-  expect(ownPart(documentOf(SHIP, "v2"))).toEqual(SHIP);
-  expect(ownPart(documentOf(SHIP, "v3"))).toEqual(SHIP);
+  expect(customFieldsOf(documentOf(SHIP, "v2"))).toEqual(SHIP);
+  expect(customFieldsOf(documentOf(SHIP, "v3"))).toEqual(SHIP);
 });
 
 it("customDocuments() omits properties in v2 if the root preserves unknown fields", () => {
@@ -67,7 +67,7 @@ it("customDocuments() omits properties in v2 if the root preserves unknown field
   const bare = { type: "object", "x-kubernetes-group-version-kind": [GVK] };
   expect(documentOf(open, "v2")).toEqual(bare);
   expect(documentOf(undefined, "v2")).toEqual(bare);
-  expect(ownPart(documentOf(open, "v3"))).toEqual(open);
+  expect(customFieldsOf(documentOf(open, "v3"))).toEqual(open);
 });
 
 it("customDocuments() omits the type in v2 for values that kubectl cannot check", () => {
@@ -86,7 +86,7 @@ it("customDocuments() omits the type in v2 for values that kubectl cannot check"
       either: { type: "string", oneOf: [{ pattern: "^a" }, { pattern: "^b" }] },
     },
   };
-  expect(ownPart(documentOf(schema, "v2"))).toEqual({
+  expect(customFieldsOf(documentOf(schema, "v2"))).toEqual({
     type: "object",
     required: ["size"],
     properties: {
@@ -97,7 +97,7 @@ it("customDocuments() omits the type in v2 for values that kubectl cannot check"
       either: { type: "string" },
     },
   });
-  expect(ownPart(documentOf(schema, "v3"))).toEqual(schema);
+  expect(customFieldsOf(documentOf(schema, "v3"))).toEqual(schema);
 });
 
 it("customDocuments() adds the standard fields to embedded objects that kubectl checks", () => {
@@ -111,7 +111,7 @@ it("customDocuments() adds the standard fields to embedded objects that kubectl 
   };
   const metadata = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
   expect(loadSchema().typeOf(metadata)).toBeDefined();
-  const v2 = ownPart(documentOf(schema, "v2"));
+  const v2 = customFieldsOf(documentOf(schema, "v2"));
   expect(v2).toMatchObject({
     properties: {
       template: {
@@ -124,7 +124,7 @@ it("customDocuments() adds the standard fields to embedded objects that kubectl 
     "x-kubernetes-embedded-resource": true,
     "x-kubernetes-preserve-unknown-fields": true,
   });
-  const v3 = ownPart(documentOf(schema, "v3"));
+  const v3 = customFieldsOf(documentOf(schema, "v3"));
   const reference = { $ref: `#/components/schemas/${metadata}` };
   expect(v3.properties["any"]).toMatchObject({
     properties: { metadata: { allOf: [reference] } },

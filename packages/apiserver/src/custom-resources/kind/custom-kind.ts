@@ -11,13 +11,13 @@ import type {
 import { evaluatePath, parseRelaxedPath, valueText } from "@sagong/api/json-path";
 import {
   COLLECTION_VERBS,
-  type CustomForm,
+  type CustomKindDetails,
   type KindDefinition,
   clientOwnedStrategy,
-  type Rules,
+  type KindValidationRules,
   statusSubresource,
   type StoredVersions,
-  type Strategy,
+  type WriteStrategy,
   type Subresource,
   type WithSpecAndStatus,
 } from "@sagong/api/kinds";
@@ -65,7 +65,7 @@ export function customKind(
     namespaced: scope === "Namespaced",
   };
   const names = { ...identity, typeName: compiled.rootType, listKind: listKind ?? `${kind}List` };
-  const form: CustomForm = {
+  const form: CustomKindDetails = {
     listKind: names.listKind,
     read: (sent) => parseCustomObject(sent, { schema, compiled }),
     documents: (dialect) => customDocuments(version, names, dialect),
@@ -95,7 +95,7 @@ type Identity = Pick<KindDefinition, "group" | "kind" | "namespaced" | "resource
 function subresourcesOf(
   identity: Identity,
   { subresources }: CustomResourceDefinitionVersion,
-  custom: CustomForm,
+  custom: CustomKindDetails,
 ): readonly Subresource<WithSpecAndStatus>[] {
   return [
     ...(subresources?.status
@@ -105,7 +105,7 @@ function subresourcesOf(
   ];
 }
 
-function strategyOf({ version, isEnding }: CustomVersion): Strategy<WithSpecAndStatus> {
+function strategyOf({ version, isEnding }: CustomVersion): WriteStrategy<WithSpecAndStatus> {
   const hasStatus = version.subresources?.status !== undefined;
   return {
     ...clientOwnedStrategy<WithSpecAndStatus>(),
@@ -138,7 +138,7 @@ function withStatus(
 function rulesOf(
   { compiled, version }: CustomVersion,
   identity: Identity,
-): Rules<WithSpecAndStatus> {
+): KindValidationRules<WithSpecAndStatus> {
   const scale = version.subresources?.scale;
   /** Adds kind and apiVersion. They are not stored, but the schema's expressions may use them. */
   const whole = (object: WithSpecAndStatus): WithSpecAndStatus => ({

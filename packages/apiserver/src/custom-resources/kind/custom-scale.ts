@@ -3,14 +3,18 @@ import { ApiError, badRequest, type KubeObject } from "@sagong/api";
 import { isInteger, writeJson } from "@sagong/api/codec";
 import type { CustomResourceSubresourceScale } from "@sagong/api/gen/apiextensions-v1";
 import type { Scale } from "@sagong/api/gen/autoscaling-v1";
-import { scaleOfPods, type Subresource, type WithSpecAndStatus } from "@sagong/api/kinds";
+import {
+  scaleSubresourceWithSelector,
+  type Subresource,
+  type WithSpecAndStatus,
+} from "@sagong/api/kinds";
 import type { FieldErrors } from "@sagong/api/validation";
 import { isRecord } from "@sagong/base";
 
 export function customScale(paths: CustomResourceSubresourceScale): Subresource<WithSpecAndStatus> {
   const { specReplicasPath, statusReplicasPath, labelSelectorPath = "" } = paths;
   return {
-    ...scaleOfPods<KubeObject>(() => ""),
+    ...scaleSubresourceWithSelector<KubeObject>(() => ""),
     access: {
       type: "part",
       read: (object) => {
@@ -20,9 +24,11 @@ export function customScale(paths: CustomResourceSubresourceScale): Subresource<
           throw new ApiError("InternalError", why);
         }
         return scaleOf(object, {
-          replicas: numberOf(replicas),
-          ready: numberOf(valueAt(object, statusReplicasPath)),
-          selector: textOf(labelSelectorPath === "" ? "" : valueAt(object, labelSelectorPath)),
+          replicas: numberOrZero(replicas),
+          ready: numberOrZero(valueAt(object, statusReplicasPath)),
+          selector: stringOrEmpty(
+            labelSelectorPath === "" ? "" : valueAt(object, labelSelectorPath),
+          ),
         });
       },
       write: (before, given) => {
@@ -31,7 +37,7 @@ export function customScale(paths: CustomResourceSubresourceScale): Subresource<
           const field = JSON.stringify(specReplicasPath);
           throw badRequest(`the spec replicas field ${field} cannot be empty`);
         }
-        const scaled = withValueAt(before, stepsOf(specReplicasPath), spec?.replicas ?? 0);
+        const scaled = withValueAt(before, splitPath(specReplicasPath), spec?.replicas ?? 0);
         const { resourceVersion } = metadata;
         // Without an expected version, the change applies to the current object.
         return { ...scaled, metadata: { ...before.metadata, resourceVersion } };
@@ -83,13 +89,13 @@ export function checkReplicas(
 }
 
 /** The paths of a scale subresource are names separated by dots. */
-function stepsOf(path: string): readonly string[] {
+function splitPath(path: string): readonly string[] {
   return path.replace(/^\./, "").split(".");
 }
 
 function valueAt(object: WithSpecAndStatus, path: string): unknown {
   let value: unknown = object;
-  for (const step of stepsOf(path))
+  for (const step of splitPath(path))
     value = isRecord(value) && Object.hasOwn(value, step) ? value[step] : undefined;
   return value;
 }
@@ -104,10 +110,10 @@ function withValueAt<T extends object>(
   return { ...tree, [step]: withValueAt(isRecord(inner) ? inner : {}, rest, value) };
 }
 
-function numberOf(value: unknown): number {
+function numberOrZero(value: unknown): number {
   return typeof value === "number" ? value : 0;
 }
 
-function textOf(value: unknown): string {
+function stringOrEmpty(value: unknown): string {
   return typeof value === "string" ? value : "";
 }

@@ -14,7 +14,7 @@ import { decodeUtf8 } from "@sagong/base";
 import { acceptNames } from "./accepted-names.js";
 
 /** Returns the same definition if its status is already correct. */
-export function withStatus(
+export function withComputedStatus(
   definition: CustomResourceDefinition,
   others: readonly CustomResourceDefinition[],
   nowText: string,
@@ -37,7 +37,7 @@ function establishedCondition(
 ): readonly DefinitionCondition[] {
   if (isConditionTrue(definition, "Established")) return [];
   const type = "Established";
-  if (status === "True" && !hasAuthority(definition)) {
+  if (status === "True" && !hasValidCaBundle(definition)) {
     const message = "The conversion webhook CABundle is invalid";
     return [{ type, status: "False", reason: "InvalidCABundle", message }];
   }
@@ -53,7 +53,7 @@ function establishedCondition(
  * Whether the CA bundle is valid. Manifests may contain a placeholder that another controller
  * replaces. Conversion is impossible until then.
  */
-function hasAuthority({ spec }: CustomResourceDefinition): boolean {
+function hasValidCaBundle({ spec }: CustomResourceDefinition): boolean {
   const { caBundle = "" } = spec.conversion?.webhook?.clientConfig ?? {};
   return caBundle === "" || decodeUtf8(decodeBase64(caBundle)).includes("-----BEGIN CERTIFICATE");
 }

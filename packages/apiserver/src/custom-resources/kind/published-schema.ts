@@ -43,14 +43,14 @@ const COMMON = [
 function v3Schema(props: JSONSchemaProps): Tree {
   const { type, nullable, required, oneOf, not } = props;
   const isEmbedded = props["x-kubernetes-embedded-resource"] === true;
-  return compact({
-    ...pick(props),
+  return withoutEmptyValues({
+    ...pickCommonKeywords(props),
     type,
     nullable,
     ...publishChildSchemas(props, "v3"),
-    ...(isEmbedded ? { properties: withObject(props, "v3") } : {}),
-    required: isEmbedded ? withObjectFields(required) : required,
-    ...junctorsOf(props),
+    ...(isEmbedded ? { properties: embeddedObjectProperties(props, "v3") } : {}),
+    required: isEmbedded ? withRequiredTypeFields(required) : required,
+    ...intOrStringKeywords(props),
     oneOf,
     not,
   });
@@ -67,13 +67,13 @@ function v2Schema(props: JSONSchemaProps): Tree {
   const { items, properties, additionalProperties } = publishChildSchemas(props, "v2");
   const isEmbedded = props["x-kubernetes-embedded-resource"] === true && !keepsUnknown;
   const required = isOpen ? props.required : requiredInV2(props);
-  return compact({
-    ...pick(props),
+  return withoutEmptyValues({
+    ...pickCommonKeywords(props),
     ...(isOpen || (type === "array" && items === undefined) ? {} : { type }),
     additionalProperties,
     ...(isOpen ? {} : { items, properties }),
-    ...(isEmbedded ? { properties: withObject(isOpen ? {} : props, "v2") } : {}),
-    required: isEmbedded ? withObjectFields(required) : required,
+    ...(isEmbedded ? { properties: embeddedObjectProperties(isOpen ? {} : props, "v2") } : {}),
+    required: isEmbedded ? withRequiredTypeFields(required) : required,
   });
 }
 
@@ -111,18 +111,18 @@ function publishChildSchemas(
  * The properties of an embedded object. It always has kind, apiVersion and metadata, even if its
  * schema omits them.
  */
-function withObject(props: JSONSchemaProps, dialect: Dialect): Tree {
+function embeddedObjectProperties(props: JSONSchemaProps, dialect: Dialect): Tree {
   return { ...publishChildSchemas(props, dialect).properties, ...objectProperties(dialect) };
 }
 
-function withObjectFields(required: readonly string[] = []): readonly string[] {
+function withRequiredTypeFields(required: readonly string[] = []): readonly string[] {
   return [...new Set([...required, "kind", "apiVersion"])];
 }
 
 const INTEGER_OR_TEXT = [{ type: "integer" }, { type: "string" }];
 
 /** Expresses `x-kubernetes-int-or-string` in standard keywords of version 3. */
-function junctorsOf(props: JSONSchemaProps): Tree {
+function intOrStringKeywords(props: JSONSchemaProps): Tree {
   const { anyOf, allOf } = props;
   const isSaid = [anyOf, allOf?.[0]?.anyOf].some((one) => equalTrees(one, INTEGER_OR_TEXT));
   if (props["x-kubernetes-int-or-string"] !== true || isSaid) return { anyOf, allOf };
@@ -131,12 +131,12 @@ function junctorsOf(props: JSONSchemaProps): Tree {
     : { anyOf, allOf: [{ anyOf: INTEGER_OR_TEXT }, ...(allOf ?? [])] };
 }
 
-function pick(props: JSONSchemaProps): Tree {
+function pickCommonKeywords(props: JSONSchemaProps): Tree {
   return Object.fromEntries(COMMON.map((name) => [name, props[name]]));
 }
 
 /** Removes empty values, as Go does. A default may be empty. */
-function compact(schema: Tree): Tree {
+function withoutEmptyValues(schema: Tree): Tree {
   return Object.fromEntries(
     Object.entries(schema).filter(
       ([name, value]) =>

@@ -33,7 +33,7 @@ export const JSON_MEDIA: StreamMedia = {
   body: (_type, value) => encodeUtf8(escapeHtmlCharacters(writeJson(value))),
   object: objectParts,
   event: (type, object) => [
-    headOf(`{"type":${JSON.stringify(type)},"object":`),
+    cachedHeadBytes(`{"type":${JSON.stringify(type)},"object":`),
     ...object,
     EVENT_END,
   ],
@@ -55,10 +55,12 @@ export const JSON_MEDIA: StreamMedia = {
 /** `kind` and `apiVersion` come first, like in Go's output. */
 function objectParts({ kind, apiVersion }: ObjectType, body: Uint8Array): Parts {
   const head = `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)}`;
-  return body.length === 2 ? [headOf(head), END] : [headOf(`${head},`), body.subarray(1)];
+  return body.length === 2
+    ? [cachedHeadBytes(head), END]
+    : [cachedHeadBytes(`${head},`), body.subarray(1)];
 }
 
-function headOf(text: string): Uint8Array {
+function cachedHeadBytes(text: string): Uint8Array {
   const known = HEADS.get(text);
   if (known) return known;
   if (HEADS.size >= MAX_HEADS) HEADS.clear();

@@ -3,7 +3,7 @@
  * a length prefix.
  */
 import { ApiError } from "@sagong/api";
-import { encodeMessage, envelopeHead, fieldHead, messageTypeOf } from "@sagong/api/codec";
+import { encodeMessage, envelopeHeader, fieldHeader, messageTypeOf } from "@sagong/api/codec";
 import type { Schema } from "@sagong/api/schema";
 import { encodeUtf8 } from "@sagong/base";
 import { type Parts, type StreamMedia, TURN } from "./media.js";
@@ -29,24 +29,24 @@ export function protobufMedia(schema: Schema): StreamMedia {
       if (typeName !== undefined) return encodeMessage(schema, typeName, value);
       throw new ApiError("NotAcceptable", `${type.kind} has no form in protobuf`);
     },
-    object: (type, body) => [envelopeHead(type, body.length), body],
+    object: (type, body) => [envelopeHeader(type, body.length), body],
     event: (type, object) => eventParts(type, [...object]),
     *list({ type, head, items }) {
       const metadata = encodeMessage(schema, LIST_META, head["metadata"] ?? {});
-      const metadataHead = fieldHead(METADATA, metadata.length);
+      const metadataHead = fieldHeader(METADATA, metadata.length);
       let length = metadataHead.length + metadata.length;
       let turnAt = TURN_BYTES;
       for (const item of items()) {
-        length += fieldHead(ITEMS, item.length).length + item.length;
+        length += fieldHeader(ITEMS, item.length).length + item.length;
         if (length < turnAt) continue;
         turnAt = length + TURN_BYTES;
         yield TURN;
       }
-      yield envelopeHead(type, length);
+      yield envelopeHeader(type, length);
       yield metadataHead;
       yield metadata;
       for (const item of items()) {
-        yield fieldHead(ITEMS, item.length);
+        yield fieldHeader(ITEMS, item.length);
         yield item;
       }
     },
@@ -60,11 +60,11 @@ export function protobufMedia(schema: Schema): StreamMedia {
 function eventParts(type: string, object: Parts): Parts {
   const text = encodeUtf8(type);
   const length = object.reduce((sum, part) => sum + part.length, 0);
-  const raw = fieldHead(1, length);
+  const raw = fieldHeader(1, length);
   const parts = [
-    fieldHead(1, text.length),
+    fieldHeader(1, text.length),
     text,
-    fieldHead(2, raw.length + length),
+    fieldHeader(2, raw.length + length),
     raw,
     ...object,
   ];

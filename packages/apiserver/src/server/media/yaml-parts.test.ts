@@ -4,12 +4,12 @@ import { parse, stringify } from "yaml";
 import { TURN } from "./media.js";
 import { yamlBytes, yamlParts } from "./yaml-parts.js";
 
-it("writes a typical object in one part, as the library does", () => {
+it("writes a typical object in one chunk, with the same output as the YAML library", () => {
   const value = { a: [1, { b: "x\ny\n" }], c: {} };
   expect([...yamlParts(value)]).toEqual([stringify(value, KUBERNETES_YAML)]);
 });
 
-it("writes large maps and lists in small parts that parse to the same value", () => {
+it("writes large maps and lists in small chunks that parse to the original value", () => {
   const texts = ["a\n\n b\n\n", " leading\nblank", "word ".repeat(30), "\u2028", "yes", ""];
   const list = [...texts, ...Array.from({ length: 2_100 }, (_, i) => i), ...texts];
   const value = { before: texts, ["long key ".repeat(150)]: [1, list, { list }], after: texts[0] };
@@ -18,7 +18,7 @@ it("writes large maps and lists in small parts that parse to the same value", ()
   expect(parse(parts.join(""), KUBERNETES_YAML)).toEqual(value);
 });
 
-it("lets other requests run after each large part", () => {
+it("lets other requests run after each large chunk", () => {
   const countTurns = (length: number): number =>
     [...yamlBytes({ list: Array.from({ length }, () => 1) })].filter((part) => part === TURN)
       .length;
@@ -26,7 +26,7 @@ it("lets other requests run after each large part", () => {
   expect(countTurns(6_000)).toBe(3);
 });
 
-it("writes the deepest value that a body may have", () => {
+it("writes a value that has the maximum nesting depth of a request body", () => {
   const value = JSON.parse(`${'{"a":'.repeat(1_000)}1${"}".repeat(1_000)}`) as { a: unknown };
   expect([...yamlParts(value)].join("")).toMatch(/\n {1998}a: 1\n$/);
 });

@@ -1,8 +1,8 @@
 import { MetricsRegistry } from "@sagong/base";
 import { expect, it } from "vitest";
-import { type AnsweredRequest, RequestMetrics } from "./request-metrics.js";
+import { type CompletedRequest, RequestMetrics } from "./request-metrics.js";
 
-const EVICTION: AnsweredRequest = {
+const EVICTION: CompletedRequest = {
   verb: "POST",
   group: "",
   version: "v1",

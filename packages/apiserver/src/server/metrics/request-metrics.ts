@@ -17,7 +17,7 @@ export interface RequestLabels {
   readonly dryRun: string;
 }
 
-export interface AnsweredRequest extends RequestLabels {
+export interface CompletedRequest extends RequestLabels {
   readonly code: number;
   /** Undefined for watches and logs, which last as long as their clients want. */
   readonly seconds: number | undefined;
@@ -87,7 +87,7 @@ export class RequestMetrics {
     this.#certificates.observe(seconds);
   }
 
-  record({ code, seconds, queuedSeconds, ...answered }: AnsweredRequest): void {
+  record({ code, seconds, queuedSeconds, ...answered }: CompletedRequest): void {
     const { verb, group, version, resource, subresource, scope, dryRun } = answered;
     // This code runs for every request, so the labels are created only once per combination.
     const key = `${verb} ${group} ${version} ${resource} ${subresource} ${scope} ${dryRun}`;
@@ -108,7 +108,7 @@ export class RequestMetrics {
     }
     total.increment();
     const isRefused = code === 429 && queuedSeconds === undefined;
-    if (isRefused || code === 504) this.#terminated(series, code);
+    if (isRefused || code === 504) this.#recordTermination(series, code);
     if (seconds === undefined) return;
     series.durations ??= this.#registry.histogram(DURATION, series.labels);
     series.durations.observe(seconds);
@@ -116,7 +116,7 @@ export class RequestMetrics {
     series.slis.observe(seconds - (queuedSeconds ?? 0));
   }
 
-  #terminated({ labels }: Series, code: number): void {
+  #recordTermination({ labels }: Series, code: number): void {
     const own = { ...withoutDryRun(labels), code: String(code) };
     this.#registry.counter(TERMINATED, own).increment();
   }

@@ -57,7 +57,7 @@ export async function openListeners(
       ...dependencies,
       isRevoked: followRevocations(pkiDir, { clock }),
       isStoreReady: () => isReady(store),
-      keySharing: options.sharesKeys === true ? keySharing(pkiDir, store) : undefined,
+      keySharing: options.sharesKeys === true ? createKeySharing(pkiDir, store) : undefined,
     },
   );
   const objects = serveObjectService(
@@ -84,7 +84,7 @@ export async function openListeners(
   return { port: server.port, url: `https://${hostAndPort(host, server.port)}`, objectUrl };
 }
 
-function keySharing(pkiDir: string, store: EtcdClient): KeySharing {
+function createKeySharing(pkiDir: string, store: EtcdClient): KeySharing {
   return {
     secrets: async () => {
       const { members } = await store.memberList();

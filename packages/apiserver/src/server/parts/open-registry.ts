@@ -11,7 +11,7 @@ import { openAuthorizers } from "../../authorizers/open-authorizers.js";
 import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.js";
 import { Registry } from "../../registry/registry.js";
 import { objectKey } from "../../storage/key-path.js";
-import { storeProblem } from "../../storage/store-problem.js";
+import { findWriteRefusal } from "../../storage/store-problem.js";
 import { WebhookClient } from "../../webhook/webhook-client.js";
 import { AccessControl } from "../access-control.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
@@ -43,7 +43,7 @@ export async function openRegistry(
       connectToService(service, { registry, nodeClient, random, signal }),
   });
   opened.add(() => webhooks.close());
-  const access = await openAccess(options, dependencies);
+  const access = await openAccessControl(options, dependencies);
   const registry = new Registry({
     admission: createAdmission(options.admission ?? {}, { webhooks, logger }),
     schema,
@@ -55,8 +55,8 @@ export async function openRegistry(
     pause: dependencies.pause,
     catalogue: catalogueOf(options, dependencies),
     recordAuthor: (...write) => history.recordAuthor(...write),
-    namespaceCreatedAt: (name) => history.past.createdAt(objectKey(NAMESPACE, { name })),
-    storeProblem: () => storeProblem(store),
+    namespaceCreatedAt: (name) => history.past.findCreateRevision(objectKey(NAMESPACE, { name })),
+    storeProblem: () => findWriteRefusal(store),
     authorizer: access.authorizer,
   });
   opened.add(() => registry.close());
@@ -65,7 +65,7 @@ export async function openRegistry(
   return { registry, webhooks };
 }
 
-async function openAccess(
+async function openAccessControl(
   { authorization = DEFAULT_AUTHORIZERS, authorizationFile }: StartApiServerOptions,
   { clock, logger, opened }: PartDependencies,
 ): Promise<AccessControl> {

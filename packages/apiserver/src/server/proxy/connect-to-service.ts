@@ -9,18 +9,18 @@ import { isApiError } from "@sagong/api";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { ENDPOINT_SLICE, SERVICE, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Random } from "@sagong/base";
-import { connectToTarget, type Dialler } from "./connect-to-target.js";
+import { connectToTarget, type DialDependencies } from "./connect-to-target.js";
 import { proxyTarget } from "./proxy-target.js";
 import type { ServicePort } from "../../webhook/service-agent.js";
 
-export interface ServiceDialler extends Dialler {
+export interface ServiceDialDependencies extends DialDependencies {
   readonly random: Random;
 }
 
 /** Rejects with `ApiError` if the service does not exist or has no endpoints. */
 export async function connectToService(
   service: ServicePort,
-  dialler: ServiceDialler,
+  dialler: ServiceDialDependencies,
 ): Promise<Duplex> {
   const { namespace, name, port } = service;
   try {
@@ -53,7 +53,7 @@ interface Address {
 /** The address of a manually created endpoint, or of an ExternalName service. */
 async function addressOf(
   { namespace, name, port }: ServicePort,
-  { registry, random }: ServiceDialler,
+  { registry, random }: ServiceDialDependencies,
 ): Promise<Address | undefined> {
   const { spec } = await registry.get(SERVICE, { namespace, name });
   if (spec?.type === "ExternalName") return { host: spec.externalName ?? "", port };
@@ -61,12 +61,12 @@ async function addressOf(
   const labelSelector = `${SERVICE_LABEL}=${name}`;
   const { items } = await registry.list(ENDPOINT_SLICE, { namespace, labelSelector });
   const found = (items as readonly EndpointSlice[]).flatMap((slice) =>
-    plainAddresses(slice, portName),
+    nonPodAddresses(slice, portName),
   );
   return found.length === 0 ? undefined : found[random.nextUint32() % found.length];
 }
 
-function plainAddresses({ endpoints, ports = [] }: EndpointSlice, portName: string): Address[] {
+function nonPodAddresses({ endpoints, ports = [] }: EndpointSlice, portName: string): Address[] {
   const port = ports.find(({ name = "" }) => name === portName)?.port;
   if (port === undefined) return [];
   return endpoints

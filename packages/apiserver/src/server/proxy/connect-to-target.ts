@@ -12,13 +12,13 @@ import {
   SpdyConnection,
 } from "@sagong/client/streaming";
 import type { Registry } from "../../registry/registry.js";
-import { agentOf } from "../pod-agent.js";
+import { findAgentAddress } from "../pod-agent.js";
 import { readBody } from "../read-body.js";
 import {
   type NodeTarget,
   type PodTarget,
   type ProxyTarget,
-  unreachableService,
+  unreachableServiceError,
 } from "./proxy-target.js";
 
 export interface TargetConnection {
@@ -29,7 +29,7 @@ export interface TargetConnection {
   readonly failure: Promise<string | undefined>;
 }
 
-export interface Dialler {
+export interface DialDependencies {
   readonly registry: Registry;
   readonly nodeClient: NodeClient;
   readonly signal: AbortSignal;
@@ -38,17 +38,17 @@ export interface Dialler {
 /** Throws `ApiError`. */
 export async function connectToTarget(
   target: ProxyTarget,
-  dialler: Dialler,
+  dialler: DialDependencies,
 ): Promise<TargetConnection> {
   return target.kind === "node" ? connectToNode(target, dialler) : connectToPod(target, dialler);
 }
 
 async function connectToNode(
   { agent }: NodeTarget,
-  { nodeClient, signal }: Dialler,
+  { nodeClient, signal }: DialDependencies,
 ): Promise<TargetConnection> {
   const connection = await connectToAgent(agent, nodeClient, signal).catch((error: unknown) => {
-    throw unreachableService(errorText(error));
+    throw unreachableServiceError(errorText(error));
   });
   // The user controls the request, and an unverified server could be any server. Like
   // kube-apiserver, accept an unverified server only at an address where a kubelet can run.
@@ -62,18 +62,18 @@ async function connectToNode(
 /** Identifies the pod by its uid, so that a new pod with the same name is not reached by mistake. */
 async function connectToPod(
   { pod, port, isSecure }: PodTarget,
-  { registry, nodeClient, signal }: Dialler,
+  { registry, nodeClient, signal }: DialDependencies,
 ): Promise<TargetConnection> {
   const { namespace = "", name = "", uid = "" } = pod.metadata;
-  const agent = await agentOf(registry, pod.spec?.nodeName ?? "");
+  const agent = await findAgentAddress(registry, pod.spec?.nodeName ?? "");
   const path = `/portForward/${[namespace, name, uid].map(encodeURIComponent).join("/")}`;
   const { answer, connection: carrier } = await requestAgent(
     { ...agent, path, method: "POST", headers: PORT_FORWARD_HEADERS, signal },
     nodeClient,
   ).catch((error: unknown) => {
-    throw unreachableService(errorText(error));
+    throw unreachableServiceError(errorText(error));
   });
-  if (!carrier) throw unreachableService((await readBody(answer)).toString("utf8"));
+  if (!carrier) throw unreachableServiceError((await readBody(answer)).toString("utf8"));
   const ports = new SpdyConnection(carrier, { role: "client" });
   const { data, failure } = openForwardedPort(ports, { port, id: 0 });
   data.once("close", () => ports.close());

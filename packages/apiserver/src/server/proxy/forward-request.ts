@@ -5,13 +5,13 @@
  */
 import type { User } from "@sagong/api";
 import { type Clock, errorText } from "@sagong/base";
-import { type UpgradeResponse, answerOf } from "@sagong/client/streaming";
+import { type UpgradeResponse, waitForResponse } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { isIdentityHeader, type RequestHeaderNames } from "../../authentication/request-headers.js";
 import { forwardBody } from "../forward-body.js";
 import { sendText } from "../http-exchange.js";
 import { pipeConnections } from "../pipe-connections.js";
-import { answerHeaders, requestHeaders } from "./proxied-headers.js";
+import { responseHeaders, requestHeaders } from "./proxied-headers.js";
 import { sendBody } from "./send-body.js";
 import type { RequestUrl } from "../request-info.js";
 import type { RemoteApi } from "../../aggregation/remote-api.js";
@@ -52,7 +52,7 @@ export async function forwardRequest(
     if (identityHeaders && isIdentityHeader(name, identityHeaders)) delete headers[name];
   const { method } = request;
   const outgoing = remote.open(api, { method, path: url.path + url.search, headers }, user);
-  const answered = answerOf(outgoing, signal);
+  const answered = waitForResponse(outgoing, signal);
   answered.catch(() => {}); // Awaited below, while the body is being sent.
   if (isUpgrade) outgoing.end();
   else void sendBody(request, outgoing);
@@ -79,6 +79,6 @@ export async function forwardRequest(
     return refuse(502, "the backend attempted to redirect this request, which is not permitted");
   }
   response.statusCode = statusCode;
-  for (const [name, values] of answerHeaders(head)) response.setHeader(name, values);
+  for (const [name, values] of responseHeaders(head)) response.setHeader(name, values);
   await forwardBody(head, response);
 }

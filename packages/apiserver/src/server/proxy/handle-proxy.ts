@@ -11,14 +11,14 @@ import { createGunzip, createGzip } from "node:zlib";
 import { badRequest, methodNotAllowed, type ServedDefinition } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { type UpgradeResponse, answerOf } from "@sagong/client/streaming";
+import { type UpgradeResponse, waitForResponse } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { forwardBody } from "../forward-body.js";
 import { pipeConnections } from "../pipe-connections.js";
 import type { ResourceCall } from "../resource-request.js";
 import { connectToTarget, type TargetConnection } from "./connect-to-target.js";
-import { answerHeaders, requestHeaders } from "./proxied-headers.js";
-import { proxyTarget, type ProxyTarget, unreachableService } from "./proxy-target.js";
+import { responseHeaders, requestHeaders } from "./proxied-headers.js";
+import { proxyTarget, type ProxyTarget, unreachableServiceError } from "./proxy-target.js";
 import { rewriteHtml } from "./rewrite-html.js";
 import { type LinkContext, rewriteLink } from "./rewrite-links.js";
 import { sendBody } from "./send-body.js";
@@ -52,7 +52,7 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
     clientHost: request.headers["host"] ?? "",
     serverHost,
   };
-  await sendAnswer(answer, { response, place });
+  await forwardResponse(answer, { response, place });
 }
 
 /**
@@ -89,7 +89,7 @@ async function send(
     headers: { host: serverHost, ...requestHeaders(request, { path: url.path, isUpgrade }) },
     setHost: false,
   });
-  const answered = answerOf(outgoing, signal);
+  const answered = waitForResponse(outgoing, signal);
   answered.catch(() => {}); // Awaited below, while the body is being sent.
   if (isUpgrade) outgoing.end();
   else void sendBody(request, outgoing);
@@ -97,7 +97,7 @@ async function send(
     return await answered;
   } catch (error) {
     connection.destroy();
-    throw unreachableService((await failure) ?? errorText(error));
+    throw unreachableServiceError((await failure) ?? errorText(error));
   }
 }
 
@@ -114,15 +114,15 @@ async function bufferIfShort(answer: IncomingMessage): Promise<Readable> {
   try {
     return Readable.from(await readStream(answer, WHOLE_BYTES_MAX), { objectMode: false });
   } catch (error) {
-    throw unreachableService(errorText(error));
+    throw unreachableServiceError(errorText(error));
   }
 }
 
-async function sendAnswer(
+async function forwardResponse(
   answer: IncomingMessage,
   { response, place }: { readonly response: HttpResponse; readonly place: LinkContext },
 ): Promise<void> {
-  const headers = answerHeaders(answer);
+  const headers = responseHeaders(answer);
   const { location, "content-type": type = "", "content-encoding": encoding } = answer.headers;
   if (location !== undefined) headers.set("location", [rewriteLink(location, place)]);
   const isPage = location === undefined && /^text\/html\s*(?:;|$)/i.test(type);

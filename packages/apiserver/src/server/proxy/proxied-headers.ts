@@ -22,7 +22,11 @@ export function requestHeaders(
   { headers, peer }: Pick<HttpRequest, "headers" | "peer">,
   { path, isUpgrade }: ProxiedRequest,
 ): Record<string, string> {
-  const dropped = new Set([...CONNECTION_HEADERS, ...wordsOf(headers["connection"]), "expect"]);
+  const dropped = new Set([
+    ...CONNECTION_HEADERS,
+    ...splitHeaderList(headers["connection"]),
+    "expect",
+  ]);
   const passed: Record<string, string> = {};
   for (const [name, value] of Object.entries(headers)) {
     if (value === undefined || dropped.has(name) || OF_IDENTITY.test(name)) continue;
@@ -40,8 +44,8 @@ export function requestHeaders(
 }
 
 /** Response headers with all their values, by lower-case name. */
-export function answerHeaders({ rawHeaders, headers }: IncomingMessage): Map<string, string[]> {
-  const dropped = new Set([...CONNECTION_HEADERS, ...wordsOf(headers.connection)]);
+export function responseHeaders({ rawHeaders, headers }: IncomingMessage): Map<string, string[]> {
+  const dropped = new Set([...CONNECTION_HEADERS, ...splitHeaderList(headers.connection)]);
   const passed = new Map<string, string[]>();
   for (let at = 0; at < rawHeaders.length; at += 2) {
     const [name = "", value = ""] = [rawHeaders[at]?.toLowerCase(), rawHeaders[at + 1]];
@@ -51,6 +55,6 @@ export function answerHeaders({ rawHeaders, headers }: IncomingMessage): Map<str
   return passed;
 }
 
-function wordsOf(text = ""): string[] {
+function splitHeaderList(text = ""): string[] {
   return text.split(",").map((word) => word.trim().toLowerCase());
 }

@@ -11,7 +11,7 @@ import { ENDPOINT_SLICE, POD, SERVICE, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Random } from "@sagong/base";
 import type { AgentAddress } from "@sagong/client/agent";
 import type { Registry } from "../../registry/registry.js";
-import { agentOf } from "../pod-agent.js";
+import { findAgentAddress } from "../pod-agent.js";
 
 export type ProxyTarget = PodTarget | NodeTarget;
 
@@ -35,7 +35,7 @@ export interface ProxySubject {
   readonly id: string;
 }
 
-export interface ProxyObjects {
+export interface ProxyTargetDependencies {
   readonly registry: Registry;
   readonly random: Random;
 }
@@ -43,13 +43,14 @@ export interface ProxyObjects {
 /** Throws `ApiError`. */
 export async function proxyTarget(
   subject: ProxySubject,
-  { registry, random }: ProxyObjects,
+  { registry, random }: ProxyTargetDependencies,
 ): Promise<ProxyTarget> {
   const { resource, namespace, id } = subject;
   const parts = splitId(id);
   if (!parts) throw badRequest(`invalid ${resource.slice(0, -1)} request ${JSON.stringify(id)}`);
   const { name, port, isSecure } = parts;
-  if (resource === "nodes") return { kind: "node", agent: await ownPort(registry, name, port) };
+  if (resource === "nodes")
+    return { kind: "node", agent: await requireAgentPort(registry, name, port) };
   if (resource === "services") {
     const service = await registry.get(SERVICE, { namespace, name });
     const found = await endpointOf(service, { ...subject, port }, { registry, random });
@@ -76,8 +77,12 @@ function splitId(id: string): IdParts | undefined {
 }
 
 /** Finds the address of the node's agent. Refuses any other port on the node. */
-async function ownPort(registry: Registry, name: string, port: string): Promise<AgentAddress> {
-  const agent = await agentOf(registry, name);
+async function requireAgentPort(
+  registry: Registry,
+  name: string,
+  port: string,
+): Promise<AgentAddress> {
+  const agent = await findAgentAddress(registry, name);
   if (port === "" || port === String(agent.port)) return agent;
   throw badRequest("address not allowed");
 }
@@ -93,10 +98,10 @@ function podPort(
   }
   const number = /^\d{1,5}$/.test(port) ? Number(port) : 0;
   if (number >= 1 && number <= 65_535) return number;
-  throw unreachableService(`dial tcp: address ${port}: invalid port`);
+  throw unreachableServiceError(`dial tcp: address ${port}: invalid port`);
 }
 
-export function unreachableService(why: string): ApiError {
+export function unreachableServiceError(why: string): ApiError {
   return new ApiError("ServiceUnavailable", `error trying to reach service: ${why}`);
 }
 
@@ -112,7 +117,7 @@ interface Endpoint {
 async function endpointOf(
   { metadata, spec }: Service,
   { namespace, id, port }: ProxySubject & { readonly port: string },
-  { registry, random }: ProxyObjects,
+  { registry, random }: ProxyTargetDependencies,
 ): Promise<Endpoint> {
   const { name = "" } = metadata;
   let portName = port;
@@ -126,10 +131,12 @@ async function endpointOf(
   }
   const labelSelector = `${SERVICE_LABEL}=${name}`;
   const { items } = await registry.list(ENDPOINT_SLICE, { namespace, labelSelector });
-  const ready = (items as readonly EndpointSlice[]).flatMap((slice) => readyAt(slice, portName));
+  const ready = (items as readonly EndpointSlice[]).flatMap((slice) =>
+    readyEndpointsOf(slice, portName),
+  );
   const start = ready.length === 0 ? 0 : random.nextUint32() % ready.length;
   for (const one of [...ready.slice(start), ...ready.slice(0, start)]) {
-    const pod = await podAt(one, namespace, registry);
+    const pod = await findEndpointPod(one, namespace, registry);
     if (pod) return { pod, port: one.port };
   }
   const why = `no endpoints available for service ${JSON.stringify(id)}`;
@@ -142,7 +149,10 @@ interface ReadyEndpoint {
   readonly port: number;
 }
 
-function readyAt({ endpoints, ports = [] }: EndpointSlice, portName: string): ReadyEndpoint[] {
+function readyEndpointsOf(
+  { endpoints, ports = [] }: EndpointSlice,
+  portName: string,
+): ReadyEndpoint[] {
   const port = ports.find(({ name = "" }) => name === portName)?.port;
   if (port === undefined) return [];
   return endpoints.flatMap(({ addresses, conditions, targetRef: target }) =>
@@ -154,7 +164,7 @@ function readyAt({ endpoints, ports = [] }: EndpointSlice, portName: string): Re
  * The pod of an endpoint. Endpoints can be written by users, so the pod must really have this
  * address and be in the service's namespace.
  */
-async function podAt(
+async function findEndpointPod(
   { target, addresses }: ReadyEndpoint,
   namespace: string,
   registry: Registry,

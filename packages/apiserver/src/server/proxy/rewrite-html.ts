@@ -1,6 +1,6 @@
 /** Rewrites the links of an HTML page while it is being streamed. All other bytes remain unchanged. */
 import type { Readable } from "node:stream";
-import { isLink, type LinkContext, rewriteLink } from "./rewrite-links.js";
+import { isLinkAttribute, type LinkContext, rewriteLink } from "./rewrite-links.js";
 
 /**
  * Maximum amount of buffered data. The buffer holds an incomplete tag, and output that the client
@@ -30,7 +30,7 @@ export async function rewriteHtml(
     let html = raw;
     // Processed from the last to the first, so that earlier positions remain valid.
     for (const { name, value } of attrs.toReversed()) {
-      const link = isLink(tagName, name) ? rewriteLink(value, place) : value;
+      const link = isLinkAttribute(tagName, name) ? rewriteLink(value, place) : value;
       const at = tag.attrs?.[name];
       if (!at || link === value) continue;
       const [start, end] = [at.startOffset, at.endOffset].map((one) => one - tag.startOffset);
@@ -50,13 +50,13 @@ export async function rewriteHtml(
     rewriter.destroy(new Error(`a tag of the page has more than ${HELD_BYTES_MAX} bytes`));
   });
   page.pipe(rewriter);
-  async function* rewritten(): AsyncGenerator<Buffer> {
+  async function* rewrittenChunks(): AsyncGenerator<Buffer> {
     for await (const text of rewriter) {
       heldBytes = 0;
       yield Buffer.from(String(text), "latin1");
     }
   }
-  return rewritten();
+  return rewrittenChunks();
 }
 
 function escapeAttribute(text: string): string {

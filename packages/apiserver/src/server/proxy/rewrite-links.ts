@@ -54,6 +54,6 @@ const LINK_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
   video: ["poster", "src"],
 };
 
-export function isLink(tag: string, attribute: string): boolean {
+export function isLinkAttribute(tag: string, attribute: string): boolean {
   return Object.hasOwn(LINK_ATTRIBUTES, tag) && (LINK_ATTRIBUTES[tag] ?? []).includes(attribute);
 }

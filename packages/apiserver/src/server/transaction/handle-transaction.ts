@@ -14,27 +14,27 @@ import {
   isApiError,
   type KubeObject,
   methodNotAllowed,
-  notServed,
+  notServedError,
 } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import { type KindDefinition, SERVICE_ACCOUNT } from "@sagong/api/kinds";
 import { MAX_TRANSACTION_REQUESTS } from "@sagong/api/limits";
 import { encodeUtf8, isRecord } from "@sagong/base";
-import { WriteNotes } from "../../admission/warnings-and-audit-annotations.js";
+import { WarningsAndAnnotations } from "../../admission/warnings-and-audit-annotations.js";
 import { SERVER_CONTEXT } from "../../admission/write-context.js";
 import type { RequestAudit } from "../../audit/request-audit.js";
-import { AnswerBudget, answerTooLarge } from "../../limits/answer-budget.js";
+import { ResponseSizeBudget, responseTooLargeError } from "../../limits/answer-budget.js";
 import type { Registry } from "../../registry/registry.js";
 import { subresourceAccess } from "../../registry/subresource-access.js";
 import { PENDING_VERSION } from "../../storage/transaction-storage.js";
 import { authorize } from "../authorize.js";
 import { beginAudit } from "../begin-audit.js";
-import { jsonListParts, sendParts, sendWarnings } from "../http-exchange.js";
+import { jsonListParts, sendBodyParts, sendWarnings } from "../http-exchange.js";
 import { readRequestBody } from "../read-body.js";
 import { type RequestRoute, requestRoute } from "../request-route.js";
 import { handleResource } from "../resource-handler.js";
 import type { ResourceCall } from "../resource-request.js";
-import type { ServerParts } from "../server-parts.js";
+import type { HandlerDependencies } from "../server-parts.js";
 import { type InnerRequest, innerRequest, InnerResponse } from "./inner-exchange.js";
 
 /**
@@ -46,7 +46,7 @@ const VERBS: readonly string[] = ["create", "update", "patch", "delete"];
 
 type OuterCall = Pick<ResourceCall, "request" | "response" | "signal" | "url" | "user"> & {
   readonly auditId: string;
-  readonly server: ServerParts;
+  readonly server: HandlerDependencies;
 };
 
 /** Rejects with the first error. Its causes name the request (`requests[2]`). */
@@ -58,7 +58,7 @@ export async function handleTransaction(call: OuterCall): Promise<void> {
   if (dryRun !== "" && dryRun !== "All") {
     throw badRequest(`dryRun: Unsupported value: "${dryRun}": supported values: "All"`);
   }
-  const notes = new WriteNotes();
+  const notes = new WarningsAndAnnotations();
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
     const transaction = server.registry.begin({ isDryRun: dryRun === "All" });
     try {
@@ -76,7 +76,7 @@ export async function handleTransaction(call: OuterCall): Promise<void> {
       if (revision > 0) for (const audit of audits) audit.recordResponseEnd(200);
       sendWarnings(response, notes.warnings);
       const parts = jsonListParts({ revision }, "objects", encodeObjects(objects, revision));
-      await sendParts(response, { code: 200, parts, request });
+      await sendBodyParts(response, { code: 200, parts, request });
       return;
     } finally {
       await transaction.close();
@@ -114,7 +114,7 @@ async function writeAll(
   call: InnerCall,
 ): Promise<readonly KubeObject[]> {
   const objects: KubeObject[] = [];
-  const budget = new AnswerBudget();
+  const budget = new ResponseSizeBudget();
   for (const [index, one] of requests.entries()) {
     await call.server.registry.pause();
     // Nobody waits for the answer after a timeout or a disconnect.
@@ -122,7 +122,7 @@ async function writeAll(
     try {
       const response = await writeOne(one, call);
       if (!budget.take(response.byteLength))
-        throw answerTooLarge("expected fewer or smaller objects in one transaction");
+        throw responseTooLargeError("expected fewer or smaller objects in one transaction");
       objects.push(response.value as KubeObject); // All handlers of writes respond with an object.
     } catch (error) {
       throw withRequestIndex(error, index);
@@ -141,7 +141,7 @@ async function writeOne(one: InnerRequest, call: InnerCall): Promise<InnerRespon
   const refusal = authorize(registry.authorizer, user, { request, route, audit });
   if (refusal) await refusal;
   const { url, info, resource, verb } = route;
-  if (!info || !resource || route.past) throw notServed();
+  if (!info || !resource || route.past) throw notServedError();
   const isWrite = verb !== undefined && VERBS.includes(verb);
   if (!isWrite || subresourceAccess(resource, info.subresource, verb).access.type !== "part") {
     throw badRequest(`${one.method} ${one.path} cannot be a part of a transaction`);
@@ -151,7 +151,7 @@ async function writeOne(one: InnerRequest, call: InnerCall): Promise<InnerRespon
       "dryRun: expected it in the query of the transaction, which is tried as a whole",
     );
   }
-  await completeNamespace(route, registry);
+  await ensureDefaultServiceAccount(route, registry);
   const response = new InnerResponse();
   await handleResource(
     { request, response, url, info, user, resource, server, signal, notes, audit },
@@ -164,7 +164,10 @@ async function writeOne(one: InnerRequest, call: InnerCall): Promise<InnerRespon
  * Creates the default service account if it is missing, because pods need one. If the same
  * transaction creates the namespace, no controller has created the account yet.
  */
-async function completeNamespace({ info, verb }: RequestRoute, registry: Registry): Promise<void> {
+async function ensureDefaultServiceAccount(
+  { info, verb }: RequestRoute,
+  registry: Registry,
+): Promise<void> {
   if (info?.resource !== "pods" || verb === "delete" || info.namespace === undefined) return;
   const { namespace } = info;
   const accounts = SERVICE_ACCOUNT as KindDefinition; // The registry does not need the specific type.

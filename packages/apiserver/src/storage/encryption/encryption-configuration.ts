@@ -42,18 +42,18 @@ const IDENTITY: Provider = { prefix: "", keys: [] };
 export async function parseEncryptionConfiguration(
   text: string,
 ): Promise<readonly EncryptionRule[]> {
-  const { kind, apiVersion, resources } = treeOf(parseConfigurationYaml(text));
+  const { kind, apiVersion, resources } = asRecord(parseConfigurationYaml(text));
   if (kind !== "EncryptionConfiguration" || apiVersion !== "apiserver.config.k8s.io/v1")
     throw error("kind", "expected EncryptionConfiguration of apiserver.config.k8s.io/v1");
   return Promise.all(
-    listOf(resources, "resources").map(async (rule, i) => {
+    requireNonEmptyList(resources, "resources").map(async (rule, i) => {
       const at = `resources[${i}]`;
-      const { resources: names, providers } = treeOf(rule);
+      const { resources: names, providers } = asRecord(rule);
       return {
         resources: resourcesOf(names, `${at}.resources`),
         providers: await Promise.all(
-          listOf(providers, `${at}.providers`).map((one, j) =>
-            providerOf(treeOf(one), `${at}.providers[${j}]`),
+          requireNonEmptyList(providers, `${at}.providers`).map((one, j) =>
+            providerOf(asRecord(one), `${at}.providers[${j}]`),
           ),
         ),
       };
@@ -78,8 +78,8 @@ async function providerOf(given: Tree, at: string): Promise<Provider> {
     throw error(at, `${why}: AESGCM, AESCBC, Secretbox, Identity`);
   }
   const keysAt = `${at}.${name}.keys`;
-  const keys = listOf(treeOf(given[name])["keys"], keysAt).map((key, i) =>
-    keyOf(treeOf(key), { type, at: `${keysAt}[${i}]` }),
+  const keys = requireNonEmptyList(asRecord(given[name])["keys"], keysAt).map((key, i) =>
+    keyOf(asRecord(key), { type, at: `${keysAt}[${i}]` }),
   );
   return { prefix: `k8s:enc:${name}:v1:`, keys: await Promise.all(keys) };
 }
@@ -108,14 +108,14 @@ async function keyOf(
 }
 
 function resourcesOf(given: unknown, at: string): readonly string[] {
-  const names = listOf(given, at).map((name, i) => {
+  const names = requireNonEmptyList(given, at).map((name, i) => {
     if (typeof name !== "string" || name === "") throw error(`${at}[${i}]`, "expected a resource");
-    const why = errorOfResource(name);
+    const why = resourceNameError(name);
     if (why !== undefined) throw error(`${at}[${i}]`, `${JSON.stringify(name)}: ${why}`);
     return name;
   });
   const masked = names.find((name, i) =>
-    names.some((other, j) => i !== j && other !== name && masks(other, name)),
+    names.some((other, j) => i !== j && other !== name && wildcardCovers(other, name)),
   );
   if (masked !== undefined || new Set(names).size < names.length) {
     const such = "using overlapping resources such as 'secrets' and '*.' in the same resource list";
@@ -124,7 +124,7 @@ function resourcesOf(given: unknown, at: string): readonly string[] {
   return names;
 }
 
-function errorOfResource(name: string): string | undefined {
+function resourceNameError(name: string): string | undefined {
   if (name !== name.toLowerCase()) return "resource name should not contain capital letters";
   if (name === "*")
     return "use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources";
@@ -137,7 +137,7 @@ function errorOfResource(name: string): string | undefined {
 }
 
 /** Whether the wildcard covers the resource `name`. */
-function masks(wildcard: string, name: string): boolean {
+function wildcardCovers(wildcard: string, name: string): boolean {
   const { resource, group } = split(wildcard);
   return resource === "*" && (group === "*" || group === split(name).group);
 }
@@ -149,12 +149,12 @@ function split(name: string): { readonly resource: string; readonly group: strin
     : { resource: name.slice(0, at), group: name.slice(at + 1) };
 }
 
-function listOf(value: unknown, at: string): readonly unknown[] {
+function requireNonEmptyList(value: unknown, at: string): readonly unknown[] {
   if (Array.isArray(value) && value.length > 0) return value as readonly unknown[];
   throw error(at, `at least one ${at} is required`);
 }
 
-function treeOf(value: unknown): Tree {
+function asRecord(value: unknown): Tree {
   return Object(value) as Tree; // `Object()` accepts any value.
 }
 

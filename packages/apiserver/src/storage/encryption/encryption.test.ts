@@ -27,13 +27,16 @@ describe("Encryption", () => {
     expect(JSON.parse(plain)).toEqual({ kind: "Secret", apiVersion: "v1", ...SECRET });
   });
 
-  it.each(["aesgcm", "aescbc", "secretbox"])("%s reads what it wrote", async (provider) => {
-    const codec = await codecOf(`${provider}: { keys: [${first}] }`);
-    const stored = codec.encode(KEY, SECRET);
-    expect(codec.decode(KEY, stored)).toMatchObject(SECRET);
-    expect(codec.isStale(KEY, stored)).toBe(false);
-    expect(codec.encode(KEY, SECRET)).not.toEqual(stored);
-  });
+  it.each(["aesgcm", "aescbc", "secretbox"])(
+    "%s decrypts what it has encrypted",
+    async (provider) => {
+      const codec = await codecOf(`${provider}: { keys: [${first}] }`);
+      const stored = codec.encode(KEY, SECRET);
+      expect(codec.decode(KEY, stored)).toMatchObject(SECRET);
+      expect(codec.isStale(KEY, stored)).toBe(false);
+      expect(codec.encode(KEY, SECRET)).not.toEqual(stored);
+    },
+  );
 
   it("decrypts NaCl's example secretbox", async () => {
     const { createSecretboxCipher } = await import("./value-cipher.js");
@@ -98,11 +101,14 @@ describe("Encryption", () => {
     ["'*.*'", "/services/specs/default/a", true],
     ["widgets.example.com", "/example.com/widgets/default/a", true],
     ["widgets.example.com", "/example.com/gadgets/default/a", false],
-  ])("resources: [%s] encrypts %s: %s", async (resource, key, isEncrypted) => {
-    const codec = await codecOf(`aesgcm: { keys: [${first}] }`, resource);
-    const stored = Buffer.from(codec.encode(key, { metadata: {} })).toString("latin1");
-    expect(stored.startsWith("k8s:enc:")).toBe(isEncrypted);
-  });
+  ])(
+    "decides whether the resources [%s] cover the key %s: %s",
+    async (resource, key, isEncrypted) => {
+      const codec = await codecOf(`aesgcm: { keys: [${first}] }`, resource);
+      const stored = Buffer.from(codec.encode(key, { metadata: {} })).toString("latin1");
+      expect(stored.startsWith("k8s:enc:")).toBe(isEncrypted);
+    },
+  );
 });
 
 describe("parseEncryptionConfiguration()", () => {

@@ -15,7 +15,7 @@ import { type StoredKind, storedKindOf } from "./stored-kinds.js";
 const ENCRYPTED = Buffer.from("k8s:enc:");
 const COLON = 0x3a;
 
-export interface OpenedValue {
+export interface DecryptedValue {
   readonly bytes: Uint8Array;
   /** Whether a write would use another key. */
   readonly isStale: boolean;
@@ -40,7 +40,7 @@ export class Encryption {
    * Encrypts an object; undefined if it is stored without encryption. Like in Kubernetes, the
    * encrypted content is JSON with the object's type.
    */
-  seal(key: string, object: KubeObject): Uint8Array | undefined {
+  encrypt(key: string, object: KubeObject): Uint8Array | undefined {
     const stored = storedKindOf(key);
     const [provider] = this.#providersOf(stored);
     const [first] = provider?.keys ?? [];
@@ -51,7 +51,7 @@ export class Encryption {
   }
 
   /** Throws `ApiError` InternalError if no provider can decrypt the value. */
-  open(key: string, bytes: Uint8Array): OpenedValue {
+  open(key: string, bytes: Uint8Array): DecryptedValue {
     const providers = this.#providersOf(storedKindOf(key));
     if (!isEncrypted(bytes)) {
       const at = providers.findIndex(({ prefix }) => prefix === "");

@@ -16,7 +16,7 @@ export interface EncryptionSettings {
   readonly isReloaded: boolean;
 }
 
-export interface FollowedEncryption {
+export interface ReloadingEncryption {
   readonly encryption: Encryption;
   close(): void;
 }
@@ -34,14 +34,14 @@ export async function reloadEncryption(
     readonly logger: Logger;
     readonly metrics: MetricsRegistry;
   },
-): Promise<FollowedEncryption> {
+): Promise<ReloadingEncryption> {
   const { clock, logger, metrics } = dependencies;
-  const text = await textOf(file);
-  const encryption = new Encryption(await rulesOf(file, text));
+  const text = await readConfigurationFile(file);
+  const encryption = new Encryption(await parseRules(file, text));
   if (!isReloaded) return { encryption, close: () => {} };
   const close = reloadFile(
     { file, text, what: "encryption configuration" },
-    async (latest) => encryption.replace(await rulesOf(file, latest)),
+    async (latest) => encryption.replace(await parseRules(file, latest)),
     {
       clock,
       logger,
@@ -51,7 +51,7 @@ export async function reloadEncryption(
   return { encryption, close };
 }
 
-async function textOf(file: string): Promise<string> {
+async function readConfigurationFile(file: string): Promise<string> {
   try {
     return await readFile(file, "utf8");
   } catch (error) {
@@ -59,7 +59,7 @@ async function textOf(file: string): Promise<string> {
   }
 }
 
-async function rulesOf(file: string, text: string): Promise<readonly EncryptionRule[]> {
+async function parseRules(file: string, text: string): Promise<readonly EncryptionRule[]> {
   try {
     return await parseEncryptionConfiguration(text);
   } catch (error) {

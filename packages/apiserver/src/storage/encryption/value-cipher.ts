@@ -30,7 +30,7 @@ export function aesGcm(secret: Uint8Array): ValueCipher {
       return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
     },
     open: (sealed, place) => {
-      if (sealed.length < GCM_NONCE_BYTES + GCM_TAG_BYTES) throw tooShort();
+      if (sealed.length < GCM_NONCE_BYTES + GCM_TAG_BYTES) throw tooShortError();
       const nonce = sealed.subarray(0, GCM_NONCE_BYTES);
       const tagAt = sealed.length - GCM_TAG_BYTES;
       const decipher = createDecipheriv(name, secret, nonce, { authTagLength: GCM_TAG_BYTES })
@@ -52,7 +52,7 @@ export function aesCbc(secret: Uint8Array): ValueCipher {
       return Buffer.concat([start, cipher.update(plain), cipher.final()]);
     },
     open: (sealed) => {
-      if (sealed.length < 2 * CBC_BLOCK_BYTES) throw tooShort();
+      if (sealed.length < 2 * CBC_BLOCK_BYTES) throw tooShortError();
       const decipher = createDecipheriv(name, secret, sealed.subarray(0, CBC_BLOCK_BYTES));
       return Buffer.concat([decipher.update(sealed.subarray(CBC_BLOCK_BYTES)), decipher.final()]);
     },
@@ -68,13 +68,13 @@ export async function createSecretboxCipher(secret: Uint8Array): Promise<ValueCi
       return Buffer.concat([nonce, xsalsa20poly1305(secret, nonce).encrypt(plain)]);
     },
     open: (sealed) => {
-      if (sealed.length < SECRETBOX_NONCE_BYTES) throw tooShort();
+      if (sealed.length < SECRETBOX_NONCE_BYTES) throw tooShortError();
       const nonce = sealed.subarray(0, SECRETBOX_NONCE_BYTES);
       return xsalsa20poly1305(secret, nonce).decrypt(sealed.subarray(SECRETBOX_NONCE_BYTES));
     },
   };
 }
 
-function tooShort(): Error {
+function tooShortError(): Error {
   return new Error("the stored data was shorter than the required size");
 }

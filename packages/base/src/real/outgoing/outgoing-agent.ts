@@ -46,17 +46,17 @@ export class OutgoingAgent extends Agent {
       openTunnel(proxy, { authority, settings, msMax: this.#proxyMsMax }).then(
         // Node has prepared these options for `connectTls()`.
         (socket) => callback?.(null, connectTls({ ...(secured as ConnectionOptions), socket })),
-        (error: Error) => fail(callback, error),
+        (error: Error) => failConnection(callback, error),
       );
     } catch (error) {
-      fail(callback, error as Error); // `proxyFor()` throws errors.
+      failConnection(callback, error as Error); // `proxyFor()` throws errors.
     }
     return undefined;
   }
 }
 
 /** Node ignores the stream if there is an error. */
-function fail(callback: OnConnection | undefined, error: Error): void {
+function failConnection(callback: OnConnection | undefined, error: Error): void {
   callback?.(error, undefined as unknown as Duplex);
 }
 

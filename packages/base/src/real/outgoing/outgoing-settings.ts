@@ -3,7 +3,7 @@
  * proxies. They are read when the first request needs them.
  */
 import { type ConnectionOptions, createSecureContext, type SecureContext } from "node:tls";
-import { type Environment, proxyChoice, type ProxyChoice } from "./proxy-choice.js";
+import { type Environment, createProxySelector, type ProxyChoice } from "./proxy-choice.js";
 import { readAuthorities } from "./system-authorities.js";
 
 /** The options that decide which servers are trusted. */
@@ -12,7 +12,7 @@ type Trust = Pick<
   "ca" | "cert" | "pfx" | "rejectUnauthorized" | "secureContext"
 >;
 
-export interface PlainTarget {
+export interface PlainHttpTarget {
   readonly hostname: string;
   readonly port: string | number;
   readonly path: string;
@@ -47,12 +47,12 @@ export class OutgoingSettings {
 
   /** The proxy for a request. Undefined if the request goes directly to its target. */
   proxyFor(url: URL): URL | undefined {
-    this.#proxyFor ??= proxyChoice(this.#env);
+    this.#proxyFor ??= createProxySelector(this.#env);
     return this.#proxyFor(url);
   }
 
   /** Returns the address and path for a request to an `http://` URL. Requests with TLS need an `OutgoingAgent`. */
-  plainTarget(url: URL): PlainTarget {
+  plainHttpTarget(url: URL): PlainHttpTarget {
     const proxy = this.proxyFor(url);
     const { hostname, port } = proxy ?? url;
     return {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { proxyChoice } from "./proxy-choice.js";
+import { createProxySelector } from "./proxy-choice.js";
 
 const PROXIES = { HTTP_PROXY: "plain:3128", HTTPS_PROXY: "http://secure" };
 
 const hostOf = (url: string, env: Readonly<Record<string, string>>): string | undefined =>
-  proxyChoice(env)(new URL(url))?.host;
+  createProxySelector(env)(new URL(url))?.host;
 
-describe("proxyChoice()", () => {
+describe("createProxySelector()", () => {
   it("reads the protocol's proxy variable, in upper or lower case", () => {
     expect(hostOf("http://x.io", PROXIES)).toBe("plain:3128");
     expect(hostOf("https://x.io", PROXIES)).toBe("secure");
@@ -35,7 +35,7 @@ describe("proxyChoice()", () => {
   });
 
   it("rejects a value that is not an HTTP proxy", () => {
-    expect(() => proxyChoice({ HTTPS_PROXY: "socks5://x" })).toThrow(
+    expect(() => createProxySelector({ HTTPS_PROXY: "socks5://x" })).toThrow(
       'HTTPS_PROXY is "socks5://x", expected the address of an HTTP proxy such as http://proxy:3128',
     );
   });

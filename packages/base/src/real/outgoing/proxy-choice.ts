@@ -14,7 +14,7 @@ type Exclusion = (host: string, port: string) => boolean;
 const PORTS: Readonly<Record<string, string>> = { "http:": "80", "https:": "443" };
 
 /** Throws if a variable is not a valid proxy address. */
-export function proxyChoice(env: Environment): ProxyChoice {
+export function createProxySelector(env: Environment): ProxyChoice {
   const value = (name: string): string => env[name] || env[name.toLowerCase()] || "";
   const proxies: Readonly<Record<string, URL | undefined>> = {
     "http:": proxyUrl("HTTP_PROXY", value("HTTP_PROXY")),
@@ -23,7 +23,7 @@ export function proxyChoice(env: Environment): ProxyChoice {
   const exclusions = value("NO_PROXY").toLowerCase().split(",").map(parseExclusion);
   return ({ protocol, hostname, port }) => {
     const host = hostname.toLowerCase().replace(/^\[|\]$/g, "");
-    if (isOwnMachine(host)) return undefined;
+    if (isLocalHost(host)) return undefined;
     const isExcluded = exclusions.some((one) => one(host, port || (PORTS[protocol] ?? "")));
     return isExcluded ? undefined : proxies[protocol];
   };
@@ -40,7 +40,7 @@ function proxyUrl(name: string, text: string): URL | undefined {
 }
 
 /** Requests to this machine never use a proxy. */
-function isOwnMachine(host: string): boolean {
+function isLocalHost(host: string): boolean {
   return host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 }
 
@@ -49,7 +49,7 @@ function parseExclusion(entry: string): Exclusion {
   if (text === "") return () => false;
   if (text === "*") return () => true;
   const [, network = "", bits = ""] = /^([\d.]+|[\da-f:]+)\/(\d+)$/.exec(text) ?? [];
-  if (isIP(network) !== 0) return isIn(network, Number(bits));
+  if (isIP(network) !== 0) return subnetExclusion(network, Number(bits));
   const [, bracketed, plain, onlyPort] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(text) ?? [];
   const name = bracketed ?? plain ?? text.replace(/^\[|\]$/g, "");
   const isPort = (port: string): boolean => onlyPort === undefined || port === onlyPort;
@@ -61,7 +61,7 @@ function parseExclusion(entry: string): Exclusion {
   return (host, port) => isPort(port) && (host === domain || host.endsWith(end));
 }
 
-function isIn(network: string, bits: number): Exclusion {
+function subnetExclusion(network: string, bits: number): Exclusion {
   const family = (address: string): "ipv4" | "ipv6" => (isIP(address) === 4 ? "ipv4" : "ipv6");
   const block = new BlockList();
   block.addSubnet(network, bits, family(network));

@@ -1,7 +1,7 @@
 import { type Random, randomBelow, seededRandom } from "@sagong/base";
 
 /** Random choices from a seed. */
-export class Dice {
+export class RandomPicker {
   protected readonly random: Random;
 
   constructor(seed: number) {

@@ -10,8 +10,8 @@ const TMPFS_MAGIC = 0x01021994;
  * Whether temporary files are on a disk that supports direct writes. If not, tests that need such a
  * disk are skipped with a message. In CI, a missing disk throws instead.
  */
-export function hasDirectDisk(): boolean {
-  if (isOnDisk(tmpdir()) && takesDirectWrites(tmpdir())) return true;
+export function supportsDirectIo(): boolean {
+  if (isOnDisk(tmpdir()) && acceptsDirectWrites(tmpdir())) return true;
   const needed = `a disk's file system on Linux that takes O_DIRECT, for ${tmpdir()}`;
   if (process.env["CI"] === "true") throw new Error(`Cannot run all tests: needs ${needed}`);
   console.log(`skipped: needs ${needed}`);
@@ -22,7 +22,7 @@ function isOnDisk(folder: string): boolean {
   return process.platform === "linux" && statfsSync(folder).type !== TMPFS_MAGIC;
 }
 
-function takesDirectWrites(folder: string): boolean {
+function acceptsDirectWrites(folder: string): boolean {
   const { O_CREAT, O_DIRECT, O_WRONLY } = constants;
   const dir = mkdtempSync(join(folder, "sagong-direct-disk-"));
   try {

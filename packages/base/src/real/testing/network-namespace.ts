@@ -21,7 +21,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
  * Whether tests can create networks. If a program is missing, prints its name and returns false. In
  * CI, a missing program throws instead.
  */
-export function canMakeNetworks(): boolean {
+export function canCreateNetworkNamespaces(): boolean {
   const missing = missingForNetworks();
   if (missing === undefined) return true;
   if (process.env["CI"] === "true")

@@ -5,20 +5,20 @@ import { assertDefined } from "@sagong/base";
 import { markdownTable } from "@sagong/base/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import {
-  askProjectProcess,
+  requestFromProjectProcess,
   findProjectProcess,
-  type ProjectPlace,
+  type ProjectLocation,
   type RequestHandler,
   serveProject,
 } from "./project-process.js";
-import { claimProject, projectFile } from "./project-records.js";
+import { getOrCreateProject, projectFile } from "./project-records.js";
 
-let place: ProjectPlace;
+let place: ProjectLocation;
 beforeEach(() => {
   const dataDir = mkdtempSync(join(tmpdir(), "sagong-process-"));
   place = {
     dataDir,
-    namespace: claimProject(dataDir, { name: "shop", folder: dataDir }).namespace,
+    namespace: getOrCreateProject(dataDir, { name: "shop", folder: dataDir }).namespace,
   };
 });
 afterEach(() => rmSync(place.dataDir, { recursive: true }));
@@ -39,9 +39,11 @@ it("passes progress, answers and errors to the calling command", async () => {
   });
   const printed: string[] = [];
   const caller = { ...silent, print: (text: string) => void printed.push(text) };
-  expect(await askProjectProcess(host, "up", caller)).toEqual({ got: "up" });
+  expect(await requestFromProjectProcess(host, "up", caller)).toEqual({ got: "up" });
   expect(printed).toEqual(["Building\n"]);
-  await expect(askProjectProcess(host, "wrong", silent)).rejects.toThrow("error: no such service");
+  await expect(requestFromProjectProcess(host, "wrong", silent)).rejects.toThrow(
+    "error: no such service",
+  );
 });
 
 it("serves only callers with the token, which other users cannot read", async () => {
@@ -55,7 +57,7 @@ it("serves only callers with the token, which other users cannot read", async ()
   expect(rows.map(({ cells }) => cells["all five"])).toEqual(["no"]);
   for (const kind of rows.flatMap(({ names }) => names))
     for (const token of ["", "old"])
-      await expect(askProjectProcess({ ...host, token }, { kind }, silent)).rejects.toThrow(
+      await expect(requestFromProjectProcess({ ...host, token }, { kind }, silent)).rejects.toThrow(
         "wrong token",
       );
   expect(handled).toEqual([]);
@@ -65,9 +67,14 @@ it("serves only callers with the token, which other users cannot read", async ()
 it.each([
   ["a process that has ended", JSON.stringify({ pid: process.pid, startTime: "earlier" })],
   ["a power failure", ""],
-])("replaces the file of %s, but not the file of a running process", async (_cause, text) => {
-  writeFileSync(file(), text);
-  expect(findProjectProcess(place)).toBeUndefined();
-  await serve(async () => true);
-  await expect(serve(async () => true)).rejects.toThrow("another command is starting this project");
-});
+])(
+  "replaces the process file left by %s, but not the file of a running process",
+  async (_cause, text) => {
+    writeFileSync(file(), text);
+    expect(findProjectProcess(place)).toBeUndefined();
+    await serve(async () => true);
+    await expect(serve(async () => true)).rejects.toThrow(
+      "another command is starting this project",
+    );
+  },
+);

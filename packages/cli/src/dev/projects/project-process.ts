@@ -25,7 +25,7 @@ export interface ProjectProcess extends ProcessIdentity {
   readonly isBackground: boolean;
 }
 
-export interface ProjectPlace {
+export interface ProjectLocation {
   readonly dataDir: string;
   readonly namespace: string;
 }
@@ -51,10 +51,10 @@ const POLL_MS = 25;
  */
 const END_LIMIT_MS = { background: 10_000, foreground: 200_000 };
 
-export function findProjectProcess(place: ProjectPlace): ProjectProcess | undefined {
+export function findProjectProcess(place: ProjectLocation): ProjectProcess | undefined {
   let found: ProjectProcess;
   try {
-    found = JSON.parse(readFileSync(fileOf(place), "utf8")) as ProjectProcess; // Sagong has written this JSON.
+    found = JSON.parse(readFileSync(processFilePath(place), "utf8")) as ProjectProcess; // Sagong has written this JSON.
   } catch (error) {
     // A power failure may leave an empty file.
     if (error instanceof SyntaxError || hasCode(error, "ENOENT")) return undefined;
@@ -68,7 +68,7 @@ export function findProjectProcess(place: ProjectPlace): ProjectProcess | undefi
  * registration. Rejects if the project already has a process.
  */
 export async function serveProject(
-  place: ProjectPlace,
+  place: ProjectLocation,
   { isBackground, handle }: { readonly isBackground: boolean; readonly handle: RequestHandler },
 ): Promise<() => void> {
   const token = randomUUID();
@@ -76,25 +76,25 @@ export async function serveProject(
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
     socket.once("close", () => sockets.delete(socket));
-    receive(socket, token, handle);
+    handleConnection(socket, token, handle);
   });
   await once(server.listen({ host: LOCALHOST, port: 0 }), "listening");
   const { port } = server.address() as AddressInfo; // A TCP server has a port.
   const own = { ...identifyProcess(process.pid), port, token, isBackground };
-  if (!findProjectProcess(place)) rmSync(fileOf(place), { force: true });
-  if (!createFile(fileOf(place), JSON.stringify(own))) {
+  if (!findProjectProcess(place)) rmSync(processFilePath(place), { force: true });
+  if (!createFile(processFilePath(place), JSON.stringify(own))) {
     server.close();
     throw new CommandError("another command is starting this project");
   }
   return () => {
-    rmSync(fileOf(place), { force: true });
+    rmSync(processFilePath(place), { force: true });
     server.close();
     for (const socket of sockets) socket.destroySoon();
   };
 }
 
 /** Resolves with the answer. Rejects with `ExitCodeError` if the process reports an error. */
-export async function askProjectProcess(
+export async function requestFromProjectProcess(
   { pid, port, token }: ProjectProcess,
   request: unknown,
   { print, signal }: Caller,
@@ -103,7 +103,7 @@ export async function askProjectProcess(
   try {
     socket.write(`${JSON.stringify({ token, request })}\n`);
     for await (const line of splitLines(socket)) {
-      const reply = JSON.parse(line) as Reply; // Written by `receive()`.
+      const reply = JSON.parse(line) as Reply; // Written by `handleConnection()`.
       if ("error" in reply) throw new ExitCodeError(EXIT_FAILURE, reply.error);
       if ("answer" in reply) return reply.answer;
       print(reply.text);
@@ -119,7 +119,7 @@ export async function askProjectProcess(
 
 /** Resolves when the project has no process. Kills a process that does not end in time. */
 export async function endProjectProcess(
-  place: ProjectPlace,
+  place: ProjectLocation,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<void> {
   const found = findProjectProcess(place);
@@ -133,11 +133,11 @@ export async function endProjectProcess(
   }
 }
 
-function fileOf({ dataDir, namespace }: ProjectPlace): string {
+function processFilePath({ dataDir, namespace }: ProjectLocation): string {
   return projectFile(dataDir, namespace, "process");
 }
 
-function receive(socket: Socket, token: string, handle: RequestHandler): void {
+function handleConnection(socket: Socket, token: string, handle: RequestHandler): void {
   const gone = new AbortController();
   const send = (reply: Reply): void => {
     if (socket.writable) socket.write(`${JSON.stringify(reply)}\n`);

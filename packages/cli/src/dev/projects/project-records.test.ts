@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { claimProject, findProject, type ProjectIdentity } from "./project-records.js";
+import { getOrCreateProject, findProject, type ProjectIdentity } from "./project-records.js";
 
 let dir: string;
 beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), "sagong-projects-"))));
@@ -14,7 +14,8 @@ function project(name: string, path = name): ProjectIdentity {
   mkdirSync(folder, { recursive: true });
   return { name, folder };
 }
-const claim = (name: string, path = name) => claimProject(join(dir, "data"), project(name, path));
+const claim = (name: string, path = name) =>
+  getOrCreateProject(join(dir, "data"), project(name, path));
 
 it("gives the first project the namespace and label that earlier releases used", () => {
   const digest = createHash("sha256").update(join(dir, "shop")).digest("hex");
@@ -24,7 +25,7 @@ it("gives the first project the namespace and label that earlier releases used",
   });
 });
 
-it("gives each further project a namespace and a label of its own, and keeps them", () => {
+it("gives each additional project its own permanent namespace and label", () => {
   const claimAll = () => [
     claim("shop"),
     claim("my_blog"),
@@ -47,7 +48,7 @@ it("gives each further project a namespace and a label of its own, and keeps the
 });
 
 it("finds a project whose folder was renamed together with its data", () => {
-  const record = claimProject(join(dir, "shop/.sagong"), project("shop"));
+  const record = getOrCreateProject(join(dir, "shop/.sagong"), project("shop"));
   renameSync(join(dir, "shop"), join(dir, "store"));
   const dataDir = join(dir, "store/.sagong");
   expect(findProject(dataDir, project("store"))).toEqual(record);

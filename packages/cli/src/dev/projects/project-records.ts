@@ -74,11 +74,13 @@ export function projectFile(dataDir: string, namespace: string, extension: strin
 export function listProjects(dataDir: string): readonly ProjectRecord[] {
   const folder = join(dataDir, PROJECTS);
   const names = existsSync(folder) ? readdirSync(folder) : [];
-  return names.filter((name) => name.endsWith(".json")).map((name) => read(join(folder, name)));
+  return names
+    .filter((name) => name.endsWith(".json"))
+    .map((name) => readRecordFile(join(folder, name)));
 }
 
 export function readProject(dataDir: string, namespace: string): ProjectRecord {
-  return read(projectFile(dataDir, namespace, "json"));
+  return readRecordFile(projectFile(dataDir, namespace, "json"));
 }
 
 export function writeProject(dataDir: string, record: ProjectRecord): void {
@@ -101,7 +103,7 @@ export function findProject(dataDir: string, project: ProjectIdentity): ProjectR
 /**
  * Returns the project's record. A new project gets the first namespace that no other project uses.
  */
-export function claimProject(dataDir: string, project: ProjectIdentity): ProjectRecord {
+export function getOrCreateProject(dataDir: string, project: ProjectIdentity): ProjectRecord {
   mkdirSync(join(dataDir, PROJECTS), { recursive: true });
   for (let attempt = 0; ; attempt++) {
     const known = findProject(dataDir, project);
@@ -110,7 +112,7 @@ export function claimProject(dataDir: string, project: ProjectIdentity): Project
     const isTaken = listProjects(dataDir).some(({ label }) => label === byFolder);
     const namespace = namespaceOf(project.name, attempt);
     const record: ProjectRecord = {
-      ...describeProject(dataDir, project),
+      ...projectIdentityFields(dataDir, project),
       namespace,
       label: isTaken ? labelOf(`${project.folder}\n${namespace}`) : byFolder,
       volumes: {},
@@ -121,7 +123,7 @@ export function claimProject(dataDir: string, project: ProjectIdentity): Project
 }
 
 /** The record fields that identify a project. */
-export function describeProject(
+export function projectIdentityFields(
   dataDir: string,
   project: ProjectIdentity,
 ): Pick<ProjectRecord, "name" | "folder" | "isNamedByFolder"> {
@@ -160,7 +162,7 @@ export function createFile(path: string, text: string): boolean {
   }
 }
 
-function read(path: string): ProjectRecord {
+function readRecordFile(path: string): ProjectRecord {
   try {
     return JSON.parse(readFileSync(path, "utf8")) as ProjectRecord; // Sagong has written this JSON.
   } catch (error) {

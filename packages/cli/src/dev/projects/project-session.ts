@@ -6,7 +6,7 @@ import { findKubeconfig, type Kubeconfig, RestConnection } from "@sagong/client/
 import { CommandError } from "../../objects/session/errors.js";
 import { openSession, type Session } from "../../objects/session/session.js";
 import type { Io } from "../../terminal.js";
-import type { ProjectPlace } from "./project-process.js";
+import type { ProjectLocation } from "./project-process.js";
 import { FIRST_NAMESPACE, projectFile } from "./project-records.js";
 
 /**
@@ -19,7 +19,7 @@ const MAX_REQUESTS = 2_000;
  * `work` can clean up.
  */
 export async function withProjectSession<T>(
-  { dataDir, namespace }: ProjectPlace,
+  { dataDir, namespace }: ProjectLocation,
   io: Io,
   work: (session: Session) => Promise<T>,
 ): Promise<T> {
@@ -37,7 +37,7 @@ export async function withProjectSession<T>(
 }
 
 /** Returns the path of a kubeconfig with the project's namespace. Writes the file if necessary. */
-export function writeProjectKubeconfig({ dataDir, namespace }: ProjectPlace): string {
+export function writeProjectKubeconfig({ dataDir, namespace }: ProjectLocation): string {
   const shared = join(dataDir, "kubeconfig");
   if (namespace === FIRST_NAMESPACE) return shared;
   const { server, caData: ca, certData: cert, keyData: key } = clusterConfig(dataDir);

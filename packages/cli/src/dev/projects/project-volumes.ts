@@ -5,7 +5,7 @@
  */
 import { existsSync } from "node:fs";
 import { isAbsolute, join, relative, sep } from "node:path";
-import { type DevProject, type ProjectChoice, VOLUMES } from "../load-project.js";
+import { type DevProject, type ProjectSelection, VOLUMES } from "../load-project.js";
 import { templateOf } from "../pod-template.js";
 import { FIRST_NAMESPACE, listProjects, type ProjectRecord } from "./project-records.js";
 
@@ -15,25 +15,25 @@ export interface NamedVolume {
   readonly isShared: boolean;
 }
 
-type Place = Pick<ProjectChoice, "dataDir" | "projectName">;
+type Place = Pick<ProjectSelection, "dataDir" | "projectName">;
 
 /** Chooses a volume's folder, and returns the record that contains this choice. */
-export function placeVolume(
+export function assignVolumeFolder(
   place: Place,
   record: ProjectRecord,
   { name, isShared }: NamedVolume,
 ): { readonly folder: string; readonly record: ProjectRecord } {
-  const shared = withMember(record.shared, name, isShared);
+  const shared = setMembership(record.shared, name, isShared);
   const known = knownFolder(record, { name, isShared });
   if (known !== undefined) return { folder: known, record: { ...record, shared } };
-  const users = otherUsers(place.dataDir, record, name);
+  const users = otherProjectsUsing(place.dataDir, record, name);
   const exists = existsSync(join(place.dataDir, VOLUMES, name));
   const isOld = exists && users.every((one) => one.inherited?.includes(name));
   const isFree = !exists && users.length === 0 && record.namespace === FIRST_NAMESPACE;
   // Earlier releases had no `-p`, so their data cannot belong to a project that uses this flag.
   const isPlain = isShared || isFree || (isOld && place.projectName === undefined);
   const folder = isPlain ? name : `${record.namespace}_${name}`;
-  const inherited = withMember(record.inherited, name, isOld && isPlain);
+  const inherited = setMembership(record.inherited, name, isOld && isPlain);
   const volumes = { ...record.volumes, [name]: folder };
   return { folder, record: { ...record, volumes, shared, inherited } };
 }
@@ -68,7 +68,7 @@ export function reasonToKeep(
   folder: string,
 ): string | undefined {
   const others = listProjects(dataDir).filter((one) => one.namespace !== record.namespace);
-  const users = otherUsers(dataDir, record, folder);
+  const users = otherProjectsUsing(dataDir, record, folder);
   const user =
     others.find(
       (one) => one.runs && (one.mounted ?? Object.values(one.volumes)).includes(folder),
@@ -81,7 +81,7 @@ export function reasonToKeep(
   return `an earlier release has created it, perhaps for another project. Its folder is ${path}`;
 }
 
-export function withMember(
+export function setMembership(
   list: readonly string[] | undefined,
   name: string,
   isMember: boolean,
@@ -90,7 +90,7 @@ export function withMember(
   return (isMember ? [...others, name] : others).toSorted();
 }
 
-function otherUsers(
+function otherProjectsUsing(
   dataDir: string,
   { namespace }: ProjectRecord,
   folder: string,

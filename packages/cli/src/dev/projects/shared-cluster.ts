@@ -13,11 +13,11 @@ import {
   chooseNetwork,
   type DevCluster,
   openCluster,
-  portOffsetWithoutEffect,
+  ignoredPortOffsetWarning,
 } from "../dev-cluster.js";
-import { containerOpener } from "../dev-in-container.js";
+import { prepareContainerOpener } from "../dev-in-container.js";
 import type { DevProject } from "../load-project.js";
-import { findProjectProcess, type ProjectPlace } from "./project-process.js";
+import { findProjectProcess, type ProjectLocation } from "./project-process.js";
 import { listProjects, projectFile } from "./project-records.js";
 
 export interface ClusterOptions extends ContainerFlags {
@@ -30,18 +30,20 @@ export interface ClusterOptions extends ContainerFlags {
 }
 
 /** Asks the user any questions, and then resolves with the function that opens the cluster. */
-export async function clusterOpener(
+export async function prepareClusterOpener(
   options: ClusterOptions,
   project: Pick<DevProject, "workloads">,
   context: CommandContext,
 ): Promise<() => Promise<DevCluster>> {
-  const open = (await containerOpener(options, project, context)) ?? localOpener(options, context);
+  const open =
+    (await prepareContainerOpener(options, project, context)) ??
+    localClusterOpener(options, context);
   return async () => {
     const cluster = await open();
     if (!cluster.isOwn) return cluster;
-    const path = markOf(options.dataDir);
+    const path = markerFilePath(options.dataDir);
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, identityOf(options.dataDir));
+    writeFileSync(path, clusterIdOf(options.dataDir));
     return cluster;
   };
 }
@@ -52,13 +54,13 @@ export async function isClusterRunning(dataDir: string, context: CommandContext)
 }
 
 /** Whether `leaveCluster()` would stop the cluster. */
-export function isLastInCluster(place: ProjectPlace): boolean {
+export function isLastProjectInCluster(place: ProjectLocation): boolean {
   return isStartedByDev(place.dataDir) && otherProjects(place).length === 0;
 }
 
 export async function leaveCluster(
   cluster: DevCluster,
-  place: ProjectPlace,
+  place: ProjectLocation,
   { progress }: CommandContext,
 ): Promise<void> {
   if (!isStartedByDev(place.dataDir)) return;
@@ -69,13 +71,16 @@ export async function leaveCluster(
     return;
   }
   await progress.step("Stopping the cluster", () => cluster.stop());
-  rmSync(markOf(place.dataDir), { force: true });
+  rmSync(markerFilePath(place.dataDir), { force: true });
 }
 
-function localOpener(options: ClusterOptions, context: CommandContext): () => Promise<DevCluster> {
+function localClusterOpener(
+  options: ClusterOptions,
+  context: CommandContext,
+): () => Promise<DevCluster> {
   const { progress } = context;
   const network = chooseNetwork(options, progress);
-  const ignored = portOffsetWithoutEffect(options);
+  const ignored = ignoredPortOffsetWarning(options);
   if (ignored !== undefined) progress.say(ignored);
   const open = (): Promise<DevCluster> => openCluster({ ...options, network }, context);
   return () => (clusterProcess(options.dataDir)?.isReady ? open() : progress.step("Cluster", open));
@@ -85,7 +90,7 @@ function localOpener(options: ClusterOptions, context: CommandContext): () => Pr
  * Names of the other running projects. A project started with `-d` counts as running even if its
  * process was killed.
  */
-function otherProjects({ dataDir, namespace: own }: ProjectPlace): readonly string[] {
+function otherProjects({ dataDir, namespace: own }: ProjectLocation): readonly string[] {
   return listProjects(dataDir)
     .filter(({ namespace }) => namespace !== own)
     .filter(
@@ -95,15 +100,15 @@ function otherProjects({ dataDir, namespace: own }: ProjectPlace): readonly stri
 }
 
 function isStartedByDev(dataDir: string): boolean {
-  const path = markOf(dataDir);
-  return existsSync(path) && readFileSync(path, "utf8") === identityOf(dataDir);
+  const path = markerFilePath(dataDir);
+  return existsSync(path) && readFileSync(path, "utf8") === clusterIdOf(dataDir);
 }
 
 /** The file that names the last cluster that `sagong dev` has started. */
-function markOf(dataDir: string): string {
+function markerFilePath(dataDir: string): string {
   return projectFile(dataDir, "cluster", "started");
 }
 
-function identityOf(dataDir: string): string {
+function clusterIdOf(dataDir: string): string {
   return String(clusterProcess(dataDir)?.pid ?? "in a container");
 }

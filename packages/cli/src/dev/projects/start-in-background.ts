@@ -4,14 +4,18 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { delay } from "@sagong/base";
 import type { CommandContext } from "../../command-context.js";
 import { CommandError } from "../../objects/session/errors.js";
-import { findProjectProcess, type ProjectPlace, type ProjectProcess } from "./project-process.js";
+import {
+  findProjectProcess,
+  type ProjectLocation,
+  type ProjectProcess,
+} from "./project-process.js";
 import { projectFile } from "./project-records.js";
 
 const POLL_MS = 20;
 
 /** Resolves when the process accepts requests. The process does nothing until its first request. */
 export async function startInBackground(
-  place: ProjectPlace,
+  place: ProjectLocation,
   { io, clock }: Pick<CommandContext, "io" | "clock">,
 ): Promise<ProjectProcess> {
   const { dataDir, namespace } = place;

@@ -21,7 +21,7 @@ export function addCommandFlags(program: Program): Program {
       .option(
         "-e, --env <name[=value]>",
         "set a variable; without a value, to that in this shell; may be repeated",
-        variable,
+        parseVariableFlag,
       )
       .option("-w, --workdir <folder>", "working folder of the command")
       // Both flags are on by default. Docker users type them anyway.
@@ -55,7 +55,7 @@ export function variablesOf(
   );
 }
 
-function variable(text: string, previous: readonly string[] = []): readonly string[] {
+function parseVariableFlag(text: string, previous: readonly string[] = []): readonly string[] {
   if (/^[^-=]/.test(text)) return [...previous, text];
   throw new InvalidArgumentError("Expected NAME or NAME=VALUE.");
 }

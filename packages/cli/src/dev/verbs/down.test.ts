@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { Io } from "../../terminal.js";
 import { loadProject } from "../load-project.js";
-import { claimProject, readProject, writeProject } from "../projects/project-records.js";
-import { mountedVolumes, placeVolume } from "../projects/project-volumes.js";
+import { getOrCreateProject, readProject, writeProject } from "../projects/project-records.js";
+import { mountedVolumes, assignVolumeFolder } from "../projects/project-volumes.js";
 import { downVerb } from "./down.js";
 
 let dir: string;
@@ -37,16 +37,16 @@ function write(project: string, volumes: Readonly<Record<string, object>>): void
  * Creates the record and the folders that a start leaves behind. Returns the folders that the
  * project mounts.
  */
-async function start(
+async function simulateStart(
   name: string,
   volumes: Readonly<Record<string, object>>,
   { runs, projectName }: { runs?: "background"; projectName?: string } = {},
 ): Promise<readonly string[]> {
   write(name, volumes);
   const choice = { paths: [fileOf(name)], profiles: [], dataDir, projectName };
-  let record = claimProject(dataDir, await loadProject(choice, io));
+  let record = getOrCreateProject(dataDir, await loadProject(choice, io));
   const volumeName = (volume: string, isShared: boolean): string => {
-    const placed = placeVolume(choice, record, { name: volume, isShared });
+    const placed = assignVolumeFolder(choice, record, { name: volume, isShared });
     record = placed.record;
     return placed.folder;
   };
@@ -57,7 +57,7 @@ async function start(
 }
 
 it("deletes only volumes that the current files declare and do not mark as external", async () => {
-  await start("shop", { data: {}, cache: {}, former: {} });
+  await simulateStart("shop", { data: {}, cache: {}, former: {} });
   write("shop", { data: { external: true }, cache: {} });
   expect(await down("shop")).toBe(0);
   expect(["data", "cache", "former"].filter(exists)).toEqual(["data", "former"]);
@@ -65,15 +65,15 @@ it("deletes only volumes that the current files declare and do not mark as exter
 });
 
 it("deletes no volume while the files have an error", async () => {
-  await start("shop", { data: {} });
+  await simulateStart("shop", { data: {} });
   writeFileSync(fileOf("shop"), "services: [");
   expect(await down("shop")).toBe(1);
   expect(exists("data")).toBe(true);
   expect(said).toContain("no volume was deleted");
 });
 
-it("reads the project's own files if -p names it in another folder", async () => {
-  await start("shop", { data: {}, cache: {} });
+it("reads the project's own Compose files if -p selects the project from another folder", async () => {
+  await simulateStart("shop", { data: {}, cache: {} });
   write("shop", { data: { external: true }, cache: {} });
   write("blog", { data: {} });
   await down("blog", "-p", "shop");
@@ -81,8 +81,12 @@ it("reads the project's own files if -p names it in another folder", async () =>
 });
 
 it("keeps a volume for as long as another project mounts it", async () => {
-  await start("shop", { data: {} });
-  await start("blog", { posts: { external: true, name: "shop_data" } }, { runs: "background" });
+  await simulateStart("shop", { data: {} });
+  await simulateStart(
+    "blog",
+    { posts: { external: true, name: "shop_data" } },
+    { runs: "background" },
+  );
   await down("shop");
   expect(exists("data")).toBe(true);
   expect(said).toContain("The volume data stays, because blog uses it.");
@@ -91,39 +95,41 @@ it("keeps a volume for as long as another project mounts it", async () => {
   expect(exists("data")).toBe(false);
 });
 
-it("deletes a volume that has `name`, unless its folder is another project's own volume", async () => {
-  await start("shop", { data: {}, files: { name: "files" } });
-  await start("blog", { data: { name: "data" }, files: { name: "files" } });
+it("deletes a volume with an explicit `name`, unless another project owns its folder", async () => {
+  await simulateStart("shop", { data: {}, files: { name: "files" } });
+  await simulateStart("blog", { data: { name: "data" }, files: { name: "files" } });
   await down("blog");
   expect(["data", "files"].filter(exists)).toEqual(["data"]);
 });
 
-it("keeps an earlier release's volume for its project, even if a new project runs first", async () => {
+it("a new project that runs first does not take over or delete an earlier release's volume", async () => {
   create("db-data");
-  await start("new", { "db-data": {} });
+  await simulateStart("new", { "db-data": {} });
   await down("new");
   expect(exists("db-data")).toBe(true);
   expect(said).toContain(join(dataDir, "volumes/db-data"));
-  expect(await start("old", { "db-data": {} })).toEqual(["db-data"]);
+  expect(await simulateStart("old", { "db-data": {} })).toEqual(["db-data"]);
 });
 
-it("deletes an earlier release's volume only for the project that has the data folder", async () => {
+it("deletes an earlier release's volume only for the project that owns the data folder", async () => {
   dataDir = join(dir, "shop/.sagong");
   create("data");
-  expect(await start("shop", { data: {} }, { projectName: "test" })).toEqual(["default_data"]);
+  expect(await simulateStart("shop", { data: {} }, { projectName: "test" })).toEqual([
+    "default_data",
+  ]);
   await down("shop", "-p", "test");
   expect(exists("data")).toBe(true);
-  expect(await start("shop", { data: {} })).toEqual(["data"]);
+  expect(await simulateStart("shop", { data: {} })).toEqual(["data"]);
   await down("shop");
   expect(exists("data")).toBe(false);
-  await start("shop", { data: {} });
-  expect(await start("blog", { data: {} })).toEqual(["blog_data"]);
+  await simulateStart("shop", { data: {} });
+  expect(await simulateStart("blog", { data: {} })).toEqual(["blog_data"]);
 });
 
-it("separates the new volumes of projects, and keeps their folders", async () => {
+it("gives each project separate volume folders, and reuses them on the next start", async () => {
   const startBoth = async () => [
-    await start("shop", { db: {} }),
-    await start("blog", { db: {}, posts: {} }),
+    await simulateStart("shop", { db: {} }),
+    await simulateStart("blog", { db: {}, posts: {} }),
   ];
   const folders = [["db"], ["blog_db", "blog_posts"]];
   expect([await startBoth(), await startBoth()]).toEqual([folders, folders]);

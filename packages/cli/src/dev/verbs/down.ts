@@ -5,12 +5,16 @@ import { createProgram } from "../../command-line.js";
 import { ContainerCluster } from "../../in-container/container-cluster.js";
 import type { Session } from "../../objects/session/session.js";
 import { EXIT_OK, type Io } from "../../terminal.js";
-import type { ProjectChoice } from "../load-project.js";
+import type { ProjectSelection } from "../load-project.js";
 import { OWN_LABEL } from "../project-apps.js";
 import { endProjectProcess } from "../projects/project-process.js";
 import { readProject } from "../projects/project-records.js";
 import { withProjectSession } from "../projects/project-session.js";
-import { clusterOpener, isClusterRunning, leaveCluster } from "../projects/shared-cluster.js";
+import {
+  prepareClusterOpener,
+  isClusterRunning,
+  leaveCluster,
+} from "../projects/shared-cluster.js";
 import { removeApp } from "../remove-app.js";
 import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
 import { removeAnonymousVolumes, removeVolumes } from "./remove-volumes.js";
@@ -38,7 +42,7 @@ export function downVerb(args: readonly string[], io: Io): Promise<number> {
 }
 
 async function down(
-  choice: ProjectChoice,
+  choice: ProjectSelection,
   { volumes, namespace }: Flags & { readonly namespace: string },
   context: CommandContext,
 ): Promise<void> {
@@ -58,7 +62,11 @@ async function down(
     await removeAnonymousVolumes(place, context);
     return;
   }
-  const open = await clusterOpener({ dataDir, isDetached: false }, { workloads: [] }, context);
+  const open = await prepareClusterOpener(
+    { dataDir, isDetached: false },
+    { workloads: [] },
+    context,
+  );
   const cluster = await open();
   try {
     await withProjectSession(place, io, async (session) => {

@@ -1,7 +1,7 @@
 /** `sagong dev exec`: runs a command in the container of a service. */
 import { serviceState, serviceStateText } from "@sagong/api/types";
 import { defaultContainer } from "@sagong/client/objects";
-import { createProgram, wholeNumber } from "../../command-line.js";
+import { createProgram, parseWholeNumber } from "../../command-line.js";
 import { containerOutput, execWithInput } from "../../objects/exec.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Io } from "../../terminal.js";
@@ -38,7 +38,12 @@ export function execVerb(args: readonly string[], io: Io): Promise<number> {
     )
     .argument("<service>")
     .argument("<command...>")
-    .option("--index <n>", "number of the container, if the service has several", wholeNumber, 1)
+    .option(
+      "--index <n>",
+      "number of the container, if the service has several",
+      parseWholeNumber,
+      1,
+    )
     .addHelpText("after", EXAMPLES);
   return parseAndRun({ program: addProjectFlags(program), args, io }, async (context) => {
     const flags = program.opts<Flags>();

@@ -35,7 +35,7 @@ export function logsVerb(args: readonly string[], io: Io): Promise<number> {
     .option(
       "-n, --tail <lines>",
       "number of lines to show from the end of each log (default: all)",
-      lineCount,
+      parseTailCount,
     )
     .option("-t, --timestamps", "show the time before each line", false)
     .option("--no-log-prefix", "do not show the service before each line")
@@ -67,7 +67,7 @@ async function showLogs(
     format: { timestamps: timestamps || undefined },
     query: { follow: follow || undefined, tailLines: tail < 0 ? undefined : tail },
     show: ({ namespace, pod }, line) =>
-      logPrefix ? log.show(services.get(`${namespace}/${pod}`) ?? pod, line) : log.showPlain(line),
+      logPrefix ? log.show(services.get(`${namespace}/${pod}`) ?? pod, line) : log.printPlain(line),
     onError: (error) => {
       io.err(`error: ${errorText(error)}\n`);
       exitCode = EXIT_FAILURE;
@@ -96,7 +96,7 @@ async function showLogs(
   return exitCode;
 }
 
-function lineCount(text: string): number {
+function parseTailCount(text: string): number {
   if (text === "all") return -1;
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new InvalidArgumentError('Expected a number of lines, or "all".');

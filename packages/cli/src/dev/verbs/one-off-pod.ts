@@ -11,7 +11,7 @@ import {
 } from "@sagong/api/types";
 import { ONE_OFF_LABEL, SERVICE } from "../project-apps.js";
 
-export interface OneOff {
+export interface OneOffOptions {
   readonly service: string;
   readonly namespace: string;
   /** Label of the project. */
@@ -36,7 +36,7 @@ const LEFT_OUT: readonly string[] = [
 const NAME_LENGTH_MAX = 50;
 
 /** The container is not restarted, publishes no ports, and is not reached by the service's name. */
-export function oneOffPod({ metadata = {}, spec }: PodTemplateSpec, oneOff: OneOff): Pod {
+export function oneOffPod({ metadata = {}, spec }: PodTemplateSpec, oneOff: OneOffOptions): Pod {
   const { app: _app, ...labels } = metadata.labels ?? {};
   const kept = Object.entries(metadata.annotations ?? {}).filter(
     ([name]) => !LEFT_OUT.includes(name),
@@ -66,20 +66,20 @@ export function oneOffPod({ metadata = {}, spec }: PodTemplateSpec, oneOff: OneO
   };
 }
 
-function oneOffContainer(container: Container, oneOff: OneOff): Container {
+function oneOffContainer(container: Container, oneOff: OneOffOptions): Container {
   const { command, entrypoint, variables, workdir, tty } = oneOff;
   const { ports: _ports, readinessProbe: _probe, args, env = [], ...rest } = container;
   // A new entrypoint also drops the service's command. With an empty entrypoint, the command runs
   // as the program.
-  const program = entrypoint && { command: [...entrypoint, ...command].map(literal) };
-  const words = command.length > 0 ? command.map(literal) : args;
+  const program = entrypoint && { command: [...entrypoint, ...command].map(escapeDollarSigns) };
+  const words = command.length > 0 ? command.map(escapeDollarSigns) : args;
   return {
     ...rest,
     ...(program ?? (words ? { args: words } : {})),
     ...(workdir === undefined ? {} : { workingDir: workdir }),
     env: [
       ...env.filter(({ name }) => !variables.has(name)),
-      ...[...variables].map(([name, value]) => ({ name, value: literal(value) })),
+      ...[...variables].map(([name, value]) => ({ name, value: escapeDollarSigns(value) })),
     ],
     stdin: true,
     stdinOnce: true,
@@ -88,6 +88,6 @@ function oneOffContainer(container: Container, oneOff: OneOff): Container {
 }
 
 /** Kubernetes substitutes `$(NAME)`, and replaces `$$` with a single `$`. */
-function literal(text: string): string {
+function escapeDollarSigns(text: string): string {
   return text.replaceAll("$", () => "$$");
 }

@@ -5,9 +5,9 @@ import { CLUSTER_FOLDER, clusterFolderOption } from "../../cluster-folder.js";
 import { type CommandContext, commandContext } from "../../command-context.js";
 import { parseArguments } from "../../command-line.js";
 import { CommandError, errorLine, ExitCodeError } from "../../objects/session/errors.js";
-import { collectWhole } from "../../objects/session/kubectl-flags.js";
+import { collectUnsplit } from "../../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, type Io } from "../../terminal.js";
-import type { ProjectChoice } from "../load-project.js";
+import type { ProjectSelection } from "../load-project.js";
 import { defaultDataDir } from "./find-app.js";
 
 export interface ProjectFlags {
@@ -30,23 +30,26 @@ export function addProjectFlags(program: Program, taken?: "-f" | "-p"): Program 
     .option(
       `${short("-f")}--file <file>`,
       "Compose file; may be repeated (default: that of this folder)",
-      collectWhole,
+      collectUnsplit,
     )
     .option(`${short("-p")}--project-name <name>`, "name of the project (default: as in Compose)")
     .option(
       "--env-file <file>",
       "file with variables in place of .env; may be repeated",
-      collectWhole,
+      collectUnsplit,
     )
     .option(
       "--profile <name>",
       "include the services of this profile; may be repeated",
-      collectWhole,
+      collectUnsplit,
     )
     .addOption(clusterFolderOption());
 }
 
-export function projectChoice(flags: ProjectFlags, paths: readonly string[] = []): ProjectChoice {
+export function projectChoice(
+  flags: ProjectFlags,
+  paths: readonly string[] = [],
+): ProjectSelection {
   const { file: files, projectName, envFile: envFiles, profile: profiles = [] } = flags;
   if (files && paths.length > 0)
     throw new CommandError(`expected either --file or paths, found both: ${paths.join(" ")}`);

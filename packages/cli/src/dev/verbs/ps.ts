@@ -8,7 +8,7 @@ import { EXIT_OK, type Io } from "../../terminal.js";
 import { rewriteCommandHints } from "../../typed-commands.js";
 import { ONE_OFF_LABEL, SERVICE } from "../project-apps.js";
 import type { PortsAnswer, PortsRequest } from "../project-host.js";
-import { askProjectProcess, findProjectProcess } from "../projects/project-process.js";
+import { requestFromProjectProcess, findProjectProcess } from "../projects/project-process.js";
 import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
 import {
   chooseApps,
@@ -100,7 +100,10 @@ async function listContainers(
   dataDir: string,
 ): Promise<readonly ListedContainer[]> {
   const { session, record, apps } = project;
-  const [pods, ports] = await Promise.all([listPods(session), askForPorts(project, dataDir)]);
+  const [pods, ports] = await Promise.all([
+    listPods(session),
+    requestPublishedPorts(project, dataDir),
+  ]);
   const own = chooseApps(apps, names).flatMap(({ service, hasPod, isCurrent }) =>
     pods
       .filter((pod) => hasPod(pod) && isCurrent(pod))
@@ -121,7 +124,7 @@ async function listContainers(
   return [...own, ...oneOffs].map((one) => ({ ...one, state: serviceState(one.pod, pods) }));
 }
 
-async function askForPorts(
+async function requestPublishedPorts(
   { session: { io }, record: { namespace } }: RunningProject,
   dataDir: string,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
@@ -134,7 +137,7 @@ async function askForPorts(
   }
   const request: PortsRequest = { kind: "ports" };
   const signal = AbortSignal.any([io.signal, AbortSignal.timeout(ASK_LIMIT_MS)]);
-  const answer = await askProjectProcess(host, request, { print: io.err, signal });
+  const answer = await requestFromProjectProcess(host, request, { print: io.err, signal });
   return new Map(Object.entries(answer as PortsAnswer)); // The request determines the type.
 }
 

@@ -7,16 +7,16 @@ import { ContainerCluster } from "../../in-container/container-cluster.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Io } from "../../terminal.js";
 import { anonymousVolumesRoot } from "../anonymous-volumes.js";
-import { loadProject, type ProjectChoice, VOLUMES } from "../load-project.js";
-import type { ProjectPlace } from "../projects/project-process.js";
+import { loadProject, type ProjectSelection, VOLUMES } from "../load-project.js";
+import type { ProjectLocation } from "../projects/project-process.js";
 import { type ProjectRecord, readProject, writeProject } from "../projects/project-records.js";
-import { knownFolder, reasonToKeep, withMember } from "../projects/project-volumes.js";
+import { knownFolder, reasonToKeep, setMembership } from "../projects/project-volumes.js";
 
 const NOT_DECLARED = "it is external, or no service of the active profiles has it";
 
 /** Deletes the named volumes. Reports each one that is kept, and says why. */
 export async function removeVolumes(
-  choice: ProjectChoice,
+  choice: ProjectSelection,
   namespace: string,
   context: CommandContext,
 ): Promise<void> {
@@ -25,7 +25,7 @@ export async function removeVolumes(
   let record = readProject(dataDir, namespace);
   const volumes = Object.entries(record.volumes);
   if (volumes.length === 0) return;
-  const declared = await declaredFolders(choice, record, io).catch((error: unknown) => {
+  const declared = await declaredVolumeFolders(choice, record, io).catch((error: unknown) => {
     throw new CommandError(
       `no volume was deleted, because the files of ${record.name} cannot be read: ${errorText(error)}`,
     );
@@ -37,14 +37,14 @@ export async function removeVolumes(
       continue;
     }
     await removeVolumeFolder(dataDir, join(dataDir, VOLUMES, folder), context);
-    record = { ...record, inherited: withMember(record.inherited, volume, false) };
+    record = { ...record, inherited: setMembership(record.inherited, volume, false) };
     writeProject(dataDir, record);
     progress.say(`Deleted the volume ${volume}.`);
   }
 }
 
 export async function removeAnonymousVolumes(
-  place: ProjectPlace,
+  place: ProjectLocation,
   context: CommandContext,
 ): Promise<void> {
   const record = readProject(place.dataDir, place.namespace);
@@ -65,12 +65,12 @@ async function removeVolumeFolder(
 }
 
 /** The folders of the volumes that the current files declare, except external volumes. */
-async function declaredFolders(
-  choice: ProjectChoice,
+async function declaredVolumeFolders(
+  choice: ProjectSelection,
   record: ProjectRecord,
   io: Io,
 ): Promise<ReadonlySet<string | undefined>> {
-  const read = async (from: ProjectChoice) => {
+  const read = async (from: ProjectSelection) => {
     const folders = new Set<string | undefined>();
     const volumeName = (name: string, isShared: boolean): string => {
       folders.add(knownFolder(record, { name, isShared }));

@@ -6,12 +6,12 @@ import { errorText } from "@sagong/base";
 import { followObjects, type LogSource } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { Remarks, shellWords } from "@sagong/compose";
-import { createProgram, durationMs } from "../../command-line.js";
+import { createProgram, parseDurationFlag } from "../../command-line.js";
 import { containerOutput, execWithInput } from "../../objects/exec.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Session } from "../../objects/session/session.js";
 import { EXIT_FAILURE, type Io } from "../../terminal.js";
-import { podTrouble } from "../pod-trouble.js";
+import { podReadinessProblem } from "../pod-trouble.js";
 import { isRunning } from "../project-apps.js";
 import type { UpRequest } from "../project-host.js";
 import { readProject } from "../projects/project-records.js";
@@ -54,7 +54,7 @@ export function runVerb(args: readonly string[], io: Io): Promise<number> {
     .option(
       "--timeout <duration>",
       "maximum time until the dependencies are ready",
-      durationMs,
+      parseDurationFlag,
       TIMEOUT_MS,
     )
     .addHelpText("after", EXAMPLES);
@@ -105,8 +105,8 @@ export function runVerb(args: readonly string[], io: Io): Promise<number> {
       };
       let hasEnded = false;
       try {
-        const exitCode = await followToEnd(
-          { ...session, signal, calls: calls.until(signal) },
+        const exitCode = await followLogUntilExit(
+          { ...session, signal, calls: calls.withSignal(signal) },
           source,
           oneOff,
         );
@@ -131,7 +131,7 @@ function entrypointWords(text: string): readonly string[] {
  * Resolves with the container's exit code. The output comes from its log, because a program may
  * print or even end before anybody can attach to it.
  */
-async function followToEnd(
+async function followLogUntilExit(
   session: Session,
   source: LogSource,
   { service, tty }: { readonly service: string; readonly tty: boolean },
@@ -148,7 +148,7 @@ async function followToEnd(
   const { reason, message } = started.status?.containerStatuses?.[0]?.state?.terminated ?? {};
   if (reason === "StartError") io.err(`error: ${service} cannot start: ${message}\n`);
   const ending = new AbortController();
-  const attached = { ...session, calls: calls.until(ending.signal) };
+  const attached = { ...session, calls: calls.withSignal(ending.signal) };
   const silent = { stdout: () => {}, stderr: () => {} };
   const input = isRunning(started)
     ? execWithInput(attached, source, { ...silent, command: undefined, stdin: true, tty })
@@ -192,7 +192,7 @@ async function waitForPod<T>(
     const state = serviceState(pod, pods);
     if (state.kind === "blocked")
       throw new CommandError(`${service} is ${serviceStateText(state)}`);
-    const trouble = state.kind === "starting" ? podTrouble(pod) : undefined;
+    const trouble = state.kind === "starting" ? podReadinessProblem(pod) : undefined;
     const { message = trouble } = pod.status?.containerStatuses?.[0]?.state?.waiting ?? {};
     if (trouble !== undefined) throw new CommandError(`${service} cannot start: ${message}`);
   }

@@ -8,7 +8,7 @@ import type { Session } from "../../objects/session/session.js";
 import type { Io } from "../../terminal.js";
 import { rewriteCommandHints } from "../../typed-commands.js";
 import { checkService } from "../chosen-services.js";
-import { loadProject, type ProjectChoice, projectFolder } from "../load-project.js";
+import { loadProject, type ProjectSelection, projectFolder } from "../load-project.js";
 import { type App, listApps } from "../project-apps.js";
 import { findProject, listProjects, type ProjectRecord } from "../projects/project-records.js";
 import { withProjectSession } from "../projects/project-session.js";
@@ -22,7 +22,7 @@ export interface RunningProject {
 
 /** Undefined if the project has never run in the cluster. */
 export async function findRecord(
-  choice: ProjectChoice,
+  choice: ProjectSelection,
   io: Io,
 ): Promise<ProjectRecord | undefined> {
   const { dataDir, projectName } = choice;
@@ -32,7 +32,7 @@ export async function findRecord(
   if (projectName !== undefined) {
     // The name is enough in any folder, as in Compose.
     const named = all.filter(({ name }) => name === projectName);
-    return named.find(isHere) ?? onlyOne(named);
+    return named.find(isHere) ?? requireSingleProject(named);
   }
   try {
     return findProject(dataDir, await loadProject(choice, io));
@@ -46,7 +46,7 @@ export async function findRecord(
 
 /** Runs `work` with a session that Ctrl-C ends. Resolves with undefined if the project does not run. */
 export async function withRunningProject<T>(
-  choice: ProjectChoice,
+  choice: ProjectSelection,
   context: CommandContext,
   work: (project: RunningProject) => Promise<T>,
 ): Promise<T | undefined> {
@@ -56,7 +56,7 @@ export async function withRunningProject<T>(
   if (!record?.runs || !(await isClusterRunning(dataDir, context))) return undefined;
   return withProjectSession({ dataDir, namespace: record.namespace }, io, async (whole) => {
     const signal = AbortSignal.any([whole.signal, io.signal]);
-    const session = { ...whole, signal, calls: whole.calls.until(signal) };
+    const session = { ...whole, signal, calls: whole.calls.withSignal(signal) };
     return work({ session, record, apps: await listApps(session, record.label) });
   });
 }
@@ -84,7 +84,7 @@ export async function listPods({ calls }: Session): Promise<readonly Pod[]> {
   return pods.toSorted((a, b) => ageOf(a).localeCompare(ageOf(b)));
 }
 
-function onlyOne(named: readonly ProjectRecord[]): ProjectRecord | undefined {
+function requireSingleProject(named: readonly ProjectRecord[]): ProjectRecord | undefined {
   const [first, second] = named;
   if (!first || !second) return first;
   throw new CommandError(

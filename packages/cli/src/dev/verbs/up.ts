@@ -2,10 +2,10 @@
 import type { HostProcessPolicy } from "@sagong/node/runtime";
 import { NETWORK_KINDS, type NetworkKind } from "@sagong/orchestrator/parts";
 import { type Command as Program, Option } from "commander";
-import { createProgram, durationMs, wholeNumber } from "../../command-line.js";
+import { createProgram, parseDurationFlag, parseWholeNumber } from "../../command-line.js";
 import { hostProcessesOption } from "../../daemon/host-processes-flag.js";
 import { addContainerFlags, type ContainerFlags } from "../../in-container/container-flags.js";
-import { collect } from "../../objects/session/kubectl-flags.js";
+import { collectCommaSeparated } from "../../objects/session/kubectl-flags.js";
 import { EXIT_OK, type Io } from "../../terminal.js";
 import type { UpRequest } from "../project-host.js";
 import {
@@ -33,7 +33,7 @@ interface Flags extends ContainerFlags, ProjectFlags {
 }
 
 export function upVerb(args: readonly string[], io: Io): Promise<number> {
-  const program = upProgram("sagong dev up", io)
+  const program = createUpProgram("sagong dev up", io)
     .description(
       "Run the app like sagong dev. Names choose services, together with their dependencies.",
     )
@@ -43,7 +43,7 @@ export function upVerb(args: readonly string[], io: Io): Promise<number> {
   return upCommand(program, { args, words: "services" }, io);
 }
 
-export function upProgram(name: string, io: Io): Program {
+export function createUpProgram(name: string, io: Io): Program {
   const program = createProgram(name, io)
     .option(
       "-d, --detach",
@@ -55,7 +55,7 @@ export function upProgram(name: string, io: Io): Program {
     .option(
       "--port-offset <n>",
       "number to add to every port of a cluster that it starts (default: that of the last start, or one with free ports)",
-      wholeNumber,
+      parseWholeNumber,
     )
     .addOption(
       new Option(
@@ -64,7 +64,11 @@ export function upProgram(name: string, io: Io): Program {
       ).choices(NETWORK_KINDS),
     )
     .addOption(hostProcessesOption())
-    .option("--logs <services>", "show the logs of these services only, comma-separated", collect)
+    .option(
+      "--logs <services>",
+      "show the logs of these services only, comma-separated",
+      collectCommaSeparated,
+    )
     .option("--build", "build the images even if nothing has changed", false)
     .option(
       "--remove-orphans",
@@ -80,7 +84,7 @@ export function upProgram(name: string, io: Io): Program {
     .option(
       "--timeout <duration>",
       "maximum time until all services are ready",
-      durationMs,
+      parseDurationFlag,
       TIMEOUT_MS,
     )
     .addOption(new Option("--serve <namespace>", "be the background process of -d").hideHelp());

@@ -6,7 +6,7 @@ import { NAMES, RESTART_POLICY, type ServiceState } from "@sagong/api/types";
 import { Option } from "commander";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { defaultDataDir } from "./find-app.js";
-import { type OneOff, oneOffPod } from "./one-off-pod.js";
+import { type OneOffOptions, oneOffPod } from "./one-off-pod.js";
 import { containersText } from "./ps.js";
 import { splitVerb } from "./split-verb.js";
 
@@ -46,7 +46,7 @@ describe("splitVerb()", () => {
     ["logs", '{"apiVersion": "v1"}', false],
     ["logs/today.json", '{"level": "info"}', true],
     ["logs", "#!/bin/sh", true],
-  ])("beside %s with %j takes the word for a verb: %s", (file, text, isVerb) => {
+  ])("decides whether the word is a verb if the file %s contains %j: %s", (file, text, isVerb) => {
     const word = join(folderWith({ [file]: text }), "logs");
     expect(splitVerb([word], { verbs: [word], options }) !== undefined).toBe(isVerb);
   });
@@ -96,14 +96,17 @@ describe("ps", () => {
     ]);
   });
 
-  it.each([{}, { services: true }])("lets no annotation forge a line, with %j", (more) => {
-    const text = containersText([listed("a\u001b[2J\nFORGED", { kind: "running" })], {
-      ...flags,
-      ...more,
-    });
-    expect(text).not.toContain("\u001b");
-    expect(text).not.toMatch(/^FORGED/m);
-  });
+  it.each([{}, { services: true }])(
+    "escapes annotations so that they cannot inject an output line, with %j",
+    (more) => {
+      const text = containersText([listed("a\u001b[2J\nFORGED", { kind: "running" })], {
+        ...flags,
+        ...more,
+      });
+      expect(text).not.toContain("\u001b");
+      expect(text).not.toMatch(/^FORGED/m);
+    },
+  );
 });
 
 describe("oneOffPod()", () => {
@@ -124,7 +127,7 @@ describe("oneOffPod()", () => {
       ],
     },
   };
-  const plain: OneOff = {
+  const plain: OneOffOptions = {
     service: "api",
     namespace: "shop",
     label: "l",
@@ -132,10 +135,10 @@ describe("oneOffPod()", () => {
     variables: new Map(),
     tty: false,
   };
-  const containerOf = (more: Partial<OneOff>) =>
+  const containerOf = (more: Partial<OneOffOptions>) =>
     oneOffPod(template, { ...plain, ...more }).spec?.containers[0];
 
-  it("is not a container of the service, and never restarts", () => {
+  it("creates a pod that is not part of the service and never restarts", () => {
     const { metadata, spec } = oneOffPod(template, plain);
     expect(metadata.labels).toEqual({ tier: "back", "sagong.dev/run-by": "l" });
     expect(metadata.annotations).toEqual({ [NAMES]: "front=api-run", "sagong.dev/service": "api" });

@@ -35,7 +35,9 @@ export function ruleFilter(workload: Workload, rule: WatchRule, dataDir: string)
   return {
     isIgnored: (path) => {
       const absolute = join(rule.path, path);
-      return ignored.matchesAllOf(path) || absolute === dataDir || ofBuild.isIgnored(absolute);
+      return (
+        ignored.matchesWholeFolder(path) || absolute === dataDir || ofBuild.isIgnored(absolute)
+      );
     },
     isWanted: (path) =>
       path === "" ||
@@ -59,7 +61,7 @@ function dockerIgnore({ build }: Workload, rule: WatchRule, dataDir: string): Ru
   return {
     isIgnored: (path) =>
       isListed(path) &&
-      patterns.matchesAllOf(relative(context, path)) &&
+      patterns.matchesWholeFolder(relative(context, path)) &&
       !own.some((one) => one?.startsWith(`${path}/`)),
     isWanted: (path) => !isListed(path) || !patterns.matches(relative(context, path)),
   };

@@ -60,7 +60,7 @@ export async function stageFiles(
     if (image) await unpackFolder(target, place, { store, image, signal });
     // The image has no such folder.
     mkdirSync(place, { recursive: true });
-    if (withoutRoot) shareWithAllUsers(place);
+    if (withoutRoot) makeWorldWritable(place);
     staged.push({ target, source: place });
   }
   return staged;
@@ -77,7 +77,7 @@ interface StagedTarget {
  * have in the image, because this program must be able to replace them. A parent folder's
  * permissions keep the machine's other users out.
  */
-function shareWithAllUsers(place: string): void {
+function makeWorldWritable(place: string): void {
   chmodSync(dirname(place), 0o700);
   execFileSync("chmod", ["-R", "go+u", "--", place]);
 }

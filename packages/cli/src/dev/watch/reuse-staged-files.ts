@@ -70,7 +70,7 @@ export function recordStagedFiles(
 }
 
 /** Returns the files in the service's folder that can be used again, and deletes all others. */
-export function takeUnchangedFiles(
+export function reuseUnchangedFiles(
   parent: string,
   key: string,
 ): readonly StagedFiles[] | undefined {

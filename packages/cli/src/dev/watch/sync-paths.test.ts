@@ -117,7 +117,7 @@ it("keeps the copy equal to its source after random bursts of changes", async ()
   expect(failed).toEqual([]);
 });
 
-it("asks for a new mount if the synced folder becomes a file, or the reverse", () => {
+it("requests a new mount if a synced folder becomes a file, or a file becomes a folder", () => {
   write(join(dir, "file"), "1");
   write(join(dir, "folder/a"), "2");
   const sync = (path: string, source: string) =>
@@ -129,7 +129,7 @@ it("asks for a new mount if the synced folder becomes a file, or the reverse", (
   expect(describeTree(dir)).toHaveLength(3);
 });
 
-it("does not write or remove through a link in the copy", () => {
+it("does not follow a symbolic link in the copy when it writes or removes files", () => {
   write(join(dir, "src/lib/new"), "new");
   write(join(dir, "outside/old"), "old");
   mkdirSync(join(dir, "copy"));

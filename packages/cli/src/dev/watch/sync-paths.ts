@@ -17,7 +17,7 @@ export interface SyncResult {
 }
 
 /** A path below a folder. */
-interface Place {
+interface RootedPath {
   readonly root: string;
   readonly path: string;
 }
@@ -46,7 +46,7 @@ export function syncPaths(
 }
 
 /** Returns false if the mount has the wrong kind. */
-function syncPath(from: Place, to: Place): boolean {
+function syncPath(from: RootedPath, to: RootedPath): boolean {
   const found = statsWithoutLinks(from);
   const [source, copy] = [join(from.root, from.path), join(to.root, to.path)];
   const isFolderMount = lstatSync(to.root).isDirectory();
@@ -58,7 +58,7 @@ function syncPath(from: Place, to: Place): boolean {
   }
   if (!isFolderMount) return !found;
   if (found) {
-    for (const folder of foldersAbove(to)) {
+    for (const folder of ancestorFoldersOf(to)) {
       if (lstatSync(folder, { throwIfNoEntry: false })?.isDirectory()) continue;
       rmSync(folder, { force: true });
       mkdirSync(folder);
@@ -72,16 +72,16 @@ function syncPath(from: Place, to: Place): boolean {
  * Undefined if the path only exists through a link. A link in an image or a container may lead to
  * any place of this machine.
  */
-function statsWithoutLinks(place: Place): Stats | undefined {
+function statsWithoutLinks(place: RootedPath): Stats | undefined {
   return ifPresent(() =>
-    foldersAbove(place).every((folder) => lstatSync(folder).isDirectory())
+    ancestorFoldersOf(place).every((folder) => lstatSync(folder).isDirectory())
       ? lstatSync(join(place.root, place.path))
       : undefined,
   );
 }
 
 /** The folders between the root and the path, outermost first. */
-function foldersAbove({ root, path }: Place): readonly string[] {
+function ancestorFoldersOf({ root, path }: RootedPath): readonly string[] {
   const names = path.split("/").slice(0, -1);
   return names.map((_name, at) => join(root, ...names.slice(0, at + 1)));
 }

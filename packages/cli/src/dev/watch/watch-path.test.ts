@@ -26,7 +26,7 @@ afterEach(() => {
 });
 
 /** Relative paths that were reported, each once. */
-function watched(path: string, sinceMs?: number): Set<string> {
+function collectChangedPaths(path: string, sinceMs?: number): Set<string> {
   const seen = new Set<string>();
   const watch = watchPath(join(dir, path), {
     clock: realClock(),
@@ -41,7 +41,7 @@ function watched(path: string, sinceMs?: number): Set<string> {
 
 it("watchPath() reports files in new folders, even after the folders are replaced", async () => {
   mkdirSync(join(dir, "src"));
-  const seen = watched("src");
+  const seen = collectChangedPaths("src");
   mkdirSync(join(dir, "src/a/b"), { recursive: true });
   writeFileSync(join(dir, "src/a/b/one"), "1");
   await expect.poll(() => [...seen]).toContain("a/b/one");
@@ -59,7 +59,7 @@ it("watchPath() reports files in new folders, even after the folders are replace
 
 it("watchPath() follows a single file that an editor replaces, and ignores other files", async () => {
   writeFileSync(join(dir, "app.conf"), "1");
-  const seen = watched("app.conf");
+  const seen = collectChangedPaths("app.conf");
   for (const text of ["2", "3"]) {
     seen.clear();
     writeFileSync(join(dir, "app.conf.new"), text);
@@ -68,12 +68,12 @@ it("watchPath() follows a single file that an editor replaces, and ignores other
   }
 });
 
-it("watchPath() reports a file that appears in a new folder, or that changed before the watch", async () => {
-  const seen = watched("later/compose.override.yaml");
+it("watchPath() reports a file in a new folder, and a file that changed before the watch began", async () => {
+  const seen = collectChangedPaths("later/compose.override.yaml");
   mkdirSync(join(dir, "later"));
   writeFileSync(join(dir, "later/compose.override.yaml"), "");
   await expect.poll(() => [...seen]).toEqual([""]);
-  const earlier = watched("later", 0);
+  const earlier = collectChangedPaths("later", 0);
   await expect.poll(() => [...earlier]).toEqual(["compose.override.yaml"]);
 });
 
@@ -91,7 +91,7 @@ it("watchPath() reports an error of its listener, and goes on", async () => {
 });
 
 it("watchPath() does not look into ignored folders", async () => {
-  const seen = watched(".");
+  const seen = collectChangedPaths(".");
   mkdirSync(join(dir, "node_modules/x"), { recursive: true });
   for (let i = 0; i < 100; i++) writeFileSync(join(dir, `node_modules/x/${i}`), "");
   writeFileSync(join(dir, "last"), "");
@@ -102,7 +102,7 @@ it("watchPath() does not look into ignored folders", async () => {
 it("watchPath() reports new permissions, symbolic links, and the last of two quick writes", async () => {
   const file = join(dir, "run");
   writeFileSync(file, "");
-  const seen = watched(".");
+  const seen = collectChangedPaths(".");
   for (const [name, change] of [
     ["run", () => chmodSync(file, 0o755)],
     ["run", () => writeFileSync(file, "1")],

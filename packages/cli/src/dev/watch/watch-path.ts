@@ -43,7 +43,7 @@ function parentOf(path: string): string {
   return path.includes("/") ? dirname(path) : "";
 }
 
-interface Folder {
+interface WatchedFolder {
   readonly watcher: FSWatcher;
   readonly names: Set<string>;
 }
@@ -52,7 +52,7 @@ class PathWatch {
   readonly #root: string;
   readonly #options: WatchPathOptions;
   /** The watched folders, by relative path. */
-  readonly #folders = new Map<string, Folder>();
+  readonly #folders = new Map<string, WatchedFolder>();
   /** Watchers of the folders in which the root can appear or vanish. */
   #above: readonly FSWatcher[] = [];
   #hasRoot = false;
@@ -71,9 +71,9 @@ class PathWatch {
     this.#options = options;
     const { sinceMs } = options;
     const found = new Set<string>();
-    this.#guard(() => this.#refresh("", found));
+    this.#runCatchingErrors(() => this.#refresh("", found));
     if (sinceMs === undefined) return;
-    this.#guard(() => {
+    this.#runCatchingErrors(() => {
       for (const path of found) {
         const stats = ifPresent(() => lstatSync(join(root, path)));
         if (stats && !stats.isDirectory() && stats.ctimeMs > sinceMs) this.#schedule(path);
@@ -84,7 +84,7 @@ class PathWatch {
   close(flushes: boolean): void {
     this.#timer?.cancel();
     if (flushes) this.#report();
-    for (const watcher of [...this.#above, ...this.#forget("", new Set())]) watcher.close();
+    for (const watcher of [...this.#above, ...this.#forgetFolder("", new Set())]) watcher.close();
   }
 
   #schedule(path: string): void {
@@ -101,7 +101,7 @@ class PathWatch {
     this.#timer = undefined;
     const changed = new Set<string>();
     for (const path of pending)
-      if (!changed.has(path)) this.#guard(() => this.#refresh(path, changed));
+      if (!changed.has(path)) this.#runCatchingErrors(() => this.#refresh(path, changed));
     const hasEvent = (path: string): boolean =>
       events.has(path) || (path !== "" && hasEvent(parentOf(path)));
     const missing = [...changed].filter(
@@ -110,13 +110,14 @@ class PathWatch {
     const again = this.#missing.filter((path) => !changed.has(path) && hasEvent(path));
     for (const path of again) changed.add(path);
     this.#missing = [...missing, ...again];
-    if (changed.size > 0) this.#guard(() => this.#options.onChange([...changed].toSorted()));
+    if (changed.size > 0)
+      this.#runCatchingErrors(() => this.#options.onChange([...changed].toSorted()));
   }
 
   /** Checks a path again. Adds its previous and current contents to `changed`. */
   #refresh(path: string, changed: Set<string>): void {
     // The old watchers end last, so that a folder which stays is always watched.
-    const old = [...this.#forget(path, changed), ...(path === "" ? this.#above : [])];
+    const old = [...this.#forgetFolder(path, changed), ...(path === "" ? this.#above : [])];
     try {
       if (path === "") this.#refreshRoot(changed);
       else this.#refreshEntry(path, changed);
@@ -127,7 +128,9 @@ class PathWatch {
 
   #refreshRoot(changed: Set<string>): void {
     const real = ifPresent(() => realpathSync(this.#root)) ?? this.#root;
-    this.#above = [...new Set([this.#root, real])].flatMap((path) => this.#watchAbove(path) ?? []);
+    this.#above = [...new Set([this.#root, real])].flatMap(
+      (path) => this.#watchNearestAncestor(path) ?? [],
+    );
     const stats = ifPresent(() => statSync(this.#root));
     if (stats || this.#hasRoot) changed.add("");
     this.#hasRoot = stats !== undefined;
@@ -155,34 +158,34 @@ class PathWatch {
       if (this.#options.isIgnored(below)) continue;
       names.add(entry.name);
       changed.add(below);
-      if (entry.isDirectory()) this.#guard(() => this.#addFolder(below, changed));
+      if (entry.isDirectory()) this.#runCatchingErrors(() => this.#addFolder(below, changed));
     }
   }
 
   /** Adds the known content of a folder to `changed`. Returns its watchers, which are still open. */
-  #forget(path: string, changed: Set<string>): readonly FSWatcher[] {
+  #forgetFolder(path: string, changed: Set<string>): readonly FSWatcher[] {
     const folder = this.#folders.get(path);
     if (!folder) return [];
     this.#folders.delete(path);
     const below = [...folder.names].map((name) => join(path, name));
     for (const one of below) changed.add(one);
-    return [folder.watcher, ...below.flatMap((one) => this.#forget(one, changed))];
+    return [folder.watcher, ...below.flatMap((one) => this.#forgetFolder(one, changed))];
   }
 
   /** Watches the nearest folder above `path` that exists. */
-  #watchAbove(path: string): FSWatcher | undefined {
+  #watchNearestAncestor(path: string): FSWatcher | undefined {
     const parent = dirname(path);
     if (parent === path) return undefined;
     const isFolder = (): boolean => ifPresent(() => statSync(parent))?.isDirectory() ?? false;
     if (!isFolder()) {
-      const watcher = this.#watchAbove(parent);
+      const watcher = this.#watchNearestAncestor(parent);
       if (isFolder()) this.#schedule(""); // Created in the meantime.
       return watcher;
     }
     // An event with the folder's own name means that it was removed or renamed.
     const names = [basename(path), basename(parent), null];
     const watcher = this.#open(parent, (name) => names.includes(name) && this.#schedule(""));
-    return watcher ?? (isFolder() ? undefined : this.#watchAbove(parent));
+    return watcher ?? (isFolder() ? undefined : this.#watchNearestAncestor(parent));
   }
 
   /** Undefined if the folder is gone, or cannot be watched. */
@@ -199,7 +202,7 @@ class PathWatch {
   }
 
   /** Catches errors, so that they end neither the watch nor the command. */
-  #guard(work: () => void): void {
+  #runCatchingErrors(work: () => void): void {
     try {
       work();
     } catch (error) {

@@ -3,9 +3,9 @@ import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
-import { askPodCheck, readFromCluster } from "../cluster-api.js";
+import { requestPodCheck, readFromCluster } from "../cluster-api.js";
 import type { ClusterFacts, NodeCheck } from "../rules/cluster.js";
-import { firstNodeName, type Target } from "../target.js";
+import { firstNodeName, type DoctorTarget } from "../target.js";
 
 const API_LIMIT_MS = 5_000;
 const CHECKED_NODES_MAX = 10;
@@ -16,7 +16,7 @@ interface ObjectList {
 }
 
 export async function readClusterFacts(
-  target: Target,
+  target: DoctorTarget,
   waiting: WaitDependencies,
 ): Promise<ClusterFacts> {
   const list = async (resource: string): Promise<ObjectList["items"]> => {
@@ -74,11 +74,11 @@ function stateOf(
 }
 
 function checkNode(
-  { dataDir }: Target,
+  { dataDir }: DoctorTarget,
   place: Pick<NodeCheck, "node" | "isOwn">,
   waiting: WaitDependencies,
 ): Promise<NodeCheck> {
-  return askPodCheck(dataDir, { node: place.node, isFresh: true }, waiting).then(
+  return requestPodCheck(dataDir, { node: place.node, isFresh: true }, waiting).then(
     (result) => ({ ...place, result }),
     (error: unknown) => ({ ...place, error: errorText(error) }),
   );

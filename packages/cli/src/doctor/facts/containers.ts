@@ -10,20 +10,20 @@ import { runTool } from "@sagong/network/nftables";
 import {
   findRunc,
   findTool,
-  groupsObstacle,
+  whyCgroupsUnavailable,
   hasOverlay,
-  hasUnifiedGroups,
+  usesCgroupV2,
   listCgroupMounts,
   NodeMonitor,
-  overlayTrial,
+  overlayProbeCommand,
   supportsUserNamespaces,
-  userNamespaceEntrance,
-  versionIn,
+  userNamespacePrefix,
+  parseVersion,
 } from "@sagong/node/runtime";
 import type { Io } from "../../terminal.js";
-import { type ContainerFacts, namespaceObstacle } from "../rules/containers.js";
+import { type ContainerFacts, userNamespaceBlocker } from "../rules/containers.js";
 import type { MachineFacts } from "../rules/machine-facts.js";
-import { nearestExisting } from "./machine.js";
+import { nearestExistingPath } from "./machine.js";
 
 const VERSION_LIMIT_MS = 5_000;
 const TRIAL_LIMIT_MS = 30_000;
@@ -37,17 +37,17 @@ export async function readContainerFacts(
   const runc = await readRunc();
   const hasMonitor = NodeMonitor.isSupported || findTool("conmon") !== undefined;
   const canStart = runc?.version !== undefined && hasMonitor;
-  const folder = nearestExisting(dataDir);
-  const trials: ContainerProbeResults = namespaceObstacle(machine)
+  const folder = nearestExistingPath(dataDir);
+  const trials: ContainerProbeResults = userNamespaceBlocker(machine)
     ? { untried: "this user has no user namespace" }
-    : await runTrials(folder, { machine, program: canStart ? program : undefined });
+    : await runContainerProbes(folder, { machine, program: canStart ? program : undefined });
   return {
     ...trials,
     folder,
     runc,
     hasMonitor,
     hasOwnUsers: machine.mayMount && (supportsUserNamespaces() || findTool("perl") === undefined),
-    groups: readGroups(),
+    groups: readCgroupFacts(),
   };
 }
 
@@ -55,25 +55,25 @@ async function readRunc(): Promise<ContainerFacts["runc"]> {
   const path = findRunc();
   if (path === undefined) return undefined;
   return runTool(path, ["--version"], "", VERSION_LIMIT_MS).then(
-    (output) => ({ path, version: versionIn(output) }),
+    (output) => ({ path, version: parseVersion(output) }),
     (error: unknown) => ({ path, error: errorText(error).trim() }),
   );
 }
 
-function readGroups(): ContainerFacts["groups"] {
+function readCgroupFacts(): ContainerFacts["groups"] {
   const lines = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
   // The sixth field has the options of the mount (proc_pid_mountinfo(5)).
   const readOnly = lines.filter((line) => line.split(" ")[5]?.split(",").includes("ro"));
   return {
     isMounted: listCgroupMounts({ mounts: lines.join("\n") }).length > 0,
     readOnly: listCgroupMounts({ mounts: readOnly.join("\n") }),
-    isUnified: hasUnifiedGroups(),
-    obstacle: groupsObstacle(),
+    isUnified: usesCgroupV2(),
+    obstacle: whyCgroupsUnavailable(),
   };
 }
 
 /** Without `program`, no container is started. */
-async function runTrials(
+async function runContainerProbes(
   parent: string,
   {
     machine,
@@ -88,7 +88,7 @@ async function runTrials(
     if (folder !== undefined) rmSync(folder, { recursive: true });
     return { untried: errorText(error) };
   }
-  const entrance = machine.mayMount ? ["unshare", "--mount"] : userNamespaceEntrance(folder);
+  const entrance = machine.mayMount ? ["unshare", "--mount"] : userNamespacePrefix(folder);
   const run = (...command: readonly string[]): Promise<string> => {
     const [first = "", ...words] = [...entrance, ...command];
     return runTool(first, words, "", TRIAL_LIMIT_MS);
@@ -102,7 +102,7 @@ async function runTrials(
       "-c",
       'cd "$0" && exec "$@"',
       folder,
-      ...overlayTrial(...options),
+      ...overlayProbeCommand(...options),
     ).then(
       () => "works" as const,
       () => (hasOverlay() ? ("refused" as const) : ("missing" as const)),

@@ -5,10 +5,10 @@ import { dirname } from "node:path";
 import { hasCode } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
 import type { DiskFacts } from "../rules/disk.js";
-import { nearestExisting } from "./machine.js";
+import { nearestExistingPath } from "./machine.js";
 
 export async function readDiskFacts(dataDir: string): Promise<DiskFacts> {
-  const folder = nearestExisting(dataDir);
+  const folder = nearestExistingPath(dataDir);
   const { files, ffree } = await statfs(folder);
   return {
     ...(await diskSpace(folder)),

@@ -1,7 +1,7 @@
 /** Finds out whether pods can have networks, what the firewall does with them, and which ports are in use. */
 import { errorText } from "@sagong/base";
 import { findFirewallBlocks } from "@sagong/node";
-import { CNI_BIN_DIRS, requirePodNetworks, rootlessObstacles } from "@sagong/node/runtime";
+import { CNI_BIN_DIRS, requirePodNetworks, findRootlessProblems } from "@sagong/node/runtime";
 import {
   type ClusterLayout,
   clusterLayout,
@@ -9,12 +9,12 @@ import {
   podNetwork,
   privilegedPortCommand,
   recordedNetwork,
-  takenIngressPorts,
+  ingressPortWarnings,
   findTakenPorts,
 } from "@sagong/orchestrator/parts";
 import type { MachineFacts } from "../rules/machine-facts.js";
 import type { FirewallFacts, PodNetworkFacts, PortFacts } from "../rules/network.js";
-import type { Target } from "../target.js";
+import type { DoctorTarget } from "../target.js";
 
 /** Two clusters never share a port if their offsets are different multiples of this step. */
 const OFFSET_STEP = 1_000;
@@ -31,40 +31,43 @@ export function readPodNetworkFacts(machine: MachineFacts): PodNetworkFacts {
     // For root, the only obstacle is missing programs. The first obstacle names these programs for
     // any user.
     const fix = machine.install("containernetworking-plugins");
-    const [first = { blocks: "networks", cause: errorText(error), fix }] = rootlessObstacles();
+    const [first = { blocks: "networks", cause: errorText(error), fix }] = findRootlessProblems();
     return { obstacles: [first] };
   }
 }
 
-export async function readFirewallFacts(target: Target): Promise<FirewallFacts> {
+export async function readFirewallFacts(target: DoctorTarget): Promise<FirewallFacts> {
   const recorded = target.exists ? recordedNetwork(target.dataDir)?.podIps : undefined;
   const ranges = recorded ?? podNetwork(target.portOffset).podIps ?? "";
   return { blocks: await findFirewallBlocks(ranges.split(",")) };
 }
 
-export async function readPortFacts(target: Target): Promise<PortFacts> {
+export async function readPortFacts(target: DoctorTarget): Promise<PortFacts> {
   const lowPortsFix =
     target.network === "host" ? privilegedPortCommand(undefined, DNS_PORT) : undefined;
   // A cluster that runs uses its ports itself.
   if (target.process || target.unreadable) return { lowPortsFix };
   const layout = layoutOf(target, target.portOffset);
   const taken = await findTakenPorts(layout);
-  const ingress = await takenIngressPorts(layout);
+  const ingress = await ingressPortWarnings(layout);
   const isMovable = taken.length + ingress.length > 0 && target.machine === undefined;
   const freeOffset = isMovable ? await findFreeOffset(target) : undefined;
   return { lowPortsFix, ports: { taken, ingress, freeOffset } };
 }
 
-async function findFreeOffset(target: Target): Promise<number | undefined> {
+async function findFreeOffset(target: DoctorTarget): Promise<number | undefined> {
   for (let offset = 0; offset <= OFFSET_MAX; offset += OFFSET_STEP) {
     const layout = layoutOf(target, offset);
-    const uses = [...(await findTakenPorts(layout)), ...(await takenIngressPorts(layout))];
+    const uses = [...(await findTakenPorts(layout)), ...(await ingressPortWarnings(layout))];
     if (uses.length === 0) return offset;
   }
   return undefined;
 }
 
-function layoutOf({ dataDir, members, nodes, exists }: Target, portOffset: number): ClusterLayout {
+function layoutOf(
+  { dataDir, members, nodes, exists }: DoctorTarget,
+  portOffset: number,
+): ClusterLayout {
   const network = exists ? recordedNetwork(dataDir) : hostNetwork(portOffset);
   return clusterLayout({ dataDir, members, nodes, portOffset, network });
 }

@@ -17,7 +17,7 @@ import { defaultAddress } from "@sagong/orchestrator/parts";
 import type { Io } from "../../terminal.js";
 import type { DnsFacts, EndpointFacts, RegistryFacts } from "../rules/outside.js";
 
-export interface OutsideFacts {
+export interface DnsAndRegistryFacts {
   readonly dns: DnsFacts;
   readonly registries: readonly RegistryFacts[];
 }
@@ -39,10 +39,10 @@ const REGISTRY_LIMIT_MS = 6_000;
 const SERVERS_MAX = 3;
 const HOSTS_FILE = "/etc/hosts";
 
-export async function readOutsideFacts(
+export async function readDnsAndRegistryFacts(
   choice: RegistryChoice,
   context: Context,
-): Promise<OutsideFacts> {
+): Promise<DnsAndRegistryFacts> {
   const { named, settings } = choice;
   const mirrored = Object.keys(settings.mirrors ?? {}).map((one) =>
     one === "*" ? DOCKER_HUB : one,
@@ -57,7 +57,7 @@ export async function readOutsideFacts(
   const servers = await Promise.all(
     systemServers()
       .slice(0, SERVERS_MAX)
-      .map((server) => askServer(server, name, context)),
+      .map((server) => probeDnsServer(server, name, context)),
   );
   // A lookup through the C library cannot be cancelled, and would keep this process alive for a
   // long time.
@@ -71,7 +71,7 @@ export async function readOutsideFacts(
       endpoints: await Promise.all(
         endpoints.map(async (endpoint) =>
           canLookUp || isKnown(dnsName(endpoint))
-            ? askRegistry(endpoint, outgoing, context)
+            ? probeRegistry(endpoint, outgoing, context)
             : { host: endpoint.host, outcome: "unasked" as const },
         ),
       ),
@@ -95,7 +95,7 @@ function dnsName({ host }: RegistryEndpoint): string | undefined {
   return isIP(name) !== 0 || /(?:^|\.)localhost$/.test(name) ? undefined : name;
 }
 
-async function askServer(
+async function probeDnsServer(
   { host, port }: { readonly host: string; readonly port: number },
   name: string,
   { clock }: Context,
@@ -117,7 +117,7 @@ async function askServer(
   }
 }
 
-async function askRegistry(
+async function probeRegistry(
   endpoint: RegistryEndpoint,
   settings: OutgoingSettings,
   { clock, signal: stopped }: Context,

@@ -5,14 +5,14 @@
 import { humanDuration } from "@sagong/api/meta";
 import type { ListedCertificate } from "@sagong/client/pki";
 import {
-  asRoot,
+  withSudoIfNeeded,
   type Finding,
   okFinding,
   problemFinding,
   skippedFinding,
   warningFinding,
 } from "../finding.js";
-import { commandFor, type Target } from "../target.js";
+import { commandFor, type DoctorTarget } from "../target.js";
 import type { MachineFacts } from "./machine-facts.js";
 
 export interface ClockFacts {
@@ -26,11 +26,11 @@ export const SET_CLOCK = "timedatectl set-ntp true";
 /** Smallest difference that is reported. Tokens have less tolerance than that. */
 const SKEW_MS_MAX = 60_000;
 
-export function judgeClock(
+export function diagnoseClock(
   { nowMs, certificates, registry }: ClockFacts,
-  { target, machine }: { readonly target: Target; readonly machine: MachineFacts },
+  { target, machine }: { readonly target: DoctorTarget; readonly machine: MachineFacts },
 ): Finding {
-  const fix = asRoot(SET_CLOCK, machine);
+  const fix = withSudoIfNeeded(SET_CLOCK, machine);
   const isRight = registry !== undefined && Math.abs(registry.aheadMs) < SKEW_MS_MAX;
   const invalid = certificates.find(({ startMs, endMs }) => nowMs < startMs || nowMs > endMs);
   if (invalid) {

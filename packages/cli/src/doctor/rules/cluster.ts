@@ -1,16 +1,16 @@
 /** Judges a cluster and the pod checks of its nodes. Pure. */
 import { join } from "node:path";
 import type { PodCheckResult } from "@sagong/api/types";
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import {
-  asRoot,
+  withSudoIfNeeded,
   type Finding,
   okFinding,
   problemFinding,
   skippedFinding,
   warningFinding,
 } from "../finding.js";
-import { commandFor, type Target } from "../target.js";
+import { commandFor, type DoctorTarget } from "../target.js";
 
 export interface NodeCheck {
   readonly node: string;
@@ -35,7 +35,7 @@ export type ClusterFacts =
     };
 
 /** Explains why the folder has no cluster to query. Undefined if it has one. */
-export function judgeFolder(target: Target): Finding | undefined {
+export function diagnoseFolder(target: DoctorTarget): Finding | undefined {
   const { dataDir, unreadable, process, exists } = target;
   if (unreadable?.isForbidden)
     return skippedFinding(
@@ -64,7 +64,7 @@ export function judgeFolder(target: Target): Finding | undefined {
   );
 }
 
-export function judgeCluster(facts: ClusterFacts, target: Target): readonly Finding[] {
+export function diagnoseCluster(facts: ClusterFacts, target: DoctorTarget): readonly Finding[] {
   if ("error" in facts)
     return [
       problemFinding(
@@ -73,7 +73,7 @@ export function judgeCluster(facts: ClusterFacts, target: Target): readonly Find
         logsCommand(target),
       ),
     ];
-  const why = `sagong why --kubeconfig ${shellWord(join(target.dataDir, "kubeconfig"))}`;
+  const why = `sagong why --kubeconfig ${quoteIfNeeded(join(target.dataDir, "kubeconfig"))}`;
   const faults = facts.states.flatMap(({ kind, name, fault }) =>
     fault === undefined
       ? []
@@ -94,13 +94,13 @@ export function judgeCluster(facts: ClusterFacts, target: Target): readonly Find
 /**
  * `fix` is a command taken from another finding on the node's machine, if such a finding applies.
  */
-export function judgePodCheck(
+export function diagnosePodCheck(
   { node, isOwn, result, error }: NodeCheck,
   { isRoot, fix: found }: { readonly isRoot: boolean; readonly fix: string | undefined },
 ): readonly Finding[] {
   if (!result) return [skippedFinding("pods", `${node} has not run the pod check: ${error}`)];
   const [cause] = result.causes;
-  const here = isOwn ? found : `ssh ${shellWord(node)} sagong doctor`;
+  const here = isOwn ? found : `ssh ${quoteIfNeeded(node)} sagong doctor`;
   return result.steps.map(({ name, outcome, message }) => {
     const text = `${node}: ${message}`;
     if (outcome !== "failed")
@@ -116,11 +116,11 @@ export function judgePodCheck(
     return problemFinding(
       "pods",
       `${text}. No cause was found; the command may show one`,
-      asRoot(look, { isRoot }),
+      withSudoIfNeeded(look, { isRoot }),
     );
   });
 }
 
-function logsCommand({ dataDir }: Target): string {
-  return `tail -n 20 ${shellWord(join(dataDir, "log"))}/*.log`;
+function logsCommand({ dataDir }: DoctorTarget): string {
+  return `tail -n 20 ${quoteIfNeeded(join(dataDir, "log"))}/*.log`;
 }

@@ -1,10 +1,10 @@
 /** Judges the runtime, overlayfs, user namespaces and control groups. Pure. */
 import { basename } from "node:path";
 import type { PodCheckStep } from "@sagong/api/types";
-import { shellWord } from "@sagong/base";
-import type { RootlessObstacle } from "@sagong/node/runtime";
+import { quoteIfNeeded } from "@sagong/base";
+import type { RootlessProblem } from "@sagong/node/runtime";
 import {
-  asRoot,
+  withSudoIfNeeded,
   capitalize,
   type Finding,
   isProblem,
@@ -40,12 +40,15 @@ export interface ContainerFacts {
   readonly container?: Pick<PodCheckStep, "outcome" | "message">;
 }
 
-export function judgeContainers(facts: ContainerFacts, machine: MachineFacts): readonly Finding[] {
-  const groups = judgeGroups(facts, machine);
+export function diagnoseContainers(
+  facts: ContainerFacts,
+  machine: MachineFacts,
+): readonly Finding[] {
+  const groups = diagnoseCgroups(facts, machine);
   return [
-    judgeRuntime(facts, machine, isProblem(groups)),
-    judgeOverlay(facts, machine),
-    ...judgeUserNamespaces(facts, machine),
+    diagnoseRuntime(facts, machine, isProblem(groups)),
+    diagnoseOverlay(facts, machine),
+    ...diagnoseUserNamespaces(facts, machine),
     groups,
   ];
 }
@@ -54,11 +57,11 @@ export function judgeContainers(facts: ContainerFacts, machine: MachineFacts): r
  * The obstacle that forbids user namespaces. Undefined if the user may create a namespace or does
  * not need one.
  */
-export function namespaceObstacle({ obstacles }: MachineFacts): RootlessObstacle | undefined {
+export function userNamespaceBlocker({ obstacles }: MachineFacts): RootlessProblem | undefined {
   return obstacles.find(({ cause }) => cause.includes("user namespaces"));
 }
 
-function judgeRuntime(
+function diagnoseRuntime(
   { runc, hasMonitor, container }: ContainerFacts,
   { install }: MachineFacts,
   isExplained: boolean,
@@ -72,7 +75,7 @@ function judgeRuntime(
   const isOfPackage = /^(?:\/usr)?\/s?bin\/\w+$/.test(runc.path);
   const fix = isOfPackage
     ? again
-    : `mv ${shellWord(runc.path)} ${shellWord(`${runc.path}.broken`)}`;
+    : `mv ${quoteIfNeeded(runc.path)} ${quoteIfNeeded(`${runc.path}.broken`)}`;
   if (runc.error !== undefined)
     return problemFinding("runtime", `The runtime fails: ${runc.error}`, fix);
   if (!hasMonitor)
@@ -91,7 +94,7 @@ function judgeRuntime(
   );
 }
 
-function judgeOverlay(
+function diagnoseOverlay(
   { overlay, untried, folder }: ContainerFacts,
   machine: MachineFacts,
 ): Finding {
@@ -104,7 +107,7 @@ function judgeOverlay(
       return problemFinding(
         "overlayfs",
         "The kernel has no overlayfs",
-        asRoot("modprobe overlay", machine),
+        withSudoIfNeeded("modprobe overlay", machine),
       );
     case "refused": {
       const users = machine.mayMount ? "" : " Without root, overlays also need Linux 5.11.";
@@ -117,7 +120,7 @@ function judgeOverlay(
   }
 }
 
-function judgeUserNamespaces(
+function diagnoseUserNamespaces(
   { hasOwnUsers }: ContainerFacts,
   machine: MachineFacts,
 ): readonly Finding[] {
@@ -128,7 +131,7 @@ function judgeUserNamespaces(
     const message = "Pods cannot have users of their own (hostUsers: false)";
     return [warningFinding(check, message, "sysctl -w user.max_user_namespaces=15000")];
   }
-  const refusal = namespaceObstacle(machine);
+  const refusal = userNamespaceBlocker(machine);
   if (refusal) {
     const effect = "so this user can run neither images nor pod networks";
     return [problemFinding(check, `${capitalize(refusal.cause)}, ${effect}`, refusal.fix)];
@@ -141,11 +144,11 @@ function judgeUserNamespaces(
   );
 }
 
-function judgeGroups({ groups, container }: ContainerFacts, machine: MachineFacts): Finding {
+function diagnoseCgroups({ groups, container }: ContainerFacts, machine: MachineFacts): Finding {
   const check = "control-groups";
   const { isMounted, isUnified, readOnly, obstacle } = groups;
   if (!isMounted) {
-    const fix = asRoot("mount -t cgroup2 cgroup2 /sys/fs/cgroup", machine);
+    const fix = withSudoIfNeeded("mount -t cgroup2 cgroup2 /sys/fs/cgroup", machine);
     return problemFinding(check, "Control groups are not mounted, so no image can run", fix);
   }
   if (obstacle === undefined)
@@ -160,7 +163,7 @@ function judgeGroups({ groups, container }: ContainerFacts, machine: MachineFact
   }
   const fix =
     readOnly.length > 0
-      ? readOnly.map((folder) => `mount -o remount,bind,rw ${shellWord(folder)}`).join(" && ")
+      ? readOnly.map((folder) => `mount -o remount,bind,rw ${quoteIfNeeded(folder)}`).join(" && ")
       : "echo 'GRUB_CMDLINE_LINUX=\"$GRUB_CMDLINE_LINUX cgroup_enable=memory systemd.unified_cgroup_hierarchy=1\"' >> /etc/default/grub && update-grub";
   return container?.outcome === "failed" && container.message.includes("cgroup")
     ? problemFinding(check, `No container starts: ${obstacle}`, fix)

@@ -1,6 +1,12 @@
 /** Judges the data folder's disk against the limits at which the store refuses writes. Pure. */
-import { type DiskReserve, neededBytesOf, shellWord } from "@sagong/base";
-import { asRoot, type Finding, okFinding, problemFinding, warningFinding } from "../finding.js";
+import { type DiskReserve, bytesNeededToResume, quoteIfNeeded } from "@sagong/base";
+import {
+  withSudoIfNeeded,
+  type Finding,
+  okFinding,
+  problemFinding,
+  warningFinding,
+} from "../finding.js";
 import type { MachineFacts } from "./machine-facts.js";
 
 export interface DiskFacts extends DiskReserve {
@@ -15,9 +21,9 @@ const MEBIBYTE = 1024 * 1024;
 /** Space for a few typical images. */
 const ROOMY_BYTES = 1024 * MEBIBYTE;
 
-export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
+export function diagnoseDisk(facts: DiskFacts, machine: MachineFacts): Finding {
   const { folder, freeBytes, hasInodes, access } = facts;
-  const mountPoint = shellWord(facts.mountPoint);
+  const mountPoint = quoteIfNeeded(facts.mountPoint);
   const elsewhere = "sagong start --data-dir ~/.sagong";
   if (access === "no folder")
     return problemFinding("disk", `${folder} is a file, expected a folder`, elsewhere);
@@ -27,7 +33,7 @@ export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
     return problemFinding(
       "disk",
       `The disk of ${folder} is read-only`,
-      asRoot(`mount -o remount,rw ${mountPoint}`, machine),
+      withSudoIfNeeded(`mount -o remount,rw ${mountPoint}`, machine),
     );
   const largestFoldersCommand = (unit: string): string =>
     `du -x ${unit} -d 2 ${mountPoint} | sort -n | tail`;
@@ -39,8 +45,8 @@ export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
       largestFoldersCommand("--inodes"),
     );
   const free = `${Math.floor(freeBytes / MEBIBYTE)} MiB free`;
-  if (freeBytes < neededBytesOf(facts)) {
-    const needed = `${Math.ceil(neededBytesOf(facts) / MEBIBYTE)} MiB`;
+  if (freeBytes < bytesNeededToResume(facts)) {
+    const needed = `${Math.ceil(bytesNeededToResume(facts) / MEBIBYTE)} MiB`;
     return problemFinding(
       "disk",
       `The disk of ${folder} is full (${free}), and the store needs ${needed}. ${advice}`,

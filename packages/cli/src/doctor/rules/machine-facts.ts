@@ -1,4 +1,4 @@
-import type { RootlessObstacle } from "@sagong/node/runtime";
+import type { RootlessProblem } from "@sagong/node/runtime";
 
 export interface MachineFacts {
   readonly isLinux: boolean;
@@ -6,7 +6,7 @@ export interface MachineFacts {
   /** Whether the user is root and may mount. Nodes of other users run in a user namespace. */
   readonly mayMount: boolean;
   /** Empty if the user needs no user namespace. */
-  readonly obstacles: readonly RootlessObstacle[];
+  readonly obstacles: readonly RootlessProblem[];
   /** Returns the command that installs packages. */
   readonly install: (packages: string) => string;
 }

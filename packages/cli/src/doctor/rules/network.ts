@@ -1,8 +1,8 @@
 /** Judges pod networks, the firewall and ports. Pure. */
 import type { FirewallBlock } from "@sagong/node";
-import type { RootlessObstacle } from "@sagong/node/runtime";
+import type { RootlessProblem } from "@sagong/node/runtime";
 import {
-  asRoot,
+  withSudoIfNeeded,
   capitalize,
   type Finding,
   okFinding,
@@ -10,12 +10,12 @@ import {
   warningFinding,
   skippedFinding,
 } from "../finding.js";
-import { commandFor, type Target } from "../target.js";
-import { namespaceObstacle } from "./containers.js";
+import { commandFor, type DoctorTarget } from "../target.js";
+import { userNamespaceBlocker } from "./containers.js";
 import type { MachineFacts } from "./machine-facts.js";
 
 export interface PodNetworkFacts {
-  readonly obstacles: readonly RootlessObstacle[];
+  readonly obstacles: readonly RootlessProblem[];
 }
 
 export interface FirewallFacts {
@@ -34,7 +34,7 @@ export interface PortFacts {
   };
 }
 
-export function judgePodNetwork(
+export function diagnosePodNetwork(
   { obstacles }: PodNetworkFacts,
   machine: MachineFacts,
 ): readonly Finding[] {
@@ -43,7 +43,7 @@ export function judgePodNetwork(
   if (own.length === 0) return [okFinding(check, "Pods can have networks of their own")];
   return own.map((obstacle) => {
     const { blocks, cause, fix } = obstacle;
-    if (obstacle === namespaceObstacle(machine))
+    if (obstacle === userNamespaceBlocker(machine))
       return skippedFinding(check, "No network was created: this user has no user namespace");
     const effect =
       blocks === "networks"
@@ -54,7 +54,7 @@ export function judgePodNetwork(
 }
 
 /** `podsWork`: whether the pod check of a running cluster has passed. Undefined if none ran. */
-export function judgeFirewall(
+export function diagnoseFirewall(
   { blocks }: FirewallFacts,
   podsWork: boolean | undefined,
 ): readonly Finding[] {
@@ -72,20 +72,22 @@ export function judgeFirewall(
   });
 }
 
-export function judgePorts(
+export function diagnosePorts(
   { lowPortsFix, ports }: PortFacts,
-  { target, machine }: { readonly target: Target; readonly machine: MachineFacts },
+  { target, machine }: { readonly target: DoctorTarget; readonly machine: MachineFacts },
 ): readonly Finding[] {
   const low =
     "This user may not listen at low ports, so neither DNS nor services at such ports answer pods. A new cluster with --network pods needs no setting";
   const lowPorts =
-    lowPortsFix === undefined ? [] : [warningFinding("ports", low, asRoot(lowPortsFix, machine))];
+    lowPortsFix === undefined
+      ? []
+      : [warningFinding("ports", low, withSudoIfNeeded(lowPortsFix, machine))];
   if (!ports)
     return [skippedFinding("ports", "The cluster may be using its ports itself"), ...lowPorts];
   const { taken, ingress, freeOffset } = ports;
   const fix =
     freeOffset === undefined
-      ? asRoot("ss --listening --tcp --udp --numeric --processes", machine)
+      ? withSudoIfNeeded("ss --listening --tcp --udp --numeric --processes", machine)
       : commandFor(target, `start --port-offset ${freeOffset}`);
   const list = taken.map(({ port, part }) => `${port} for ${part}`).join(", ");
   const found = [

@@ -1,7 +1,7 @@
 /** Judges name servers and registries. Pure. */
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import {
-  asRoot,
+  withSudoIfNeeded,
   type Finding,
   okFinding,
   problemFinding,
@@ -40,7 +40,7 @@ export interface RegistryFacts {
 /** Address of systemd-resolved. */
 const STUB = "127.0.0.53";
 
-export function judgeDns(
+export function diagnoseDns(
   { name, servers, isNeeded }: DnsFacts,
   machine: MachineFacts,
 ): readonly Finding[] {
@@ -48,7 +48,7 @@ export function judgeDns(
   const list = dead.map(({ host, error }) => `${host} (${error})`).join(", ");
   if (dead.length === servers.length) {
     const isStub = dead.some(({ host }) => host === STUB);
-    const fix = asRoot(
+    const fix = withSudoIfNeeded(
       isStub ? "systemctl restart systemd-resolved" : "${EDITOR:-vi} /etc/resolv.conf",
       machine,
     );
@@ -61,9 +61,12 @@ export function judgeDns(
     ];
   const scripts = dead.map(
     ({ host }) =>
-      `-e ${shellWord(`/^nameserver[[:space:]]*${host.replaceAll(".", "\\.")}[[:space:]]*$/d`)}`,
+      `-e ${quoteIfNeeded(`/^nameserver[[:space:]]*${host.replaceAll(".", "\\.")}[[:space:]]*$/d`)}`,
   );
-  const fix = asRoot(`sed -i --follow-symlinks ${scripts.join(" ")} /etc/resolv.conf`, machine);
+  const fix = withSudoIfNeeded(
+    `sed -i --follow-symlinks ${scripts.join(" ")} /etc/resolv.conf`,
+    machine,
+  );
   return [
     warningFinding(
       "dns",
@@ -73,7 +76,7 @@ export function judgeDns(
   ];
 }
 
-export function judgeRegistry(
+export function diagnoseRegistry(
   { name, isChosen, endpoints }: RegistryFacts,
   machine: MachineFacts,
 ): readonly Finding[] {
@@ -99,16 +102,19 @@ function remedyOf(
   { host, error }: { readonly host: string; readonly error: string },
   { name, machine }: { readonly name: string; readonly machine: MachineFacts },
 ): { readonly advice: string; readonly fix: string } {
-  const insecure = `sagong start --insecure-registry ${shellWord(host)}`;
+  const insecure = `sagong start --insecure-registry ${quoteIfNeeded(host)}`;
   if (/certificate (?:is not yet valid|has expired)/.test(error))
-    return { advice: "This machine's clock may be wrong", fix: asRoot(SET_CLOCK, machine) };
+    return {
+      advice: "This machine's clock may be wrong",
+      fix: withSudoIfNeeded(SET_CLOCK, machine),
+    };
   if (/self.signed|unable to (?:get|verify)/.test(error)) {
     const trust = machine.install("").includes("apt-get")
       ? "cp authority.crt /usr/local/share/ca-certificates/ && update-ca-certificates"
       : "trust anchor authority.crt";
     const advice =
       "This machine does not trust the registry's authority. Save its certificate as authority.crt";
-    return { advice, fix: asRoot(trust, machine) };
+    return { advice, fix: withSudoIfNeeded(trust, machine) };
   }
   if (/wrong version number|packet length too long/.test(error))
     return {
@@ -122,6 +128,6 @@ function remedyOf(
     };
   return {
     advice: "Check the address and HTTPS_PROXY, or use a mirror",
-    fix: `sagong start --registry-mirror ${shellWord(name)}=https://MIRROR`,
+    fix: `sagong start --registry-mirror ${quoteIfNeeded(name)}=https://MIRROR`,
   };
 }

@@ -1,15 +1,15 @@
 /** Tests for machines that test/machines/doctor.test.ts cannot really create. */
-import { rootlessObstacles } from "@sagong/node/runtime";
+import { findRootlessProblems } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../finding.js";
-import type { Target } from "../target.js";
-import { judgeClock } from "./clock.js";
-import { judgeCluster, judgeFolder, judgePodCheck } from "./cluster.js";
-import { type ContainerFacts, judgeContainers } from "./containers.js";
-import { judgeDisk } from "./disk.js";
+import type { DoctorTarget } from "../target.js";
+import { diagnoseClock } from "./clock.js";
+import { diagnoseCluster, diagnoseFolder, diagnosePodCheck } from "./cluster.js";
+import { type ContainerFacts, diagnoseContainers } from "./containers.js";
+import { diagnoseDisk } from "./disk.js";
 import type { MachineFacts } from "./machine-facts.js";
-import { judgeFirewall, judgePodNetwork } from "./network.js";
-import { judgeDns, judgeRegistry } from "./outside.js";
+import { diagnoseFirewall, diagnosePodNetwork } from "./network.js";
+import { diagnoseDns, diagnoseRegistry } from "./outside.js";
 
 const install = (packages: string): string => `sudo apt-get install ${packages}`;
 const USER: MachineFacts = {
@@ -19,7 +19,7 @@ const USER: MachineFacts = {
   obstacles: [],
   install,
 };
-const TARGET: Target = {
+const TARGET: DoctorTarget = {
   dataDir: "/data",
   network: "pods",
   runtime: { kind: "auto" },
@@ -37,13 +37,13 @@ const CONTAINERS: ContainerFacts = {
 };
 
 /** The level and fix of each finding that has a fix. */
-function fixes(findings: Finding | readonly Finding[] | undefined): readonly string[] {
+function levelsAndFixes(findings: Finding | readonly Finding[] | undefined): readonly string[] {
   return [findings ?? []].flat().flatMap((one) => ("fix" in one ? `${one.level}: ${one.fix}` : []));
 }
 
-describe("judgeContainers()", () => {
+describe("diagnoseContainers()", () => {
   it("names Ubuntu's AppArmor rule once", () => {
-    const obstacles = rootlessObstacles({
+    const obstacles = findRootlessProblems({
       has: () => true,
       setting: (name) => (name.includes("apparmor") ? "1" : undefined),
       refuses: "namespace",
@@ -54,10 +54,10 @@ describe("judgeContainers()", () => {
     });
     const ubuntu = { ...USER, obstacles };
     const findings = [
-      ...judgeContainers(CONTAINERS, ubuntu),
-      ...judgePodNetwork({ obstacles }, ubuntu),
+      ...diagnoseContainers(CONTAINERS, ubuntu),
+      ...diagnosePodNetwork({ obstacles }, ubuntu),
     ];
-    expect(fixes(findings)).toEqual([
+    expect(levelsAndFixes(findings)).toEqual([
       "problem: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0",
     ]);
   });
@@ -74,24 +74,28 @@ describe("judgeContainers()", () => {
       "warning: systemd-run --user --scope -p Delegate=yes sagong start",
     ],
   ])("suggests a fix for %j", (facts, expected) => {
-    expect(fixes(judgeContainers({ ...CONTAINERS, ...facts }, USER))).toEqual([expected]);
+    expect(levelsAndFixes(diagnoseContainers({ ...CONTAINERS, ...facts }, USER))).toEqual([
+      expected,
+    ]);
   });
 });
 
-it("judgeFirewall() trusts the pod check more than its analysis of the rules", () => {
+it("diagnoseFirewall() prefers the result of the pod check to its analysis of the firewall rules", () => {
   const levels = (isOpenedByNode: boolean): readonly unknown[] =>
     [undefined, true, false].map(
       (podsWork) =>
-        judgeFirewall({ blocks: [{ cause: "", fix: "", isOpenedByNode }] }, podsWork)[0]?.level,
+        diagnoseFirewall({ blocks: [{ cause: "", fix: "", isOpenedByNode }] }, podsWork)[0]?.level,
     );
   expect(levels(false)).toEqual(["problem", "warning", "problem"]);
   expect(levels(true)).toEqual(["ok", "ok", "problem"]);
 });
 
-it("judgeDns() gives only a warning if another server answers or DNS is not needed", () => {
+it("diagnoseDns() gives only a warning if another server answers or DNS is not needed", () => {
   const dead = { host: "127.0.0.53", error: "ESERVFAIL" };
   const judge = (isNeeded: boolean, ...others: { host: string }[]): readonly string[] =>
-    fixes(judgeDns({ name: "example.com", servers: [dead, ...others], isNeeded }, USER));
+    levelsAndFixes(
+      diagnoseDns({ name: "example.com", servers: [dead, ...others], isNeeded }, USER),
+    );
   expect(judge(true)).toEqual(["problem: sudo systemctl restart systemd-resolved"]);
   expect(judge(false)).toEqual(["warning: sudo systemctl restart systemd-resolved"]);
   expect(judge(true, { host: "192.0.2.1" })).toEqual([
@@ -99,24 +103,24 @@ it("judgeDns() gives only a warning if another server answers or DNS is not need
   ]);
 });
 
-it("judgeRegistry() gives only a warning if a mirror answers", () => {
+it("diagnoseRegistry() gives only a warning if a mirror answers", () => {
   const own = { host: "r.example", outcome: "failed", error: "wrong version number" } as const;
   const mirror = { host: "m.example", outcome: "answered", aheadMs: 0 } as const;
   const registry = { name: "r.example", isChosen: true };
   const fix = "sagong start --insecure-registry r.example";
-  expect(fixes(judgeRegistry({ ...registry, endpoints: [own] }, USER))).toEqual([
+  expect(levelsAndFixes(diagnoseRegistry({ ...registry, endpoints: [own] }, USER))).toEqual([
     `problem: ${fix}`,
   ]);
-  expect(fixes(judgeRegistry({ ...registry, endpoints: [mirror, own] }, USER))).toEqual([
-    `warning: ${fix}`,
-  ]);
+  expect(levelsAndFixes(diagnoseRegistry({ ...registry, endpoints: [mirror, own] }, USER))).toEqual(
+    [`warning: ${fix}`],
+  );
 });
 
-it("judgeClock() blames the certificates if a registry confirms the clock", () => {
+it("diagnoseClock() blames the certificates if a registry confirms that the clock is correct", () => {
   const early = { name: "ca", isAuthority: true, startMs: 2_000, endMs: 3_000 };
   const judge = (aheadMs: number, ...certificates: (typeof early)[]): readonly string[] =>
-    fixes(
-      judgeClock(
+    levelsAndFixes(
+      diagnoseClock(
         { nowMs: 1_000, certificates, registry: { host: "r", aheadMs } },
         { target: TARGET, machine: USER },
       ),
@@ -127,7 +131,7 @@ it("judgeClock() blames the certificates if a registry confirms the clock", () =
   expect(judge(0)).toEqual([]);
 });
 
-it("judgeDisk() reports a disk that has free space but cannot create files", () => {
+it("diagnoseDisk() reports a disk that has free space but cannot create files", () => {
   const disk = {
     folder: "/a/b",
     mountPoint: "/a",
@@ -136,11 +140,11 @@ it("judgeDisk() reports a disk that has free space but cannot create files", () 
     hasInodes: true,
     access: "writable",
   } as const;
-  expect(fixes(judgeDisk(disk, USER))).toEqual([]);
-  expect(fixes(judgeDisk({ ...disk, hasInodes: false }, USER))).toEqual([
+  expect(levelsAndFixes(diagnoseDisk(disk, USER))).toEqual([]);
+  expect(levelsAndFixes(diagnoseDisk({ ...disk, hasInodes: false }, USER))).toEqual([
     expect.stringContaining("problem: du -x --inodes"),
   ]);
-  expect(fixes(judgeDisk({ ...disk, access: "read-only" }, USER))).toEqual([
+  expect(levelsAndFixes(diagnoseDisk({ ...disk, access: "read-only" }, USER))).toEqual([
     "problem: sudo mount -o remount,rw /a",
   ]);
 });
@@ -148,26 +152,30 @@ it("judgeDisk() reports a disk that has free space but cannot create files", () 
 describe("the rules for a cluster", () => {
   it("ask for root if the folder belongs to another user", () => {
     const unreadable = { error: "EACCES", isForbidden: true };
-    expect(fixes(judgeFolder({ ...TARGET, unreadable }))).toEqual([
+    expect(levelsAndFixes(diagnoseFolder({ ...TARGET, unreadable }))).toEqual([
       "skipped: sudo sagong doctor --data-dir /data",
     ]);
   });
 
   it("report a node that is not ready", () => {
     const states = [{ kind: "node", name: "b", fault: "it is gone" }] as const;
-    expect(judgeCluster({ states, checks: [], unchecked: 0 }, TARGET)).toMatchObject([
+    expect(diagnoseCluster({ states, checks: [], unchecked: 0 }, TARGET)).toMatchObject([
       { level: "problem", message: "The node b is not ready: it is gone" },
     ]);
   });
 
-  it("suggest a separate fix for a remote node, and skip a node of an older version", () => {
+  it("suggest a different fix for a remote node, and skip nodes that run an older version", () => {
     const steps = [{ name: "pod", outcome: "failed", message: "no answer" }] as const;
     const result = { steps, causes: [{ cause: "A rule", fix: "there" }] };
     const [other, here] = [
       { node: "b", isOwn: false },
       { isRoot: true, fix: "here" },
     ];
-    expect(fixes(judgePodCheck({ ...other, result }, here))).toEqual(["problem: there"]);
-    expect(judgePodCheck({ ...other, error: "404" }, here)).toMatchObject([{ level: "skipped" }]);
+    expect(levelsAndFixes(diagnosePodCheck({ ...other, result }, here))).toEqual([
+      "problem: there",
+    ]);
+    expect(diagnosePodCheck({ ...other, error: "404" }, here)).toMatchObject([
+      { level: "skipped" },
+    ]);
   });
 });

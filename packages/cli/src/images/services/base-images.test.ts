@@ -7,7 +7,7 @@ const BUILD = {
   serviceContexts: {},
 };
 
-it("finds the images that a Dockerfile reads, but no stages or contexts", () => {
+it("finds a Dockerfile's base images, and ignores build stages and named contexts", () => {
   const dockerfile = `ARG TAG=20
 ARG KIND
 # FROM comment
@@ -27,7 +27,7 @@ it("reports when it cannot determine a base image", () => {
   expect(baseImages(BUILD, "ARG A=a.b\nFROM ${A%.*}").isComplete).toBe(false);
 });
 
-it("compares names without the registries that builders add", () => {
+it("ignores the registry prefix that builders add when it compares image names", () => {
   expect(isSameImage("base", "localhost/base:latest")).toBe(true);
   expect(isSameImage("node:22", "docker.io/library/node:22")).toBe(true);
   expect(isSameImage("node:22", "node:20")).toBe(false);

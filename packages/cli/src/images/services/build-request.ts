@@ -39,16 +39,16 @@ export function buildFlags(
     ([name, { image }]) => `${name}=${IMAGE_CONTEXT}${image}`,
   );
   const flags = [
-    ...each("--label", pairsOf(build.labels)),
-    ...each("--build-context", [...pairsOf(build.contexts), ...services]),
-    ...each("--secret", secrets),
-    ...each("--ssh", build.ssh),
-    ...each("--network", build.network === undefined ? [] : [build.network]),
-    ...each("--add-host", build.extraHosts),
-    ...each("--shm-size", build.shmBytes === undefined ? [] : [String(build.shmBytes)]),
-    ...each("--ulimit", build.ulimits),
-    ...each("--cache-from", isDocker ? build.cacheFrom : []),
-    ...each("--no-cache-filter", isDocker ? build.uncachedStages : []),
+    ...repeatFlag("--label", keyValueArguments(build.labels)),
+    ...repeatFlag("--build-context", [...keyValueArguments(build.contexts), ...services]),
+    ...repeatFlag("--secret", secrets),
+    ...repeatFlag("--ssh", build.ssh),
+    ...repeatFlag("--network", build.network === undefined ? [] : [build.network]),
+    ...repeatFlag("--add-host", build.extraHosts),
+    ...repeatFlag("--shm-size", build.shmBytes === undefined ? [] : [String(build.shmBytes)]),
+    ...repeatFlag("--ulimit", build.ulimits),
+    ...repeatFlag("--cache-from", isDocker ? build.cacheFrom : []),
+    ...repeatFlag("--no-cache-filter", isDocker ? build.uncachedStages : []),
     ...(pullsBases(build) ? [isDocker ? "--pull" : "--pull=always"] : []),
   ];
   // buildah and podman have no filter for stages. Their cache also misses changes of mounted files.
@@ -91,10 +91,10 @@ function pullsBases({ pullsBases: isWanted, serviceContexts }: Build): boolean {
   return isWanted && Object.keys(serviceContexts).length === 0;
 }
 
-function each(flag: string, values: readonly string[]): readonly string[] {
+function repeatFlag(flag: string, values: readonly string[]): readonly string[] {
   return values.flatMap((value) => [flag, value]);
 }
 
-function pairsOf(values: Readonly<Record<string, string>>): readonly string[] {
+function keyValueArguments(values: Readonly<Record<string, string>>): readonly string[] {
   return Object.entries(values).map(([name, value]) => `${name}=${value}`);
 }

@@ -19,7 +19,7 @@ export function scanContext(folder: string, ignored: FilePatterns): readonly Con
   const scan = (below: string): void => {
     for (const name of readdirSync(join(folder, below)).toSorted()) {
       const relative = below === "" ? name : `${below}/${name}`;
-      if (ignored.matchesAllOf(relative)) continue;
+      if (ignored.matchesWholeFolder(relative)) continue;
       const path = join(folder, relative);
       const stats = lstatSync(path, { bigint: true });
       if (!ignored.matches(relative)) files.push({ path, stats });

@@ -103,7 +103,7 @@ it("builds once for services with the same build, and shows the steps", async ()
   ]);
 });
 
-it("builds different images side by side", async () => {
+it("builds different images concurrently", async () => {
   // Each build waits for the start of the other one.
   write("during", 'while [ "$(wc -l <calls)" -lt 2 ]; do sleep 0.02; done');
   expect(await build("services: {a: {build: .}, b: {build: {target: b}}}")).toHaveLength(2);
@@ -181,7 +181,7 @@ it("follows the branch of a Git repository", async () => {
 });
 
 it.each(["buildah", "podman", "docker"])(
-  "gives %s the settings, and hides secrets",
+  "passes the build settings to %s, and hides secrets",
   async (name) => {
     install(name);
     write("shop/key", "first-line\nsecond-line\n");

@@ -70,12 +70,12 @@ export class ServiceBuilds {
       return Promise.reject(new BuildError(`the images are built from each other: ${circle}`));
     }
     const needed = findNeededBuilds(planned, this.#planned).map((one) => this.#update(one, path));
-    const started = Promise.all(needed).then(() => this.#updateInTurn(planned));
+    const started = Promise.all(needed).then(() => this.#updateWhenSlotFree(planned));
     this.#started.set(planned, started);
     return started;
   }
 
-  async #updateInTurn(planned: PlannedBuild): Promise<NamedImage["target"]> {
+  async #updateWhenSlotFree(planned: PlannedBuild): Promise<NamedImage["target"]> {
     const { io, clock, isForced = false, storeFolder = defaultStoreFolder(io.env) } = this.#options;
     if (this.#running < BUILDS_MAX) this.#running++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));

@@ -28,7 +28,7 @@ export interface UpdateContext extends BuildContext {
   readonly onBuilt: () => void;
 }
 
-interface Examined {
+interface InputsSnapshot {
   readonly inputs: BuildInputs;
   readonly record: InputsRecord;
   readonly builderImages: readonly BuilderImage[];
@@ -42,7 +42,7 @@ export async function updateImage(
   const { store, isForced } = context;
   const names = planned.tags.map(fullName);
   const known = await store.list();
-  const before = await tryToRead(planned, context, () => examine(planned, known, context));
+  const before = await tryToRead(planned, context, () => snapshotInputs(planned, known, context));
   if (before && !isForced && !planned.build.isAlwaysBuilt) {
     const same = known.filter((image) => isBuiltFrom(image, before.record));
     const own = same.filter(({ name }) => names.includes(name));
@@ -62,11 +62,11 @@ export async function updateImage(
   return target;
 }
 
-async function examine(
+async function snapshotInputs(
   planned: PlannedBuild,
   known: readonly NamedImage[],
   context: UpdateContext,
-): Promise<Examined | undefined> {
+): Promise<InputsSnapshot | undefined> {
   const inputs = await readInputs(planned, context);
   if (!inputs) return undefined;
   const needsList = context.isBase || planned.bases.names.length > 0;
@@ -79,10 +79,10 @@ async function examine(
 /** Undefined if an input has changed during the build: the image may contain either version. */
 async function confirmRecord(
   planned: PlannedBuild,
-  before: Examined,
+  before: InputsSnapshot,
   context: UpdateContext,
 ): Promise<InputsRecord | undefined> {
-  const after = await examine(planned, [], { ...context, isBase: false });
+  const after = await snapshotInputs(planned, [], { ...context, isBase: false });
   const isSame =
     after?.inputs.settings === before.inputs.settings &&
     after.inputs.stats === before.inputs.stats &&

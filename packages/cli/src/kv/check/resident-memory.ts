@@ -17,7 +17,7 @@ export async function residentMemory({
   const { ca, cert, key, skipsVerification = false } = tls;
   const options = { ca, cert, key, rejectUnauthorized: !skipsVerification };
   try {
-    const bytes = Number(METRIC.exec(await get(url, options))?.[1]);
+    const bytes = Number(METRIC.exec(await fetchText(url, options))?.[1]);
     if (bytes > 0) return bytes;
   } catch (error) {
     throw unreadableMemoryError(url, errorText(error));
@@ -25,7 +25,7 @@ export async function residentMemory({
   throw unreadableMemoryError(url, "there is no process_resident_memory_bytes");
 }
 
-function get(url: string, options: Parameters<typeof requestHttps>[1]): Promise<string> {
+function fetchText(url: string, options: Parameters<typeof requestHttps>[1]): Promise<string> {
   return new Promise((resolve, reject) => {
     const send = url.startsWith("https:") ? requestHttps : requestHttp;
     const request = send(url, { ...options, timeout: TIMEOUT_MS }, (response) => {

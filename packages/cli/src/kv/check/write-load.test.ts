@@ -12,7 +12,7 @@ const LOAD: WriteLoad = {
 };
 
 /** Advances the clock whenever no other work is left. */
-async function runIn<T>(clock: VirtualClock, task: Promise<T>): Promise<T> {
+async function runWithVirtualClock<T>(clock: VirtualClock, task: Promise<T>): Promise<T> {
   let isDone = false;
   const ended = task.finally(() => (isDone = true));
   while (!isDone) {
@@ -32,7 +32,7 @@ it("runWriteLoad() keeps its rate, and writes each key once", async () => {
   };
   const { signal } = new AbortController();
   const load = runWriteLoad([client, client, client], LOAD, { clock, signal });
-  const report = await runIn(clock, load);
+  const report = await runWithVirtualClock(clock, load);
   expect(keys.size).toBe(100);
   expect(report.writesPerSecond).toBeGreaterThan(95);
   expect(report.writesPerSecond).toBeLessThan(102);
@@ -44,6 +44,9 @@ it("runWriteLoad() counts errors by message, and stops after its last write", as
   const client = { put: () => Promise.reject(new Error("no space")) };
   const { signal } = new AbortController();
   const load = { ...LOAD, count: 7 };
-  const report = await runIn(clock, runWriteLoad([client, client], load, { clock, signal }));
+  const report = await runWithVirtualClock(
+    clock,
+    runWriteLoad([client, client], load, { clock, signal }),
+  );
   expect([...report.errors]).toEqual([["no space", 7]]);
 });

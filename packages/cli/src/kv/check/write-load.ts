@@ -62,7 +62,7 @@ export async function runWriteLoad(
     }
   };
   await Promise.all(clients.map(work));
-  return { ...summary(tookMs, clock.monotonicMs() - startMs), errors };
+  return { ...summarizeLatencies(tookMs, clock.monotonicMs() - startMs), errors };
 }
 
 /** 2^64 divided by the golden ratio. The number is odd, so no two indexes get the same product. */
@@ -78,7 +78,10 @@ function keyOf({ prefix, keyBytes }: WriteLoad, index: number): Uint8Array {
   return key;
 }
 
-function summary(tookMs: readonly number[], totalMs: number): Omit<LoadReport, "errors"> {
+function summarizeLatencies(
+  tookMs: readonly number[],
+  totalMs: number,
+): Omit<LoadReport, "errors"> {
   const count = tookMs.length;
   const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
   const mean = count === 0 ? 0 : sum(tookMs) / count;

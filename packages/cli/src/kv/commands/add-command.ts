@@ -2,7 +2,7 @@
 import type { Command as Program } from "commander";
 import { refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
-import { asGroup } from "./group.js";
+import { makeCommandGroup } from "./group.js";
 
 export interface CommandSpec<Flags> {
   readonly name: string;
@@ -40,7 +40,7 @@ export function addGroup(
   program: Program,
   { name, description, examples }: Pick<CommandSpec<never>, "name" | "description" | "examples">,
 ): Program {
-  return asGroup(program.command(name), `sagong kv ${name}`)
+  return makeCommandGroup(program.command(name), `sagong kv ${name}`)
     .description(description)
     .usage("<command>")
     .addHelpText("after", examplesText(examples));

@@ -66,13 +66,13 @@ async function enable(session: Session): Promise<void> {
     const lacksRole =
       error instanceof RpcError && error.message.includes("root user does not have root role");
     if (!lacksRole) throw error;
-    await giveRootItsRole(session);
+    await grantRootRole(session);
     await session.call(methods.authEnable, request);
   }
   session.write(["Authentication Enabled\n"]);
 }
 
-async function giveRootItsRole(session: Session): Promise<void> {
+async function grantRootRole(session: Session): Promise<void> {
   try {
     await session.call(methods.roleAdd, AuthRoleAddRequest.create({ name: "root" }));
   } catch (error) {

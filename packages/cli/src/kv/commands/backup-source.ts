@@ -4,7 +4,7 @@ import { errorText, hasCode } from "@sagong/base";
 import type { SnapshotFile, StoreContents, Wanted } from "@sagong/kv/backup";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { parseSafeInteger } from "../text/integer.js";
-import { parseMomentMs } from "../text/period.js";
+import { parseTimestampMs } from "../text/period.js";
 
 export interface SourceFlags {
   readonly skipHashCheck?: boolean;
@@ -15,12 +15,12 @@ export interface SourceFlags {
 /**
  * Returns the requested moment. If the flags are invalid, throws `KvError` before anything is read.
  */
-export function wantedOf({ at, revision }: SourceFlags): Wanted {
+export function parseRestorePoint({ at, revision }: SourceFlags): Wanted {
   if (at !== undefined && revision !== undefined) {
     refuseArguments("--at and --revision cannot be combined");
   }
   if (at !== undefined) {
-    const atMs = parseMomentMs(at);
+    const atMs = parseTimestampMs(at);
     if (atMs !== undefined) return { atMs };
     const why = `--at is "${at}", expected a time with its time zone, such as 2026-12-20T10:00:00Z`;
     refuseArguments(why);
@@ -44,7 +44,7 @@ export async function isFolder(path: string): Promise<boolean> {
 }
 
 /** Opens the backup for `take`, which may read the contents several times. */
-export async function withContents(
+export async function withBackupContents(
   path: string,
   { flags, wanted }: { readonly flags: SourceFlags; readonly wanted: Wanted },
   take: (contents: StoreContents) => Promise<void>,

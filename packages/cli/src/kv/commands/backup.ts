@@ -48,8 +48,8 @@ async function backup(
   flags: BackupFlags,
 ): Promise<void> {
   const dir = requireOneWord(words, "backup requires exactly one argument");
-  const keepMs = periodFlag("keep", flags.keep);
-  const snapshotMs = periodFlag("snapshot-every", flags.snapshotEvery);
+  const keepMs = parsePeriodFlag("keep", flags.keep);
+  const snapshotMs = parsePeriodFlag("snapshot-every", flags.snapshotEvery);
   if (snapshotMs < SNAPSHOT_EVERY_MIN_MS) {
     refuseArguments(`--snapshot-every is ${flags.snapshotEvery}, expected at least 1m`);
   }
@@ -58,7 +58,7 @@ async function backup(
   const tell = (text: string): void =>
     io.err(`${new Date(clock.wallMs()).toISOString()} ${text}\n`);
   try {
-    await session.readStream((client) =>
+    await session.withWholeStoreClient((client) =>
       continuousBackup({ dir, client, clock, keepMs, snapshotMs, signal: io.signal, tell }),
     );
   } catch (error) {
@@ -68,7 +68,7 @@ async function backup(
   }
 }
 
-function periodFlag(name: string, text: string): number {
+function parsePeriodFlag(name: string, text: string): number {
   const periodMs = parsePeriodMs(text);
   if (periodMs !== undefined && periodMs >= 0) return periodMs;
   refuseArguments(`--${name} is "${text}", expected a duration such as 7d, 12h or 30m`);

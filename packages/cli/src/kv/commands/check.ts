@@ -91,11 +91,19 @@ export function addCheckCommands(program: Program, withSession: WithSession): vo
       },
     });
   };
-  add("perf", "Write for one minute, and check whether the writes were fast enough.", performance);
-  add("datascale", "Write many keys, and show how much memory they use.", dataScale);
+  add(
+    "perf",
+    "Write for one minute, and check whether the writes were fast enough.",
+    checkPerformance,
+  );
+  add("datascale", "Write many keys, and show how much memory they use.", checkDataScale);
 }
 
-async function performance(session: Session, name: LoadName, flags: CheckFlags): Promise<void> {
+async function checkPerformance(
+  session: Session,
+  name: LoadName,
+  flags: CheckFlags,
+): Promise<void> {
   const { rate, clients } = PERFORMANCE[name];
   const load = {
     prefix: flags.prefix,
@@ -128,7 +136,7 @@ async function performance(session: Session, name: LoadName, flags: CheckFlags):
   if (!isPassed) throw new KvError(KV_EXIT.failure, "FAIL", { isPrinted: false });
 }
 
-async function dataScale(session: Session, name: LoadName, flags: CheckFlags): Promise<void> {
+async function checkDataScale(session: Session, name: LoadName, flags: CheckFlags): Promise<void> {
   const { count, clients } = DATA[name];
   const load = {
     prefix: flags.prefix,
@@ -137,7 +145,7 @@ async function dataScale(session: Session, name: LoadName, flags: CheckFlags): P
     count,
     durationMs: Number.POSITIVE_INFINITY,
   };
-  const connection = await session.connection();
+  const connection = await session.connectionSettings();
   const before = await residentMemory(connection);
   session.write([
     `Start data scale check for work load [${count} key-value pairs, ` +
@@ -160,7 +168,7 @@ async function dataScale(session: Session, name: LoadName, flags: CheckFlags): P
   session.write([`PASS: Approximate system memory used : ${megabytes} MB.\n`]);
 }
 
-interface Measurement {
+interface MeasurementOptions {
   readonly clients: number;
   readonly load: WriteLoad;
   readonly flags: CheckFlags;
@@ -170,7 +178,7 @@ interface Measurement {
 /** Runs the load and deletes its keys, even after an interruption. */
 async function measure(
   session: Session,
-  { clients: count, load, flags, beforeCleanup }: Measurement,
+  { clients: count, load, flags, beforeCleanup }: MeasurementOptions,
 ): Promise<LoadReport> {
   const { prefix } = load;
   const keys = prefixRange(encodeUtf8(prefix));

@@ -4,10 +4,10 @@ import { Queue, RangeResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { aborted } from "../../aborted.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { withFirstPlace } from "../queue-place.js";
+import { withQueueLock } from "../queue-place.js";
 import { runProgram } from "../run-program.js";
 import type { Session, WithSession } from "../session.js";
-import { integerFlag } from "../text/integer.js";
+import { parseIntegerFlag } from "../text/integer.js";
 import { addCommand } from "./add-command.js";
 
 /** etcdctl's defaults in seconds. */
@@ -54,10 +54,10 @@ async function lock(
   }
   const print = session.printer("get");
   // etcd's client also uses its default if the TTL is not positive.
-  const given = integerFlag("ttl", flags.ttl);
+  const given = parseIntegerFlag("ttl", flags.ttl);
   const ttl = given > 0 ? given : ELECTION_TTL;
   const spec = { name: encodeUtf8(name), value: EMPTY_BYTES, ttl };
-  await withFirstPlace(session, spec, async ({ key, response, ended }) => {
+  await withQueueLock(session, spec, async ({ key, response, ended }) => {
     if (command.length > 0) {
       const failure = await runProgram(session, command, {
         ETCD_LOCK_KEY: decodeUtf8(key),
@@ -85,7 +85,7 @@ async function elect(
   if (value === undefined) return await observe(session, encodeUtf8(name));
   const print = session.printer("get");
   const spec = { name: encodeUtf8(name), value: encodeUtf8(value), ttl: ELECTION_TTL };
-  await withFirstPlace(session, spec, async ({ response, ended }) => {
+  await withQueueLock(session, spec, async ({ response, ended }) => {
     print({ response });
     await aborted(ended);
     if (!session.io.signal.aborted) {
@@ -99,7 +99,7 @@ async function observe(session: Session, name: Uint8Array): Promise<void> {
   const { signal } = session.io;
   const queue = new Queue(await session.client(), name, signal);
   try {
-    for await (const { header, kv } of queue.firsts()) {
+    for await (const { header, kv } of queue.watchFirst()) {
       print({ response: RangeResponse.create({ header, kvs: [kv] }) });
     }
   } catch (error) {

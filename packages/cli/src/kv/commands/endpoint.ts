@@ -11,16 +11,16 @@ import { KV_EXIT, KvError } from "../kv-error.js";
 import { alarmName } from "../printers/enum-names.js";
 import type { EndpointHash, EndpointHealth, EndpointStatus } from "../printers/results.js";
 import type { Session, WithSession } from "../session.js";
-import { integerFlag } from "../text/integer.js";
+import { parseIntegerFlag } from "../text/integer.js";
 import { expectWords } from "./add-command.js";
-import { asGroup } from "./group.js";
+import { makeCommandGroup } from "./group.js";
 
 export interface EndpointFlags {
   readonly cluster?: true;
 }
 
 export function addEndpointCommands(program: Program, withSession: WithSession): void {
-  const group = addClusterFlag(asGroup(program.command("endpoint"), "sagong kv endpoint"))
+  const group = addClusterFlag(makeCommandGroup(program.command("endpoint"), "sagong kv endpoint"))
     .description("Show the state of each member.")
     .usage("<command>")
     .addHelpText("after", EXAMPLES);
@@ -80,7 +80,7 @@ export async function endpointsOf(
 
 async function status(session: Session, endpoints: readonly string[]): Promise<void> {
   const print = session.printer("endpoint status");
-  const { answers, lastError } = await askEach<EndpointStatus>(session, endpoints, {
+  const { answers, lastError } = await queryEndpoints<EndpointStatus>(session, endpoints, {
     what: "status",
     ask: async (client, endpoint) => ({
       endpoint,
@@ -98,9 +98,9 @@ async function hashKv(
   endpoints: readonly string[],
   command: Program,
 ): Promise<void> {
-  const revision = integerFlag("rev", command.opts<{ readonly rev: string }>().rev);
+  const revision = parseIntegerFlag("rev", command.opts<{ readonly rev: string }>().rev);
   const print = session.printer("endpoint hashkv");
-  const { answers, lastError } = await askEach<EndpointHash>(session, endpoints, {
+  const { answers, lastError } = await queryEndpoints<EndpointHash>(session, endpoints, {
     what: "hash",
     ask: async (client, endpoint) => ({
       endpoint,
@@ -112,7 +112,7 @@ async function hashKv(
 }
 
 /** Queries all endpoints in parallel. Answers have the order of `endpoints`; errors go to standard error. */
-async function askEach<T>(
+async function queryEndpoints<T>(
   session: Session,
   endpoints: readonly string[],
   question: {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { KV_EXIT, KvError } from "../kv-error.js";
 import { createProgram, parseProgram } from "../command-parser.js";
-import { asGroup } from "./group.js";
+import { makeCommandGroup } from "./group.js";
 
 const output = { out: () => {}, err: () => {}, columns: undefined };
 
@@ -10,8 +10,8 @@ it.each([
   ["keepalive", 'unknown command "keepalive" for "sagong kv lease" (did you mean keep-alive?)'],
   ["bogus", 'unknown command "bogus" for "sagong kv lease"'],
   ["extend", 'unknown command "extend" for "sagong kv lease" (did you mean time extend?)'],
-])("asGroup() rejects %s, and suggests the closest command", (word, sentence) => {
-  const group = asGroup(createProgram("lease", output), "sagong kv lease");
+])("makeCommandGroup() rejects %s, and suggests the closest command", (word, sentence) => {
+  const group = makeCommandGroup(createProgram("lease", output), "sagong kv lease");
   group.command("grant");
   group.command("keep-alive");
   group.command("time").command("extend");

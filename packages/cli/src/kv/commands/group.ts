@@ -3,7 +3,7 @@ import { similarCommand } from "../../similar-command.js";
 import { KV_EXIT, KvError } from "../kv-error.js";
 
 /** Makes `group` print its help without a command, and refuse unknown commands. */
-export function asGroup(group: Program, name: string): Program {
+export function makeCommandGroup(group: Program, name: string): Program {
   return group.argument("[command...]").action((words: readonly string[]) => {
     const [word] = words;
     if (word === undefined) return group.outputHelp();

@@ -5,15 +5,15 @@ import type { Command as Program } from "commander";
 import { errorMessage } from "../error-message.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
-import { hexId, leaseId, parseSafeInteger } from "../text/integer.js";
+import { hexId, parseLeaseId, parseSafeInteger } from "../text/integer.js";
 import { requireOneWord } from "./add-command.js";
-import { asGroup } from "./group.js";
+import { makeCommandGroup } from "./group.js";
 
 /** Renewals per TTL, as in clientv3. */
 const RENEWALS_PER_TTL = 3;
 
 export function addLeaseCommands(program: Program, withSession: WithSession): void {
-  const lease = asGroup(program.command("lease"), "sagong kv lease")
+  const lease = makeCommandGroup(program.command("lease"), "sagong kv lease")
     .description("Manage leases. When a lease ends, the keys that are attached to it are deleted.")
     .usage("<command>")
     .addHelpText("after", EXAMPLES);
@@ -56,7 +56,7 @@ async function grant(session: Session, words: readonly string[]): Promise<void> 
 }
 
 async function revoke(session: Session, words: readonly string[]): Promise<void> {
-  const id = oneLease(words, "lease revoke command needs 1 argument");
+  const id = requireLeaseId(words, "lease revoke command needs 1 argument");
   const print = session.printer("lease revoke");
   const client = await session.client();
   const response = await withErrorPrefix("failed to revoke lease", () =>
@@ -70,7 +70,7 @@ async function timeToLive(
   words: readonly string[],
   { keys = false }: { readonly keys?: boolean },
 ): Promise<void> {
-  const id = oneLease(words, "lease timetolive command needs lease ID as argument");
+  const id = requireLeaseId(words, "lease timetolive command needs lease ID as argument");
   const print = session.printer("lease timetolive");
   const client = await session.client();
   const response = await client.leaseTimeToLive({ id, keys }, session.callOptions);
@@ -89,7 +89,7 @@ async function keepAlive(
   words: readonly string[],
   { once }: { readonly once?: boolean },
 ): Promise<void> {
-  const id = oneLease(words, "lease keep-alive command needs lease ID as argument");
+  const id = requireLeaseId(words, "lease keep-alive command needs lease ID as argument");
   const print = session.printer("lease keep-alive");
   const client = await session.client();
   const { signal } = session.io;
@@ -115,8 +115,8 @@ async function keepAlive(
   if (session.format === "simple") session.write([`lease ${hexId(id)} expired or revoked.\n`]);
 }
 
-function oneLease(words: readonly string[], otherwise: string): bigint {
-  return leaseId(requireOneWord(words, otherwise), "lease ID arg");
+function requireLeaseId(words: readonly string[], otherwise: string): bigint {
+  return parseLeaseId(requireOneWord(words, otherwise), "lease ID arg");
 }
 
 /** Converts errors of `call` to the form `what (why)`. */

@@ -2,13 +2,13 @@
 import { delay, TaskGroup } from "@sagong/base";
 import { CompactedError } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { addTrueFlag } from "../global-flags.js";
+import { addDefaultTrueFlag } from "../global-flags.js";
 import { credentialsOf } from "../connection.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { mirror } from "../mirror.js";
 import { askPassword } from "../password-prompt.js";
 import type { Session, WithSession } from "../session.js";
-import { integerFlag } from "../text/integer.js";
+import { parseIntegerFlag } from "../text/integer.js";
 import { addCommand, expectWords } from "./add-command.js";
 
 interface MirrorFlags {
@@ -38,7 +38,11 @@ export function addMakeMirrorCommand(program: Program, withSession: WithSession)
     usage: "<endpoint>",
     examples: ["make-mirror --prefix /app/ --dest-prefix /copy/ 10.0.0.9:2379"],
     addFlags: (command) =>
-      addTrueFlag(command, "dest-insecure-transport", "use http if <endpoint> has no https://")
+      addDefaultTrueFlag(
+        command,
+        "dest-insecure-transport",
+        "use http if <endpoint> has no https://",
+      )
         .option("--prefix <prefix>", "copy only keys with this prefix", "")
         .option("--dest-prefix <prefix>", "prefix that replaces --prefix in the other store")
         .option("--no-dest-prefix", "remove --prefix from the keys in the other store")
@@ -69,8 +73,8 @@ async function makeMirror(
   flags: MirrorFlags,
 ): Promise<void> {
   expectWords(words, 1, "make-mirror takes one destination argument");
-  const fromRevision = integerFlag("rev", flags.rev);
-  const operationsMax = integerFlag("max-txn-ops", flags.maxTxnOps);
+  const fromRevision = parseIntegerFlag("rev", flags.rev);
+  const operationsMax = parseIntegerFlag("max-txn-ops", flags.maxTxnOps);
   if (operationsMax < 1) refuseArguments(`--max-txn-ops is ${operationsMax}, expected at least 1`);
   const { prefix, destPrefix = prefix } = flags;
   const { signal } = session.io;
@@ -84,7 +88,7 @@ async function makeMirror(
     }
   });
   try {
-    await mirror(await session.client(), await destination(session, words, flags), {
+    await mirror(await session.client(), await connectToDestination(session, words, flags), {
       prefix,
       toPrefix: destPrefix === false ? "" : destPrefix,
       fromRevision,
@@ -105,7 +109,7 @@ async function makeMirror(
   }
 }
 
-async function destination(
+async function connectToDestination(
   session: Session,
   endpoints: readonly string[],
   flags: MirrorFlags,

@@ -50,7 +50,7 @@ export function addMemberCommands(program: Program, withSession: WithSession): v
     usage: "<member id>",
     examples: EXAMPLES,
     run: (session, words) =>
-      change(session, words, "removed from", (id) =>
+      changeMember(session, words, "removed from", (id) =>
         session.call(methods.memberRemove, MemberRemoveRequest.create({ id })),
       ),
   });
@@ -61,7 +61,7 @@ export function addMemberCommands(program: Program, withSession: WithSession): v
     examples: ["member update 8211f1d0f64f3269 --peer-urls=http://10.0.0.5:2380"],
     addFlags: addPeerUrls,
     run: (session, words, flags) =>
-      change(session, words, "updated in", (id) => {
+      changeMember(session, words, "updated in", (id) => {
         const request = MemberUpdateRequest.create({ id, peerUrls: peerUrls(flags) });
         return session.call(methods.memberUpdate, request);
       }),
@@ -72,7 +72,7 @@ export function addMemberCommands(program: Program, withSession: WithSession): v
     usage: "<member id>",
     examples: EXAMPLES,
     run: (session, words) =>
-      change(session, words, "promoted in", (id) =>
+      changeMember(session, words, "promoted in", (id) =>
         session.call(methods.memberPromote, MemberPromoteRequest.create({ id })),
       ),
   });
@@ -129,11 +129,11 @@ async function add(session: Session, words: readonly string[], flags: AddFlags):
   const response = await session.call(methods.memberAdd, request);
   const id = response.member?.id ?? 0n;
   print({ id, change: "added to", response });
-  if (session.format === "simple") session.write([startSettings(name, response, request)]);
+  if (session.format === "simple") session.write([newMemberEnvironment(name, response, request)]);
 }
 
 /** Environment variables with which the new member finds the others. */
-function startSettings(
+function newMemberEnvironment(
   name: string,
   { member: added, members }: MemberAddResponse,
   { peerUrls: urls }: MemberAddRequest,
@@ -153,7 +153,7 @@ function startSettings(
   return `\n${lines.join("")}`;
 }
 
-async function change(
+async function changeMember(
   session: Session,
   words: readonly string[],
   what: string,

@@ -10,7 +10,7 @@ export function restoreSummary({ revision, versions }: RestoreResult, bump: numb
 }
 
 /** One line about the raised revision. Empty if the revision equals the backup's revision. */
-export function raisedText({ revision }: RestoreResult, bump: number): string {
+export function revisionBumpText({ revision }: RestoreResult, bump: number): string {
   if (bump === 0) return "";
   return `raised the revision from ${revision - bump} to ${revision}, so that clients of the old store read everything again\n`;
 }

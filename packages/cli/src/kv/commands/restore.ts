@@ -12,8 +12,8 @@ import type { Command as Program } from "commander";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session } from "../session.js";
 import { parseSafeInteger } from "../text/integer.js";
-import { type SourceFlags, wantedOf, withContents } from "./backup-source.js";
-import { raisedText, restoreSummary } from "./restore-summary.js";
+import { type SourceFlags, parseRestorePoint, withBackupContents } from "./backup-source.js";
+import { revisionBumpText, restoreSummary } from "./restore-summary.js";
 
 export interface RestoreFlags extends SourceFlags {
   readonly name: string;
@@ -98,7 +98,7 @@ export async function restore(
   if (!isBumpLeftOut && bump > 0 !== (flags.markCompacted ?? false)) {
     refuseArguments("--mark-compacted required if --revision-bump > 0");
   }
-  const wanted = wantedOf(flags);
+  const wanted = parseRestorePoint(flags);
   if (!isCluster) {
     const config = await configOf([
       `--name=${flags.name}`,
@@ -108,12 +108,12 @@ export async function restore(
       `--initial-cluster-token=${flags.initialClusterToken}`,
     ]);
     await checkEmpty(dataDir);
-    return await withContents(path, { flags, wanted }, async (contents) => {
+    return await withBackupContents(path, { flags, wanted }, async (contents) => {
       await mkdir(dirname(dataDir), { recursive: true });
-      const restored = await fill(session, contents, { config, bump });
+      const restored = await restoreMemberData(session, contents, { config, bump });
       const what = restoreSummary(restored, bump);
       session.io.err(`restored ${what} for member ${config.name} into ${dataDir}\n`);
-      session.io.err(raisedText(restored, bump));
+      session.io.err(revisionBumpText(restored, bump));
     });
   }
   for (const [flag, name] of MEMBER_FLAGS) {
@@ -125,7 +125,7 @@ export async function restore(
   // that clients have seen, even if the same backup was restored before.
   const clusterBump = isBumpLeftOut ? session.clock.wallMs() : bump;
   await restoreCluster(session, dataDir, async (fillMembers) =>
-    withContents(path, { flags, wanted }, (contents) => fillMembers(contents, clusterBump)),
+    withBackupContents(path, { flags, wanted }, (contents) => fillMembers(contents, clusterBump)),
   );
 }
 
@@ -145,9 +145,9 @@ async function restoreCluster(
         let raised = "";
         for (const args of members) {
           const config = await configOf(args);
-          const restored = await fill(session, contents, { config, bump });
+          const restored = await restoreMemberData(session, contents, { config, bump });
           session.io.err(`restored ${restoreSummary(restored, bump)} for member ${config.name}\n`);
-          raised = raisedText(restored, bump); // The text is the same for each member.
+          raised = revisionBumpText(restored, bump); // The text is the same for each member.
         }
         session.io.err(raised);
       });
@@ -167,7 +167,7 @@ function* keysOf(contents: StoreContents): Generator<string> {
   for (const { version } of contents.versions()) yield version.key;
 }
 
-async function fill(
+async function restoreMemberData(
   session: Session,
   contents: StoreContents,
   { config, bump }: { readonly config: StoreConfig; readonly bump: number },

@@ -8,12 +8,12 @@ import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { humanBytes } from "../text/human-bytes.js";
 import { requireOneWord } from "./add-command.js";
-import { asGroup } from "./group.js";
+import { makeCommandGroup } from "./group.js";
 import { isFolder, withFile } from "./backup-source.js";
 import { addRestoreFlags, restore, type RestoreFlags } from "./restore.js";
 
 /**
- * `namesEndpoints` is true if the endpoints come from a flag, and false if they come from a
+ * `hasEndpointsFlag` is true if the endpoints come from a flag, and false if they come from a
  * variable or the cluster's folder.
  */
 export function addSnapshotCommands(
@@ -21,7 +21,7 @@ export function addSnapshotCommands(
   withSession: WithSession,
   { namesEndpoints }: { readonly namesEndpoints: boolean },
 ): void {
-  const group = asGroup(program.command("snapshot"), "sagong kv snapshot")
+  const group = makeCommandGroup(program.command("snapshot"), "sagong kv snapshot")
     .description("Manage backup files of the store. etcd can restore them, too.")
     .usage("<command>")
     .addHelpText("after", EXAMPLES);
@@ -81,7 +81,7 @@ async function save(session: Session, path: string, namesEndpoints: boolean): Pr
   }
   const { saveSnapshot } = await import("@sagong/kv/backup");
   // No time limit: --command-timeout is meant for short commands.
-  const sizeBytes = await session.readStream(async (client) => {
+  const sizeBytes = await session.withWholeStoreClient(async (client) => {
     // With several endpoints, the client stays with the first one that answers this request.
     if (endpoints.length > 1) await client.status(session.callOptions);
     return await saveSnapshot(client.snapshot({ signal: session.io.signal }), path);

@@ -11,7 +11,7 @@ import {
   AuthUserRevokeRoleRequest,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { addTrueFlag } from "../global-flags.js";
+import { addDefaultTrueFlag } from "../global-flags.js";
 import { refuseArguments } from "../kv-error.js";
 import { askNewPassword } from "../password-prompt.js";
 import type { Session, WithSession } from "../session.js";
@@ -40,7 +40,7 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     usage: "<name[:password]>",
     examples,
     addFlags: (command) =>
-      addInteractive(command)
+      addInteractiveFlag(command)
         .option(
           "--new-user-password <password>",
           "password of the new user; the name can then contain colons",
@@ -85,10 +85,10 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     description: "Change the password of a user.",
     usage: "<name>",
     examples,
-    addFlags: addInteractive,
+    addFlags: addInteractiveFlag,
     run: async (session, words, flags) => {
       const name = requireOneWord(words, "user passwd command requires user name as its argument");
-      const password = await newPassword(session, name, flags);
+      const password = await readNewPassword(session, name, flags);
       const request = AuthUserChangePasswordRequest.create({ name, password });
       await session.do("Password updated", methods.userChangePassword, request);
     },
@@ -135,8 +135,8 @@ interface AddFlags extends PasswordFlags {
   readonly password: boolean;
 }
 
-function addInteractive(command: Program): Program {
-  return addTrueFlag(
+function addInteractiveFlag(command: Program): Program {
+  return addDefaultTrueFlag(
     command,
     "interactive",
     "ask for the password at the terminal; false: read it from standard input",
@@ -152,14 +152,14 @@ async function add(session: Session, words: readonly string[], flags: AddFlags):
   if (name === "") refuseArguments("empty user name is not allowed");
   let password = isSplit ? word.slice(colon + 1) : newUserPassword;
   if (flags.password && !isSplit && password === "") {
-    password = await newPassword(session, name, flags);
+    password = await readNewPassword(session, name, flags);
   }
   const options = { noPassword: !flags.password };
   const request = AuthUserAddRequest.create({ name, password, options });
   await session.do(`User ${name} created`, methods.userAdd, request);
 }
 
-async function newPassword(
+async function readNewPassword(
   session: Session,
   name: string,
   { interactive }: PasswordFlags,

@@ -46,15 +46,19 @@ export function addWatchCommand(
         const keys = words.slice(0, words.length - wordsAfterDashes);
         const command = words.slice(words.length - wordsAfterDashes);
         const spec = watchRequest(keys.map(encodeUtf8), flags, session.io.env);
-        const watch = await open(session, spec, session.io.signal);
-        await follow(session, watch, { command });
+        const watch = await openWatch(session, spec, session.io.signal);
+        await printWatchEvents(session, watch, { command });
         if (session.io.signal.aborted) return;
         throw new KvError(KV_EXIT.interrupted, "watch is canceled by the server");
       }),
     );
 }
 
-async function open(session: Session, spec: WatchSpec, signal: AbortSignal): Promise<StoreWatch> {
+async function openWatch(
+  session: Session,
+  spec: WatchSpec,
+  signal: AbortSignal,
+): Promise<StoreWatch> {
   const client = await session.client();
   return client.watch({ ...spec, signal });
 }
@@ -63,7 +67,7 @@ async function open(session: Session, spec: WatchSpec, signal: AbortSignal): Pro
  * Prints events until the watch is aborted or the store ends it. If the store ends the watch, that
  * is reported.
  */
-async function follow(
+async function printWatchEvents(
   session: Session,
   watch: StoreWatch,
   { command }: { readonly command: readonly string[] },
@@ -107,7 +111,7 @@ async function watchInteractively(session: Session): Promise<void> {
   const ended = AbortSignal.any([stop.signal, session.io.signal]);
   try {
     while (!ended.aborted) {
-      const line = await readOrEnd(session, ended);
+      const line = await readLineUntilAborted(session, ended);
       if (ended.aborted) break;
       if (line === undefined) {
         throw new KvError(KV_EXIT.invalidInput, "Error reading watch request line: EOF");
@@ -116,9 +120,9 @@ async function watchInteractively(session: Session): Promise<void> {
       if (request === "progress") {
         for (const watch of watches) watch.requestProgress();
       } else if (request) {
-        const watch = await open(session, request.spec, ended);
+        const watch = await openWatch(session, request.spec, ended);
         watches.push(watch);
-        tasks.run(line, () => follow(session, watch, request));
+        tasks.run(line, () => printWatchEvents(session, watch, request));
       }
     }
   } finally {
@@ -129,7 +133,10 @@ async function watchInteractively(session: Session): Promise<void> {
 }
 
 /** The next line; undefined at the end of the input or if `ended` is aborted first. */
-async function readOrEnd(session: Session, ended: AbortSignal): Promise<string | undefined> {
+async function readLineUntilAborted(
+  session: Session,
+  ended: AbortSignal,
+): Promise<string | undefined> {
   return await new Promise((resolve, reject) => {
     const onEnd = (): void => resolve(undefined);
     ended.addEventListener("abort", onEnd, { once: true });

@@ -9,7 +9,7 @@ import { readTransaction } from "./read-transaction.js";
 import { splitWords } from "./split-words.js";
 
 /** Exit code and message of the error that `action` throws. */
-function refusal(action: () => unknown): string {
+function captureError(action: () => unknown): string {
   try {
     action();
   } catch (error) {
@@ -32,10 +32,10 @@ describe("splitWords", () => {
   });
 
   it("splitWords() rejects unterminated quotes", () => {
-    expect(refusal(() => splitWords('put a "b'))).toBe(
+    expect(captureError(() => splitWords('put a "b'))).toBe(
       '3 invalid syntax: put a "b: expected a quoted string at column 7',
     );
-    expect(refusal(() => splitWords("put 'a"))).toMatch(/^3 invalid syntax/);
+    expect(captureError(() => splitWords("put 'a"))).toMatch(/^3 invalid syntax/);
   });
 
   it("splitWords() round-trips words that were joined by spaces", () => {
@@ -81,7 +81,7 @@ describe("parseCompare", () => {
       'malformed comparison: ver("t") >= "1" (unknown operator >=, expected =, !=, > or <)',
     ],
   ])("parseCompare() refuses %s", (line, sentence) => {
-    expect(refusal(() => parseCompare(line))).toBe(`3 ${sentence}`);
+    expect(captureError(() => parseCompare(line))).toBe(`3 ${sentence}`);
   });
 });
 
@@ -121,12 +121,12 @@ describe("parseOperation", () => {
       "128 `--prefix` and `--from-key` cannot be set at the same time, choose one",
     ],
   ])("parseOperation() refuses %s", (line, sentence) => {
-    expect(refusal(() => parseOperation(line))).toBe(sentence);
+    expect(captureError(() => parseOperation(line))).toBe(sentence);
   });
 });
 
 describe("readTransaction", () => {
-  async function read(text: string) {
+  async function parseTransactionText(text: string) {
     const lines = text.split("\n").slice(0, -1);
     const prompts: string[] = [];
     const request = await readTransaction({
@@ -137,7 +137,9 @@ describe("readTransaction", () => {
   }
 
   it("readTransaction() reads three sections, each ended by an empty line", async () => {
-    const { request, prompts } = await read('mod("a") = "1"\n\n put a 1\r\nget a\n\nget b\n\n');
+    const { request, prompts } = await parseTransactionText(
+      'mod("a") = "1"\n\n put a 1\r\nget a\n\nget b\n\n',
+    );
     expect(request.compare).toHaveLength(1);
     expect(request.success.map((op) => op.request?.kind)).toEqual(["requestPut", "requestRange"]);
     expect(request.failure.map((op) => op.request?.kind)).toEqual(["requestRange"]);
@@ -150,7 +152,7 @@ describe("readTransaction", () => {
 
   it("readTransaction() refuses an input that ends before the third part", async () => {
     for (const text of ["", "\n\nget a\n"]) {
-      await expect(read(text)).rejects.toThrow(new KvError(3, "EOF"));
+      await expect(parseTransactionText(text)).rejects.toThrow(new KvError(3, "EOF"));
     }
   });
 });

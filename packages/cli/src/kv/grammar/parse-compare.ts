@@ -11,17 +11,17 @@ import { quote, unquoteAt } from "../text/quote.js";
 /** Throws `KvError` if `line` is not a comparison. */
 export function parseCompare(line: string): Compare {
   const paren = line.indexOf("(");
-  if (paren < 0) return refuse(`malformed comparison: ${byteStringText(line)}`);
+  if (paren < 0) return throwInvalidInput(`malformed comparison: ${byteStringText(line)}`);
   const target = line.slice(0, paren);
-  const { key, operator, value } = scan(line, paren + 1);
+  const { key, operator, value } = scanComparison(line, paren + 1);
   if (value === undefined) {
     const got = `${byteStringText(target)}(${quoteByteString(key)}) ${byteStringText(operator)} ""`;
-    return refuse(`malformed comparison: ${byteStringText(line)}; got ${got}`);
+    return throwInvalidInput(`malformed comparison: ${byteStringText(line)}; got ${got}`);
   }
   const result = OPERATORS[operator];
   if (result === undefined) {
     const why = `unknown operator ${byteStringText(operator)}, expected =, !=, > or <`;
-    return refuse(`malformed comparison: ${byteStringText(line)} (${why})`);
+    return throwInvalidInput(`malformed comparison: ${byteStringText(line)} (${why})`);
   }
   return Compare.create({ key: fromByteString(key), result, ...targetOf(target, value, line) });
 }
@@ -44,7 +44,7 @@ interface ComparisonParts {
  * Parses `"key") operator "value"`. The operator must be surrounded by white space. Any text after
  * the value is ignored.
  */
-function scan(line: string, start: number): ComparisonParts {
+function scanComparison(line: string, start: number): ComparisonParts {
   const key = unquoteAt(line, skipSpace(line, start));
   if (!key) return { key: "", operator: "", value: undefined };
   const [before = "", operator = ""] = /^\)\s+(\S+)/.exec(line.slice(key.end)) ?? [];
@@ -66,7 +66,7 @@ function targetOf(
   const revision = (): number => {
     const parsed = parseSafeInteger(value);
     if (parsed.kind === "value") return parsed.value;
-    return refuse(`invalid txn compare request: ${byteStringText(line)}`);
+    return throwInvalidInput(`invalid txn compare request: ${byteStringText(line)}`);
   };
   switch (target) {
     case "ver":
@@ -100,11 +100,11 @@ function targetOf(
         const { value: id } = parsed;
         return { target: CompareTarget.LEASE, targetUnion: { kind: "lease", value: id } };
       }
-      return refuse(`invalid txn compare request: ${byteStringText(line)}`);
+      return throwInvalidInput(`invalid txn compare request: ${byteStringText(line)}`);
     }
     default: {
       const why = `unknown target ${byteStringText(target)}`;
-      return refuse(`malformed comparison: ${byteStringText(line)} (${why})`);
+      return throwInvalidInput(`malformed comparison: ${byteStringText(line)} (${why})`);
     }
   }
 }
@@ -113,6 +113,6 @@ function quoteByteString(text: string): string {
   return quote(fromByteString(text));
 }
 
-function refuse(message: string): never {
+function throwInvalidInput(message: string): never {
   throw new KvError(KV_EXIT.invalidInput, message);
 }

@@ -12,7 +12,7 @@ import { splitWords } from "./split-words.js";
 /** Throws `KvError` if `line` is not a get, put or del. */
 export function parseOperation(line: string): RequestOp {
   const words = splitWords(line);
-  if (words.length < 2) refuse(`invalid txn compare request: ${byteStringText(line)}`);
+  if (words.length < 2) throwInvalidInput(`invalid txn compare request: ${byteStringText(line)}`);
   let request: RequestOp["request"];
   const program = createProgram("txn", SILENT);
   addRangeFlags(program.command("get").argument("[words...]")).action(
@@ -38,13 +38,13 @@ export function parseOperation(line: string): RequestOp {
   } catch (error) {
     // Unknown commands and flags get etcdctl's general error. Errors in the arguments are reported as they are.
     if (error instanceof KvError && error.exitCode !== KV_EXIT.failure) throw error;
-    refuse(`invalid txn request: ${byteStringText(line)}`);
+    throwInvalidInput(`invalid txn request: ${byteStringText(line)}`);
   }
-  return request ? { request } : refuse(`invalid txn request: ${byteStringText(line)}`);
+  return request ? { request } : throwInvalidInput(`invalid txn request: ${byteStringText(line)}`);
 }
 
 const SILENT = { out: (): void => {}, err: (): void => {}, columns: undefined };
 
-function refuse(message: string): never {
+function throwInvalidInput(message: string): never {
   throw new KvError(KV_EXIT.invalidInput, message);
 }

@@ -15,12 +15,12 @@ export function splitWords(line: string): readonly string[] {
     if (/\s/.test(character)) {
       at++;
     } else if (character === '"') {
-      const word = unquoteAt(line, at) ?? refuse(line, at);
+      const word = unquoteAt(line, at) ?? throwSyntaxError(line, at);
       words.push(word.value);
       at = word.end;
     } else if (character === "'") {
       const end = line.indexOf("'", at + 1);
-      if (end < 0) refuse(line, at);
+      if (end < 0) throwSyntaxError(line, at);
       words.push(line.slice(at + 1, end));
       at = end + 1;
     } else {
@@ -32,7 +32,7 @@ export function splitWords(line: string): readonly string[] {
   return words;
 }
 
-function refuse(line: string, at: number): never {
+function throwSyntaxError(line: string, at: number): never {
   throw new KvError(
     KV_EXIT.invalidInput,
     `invalid syntax: ${byteStringText(line)}: expected a quoted string at column ${at + 1}`,

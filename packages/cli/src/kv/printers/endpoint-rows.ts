@@ -1,7 +1,7 @@
 /** Members, endpoints and snapshots as rows of text, shared by `-w simple` and `-w table`. */
 import type { SnapshotStatus } from "@sagong/kv/backup";
 import type { Member } from "@sagong/kv/client";
-import { momentText } from "../text/period.js";
+import { timestampText } from "../text/period.js";
 import { humanBytes } from "../text/human-bytes.js";
 import { unpaddedHex } from "../text/integer.js";
 import type { EndpointStatus, Results } from "./results.js";
@@ -44,5 +44,5 @@ export function snapshotRow(status: SnapshotStatus): readonly string[] {
 
 export function periodRow(period: Results["backup status"]["periods"][number]): readonly string[] {
   const { fromMs, toMs, fromRevision, toRevision } = period;
-  return [momentText(fromMs), momentText(toMs), String(fromRevision), String(toRevision)];
+  return [timestampText(fromMs), timestampText(toMs), String(fromRevision), String(toRevision)];
 }

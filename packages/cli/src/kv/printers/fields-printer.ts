@@ -11,7 +11,7 @@ import { formatDuration } from "../text/duration.js";
 import { quote } from "../text/quote.js";
 import { encodeUtf8 } from "@sagong/base";
 import { alarmName, PERMISSION_NAMES } from "./enum-names.js";
-import { momentText } from "../text/period.js";
+import { timestampText } from "../text/period.js";
 import type { Pieces, Printer, Results } from "./results.js";
 
 export const FIELDS_PRINTER: Printer = {
@@ -57,8 +57,8 @@ export const FIELDS_PRINTER: Printer = {
   ],
   "backup status": ({ periods }) =>
     periods.flatMap(({ fromMs, toMs, fromRevision, toRevision }) => [
-      field("From", encodeUtf8(momentText(fromMs))),
-      field("To", encodeUtf8(momentText(toMs))),
+      field("From", encodeUtf8(timestampText(fromMs))),
+      field("To", encodeUtf8(timestampText(toMs))),
       field("FromRevision", fromRevision),
       field("ToRevision", toRevision),
       "\n",
@@ -158,11 +158,11 @@ function txn(response: Results["txn"]): Pieces {
   return [
     ...header(response.header),
     field("Succeeded", response.succeeded),
-    ...response.responses.flatMap(answer),
+    ...response.responses.flatMap(responseOpFields),
   ];
 }
 
-function answer({ response }: ResponseOp): Pieces {
+function responseOpFields({ response }: ResponseOp): Pieces {
   switch (response?.kind) {
     case "responseRange":
       return range(response.value);

@@ -16,7 +16,7 @@ import type {
 } from "@sagong/kv/client";
 import { formatDuration } from "../text/duration.js";
 import { unpaddedHex } from "../text/integer.js";
-import { momentText } from "../text/period.js";
+import { timestampText } from "../text/period.js";
 import type { Pieces, Printer, Results } from "./results.js";
 
 /** With `--hex`, member ids are hexadecimal, and zeros are also printed. */
@@ -69,8 +69,8 @@ const PRINTER: Printer = {
   "backup status": ({ periods, revisions }) =>
     line({
       periods: periods.map(({ fromMs, toMs, fromRevision, toRevision }) => ({
-        from: momentText(fromMs),
-        to: momentText(toMs),
+        from: timestampText(fromMs),
+        to: timestampText(toMs),
         fromRevision,
         toRevision,
       })),
@@ -179,11 +179,11 @@ function txn(response: TxnResponse): Fields {
   return {
     header: header(response.header),
     succeeded: omitEmpty(response.succeeded),
-    responses: omitEmpty(response.responses.map((op) => ({ Response: answer(op) }))),
+    responses: omitEmpty(response.responses.map((op) => ({ Response: responseOpJson(op) }))),
   };
 }
 
-function answer({ response }: ResponseOp): GoJson {
+function responseOpJson({ response }: ResponseOp): GoJson {
   switch (response?.kind) {
     case "responseRange":
       return { ResponseRange: range(response.value) };

@@ -130,7 +130,7 @@ describe("watch", () => {
   });
   const batch = { revision: 57, header, events: [deletion] };
 
-  it("prints the event type, the previous entry and the current one", () => {
+  it("prints the event type, the previous key-value pair and the current pair", () => {
     expect(printToText("watch", batch)).toBe("DELETE\nfoo\nxjson\nwk\n\n");
   });
 
@@ -176,7 +176,7 @@ describe("lease", () => {
 });
 
 describe("alarms", () => {
-  it("prints the member of an alarm that is not cluster-wide", () => {
+  it("prints the member ID for an alarm that is not cluster-wide", () => {
     const alarms = [
       { memberId: 2428082293068948524n, alarm: AlarmType.NOSPACE },
       { memberId: 0n, alarm: AlarmType.CORRUPT },

@@ -29,7 +29,7 @@ export const ADMINISTRATION: Printer = {
     const ranges = (without: number): Pieces =>
       isRoot
         ? ["\t[, <open ended>\n"]
-        : perm.filter(({ permType }) => permType !== without).flatMap(range);
+        : perm.filter(({ permType }) => permType !== without).flatMap(formatKeyRange);
     return [
       `Role ${name}\n`,
       "KV Read:\n",
@@ -49,7 +49,7 @@ function formatPaddedHex(id: bigint): string {
   return unpaddedHex(id).padStart(16);
 }
 
-function range({ key, rangeEnd }: Permission): Pieces {
+function formatKeyRange({ key, rangeEnd }: Permission): Pieces {
   if (rangeEnd.length === 0) return ["\t", key, "\n"];
   const isPrefix = key.length > 0 && equalBytes(prefixEnd(key), rangeEnd);
   return [

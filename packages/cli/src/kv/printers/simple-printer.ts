@@ -8,7 +8,7 @@ import { formatDuration } from "../text/duration.js";
 import { hexId } from "../text/integer.js";
 import { memberRow, snapshotRow, statusRow } from "./endpoint-rows.js";
 import { ADMINISTRATION } from "./simple-administration.js";
-import { momentText } from "../text/period.js";
+import { timestampText } from "../text/period.js";
 import type { Pieces, Printer, Results } from "./results.js";
 
 export interface SimpleOptions {
@@ -72,10 +72,10 @@ export function simplePrinter({ isHex }: SimpleOptions): Printer {
     "backup status": ({ periods }) =>
       periods.map(({ fromMs, toMs, fromRevision, toRevision }) => {
         const revisions = `revisions ${fromRevision} to ${toRevision}`;
-        return `can be restored from ${momentText(fromMs)} to ${momentText(toMs)}, ${revisions}\n`;
+        return `can be restored from ${timestampText(fromMs)} to ${timestampText(toMs)}, ${revisions}\n`;
       }),
     "endpoint status": (statuses) => statuses.map((status) => `${statusRow(status).join(", ")}\n`),
-    "endpoint health": (healths) => healths.map(health),
+    "endpoint health": (healths) => healths.map(healthText),
     "endpoint hashkv": (hashes) =>
       hashes.map(({ endpoint, response }) => `${endpoint}, ${response.hash}\n`),
   };
@@ -98,7 +98,7 @@ const LEASES = {
   "lease keep-alive": ({ id, ttl }) => [`lease ${hexId(id)} keepalived with TTL(${ttl})\n`],
 } satisfies Printer;
 
-function health({
+function healthText({
   endpoint,
   isHealthy,
   tookMs,

@@ -3,7 +3,7 @@ import { EMPTY_BYTES } from "@sagong/base";
 import type { PutRequest } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { refuseArguments } from "../kv-error.js";
-import { leaseId } from "../text/integer.js";
+import { parseLeaseId } from "../text/integer.js";
 
 export interface PutFlags {
   readonly lease: string;
@@ -38,7 +38,7 @@ export function putRequest(operands: readonly Uint8Array[], flags: PutFlags): Pa
   return {
     key: key ?? refuseArguments("put command needs 1 argument and input from stdin or 2 arguments"),
     value: value ?? EMPTY_BYTES,
-    lease: leaseId(flags.lease, "lease ID"),
+    lease: parseLeaseId(flags.lease, "lease ID"),
     prevKv: flags.prevKv ?? false,
     ignoreValue: flags.ignoreValue ?? false,
     ignoreLease: flags.ignoreLease ?? false,

@@ -2,7 +2,7 @@
 import { type RangeRequest, SortOrder, SortTarget } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { integerFlag } from "../text/integer.js";
+import { parseIntegerFlag } from "../text/integer.js";
 import { keyRange } from "./key-range.js";
 
 export interface RangeFlags {
@@ -80,8 +80,8 @@ export function rangeRequest(
   operands: readonly Uint8Array[],
   flags: RangeFlags,
 ): Partial<RangeRequest> {
-  const limit = integerFlag("limit", flags.limit);
-  const revision = integerFlag("rev", flags.rev);
+  const limit = parseIntegerFlag("limit", flags.limit);
+  const revision = parseIntegerFlag("rev", flags.rev);
   const range = keyRange("get", operands, flags);
   if (flags.keysOnly && flags.countOnly) {
     refuseArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
@@ -101,10 +101,10 @@ export function rangeRequest(
     serializable,
     keysOnly: flags.keysOnly ?? false,
     countOnly: flags.countOnly ?? false,
-    minCreateRevision: integerFlag("min-create-rev", flags.minCreateRev),
-    maxCreateRevision: integerFlag("max-create-rev", flags.maxCreateRev),
-    minModRevision: integerFlag("min-mod-rev", flags.minModRev),
-    maxModRevision: integerFlag("max-mod-rev", flags.maxModRev),
+    minCreateRevision: parseIntegerFlag("min-create-rev", flags.minCreateRev),
+    maxCreateRevision: parseIntegerFlag("max-create-rev", flags.maxCreateRev),
+    minModRevision: parseIntegerFlag("min-mod-rev", flags.minModRev),
+    maxModRevision: parseIntegerFlag("max-mod-rev", flags.maxModRev),
   };
 }
 

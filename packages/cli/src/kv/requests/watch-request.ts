@@ -3,7 +3,7 @@ import { encodeUtf8 } from "@sagong/base";
 import type { WatchSpec } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { refuseArguments } from "../kv-error.js";
-import { integerFlag } from "../text/integer.js";
+import { parseIntegerFlag } from "../text/integer.js";
 import { prefixRange } from "./key-range.js";
 
 export interface WatchFlags {
@@ -37,7 +37,7 @@ export function watchRequest(
   }
   return {
     ...(flags.prefix ? prefixRange(key) : { key, ...(rangeEnd ? { rangeEnd } : {}) }),
-    startRevision: integerFlag("rev", flags.rev),
+    startRevision: parseIntegerFlag("rev", flags.rev),
     prevKv: flags.prevKv ?? false,
     progressNotify: flags.progressNotify ?? false,
   };

@@ -4,17 +4,17 @@ export function formatDuration(durationMs: number): string {
   if (totalNs < 0) return `-${formatDuration(-durationMs)}`;
   if (totalNs === 0) return "0s";
   if (totalNs < 1e3) return `${totalNs}ns`;
-  if (totalNs < 1e6) return `${decimal(totalNs, 3)}µs`;
-  if (totalNs < 1e9) return `${decimal(totalNs, 6)}ms`;
+  if (totalNs < 1e6) return `${formatDecimal(totalNs, 3)}µs`;
+  if (totalNs < 1e9) return `${formatDecimal(totalNs, 6)}ms`;
   const minutes = Math.floor(totalNs / 60e9);
-  const seconds = `${decimal(totalNs - minutes * 60e9, 9)}s`;
+  const seconds = `${formatDecimal(totalNs - minutes * 60e9, 9)}s`;
   if (minutes === 0) return seconds;
   if (minutes < 60) return `${minutes}m${seconds}`;
   return `${Math.floor(minutes / 60)}h${minutes % 60}m${seconds}`;
 }
 
 /** Divides `units` by 10^`places`, without trailing zeros. */
-function decimal(units: number, places: number): string {
+function formatDecimal(units: number, places: number): string {
   const digits = String(units).padStart(places + 1, "0");
   const fraction = digits.slice(-places).replace(/0+$/, "");
   const whole = digits.slice(0, -places);

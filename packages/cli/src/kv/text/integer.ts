@@ -40,7 +40,7 @@ export function parseSafeInteger(
 }
 
 /** Parses the value of the flag `--name`. */
-export function integerFlag(name: string, text: string): number {
+export function parseIntegerFlag(name: string, text: string): number {
   const parsed = parseSafeInteger(text);
   if (parsed.kind === "value") return parsed.value;
   throw new KvError(
@@ -50,7 +50,7 @@ export function integerFlag(name: string, text: string): number {
 }
 
 /** Parses a lease id, which is always hexadecimal. `what` describes it in the error. */
-export function leaseId(text: string, what: string): bigint {
+export function parseLeaseId(text: string, what: string): bigint {
   const parsed = parseInt64(text, 16);
   if (parsed.kind === "value") return parsed.value;
   refuseArguments(`bad ${what} (${parsed.error}), expecting ID in Hex`);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { KvError } from "../kv-error.js";
 import { formatDuration } from "./duration.js";
 import { humanBytes } from "./human-bytes.js";
-import { hexId, leaseId, parseInt64, parseSafeInteger } from "./integer.js";
+import { hexId, parseLeaseId, parseInt64, parseSafeInteger } from "./integer.js";
 
 describe("durations", () => {
   it.each([
@@ -38,11 +38,11 @@ describe("integers", () => {
     expect(parseSafeInteger("9007199254740993").kind).toBe("error");
   });
 
-  it("leaseId() and hexId() are each other's inverse", () => {
+  it("parseLeaseId() and hexId() are each other's inverse", () => {
     for (const text of ["0000000000001234", "694d5765fc71500b"]) {
-      expect(hexId(leaseId(text, "lease ID"))).toBe(text);
+      expect(hexId(parseLeaseId(text, "lease ID"))).toBe(text);
     }
-    expect(() => leaseId("zz", "lease ID arg")).toThrow(
+    expect(() => parseLeaseId("zz", "lease ID arg")).toThrow(
       new KvError(
         128,
         'bad lease ID arg (strconv.ParseInt: parsing "zz": invalid syntax), expecting ID in Hex',

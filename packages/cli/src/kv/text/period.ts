@@ -12,13 +12,13 @@ export function parsePeriodMs(text: string): number | undefined {
 }
 
 /** Parses a time such as `2026-12-20T10:00:00Z` into milliseconds since 1970. Undefined if it is invalid. */
-export function parseMomentMs(text: string): number | undefined {
+export function parseTimestampMs(text: string): number | undefined {
   // The time zone is required. Without it, the moment would depend on the machine.
   if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(text)) return undefined;
   const timeMs = Date.parse(text);
   return Number.isNaN(timeMs) ? undefined : timeMs;
 }
 
-export function momentText(timeMs: number): string {
+export function timestampText(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }

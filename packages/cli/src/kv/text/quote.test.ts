@@ -5,7 +5,7 @@ import { fromByteString, toByteString } from "./byte-string.js";
 import { quote, unquoteAt } from "./quote.js";
 
 describe("quote", () => {
-  it("quote() shows what etcdctl's -w fields shows", () => {
+  it("quote() matches the output of etcdctl -w fields", () => {
     // etcdctl 3.4.23 prints `"b\xff\x01\"\\\n\té"` for these bytes.
     const bytes = new Uint8Array([0x62, 0xff, 0x01, 0x22, 0x5c, 0x0a, 0x09, 0xc3, 0xa9]);
     expect(quote(bytes)).toBe(String.raw`"b\xff\x01\"\\\n\té"`);

@@ -2,9 +2,9 @@
 import { addToGroup } from "@sagong/base";
 import type { ResourceMap } from "@sagong/client/objects";
 import { CommandError } from "../session/errors.js";
-import { collect, option } from "../session/kubectl-flags.js";
+import { collectCommaSeparated, option } from "../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
-import { keyValues } from "./key-values.js";
+import { parseKeyValues } from "./key-values.js";
 
 const RBAC = "rbac.authorization.k8s.io";
 
@@ -20,17 +20,17 @@ const ROLE_OPTIONS = [
   option(
     "--verb <verbs>",
     "allowed verbs: get, list, watch, create, update, patch, delete or *",
-    collect,
+    collectCommaSeparated,
   ),
   option(
     "--resource <types>",
     "resource types, such as pods, deployments.apps or pods/log",
-    collect,
+    collectCommaSeparated,
   ),
   option(
     "--resource-name <names>",
     "restrict the permissions to objects with these names",
-    collect,
+    collectCommaSeparated,
   ),
 ];
 
@@ -54,7 +54,7 @@ export const CLUSTER_ROLE: Generator<RoleFlags> = {
     option(
       "--non-resource-url <path>",
       "path of the API server, such as /metrics; may be repeated",
-      collect,
+      collectCommaSeparated,
     ),
     option(
       "--aggregation-rule <labels>",
@@ -65,7 +65,7 @@ export const CLUSTER_ROLE: Generator<RoleFlags> = {
     const { aggregationRule } = flags;
     if (aggregationRule !== undefined) {
       const clusterRoleSelectors = [
-        { matchLabels: keyValues(aggregationRule, "--aggregation-rule") },
+        { matchLabels: parseKeyValues(aggregationRule, "--aggregation-rule") },
       ];
       const rule = { aggregationRule: { clusterRoleSelectors }, rules: [] };
       return objectOf(`${RBAC}/v1`, "ClusterRole", { name, ...rule });
@@ -104,9 +104,9 @@ interface BindingFlags {
 
 const SUBJECT_OPTIONS = [
   option("--clusterrole <name>", "name of a cluster role"),
-  option("--user <names>", "names of users", collect),
-  option("--group <names>", "names of groups", collect),
-  option("--serviceaccount <names>", "service accounts, as namespace:name", collect),
+  option("--user <names>", "names of users", collectCommaSeparated),
+  option("--group <names>", "names of groups", collectCommaSeparated),
+  option("--serviceaccount <names>", "service accounts, as namespace:name", collectCommaSeparated),
 ];
 
 export const ROLE_BINDING: Generator<BindingFlags> = {

@@ -1,23 +1,23 @@
 /** Generators for config maps, secrets and other small objects. */
 import { isUtf8 } from "node:buffer";
-import { collect, collectWhole, option } from "../session/kubectl-flags.js";
+import { collectCommaSeparated, collectUnsplit, option } from "../session/kubectl-flags.js";
 import { CommandError } from "../session/errors.js";
 import { type Generator, objectOf } from "./generator.js";
-import { keyValues } from "./key-values.js";
+import { parseKeyValues } from "./key-values.js";
 import { type DataFlags, readData, readFile } from "./read-data.js";
 
 const DATA_OPTIONS = [
   option(
     "--from-literal <pair>",
     "key and value, such as color=blue; may be repeated",
-    collectWhole,
+    collectUnsplit,
   ),
   option(
     "--from-file <path>",
     "file, KEY=FILE, or folder of which all files are read; may be repeated",
-    collect,
+    collectCommaSeparated,
   ),
-  option("--from-env-file <path>", "file with lines of KEY=value", collect),
+  option("--from-env-file <path>", "file with lines of KEY=value", collectCommaSeparated),
 ];
 
 export const CONFIG_MAP: Generator<DataFlags> = {
@@ -36,7 +36,7 @@ export const CONFIG_MAP: Generator<DataFlags> = {
     return objectOf("v1", "ConfigMap", {
       name,
       data: mapOf(data),
-      binaryData: mapOf(others?.map(inBase64)),
+      binaryData: mapOf(others?.map(toBase64Entry)),
     });
   },
 };
@@ -51,7 +51,7 @@ export const SECRET: Generator<DataFlags & { readonly type?: string }> = {
     const data = readData({ flags, env, of: `Secret "${name}"` });
     return objectOf("v1", "Secret", {
       name,
-      data: mapOf([...data].map(inBase64)),
+      data: mapOf([...data].map(toBase64Entry)),
       type: flags.type,
     });
   },
@@ -69,7 +69,10 @@ export const TLS_SECRET: Generator<{ readonly cert?: string; readonly key?: stri
   make: ({ name, flags: { cert, key } }) => {
     if (cert === undefined || key === undefined)
       throw new CommandError("key and cert must be specified");
-    const data = [inBase64(["tls.crt", pemFile(cert)]), inBase64(["tls.key", pemFile(key)])];
+    const data = [
+      toBase64Entry(["tls.crt", readPemFile(cert)]),
+      toBase64Entry(["tls.key", readPemFile(key)]),
+    ];
     return objectOf("v1", "Secret", { name, data: mapOf(data), type: "kubernetes.io/tls" });
   },
 };
@@ -102,7 +105,7 @@ export const REGISTRY_SECRET: Generator<RegistryFlags> = {
     const auth = Buffer.from(`${username}:${password}`).toString("base64");
     const login = { username, password, email: flags.dockerEmail, auth };
     const text = JSON.stringify({ auths: { [dockerServer]: login } });
-    const data = mapOf([inBase64([".dockerconfigjson", Buffer.from(text)])]);
+    const data = mapOf([toBase64Entry([".dockerconfigjson", Buffer.from(text)])]);
     return objectOf("v1", "Secret", { name, data, type: "kubernetes.io/dockerconfigjson" });
   },
 };
@@ -141,20 +144,20 @@ export const QUOTA: Generator<QuotaFlags> = {
     option(
       "--scopes <names>",
       "scopes that select the counted pods, such as BestEffort or NotTerminating",
-      collect,
+      collectCommaSeparated,
     ),
   ],
   make: ({ name, flags: { hard = "", scopes } }) =>
     objectOf("v1", "ResourceQuota", {
       name,
       spec: {
-        ...(hard === "" ? {} : { hard: keyValues(hard, "--hard") }),
+        ...(hard === "" ? {} : { hard: parseKeyValues(hard, "--hard") }),
         ...(scopes ? { scopes } : {}),
       },
     }),
 };
 
-function inBase64([key, bytes]: readonly [string, Uint8Array]): readonly [string, string] {
+function toBase64Entry([key, bytes]: readonly [string, Uint8Array]): readonly [string, string] {
   return [key, Buffer.from(bytes).toString("base64")];
 }
 
@@ -164,7 +167,7 @@ function mapOf(
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-function pemFile(path: string): Uint8Array {
+function readPemFile(path: string): Uint8Array {
   const bytes = readFile(path);
   if (Buffer.from(bytes).includes("-----BEGIN ")) return bytes;
   throw new CommandError(`${path}: expected PEM data (-----BEGIN …), found none`);

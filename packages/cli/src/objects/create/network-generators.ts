@@ -1,9 +1,14 @@
 /** Generators for services and ingresses. */
 import type { Option } from "commander";
-import { collect, collectWhole, parseSignedInteger, option } from "../session/kubectl-flags.js";
+import {
+  collectCommaSeparated,
+  collectUnsplit,
+  parseSignedInteger,
+  option,
+} from "../session/kubectl-flags.js";
 import { CommandError } from "../session/errors.js";
 import { type Generator, objectOf } from "./generator.js";
-import { numberOrText, pairsOf } from "./key-values.js";
+import { numberOrText, parsePairFlags } from "./key-values.js";
 
 interface ServiceFlags {
   readonly tcp?: readonly string[];
@@ -27,7 +32,11 @@ function serviceGenerator(
     usage: isName ? "--external-name=HOST" : "--tcp=PORT[:TARGET]",
     example: `sagong create service ${word} web ${isName ? "--external-name=example.com" : "--tcp=80:8080"}`,
     options: [
-      option("--tcp <ports>", "port of the service and of the pods, such as 80:8080", collect),
+      option(
+        "--tcp <ports>",
+        "port of the service and of the pods, such as 80:8080",
+        collectCommaSeparated,
+      ),
       ...options,
     ],
     make: ({ name, flags: { tcp = [], nodePort, clusterip, externalName } }) => {
@@ -37,7 +46,7 @@ function serviceGenerator(
         throw new CommandError("at least one tcp port specifier must be provided");
       const labels = { app: name };
       const ports = tcp.map((text) => ({
-        ...servicePort(text),
+        ...parseServicePort(text),
         ...(nodePort ? { nodePort } : {}),
       }));
       const spec = {
@@ -72,7 +81,7 @@ export const SERVICES: readonly Generator<ServiceFlags>[] = [
 ];
 
 /** Parses `80`, `80:8080` or `80:http`. */
-function servicePort(text: string): object {
+function parseServicePort(text: string): object {
   const [own = "", target = own, ...rest] = text.split(":");
   const port = Number(own);
   if (!Number.isInteger(port) || port < 1 || port > 65_535 || target === "" || rest.length > 0)
@@ -98,11 +107,11 @@ export const INGRESS: Generator<IngressFlags> = {
     option(
       "--rule <rule>",
       "rule as host/path=service:port[,tls=secret]; a path that ends in * is a prefix",
-      collectWhole,
+      collectUnsplit,
     ),
     option("--class <name>", "name of the ingress class"),
     option("--default-backend <service:port>", "service for requests that match no rule"),
-    option("--annotation <pair>", "key=value", collectWhole),
+    option("--annotation <pair>", "key=value", collectUnsplit),
   ],
   make: ({ name, flags }) => {
     const { rule: texts = [], defaultBackend } = flags;
@@ -110,7 +119,7 @@ export const INGRESS: Generator<IngressFlags> = {
       throw new CommandError(
         "not enough information provided: every ingress has to either specify a default-backend (which catches all traffic) or a list of rules (which catch specific paths)",
       );
-    const rules = texts.map(ingressRule);
+    const rules = texts.map(parseIngressRule);
     const hosts = [...new Set(rules.map(({ host }) => host))];
     const tls = rules.flatMap(({ host, secret }) =>
       secret === undefined
@@ -130,7 +139,7 @@ export const INGRESS: Generator<IngressFlags> = {
           }),
       ...(tls.length === 0 ? {} : { tls }),
     };
-    const annotations = pairsOf(flags.annotation, "annotation");
+    const annotations = parsePairFlags(flags.annotation, "annotation");
     return objectOf("networking.k8s.io/v1", "Ingress", { name, annotations, spec });
   },
 };
@@ -142,7 +151,7 @@ interface IngressRule {
   readonly secret: string | undefined;
 }
 
-function ingressRule(text: string): IngressRule {
+function parseIngressRule(text: string): IngressRule {
   const found = /^([^/=,]*)(\/[^=]*)?=([^,=]+:[^,=]+)(?:,tls(?:=([^,=]*))?)?$/.exec(text);
   if (!found)
     throw new CommandError(

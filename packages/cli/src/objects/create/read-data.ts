@@ -5,7 +5,7 @@ import { HIDDEN } from "@sagong/api";
 import { hasCode } from "@sagong/base";
 import type { Io } from "../../terminal.js";
 import { CommandError } from "../session/errors.js";
-import { keyValue } from "./key-values.js";
+import { parseKeyValue } from "./key-values.js";
 
 export interface DataFlags {
   readonly fromLiteral?: readonly string[];
@@ -19,7 +19,7 @@ export interface DataFlags {
  */
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 
-export interface DataChoice {
+export interface DataSources {
   readonly flags: DataFlags;
   /** The object that gets the data, for errors: `ConfigMap "a"`. */
   readonly of: string;
@@ -28,7 +28,7 @@ export interface DataChoice {
 }
 
 /** Data by key. Throws `CommandError` if two sources have the same key. */
-export function readData({ flags, of, env }: DataChoice): ReadonlyMap<string, Uint8Array> {
+export function readData({ flags, of, env }: DataSources): ReadonlyMap<string, Uint8Array> {
   const { fromLiteral = [], fromFile = [], fromEnvFile = [] } = flags;
   if (fromEnvFile.length > 0 && fromLiteral.length + fromFile.length > 0)
     throw new CommandError("from-env-file cannot be combined with from-file or from-literal");
@@ -43,7 +43,7 @@ export function readData({ flags, of, env }: DataChoice): ReadonlyMap<string, Ui
   for (const literal of fromLiteral) {
     // The error must not quote a password that was given without its key.
     const isHidden = of.startsWith("Secret") && literal.indexOf("=") <= 0;
-    const [key, value] = keyValue(isHidden ? HIDDEN : literal, "literal source");
+    const [key, value] = parseKeyValue(isHidden ? HIDDEN : literal, "literal source");
     add(key, Buffer.from(value, "utf8"));
   }
   for (const source of fromFile) {
@@ -54,14 +54,14 @@ export function readData({ flags, of, env }: DataChoice): ReadonlyMap<string, Ui
     for (const file of filesAt(path)) add(key ?? basename(file), readFile(file));
   }
   for (const path of fromEnvFile) {
-    for (const [key, value] of variables(readFile(path), { path, env }))
+    for (const [key, value] of parseEnvFile(readFile(path), { path, env }))
       add(key, Buffer.from(value, "utf8"));
   }
   return data;
 }
 
 function filesAt(path: string): readonly string[] {
-  return access(path, () => {
+  return withFileErrors(path, () => {
     if (!statSync(path).isDirectory()) return [path];
     const entries = readdirSync(path, { withFileTypes: true });
     return entries.filter((entry) => entry.isFile()).map(({ name }) => join(path, name));
@@ -69,14 +69,14 @@ function filesAt(path: string): readonly string[] {
 }
 
 export function readFile(path: string): Uint8Array {
-  return access(path, () => {
+  return withFileErrors(path, () => {
     const { size } = statSync(path);
     if (size <= MAX_FILE_BYTES) return readFileSync(path);
     throw new CommandError(`cannot read ${path}: it is over ${MAX_FILE_BYTES} bytes`);
   });
 }
 
-function access<T>(path: string, read: () => T): T {
+function withFileErrors<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -89,7 +89,7 @@ function access<T>(path: string, read: () => T): T {
  * Parses `KEY=value` lines. Comments and empty lines are ignored. A key without a value gets it
  * from this process's environment.
  */
-function variables(
+function parseEnvFile(
   bytes: Uint8Array,
   { path, env }: { readonly path: string; readonly env: Io["env"] },
 ): readonly (readonly [string, string])[] {

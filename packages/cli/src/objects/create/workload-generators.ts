@@ -2,9 +2,14 @@
 import type { KubeObject } from "@sagong/api";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import { CommandError } from "../session/errors.js";
-import { collect, parseSignedInteger, option, switchOption } from "../session/kubectl-flags.js";
+import {
+  collectCommaSeparated,
+  parseSignedInteger,
+  option,
+  switchOption,
+} from "../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
-import { keyValues, numberOrText } from "./key-values.js";
+import { parseKeyValues, numberOrText } from "./key-values.js";
 
 interface DeploymentFlags {
   readonly image?: readonly string[];
@@ -19,7 +24,11 @@ export const DEPLOYMENT: Generator<DeploymentFlags> = {
   usage: "--image=IMAGE [--replicas=N] [--port=PORT] [-- COMMAND [args...]]",
   example: "sagong create deployment web --image=node:20 --replicas=2 -- node server.js",
   options: [
-    option("--image <image>", "container image; repeat the flag for several containers", collect),
+    option(
+      "--image <image>",
+      "container image; repeat the flag for several containers",
+      collectCommaSeparated,
+    ),
     option("-r, --replicas <n>", "number of pods", parseSignedInteger, 1),
     option("--port <port>", "port on which the container listens", parseSignedInteger),
   ],
@@ -156,7 +165,7 @@ export const BUDGET: Generator<BudgetFlags> = {
       minAvailable === undefined
         ? { maxUnavailable: numberOrText(maxUnavailable ?? "") }
         : { minAvailable: numberOrText(minAvailable) };
-    const spec = { ...limit, selector: { matchLabels: keyValues(selector, "--selector") } };
+    const spec = { ...limit, selector: { matchLabels: parseKeyValues(selector, "--selector") } };
     return objectOf("policy/v1", "PodDisruptionBudget", { name, spec });
   },
 };

@@ -7,7 +7,13 @@ import type {
   Probe,
 } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
-import { type DescribeText, orNone, sortedEntries, timeText, trueFalse } from "./describe-text.js";
+import {
+  type DescribeText,
+  textOrNone,
+  sortedEntries,
+  timeText,
+  formatBoolean,
+} from "./describe-text.js";
 
 export interface ContainersView {
   /** For example `Containers` or `Init Containers`. */
@@ -28,8 +34,8 @@ export function describeContainers(text: DescribeText, view: ContainersView): vo
     const status = view.statuses?.find(({ name }) => name === container.name);
     text.line(1, `${view.level === 0 ? "" : " "}${container.name}:`);
     describeImage(text, container, status);
-    describeWords(text, "Command", container.command);
-    describeWords(text, "Args", container.args);
+    describeStringList(text, "Command", container.command);
+    describeStringList(text, "Args", container.args);
     if (status) describeState(text, status);
     for (const [label, amounts] of [
       ["Limits", container.resources?.limits],
@@ -67,11 +73,15 @@ function describeImage(
           `${numberOf(port)}/${port.protocol ?? "TCP"}${port.name === undefined ? "" : ` (${port.name})`}`,
       )
       .join(", ");
-  text.field(2, `Port${several}`, orNone(list(({ containerPort }) => containerPort)));
-  text.field(2, `Host Port${several}`, orNone(list(({ hostPort = 0 }) => hostPort)));
+  text.field(2, `Port${several}`, textOrNone(list(({ containerPort }) => containerPort)));
+  text.field(2, `Host Port${several}`, textOrNone(list(({ hostPort = 0 }) => hostPort)));
 }
 
-function describeWords(text: DescribeText, label: string, words: readonly string[] = []): void {
+function describeStringList(
+  text: DescribeText,
+  label: string,
+  words: readonly string[] = [],
+): void {
   if (words.length === 0) return;
   text.line(2, `${label}:`);
   for (const line of words.flatMap((word) => word.split("\n"))) text.line(3, line);
@@ -80,7 +90,7 @@ function describeWords(text: DescribeText, label: string, words: readonly string
 function describeState(text: DescribeText, status: ContainerStatus): void {
   describeOneState(text, "State", status.state ?? {});
   if (status.lastState?.terminated) describeOneState(text, "Last State", status.lastState);
-  text.field(2, "Ready", trueFalse(status.ready));
+  text.field(2, "Ready", formatBoolean(status.ready));
   text.field(2, "Restart Count", status.restartCount);
 }
 

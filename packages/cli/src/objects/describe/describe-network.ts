@@ -1,19 +1,19 @@
 /** Services, endpoints and endpoint slices in the output of `describe`. Pure. */
 import type { Endpoints, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { type DescribeText, orNone } from "./describe-text.js";
+import { type DescribeText, textOrNone } from "./describe-text.js";
 import type { Describer } from "./describer.js";
 import { labelsText } from "./pod-spec.js";
 
 export const describeService: Describer<Service> = (text, service, context) => {
   const { spec, status } = service;
-  text.identity(service);
+  text.objectHeader(service);
   text.field(0, "Selector", labelsText(spec?.selector));
   text.field(0, "Type", spec?.type ?? "");
   if (spec?.ipFamilyPolicy) text.field(0, "IP Family Policy", spec.ipFamilyPolicy);
-  if (spec?.ipFamilies) text.field(0, "IP Families", orNone(spec.ipFamilies.join(",")));
+  if (spec?.ipFamilies) text.field(0, "IP Families", textOrNone(spec.ipFamilies.join(",")));
   text.field(0, "IP", spec?.clusterIP ?? "");
-  text.field(0, "IPs", orNone(spec?.clusterIPs?.join(",")));
+  text.field(0, "IPs", textOrNone(spec?.clusterIPs?.join(",")));
   if (spec?.externalIPs?.length) text.field(0, "External IPs", spec.externalIPs.join(","));
   if (spec?.loadBalancerIP) text.field(0, "IP", spec.loadBalancerIP);
   if (spec?.externalName) text.field(0, "External Name", spec.externalName);
@@ -66,11 +66,11 @@ function endpointsText(slices: readonly EndpointSlice[], portName: string): stri
 }
 
 export const describeEndpoints: Describer<Endpoints> = (text, endpoints, context) => {
-  text.identity(endpoints);
+  text.objectHeader(endpoints);
   text.line(0, "Subsets:");
   for (const { addresses = [], notReadyAddresses = [], ports = [] } of endpoints.subsets ?? []) {
     const list = (of: readonly { readonly ip: string }[]): string =>
-      orNone(of.map(({ ip }) => ip).join(","));
+      textOrNone(of.map(({ ip }) => ip).join(","));
     text.field(1, "Addresses", list(addresses));
     text.field(1, "NotReadyAddresses", list(notReadyAddresses));
     describePorts(text, { ports, level: 1 });
@@ -80,7 +80,7 @@ export const describeEndpoints: Describer<Endpoints> = (text, endpoints, context
 };
 
 export const describeEndpointSlice: Describer<EndpointSlice> = (text, slice, context) => {
-  text.identity(slice);
+  text.objectHeader(slice);
   text.field(0, "AddressType", slice.addressType);
   if (slice.ports && slice.ports.length > 0) {
     describePorts(text, { ports: slice.ports, level: 0 });
@@ -89,7 +89,7 @@ export const describeEndpointSlice: Describer<EndpointSlice> = (text, slice, con
   if (endpoints.length === 0) text.line(0, "Endpoints: <none>");
   else text.line(0, "Endpoints:");
   for (const { addresses, conditions, hostname, targetRef, nodeName, zone } of endpoints) {
-    text.line(1, `- Addresses:\t${orNone(addresses.join(","))}`);
+    text.line(1, `- Addresses:\t${textOrNone(addresses.join(","))}`);
     text.line(2, "Conditions:");
     text.field(3, "Ready", conditions?.ready ?? "<unset>");
     text.field(2, "Hostname", hostname ?? "<unset>");

@@ -1,7 +1,7 @@
 /** A node in the output of `describe`: its properties, its capacity and the requests of its pods. Pure. */
 import type { Container, Node, Pod } from "@sagong/api/gen/core-v1";
-import { ageOf, milliOf, unitsOf } from "@sagong/api/meta";
-import { type DescribeText, orNone, sortedEntries, timeText } from "./describe-text.js";
+import { ageOf, toMilliUnits, toWholeUnits } from "@sagong/api/meta";
+import { type DescribeText, textOrNone, sortedEntries, timeText } from "./describe-text.js";
 import type { Describer, RelatedObjects } from "./describer.js";
 
 const ROLE = "node-role.kubernetes.io/";
@@ -12,14 +12,14 @@ export const describeNode: Describer<Node> = (text, node, context) => {
   const roles = Object.keys(metadata.labels ?? {})
     .filter((label) => label.startsWith(ROLE))
     .map((label) => label.slice(ROLE.length));
-  text.field(0, "Roles", orNone(roles.toSorted().join(",")));
+  text.field(0, "Roles", textOrNone(roles.toSorted().join(",")));
   text.labels(0, "Labels", metadata.labels);
   text.annotations(0, metadata.annotations);
   text.field(0, "CreationTimestamp", timeText(metadata.creationTimestamp));
   const taints = (spec?.taints ?? []).map(({ key, value = "", effect }) =>
     value === "" ? `${key}:${effect}` : `${key}=${value}:${effect}`,
   );
-  text.field(0, "Taints", orNone(taints[0]));
+  text.field(0, "Taints", textOrNone(taints[0]));
   for (const taint of taints.slice(1)) text.line(0, `\t${taint}`);
   text.field(0, "Unschedulable", spec?.unschedulable ?? false);
   describeLease(text, context.related);
@@ -80,15 +80,15 @@ function describeStatus(text: DescribeText, { status }: Node): void {
   }
 }
 
-interface Amounts {
+interface ResourceAmounts {
   readonly cpuMilli: number;
   readonly memory: number;
   readonly storage: number;
 }
 
 interface Resources {
-  readonly requests: Amounts;
-  readonly limits: Amounts;
+  readonly requests: ResourceAmounts;
+  readonly limits: ResourceAmounts;
 }
 
 function describePods(
@@ -127,8 +127,8 @@ function describePods(
   text.line(1, "--------\t--------\t------");
   text.line(1, `cpu\t${cpuCell(sum.requests, all)}\t${cpuCell(sum.limits, all)}`);
   text.line(1, `memory\t${memoryCell(sum.requests, all)}\t${memoryCell(sum.limits, all)}`);
-  const storage = (part: Amounts): string =>
-    cell(bytesText(part.storage), part.storage, all.storage);
+  const storage = (part: ResourceAmounts): string =>
+    percentCell(bytesText(part.storage), part.storage, all.storage);
   text.line(1, `ephemeral-storage\t${storage(sum.requests)}\t${storage(sum.limits)}`);
 }
 
@@ -143,14 +143,14 @@ const HEADERS = [
   "Age",
 ];
 
-const ZERO: Amounts = { cpuMilli: 0, memory: 0, storage: 0 };
+const ZERO: ResourceAmounts = { cpuMilli: 0, memory: 0, storage: 0 };
 const NOTHING: Resources = { requests: ZERO, limits: ZERO };
 
-function amountsOf(list: Readonly<Record<string, string>> | undefined): Amounts {
+function amountsOf(list: Readonly<Record<string, string>> | undefined): ResourceAmounts {
   return {
-    cpuMilli: milliOf(list?.["cpu"]),
-    memory: unitsOf(list?.["memory"]),
-    storage: unitsOf(list?.["ephemeral-storage"]),
+    cpuMilli: toMilliUnits(list?.["cpu"]),
+    memory: toWholeUnits(list?.["memory"]),
+    storage: toWholeUnits(list?.["ephemeral-storage"]),
   };
 }
 
@@ -166,8 +166,8 @@ function resourcesOf({ spec }: Pod): Resources {
   const running = (spec?.containers ?? []).map(of).reduce(addResources, NOTHING);
   return (spec?.initContainers ?? []).map(of).reduce(
     (largest, one) => ({
-      requests: combine(largest.requests, one.requests, Math.max),
-      limits: combine(largest.limits, one.limits, Math.max),
+      requests: combineAmounts(largest.requests, one.requests, Math.max),
+      limits: combineAmounts(largest.limits, one.limits, Math.max),
     }),
     running,
   );
@@ -176,12 +176,16 @@ function resourcesOf({ spec }: Pod): Resources {
 function addResources(a: Resources, b: Resources): Resources {
   const add = (left: number, right: number): number => left + right;
   return {
-    requests: combine(a.requests, b.requests, add),
-    limits: combine(a.limits, b.limits, add),
+    requests: combineAmounts(a.requests, b.requests, add),
+    limits: combineAmounts(a.limits, b.limits, add),
   };
 }
 
-function combine(a: Amounts, b: Amounts, how: (left: number, right: number) => number): Amounts {
+function combineAmounts(
+  a: ResourceAmounts,
+  b: ResourceAmounts,
+  how: (left: number, right: number) => number,
+): ResourceAmounts {
   return {
     cpuMilli: how(a.cpuMilli, b.cpuMilli),
     memory: how(a.memory, b.memory),
@@ -189,16 +193,16 @@ function combine(a: Amounts, b: Amounts, how: (left: number, right: number) => n
   };
 }
 
-function cpuCell({ cpuMilli }: Amounts, all: Amounts): string {
+function cpuCell({ cpuMilli }: ResourceAmounts, all: ResourceAmounts): string {
   const text = cpuMilli % 1_000 === 0 ? String(cpuMilli / 1_000) : `${cpuMilli}m`;
-  return cell(text, cpuMilli, all.cpuMilli);
+  return percentCell(text, cpuMilli, all.cpuMilli);
 }
 
-function memoryCell({ memory }: Amounts, all: Amounts): string {
-  return cell(bytesText(memory), memory, all.memory);
+function memoryCell({ memory }: ResourceAmounts, all: ResourceAmounts): string {
+  return percentCell(bytesText(memory), memory, all.memory);
 }
 
-function cell(text: string, part: number, whole: number): string {
+function percentCell(text: string, part: number, whole: number): string {
   return `${text} (${whole === 0 ? 0 : Math.trunc((part * 100) / whole)}%)`;
 }
 

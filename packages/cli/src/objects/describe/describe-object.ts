@@ -30,44 +30,44 @@ import { DescribeText } from "./describe-text.js";
 import { describeDeployment, describeReplicaSet } from "./describe-workloads.js";
 import type { Describer, RelatedObjects } from "./describer.js";
 
-interface Entry {
+interface DescriberEntry {
   readonly describe: Describer<KubeObject>;
   /** Reads the related objects. */
   readonly related?: (session: Session, object: Stored) => Promise<RelatedObjects>;
 }
 
-function entry<T extends KubeObject>(
+function describerEntry<T extends KubeObject>(
   describe: Describer<T>,
   related?: (session: Session, object: Stored<T>) => Promise<RelatedObjects>,
-): Entry {
+): DescriberEntry {
   // Entries are looked up by the object's resource, so the types match.
-  return { describe, ...(related ? { related } : {}) } as Entry;
+  return { describe, ...(related ? { related } : {}) } as DescriberEntry;
 }
 
-const ENTRIES: Readonly<Record<string, Entry>> = {
-  pods: entry(describePod),
-  "deployments.apps": entry<Deployment>(describeDeployment, async (session, owner) => ({
-    replicaSets: await listItems(session, REPLICA_SETS, selectedBy(owner)),
+const ENTRIES: Readonly<Record<string, DescriberEntry>> = {
+  pods: describerEntry(describePod),
+  "deployments.apps": describerEntry<Deployment>(describeDeployment, async (session, owner) => ({
+    replicaSets: await listItems(session, REPLICA_SETS, podListCallOf(owner)),
   })),
-  "replicasets.apps": entry<ReplicaSet>(describeReplicaSet, async (session, owner) => ({
-    pods: await listItems(session, PODS, selectedBy(owner)),
+  "replicasets.apps": describerEntry<ReplicaSet>(describeReplicaSet, async (session, owner) => ({
+    pods: await listItems(session, PODS, podListCallOf(owner)),
   })),
-  services: entry(describeService, async (session, { metadata }) => {
+  services: describerEntry(describeService, async (session, { metadata }) => {
     const labelSelector = `kubernetes.io/service-name=${metadata.name}`;
     const call = { namespace: metadata.namespace, labelSelector };
     return { endpointSlices: await listItems(session, ENDPOINT_SLICES, call) };
   }),
-  endpoints: entry(describeEndpoints),
-  "endpointslices.discovery.k8s.io": entry(describeEndpointSlice),
-  nodes: entry(describeNode, async (session, { metadata }) => {
+  endpoints: describerEntry(describeEndpoints),
+  "endpointslices.discovery.k8s.io": describerEntry(describeEndpointSlice),
+  nodes: describerEntry(describeNode, async (session, { metadata }) => {
     const { name } = metadata;
     const call = { fieldSelector: `spec.nodeName=${name}` };
     return { pods: await listItems(session, PODS, call), lease: await leaseOf(session, name) };
   }),
-  namespaces: entry(describeNamespace),
-  configmaps: entry(describeConfigMap),
-  secrets: entry(describeSecret),
-  serviceaccounts: entry(describeServiceAccount),
+  namespaces: describerEntry(describeNamespace),
+  configmaps: describerEntry(describeConfigMap),
+  secrets: describerEntry(describeSecret),
+  serviceaccounts: describerEntry(describeServiceAccount),
 };
 
 export async function describeObject(
@@ -75,7 +75,7 @@ export async function describeObject(
   { resource, object }: { readonly resource: ServerResource; readonly object: Stored },
   options: { readonly showEvents: boolean },
 ): Promise<string> {
-  const found = ENTRIES[qualifiedResource(resource)] ?? entry(describeAnything);
+  const found = ENTRIES[qualifiedResource(resource)] ?? describerEntry(describeAnything);
   const text = new DescribeText();
   // A secret's describer needs the lengths of its values, and only prints those.
   const { metadata } = hideSecretValues(object);
@@ -99,7 +99,7 @@ async function listItems<T extends KubeObject>(
   return (await calls.list(resource, call)).items as readonly Stored<T>[]; // The resource determines the type.
 }
 
-function selectedBy({ metadata, spec }: Deployment | ReplicaSet): ListCall {
+function podListCallOf({ metadata, spec }: Deployment | ReplicaSet): ListCall {
   return { namespace: metadata.namespace, labelSelector: selectorText(spec?.selector ?? {}) };
 }
 

@@ -2,13 +2,13 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { humanDuration } from "@sagong/api/meta";
 import { describeContainers } from "./containers.js";
-import { type DescribeText, orNone, timeText } from "./describe-text.js";
+import { type DescribeText, textOrNone, timeText } from "./describe-text.js";
 import type { Describer } from "./describer.js";
 import { describeTolerations, describeVolumes } from "./pod-spec.js";
 
 export const describePod: Describer<Pod> = (text, pod, { events, nowMs }) => {
   const { metadata, spec, status } = pod;
-  describePlace(text, pod);
+  describeIdentityAndNode(text, pod);
   text.labels(0, "Labels", metadata.labels);
   text.annotations(0, metadata.annotations);
   describePhase(text, pod, nowMs);
@@ -36,7 +36,7 @@ export const describePod: Describer<Pod> = (text, pod, { events, nowMs }) => {
   text.events(events, nowMs);
 };
 
-function describePlace(text: DescribeText, { metadata, spec, status }: Pod): void {
+function describeIdentityAndNode(text: DescribeText, { metadata, spec, status }: Pod): void {
   text.field(0, "Name", metadata.name);
   text.field(0, "Namespace", metadata.namespace);
   if (spec?.priority !== undefined) text.field(0, "Priority", spec.priority);
@@ -44,7 +44,7 @@ function describePlace(text: DescribeText, { metadata, spec, status }: Pod): voi
   if (spec?.runtimeClassName) text.field(0, "Runtime Class Name", spec.runtimeClassName);
   if (spec?.serviceAccountName) text.field(0, "Service Account", spec.serviceAccountName);
   const node = spec?.nodeName ? `${spec.nodeName}/${status?.hostIP ?? ""}` : undefined;
-  text.field(0, "Node", orNone(node));
+  text.field(0, "Node", textOrNone(node));
   if (status?.startTime) text.field(0, "Start Time", timeText(status.startTime));
 }
 

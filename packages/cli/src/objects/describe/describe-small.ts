@@ -6,7 +6,7 @@ import type { KubeObject } from "@sagong/api";
 import type { ConfigMap, Namespace, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import { valueText } from "@sagong/api/json-path";
 import { isRecord } from "@sagong/base";
-import { type DescribeText, orNone, sortedEntries } from "./describe-text.js";
+import { type DescribeText, textOrNone, sortedEntries } from "./describe-text.js";
 import type { Describer } from "./describer.js";
 
 export const describeNamespace: Describer<Namespace> = (text, namespace, context) => {
@@ -27,7 +27,7 @@ export const describeNamespace: Describer<Namespace> = (text, namespace, context
 };
 
 export const describeConfigMap: Describer<ConfigMap> = (text, configMap, context) => {
-  text.identity(configMap);
+  text.objectHeader(configMap);
   text.block("\nData\n====");
   for (const [key, value] of sortedEntries(configMap.data)) {
     text.block(`${key}:\n----\n${value}\n`);
@@ -42,7 +42,7 @@ export const describeConfigMap: Describer<ConfigMap> = (text, configMap, context
 
 /** Shows only the length of the values, because they are secret. */
 export const describeSecret: Describer<Secret> = (text, secret) => {
-  text.identity(secret);
+  text.objectHeader(secret);
   text.line(0, "");
   text.field(0, "Type", secret.type);
   text.block("\nData\n====");
@@ -56,16 +56,16 @@ function sizeOf(base64: string): number {
 }
 
 export const describeServiceAccount: Describer<ServiceAccount> = (text, account, context) => {
-  text.identity(account);
+  text.objectHeader(account);
   const secrets = (account.imagePullSecrets ?? []).map(({ name = "" }) => name);
-  text.field(0, "Image pull secrets", orNone(secrets[0]));
+  text.field(0, "Image pull secrets", textOrNone(secrets[0]));
   for (const name of secrets.slice(1)) text.line(0, `\t${name}`);
   text.events(context.events, context.nowMs);
 };
 
 /** All fields by name, like kubectl for custom resources. */
 export const describeAnything: Describer<KubeObject> = (text, object, context) => {
-  text.identity(object);
+  text.objectHeader(object);
   const { metadata, ...rest } = object;
   const {
     name: _name,

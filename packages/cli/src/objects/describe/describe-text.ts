@@ -36,7 +36,7 @@ export class DescribeText {
 
   /** Writes one `key=value` per line, sorted by key, or `<none>`. */
   labels(level: number, label: string, values: Labels): void {
-    this.#pairs(level, label, { values, separator: "=" });
+    this.#writePairs(level, label, { values, separator: "=" });
   }
 
   /** Writes one `key: value` per line, without the annotation in which `apply` stores its manifest. */
@@ -44,11 +44,11 @@ export class DescribeText {
     const shown = Object.entries(values ?? {}).filter(
       ([key]) => key !== "kubectl.kubernetes.io/last-applied-configuration",
     );
-    this.#pairs(level, "Annotations", { values: Object.fromEntries(shown), separator: ": " });
+    this.#writePairs(level, "Annotations", { values: Object.fromEntries(shown), separator: ": " });
   }
 
   /** Writes name, namespace, labels and annotations. */
-  identity({ metadata }: KubeObject): void {
+  objectHeader({ metadata }: KubeObject): void {
     this.field(0, "Name", metadata.name);
     if (metadata.namespace !== undefined) this.field(0, "Namespace", metadata.namespace);
     this.labels(0, "Labels", metadata.labels);
@@ -81,7 +81,7 @@ export class DescribeText {
     return alignTabs(this.#text, DESCRIBE_STYLE);
   }
 
-  #pairs(
+  #writePairs(
     level: number,
     label: string,
     { values, separator }: { readonly values: Labels; readonly separator: string },
@@ -129,11 +129,11 @@ export function timeText(time: string | undefined): string {
   return new Date(time).toUTCString().replace("GMT", "+0000");
 }
 
-export function orNone(text: string | undefined): string {
+export function textOrNone(text: string | undefined): string {
   return text === undefined || text === "" ? "<none>" : text;
 }
 
-export function trueFalse(value: boolean | undefined): string {
+export function formatBoolean(value: boolean | undefined): string {
   return value ? "True" : "False";
 }
 

@@ -4,7 +4,7 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet, ReplicaSetCondition } from "@sagong/api/gen/apps-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { selectorText } from "@sagong/api/selectors";
-import { type DescribeText, orNone, timeText } from "./describe-text.js";
+import { type DescribeText, textOrNone, timeText } from "./describe-text.js";
 import type { Describer } from "./describer.js";
 import { describePodTemplate } from "./pod-spec.js";
 
@@ -55,9 +55,9 @@ function describeReplicaSets(
   );
   const old = owned
     .filter((one) => one !== current)
-    .toSorted((a, b) => (createdAt(a) < createdAt(b) ? -1 : 1));
+    .toSorted((a, b) => (creationSortKey(a) < creationSortKey(b) ? -1 : 1));
   const formatReplicaSets = (replicaSets: readonly ReplicaSet[]): string =>
-    orNone(
+    textOrNone(
       replicaSets
         .map(
           (one) =>
@@ -69,7 +69,7 @@ function describeReplicaSets(
   text.field(0, "NewReplicaSet", formatReplicaSets(current ? [current] : []));
 }
 
-function createdAt({ metadata }: Stored<ReplicaSet>): string {
+function creationSortKey({ metadata }: Stored<ReplicaSet>): string {
   return `${metadata.creationTimestamp ?? ""} ${metadata.name}`;
 }
 
@@ -105,7 +105,7 @@ export const describeReplicaSet: Describer<ReplicaSet> = (text, replicaSet, cont
 };
 
 function selectorOf(selector: LabelSelector | undefined): string {
-  return orNone(selector && selectorText(selector));
+  return textOrNone(selector && selectorText(selector));
 }
 
 function describeConditions(

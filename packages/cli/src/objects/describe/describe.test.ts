@@ -300,7 +300,7 @@ const ANYTHING: KubeObject & Readonly<Record<string, unknown>> = {
   },
 };
 
-interface Case {
+interface DescriberCase {
   readonly name: string;
   readonly write: (text: DescribeText, context: DescribeContext) => void;
   readonly related?: DescribeContext["related"];
@@ -310,8 +310,8 @@ interface Case {
 function describerCase<T extends KubeObject>(
   name: string,
   [describer, object]: readonly [Describer<T>, T],
-  more: Omit<Case, "name" | "write"> = {},
-): Case {
+  more: Omit<DescriberCase, "name" | "write"> = {},
+): DescriberCase {
   return { name, write: (text, context) => describer(text, object, context), ...more };
 }
 

@@ -2,7 +2,7 @@
 import type { PodTemplateSpec, Toleration, Volume } from "@sagong/api/gen/core-v1";
 import { compareText } from "@sagong/base";
 import { describeContainers } from "./containers.js";
-import { type DescribeText, orNone, sortedEntries } from "./describe-text.js";
+import { type DescribeText, textOrNone, sortedEntries } from "./describe-text.js";
 
 export function describePodTemplate(
   text: DescribeText,
@@ -96,7 +96,7 @@ export function describeTolerations(
     compareText(a, b),
   );
   const lines = sorted.map(tolerationText);
-  text.field(level, "Tolerations", orNone(lines[0]));
+  text.field(level, "Tolerations", textOrNone(lines[0]));
   for (const line of lines.slice(1)) text.line(level, `\t${line}`);
 }
 
@@ -113,7 +113,7 @@ function tolerationText(toleration: Toleration): string {
 
 /** Formats labels as `a=b,c=d`, sorted, or `<none>`. */
 export function labelsText(labels: Readonly<Record<string, string>> | undefined): string {
-  return orNone(
+  return textOrNone(
     sortedEntries(labels)
       .map(([key, value]) => `${key}=${value}`)
       .join(","),

@@ -7,7 +7,7 @@ import { type ApiCalls, keyIn, openPastSession, type ServerResource } from "@sag
 import { type FileFlags, readTargets } from "../manifests/read-manifests.js";
 import { parseTargets } from "../session/resource-arguments.js";
 import type { Session } from "../session/session.js";
-import { compareTexts, type Sides } from "./compare-folders.js";
+import { compareTexts, type BeforeAndAfter } from "./compare-folders.js";
 import { toComparableTexts } from "./compared-texts.js";
 import { fileName } from "./file-name.js";
 
@@ -16,7 +16,7 @@ export interface SinceFlags extends FileFlags {
   readonly showManagedFields: boolean;
 }
 
-interface ObjectLocation {
+interface DiffTarget {
   readonly resource: ServerResource;
   readonly namespace?: string | undefined;
   /** Undefined: all objects of the resource. */
@@ -31,7 +31,7 @@ export async function diffSince(
 ): Promise<number> {
   const past = await openPastSession(session, flags.at);
   return compareTexts(session.io, ["THEN", "NOW"], async (write) => {
-    const places = await placesOf(session, words, flags);
+    const places = await resolveDiffTargets(session, words, flags);
     const refusals: ApiError[] = [];
     // Types that the user did not name are skipped if they cannot be read.
     const skip = (error: unknown): readonly never[] => {
@@ -42,18 +42,18 @@ export async function diffSince(
     for (let at = 0; at < places.length; at += PLACES_AT_ONCE) {
       const some = places.slice(at, at + PLACES_AT_ONCE);
       const states = await Promise.all(
-        some.map((place) => sidesOf({ session, past }, place).catch(skip)),
+        some.map((place) => readBeforeAndAfter({ session, past }, place).catch(skip)),
       );
       for (const { file, before, after } of states.flat()) {
-        await write(file, bothTexts({ before, after }, flags.showManagedFields));
+        await write(file, toDiffTexts({ before, after }, flags.showManagedFields));
       }
     }
-    reportRefusals(session, refusals, places.length);
+    reportReadErrors(session, refusals, places.length);
   });
 }
 
 /** Throws if nothing could be read, because an empty comparison would mean "no differences". */
-function reportRefusals({ io }: Session, refusals: readonly ApiError[], places: number): void {
+function reportReadErrors({ io }: Session, refusals: readonly ApiError[], places: number): void {
   const [first] = refusals;
   if (!first) return;
   if (refusals.length === places) throw first;
@@ -64,10 +64,10 @@ function reportRefusals({ io }: Session, refusals: readonly ApiError[], places: 
 /** Number of places that are read in parallel. Each needs two requests, for the past and the present. */
 const PLACES_AT_ONCE = 4;
 
-async function sidesOf(
+async function readBeforeAndAfter(
   { session, past }: { readonly session: Session; readonly past: Session },
-  place: ObjectLocation,
-): Promise<readonly (Sides<KubeObject> & { readonly file: string })[]> {
+  place: DiffTarget,
+): Promise<readonly (BeforeAndAfter<KubeObject> & { readonly file: string })[]> {
   const [before, after] = await Promise.all([
     objectsAt(past.calls, place),
     objectsAt(session.calls, place),
@@ -76,10 +76,10 @@ async function sidesOf(
   return [...all].map((file) => ({ file, before: before.get(file), after: after.get(file) }));
 }
 
-function bothTexts(
-  { before, after }: Sides<KubeObject>,
+function toDiffTexts(
+  { before, after }: BeforeAndAfter<KubeObject>,
   showManagedFields: boolean,
-): Sides<string> {
+): BeforeAndAfter<string> {
   const [merged, live] = after ? [after, before] : [before, undefined];
   if (!merged) return { before: undefined, after: undefined };
   const texts = toComparableTexts({ live, merged }, showManagedFields);
@@ -88,18 +88,18 @@ function bothTexts(
     : { before: texts.merged, after: undefined };
 }
 
-async function placesOf(
+async function resolveDiffTargets(
   session: Session,
   words: readonly string[],
   flags: SinceFlags,
-): Promise<readonly ObjectLocation[]> {
+): Promise<readonly DiffTarget[]> {
   const { resources, namespace } = session;
   if (flags.filename) return readTargets(session, flags);
   if (words.length > 0) {
     return parseTargets(words, resources, "diff").map((target) => ({ ...target, namespace }));
   }
   return resources
-    .listed()
+    .listableResources()
     .filter(
       ({ namespaced, verbs, resource }) =>
         namespaced && verbs.includes("create") && !DERIVED_RESOURCES.has(resource),
@@ -122,7 +122,7 @@ const DERIVED_RESOURCES: ReadonlySet<string> = new Set([
  */
 async function objectsAt(
   calls: ApiCalls,
-  { resource, namespace, name }: ObjectLocation,
+  { resource, namespace, name }: DiffTarget,
 ): Promise<ReadonlyMap<string, KubeObject>> {
   const found = await read(calls, { resource, namespace, name });
   const shown = found.filter(
@@ -132,14 +132,14 @@ async function objectsAt(
   return new Map(
     shown.map((object) => {
       const place = { namespace: object.metadata.namespace, name: object.metadata.name };
-      return [fileName({ resource, ...place }), withoutState(object)];
+      return [fileName({ resource, ...place }), withoutStatusAndVersions(object)];
     }),
   );
 }
 
 async function read(
   calls: ApiCalls,
-  { resource, namespace, name }: ObjectLocation,
+  { resource, namespace, name }: DiffTarget,
 ): Promise<readonly Stored[]> {
   const place = resource.namespaced ? namespace : undefined;
   if (name !== undefined) {
@@ -155,7 +155,7 @@ async function read(
   }
 }
 
-function withoutState(object: KubeObject): KubeObject {
+function withoutStatusAndVersions(object: KubeObject): KubeObject {
   const { status: _status, ...rest }: KubeObject & { readonly status?: unknown } = object;
   const { resourceVersion: _version, generation: _generation, ...metadata } = object.metadata;
   return { ...rest, metadata };

@@ -12,7 +12,7 @@ import { CommandError } from "../session/errors.js";
 const DEFAULT = ["diff", "-u", "-N"] as const;
 
 /** Two states of an object. Undefined: the object does not exist on that side. */
-export interface Sides<T> {
+export interface BeforeAndAfter<T> {
   readonly before: T | undefined;
   readonly after: T | undefined;
 }
@@ -24,7 +24,7 @@ export interface Sides<T> {
 export async function compareTexts(
   io: Io,
   names: readonly [before: string, after: string],
-  fill: (write: (file: string, texts: Sides<string>) => Promise<void>) => Promise<void>,
+  fill: (write: (file: string, texts: BeforeAndAfter<string>) => Promise<void>) => Promise<void>,
 ): Promise<number> {
   const folder = await mkdtemp(join(tmpdir(), "sagong-diff-"));
   const [before, after] = [join(folder, names[0]), join(folder, names[1])];

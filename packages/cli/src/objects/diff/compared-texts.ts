@@ -18,7 +18,7 @@ export function toComparableTexts(
   showManagedFields: boolean,
 ): ComparedTexts {
   const toComparableYaml = (object: KubeObject): string => {
-    const bare = withoutRecord(object);
+    const bare = withoutLastApplied(object);
     return yamlText(showManagedFields ? bare : withoutManagedFields(bare));
   };
   const { before, after } = hideChangedValues(live, merged);
@@ -26,7 +26,7 @@ export function toComparableTexts(
 }
 
 /** Removes the annotation in which `apply` stores its manifest, because it would repeat every change. */
-function withoutRecord(object: KubeObject): KubeObject {
+function withoutLastApplied(object: KubeObject): KubeObject {
   const { annotations, ...metadata } = object.metadata;
   if (annotations?.[LAST_APPLIED] === undefined) return object;
   const { [LAST_APPLIED]: _record, ...others } = annotations;

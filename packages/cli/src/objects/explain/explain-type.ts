@@ -49,7 +49,7 @@ export function explainType(
     ...(description === undefined ? [`${INDENT}<empty>`] : [...wrapText(description), INDENT]),
     ...(fields.length === 0 ? [] : ["FIELDS:"]),
     ...(isRecursive
-      ? tree(document, found, { depth: 1, within: [] })
+      ? fieldTreeLines(document, found, { depth: 1, within: [] })
       : fields.flatMap(([field, schema]) => [
           fieldLine(document, { field, schema, required, depth: 1 }),
           ...enumLine(resolveReference(document, schema)),
@@ -83,7 +83,7 @@ function fieldLine(document: TypeDocument, { field, schema, required, depth }: F
   return `${"  ".repeat(depth)}${field}\t<${typeText(document, schema)}>${mark}`;
 }
 
-function tree(
+function fieldTreeLines(
   document: TypeDocument,
   schema: TypeSchema,
   { depth, within }: { readonly depth: number; readonly within: readonly unknown[] },
@@ -92,7 +92,7 @@ function tree(
   if (within.includes(properties) || depth > MAX_DEPTH) return [];
   return Object.entries(properties).flatMap(([field, inner]) => [
     fieldLine(document, { field, schema: inner, required, depth }),
-    ...tree(document, inner, { depth: depth + 1, within: [...within, properties] }),
+    ...fieldTreeLines(document, inner, { depth: depth + 1, within: [...within, properties] }),
   ]);
 }
 

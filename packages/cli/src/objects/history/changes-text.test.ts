@@ -19,7 +19,7 @@ describe("changesText()", () => {
     );
   });
 
-  it("keeps the names of users and programs within their cell", () => {
+  it("keeps user and program names from overflowing their table cell", () => {
     const text = changesText([{ ...change, user: "ann\n8" }], { hasStatus: true });
     expect(text.trimEnd().split("\n")).toHaveLength(2);
   });

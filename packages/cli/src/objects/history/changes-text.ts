@@ -14,7 +14,7 @@ const MAX_FIELDS = 8;
 export function changesText(changes: readonly ToldChange[], view: ChangesView): string {
   if (changes.length === 0) return "";
   const rows = changes.flatMap((change) => {
-    const [first = "", ...more] = whatLines(change, view);
+    const [first = "", ...more] = changeLines(change, view);
     const when = change.time ?? "<unknown>";
     return [
       [`${change.revision}`, when, authorText(change), first],
@@ -24,7 +24,7 @@ export function changesText(changes: readonly ToldChange[], view: ChangesView): 
   return formatTable([["REVISION", "TIME", "BY", "CHANGE"], ...rows]);
 }
 
-function whatLines(
+function changeLines(
   { what, fields, status }: ToldChange,
   { hasStatus }: ChangesView,
 ): readonly string[] {

@@ -46,7 +46,7 @@ export class LogFollower {
   /** Starts following any new container runs in `pods`. */
   update(pods: Iterable<Pod>): void {
     for (const pod of pods) {
-      for (const [container, run] of runsOf(pod)) {
+      for (const [container, run] of startedContainers(pod)) {
         if (this.#options.isWanted?.(pod, container) === false) continue;
         this.#follow(pod, container, run);
       }
@@ -71,11 +71,11 @@ export class LogFollower {
     followed.shown = (before?.shown ?? Promise.resolve()).then(() => {
       // The server only knows the last two runs of a container.
       const isPrevious = this.#containers.get(key) !== followed;
-      return this.#show(source, isPrevious ? { previous: true } : { follow: true, ...query });
+      return this.#printLog(source, isPrevious ? { previous: true } : { follow: true, ...query });
     });
   }
 
-  async #show(source: LogSource, query: LogFollowerOptions["query"]): Promise<void> {
+  async #printLog(source: LogSource, query: LogFollowerOptions["query"]): Promise<void> {
     const { show, onError, signal, format } = this.#options;
     const { namespace, pod, container } = source;
     if (signal.aborted) return;
@@ -99,7 +99,9 @@ export class LogFollower {
 }
 
 /** The containers that have started, with the id of their latest run. */
-function runsOf({ status = {} }: Pod): readonly (readonly [container: string, run: string])[] {
+function startedContainers({
+  status = {},
+}: Pod): readonly (readonly [container: string, run: string])[] {
   const all = [
     ...(status.initContainerStatuses ?? []),
     ...(status.containerStatuses ?? []),

@@ -71,7 +71,7 @@ describe("readManifests()", () => {
     });
   });
 
-  it("reports a bad document, and reads the others", async () => {
+  it("reports an invalid document, and still reads the remaining documents", async () => {
     const { names: found, errors } = await readManifestNames(
       ["-"],
       false,

@@ -65,7 +65,7 @@ export async function readManifests(
     try {
       const bytes =
         path === undefined
-          ? await readStream(io.stdin, MAX_FILE_BYTES, () => tooLarge("STDIN"))
+          ? await readStream(io.stdin, MAX_FILE_BYTES, () => tooLargeError("STDIN"))
           : readFile(path);
       for (const parsed of parseManifests(decodeManifest(bytes, source), source)) {
         if (parsed instanceof ObjectError) errors.push(parsed);
@@ -145,10 +145,10 @@ function filesIn(folder: string, recursive: boolean): readonly SourceFile[] {
 
 function readFile(path: string): Uint8Array {
   const { size } = statSync(path);
-  if (size > MAX_FILE_BYTES) throw tooLarge(path);
+  if (size > MAX_FILE_BYTES) throw tooLargeError(path);
   return readFileSync(path);
 }
 
-function tooLarge(source: string): CommandError {
+function tooLargeError(source: string): CommandError {
   return new CommandError(`cannot read ${source}: it is over ${MAX_FILE_BYTES} bytes`);
 }

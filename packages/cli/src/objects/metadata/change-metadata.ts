@@ -5,8 +5,8 @@ import { escapeLine } from "@sagong/base";
 import { keyIn, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
 import {
-  checkChoice,
-  type ChoiceFlags,
+  checkSelection,
+  type SelectionFlags,
   chooseObjects,
   type ChosenObject,
   forEachObject,
@@ -30,7 +30,7 @@ export interface MetadataCommand {
   readonly outcome: (change: { readonly isSame: boolean; readonly removesOnly: boolean }) => string;
 }
 
-interface MetadataFlags extends ChoiceFlags {
+interface MetadataFlags extends SelectionFlags {
   readonly overwrite: boolean;
   readonly list: boolean;
   readonly resourceVersion?: string;
@@ -65,7 +65,7 @@ export function metadataCommand(command: MetadataCommand): Command {
       const { objects, changes } = parsePairs(words, noun);
       if (!flags.list && isEmpty(changes))
         throw new CommandError(`at least one ${noun} update is required`);
-      checkChoice({ words: objects, flags, verb: name });
+      checkSelection({ words: objects, flags, verb: name });
       parseResultFormat(flags.output);
       parseDryRun(flags.dryRun);
     },
@@ -75,8 +75,8 @@ export function metadataCommand(command: MetadataCommand): Command {
       if (chosen.length > 1 && flags.resourceVersion !== undefined)
         throw new CommandError("--resource-version may only be used with a single resource");
       await forEachObject(chosen, async (object) => {
-        if (!isEmpty(changes)) await change(session, object, { command, changes, flags });
-        if (flags.list) await list(session, object, { command, isOne: chosen.length === 1 });
+        if (!isEmpty(changes)) await changeMetadata(session, object, { command, changes, flags });
+        if (flags.list) await printPairs(session, object, { command, isOne: chosen.length === 1 });
       });
     },
   });
@@ -92,7 +92,7 @@ interface MetadataChange {
   readonly flags: MetadataFlags;
 }
 
-async function change(
+async function changeMetadata(
   session: Session,
   { resource, namespace, name }: ChosenObject,
   { command, changes, flags }: MetadataChange,
@@ -133,7 +133,7 @@ async function change(
   } else io.out(`${formatObjectName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
 }
 
-async function list(
+async function printPairs(
   { calls, io }: Session,
   { resource, namespace, name }: ChosenObject,
   { command, isOne }: { readonly command: MetadataCommand; readonly isOne: boolean },

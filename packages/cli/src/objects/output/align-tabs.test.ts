@@ -18,14 +18,14 @@ describe("alignTabs()", () => {
     expect(alignTabs("A\tB\nx\ty", TABLE_STYLE)).toBe("A     B\nx     y");
   });
 
-  it("starts a new column after a line that lacks it", () => {
+  it("starts a new column block after a line without that column", () => {
     const text = "Name:\tweb\nLabels:\ta=b\nTemplate:\n  Image:\tx\n  Command:\ty";
     expect(alignTabs(text, DESCRIBE_STYLE)).toBe(
       "Name:    web\nLabels:  a=b\nTemplate:\n  Image:    x\n  Command:  y",
     );
   });
 
-  it("aligns an inner column only among lines that share the outer columns", () => {
+  it("aligns a later column only among lines that also share the earlier columns", () => {
     expect(alignTabs("a\tbb\tc\nx\ty\nlong\tz\tw", DESCRIBE_STYLE)).toBe(
       "a     bb  c\nx     y\nlong  z  w",
     );

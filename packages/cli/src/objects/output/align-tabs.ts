@@ -44,7 +44,7 @@ export function alignTabs(text: string, style: TabStyle): string {
     .join("\n");
 }
 
-interface Block {
+interface ColumnBlock {
   readonly style: TabStyle;
   readonly column: number;
   readonly from: number;
@@ -58,7 +58,7 @@ interface Block {
 function setWidths(
   rows: readonly (readonly string[])[],
   widths: readonly number[][],
-  { style, column, from, to }: Block,
+  { style, column, from, to }: ColumnBlock,
 ): void {
   for (let start = from; start < to; start++) {
     let end = start;

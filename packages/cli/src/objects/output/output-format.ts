@@ -43,7 +43,7 @@ export function parseOutputFormat(text: string | undefined): OutputFormat {
         throw new CommandError("template format specified but no template given");
       return { kind, template: parseJsonPath(argument) };
     case "custom-columns":
-      return { kind: "columns", columns: customColumns(argument) };
+      return { kind: "columns", columns: parseCustomColumns(argument) };
     default:
       throw new CommandError(
         `unable to match a printer suitable for the output format "${text}", allowed formats are: ${KNOWN.join(",")}`,
@@ -62,7 +62,7 @@ export function parseResultFormat(text: string | undefined): ObjectFormat | unde
 }
 
 /** Parses `NAME:.metadata.name,IMAGE:.spec.containers[*].image`. */
-function customColumns(text: string): readonly CustomColumn[] {
+function parseCustomColumns(text: string): readonly CustomColumn[] {
   if (text === "") {
     throw new CommandError("custom-columns format specified but no custom columns given");
   }

@@ -50,7 +50,7 @@ describe("tableLines()", () => {
   });
 });
 
-it("StreamedTable only ever widens its columns", () => {
+it("StreamedTable widens its columns, but never narrows them", () => {
   const table = new StreamedTable();
   expect(
     table.addAll([
@@ -62,7 +62,7 @@ it("StreamedTable only ever widens its columns", () => {
   expect(table.addAll([["b", "3s"]])).toBe("b             3s\n");
 });
 
-it("a cell cannot add rows or columns, and its escapes count towards the width", () => {
+it("a cell's text cannot add rows or columns, and its escape sequences count towards its width", () => {
   const rows = [
     ["a\nb\tc\u001b", "1"],
     ["d", "2"],

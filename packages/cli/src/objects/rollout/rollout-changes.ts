@@ -2,7 +2,7 @@
 import { isRecord } from "@sagong/base";
 import { keyIn, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
-import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
+import { checkSelection, type SelectionFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
 import { objectCommand, type Session } from "../session/session.js";
 import {
@@ -15,13 +15,13 @@ import {
 
 export type RolloutChange = "restart" | "pause" | "resume";
 
-interface ChangeWords {
+interface RolloutChangeTexts {
   readonly done: string;
   readonly doing: string;
   readonly description: string;
 }
 
-const WORDS: Readonly<Record<RolloutChange, ChangeWords>> = {
+const WORDS: Readonly<Record<RolloutChange, RolloutChangeTexts>> = {
   restart: {
     done: "restarted",
     doing: "restarting",
@@ -43,8 +43,8 @@ const RESTARTABLE = ["deployments", "daemonsets", "statefulsets"];
 const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 const FIELD_MANAGER = "kubectl-rollout";
 
-export function rolloutChanges(change: RolloutChange): Command {
-  return objectCommand<ChoiceFlags>({
+export function rolloutChangeCommand(change: RolloutChange): Command {
+  return objectCommand<SelectionFlags>({
     name: `rollout ${change}`,
     description: WORDS[change].description,
     usage: "(TYPE NAME | TYPE/NAME…) [flags]",
@@ -53,7 +53,7 @@ export function rolloutChanges(change: RolloutChange): Command {
       `sagong rollout ${change} deployment -l app=web`,
     ],
     options: CHOICE_OPTIONS,
-    check: (words, flags) => checkChoice({ words, flags, verb: change }),
+    check: (words, flags) => checkSelection({ words, flags, verb: change }),
     run: (session, words, flags) =>
       forEachRollout(session, { words, flags, verb: `rollout ${change}` }, (rolled) =>
         sendChange(session, rolled, change),
@@ -68,7 +68,7 @@ async function sendChange(
 ): Promise<void> {
   const { resource, namespace, name } = rolled;
   const { calls, clock, io } = session;
-  checkPossible(rolled, change);
+  checkChangeAllowed(rolled, change);
   const now = `${new Date(clock.wallMs()).toISOString().slice(0, 19)}Z`;
   const patch =
     change === "restart"
@@ -82,7 +82,7 @@ async function sendChange(
   io.out(`${formatObjectName(resource, name)} ${WORDS[change].done}\n`);
 }
 
-function checkPossible(rolled: RolloutObject, change: RolloutChange): void {
+function checkChangeAllowed(rolled: RolloutObject, change: RolloutChange): void {
   const { resource, object } = rolled;
   const isPossible =
     change === "restart"

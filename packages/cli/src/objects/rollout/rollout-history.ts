@@ -3,12 +3,12 @@ import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { formatObjectName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
-import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
+import { checkSelection, type SelectionFlags } from "../choose-objects.js";
 import { parseResultFormat } from "../output/output-format.js";
 import { printObjects } from "../output/print-objects.js";
 import * as common from "../session/common-options.js";
 import { CommandError } from "../session/errors.js";
-import { option, revisionNumber } from "../session/kubectl-flags.js";
+import { option, parseRevision } from "../session/kubectl-flags.js";
 import { objectCommand, type Session } from "../session/session.js";
 import { historyText, revisionAt, revisionsOf, revisionText } from "./revisions.js";
 import {
@@ -18,7 +18,7 @@ import {
   type RolloutObject,
 } from "./rollout-objects.js";
 
-interface HistoryFlags extends ChoiceFlags {
+interface HistoryFlags extends SelectionFlags {
   readonly revision: Integer;
   readonly output?: string;
 }
@@ -32,12 +32,12 @@ export const rolloutHistory: Command = objectCommand<HistoryFlags>({
     "sagong rollout history deploy/web --revision=2",
   ],
   options: [
-    option("--revision <n>", "revision to show; 0: list all", revisionNumber, 0),
+    option("--revision <n>", "revision to show; 0: list all", parseRevision, 0),
     common.output,
     ...CHOICE_OPTIONS,
   ],
   check: (words, flags) => {
-    checkChoice({ words, flags, verb: "show" });
+    checkSelection({ words, flags, verb: "show" });
     if (flags.revision < 0) {
       throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
     }

@@ -2,7 +2,12 @@
 import { qualifiedResource, type Stored } from "@sagong/api";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import type { Option } from "commander";
-import { type Choice, chooseObjects, type ChosenObject, forEachObject } from "../choose-objects.js";
+import {
+  type ObjectSelection,
+  chooseObjects,
+  type ChosenObject,
+  forEachObject,
+} from "../choose-objects.js";
 import * as common from "../session/common-options.js";
 import { CommandError } from "../session/errors.js";
 import type { Session } from "../session/session.js";
@@ -20,7 +25,7 @@ export const CHOICE_OPTIONS: readonly Option[] = [
 /** Runs `body` for each object. Like in kubectl, a type without a name means all its objects. */
 export async function forEachRollout(
   session: Session,
-  choice: Choice,
+  choice: ObjectSelection,
   body: (rolled: RolloutObject) => Promise<void>,
 ): Promise<void> {
   const chosen = await chooseObjects(session, { ...choice, bareTypeIsAll: true });

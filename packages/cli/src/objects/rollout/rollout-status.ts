@@ -13,9 +13,9 @@ import {
   statefulSetStatus,
 } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
-import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
+import { checkSelection, type SelectionFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
-import { goDurationMs, option, revisionNumber, switchOption } from "../session/kubectl-flags.js";
+import { goDurationMs, option, parseRevision, switchOption } from "../session/kubectl-flags.js";
 import { objectCommand, type Session } from "../session/session.js";
 import { withTimeout } from "../session/with-timeout.js";
 import {
@@ -25,7 +25,7 @@ import {
   type RolloutObject,
 } from "./rollout-objects.js";
 
-interface StatusFlags extends ChoiceFlags {
+interface StatusFlags extends SelectionFlags {
   readonly watch: boolean;
   readonly timeout: number;
   readonly revision: Integer;
@@ -42,11 +42,11 @@ export const rolloutStatus: Command = objectCommand<StatusFlags>({
   ],
   options: [
     option("--timeout <duration>", "maximum time to watch; 0: no limit", goDurationMs, 0),
-    option("--revision <n>", "revision to watch; 0: the latest", revisionNumber, 0),
+    option("--revision <n>", "revision to watch; 0: the latest", parseRevision, 0),
     switchOption("-w, --watch", "watch the rollout until it is complete", true),
     ...CHOICE_OPTIONS,
   ],
-  check: (words, flags) => checkChoice({ words, flags, verb: "watch" }),
+  check: (words, flags) => checkSelection({ words, flags, verb: "watch" }),
   run: (session, words, flags) =>
     forEachRollout(session, { words, flags, verb: "rollout status" }, (rolled) =>
       watchRollout(session, rolled, flags),
@@ -58,7 +58,7 @@ async function watchRollout(
   { resource, namespace, name }: RolloutObject,
   { watch, timeout, revision }: StatusFlags,
 ): Promise<void> {
-  const statusOf = viewerOf(resource);
+  const statusOf = statusReaderOf(resource);
   const message = (): string => "timed out waiting for the condition";
   await withTimeout(session, { ms: timeout, message }, async (signal) => {
     const key = { ...keyIn(namespace, { resource, name }), signal };
@@ -75,7 +75,7 @@ async function watchRollout(
   });
 }
 
-function viewerOf(resource: ServerResource): (object: KubeObject) => RolloutStatus {
+function statusReaderOf(resource: ServerResource): (object: KubeObject) => RolloutStatus {
   const name = resource.group === "apps" ? resource.resource : "";
   // The cast is safe, because the resource determines the type.
   if (name === "deployments") return (object) => deploymentStatus(object as Deployment);

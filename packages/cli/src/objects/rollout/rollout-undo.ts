@@ -4,11 +4,11 @@ import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { keyIn, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
-import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
+import { checkSelection, type SelectionFlags } from "../choose-objects.js";
 import * as common from "../session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
-import { option, revisionNumber } from "../session/kubectl-flags.js";
+import { option, parseRevision } from "../session/kubectl-flags.js";
 import { objectCommand, type Session } from "../session/session.js";
 import { planRestore, skippedText } from "./restore-revision.js";
 import { revisionsOf, revisionText } from "./revisions.js";
@@ -19,7 +19,7 @@ import {
   type RolloutObject,
 } from "./rollout-objects.js";
 
-interface UndoFlags extends ChoiceFlags {
+interface UndoFlags extends SelectionFlags {
   readonly toRevision: Integer;
   readonly dryRun: string;
 }
@@ -35,12 +35,12 @@ export const rolloutUndo: Command = objectCommand<UndoFlags>({
   ],
   optionals: { "--dry-run": "client" },
   options: [
-    option("--to-revision <n>", "revision to restore; 0: the previous one", revisionNumber, 0),
+    option("--to-revision <n>", "revision to restore; 0: the previous one", parseRevision, 0),
     common.dryRun,
     ...CHOICE_OPTIONS,
   ],
   check: (words, flags) => {
-    checkChoice({ words, flags, verb: "undo" });
+    checkSelection({ words, flags, verb: "undo" });
     if (flags.toRevision < 0) {
       throw new CommandError(`revision must be a positive integer: ${flags.toRevision}`);
     }

@@ -1,6 +1,6 @@
 /** Flags that several commands about objects share. */
 import type { Option } from "commander";
-import { collect, option, switchOption } from "./kubectl-flags.js";
+import { collectCommaSeparated, option, switchOption } from "./kubectl-flags.js";
 
 export const selector: Option = option(
   "-l, --selector <query>",
@@ -15,12 +15,12 @@ export const allNamespaces: Option = switchOption("-A, --all-namespaces", "inclu
 export const objectFiles: Option = option(
   "-f, --filename <file>",
   "read the objects from these files or folders; -: standard input",
-  collect,
+  collectCommaSeparated,
 );
 export const manifestFiles: Option = option(
   "-f, --filename <file>",
   "read manifests from these files or folders; -: standard input",
-  collect,
+  collectCommaSeparated,
 );
 export const recursive: Option = switchOption("-R, --recursive", "also read the subfolders of -f");
 export const output: Option = option(

@@ -60,7 +60,7 @@ export function throwAll(errors: readonly unknown[]): void {
 /** The error's text without a final newline. Only errors with several parts have several lines. */
 export function errorLine(error: unknown): string {
   if (error instanceof CommandErrors) return error.errors.map(errorLine).join("\n");
-  if (error instanceof ApiError) return refusalLine(error);
+  if (error instanceof ApiError) return apiErrorLine(error);
   if (error instanceof ConnectionError) return connectionLine(error);
   if (error instanceof ExitCodeError) return error.message;
   if (error instanceof UnknownTypeError) return unknownTypeLine(error);
@@ -72,7 +72,7 @@ function unknownTypeLine({ message, word, known }: UnknownTypeError): string {
   return `error: ${message}${similar === undefined ? "" : ` (did you mean ${similar}?)`}`;
 }
 
-function refusalLine(error: ApiError): string {
+function apiErrorLine(error: ApiError): string {
   const { details, message, reason } = error;
   const causes = details?.causes ?? [];
   if (reason !== "Invalid" || causes.length === 0) {

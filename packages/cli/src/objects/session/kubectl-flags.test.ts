@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { describe, expect, it } from "vitest";
 import {
   addOptions,
-  collect,
+  collectCommaSeparated,
   goDurationMs,
   kubectlArguments,
   switchOption,
@@ -40,7 +40,7 @@ describe("kubectlArguments()", () => {
   });
 });
 
-it("switchOption() declares a switch that can be given as true and as false", () => {
+it("switchOption() declares a boolean flag that accepts true and false", () => {
   const parseWatchFlag = (...args: string[]): unknown => {
     const program = addOptions(new Command(), [switchOption("-w, --watch", "…", true)]);
     return program.parse(kubectlArguments(args), { from: "user" }).opts()["watch"];
@@ -68,6 +68,6 @@ describe("goDurationMs()", () => {
   });
 });
 
-it("collect() accepts repeated flags and comma-separated lists", () => {
-  expect(collect("c,d", collect("a"))).toEqual(["a", "c", "d"]);
+it("collectCommaSeparated() accepts repeated flags and comma-separated lists", () => {
+  expect(collectCommaSeparated("c,d", collectCommaSeparated("a"))).toEqual(["a", "c", "d"]);
 });

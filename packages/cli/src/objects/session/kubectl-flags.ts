@@ -89,23 +89,26 @@ export function goDurationMs(text: string): number {
 }
 
 /** Collects the values of a repeatable flag that also accepts comma-separated lists. */
-export function collect(value: string, previous: readonly string[] = []): readonly string[] {
+export function collectCommaSeparated(
+  value: string,
+  previous: readonly string[] = [],
+): readonly string[] {
   return [...previous, ...value.split(",").filter((one) => one !== "")];
 }
 
 /** Like `collect`, but commas are part of the value. */
-export function collectWhole(value: string, previous: readonly string[] = []): readonly string[] {
+export function collectUnsplit(value: string, previous: readonly string[] = []): readonly string[] {
   return [...previous, value];
 }
 
 /** Parses a revision, which may have up to 64 bits. */
-export function revisionNumber(text: string): Integer {
+export function parseRevision(text: string): Integer {
   const value = parseInteger(text);
   if (value !== undefined) return value;
   throw new InvalidArgumentError("Expected a whole number.");
 }
 
-/** Like `wholeNumber`, but allows a sign. */
+/** Like `intLiteral`, but allows a sign. */
 export function parseSignedInteger(text: string): number {
   const value = /^[-+]?\d+$/.test(text) ? Number(text) : Number.NaN;
   if (Number.isSafeInteger(value)) return value;

@@ -14,7 +14,7 @@ export function parseTargets(
   resources: ResourceMap,
   verb: string,
 ): readonly Target[] {
-  if (words.some((word) => word.includes("/"))) return slashTargets(words, resources, verb);
+  if (words.some((word) => word.includes("/"))) return parseSlashTargets(words, resources, verb);
   const [types = "", ...names] = words;
   const found = types
     .split(",")
@@ -26,7 +26,7 @@ export function parseTargets(
 }
 
 /** Parses an object that has a pod: `POD`, `TYPE/NAME`, or `TYPE NAME` as in `get`. Throws `CommandError`. */
-export function podTarget(
+export function parsePodTarget(
   words: readonly string[],
   resources: ResourceMap,
   verb: string,
@@ -40,7 +40,7 @@ export function podTarget(
   throw new CommandError("expected one pod, or one TYPE/NAME that has pods");
 }
 
-function slashTargets(
+function parseSlashTargets(
   words: readonly string[],
   resources: ResourceMap,
   verb: string,

@@ -21,16 +21,16 @@ export const SCHEDULER_CONFIG_OPTION: Option = option(
 );
 
 /** Throws `ObjectError` if the flag's file is invalid. */
-export function withScheduler(
+export function withSchedulerSettings(
   session: Session,
   { schedulerConfig }: SchedulerFlags,
 ): InquirySession {
   if (schedulerConfig !== undefined)
     return { ...session, scheduler: loadSchedulerConfiguration(schedulerConfig) };
-  return { ...session, scheduler: settingsBeside(session) };
+  return { ...session, scheduler: localSchedulerSettings(session) };
 }
 
-function settingsBeside({ kubeconfig, io }: Session): SchedulerSettings | undefined {
+function localSchedulerSettings({ kubeconfig, io }: Session): SchedulerSettings | undefined {
   const environment =
     kubeconfig === undefined ? undefined : readEnvironmentFile(dirname(kubeconfig));
   const path = environment?.[SCHEDULER_CONFIG];

@@ -20,7 +20,7 @@ import type { Command as Program, Option } from "commander";
 import { createProgram, parseArguments } from "../../command-line.js";
 import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../../terminal.js";
 import { CommandError, errorLine, ExitCodeError } from "./errors.js";
-import { addOptions, collectWhole, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
+import { addOptions, collectUnsplit, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
 
 export interface ConnectionFlags {
   readonly kubeconfig?: string;
@@ -83,7 +83,7 @@ async function runObjectCommand<F>(
   args: readonly string[],
   io: Io,
 ): Promise<number> {
-  const program = declareConnection(
+  const program = addConnectionFlags(
     addOptions(createProgram(`sagong ${command.name}`, io), command.options ?? []),
     command,
   );
@@ -107,7 +107,7 @@ async function runObjectCommand<F>(
 export const AT =
   "use the state at an earlier time: 10m (ago), 2026-01-31T14:00:00Z, or a revision of `sagong history`";
 
-function declareConnection<F>(program: Program, command: ObjectCommand<F>): Program {
+function addConnectionFlags<F>(program: Program, command: ObjectCommand<F>): Program {
   if (command.hasPast) program.option("--at <when>", AT);
   return program
     .description(command.description)
@@ -127,7 +127,11 @@ function declareConnection<F>(program: Program, command: ObjectCommand<F>): Prog
       0,
     )
     .option("--as <user>", "user to impersonate")
-    .option("--as-group <group>", "group to impersonate, with --as; may be repeated", collectWhole)
+    .option(
+      "--as-group <group>",
+      "group to impersonate, with --as; may be repeated",
+      collectUnsplit,
+    )
     .option("--as-uid <uid>", "uid to impersonate, with --as")
     .addHelpText(
       "after",

@@ -37,12 +37,12 @@ it("reports that the kubeconfig's cluster is not running, and how to start it", 
   );
 });
 
-it("includes the ports of the last start if they were changed", () => {
+it("includes the ports from the last start in the hint if they were not the defaults", () => {
   writeFileSync(`${folder}/env`, "export ETCDCTL_ENDPOINTS='http://127.0.0.1:3379'\n");
   expect(startCommand(folder)).toBe(`sagong start --data-dir '${folder}' --port-offset 1000`);
 });
 
-it("suggests no flag for the default folder of sagong start", () => {
+it("suggests sagong start without flags if the cluster uses the default folder", () => {
   expect(startCommand(".sagong")).toBe("sagong start");
   expect(startCommand(resolve(".sagong"))).toBe("sagong start");
 });

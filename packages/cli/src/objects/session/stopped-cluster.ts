@@ -31,7 +31,7 @@ export function explainStoppedCluster(
 ): CommandError | undefined {
   if (!(error instanceof ConnectionError) || !hasCode(error.cause, "ECONNREFUSED"))
     return undefined;
-  if (path === undefined || ownServerIn(path) !== server) return undefined;
+  if (path === undefined || localClusterServer(path) !== server) return undefined;
   const folder = dirname(path);
   if (isInUse(folder)) return undefined;
   return new CommandError(
@@ -53,7 +53,7 @@ export function startCommand(folder: string): string {
  * The server of this folder's cluster. Other contexts in the file may belong to other clusters,
  * which `sagong start` cannot start.
  */
-export function ownServerIn(kubeconfig: string): string | undefined {
+export function localClusterServer(kubeconfig: string): string | undefined {
   if (readEnvironmentFile(dirname(kubeconfig))?.["ETCDCTL_ENDPOINTS"] === undefined)
     return undefined;
   try {

@@ -22,7 +22,7 @@ describe("podRows()", () => {
     ]);
   });
 
-  it("has a row for each container, the largest first", () => {
+  it("returns one row per container, sorted by highest usage", () => {
     expect(podRows(PODS, { withNamespace: false, containers: true, order: "cpu" })).toEqual([
       ["POD", "NAME", "CPU(cores)", "MEMORY(bytes)"],
       ["db", "main", "1000m", "1024Mi"],

@@ -21,12 +21,12 @@ export interface MeasuredPod {
 /** Sort order, largest first. Undefined: by name. */
 type Order = "cpu" | "memory" | undefined;
 
-interface Amounts {
+interface UsageAmounts {
   readonly cpu: number;
   readonly memory: number;
 }
 
-interface Row extends Amounts {
+interface UsageRow extends UsageAmounts {
   readonly names: readonly string[];
 }
 
@@ -37,18 +37,20 @@ export function podRows(
   view: { readonly withNamespace: boolean; readonly containers: boolean; readonly order: Order },
 ): readonly (readonly string[])[] {
   const place = view.withNamespace ? ["NAMESPACE"] : [];
-  const rows = pods.flatMap(({ metadata: { name, namespace }, containers }): readonly Row[] => {
-    const names = view.withNamespace ? [namespace, name] : [name];
-    const parts = containers.map((one) => ({
-      names: [...names, one.name],
-      ...amountsOf(one.usage),
-    }));
-    return view.containers ? parts : [{ names, ...sum(parts) }];
-  });
+  const rows = pods.flatMap(
+    ({ metadata: { name, namespace }, containers }): readonly UsageRow[] => {
+      const names = view.withNamespace ? [namespace, name] : [name];
+      const parts = containers.map((one) => ({
+        names: [...names, one.name],
+        ...amountsOf(one.usage),
+      }));
+      return view.containers ? parts : [{ names, ...sum(parts) }];
+    },
+  );
   const headers = [...place, ...(view.containers ? ["POD", "NAME"] : ["NAME"])];
   return [
     [...headers, "CPU(cores)", "MEMORY(bytes)"],
-    ...sortRows(rows, view.order).map((row) => [...row.names, cpu(row), memory(row)]),
+    ...sortRows(rows, view.order).map((row) => [...row.names, cpuText(row), memoryText(row)]),
   ];
 }
 
@@ -66,17 +68,17 @@ export function nodeRows(
       const whole = amountsOf(view.capacities.get(row.names[0] ?? "") ?? {});
       return [
         ...row.names,
-        cpu(row),
-        share(row.cpu, whole.cpu),
-        memory(row),
-        share(row.memory, whole.memory),
+        cpuText(row),
+        percentText(row.cpu, whole.cpu),
+        memoryText(row),
+        percentText(row.memory, whole.memory),
       ];
     }),
   ];
 }
 
 /** CPU in millicores, rounded up like Kubernetes' quantities, and memory in bytes. */
-function amountsOf({ cpu: cores = "0", memory: bytes = "0" }: Usage): Amounts {
+function amountsOf({ cpu: cores = "0", memory: bytes = "0" }: Usage): UsageAmounts {
   const nanocores = parseQuantity(cores) ?? 0n;
   const nanobytes = parseQuantity(bytes) ?? 0n;
   return {
@@ -85,27 +87,27 @@ function amountsOf({ cpu: cores = "0", memory: bytes = "0" }: Usage): Amounts {
   };
 }
 
-function sum(parts: readonly Amounts[]): Amounts {
+function sum(parts: readonly UsageAmounts[]): UsageAmounts {
   return {
     cpu: parts.reduce((total, part) => total + part.cpu, 0),
     memory: parts.reduce((total, part) => total + part.memory, 0),
   };
 }
 
-function sortRows(rows: readonly Row[], order: Order): readonly Row[] {
+function sortRows(rows: readonly UsageRow[], order: Order): readonly UsageRow[] {
   return rows.toSorted((a, b) =>
     order === undefined ? compareText(a.names.join("/"), b.names.join("/")) : b[order] - a[order],
   );
 }
 
-function cpu(row: Amounts): string {
+function cpuText(row: UsageAmounts): string {
   return `${row.cpu}m`;
 }
 
-function memory(row: Amounts): string {
+function memoryText(row: UsageAmounts): string {
   return `${Math.floor(row.memory / MEBIBYTE)}Mi`;
 }
 
-function share(part: number, whole: number): string {
+function percentText(part: number, whole: number): string {
   return whole === 0 ? "<unknown>" : `${Math.floor((100 * part) / whole)}%`;
 }

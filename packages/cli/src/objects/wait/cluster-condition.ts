@@ -12,7 +12,7 @@ const POLL_MS = 50;
 /**
  * A missing data folder is not an error, because a script may have only just started the cluster.
  */
-export async function clusterCondition(
+export async function waitForClusterReady(
   { dataDir, timeoutMs }: { readonly dataDir: string; readonly timeoutMs: number },
   io: Pick<Io, "out" | "err" | "env" | "signal">,
 ): Promise<void> {

@@ -37,9 +37,11 @@ export function outcomeText(outcome: Outcome): string {
 function workloadText(workload: WorkloadOutcome): string {
   const { about, created, removed, placed, wanted, ready } = workload;
   const parts = [
-    ...(created.length > 0 ? [`${created.length} new${placesText(created)}`] : []),
-    ...(removed.length > 0 ? [`${removed.length} gone${placesText(removed)}`] : []),
-    ...(placed.length > 0 ? [`${placed.length} that waited get a node${placesText(placed)}`] : []),
+    ...(created.length > 0 ? [`${created.length} new${podsPerNodeText(created)}`] : []),
+    ...(removed.length > 0 ? [`${removed.length} gone${podsPerNodeText(removed)}`] : []),
+    ...(placed.length > 0
+      ? [`${placed.length} that waited get a node${podsPerNodeText(placed)}`]
+      : []),
   ];
   const least =
     ready.least < Math.min(ready.before, ready.after) ? `, ${ready.least} at the lowest` : "";
@@ -48,7 +50,7 @@ function workloadText(workload: WorkloadOutcome): string {
 }
 
 /** Number of pods per node: ` (node-1: 2, node-2: 1)`. */
-function placesText(pods: readonly PlacedPod[]): string {
+function podsPerNodeText(pods: readonly PlacedPod[]): string {
   const counts = new Map<string, number>();
   for (const { node = "no node" } of pods) counts.set(node, (counts.get(node) ?? 0) + 1);
   const shown = [...counts].toSorted(([a], [b]) => (a < b ? -1 : 1)).slice(0, MAX_NODES);
@@ -71,15 +73,15 @@ function nodesText(nodes: readonly NodeOutcome[]): string {
     const amounts = SHOWN.map((name) => {
       const text = (amount: number): string => amountText(name, amount);
       const now = change === "removed" ? "" : ` of ${text(allocatable[name] ?? 0)}`;
-      return `${between(text(before[name] ?? 0), text(after[name] ?? 0))}${now}`;
+      return `${beforeAfterText(text(before[name] ?? 0), text(after[name] ?? 0))}${now}`;
     });
     const label = change === undefined ? node : `${node} (${change})`;
-    return [label, between(`${before["pods"] ?? 0}`, `${after["pods"] ?? 0}`), ...amounts];
+    return [label, beforeAfterText(`${before["pods"] ?? 0}`, `${after["pods"] ?? 0}`), ...amounts];
   });
   const more = changed.length > MAX_ROWS ? `and ${changed.length - MAX_ROWS} more nodes\n` : "";
   return `${formatTable([["NODE", "PODS", "CPU ASKED FOR", "MEMORY ASKED FOR"], ...rows])}${more}`;
 }
 
-function between(before: string, after: string): string {
+function beforeAfterText(before: string, after: string): string {
   return before === after ? before : `${before} → ${after}`;
 }

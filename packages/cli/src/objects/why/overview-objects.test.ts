@@ -1,6 +1,6 @@
 import type { Answer } from "@sagong/insight/why";
 import { expect, it } from "vitest";
-import { withoutEffects } from "./overview-objects.js";
+import { dropExplainedAnswers } from "./overview-objects.js";
 
 const trouble = (about: string, ...causes: readonly Answer[]): Answer => ({
   about,
@@ -9,7 +9,7 @@ const trouble = (about: string, ...causes: readonly Answer[]): Answer => ({
   causes,
 });
 
-it("withoutEffects() reports each problem once", () => {
+it("dropExplainedAnswers() reports each problem once", () => {
   const pod = { ...trouble("pod/web-1"), alike: ["pod/web-2"] };
   const web = trouble("deployment/web", trouble("replicaset/web", pod));
   const lone = trouble("service/lone");
@@ -20,7 +20,7 @@ it("withoutEffects() reports each problem once", () => {
     trouble("service/both", trouble("pod/web-1"), trouble("pod/db-1")),
     lone,
   ];
-  expect(withoutEffects(all).map(({ about }) => about)).toEqual([
+  expect(dropExplainedAnswers(all).map(({ about }) => about)).toEqual([
     "deployment/web",
     "service/both",
     "service/lone",

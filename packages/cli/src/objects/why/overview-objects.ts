@@ -39,7 +39,7 @@ export async function overviewObjects(
 ): Promise<Overview> {
   const { calls, resources } = session;
   const isWhole = namespace === undefined && selector === undefined;
-  const parts = isWhole ? await unhealthyParts(session) : [];
+  const parts = isWhole ? await unhealthyComponents(session) : [];
   const chosen: ChosenObject[] = [];
   const unseen: string[] = [];
   for (const resource of TYPES.flatMap((type) => resources.findAll(type))) {
@@ -74,7 +74,7 @@ interface ComponentStatusList {
 }
 
 /** The parts of the control plane that do not work, such as a full store. */
-async function unhealthyParts({ calls }: Session): Promise<readonly Answer[]> {
+async function unhealthyComponents({ calls }: Session): Promise<readonly Answer[]> {
   const path = "/api/v1/componentstatuses";
   try {
     // The server warns that this type is deprecated. The server also defines the response's format.
@@ -104,7 +104,7 @@ function isExplainedByOwner({ metadata }: KubeObject): boolean {
 }
 
 /** Leaves out answers whose object or causes are in earlier answers. */
-export function withoutEffects(answers: readonly Answer[]): readonly Answer[] {
+export function dropExplainedAnswers(answers: readonly Answer[]): readonly Answer[] {
   const explained = new Set<string>();
   return answers.filter((answer) => {
     const { about, causes = [] } = answer;

@@ -27,7 +27,7 @@ const WORKLOADS: readonly Resource[] = [
  * `error` reports a word as an unknown type. Returns `TYPE/NAME` if that word is the only word, and
  * exactly one workload in the namespace has that name. Throws otherwise.
  */
-export async function workloadWord(
+export async function resolveWorkloadName(
   error: unknown,
   words: readonly string[],
   { calls, namespace }: Pick<Session, "calls" | "namespace">,

@@ -57,7 +57,7 @@ it("listDeletedContents() puts owners first and quotas last", async () => {
   expect(names).toEqual(["web", "settings", "pod", "quota"]);
 });
 
-it("listDeletedContents() does not rerun finished workloads, and reports that", async () => {
+it("listDeletedContents() skips finished workloads, and reports that it skipped them", async () => {
   const conditions = [{ type: "Complete", status: "True" }];
   const { names, notes } = await restoreContents([
     [JOBS, [object("migrate", { status: { conditions } })]],
@@ -70,7 +70,7 @@ it("listDeletedContents() does not rerun finished workloads, and reports that", 
   ]);
 });
 
-it("listDeletedContents() refuses more objects than undo can hold", async () => {
+it("listDeletedContents() fails if there are more objects than undo supports", async () => {
   const many = Array.from({ length: 5_001 }, (_, at) => object(`c${at}`));
   await expect(restoreContents([[CONFIG_MAPS, many]])).rejects.toThrow("at most 5000");
 });

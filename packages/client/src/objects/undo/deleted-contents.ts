@@ -136,10 +136,10 @@ function sortForCreation(objects: readonly FormerObject[]): readonly FormerObjec
     return FIRST.includes(name) ? FIRST.indexOf(name) : FIRST.length;
   };
   const sorted = objects.toSorted((a, b) => rank(a) - rank(b));
-  return ownersFirst(sorted);
+  return sortOwnersFirst(sorted);
 }
 
-function ownersFirst(objects: readonly FormerObject[]): readonly FormerObject[] {
+function sortOwnersFirst(objects: readonly FormerObject[]): readonly FormerObject[] {
   const byUid = new Map(objects.map((one) => [one.object.metadata.uid, one]));
   const ordered = new Set<FormerObject>();
   const visiting = new Set<FormerObject>();

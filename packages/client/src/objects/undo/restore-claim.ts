@@ -28,7 +28,7 @@ export async function restoreClaim(
   const { volumeName, ...spec } = then.spec ?? {};
   if (!volumeName) return { object: claim, notes: [] };
   const volume = await present.get(PERSISTENT_VOLUMES, { name: volumeName });
-  const fate = fateOf(volume, claim);
+  const fate = volumeOutcomeOf(volume, claim);
   if (fate.kind === "lost") {
     const notes = [
       `its volume ${volumeName} ${fate.why}: the claim gets another volume, without the former data`,
@@ -47,7 +47,7 @@ type VolumeOutcome =
    */
   | { readonly kind: "kept"; readonly released?: PersistentVolume };
 
-function fateOf(
+function volumeOutcomeOf(
   volume: PersistentVolume | undefined,
   { metadata }: PersistentVolumeClaim,
 ): VolumeOutcome {

@@ -11,15 +11,15 @@ export async function restoreJob(then: Job): Promise<RestoredObject<Job>> {
   if (!then.spec || then.spec.manualSelector === true) return { object: then, notes: [] };
   const { selector: _selector, template, ...spec } = then.spec;
   const { metadata = {} } = template;
-  const labels = withoutMarks(metadata.labels);
+  const labels = withoutGeneratedLabels(metadata.labels);
   const object = {
     ...then,
-    metadata: { ...then.metadata, labels: withoutMarks(then.metadata.labels) },
+    metadata: { ...then.metadata, labels: withoutGeneratedLabels(then.metadata.labels) },
     spec: { ...spec, template: { ...template, metadata: { ...metadata, labels } } },
   };
   return { object, notes: [] };
 }
 
-function withoutMarks(labels: Labels = {}): Labels {
+function withoutGeneratedLabels(labels: Labels = {}): Labels {
   return Object.fromEntries(Object.entries(labels).filter(([name]) => !JOB_MARKS.has(name)));
 }

@@ -17,7 +17,7 @@ import { restoreObject } from "./restore-object.js";
 const place = { namespace: "shop" };
 
 /** Restores `then` in a cluster that contains `now`. */
-function remake(resource: Resource, then: object, now: readonly object[] = []) {
+function runRestore(resource: Resource, then: object, now: readonly object[] = []) {
   const objects = now as readonly KubeObject[];
   const calls = {
     get: async ({ kind }: Resource, { name }: { name: string }) => {
@@ -46,8 +46,8 @@ describe("restoreObject() for a claim", () => {
     spec: { persistentVolumeReclaimPolicy: "Retain", ...spec },
   });
 
-  it("lets the claim bind another volume if its own is gone", async () => {
-    const { object, notes } = await remake(PERSISTENT_VOLUME_CLAIMS, claim);
+  it("lets the claim bind to another volume if its original volume is gone", async () => {
+    const { object, notes } = await runRestore(PERSISTENT_VOLUME_CLAIMS, claim);
     expect(object).toEqual({
       metadata: { ...place, name: "orders", annotations: { note: "kept" } },
       spec: { storageClassName: "local" },
@@ -58,7 +58,7 @@ describe("restoreObject() for a claim", () => {
   });
 
   it("rebinds a volume that was retained with its data", async () => {
-    const { object, releasedVolume } = await remake(PERSISTENT_VOLUME_CLAIMS, claim, [
+    const { object, releasedVolume } = await runRestore(PERSISTENT_VOLUME_CLAIMS, claim, [
       disk({ claimRef }),
     ]);
     expect(object).toMatchObject({ spec: { volumeName: "disk" } });
@@ -69,7 +69,7 @@ describe("restoreObject() for a claim", () => {
     [{ claimRef: { ...claimRef, name: "other" } }, "belongs to the claim shop/other"],
     [{ claimRef, persistentVolumeReclaimPolicy: "Delete" }, "is deleted with its former claim"],
   ])("does not rebind a volume with %j", async (spec, why) => {
-    const { object, notes } = await remake(PERSISTENT_VOLUME_CLAIMS, claim, [disk(spec)]);
+    const { object, notes } = await runRestore(PERSISTENT_VOLUME_CLAIMS, claim, [disk(spec)]);
     expect(object).not.toHaveProperty("spec.volumeName");
     expect(notes[0]).toContain(`its volume disk ${why}`);
   });
@@ -82,22 +82,22 @@ it("restoreObject() reserves a volume by claim name if the claim was recreated",
     kind: "PersistentVolumeClaim",
     metadata: { name: "orders", uid },
   });
-  const same = await remake(PERSISTENT_VOLUMES, then, [claim("1")]);
+  const same = await runRestore(PERSISTENT_VOLUMES, then, [claim("1")]);
   expect(same.object).toMatchObject({ spec: { claimRef: { uid: "1" } } });
-  const other = await remake(PERSISTENT_VOLUMES, then, [claim("2")]);
+  const other = await runRestore(PERSISTENT_VOLUMES, then, [claim("2")]);
   expect(other.object).toHaveProperty("spec.claimRef", { ...place, name: "orders" });
 });
 
-it("restoreObject() gives up a service's addresses and ports that are now in use", async () => {
+it("restoreObject() drops a service's addresses and ports if they are now in use", async () => {
   const service = (name: string, clusterIP: string, nodePort: number) => ({
     kind: "Service",
     metadata: { ...place, name },
     spec: { clusterIP, clusterIPs: [clusterIP], ports: [{ port: 80, protocol: "TCP", nodePort }] },
   });
   const web = service("web", "10.0.0.1", 30_001);
-  const free = await remake(SERVICES, web, [service("b", "10.0.0.2", 30_002)]);
+  const free = await runRestore(SERVICES, web, [service("b", "10.0.0.2", 30_002)]);
   expect(free).toEqual({ object: web, notes: [] });
-  const taken = await remake(SERVICES, web, [service("b", "10.0.0.1", 30_001)]);
+  const taken = await runRestore(SERVICES, web, [service("b", "10.0.0.1", 30_001)]);
   expect(taken.object).toHaveProperty("spec", { ports: [{ port: 80, protocol: "TCP" }] });
   expect(taken.notes).toEqual([
     "another service has its address 10.0.0.1: it gets a new one",
@@ -110,9 +110,9 @@ it("restoreObject() lets the scheduler choose a pod's node, unless a user had ch
   const managedFields = [{ fieldsV1: { "f:spec": { "f:nodeName": {} } } }];
   const chosen = { ...then, metadata: { ...then.metadata, managedFields } };
   const node = { kind: "Node", metadata: { name: "n" } };
-  expect((await remake(PODS, then, [node])).object).not.toHaveProperty("spec.nodeName");
-  expect((await remake(PODS, chosen, [node])).object).toHaveProperty("spec.nodeName", "n");
-  expect((await remake(PODS, chosen)).notes).toEqual([
+  expect((await runRestore(PODS, then, [node])).object).not.toHaveProperty("spec.nodeName");
+  expect((await runRestore(PODS, chosen, [node])).object).toHaveProperty("spec.nodeName", "n");
+  expect((await runRestore(PODS, chosen)).notes).toEqual([
     "its node n no longer exists: the scheduler chooses another",
   ]);
 });
@@ -121,11 +121,11 @@ it("restoreObject() drops stale owners, finalizers and secrets", async () => {
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "1" }];
   const finalizers = ["batch.kubernetes.io/job-tracking", "foregroundDeletion"];
   const pod = { metadata: { ...place, name: "a", ownerReferences, finalizers } };
-  const remade = await remake(PODS, pod);
+  const remade = await runRestore(PODS, pod);
   expect(remade.object.metadata).toEqual({ ...place, name: "a" });
   expect(remade.notes).toEqual(["its owner, Job j, no longer exists: created without an owner"]);
   const account = { metadata: { ...place, name: "a" }, secrets: [{ name: "a-token" }] };
-  expect((await remake(SERVICE_ACCOUNTS, account)).object).not.toHaveProperty("secrets");
+  expect((await runRestore(SERVICE_ACCOUNTS, account)).object).not.toHaveProperty("secrets");
 });
 
 it("restoreObject() requests a new token if the service account was recreated", async () => {
@@ -136,8 +136,11 @@ it("restoreObject() requests a new token if the service account was recreated", 
   const type = "kubernetes.io/service-account-token";
   const then = { metadata: { ...place, name: "t", annotations }, type, data: { token: "x" } };
   const account = (uid: string) => ({ kind: "ServiceAccount", metadata: { name: "ci", uid } });
-  expect((await remake(SECRETS, then, [account("1")])).object).toHaveProperty("data.token", "x");
-  const other = await remake(SECRETS, then, [account("2")]);
+  expect((await runRestore(SECRETS, then, [account("1")])).object).toHaveProperty(
+    "data.token",
+    "x",
+  );
+  const other = await runRestore(SECRETS, then, [account("2")]);
   expect(other.object).toHaveProperty("data", {});
   expect(other.object.metadata.annotations).toEqual({ "kubernetes.io/service-account.name": "ci" });
 });
@@ -145,7 +148,7 @@ it("restoreObject() requests a new token if the service account was recreated", 
 it("restoreObject() removes a job's generated selector and labels", async () => {
   const labels = { "controller-uid": "1", app: "a" };
   const spec = { selector: { matchLabels: labels }, template: { metadata: { labels } } };
-  const { object } = await remake(JOBS, { metadata: { ...place, name: "j", labels }, spec });
+  const { object } = await runRestore(JOBS, { metadata: { ...place, name: "j", labels }, spec });
   expect(object).toEqual({
     metadata: { ...place, name: "j", labels: { app: "a" } },
     spec: { template: { metadata: { labels: { app: "a" } } } },

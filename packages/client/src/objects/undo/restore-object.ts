@@ -18,7 +18,7 @@ import type { CurrentObjects } from "./current-objects.js";
 import { restoreClaim } from "./restore-claim.js";
 import { restoreJob } from "./restore-job.js";
 import { restoreService } from "./restore-service.js";
-import { remakeSnapshotContent, restoreVolume } from "./restore-volume.js";
+import { restoreSnapshotContent, restoreVolume } from "./restore-volume.js";
 import type { RestoredObject } from "./restored-object.js";
 
 type RestoreFunction = (then: never, present: CurrentObjects) => Promise<RestoredObject>;
@@ -31,10 +31,10 @@ const BY_RESOURCE: Readonly<Record<string, RestoreFunction>> = {
   persistentvolumeclaims: restoreClaim,
   persistentvolumes: restoreVolume,
   pods: restorePod,
-  secrets: remakeSecret,
+  secrets: restoreSecret,
   serviceaccounts: restoreAccount,
   services: restoreService,
-  "volumesnapshotcontents.snapshot.storage.k8s.io": remakeSnapshotContent,
+  "volumesnapshotcontents.snapshot.storage.k8s.io": restoreSnapshotContent,
 };
 
 /** Finalizers of an earlier deletion. No controller would remove them from a new object. */
@@ -96,7 +96,7 @@ async function restorePod(then: Pod, present: CurrentObjects): Promise<RestoredO
   const isOfJob = ownerReferences.some(({ kind }) => kind === "Job");
   const kept = isOfJob ? finalizers : finalizers.filter((one) => one !== JOB_TRACKING);
   const metadata = { ...then.metadata, finalizers: kept.length > 0 ? kept : undefined };
-  const isChosen = nodeName !== undefined && isNodeChosen(then);
+  const isChosen = nodeName !== undefined && isNodeSetByUser(then);
   const node = isChosen ? await present.get(NODES, { name: nodeName }) : undefined;
   const spec = node ? { ...rest, nodeName } : rest;
   const notes = [
@@ -112,7 +112,7 @@ async function restorePod(then: Pod, present: CurrentObjects): Promise<RestoredO
  * The managed fields contain nodeName only if a user set it. The scheduler's binding leaves no
  * entry.
  */
-function isNodeChosen({ metadata: { managedFields = [] } }: Pod): boolean {
+function isNodeSetByUser({ metadata: { managedFields = [] } }: Pod): boolean {
   return managedFields.some(({ fieldsV1 }) => {
     const spec = isRecord(fieldsV1) ? fieldsV1["f:spec"] : undefined;
     return isRecord(spec) && "f:nodeName" in spec;
@@ -139,7 +139,7 @@ async function restoreAccount(
   return { object: secrets.length > 0 ? { ...account, secrets } : account, notes };
 }
 
-async function remakeSecret(
+async function restoreSecret(
   then: Secret,
   present: CurrentObjects,
 ): Promise<RestoredObject<Secret>> {

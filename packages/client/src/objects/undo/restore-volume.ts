@@ -20,7 +20,7 @@ export async function restoreVolume(
   return { object: { ...then, spec: { ...then.spec, claimRef: reference } }, notes };
 }
 
-export async function remakeSnapshotContent(
+export async function restoreSnapshotContent(
   then: VolumeSnapshotContent,
   present: CurrentObjects,
 ): Promise<RestoredObject<VolumeSnapshotContent>> {

@@ -15,7 +15,7 @@ import { restoreObject } from "./restore-object.js";
 import type { UndoPlan } from "./undo-object.js";
 import { writeRestored } from "./write-restored.js";
 
-export interface UndoneContent {
+export interface RestoredItem {
   readonly resource: ServerResource;
   readonly object: KubeObject;
   readonly notes: readonly string[];
@@ -24,7 +24,7 @@ export interface UndoneContent {
 }
 
 export interface ContentsUndoPlan {
-  readonly objects: AsyncIterable<UndoneContent>;
+  readonly objects: AsyncIterable<RestoredItem>;
   /** Sentences for the user about objects that are omitted. */
   readonly notes: readonly string[];
 }
@@ -38,7 +38,7 @@ export async function undoContents(
   { dryRun }: { readonly dryRun: boolean },
 ): Promise<ContentsUndoPlan> {
   const { contentsAt, object } = undoing;
-  const resources = contentsAt === undefined ? [] : kindsWithin(session, undoing);
+  const resources = contentsAt === undefined ? [] : containedResources(session, undoing);
   if (contentsAt === undefined || resources.length === 0)
     return { objects: emptyGenerator(), notes: [] };
   const isNamespace = qualifiedResource(undoing.resource) === "namespaces";
@@ -57,13 +57,13 @@ export async function undoContents(
 
 async function* emptyGenerator(): AsyncGenerator<never> {}
 
-function kindsWithin(
+function containedResources(
   { resources }: ObjectSession,
   { resource, object }: UndoPlan,
 ): readonly ServerResource[] {
   if (qualifiedResource(resource) === "namespaces") {
     return resources
-      .listed()
+      .listableResources()
       .filter(({ namespaced, verbs }) => namespaced && verbs.includes("create"));
   }
   const { spec } = object as CustomResourceDefinition; // Only definitions reach this point.
@@ -80,7 +80,7 @@ async function* recreateObjects(
   session: ObjectSession,
   objects: readonly FormerObject[],
   dryRun: boolean,
-): AsyncGenerator<UndoneContent> {
+): AsyncGenerator<RestoredItem> {
   const present = new CurrentObjects(
     session,
     objects.map(({ object }) => object),
@@ -88,7 +88,7 @@ async function* recreateObjects(
   const newUids = new Map<string, string>();
   for (const { resource, object: former } of objects) {
     const remade = await restoreObject(resource, former, present);
-    const object = withOwners(remade.object, newUids);
+    const object = withNewOwnerUids(remade.object, newUids);
     const { notes } = remade;
     if (dryRun) {
       yield { resource, object, notes };
@@ -106,7 +106,7 @@ async function* recreateObjects(
 }
 
 /** Replaces the uids of owners that were restored. */
-function withOwners(object: KubeObject, newUids: ReadonlyMap<string, string>): KubeObject {
+function withNewOwnerUids(object: KubeObject, newUids: ReadonlyMap<string, string>): KubeObject {
   const ownerReferences = object.metadata.ownerReferences?.map((owner) => ({
     ...owner,
     uid: newUids.get(owner.uid) ?? owner.uid,

@@ -74,7 +74,7 @@ export async function planUndo(
   }
   const { owners, notes } = await findExistingOwners(former, present);
   const metadata = { ...former.metadata, ownerReferences: owners };
-  const object = restoreFields(now, withAssigned(resource, { ...former, metadata }, now));
+  const object = restoreFields(now, withAssignedFields(resource, { ...former, metadata }, now));
   return { ...target, undone, object, isNew: false, changes: changedFields(now, object), notes };
 }
 
@@ -141,7 +141,7 @@ async function chooseState(
   const changes = describeChanges(history);
   const before = (index: number): KubeObject | undefined =>
     index === 0 ? history.first : changes[index - 1]?.object;
-  const isWanted = ({ field }: FieldChange): boolean => !isAssigned(resource, field);
+  const isWanted = ({ field }: FieldChange): boolean => !isClusterAssigned(resource, field);
   let index = changes.findLastIndex(
     ({ what, fields }) => what !== "changed" || fields.some(isWanted),
   );
@@ -160,13 +160,13 @@ async function chooseState(
  * Whether the cluster sets a changed field, such as a pod's `spec.nodeName` or a claim's volume. An
  * undo must not remove such fields from `spec`.
  */
-function isAssigned(resource: Resource, field: string): boolean {
+function isClusterAssigned(resource: Resource, field: string): boolean {
   const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
   return names.some((name) => field === `spec.${name}` || field.startsWith(`spec.${name}.`));
 }
 
 /** Returns `then`, with missing cluster-assigned fields filled in from the current object. */
-function withAssigned(resource: Resource, then: KubeObject, now: KubeObject): KubeObject {
+function withAssignedFields(resource: Resource, then: KubeObject, now: KubeObject): KubeObject {
   const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
   const [old, present] = [then, now].map((one) => (isRecord(one) ? one["spec"] : undefined));
   if (!isRecord(old) || !isRecord(present)) return then;

@@ -46,7 +46,7 @@ const CONTROL_BYTES_MAX = 64 * 1024;
 /** Status codes of a reset stream (§2.6.3). */
 const RESET_REASONS = { protocolError: 1, refused: 3, cancelled: 5 } as const;
 
-interface OpenData {
+interface PartialDataFrame {
   readonly streamId: number;
   readonly isLast: boolean;
   /** Number of bytes that are still missing. */
@@ -56,7 +56,7 @@ interface OpenData {
 export class FrameReader {
   #rest: Buffer = Buffer.alloc(0);
   /** The data frame whose header was already read. */
-  #data: OpenData | undefined;
+  #data: PartialDataFrame | undefined;
 
   /** Throws `SpdyError` if the data is not SPDY/3. The connection is unusable then. */
   *read(chunk: Buffer): Generator<Frame> {
@@ -68,7 +68,7 @@ export class FrameReader {
     }
   }
 
-  #readData(data: OpenData): Frame | "wait" {
+  #readData(data: PartialDataFrame): Frame | "wait" {
     if (this.#rest.length === 0 && data.left > 0) return "wait";
     const bytes = this.#take(Math.min(data.left, this.#rest.length));
     data.left -= bytes.length;
@@ -102,7 +102,7 @@ export class FrameReader {
     }
     if (this.#rest.length < HEADER_BYTES + length) return "wait";
     this.#take(HEADER_BYTES);
-    return controlFrame(first & 0xffff, this.#take(length), isLast);
+    return parseControlFrame(first & 0xffff, this.#take(length), isLast);
   }
 
   #take(length: number): Buffer {
@@ -112,7 +112,7 @@ export class FrameReader {
   }
 }
 
-function controlFrame(type: number, body: Buffer, isLast: boolean): Frame | "skip" {
+function parseControlFrame(type: number, body: Buffer, isLast: boolean): Frame | "skip" {
   if (type === GOAWAY) return { type: "goaway" };
   // All other frames begin with the id of a stream or a ping.
   const [least, what] = type === OPEN ? [10, "open"] : [4, "control"];
@@ -143,34 +143,34 @@ export function openFrame(streamId: number, headers: Buffer): Buffer {
 }
 
 export function replyFrame(streamId: number, headers: Buffer): Buffer {
-  return control(REPLY, Buffer.concat([numbers(streamId), headers]));
+  return control(REPLY, Buffer.concat([encodeUint32s(streamId), headers]));
 }
 
 export function resetFrame(streamId: number, reason: keyof typeof RESET_REASONS): Buffer {
-  return control(RESET, numbers(streamId, RESET_REASONS[reason]));
+  return control(RESET, encodeUint32s(streamId, RESET_REASONS[reason]));
 }
 
 export function pingFrame(id: number): Buffer {
-  return control(PING, numbers(id));
+  return control(PING, encodeUint32s(id));
 }
 
 /** Announces the end of the connection without an error. `lastStreamId` is the last accepted stream. */
 export function goawayFrame(lastStreamId: number): Buffer {
-  return control(GOAWAY, numbers(lastStreamId, 0));
+  return control(GOAWAY, encodeUint32s(lastStreamId, 0));
 }
 
 /** `bytes` must have less than 16 MiB: the length field has 24 bits. */
 export function dataFrame(streamId: number, bytes: Buffer, isLast: boolean): Buffer {
-  const header = numbers(streamId, bytes.length);
+  const header = encodeUint32s(streamId, bytes.length);
   header[4] = isLast ? LAST : 0;
   return Buffer.concat([header, bytes]);
 }
 
 function control(type: number, body: Buffer): Buffer {
-  return Buffer.concat([numbers(CONTROL + VERSION * 0x1_0000 + type, body.length), body]);
+  return Buffer.concat([encodeUint32s(CONTROL + VERSION * 0x1_0000 + type, body.length), body]);
 }
 
-function numbers(...values: readonly number[]): Buffer {
+function encodeUint32s(...values: readonly number[]): Buffer {
   const bytes = Buffer.alloc(values.length * 4);
   for (const [index, value] of values.entries()) bytes.writeUInt32BE(value, index * 4);
   return bytes;

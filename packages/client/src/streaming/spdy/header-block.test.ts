@@ -13,7 +13,7 @@ const headers = fc
 
 describe("HeaderReader", () => {
   it.each(["7801", "7801ff", "7801000400fbff00000001"])(
-    "throws its own error for the block %s",
+    "throws its own error type for the header block %s",
     (hex) => {
       expect(() => new HeaderReader().read(Buffer.from(hex, "hex"))).toThrow(SpdyError);
     },
@@ -30,7 +30,7 @@ describe("HeaderReader", () => {
     );
   });
 
-  it("reads blocks of one compressed stream that began with the protocol's dictionary", async () => {
+  it("reads consecutive blocks from one compressed stream that uses the SPDY dictionary", async () => {
     const plain = new HeaderWriter();
     const deflate = createDeflate({ dictionary: HEADER_DICTIONARY });
     const reader = new HeaderReader();

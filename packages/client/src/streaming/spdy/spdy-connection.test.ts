@@ -76,7 +76,7 @@ describe("SpdyConnection", () => {
     expect(received).toBe(sent);
   });
 
-  it("refuses streams that are not accepted, and reports cancelled ones", async () => {
+  it("refuses streams that are not accepted, and reports cancelled streams", async () => {
     const streams: SpdyStream[] = [];
     const { client } = await connectPair({
       accepts: (headers) => headers.has("good"),

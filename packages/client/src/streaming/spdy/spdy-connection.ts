@@ -62,7 +62,7 @@ export class SpdyConnection {
     carrier.once("end", () => carrier.end());
     carrier.once("close", () => {
       this.#isClosing = true;
-      for (const stream of this.#streams.values()) stream.cut();
+      for (const stream of this.#streams.values()) stream.markReset();
       this.#wakeWriters();
     });
   }
@@ -109,7 +109,7 @@ export class SpdyConnection {
       case "data":
         return this.#deliver(frame);
       case "reset":
-        return this.#streams.get(frame.streamId)?.cut();
+        return this.#streams.get(frame.streamId)?.markReset();
       case "ping":
         // Answers pings of the other side. Its answers to our pings need no action.
         if (frame.id % 2 !== this.#nextPing % 2) this.#carrier.write(pingFrame(frame.id));
@@ -234,7 +234,7 @@ export class SpdyStream extends Duplex {
   }
 
   /** Called when the other side has reset the stream or the connection is gone. Received data can still be read. */
-  cut(): void {
+  markReset(): void {
     if (this.destroyed) return;
     this.#isCut = true;
     const failure = this.readableEnded ? undefined : this.failureAtEnd();

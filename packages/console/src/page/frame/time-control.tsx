@@ -6,7 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { positionOf, sliderRange } from "../../timeline/slider-range.js";
 import { pageClock, tick } from "../clock.js";
 import { ErrorNote } from "../error-note.js";
-import { goTo, goToNow, past } from "../past.js";
+import { goToTime, goToNow, past } from "../past.js";
 import { call } from "../session.js";
 
 /**
@@ -52,7 +52,7 @@ function TimeSlider({ onClose }: { readonly onClose: () => void }): JSX.Element 
   const shown = shownMs === undefined ? 0 : positionOf(shownMs, tick.value, range);
   const go = async (position: number): Promise<void> => {
     if (position === 0) goToNow();
-    else await goTo(tick.value + position * 1_000).catch(fail);
+    else await goToTime(tick.value + position * 1_000).catch(fail);
     // The user may have moved the slider again in the meantime.
     if (chosen.value === position) chosen.value = undefined;
   };

@@ -6,9 +6,9 @@ import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { addLines } from "../../logs/log-buffer.js";
 import type { LogLine } from "../../protocol/logs.js";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
-import { openPart } from "../stream.js";
+import { openSubscription } from "../stream.js";
 
 /** Types whose objects have pods. */
 export const WITH_PODS: readonly string[] = [
@@ -21,7 +21,7 @@ export const WITH_PODS: readonly string[] = [
   "services",
 ];
 
-export function LogSection({ place }: { readonly place: ObjectPlace }): JSX.Element | null {
+export function LogSection({ place }: { readonly place: ObjectLocation }): JSX.Element | null {
   const isOpen = useSignal(false);
   if (!WITH_PODS.includes(place.type)) return null;
   return (
@@ -46,7 +46,7 @@ export function LogSection({ place }: { readonly place: ObjectPlace }): JSX.Elem
 const LINE_PX = 20;
 const SPARE_LINES = 20;
 
-function Logs({ place }: { readonly place: ObjectPlace }): JSX.Element {
+function Logs({ place }: { readonly place: ObjectLocation }): JSX.Element {
   const lines = useSignal<readonly LogLine[]>([]);
   const error = useSignal<unknown>(undefined);
   const search = useSignal("");
@@ -55,7 +55,7 @@ function Logs({ place }: { readonly place: ObjectPlace }): JSX.Element {
   const isAtEnd = useSignal(true);
   const frame = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    const part = openPart(
+    const part = openSubscription(
       (id) => ({ kind: "logs", id, place }),
       (update) => {
         if (update.kind === "failed") error.value = update.message;
@@ -126,6 +126,6 @@ function Logs({ place }: { readonly place: ObjectPlace }): JSX.Element {
  * The part of a pod's name that tells it apart from its siblings: `web-599c66c4d4-7hrlr` becomes
  * `7hrlr`.
  */
-function shortName(pod: string, { name }: ObjectPlace): string {
+function shortName(pod: string, { name }: ObjectLocation): string {
   return pod.startsWith(`${name}-`) ? (pod.split("-").at(-1) ?? pod) : pod;
 }

@@ -1,6 +1,6 @@
 /** Lists the changes of an object with their authors, and offers to undo them. */
 import type { JSX } from "preact";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ChangeMark } from "../../protocol/timeline.js";
 import { ErrorNote } from "../error-note.js";
 import { MarkList } from "../timeline/mark-list.js";
@@ -28,7 +28,7 @@ export function ChangeSection({ place, version }: SectionProps): JSX.Element | n
 }
 
 /** Shows who deleted a missing object, and how to restore it. */
-export function DeletionNote({ place }: { readonly place: ObjectPlace }): JSX.Element {
+export function DeletionNote({ place }: { readonly place: ObjectLocation }): JSX.Element {
   const { output } = useCall("changes", place, "").value;
   const [last] = output ?? [];
   if (last?.what !== "deleted") {

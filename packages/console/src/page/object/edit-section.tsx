@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { EditPlan, ObjectPlace } from "../../protocol/objects.js";
+import type { EditPlan, ObjectLocation } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
 import { call } from "../session.js";
 import { type ExplainedField, FieldNote } from "./field-note.js";
@@ -10,13 +10,13 @@ import { OutcomeSummary } from "./outcome-summary.js";
 import type { YamlEditor } from "./yaml-editor.js";
 
 interface EditSectionProps {
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   readonly before: string;
   readonly onClose: () => void;
 }
 
 /** A plan is valid for the text that it was made for. */
-interface PlannedText {
+interface TextWithPlan {
   readonly text: string;
   readonly plan: EditPlan;
 }
@@ -24,7 +24,7 @@ interface PlannedText {
 export function EditSection({ place, before, onClose }: EditSectionProps): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const editor = useRef<YamlEditor | undefined>(undefined);
-  const planned = useSignal<PlannedText | undefined>(undefined);
+  const planned = useSignal<TextWithPlan | undefined>(undefined);
   const explained = useSignal<ExplainedField | undefined>(undefined);
   const error = useSignal<unknown>(undefined);
   const isBusy = useSignal(false);

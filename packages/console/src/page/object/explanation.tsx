@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { Answer } from "@sagong/insight/why";
 import type { JSX } from "preact";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
 import { HealthMark } from "../health-mark.js";
 import { past } from "../past.js";
@@ -11,7 +11,7 @@ import { UndoButton } from "../timeline/undo-button.js";
 import { useCall } from "../use-call.js";
 
 export interface SectionProps {
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   /** Changes whenever the object changes. */
   readonly version: string;
 }
@@ -71,15 +71,15 @@ function Help({ line, places }: HelpProps): JSX.Element {
 
 interface HelpProps {
   readonly line: string;
-  readonly places: Readonly<Record<string, ObjectPlace>>;
+  readonly places: Readonly<Record<string, ObjectLocation>>;
 }
 
 interface CauseProps {
   readonly answer: Answer;
   /** Objects to link to, keyed by their display text. Default: none. */
-  readonly places?: Readonly<Record<string, ObjectPlace>>;
+  readonly places?: Readonly<Record<string, ObjectLocation>>;
   /** The object that this page shows. It is not linked. */
-  readonly current?: ObjectPlace;
+  readonly current?: ObjectLocation;
   /** Called after an undo. Default: changes cannot be undone here. */
   readonly onUndo?: () => void;
 }

@@ -3,7 +3,7 @@ import { useSignal } from "@preact/signals";
 import type { Outcome } from "@sagong/insight/fork";
 import { amountText } from "@sagong/insight/why";
 import type { JSX } from "preact";
-import type { Amounts, NodeUsage, PodUsage } from "../../protocol/nodes.js";
+import type { ResourceAmounts, NodeUsage, PodUsage } from "../../protocol/nodes.js";
 import { ErrorNote } from "../error-note.js";
 import { HealthMark } from "../health-mark.js";
 import { objectLink } from "../route.js";
@@ -91,8 +91,8 @@ function PodRow({ pod }: { readonly pod: PodUsage }): JSX.Element {
 
 interface AmountRowProps {
   readonly title: JSX.Element | string;
-  readonly used: Amounts | undefined;
-  readonly requested: Amounts | undefined;
+  readonly used: ResourceAmounts | undefined;
+  readonly requested: ResourceAmounts | undefined;
 }
 
 function AmountRow({ title, used, requested }: AmountRowProps): JSX.Element {
@@ -108,13 +108,13 @@ function AmountRow({ title, used, requested }: AmountRowProps): JSX.Element {
 }
 
 /** Rounded up to whole mebibytes. */
-function memoryText({ memoryBytes }: Amounts): string {
+function memoryText({ memoryBytes }: ResourceAmounts): string {
   return amountText("memory", Math.ceil(memoryBytes / MEBI) * MEBI);
 }
 
 const MEBI = 2 ** 20;
 
-function sumOf(all: readonly Amounts[]): Amounts {
+function sumOf(all: readonly ResourceAmounts[]): ResourceAmounts {
   return all.reduce(
     (sum, { cpu, memoryBytes }) => ({
       cpu: sum.cpu + cpu,

@@ -2,13 +2,13 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
 import { LogSection } from "../logs/log-section.js";
 import { past } from "../past.js";
 import { PortSection } from "../ports/port-section.js";
 import { tableLink } from "../route.js";
-import { openPart } from "../stream.js";
+import { openSubscription } from "../stream.js";
 import { ActionButtons } from "./action-buttons.js";
 import { ChangeSection, DeletionNote } from "./change-section.js";
 import { EventList } from "./event-list.js";
@@ -19,7 +19,7 @@ import { TerminalSection } from "./terminal-section.js";
 import { YamlSection } from "./yaml-section.js";
 
 interface ObjectPageProps {
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   /** Name of its type: `Deployments`. */
   readonly typeTitle: string;
 }
@@ -36,7 +36,7 @@ export function ObjectPage({ place, typeTitle }: ObjectPageProps): JSX.Element {
   const revealsSecrets = isRevealed.value;
   useEffect(() => {
     const isHidden = place.type === "secrets" && !revealsSecrets;
-    const part = openPart(
+    const part = openSubscription(
       (id) => ({ kind: "object", id, at: past.value?.revision, place, revealsSecrets }),
       (update) => {
         if (update.kind === "failed") state.value = { kind: "failed", message: update.message };

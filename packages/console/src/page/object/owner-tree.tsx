@@ -1,7 +1,7 @@
 /** The tree of owners that an object belongs to. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { OwnerTreeNode, ObjectPlace } from "../../protocol/objects.js";
+import type { OwnerTreeNode, ObjectLocation } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
 import { HealthMark } from "../health-mark.js";
 import { objectLink } from "../route.js";
@@ -25,14 +25,15 @@ const SHOWN = 20;
 
 interface MemberProps {
   readonly member: OwnerTreeNode;
-  readonly current: ObjectPlace;
+  readonly current: ObjectLocation;
 }
 
 function Member({ member, current }: MemberProps): JSX.Element {
   const isWhole = useSignal(false);
   const { type, kind, namespace, name, health, owned } = member;
   const isCurrent = type === current.type && name === current.name;
-  const sorted = owned.length > SHOWN ? owned.toSorted((a, b) => rank(a) - rank(b)) : owned;
+  const sorted =
+    owned.length > SHOWN ? owned.toSorted((a, b) => healthRank(a) - healthRank(b)) : owned;
   const shown = isWhole.value ? sorted : sorted.slice(0, SHOWN);
   return (
     <li>
@@ -57,6 +58,6 @@ function Member({ member, current }: MemberProps): JSX.Element {
   );
 }
 
-function rank({ health }: OwnerTreeNode): number {
+function healthRank({ health }: OwnerTreeNode): number {
   return health === "bad" ? 0 : health === "busy" ? 1 : 2;
 }

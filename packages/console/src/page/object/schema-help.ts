@@ -52,7 +52,7 @@ export function schemaHelp({ listFields, onField }: SchemaHelp): Extension {
     }),
     autocompletion({
       icons: false,
-      override: [(context) => complete(context, list)],
+      override: [(context) => suggestCompletions(context, list)],
     }),
     focusableSuggestions,
   ];
@@ -98,7 +98,7 @@ function findField({ fields, anyField }: FieldList, wanted: string): FieldHelp |
   return fields.find(({ name }) => name === wanted) ?? anyField;
 }
 
-async function complete(
+async function suggestCompletions(
   { state, pos, explicit }: CompletionContext,
   list: SchemaHelp["listFields"],
 ): Promise<CompletionResult | null> {
@@ -126,7 +126,7 @@ function fieldOptions({ fields }: FieldList, position: YamlPosition): readonly C
       label: field.name,
       detail: [field.type, firstSentence(field.description)].join("  "),
       apply: (view, completion, from, to) => {
-        const text = `${field.name}:${valueStart(field, position.column)}`;
+        const text = `${field.name}:${separatorAfterColon(field, position.column)}`;
         view.dispatch({
           ...insertCompletionText(view.state, text, from, to),
           annotations: pickedCompletion.of(completion),
@@ -140,7 +140,7 @@ function fieldOptions({ fields }: FieldList, position: YamlPosition): readonly C
  * Text between the colon and the value. List items start in the same column as their field, as
  * kubectl writes them.
  */
-function valueStart({ form }: FieldHelp, column: number): string {
+function separatorAfterColon({ form }: FieldHelp, column: number): string {
   if (form === "value") return " ";
   return `\n${" ".repeat(column)}${form === "list" ? "- " : "  "}`;
 }

@@ -1,6 +1,6 @@
 /** Opens shells in the containers of an object's pods. */
 import type { JSX } from "preact";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
 import { WITH_PODS } from "../logs/log-section.js";
 import { useCall } from "../use-call.js";
@@ -33,7 +33,7 @@ function Containers({ place, version }: SectionProps): JSX.Element {
 }
 
 interface ShellButtonProps {
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   readonly container: string;
   readonly isOnly: boolean;
 }

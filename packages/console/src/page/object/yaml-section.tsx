@@ -1,12 +1,12 @@
 /** The object as YAML. The editor is loaded when somebody wants to edit. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import { past } from "../past.js";
 import { EditSection } from "./edit-section.js";
 
 interface YamlSectionProps {
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   readonly yaml: string;
   /** Set while a secret's values are hidden. They must be revealed before editing. */
   readonly onReveal?: (() => void) | undefined;

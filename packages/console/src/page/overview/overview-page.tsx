@@ -5,7 +5,7 @@ import { past } from "../past.js";
 import { type Route, tableLink, TIMELINE } from "../route.js";
 import { NamespaceChoice } from "../table/namespace-choice.js";
 import { DeletedObjects } from "./deleted-objects.js";
-import { StoreTroubles } from "./store-troubles.js";
+import { StoreProblems } from "./store-troubles.js";
 import { UnhealthyObjects } from "./unhealthy-objects.js";
 
 /** Types are ordered from cause to effect: nodes, then workloads, then pods. */
@@ -34,7 +34,7 @@ export function OverviewPage({ types, settings }: OverviewPageProps): JSX.Elemen
         <span class="gap" />
         <NamespaceChoice namespace={namespace} />
       </div>
-      {!past.value && <StoreTroubles />}
+      {!past.value && <StoreProblems />}
       {TYPES.map((type) => {
         const one = known.get(type);
         const place = one?.isNamespaced ? namespace : undefined;

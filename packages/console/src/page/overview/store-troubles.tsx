@@ -11,7 +11,7 @@ import { useCall } from "../use-call.js";
 const REFRESH_MS = 5_000;
 
 /** Without access to the store, there is nothing to show. The store's page says why. */
-export function StoreTroubles(): JSX.Element | null {
+export function StoreProblems(): JSX.Element | null {
   const { output } = useCall("storeMembers", {}, Math.floor(tick.value / REFRESH_MS)).value;
   if (!output) return null;
   const troubled = output.filter(({ problems }) => problems.length > 0);

@@ -4,17 +4,17 @@
  */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
 import { WITH_PODS } from "../logs/log-section.js";
 import { call } from "../session.js";
 import { useCall } from "../use-call.js";
 
-export function PortSection({ place }: { readonly place: ObjectPlace }): JSX.Element | null {
+export function PortSection({ place }: { readonly place: ObjectLocation }): JSX.Element | null {
   return WITH_PODS.includes(place.type) ? <Ports place={place} /> : null;
 }
 
-function Ports({ place }: { readonly place: ObjectPlace }): JSX.Element {
+function Ports({ place }: { readonly place: ObjectLocation }): JSX.Element {
   /** Incremented whenever a port is opened or closed. */
   const version = useSignal(0);
   const { output = [], error } = useCall("ports", place, version.value).value;

@@ -5,7 +5,7 @@ import { useEffect } from "preact/hooks";
 import type { KeyEvent, KeyRange } from "../../protocol/store.js";
 import { ErrorNote } from "../error-note.js";
 import { STORE, tableLink } from "../route.js";
-import { openPart } from "../stream.js";
+import { openSubscription } from "../stream.js";
 import { sizeText } from "./size-text.js";
 
 const MAX_EVENTS = 200;
@@ -21,7 +21,7 @@ export function FollowedChanges({ range, onChange }: FollowedChangesProps): JSX.
   const count = useSignal(0);
   const error = useSignal<unknown>(undefined);
   useEffect(() => {
-    const part = openPart(
+    const part = openSubscription(
       (id) => ({ kind: "keys", id, range }),
       (update) => {
         if (update.kind === "failed") error.value = update.message;

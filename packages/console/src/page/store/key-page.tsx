@@ -6,7 +6,7 @@ import type { StoredValue, ValueContent } from "../../protocol/store.js";
 import { indentJson } from "../../store/indent-json.js";
 import { ErrorNote } from "../error-note.js";
 import { objectLink } from "../route.js";
-import { openPart } from "../stream.js";
+import { openSubscription } from "../stream.js";
 import { useCall } from "../use-call.js";
 import { DeleteButton } from "./delete-button.js";
 import { KeyEditor } from "./key-editor.js";
@@ -18,7 +18,7 @@ export function KeyPage({ name }: { readonly name: string }): JSX.Element {
   const { output, error } = useCall("storeValue", { key: name }, version.value).value;
   useEffect(() => {
     const range = { from: name, to: `${name}\\x00` };
-    const part = openPart(
+    const part = openSubscription(
       (id) => ({ kind: "keys", id, range }),
       (update) => {
         if (update.kind === "keys") version.value++;

@@ -111,14 +111,14 @@ export function ObjectTable(props: ObjectTableProps): JSX.Element {
   );
 }
 
-interface Movement {
+interface RowNavigation {
   readonly from: number;
   /** Number of visible rows. */
   readonly page: number;
   readonly last: number;
 }
 
-function targetRow(key: string, { from, page, last }: Movement): number | undefined {
+function targetRow(key: string, { from, page, last }: RowNavigation): number | undefined {
   const targets: Readonly<Record<string, number>> = {
     ArrowDown: from + 1,
     j: from + 1,
@@ -167,14 +167,14 @@ function Row({ type, row, columns, index }: RowProps): JSX.Element {
   const [first, ...others] = columns;
   return (
     <tr data-index={index} aria-rowindex={index + 2}>
-      <th scope="row" title={wholeText(row.cells[first?.index ?? 0])}>
+      <th scope="row" title={tooltipText(row.cells[first?.index ?? 0])}>
         <HealthMark health={row.health} />
         <a href={objectLink(type, row.namespace, row.name)}>
           <CellText cell={row.cells[first?.index ?? 0]} />
         </a>
       </th>
       {others.map((column) => (
-        <td key={column.name} title={wholeText(row.cells[column.index])}>
+        <td key={column.name} title={tooltipText(row.cells[column.index])}>
           <CellText cell={row.cells[column.index]} />
         </td>
       ))}
@@ -185,6 +185,6 @@ function Row({ type, row, columns, index }: RowProps): JSX.Element {
 /** Longer texts are often truncated, so they get a tooltip. */
 const SHORT_CHARACTERS = 16;
 
-function wholeText(cell: Cell | undefined): string | undefined {
+function tooltipText(cell: Cell | undefined): string | undefined {
   return typeof cell === "string" && cell.length > SHORT_CHARACTERS ? cell : undefined;
 }

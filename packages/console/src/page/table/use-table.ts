@@ -4,7 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { TableQuery, TableRow, TableUpdate } from "../../protocol/table.js";
 import { applyRowChanges } from "../../table/visible-rows.js";
 import { past } from "../past.js";
-import { type OpenPart, openPart } from "../stream.js";
+import { type SubscriptionHandle, openSubscription } from "../stream.js";
 
 export interface TableContent extends Omit<TableUpdate, "rows"> {
   readonly rows: readonly TableRow[];
@@ -20,13 +20,13 @@ export interface LiveTable {
 export function useTable(query: TableQuery): LiveTable {
   const content = useSignal<TableContent | undefined>(undefined);
   const failure = useSignal<string | undefined>(undefined);
-  const part = useRef<OpenPart | undefined>(undefined);
+  const part = useRef<SubscriptionHandle | undefined>(undefined);
   const at = past.value?.revision;
   const { type, namespace, search, sort, isTroubleOnly, first, count } = query;
   useEffect(() => {
     content.value = undefined;
     failure.value = undefined;
-    part.current = openPart(
+    part.current = openSubscription(
       (id) => ({ kind: "table", id, at, query }),
       (update) => {
         if (update.kind === "failed") failure.value = update.message;

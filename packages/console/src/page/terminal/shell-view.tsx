@@ -5,15 +5,15 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ShellUpdate } from "../../protocol/terminal.js";
 import { ErrorNote } from "../error-note.js";
-import { type OpenPart, openPart } from "../stream.js";
-import type { ShellChoice } from "./open-shells.js";
+import { type SubscriptionHandle, openSubscription } from "../stream.js";
+import type { ShellTab } from "./open-shells.js";
 import type { PodTerminal } from "./pod-terminal.js";
 
 interface ShellViewProps {
-  readonly choice: ShellChoice;
+  readonly choice: ShellTab;
   readonly isVisible: boolean;
 }
 
@@ -60,12 +60,12 @@ export function ShellView({ choice, isVisible }: ShellViewProps): JSX.Element {
 class ShellConnection {
   readonly #terminal: PodTerminal;
   readonly #container: string;
-  #part: OpenPart;
+  #part: SubscriptionHandle;
   #size: readonly [columns: number, rows: number];
   /** The object in which to open the next shell. Undefined while a shell is open. */
-  #next: ObjectPlace | undefined;
+  #next: ObjectLocation | undefined;
 
-  constructor({ place, container }: ShellChoice, terminal: PodTerminal) {
+  constructor({ place, container }: ShellTab, terminal: PodTerminal) {
     this.#terminal = terminal;
     this.#container = container;
     this.#size = terminal.size();
@@ -89,10 +89,10 @@ class ShellConnection {
     this.#part.close();
   }
 
-  #open(place: ObjectPlace): OpenPart {
+  #open(place: ObjectLocation): SubscriptionHandle {
     this.#next = undefined;
     const container = this.#container;
-    const part = openPart(
+    const part = openSubscription(
       (id) => ({ kind: "terminal", id, place, container }),
       (update) => {
         if (update.kind === "terminal") this.#take(update.update, place);
@@ -103,7 +103,7 @@ class ShellConnection {
     return part;
   }
 
-  #take(update: ShellUpdate, place: ObjectPlace): void {
+  #take(update: ShellUpdate, place: ObjectLocation): void {
     switch (update.kind) {
       case "started":
         break;

@@ -1,14 +1,14 @@
 /** Details of one change: the changed fields, the outcome of its rollout, and how to undo it. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ChangeMark, Rollout } from "../../protocol/timeline.js";
 import { ErrorNote } from "../error-note.js";
-import { goTo } from "../past.js";
+import { goToTime } from "../past.js";
 import { UndoButton } from "./undo-button.js";
 
 interface ChangeDetailsProps {
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   readonly change: ChangeMark;
   readonly onUndo: () => void;
 }
@@ -30,7 +30,7 @@ export function ChangeDetails({ place, change, onUndo }: ChangeDetailsProps): JS
         <button
           type="button"
           onClick={() => {
-            goTo(atMs - 1).catch((reason: unknown) => {
+            goToTime(atMs - 1).catch((reason: unknown) => {
               error.value = reason;
             });
           }}

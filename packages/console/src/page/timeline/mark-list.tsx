@@ -3,7 +3,7 @@
  * "Undo" button.
  */
 import type { JSX } from "preact";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type {
   ChangeMark,
   RestartMark,
@@ -17,7 +17,7 @@ import { changeText, objectText, timeText } from "./mark-text.js";
 
 interface MarkListProps {
   /** The object to which the changes belong. */
-  readonly row: ObjectPlace;
+  readonly row: ObjectLocation;
   readonly marks: readonly TimelineMark[];
   readonly onUndo: () => void;
 }

@@ -1,12 +1,12 @@
 /** Undoes a change. Shows a preview first. */
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
 import { call } from "../session.js";
 
 interface UndoButtonProps {
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   /** The undo restores the object's state from before this revision. */
   readonly revision: number;
   /** Default: `Undo`. */

@@ -2,11 +2,11 @@ import { qualifiedResource } from "@sagong/api";
 import { type ObjectSession, UnknownTypeError } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { allHelp, type Answer } from "@sagong/insight/why";
-import type { Explanation, ObjectPlace } from "../../protocol/objects.js";
+import type { Explanation, ObjectLocation } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
 export async function explainObject(
-  place: ObjectPlace,
+  place: ObjectLocation,
   cluster: ClusterAccess,
 ): Promise<Explanation> {
   const { session } = cluster;
@@ -18,7 +18,7 @@ export async function explainObject(
     const found = placeOf(name, namespace, session);
     return found ? [[name, found] as const] : [];
   });
-  const help = allHelp(withoutUndo(answer));
+  const help = allHelp(withoutUndoAdvice(answer));
   return { answer, places: Object.fromEntries(places), help, unseen };
 }
 
@@ -34,7 +34,7 @@ function placeOf(
   about: string,
   namespace: string | undefined,
   { resources }: ObjectSession,
-): ObjectPlace | undefined {
+): ObjectLocation | undefined {
   const [kind = "", name = ""] = about.split("/");
   try {
     const resource = resources.find(kind);
@@ -48,10 +48,10 @@ function placeOf(
 }
 
 /** Removes the advice to undo a change. The page has a button for that next to the change. */
-function withoutUndo({ help, causes, ...answer }: Answer): Answer {
+function withoutUndoAdvice({ help, causes, ...answer }: Answer): Answer {
   return {
     ...answer,
     ...(help && !answer.change ? { help } : {}),
-    ...(causes ? { causes: causes.map(withoutUndo) } : {}),
+    ...(causes ? { causes: causes.map(withoutUndoAdvice) } : {}),
   };
 }

@@ -14,13 +14,13 @@ export function findFirstMoment(
   _input: object,
   { session: { calls, clock } }: ClusterAccess,
 ): Promise<PastMoment> {
-  return momentOrFirst(calls, clock.wallMs() - MAX_MS);
+  return momentOrEarliest(calls, clock.wallMs() - MAX_MS);
 }
 
 /**
  * Resolves a time to a moment. Returns the earliest moment if the history begins after that time.
  */
-export async function momentOrFirst(calls: ApiCalls, atMs: number): Promise<PastMoment> {
+export async function momentOrEarliest(calls: ApiCalls, atMs: number): Promise<PastMoment> {
   const at = (ms: number): Promise<PastMoment> => momentOf(calls, new Date(ms).toISOString());
   try {
     return await at(atMs);

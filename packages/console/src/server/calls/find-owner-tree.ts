@@ -1,7 +1,7 @@
 /** Finds the tree of owners that an object belongs to, such as deployment, replica set and pods. */
 import { ifFound, type KubeObject, qualifiedResource } from "@sagong/api";
 import { keyIn } from "@sagong/client/objects";
-import type { OwnerTreeNode, ObjectPlace } from "../../protocol/objects.js";
+import type { OwnerTreeNode, ObjectLocation } from "../../protocol/objects.js";
 import { ownerTree, type OwnedObject } from "../../table/owner-tree.js";
 import { healthOf } from "../../timeline/health-periods.js";
 import type { ClusterAccess, LocatedObject } from "../cluster-access.js";
@@ -23,7 +23,7 @@ const OWNED_TYPES: readonly string[] = [
 const MAX_HEIGHT = 10;
 
 export async function findOwnerTree(
-  place: ObjectPlace,
+  place: ObjectLocation,
   cluster: ClusterAccess,
 ): Promise<OwnerTreeNode> {
   const { resource, key, object } = await findTopOwner(place, cluster);
@@ -48,7 +48,7 @@ interface FoundObject extends LocatedObject {
 
 /** The top-level owner, such as the deployment of a pod, or the object itself. */
 export async function findTopOwner(
-  place: ObjectPlace,
+  place: ObjectLocation,
   cluster: ClusterAccess,
 ): Promise<FoundObject> {
   const located = await cluster.locate(place);
@@ -84,7 +84,7 @@ async function listOwned(
   cluster: ClusterAccess,
 ): Promise<readonly OwnedObject[]> {
   const resource = await cluster.resource(type);
-  const { source, release } = cluster.tables.use({ resource, namespace });
+  const { source, release } = cluster.tables.acquire({ resource, namespace });
   try {
     await source.waitUntilLoaded();
     const desired = source.columns.findIndex(({ name }) => name === "Desired");

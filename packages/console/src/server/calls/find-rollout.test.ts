@@ -34,7 +34,7 @@ it("findRollout() finds the end of a rollout, or explains why it is unfinished",
   expect(findRollout(changes, 3, { ...RANGE, kind: "ConfigMap" })).toBeUndefined();
 });
 
-it("findRollout() ends a rollout when the next one starts", () => {
+it("findRollout() treats a rollout as ended when the next rollout starts", () => {
   const changes = changesOf([web("b", 2, 0), web("c", 3, 0)]);
   expect(findRollout(changes, 0, RANGE)).toMatchObject({ toMs: 1_000, isDone: false });
 });

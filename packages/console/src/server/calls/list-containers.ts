@@ -1,5 +1,5 @@
 import { defaultContainer } from "@sagong/client/objects";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { findPods } from "../find-pods.js";
 
@@ -8,7 +8,7 @@ import { findPods } from "../find-pods.js";
  * default container comes first.
  */
 export async function listContainers(
-  place: ObjectPlace,
+  place: ObjectLocation,
   cluster: ClusterAccess,
 ): Promise<readonly string[]> {
   const [pod] = (await findPods(place, cluster)).pods;

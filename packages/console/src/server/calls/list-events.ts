@@ -1,9 +1,9 @@
 import { objectEvents } from "@sagong/client/objects";
-import type { ObjectEvent, ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectEvent, ObjectLocation } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
 export async function listEvents(
-  place: ObjectPlace,
+  place: ObjectLocation,
   cluster: ClusterAccess,
 ): Promise<readonly ObjectEvent[]> {
   const { session } = cluster;

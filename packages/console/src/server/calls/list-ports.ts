@@ -1,8 +1,8 @@
 import type { KubeObject } from "@sagong/api";
 import type { PodSpec, Service } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
-import type { ObjectPlace } from "../../protocol/objects.js";
-import type { OfferedPort, PortChoice } from "../../protocol/ports.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
+import type { OfferedPort, PortSelection } from "../../protocol/ports.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
 /**
@@ -10,7 +10,7 @@ import type { ClusterAccess } from "../cluster-access.js";
  * that are already forwarded.
  */
 export async function listPorts(
-  place: ObjectPlace,
+  place: ObjectLocation,
   cluster: ClusterAccess,
 ): Promise<readonly OfferedPort[]> {
   const { resource, key } = await cluster.locate(place);
@@ -25,13 +25,16 @@ export async function listPorts(
 }
 
 export async function forwardPort(
-  choice: PortChoice,
+  choice: PortSelection,
   cluster: ClusterAccess,
 ): Promise<{ readonly address: string }> {
   return { address: await cluster.forwards.open(choice, cluster) };
 }
 
-export async function closePort(choice: PortChoice, { forwards }: ClusterAccess): Promise<object> {
+export async function closePort(
+  choice: PortSelection,
+  { forwards }: ClusterAccess,
+): Promise<object> {
   forwards.stop(choice);
   return {};
 }

@@ -8,7 +8,7 @@ export async function listTypes(
 ): Promise<readonly ObjectType[]> {
   if (!cluster.hasSession) return [];
   const { resources } = await cluster.refresh();
-  return resources.listed().map((resource) => ({
+  return resources.listableResources().map((resource) => ({
     type: qualifiedResource(resource),
     kind: resource.kind,
     group: resource.group,

@@ -1,5 +1,5 @@
 import { historyOf, ObjectError } from "@sagong/client/objects";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ChangeMark } from "../../protocol/timeline.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { marksOf } from "./read-timeline.js";
@@ -12,7 +12,7 @@ const MAX_CHANGES = 500;
  * server is Sagong's, because other servers keep no history.
  */
 export async function readChanges(
-  place: ObjectPlace,
+  place: ObjectLocation,
   cluster: ClusterAccess,
 ): Promise<readonly ChangeMark[]> {
   const { resource, key } = await cluster.locate(place);

@@ -6,12 +6,12 @@ import { errorText } from "@sagong/base";
 import type { PodStats, StatsSummary } from "@sagong/client/agent";
 import type { ObjectSession } from "@sagong/client/objects";
 import { amountsOf, podRequests } from "@sagong/scheduler/framework";
-import type { Amounts, NodeUsage, PodUsage } from "../../protocol/nodes.js";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ResourceAmounts, NodeUsage, PodUsage } from "../../protocol/nodes.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
 export async function readNodeUse(
-  { name }: ObjectPlace,
+  { name }: ObjectLocation,
   { session }: ClusterAccess,
 ): Promise<NodeUsage> {
   const fieldSelector = `spec.nodeName=${name},status.phase!=Succeeded,status.phase!=Failed`;
@@ -26,7 +26,7 @@ export async function readNodeUse(
     podUse(pod, used.get(pod.metadata.uid)),
   );
   return {
-    allocatable: inNumbers(amountsOf(allocatable)),
+    allocatable: toAmounts(amountsOf(allocatable)),
     pods: pods.toSorted((a, b) => sizeOf(b) - sizeOf(a)),
     unknown: stats.error,
   };
@@ -54,7 +54,7 @@ function podUse(pod: Pod, stats: PodStats | undefined): PodUsage {
     namespace,
     name,
     health: isReady(pod) ? "ok" : "busy",
-    requested: inNumbers(podRequests(pod)),
+    requested: toAmounts(podRequests(pod)),
     used: stats && {
       cpu: Math.ceil((cpu?.usageNanoCores ?? 0) / 1_000_000),
       memoryBytes: memory?.workingSetBytes ?? 0,
@@ -62,7 +62,7 @@ function podUse(pod: Pod, stats: PodStats | undefined): PodUsage {
   };
 }
 
-function inNumbers({ cpu = 0, memory = 0 }: Readonly<Record<string, number>>): Amounts {
+function toAmounts({ cpu = 0, memory = 0 }: Readonly<Record<string, number>>): ResourceAmounts {
   return { cpu, memoryBytes: memory };
 }
 

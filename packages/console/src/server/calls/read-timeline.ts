@@ -19,7 +19,7 @@ import { healthOf, healthPeriods, type ObjectState } from "../../timeline/health
 import { mergeDeletions } from "../../timeline/merge-deletions.js";
 import { rowInRange } from "../../timeline/row-in-range.js";
 import type { ClusterAccess } from "../cluster-access.js";
-import { momentOrFirst } from "./find-first-moment.js";
+import { momentOrEarliest } from "./find-first-moment.js";
 import { findRollout } from "./find-rollout.js";
 import { readEventMarks } from "./read-event-marks.js";
 
@@ -47,12 +47,12 @@ const BEGINNING_STEP_MS = 10 * 60_000;
 /** Another API server may take a few seconds to report the author and time of a change. */
 const SETTLED_MS = 30_000;
 
-interface Range {
+interface TimeRange {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-interface Candidate {
+interface RowCandidate {
   readonly resource: ServerResource;
   readonly object: KubeObject;
   readonly isWorkload: boolean;
@@ -67,7 +67,7 @@ export async function readTimeline(
   const past = objectsBefore(cluster, range);
   const types = [...WORKLOADS, ...SETTINGS];
   const found = await Promise.all(
-    types.map(async (type): Promise<readonly Candidate[]> => {
+    types.map(async (type): Promise<readonly RowCandidate[]> => {
       const resource = await cluster.resource(type);
       if (namespace !== undefined && !resource.namespaced) return [];
       const [now, before] = await Promise.all([
@@ -82,14 +82,14 @@ export async function readTimeline(
       }));
     }),
   );
-  const all = found.flat().toSorted((a, b) => rank(a) - rank(b));
+  const all = found.flat().toSorted((a, b) => rowRank(a) - rowRank(b));
   const [read, events] = await Promise.all([
     Promise.all(all.slice(0, MAX_ROWS).map((candidate) => readRow(candidate, cluster, range))),
     readEventMarks(cluster, { namespace, ...range }),
   ]);
   const rows = addMarks(read, events)
     .filter(isWorthShowing)
-    .toSorted((a, b) => compareNumbers(latestMark(b), latestMark(a)));
+    .toSorted((a, b) => compareNumbers(latestMarkMs(b), latestMarkMs(a)));
   return { ...range, rows, omitted: Math.max(0, all.length - MAX_ROWS) };
 }
 
@@ -111,7 +111,7 @@ function compareNumbers(a: number, b: number): number {
 }
 
 /** Workloads and nodes keep their order, and come before all other rows. */
-function latestMark({ periods, marks }: TimelineRow): number {
+function latestMarkMs({ periods, marks }: TimelineRow): number {
   return periods.length > 0 ? Number.POSITIVE_INFINITY : (marks.at(-1)?.atMs ?? 0);
 }
 
@@ -124,13 +124,13 @@ type PastList = (
  * Lists the objects as they were when the period or the history began. Only their metadata is kept.
  * Empty if the history lacks that state. In that case, any object may have changed.
  */
-function objectsBefore(cluster: ClusterAccess, { fromMs }: Range): PastList {
+function objectsBefore(cluster: ClusterAccess, { fromMs }: TimeRange): PastList {
   const { lasting, session } = cluster;
   const atMs = fromMs - (fromMs % BEGINNING_STEP_MS);
   return async (resource, namespace) => {
     try {
       const { revision } = await lasting.get(["moment", atMs], () =>
-        momentOrFirst(session.calls, atMs),
+        momentOrEarliest(session.calls, atMs),
       );
       const question = ["metadata", revision, qualifiedResource(resource), namespace];
       return await lasting.get(question, async () => {
@@ -162,7 +162,7 @@ function findCandidates(
 }
 
 /** Workloads and nodes in trouble come first. */
-function rank({ object, isWorkload }: Candidate): number {
+function rowRank({ object, isWorkload }: RowCandidate): number {
   const health = healthOf(object)?.health;
   return health === "bad" ? 0 : health === "busy" ? 1 : isWorkload ? 2 : 3;
 }
@@ -189,9 +189,9 @@ interface CachedRow {
 }
 
 async function readRow(
-  candidate: Candidate,
+  candidate: RowCandidate,
   { session, lasting }: ClusterAccess,
-  range: Range,
+  range: TimeRange,
 ): Promise<TimelineRow> {
   const { resource, object } = candidate;
   const { uid, resourceVersion } = object.metadata;
@@ -205,9 +205,9 @@ async function readRow(
 }
 
 async function readWholeRow(
-  { resource, object }: Candidate,
+  { resource, object }: RowCandidate,
   calls: ApiCalls,
-  range: Range,
+  range: TimeRange,
 ): Promise<CachedRow> {
   const key = keyOf(object);
   const history = await historyOf(calls, resource, key, { limit: MAX_CHANGES });
@@ -248,7 +248,7 @@ function createdMs(object: KubeObject | undefined): number {
 export function marksOf(
   history: ObjectHistory,
   resource: ServerResource,
-  { toMs }: Pick<Range, "toMs">,
+  { toMs }: Pick<TimeRange, "toMs">,
 ): readonly ChangeMark[] {
   const { kind } = resource;
   const changes = mergeDeletions(history.first, describeChanges(history));

@@ -1,7 +1,7 @@
 /** A connection whose input is held back until its first request is known to come from the user. */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { judgeConnection } from "./foreign-request.js";
+import { classifyConnection } from "./foreign-request.js";
 
 export class CheckedConnection extends Duplex {
   readonly #socket: Socket;
@@ -43,7 +43,7 @@ export class CheckedConnection extends Duplex {
       return;
     }
     this.#head = Buffer.concat([this.#head, chunk]);
-    const verdict = judgeConnection(this.#head.toString("latin1"));
+    const verdict = classifyConnection(this.#head.toString("latin1"));
     if (verdict.kind === "undecided") return;
     const head = this.#head;
     this.#head = undefined;

@@ -18,7 +18,7 @@ const MAX_HEAD_LENGTH = 64 * 1024;
 const REQUEST_LINE = /^[A-Z]+ \S+ HTTP\/\d\.\d\r?$/;
 
 /** `head`: the first bytes of a connection, as Latin-1. */
-export function judgeConnection(head: string): Verdict {
+export function classifyConnection(head: string): Verdict {
   if (!/^[A-Z]+(?: |$)/.test(head)) return { kind: "accepted" };
   const lines = head.split("\n");
   const [first = "", ...headers] = lines.slice(0, -1); // The last line is incomplete.

@@ -7,8 +7,8 @@ import { createServer, type Server, type Socket } from "node:net";
 import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { ObjectError, openPodPorts, podPort, type PodPorts } from "@sagong/client/objects";
-import type { ObjectPlace } from "../../protocol/objects.js";
-import type { OfferedPort, PortChoice } from "../../protocol/ports.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
+import type { OfferedPort, PortSelection } from "../../protocol/ports.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { findPods } from "../find-pods.js";
 import { CheckedConnection } from "./checked-connection.js";
@@ -21,14 +21,14 @@ export class PortForwards {
   readonly #forwards = new Map<string, PortForward>();
 
   /** Open ports of an object. */
-  of(place: ObjectPlace): readonly OfferedPort[] {
+  of(place: ObjectLocation): readonly OfferedPort[] {
     return [...this.#forwards.values()]
       .filter(({ choice }) => nameOf(choice) === nameOf({ ...place, port: choice.port }))
       .map(({ choice: { port }, address }) => ({ port, address }));
   }
 
   /** Resolves with the URL of the port on this machine. */
-  async open(choice: PortChoice, cluster: ClusterAccess): Promise<string> {
+  async open(choice: PortSelection, cluster: ClusterAccess): Promise<string> {
     const known = this.#forwards.get(nameOf(choice));
     if (known) return known.address;
     if (this.#forwards.size >= MAX_FORWARDS) {
@@ -40,7 +40,7 @@ export class PortForwards {
     return forward.address;
   }
 
-  stop(choice: PortChoice): void {
+  stop(choice: PortSelection): void {
     this.#forwards.get(nameOf(choice))?.close();
     this.#forwards.delete(nameOf(choice));
   }
@@ -50,26 +50,26 @@ export class PortForwards {
   }
 }
 
-function nameOf({ type, namespace = "", name, port }: PortChoice): string {
+function nameOf({ type, namespace = "", name, port }: PortSelection): string {
   return [type, namespace, name, port].join("/");
 }
 
-interface Target {
+interface ForwardTarget {
   readonly pod: Pod;
   readonly ports: PodPorts;
   readonly port: number;
 }
 
 class PortForward {
-  readonly choice: PortChoice;
+  readonly choice: PortSelection;
   readonly #cluster: ClusterAccess;
   readonly #server: Server;
   readonly #connections = new Set<CheckedConnection>();
   /** The pod that has answered last. */
-  #target: Promise<Target> | undefined;
+  #target: Promise<ForwardTarget> | undefined;
   address = "";
 
-  constructor(choice: PortChoice, cluster: ClusterAccess) {
+  constructor(choice: PortSelection, cluster: ClusterAccess) {
     this.choice = choice;
     this.#cluster = cluster;
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
@@ -110,10 +110,10 @@ class PortForward {
   /**
    * Looks up the pod again. The pod may have been deleted, and its connection does not report that.
    */
-  async #refreshTarget(): Promise<Target> {
+  async #refreshTarget(): Promise<ForwardTarget> {
     const last = this.#target;
     const known = await last;
-    if (known && (await isThere(known.pod, this.#cluster))) return known;
+    if (known && (await podExists(known.pod, this.#cluster))) return known;
     if (this.#target !== last) return this.#refreshTarget(); // Another connection has found a new pod.
     known?.ports.close();
     const target = openTarget(this.choice, this.#cluster);
@@ -131,13 +131,13 @@ function isForTls(port: number): boolean {
   return port % 1_000 === 443;
 }
 
-async function isThere({ metadata }: Pod, { session }: ClusterAccess): Promise<boolean> {
+async function podExists({ metadata }: Pod, { session }: ClusterAccess): Promise<boolean> {
   const { namespace, name = "", uid } = metadata;
   const found = await ifFound(session.calls.get(PODS, { namespace, name }));
   return found?.metadata.uid === uid && found?.metadata.deletionTimestamp === undefined;
 }
 
-async function openTarget(choice: PortChoice, cluster: ClusterAccess): Promise<Target> {
+async function openTarget(choice: PortSelection, cluster: ClusterAccess): Promise<ForwardTarget> {
   const {
     object: owner,
     pods: [pod],

@@ -57,7 +57,7 @@ describe("fieldsAt()", () => {
     },
   );
 
-  it("understands the documents of the API server", () => {
+  it("parses the API server's OpenAPI documents", () => {
     const kinds = BUILT_IN_KINDS.filter(({ group }) => group === "apps");
     const document = openApiV3(loadSchema(), kinds) as TypeDocument; // The format of OpenAPI v3.
     const deployment = { group: "apps", version: "v1", kind: "Deployment" };

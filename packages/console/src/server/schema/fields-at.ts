@@ -26,10 +26,10 @@ export function fieldsAt(
   const { properties = {}, required = [], additionalProperties } = schema;
   return {
     fields: Object.entries(properties).map(([name, field]) =>
-      describe(document, field, { name, isRequired: required.includes(name) }),
+      describeField(document, field, { name, isRequired: required.includes(name) }),
     ),
     anyField: isRecord(additionalProperties)
-      ? describe(document, additionalProperties, { name: "", isRequired: false })
+      ? describeField(document, additionalProperties, { name: "", isRequired: false })
       : undefined,
     values: valuesOf(schema),
   };
@@ -44,7 +44,7 @@ function stepInto(
   return isRecord(additionalProperties) ? additionalProperties : undefined;
 }
 
-function describe(
+function describeField(
   document: TypeDocument,
   field: TypeSchema,
   named: Pick<FieldHelp, "name" | "isRequired">,

@@ -6,7 +6,7 @@ import { TypeDocuments } from "./type-documents.js";
 
 const APPS = { group: "apps", version: "v1" };
 
-function open(answer: () => Promise<unknown>) {
+function createDocuments(answer: () => Promise<unknown>) {
   const asked: string[] = [];
   const clock = new VirtualClock();
   const json = ({ path }: { readonly path: string }): Promise<unknown> => {
@@ -20,7 +20,9 @@ function open(answer: () => Promise<unknown>) {
 describe("TypeDocuments", () => {
   it("caches the types of a group and version for five minutes", async () => {
     const components = { schemas: {} };
-    const { asked, clock, documents } = open(() => Promise.resolve({ paths: {}, components }));
+    const { asked, clock, documents } = createDocuments(() =>
+      Promise.resolve({ paths: {}, components }),
+    );
     await Promise.all([documents.read(APPS), documents.read(APPS)]);
     expect(await documents.read(APPS)).toEqual({ components });
     expect(asked).toEqual(["/openapi/v3/apis/apps/v1"]);
@@ -31,10 +33,10 @@ describe("TypeDocuments", () => {
     expect(asked).toHaveLength(3);
   });
 
-  it("is empty if the document is forbidden, and retries after other errors", async () => {
-    const { documents } = open(() => Promise.reject(new ApiError("Forbidden", "no")));
+  it("returns no types if the document is forbidden, and retries after other errors", async () => {
+    const { documents } = createDocuments(() => Promise.reject(new ApiError("Forbidden", "no")));
     expect(await documents.read(APPS)).toEqual({});
-    const failing = open(() => Promise.reject(new Error("connection lost")));
+    const failing = createDocuments(() => Promise.reject(new Error("connection lost")));
     await expect(failing.documents.read(APPS)).rejects.toThrow("connection lost");
     await expect(failing.documents.read(APPS)).rejects.toThrow("connection lost");
     expect(failing.asked).toHaveLength(2);

@@ -13,7 +13,7 @@ import type { KeyChange } from "../../protocol/store.js";
 import { keyText } from "../../store/key-text.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { parseKey } from "./list-keys.js";
-import { isGuarded } from "./read-value.js";
+import { isApiServerKey } from "./read-value.js";
 
 const TIMEOUT_MS = 10_000;
 
@@ -22,7 +22,7 @@ export async function changeKey(change: KeyChange, { store }: ClusterAccess): Pr
   const key = parseKey(change.key);
   if (key.length === 0) throw new ObjectError("the key is empty, expected at least one character");
   const name = keyText(key);
-  if (isGuarded(name) && !isUnlocked) {
+  if (isApiServerKey(name) && !isUnlocked) {
     const advice = modRevision === 0 ? "create" : "unlock the key first, or change";
     throw new ObjectError(`${name} belongs to the API server: ${advice} the object instead`);
   }
@@ -38,7 +38,7 @@ export async function changeKey(change: KeyChange, { store }: ClusterAccess): Pr
             targetUnion: { kind: "modRevision", value: modRevision },
           }),
         ],
-        success: [writeOf(key, change)],
+        success: [toWriteOp(key, change)],
       },
       { timeoutMs: TIMEOUT_MS },
     ),
@@ -51,7 +51,7 @@ export async function changeKey(change: KeyChange, { store }: ClusterAccess): Pr
   );
 }
 
-function writeOf(key: Uint8Array, { text, modRevision }: KeyChange): RequestOp {
+function toWriteOp(key: Uint8Array, { text, modRevision }: KeyChange): RequestOp {
   if (text === undefined) {
     return { request: { kind: "requestDeleteRange", value: DeleteRangeRequest.create({ key }) } };
   }

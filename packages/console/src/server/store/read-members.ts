@@ -91,10 +91,10 @@ function problemOf(error: string, id: bigint, status: StatusResponse): readonly 
   const [, member, alarm] = /memberID:(\d+) alarm:(\w+)/.exec(error) ?? [];
   if (alarm === undefined) return [error];
   if (member !== id.toString()) return [];
-  return [alarm === "NOSPACE" ? spaceText(status) : `alarm ${alarm}`];
+  return [alarm === "NOSPACE" ? spaceWarningText(status) : `alarm ${alarm}`];
 }
 
-function spaceText(status: StatusResponse): string {
+function spaceWarningText(status: StatusResponse): string {
   const shortage = findShortage(status);
   if (shortage === "heap") {
     return "alarm NOSPACE: its keys fill its heap, so the cluster accepts only deletions. Delete what is not needed, or restart the members with a larger --max-old-space-size in NODE_OPTIONS.";

@@ -5,7 +5,7 @@ import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage
 import { decodeUtf8, encodeUtf8, equalBytes, isRecord, startsWithBytes } from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { StoredValue, ValueContent } from "../../protocol/store.js";
 import { keyText } from "../../store/key-text.js";
 import type { ClusterAccess } from "../cluster-access.js";
@@ -37,7 +37,7 @@ export async function readValue(
 /**
  * Whether the API server owns the key. Direct changes in the store bypass the API server's rules.
  */
-export function isGuarded(key: string): boolean {
+export function isApiServerKey(key: string): boolean {
   return key.startsWith(`${STORE_ROOT}/`);
 }
 
@@ -52,7 +52,7 @@ function describeValue(found: KeyValue, cluster: ClusterAccess): StoredValue {
     lease: lease === 0n ? undefined : lease.toString(16),
     sizeBytes: value.length,
     content: contentOf(key, value, cluster),
-    isGuarded: isGuarded(key),
+    isGuarded: isApiServerKey(key),
   };
 }
 
@@ -82,7 +82,7 @@ function contentOf(key: string, value: Uint8Array, cluster: ClusterAccess): Valu
 function placeOf(
   { apiVersion = "", kind = "", metadata }: KubeObject,
   cluster: ClusterAccess,
-): ObjectPlace | undefined {
+): ObjectLocation | undefined {
   if (!cluster.hasSession) return undefined;
   const resource = cluster.session.resources.byKind(apiVersion, kind);
   const { namespace, name = "" } = metadata;

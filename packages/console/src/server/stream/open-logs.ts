@@ -8,13 +8,13 @@ import { type ObjectSession, splitLines } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { type ContainerRun, containerRuns } from "../../logs/container-runs.js";
 import type { LogLine } from "../../protocol/logs.js";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import { findPods } from "../find-pods.js";
 import type { FollowOptions } from "./part-options.js";
 
 interface LogsRequest {
   readonly id: number;
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
 }
 
 /** Time between two searches for new pods. */
@@ -66,7 +66,7 @@ async function readLog(
     namespace,
     signal,
   }: Pick<ObjectSession, "calls"> &
-    Pick<ObjectPlace, "namespace"> & { readonly signal: AbortSignal },
+    Pick<ObjectLocation, "namespace"> & { readonly signal: AbortSignal },
   add: (line: LogLine) => Promise<void>,
 ): Promise<void> {
   const query = queryText({

@@ -2,7 +2,7 @@
 import { hideSecretValues, ifFound, type KubeObject } from "@sagong/api";
 import { delay } from "@sagong/base";
 import { followObject, withoutManagedFields, yamlText } from "@sagong/client/objects";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { FollowOptions } from "./part-options.js";
 
 /**
@@ -14,7 +14,7 @@ const PAUSE_MS = 500;
 interface ObjectRequest {
   readonly id: number;
   readonly at?: number | undefined;
-  readonly place: ObjectPlace;
+  readonly place: ObjectLocation;
   readonly revealsSecrets?: boolean;
 }
 

@@ -46,7 +46,7 @@ export class OpenTable {
       const resource = await cluster.resource(this.#query.type);
       if (this.#isClosed) return;
       const namespace = resource.namespaced ? this.#query.namespace : undefined;
-      const { source, release } = cluster.tables.use({ resource, namespace });
+      const { source, release } = cluster.tables.acquire({ resource, namespace });
       this.#release = release;
       this.#subscription = new TableSubscription(this.#query, {
         source,

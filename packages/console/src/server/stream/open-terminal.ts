@@ -35,7 +35,7 @@ export class OpenTerminal {
   disconnect(): void {
     const { cluster } = this.#options;
     void this.#shell.then(
-      (shell) => shell && cluster.shells.leave(shell, this.#sendUpdate, cluster),
+      (shell) => shell && cluster.shells.scheduleClose(shell, this.#sendUpdate, cluster),
     );
   }
 

@@ -63,18 +63,18 @@ function openPart(request: OpeningRequest, options: PartOptions): OpenPart {
     case "table":
       return new OpenTable(request, options);
     case "object":
-      return followedPart(request, options, followShownObject);
+      return openFixedPart(request, options, followShownObject);
     case "logs":
-      return followedPart(request, options, followLogs);
+      return openFixedPart(request, options, followLogs);
     case "keys":
-      return followedPart(request, options, followKeys);
+      return openFixedPart(request, options, followKeys);
     case "terminal":
       return new OpenTerminal(request, options);
   }
 }
 
 /** A part whose request cannot change. Another object or range needs a new part. */
-function followedPart<Request extends { readonly id: number }>(
+function openFixedPart<Request extends { readonly id: number }>(
   request: Request,
   options: PartOptions,
   follow: (request: Request, options: FollowOptions) => Promise<void>,

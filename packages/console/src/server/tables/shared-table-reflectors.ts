@@ -30,7 +30,7 @@ export class SharedTableReflectors {
   }
 
   /** Call `release` once for each call of this method. */
-  use(options: Omit<TableReflectorOptions, "isPast">): {
+  acquire(options: Omit<TableReflectorOptions, "isPast">): {
     readonly source: TableReflector;
     readonly release: () => void;
   } {

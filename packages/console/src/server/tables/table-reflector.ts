@@ -104,7 +104,7 @@ export class TableReflector {
       } catch (error) {
         if (signal.aborted) return;
         if (isApiError(error)) this.#version = undefined;
-        if (!isApiError(error, "Expired", "Gone")) this.#break(errorText(error));
+        if (!isApiError(error, "Expired", "Gone")) this.#markBroken(errorText(error));
       }
       await sleep(this.#clock, backoff.nextMs(), signal);
     }
@@ -115,16 +115,16 @@ export class TableReflector {
     const { signal } = this.#closing;
     const fresh = new Map<string, ViewedRow>();
     let version: string | undefined;
-    const call = { namespace, signal, includeObject: includedIn(resource) };
+    const call = { namespace, signal, includeObject: includeObjectOption(resource) };
     for await (const table of this.#calls.tables(resource, call)) {
       this.#readColumns(table);
       for (const row of this.#readRows(table)) {
         fresh.set(keyOf(row), row);
-        this.#change(keyOf(row), row);
+        this.#applyRowChange(keyOf(row), row);
       }
       version = table.metadata?.resourceVersion;
     }
-    for (const key of this.#rows.keys()) if (!fresh.has(key)) this.#change(key, undefined);
+    for (const key of this.#rows.keys()) if (!fresh.has(key)) this.#applyRowChange(key, undefined);
     this.#version = version;
     this.#setState({ kind: this.#options.isPast ? "past" : "live" });
   }
@@ -135,14 +135,14 @@ export class TableReflector {
       namespace,
       signal: this.#closing.signal,
       resourceVersion: this.#version,
-      includeObject: includedIn(resource),
+      includeObject: includeObjectOption(resource),
     };
     for await (const { type, object } of this.#calls.watchTables(resource, call)) {
       if (this.#state.kind !== "live") this.#setState({ kind: "live" });
       this.#version = versionOf(object) ?? this.#version;
       if (type === "BOOKMARK") continue;
       for (const row of this.#readRows(object)) {
-        this.#change(keyOf(row), type === "DELETED" ? undefined : row);
+        this.#applyRowChange(keyOf(row), type === "DELETED" ? undefined : row);
       }
     }
   }
@@ -166,13 +166,13 @@ export class TableReflector {
     });
   }
 
-  #change(key: string, now: ViewedRow | undefined): void {
+  #applyRowChange(key: string, now: ViewedRow | undefined): void {
     if (now) this.#rows.set(key, now);
     else this.#rows.delete(key);
     for (const listener of this.#listeners) listener(key, now);
   }
 
-  #break(message: string): void {
+  #markBroken(message: string): void {
     const sinceMs = this.#state.kind === "broken" ? this.#state.sinceMs : this.#clock.wallMs();
     this.#setState({ kind: "broken", message, sinceMs });
   }
@@ -187,7 +187,7 @@ export class TableReflector {
  * Requests the whole object for nodes, because only the whole object shows whether a node is under
  * pressure. Other types get the default, which is only the metadata.
  */
-function includedIn({ group, resource }: ServerResource): "Object" | undefined {
+function includeObjectOption({ group, resource }: ServerResource): "Object" | undefined {
   return group === "" && resource === "nodes" ? "Object" : undefined;
 }
 

@@ -45,7 +45,7 @@ export class TableSubscription {
 
   /** The type and the namespace must stay the same. */
   change(query: TableQuery): void {
-    const isSameOrder = orderOf(query) === orderOf(this.#query);
+    const isSameOrder = viewSettingsKey(query) === viewSettingsKey(this.#query);
     this.#query = query;
     if (!isSameOrder) this.#readAll();
     void this.#send();
@@ -88,17 +88,17 @@ export class TableSubscription {
     this.#isSending = true;
     while (this.#isDue) {
       this.#isDue = false;
-      await this.#options.send(this.#update());
+      await this.#options.send(this.#buildUpdate());
     }
     this.#isSending = false;
   }
 
-  #update(): TableUpdate {
+  #buildUpdate(): TableUpdate {
     const { source } = this.#options;
     const { first, count } = this.#query;
-    const { rows, matching } = this.#view.window(first, Math.min(count, MAX_ROWS));
+    const { rows, matching } = this.#view.rowsInWindow(first, Math.min(count, MAX_ROWS));
     const changes = rowChanges(this.#sent, rows).map((row) =>
-      typeof row === "number" ? row : shownRow(row),
+      typeof row === "number" ? row : toTableRow(row),
     );
     this.#sent = rows;
     return {
@@ -114,11 +114,11 @@ export class TableSubscription {
 }
 
 /** The part of a row that the page shows. */
-function shownRow({ namespace, name, cells, health }: TableRow): TableRow {
+function toTableRow({ namespace, name, cells, health }: TableRow): TableRow {
   return { namespace, name, cells, health };
 }
 
-function orderOf({ search, sort, isTroubleOnly }: TableQuery): string {
+function viewSettingsKey({ search, sort, isTroubleOnly }: TableQuery): string {
   return JSON.stringify([search, sort, isTroubleOnly]);
 }
 

@@ -4,8 +4,8 @@
  * when that connection ends.
  */
 import { errorText } from "@sagong/base";
-import { type ClientSize, execInPod, type LogSource } from "@sagong/client/objects";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import { type TerminalSize, execInPod, type LogSource } from "@sagong/client/objects";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ShellPosition, ShellUpdate } from "../../protocol/terminal.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
@@ -17,7 +17,7 @@ export interface ShellOptions {
   readonly name: string;
   readonly source: LogSource;
   /** Finds the object in which to open the next shell after this one has ended. Never rejects. */
-  readonly findNext: () => Promise<ObjectPlace>;
+  readonly findNext: () => Promise<ObjectLocation>;
 }
 
 /** Command that starts the best shell available in the container. */
@@ -34,8 +34,8 @@ export class Shell {
   readonly #closing = new AbortController();
   readonly #typed: Uint8Array[] = [];
   #wake: (() => void) | undefined;
-  #size: ClientSize | undefined;
-  #sendSize: ((size: ClientSize) => void) | undefined;
+  #size: TerminalSize | undefined;
+  #sendSize: ((size: TerminalSize) => void) | undefined;
   #kept = "";
   /** Number of characters dropped from the start of the buffer. */
   #dropped = 0;
@@ -73,7 +73,7 @@ export class Shell {
     this.#wake?.();
   }
 
-  resize(size: ClientSize): void {
+  resize(size: TerminalSize): void {
     this.#size = size;
     this.#sendSize?.(size);
   }
@@ -85,12 +85,13 @@ export class Shell {
   }
 
   async #run({ session }: ClusterAccess): Promise<string> {
-    const calls = session.calls.until(this.#closing.signal);
+    const calls = session.calls.withSignal(this.#closing.signal);
     const decoder = new TextDecoder();
-    const show = (bytes: Uint8Array): void => this.#keep(decoder.decode(bytes, { stream: true }));
+    const show = (bytes: Uint8Array): void =>
+      this.#bufferOutput(decoder.decode(bytes, { stream: true }));
     const code = await execInPod({ ...session, calls }, this.#options.source, {
       command: COMMAND,
-      stdin: this.#input(),
+      stdin: this.#readInput(),
       stdout: show,
       stderr: show,
       terminal: (tell) => {
@@ -107,7 +108,7 @@ export class Shell {
     this.#wakeSender?.();
   }
 
-  #keep(text: string): void {
+  #bufferOutput(text: string): void {
     this.#kept += text;
     if (this.#kept.length > 2 * MIN_KEPT) {
       this.#dropped += this.#kept.length - MIN_KEPT;
@@ -138,7 +139,7 @@ export class Shell {
     }
   }
 
-  async *#input(): AsyncGenerator<Uint8Array> {
+  async *#readInput(): AsyncGenerator<Uint8Array> {
     while (!this.#closing.signal.aborted) {
       const typed = this.#typed.shift();
       if (typed) {

@@ -5,7 +5,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Timer } from "@sagong/base";
 import { defaultContainer, ObjectError } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
-import type { ObjectPlace } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ShellRequest } from "../../protocol/terminal.js";
 import { findTopOwner } from "../calls/find-owner-tree.js";
 import type { ClusterAccess } from "../cluster-access.js";
@@ -40,10 +40,10 @@ export class Shells {
     const container = request.container ?? defaultContainer(pod);
     if (container === undefined) throw new ObjectError(`${place.name} has no container`);
     const { namespace = "", name: podName = "" } = pod.metadata;
-    const owner = ownerPlace({ type: "pods", namespace, name: podName }, cluster);
+    const owner = findOwnerLocation({ type: "pods", namespace, name: podName }, cluster);
     const name = randomBytes(NAME_BYTES).toString("base64url");
     const source = { namespace, pod: podName, container };
-    const findNext = async (): Promise<ObjectPlace> =>
+    const findNext = async (): Promise<ObjectLocation> =>
       (await isGone(pod, cluster)) ? await owner : { type: "pods", namespace, name: podName };
     const shell = new Shell({ name, source, findNext }, cluster);
     this.#shells.set(name, shell);
@@ -51,7 +51,7 @@ export class Shells {
   }
 
   /** Ends the shell unless its page comes back in time. */
-  leave(shell: Shell, listener: ShellListener, { session }: ClusterAccess): void {
+  scheduleClose(shell: Shell, listener: ShellListener, { session }: ClusterAccess): void {
     if (!shell.detach(listener)) return;
     this.#timers.set(
       shell,
@@ -86,7 +86,10 @@ async function isGone({ metadata }: Pod, cluster: ClusterAccess): Promise<boolea
  * stateful set's pod returns under the same name. Called when a shell starts, because a rollout may
  * later delete the objects that link the pod to its workload.
  */
-async function ownerPlace(pod: ObjectPlace, cluster: ClusterAccess): Promise<ObjectPlace> {
+async function findOwnerLocation(
+  pod: ObjectLocation,
+  cluster: ClusterAccess,
+): Promise<ObjectLocation> {
   try {
     const { resource, key } = await findTopOwner(pod, cluster);
     const type = qualifiedResource(resource);

@@ -7,7 +7,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { nameOf } from "../../why/answer.js";
 import type { PodChanges } from "./pod-changes.js";
-import { replicasAskedFor, type Workload } from "./workload.js";
+import { desiredReplicas, type Workload } from "./workload.js";
 
 export interface PlacedPod {
   readonly pod: string;
@@ -42,17 +42,19 @@ export function workloadOutcomes(
   { before, after }: WorkloadsBeforeAndAfter,
 ): readonly WorkloadOutcome[] {
   const [askedBefore, askedAfter] = [replicasByName(before), replicasByName(after)];
-  const nameOwner = ownerNames([...before, ...after]);
-  const owners = new Map<string, Tally>();
-  const tally = (namespace: string, about: string): Tally => {
+  const nameOwner = ownerNameResolver([...before, ...after]);
+  const owners = new Map<string, PodTally>();
+  const tally = (namespace: string, about: string): PodTally => {
     const key = `${namespace} ${about}`;
-    const known = owners.get(key) ?? new Tally(about, namespace);
+    const known = owners.get(key) ?? new PodTally(about, namespace);
     owners.set(key, known);
     return known;
   };
-  const tallyOf = (pod: Stored<Pod>): Tally => tally(pod.metadata.namespace ?? "", nameOwner(pod));
+  const tallyOf = (pod: Stored<Pod>): PodTally =>
+    tally(pod.metadata.namespace ?? "", nameOwner(pod));
   for (const [uid, pod] of log.before) tallyOf(pod).begin(uid, pod);
-  for (const { uid, pod, isGone } of log.changes) tallyOf(pod).see(uid, isGone ? undefined : pod);
+  for (const { uid, pod, isGone } of log.changes)
+    tallyOf(pod).recordPodChange(uid, isGone ? undefined : pod);
   // Also adds workloads that have no pods, because all their pods may have been refused.
   for (const { resource, object } of after) {
     if (!controllerOf(object))
@@ -77,7 +79,7 @@ function replicasByName(workloads: readonly Workload[]): ReadonlyMap<string, num
   return new Map(
     workloads.map((one) => [
       `${one.object.metadata.namespace ?? ""} ${nameOf(one.resource.kind.toLowerCase(), one.object)}`,
-      replicasAskedFor(one),
+      desiredReplicas(one),
     ]),
   );
 }
@@ -88,7 +90,7 @@ export function isReady({ metadata, status }: Pod): boolean {
 }
 
 /** Counts the unfinished pods of one workload. */
-class Tally {
+class PodTally {
   readonly #about: string;
   readonly #namespace: string;
   readonly #before = new Map<string, Stored<Pod>>();
@@ -106,11 +108,11 @@ class Tally {
     this.#now.set(uid, pod);
   }
 
-  see(uid: string, pod: Stored<Pod> | undefined): void {
-    this.#least ??= readyOf(this.#before);
+  recordPodChange(uid: string, pod: Stored<Pod> | undefined): void {
+    this.#least ??= countReady(this.#before);
     if (pod && !hasEnded(pod)) this.#now.set(uid, pod);
     else this.#now.delete(uid);
-    this.#least = Math.min(this.#least, readyOf(this.#now));
+    this.#least = Math.min(this.#least, countReady(this.#now));
   }
 
   outcome(asked: {
@@ -118,13 +120,13 @@ class Tally {
     readonly after: number | undefined;
   }): WorkloadOutcome {
     const [before, now] = [this.#before, this.#now];
-    const ready = readyOf(before);
+    const ready = countReady(before);
     return {
       about: this.#about,
       namespace: this.#namespace,
-      created: placesOf([...now].filter(([uid]) => !before.has(uid))),
-      removed: placesOf([...before].filter(([uid]) => !now.has(uid))),
-      placed: placesOf(
+      created: toPlacedPods([...now].filter(([uid]) => !before.has(uid))),
+      removed: toPlacedPods([...before].filter(([uid]) => !now.has(uid))),
+      placed: toPlacedPods(
         [...now].filter(([uid, pod]) => {
           const was = before.get(uid);
           return was && !was.spec?.nodeName && pod.spec?.nodeName;
@@ -132,16 +134,16 @@ class Tally {
       ),
       wanted: { before: asked.before ?? before.size, after: asked.after ?? now.size },
       pods: { before: before.size, after: now.size },
-      ready: { before: ready, least: this.#least ?? ready, after: readyOf(now) },
+      ready: { before: ready, least: this.#least ?? ready, after: countReady(now) },
     };
   }
 }
 
-function readyOf(pods: ReadonlyMap<string, Pod>): number {
+function countReady(pods: ReadonlyMap<string, Pod>): number {
   return [...pods.values()].filter(isReady).length;
 }
 
-function placesOf(
+function toPlacedPods(
   pods: readonly (readonly [uid: string, pod: Stored<Pod>])[],
 ): readonly PlacedPod[] {
   return pods.map(([, { metadata, spec }]) => {
@@ -154,7 +156,7 @@ function placesOf(
  * Returns a function that names a pod's workload. If a Deployment owns the pod's ReplicaSet, the
  * function names the Deployment.
  */
-function ownerNames(workloads: readonly Workload[]): (pod: Stored<Pod>) => string {
+function ownerNameResolver(workloads: readonly Workload[]): (pod: Stored<Pod>) => string {
   const sets = new Map(workloads.map(({ object }) => [object.metadata.uid, object]));
   return (pod) => {
     const owner = controllerOf(pod);

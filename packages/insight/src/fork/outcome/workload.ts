@@ -13,7 +13,7 @@ export interface WorkloadObject extends KubeObject {
 }
 
 /** Requested number of pods. Undefined for jobs, because their number changes while pods finish. */
-export function replicasAskedFor({ resource, object }: Workload): number | undefined {
+export function desiredReplicas({ resource, object }: Workload): number | undefined {
   if (resource === JOBS) return undefined;
   if (resource === DAEMON_SETS) return object.status?.desiredNumberScheduled ?? 0;
   return object.spec?.replicas ?? 1;

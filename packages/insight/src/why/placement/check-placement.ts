@@ -18,7 +18,7 @@ import { taintHelp, taintText, uncordonHelp } from "../taint-help.js";
 import { amountText } from "./amount-text.js";
 import { rulesOf, withoutAffinity } from "./pod-rules.js";
 
-export interface Obstacle {
+export interface PlacementBlocker {
   /** Equal for obstacles of the same kind on different nodes. */
   readonly key: string;
   /** Text about the node, for example `has not enough cpu: 2 asked, 500m of 4 free`. */
@@ -32,7 +32,7 @@ export interface Obstacle {
 export interface NodeFit {
   readonly node: string;
   /** Empty if the node accepts the pod. */
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly PlacementBlocker[];
 }
 
 export interface Placement {
@@ -58,7 +58,7 @@ export function checkPlacement(
     const filter = plugin.filter(info, cluster);
     if (!filter) return [];
     const describe = describerOf(plugin, info, cluster);
-    return (node: CandidateNode): readonly Obstacle[] => {
+    return (node: CandidateNode): readonly PlacementBlocker[] => {
       const refusal = filter(node);
       return refusal ? describe(node, refusal) : [];
     };
@@ -70,7 +70,7 @@ export function checkPlacement(
   return { nodes };
 }
 
-type Describe = (node: CandidateNode, refusal: Refusal) => readonly Obstacle[];
+type Describe = (node: CandidateNode, refusal: Refusal) => readonly PlacementBlocker[];
 
 function describerOf(plugin: FilterPlugin, info: PodInfo, cluster: ClusterView): Describe {
   const own = DESCRIBERS[plugin.name];
@@ -87,7 +87,7 @@ function describerOf(plugin: FilterPlugin, info: PodInfo, cluster: ClusterView):
     // Existing pods' anti-affinity may reject the pod regardless of the rule under test. Do not
     // blame the rule for that rejection.
     const anyway = others?.(node)?.reasons[0];
-    const found = rules.flatMap(({ rule, filter }): readonly Obstacle[] => {
+    const found = rules.flatMap(({ rule, filter }): readonly PlacementBlocker[] => {
       const reason = filter?.(node)?.reasons[0];
       if (reason === undefined || reason === anyway) return [];
       const { field } = rule;
@@ -96,14 +96,17 @@ function describerOf(plugin: FilterPlugin, info: PodInfo, cluster: ClusterView):
     });
     if (found.length > 0) return found;
     return (
-      (isAboutPods ? antiAffinityObstacles(info, node, cluster) : undefined) ??
-      obstaclesFromReasons(plugin, refusal)
+      (isAboutPods ? antiAffinityBlockers(info, node, cluster) : undefined) ??
+      blockersFromReasons(plugin, refusal)
     );
   };
 }
 
 const DESCRIBERS: Readonly<
-  Record<string, (pod: PodInfo, node: CandidateNode, refusal: Refusal) => readonly Obstacle[]>
+  Record<
+    string,
+    (pod: PodInfo, node: CandidateNode, refusal: Refusal) => readonly PlacementBlocker[]
+  >
 > = {
   NodeUnschedulable: (_, { node }) => [
     {
@@ -139,20 +142,22 @@ const DESCRIBERS: Readonly<
     },
   ],
   NodeResourcesFit: ({ pod, requests }, node, { reasons }) => {
-    const lacking = Object.entries(requests).flatMap(([name, asked]): readonly Obstacle[] => {
-      const all = node.allocatable[name] ?? 0;
-      const free = all - (node.requested[name] ?? 0);
-      if (asked === 0 || asked <= free) return [];
-      const text = (amount: number): string => amountText(name, amount);
-      return [
-        {
-          key: `lack of ${name}`,
-          text: `does not have enough ${name}: ${text(asked)} requested, ${text(Math.max(0, free))} of ${text(all)} free`,
-          field: requestField(pod, name),
-          lack: { name, amount: asked - free },
-        },
-      ];
-    });
+    const lacking = Object.entries(requests).flatMap(
+      ([name, asked]): readonly PlacementBlocker[] => {
+        const all = node.allocatable[name] ?? 0;
+        const free = all - (node.requested[name] ?? 0);
+        if (asked === 0 || asked <= free) return [];
+        const text = (amount: number): string => amountText(name, amount);
+        return [
+          {
+            key: `lack of ${name}`,
+            text: `does not have enough ${name}: ${text(asked)} requested, ${text(Math.max(0, free))} of ${text(all)} free`,
+            field: requestField(pod, name),
+            lack: { name, amount: asked - free },
+          },
+        ];
+      },
+    );
     if (!reasons.includes("Too many pods")) return lacking;
     const text = `has reached its maximum number of pods: ${node.allocatable["pods"] ?? 0}`;
     const field = `node/${nodeName(node.node)} status.allocatable.pods`;
@@ -174,11 +179,11 @@ const DESCRIBERS: Readonly<
 };
 
 /** Obstacles from the anti-affinity of existing pods. */
-function antiAffinityObstacles(
+function antiAffinityBlockers(
   pod: PodInfo,
   { node }: CandidateNode,
   cluster: ClusterView,
-): readonly Obstacle[] | undefined {
+): readonly PlacementBlocker[] | undefined {
   for (const other of cluster.nodes()) {
     for (const { terms, pod: repelling } of other.pods()) {
       const index = terms.antiAffinity.findIndex(({ topologyKey, matches }) => {
@@ -201,7 +206,10 @@ function antiAffinityObstacles(
 }
 
 /** Obstacles with the plugin's own reasons. */
-function obstaclesFromReasons({ name }: FilterPlugin, { reasons }: Refusal): readonly Obstacle[] {
+function blockersFromReasons(
+  { name }: FilterPlugin,
+  { reasons }: Refusal,
+): readonly PlacementBlocker[] {
   return reasons.map((text) => ({
     key: `${name} ${text}`,
     text,

@@ -1,11 +1,11 @@
 import { PODS } from "@sagong/api";
 import type { Node, PodSpec } from "@sagong/api/gen/core-v1";
 import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
-import { nodeOf, type NodeParts, podOf } from "@sagong/scheduler/testing";
+import { nodeOf, type NodeOptions, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { whyOf, explainGivenPod } from "../testing/why-of.js";
+import { explainFirstObject, explainGivenPod } from "../testing/why-of.js";
 
-const node = (name: string, parts: NodeParts = {}): Node => ({
+const node = (name: string, parts: NodeOptions = {}): Node => ({
   apiVersion: "v1",
   kind: "Node",
   ...nodeOf(name, { labels: { "kubernetes.io/hostname": name }, ...parts }),
@@ -22,7 +22,7 @@ const apartFrom = (app: string) => ({
 });
 
 describe("explainPlacement()", () => {
-  it("reports how much the closest node lacks, and suggests a fix", () => {
+  it("reports how much capacity the best-fitting node lacks, and suggests a fix", () => {
     const pod = podOf("web", { requests: { cpu: "4500m" } });
     const full = onNode("other", "a", {
       containers: [{ name: "c", resources: { requests: { cpu: "1" } } }],
@@ -150,11 +150,14 @@ describe("explainPlacement()", () => {
     const typed = objects.map((object) => ({ apiVersion: "v1", kind: "Pod", ...object }));
     const filters = DEFAULT_PLUGINS.filters.filter(({ name }) => name !== "NodeUnschedulable");
     const carefree = { ...DEFAULT_PLUGINS, filters };
-    const known = whyOf(PODS, { objects: typed, profiles: new Map([["carefree", carefree]]) });
+    const known = explainFirstObject(PODS, {
+      objects: typed,
+      profiles: new Map([["carefree", carefree]]),
+    });
     expect(known.text).toContain("waits for the scheduler: a would accept it");
     expect(known.evidence).toBeUndefined();
     for (const profiles of [undefined, new Map([["default-scheduler", carefree]])]) {
-      const unknown = whyOf(PODS, { objects: typed, profiles });
+      const unknown = explainFirstObject(PODS, { objects: typed, profiles });
       expect(unknown.causes?.map(({ text }) => text)).toEqual(["is cordoned"]);
       expect(unknown.evidence).toEqual([
         "based on Kubernetes' default rules, because the rules of carefree are not known",
@@ -177,7 +180,7 @@ describe("explainPlacement()", () => {
     ]);
   });
 
-  it("names the pod whose anti-affinity blocks this one", () => {
+  it("names the pod whose anti-affinity blocks the pending pod", () => {
     const jealous = onNode("old", "a", { affinity: apartFrom("web") });
     const answer = explainGivenPod([podOf("web", { labels: { app: "web" } }), node("a"), jealous]);
     expect(answer.causes?.[0]?.text).toBe("is excluded by the anti-affinity of pod/old");

@@ -11,7 +11,7 @@ import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { amountText } from "./amount-text.js";
 import { clusterOf } from "./build-cluster-view.js";
-import { checkPlacement, type NodeFit, type Obstacle } from "./check-placement.js";
+import { checkPlacement, type NodeFit, type PlacementBlocker } from "./check-placement.js";
 import { explainLostVolumes } from "./explain-lost-volumes.js";
 
 /** Maximum number of solutions. Each one is sufficient on its own. */
@@ -51,7 +51,7 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
   return problemAnswer(
     about,
     `waits for a node: ${nodes.length === 1 ? "the only node does not accept" : `none of ${nodes.length} nodes accepts`} it`,
-    { causes: [...obstacleAnswers(nodes), ...lost], help: waysOut(nodes), ...rules, nodes },
+    { causes: [...explainBlockers(nodes), ...lost], help: placementHelp(nodes), ...rules, nodes },
   );
 }
 
@@ -76,12 +76,14 @@ function rulesFor(
 /**
  * One answer for each kind of obstacle. Describes the node that is closest to accepting the pod.
  */
-export function obstacleAnswers(nodes: readonly NodeFit[]): readonly Answer[] {
+export function explainBlockers(nodes: readonly NodeFit[]): readonly Answer[] {
   const found = nodes.flatMap(({ node, obstacles }) =>
     obstacles.map((obstacle) => ({ node, obstacle })),
   );
   return [...groupBy(found, ({ obstacle }) => obstacle.key).values()].flatMap((kind) => {
-    const [nearest, ...others] = kind.toSorted((a, b) => lackOf(a.obstacle) - lackOf(b.obstacle));
+    const [nearest, ...others] = kind.toSorted(
+      (a, b) => shortfallOf(a.obstacle) - shortfallOf(b.obstacle),
+    );
     if (!nearest) return [];
     const { text, field } = nearest.obstacle;
     const alike = others.map(({ node }) => `node/${node}`);
@@ -92,7 +94,7 @@ export function obstacleAnswers(nodes: readonly NodeFit[]): readonly Answer[] {
   });
 }
 
-function lackOf({ lack }: Obstacle): number {
+function shortfallOf({ lack }: PlacementBlocker): number {
   return lack?.amount ?? 0;
 }
 
@@ -100,11 +102,11 @@ function lackOf({ lack }: Obstacle): number {
  * Solutions for the nodes with the fewest obstacles. Each combination of obstacles gets one
  * solution.
  */
-export function waysOut(nodes: readonly NodeFit[]): readonly string[] {
+export function placementHelp(nodes: readonly NodeFit[]): readonly string[] {
   const fewest = Math.min(...nodes.map(({ obstacles }) => obstacles.length));
   const ways = new Map<string, NodeFit>();
   const total = ({ obstacles }: NodeFit): number =>
-    obstacles.reduce((sum, obstacle) => sum + lackOf(obstacle), 0);
+    obstacles.reduce((sum, obstacle) => sum + shortfallOf(obstacle), 0);
   for (const one of nodes.toSorted((a, b) => total(a) - total(b))) {
     if (one.obstacles.length > fewest) continue;
     const kind = one.obstacles.map(({ key }) => key).join();

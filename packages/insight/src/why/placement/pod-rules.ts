@@ -6,7 +6,7 @@
 import type { Affinity, Node, Pod, PodAffinityTerm, PodSpec } from "@sagong/api/gen/core-v1";
 import { selectorText } from "@sagong/api/selectors";
 import { volumeClaimName } from "@sagong/api/types";
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 
 export interface PodRule {
   /** Field of the rule, for example `spec.nodeSelector.disk`. */
@@ -66,7 +66,7 @@ function labelHelp({ metadata }: Node, key: string, value: string): string {
     return `use ${has} in spec.nodeSelector.${key}, or start a node with ${key}=${value}`;
   }
   if (isMachineLabel(key)) return `a node with ${key}=${value}`;
-  return `if ${key}=${value} is true of ${name}: kubectl label node ${name} ${shellWord(`${key}=${value}`)}`;
+  return `if ${key}=${value} is true of ${name}: kubectl label node ${name} ${quoteIfNeeded(`${key}=${value}`)}`;
 }
 
 function nodeAffinityRules(pod: Pod): readonly PodRule[] {
@@ -92,7 +92,7 @@ function affinityRules(pod: Pod): readonly PodRule[] {
   return (pod.spec?.affinity?.podAffinity?.[REQUIRED] ?? []).map((term, i) => ({
     field: `spec.affinity.podAffinity.${REQUIRED}[${i}]`,
     alone: withAffinity(pod, { podAffinity: { [REQUIRED]: [term] } }),
-    text: () => `has no pod with ${podsText(term)} ${placeText(term)}`,
+    text: () => `has no pod with ${podsText(term)} ${topologyText(term)}`,
     help: () => `a pod with ${podsText(term)} that runs`,
   }));
 }
@@ -101,7 +101,7 @@ function antiAffinityRules(pod: Pod): readonly PodRule[] {
   return (pod.spec?.affinity?.podAntiAffinity?.[REQUIRED] ?? []).map((term, i) => ({
     field: `spec.affinity.podAntiAffinity.${REQUIRED}[${i}]`,
     alone: withAffinity(pod, { podAntiAffinity: { [REQUIRED]: [term] } }),
-    text: () => `has a pod with ${podsText(term)} ${placeText(term)} already`,
+    text: () => `has a pod with ${podsText(term)} ${topologyText(term)} already`,
     help: () => `one more ${domainText(term.topologyKey)}, or fewer replicas`,
   }));
 }
@@ -119,7 +119,7 @@ function spreadRules(pod: Pod): readonly PodRule[] {
           : `would have more than ${constraint.maxSkew} of these pods over what another ${domain} has`,
       help: ({ metadata }) =>
         metadata.labels?.[constraint.topologyKey] === undefined
-          ? `a label that names its ${domain}: kubectl label node ${metadata.name ?? ""} ${shellWord(constraint.topologyKey)}=…`
+          ? `a label that names its ${domain}: kubectl label node ${metadata.name ?? ""} ${quoteIfNeeded(constraint.topologyKey)}=…`
           : `room on the ${domain} that has fewest of them`,
     };
   });
@@ -142,7 +142,7 @@ function podsText({ labelSelector }: PodAffinityTerm): string {
 }
 
 /** Formats a topology: `on it`, `in its zone`. */
-function placeText({ topologyKey }: PodAffinityTerm): string {
+function topologyText({ topologyKey }: PodAffinityTerm): string {
   const domain = domainText(topologyKey);
   return domain === "node" ? "on it" : `in its ${domain}`;
 }

@@ -14,7 +14,7 @@ import {
   restartPolicyOf,
   RUN_REQUEST,
 } from "@sagong/api/types";
-import { causeLines } from "@sagong/base";
+import { errorCauseLines } from "@sagong/base";
 import { withNamespace, type Answer, nameOf, problemAnswer, withoutHelp } from "../answer.js";
 import type { Facts, LogRun } from "../facts.js";
 import {
@@ -26,14 +26,14 @@ import {
 } from "./container-events.js";
 import { explainHealth } from "./explain-health.js";
 import { hostProcessHelp, explainRefusedFallback } from "./host-process-help.js";
-import { imageHelp, isUnanswered } from "./image-help.js";
+import { imageHelp, isRegistryUnreachable } from "./image-help.js";
 import { templateHelp } from "./pod-template.js";
-import { canEndContainer, portHelp } from "./port-help.js";
-import { answerText, probeHelp, probeText } from "./probe-text.js";
+import { canKillContainer, portHelp } from "./port-help.js";
+import { probeResponseText, probeHelp, probeText } from "./probe-text.js";
 import { crashTimes, recentChange } from "./recent-change.js";
 import { volumeHelp } from "./volume-help.js";
 
-export interface PlacedContainer {
+export interface LocatedContainer {
   readonly pod: Stored<Pod>;
   readonly container: Container;
   /** Field of the container, for example `spec.containers[0]`. */
@@ -71,7 +71,7 @@ function startHelp(
 }
 
 /** Undefined if the container runs and, if required, is ready. */
-export function explainContainer(facts: Facts, placed: PlacedContainer): Answer | undefined {
+export function explainContainer(facts: Facts, placed: LocatedContainer): Answer | undefined {
   const { status } = placed;
   const { waiting, terminated } = status?.state ?? {};
   const last = terminated ?? status?.lastState?.terminated;
@@ -81,7 +81,7 @@ export function explainContainer(facts: Facts, placed: PlacedContainer): Answer 
       field: `metadata.annotations[${RUN_REQUEST}]`,
     });
   }
-  if (IMAGE_REASONS.includes(reason)) return imageTrouble(facts, placed, waiting?.message);
+  if (IMAGE_REASONS.includes(reason)) return explainImageFailure(facts, placed, waiting?.message);
   if (last?.reason === "StartError" && !status?.state?.running) {
     return explainNotStarted(facts, placed, { reason: "RunContainerError", message: last.message });
   }
@@ -109,7 +109,7 @@ export function explainContainer(facts: Facts, placed: PlacedContainer): Answer 
 
 function explainNotStarted(
   facts: Facts,
-  placed: PlacedContainer,
+  placed: LocatedContainer,
   waiting: ContainerStateWaiting,
 ): Answer {
   const { reason = "", message: told = "" } = waiting;
@@ -117,10 +117,10 @@ function explainNotStarted(
   const message = told.replace(/^Cannot start container: /, "");
   return problemAnswer(
     nameOf("pod", placed.pod),
-    `cannot start ${called(placed)}: ${message || reason}`,
+    `cannot start ${containerDisplayName(placed)}: ${message || reason}`,
     {
-      field: startField(placed, waiting),
-      ...changeBefore(facts, placed),
+      field: startFailureField(placed, waiting),
+      ...findPrecedingChange(facts, placed),
       help: volumeHelp(placed, [message]) ?? startHelp(facts, placed.pod, waiting),
     },
   );
@@ -154,7 +154,7 @@ function isCrashLooping(
 /**
  * Whether the container ended because its node was stopped. This is not an error of the container.
  */
-function endedWithNode(facts: Facts, { pod, status }: PlacedContainer): boolean {
+function endedWithNode(facts: Facts, { pod, status }: LocatedContainer): boolean {
   const name = pod.spec?.nodeName ?? "";
   const endedMs = Date.parse(status?.lastState?.terminated?.finishedAt ?? "");
   // Node agents record events about themselves with the node's name as the UID.
@@ -166,9 +166,9 @@ function endedWithNode(facts: Facts, { pod, status }: PlacedContainer): boolean 
  * Finds the change that preceded a container's failure to start or to become ready. `triedMs` is
  * the container's start time, and defaults to the pod's start time.
  */
-function changeBefore(
+function findPrecedingChange(
   facts: Facts,
-  { pod, status }: PlacedContainer,
+  { pod, status }: LocatedContainer,
   started?: string,
 ): Pick<Answer, "causes"> {
   const ended = (status?.state?.terminated ?? status?.lastState?.terminated)?.finishedAt;
@@ -179,21 +179,21 @@ function changeBefore(
   return change ? { causes: [change] } : {};
 }
 
-function imageTrouble(facts: Facts, placed: PlacedContainer, message = ""): Answer {
+function explainImageFailure(facts: Facts, placed: LocatedContainer, message = ""): Answer {
   const { container, pod, place } = placed;
   const isNever = container.imagePullPolicy === "Never";
   const image = container.image ?? "";
   const evidence = [...(message ? [message] : []), ...explainRefusedFallback(facts, pod)];
-  const why = isUnanswered(message) ? ": its registry cannot be reached" : "";
+  const why = isRegistryUnreachable(message) ? ": its registry cannot be reached" : "";
   return problemAnswer(
     nameOf("pod", pod),
     isNever
-      ? `cannot start ${called(placed)}: its node does not have the image ${image}, and the pull policy is Never`
-      : `cannot start ${called(placed)}: the image ${image} cannot be pulled${why}`,
+      ? `cannot start ${containerDisplayName(placed)}: its node does not have the image ${image}, and the pull policy is Never`
+      : `cannot start ${containerDisplayName(placed)}: the image ${image} cannot be pulled${why}`,
     {
       field: isNever ? `${place}.imagePullPolicy` : `${place}.image`,
       ...(evidence.length > 0 ? { evidence } : {}),
-      ...changeBefore(facts, placed),
+      ...findPrecedingChange(facts, placed),
       help: isNever
         ? [`load ${image} on the node, or set imagePullPolicy: IfNotPresent`]
         : [...imageHelp(image, message), ...(why ? [] : templateHelp(facts, pod))],
@@ -203,7 +203,7 @@ function imageTrouble(facts: Facts, placed: PlacedContainer, message = ""): Answ
 
 function explainCrash(
   facts: Facts,
-  placed: PlacedContainer,
+  placed: LocatedContainer,
   last: ContainerStateTerminated,
 ): Answer {
   const { pod, container, place, status } = placed;
@@ -214,45 +214,55 @@ function explainCrash(
     namespace: pod.metadata.namespace ?? "",
     pod: pod.metadata.name,
     container: container.name,
-    runs: endedRun(status),
+    runs: lastExitLogRuns(status),
   });
   const events = eventsAbout(facts.events(pod), container);
   const killed = livenessFailure(events);
   const said = [
-    ...new Set([...causeLines((last.message ?? "").trimEnd().split("\n")), ...causeLines(lines)]),
+    ...new Set([
+      ...errorCauseLines((last.message ?? "").trimEnd().split("\n")),
+      ...errorCauseLines(lines),
+    ]),
   ];
   const why =
     killed === undefined
-      ? endText(last, container)
-      : `was ended: its liveness probe failed${answerText(killed)}`;
-  const reasons = reasonsSince(events, last.startedAt).filter(canEndContainer);
+      ? exitText(last, container)
+      : `was ended: its liveness probe failed${probeResponseText(killed)}`;
+  const reasons = reasonsSince(events, last.startedAt).filter(canKillContainer);
   const change = recentChange(facts, pod, crashTimes(last, events));
   const ofPort = killed === undefined ? portHelp(facts, pod, reasons) : undefined;
   const isFinal = status?.state?.terminated !== undefined && restartPolicyOf(pod) !== undefined;
   const verdict = isFinal ? "has failed and does not restart" : "does not stay up";
-  return problemAnswer(nameOf("pod", pod), `${verdict}: ${called(placed)} ${why}${again}`, {
-    field: killed === undefined ? endField(last, place) : `${place}.livenessProbe`,
-    evidence: [...(killed === undefined ? [] : [killed]), ...reasons, ...said],
-    // A port conflict is a known cause, so do not suggest a rollback. It could even bring back a
-    // program that takes the port.
-    ...(change ? { causes: [ofPort ? withoutHelp(change) : change] } : {}),
-    help:
-      killed === undefined
-        ? (ofPort ?? volumeHelp(placed, said) ?? endHelp(facts, last, placed))
-        : [probeHelp(container.livenessProbe, { failure: killed, ...commandsFor(placed) })],
-  });
+  return problemAnswer(
+    nameOf("pod", pod),
+    `${verdict}: ${containerDisplayName(placed)} ${why}${again}`,
+    {
+      field: killed === undefined ? exitField(last, place) : `${place}.livenessProbe`,
+      evidence: [...(killed === undefined ? [] : [killed]), ...reasons, ...said],
+      // A port conflict is a known cause, so do not suggest a rollback. It could even bring back a
+      // program that takes the port.
+      ...(change ? { causes: [ofPort ? withoutHelp(change) : change] } : {}),
+      help:
+        killed === undefined
+          ? (ofPort ?? volumeHelp(placed, said) ?? exitHelp(facts, last, placed))
+          : [probeHelp(container.livenessProbe, { failure: killed, ...commandsFor(placed) })],
+    },
+  );
 }
 
 /**
  * The runs whose logs may belong to the last exit. A new run may have started since the status was
  * written, especially after the first exit, when the restart is immediate.
  */
-function endedRun(status: ContainerStatus | undefined): readonly LogRun[] {
+function lastExitLogRuns(status: ContainerStatus | undefined): readonly LogRun[] {
   if (status?.state?.running) return ["previous"];
   return (status?.restartCount ?? 0) === 0 ? ["previous", "current"] : ["current", "previous"];
 }
 
-function endText({ reason, exitCode }: ContainerStateTerminated, { resources }: Container): string {
+function exitText(
+  { reason, exitCode }: ContainerStateTerminated,
+  { resources }: Container,
+): string {
   if (reason === "OOMKilled") {
     const limit = resources?.limits?.["memory"];
     return `needed more memory than ${limit === undefined ? "there is" : `its limit of ${limit}`}`;
@@ -263,14 +273,14 @@ function endText({ reason, exitCode }: ContainerStateTerminated, { resources }: 
   return `ended with exit code ${exitCode}`;
 }
 
-function endField({ reason }: ContainerStateTerminated, place: string): string {
+function exitField({ reason }: ContainerStateTerminated, place: string): string {
   return reason === "OOMKilled" ? `${place}.resources.limits.memory` : `${place}.command`;
 }
 
-function endHelp(
+function exitHelp(
   facts: Facts,
   { reason, exitCode }: ContainerStateTerminated,
-  placed: PlacedContainer,
+  placed: LocatedContainer,
 ): readonly string[] {
   const { name } = placed.container;
   if (reason === "OOMKilled")
@@ -283,11 +293,11 @@ function endHelp(
   return [`${logsCommand(placed)}, for the whole log`];
 }
 
-function logsCommand({ pod, container }: PlacedContainer): string {
+function logsCommand({ pod, container }: LocatedContainer): string {
   return `kubectl logs ${withNamespace(nameOf("pod", pod), pod)} -c ${container.name}`;
 }
 
-function commandsFor(placed: PlacedContainer): { readonly logs: string; readonly exec: string } {
+function commandsFor(placed: LocatedContainer): { readonly logs: string; readonly exec: string } {
   const { pod, container } = placed;
   const exec = `kubectl exec ${withNamespace(nameOf("pod", pod), pod)} -c ${container.name} --`;
   return { logs: logsCommand(placed), exec };
@@ -295,7 +305,7 @@ function commandsFor(placed: PlacedContainer): { readonly logs: string; readonly
 
 function explainUnready(
   facts: Facts,
-  placed: PlacedContainer,
+  placed: LocatedContainer,
   last: ContainerStateTerminated | undefined,
 ): Answer {
   const { pod, container, place, status } = placed;
@@ -306,10 +316,10 @@ function explainUnready(
   const failure = probeFailure(events, kind === "startupProbe" ? /^Startup/ : /^Readiness/);
   const reasons = reasonsSince(events, status?.state?.running?.startedAt);
   if (!probe) {
-    const again = last ? `: it was started again after it ${endText(last, container)}` : " yet";
+    const again = last ? `: it was started again after it ${exitText(last, container)}` : " yet";
     return problemAnswer(
       nameOf("pod", pod),
-      `is running, but ${called(placed)} is not ready${again}`,
+      `is running, but ${containerDisplayName(placed)} is not ready${again}`,
       {
         field: place,
         ...(reasons.length > 0 ? { evidence: reasons } : {}),
@@ -318,12 +328,12 @@ function explainUnready(
     );
   }
   const since = ageOf(status?.state?.running?.startedAt, facts.nowMs);
-  const text = `has been running for ${since}, but ${called(placed)} does not pass its ${kind === "startupProbe" ? "startup" : "readiness"} probe, ${probeText(probe)}${answerText(failure)}`;
+  const text = `has been running for ${since}, but ${containerDisplayName(placed)} does not pass its ${kind === "startupProbe" ? "startup" : "readiness"} probe, ${probeText(probe)}${probeResponseText(failure)}`;
   const evidence = [...reasons, ...(failure === undefined ? [] : [failure])];
   return problemAnswer(nameOf("pod", pod), text, {
     field: `${place}.${kind}`,
     evidence,
-    ...changeBefore(facts, placed, status?.state?.running?.startedAt),
+    ...findPrecedingChange(facts, placed, status?.state?.running?.startedAt),
     help: portHelp(facts, pod, evidence) ?? [probeHelp(probe, { failure, ...commandsFor(placed) })],
   });
 }
@@ -331,14 +341,14 @@ function explainUnready(
 /** Matches errors about a container's program. The runtime also fails for mounts and other causes. */
 const ABOUT_COMMAND = /\b(?:exec|executable|command)\b/i;
 
-function startField({ place }: PlacedContainer, waiting: ContainerStateWaiting): string {
+function startFailureField({ place }: LocatedContainer, waiting: ContainerStateWaiting): string {
   const { reason, message = "" } = waiting;
   if (message.startsWith("annotation ")) return "metadata.annotations";
   if (reason === "CreateContainerConfigError") return `${place}.env`;
   return reason === "CommandRequired" || ABOUT_COMMAND.test(message) ? `${place}.command` : place;
 }
 
-function called({ container, pod }: PlacedContainer): string {
+function containerDisplayName({ container, pod }: LocatedContainer): string {
   const isOnly = (pod.spec?.containers.length ?? 0) + (pod.spec?.initContainers?.length ?? 0) === 1;
   return isOnly ? "its container" : `its container ${container.name}`;
 }

@@ -3,7 +3,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { NODE, object, ownerMetadata, sentencesOf } from "../testing/given-objects.js";
-import { whyOf } from "../testing/why-of.js";
+import { explainFirstObject } from "../testing/why-of.js";
 
 const containers = [{ name: "db", image: "db" }];
 const db = (state: object, conditions: readonly object[] = []): Pod =>
@@ -27,7 +27,7 @@ const web = object(PODS, "web-1", {
 
 it("says that a pod will not start because its dependency has failed", () => {
   const objects = [web, db({ terminated: { exitCode: 3 } }), NODE];
-  expect(sentencesOf(whyOf(PODS, { objects }))).toEqual([
+  expect(sentencesOf(explainFirstObject(PODS, { objects }))).toEqual([
     "pod/web-1 will not start: it depends on db, which exited with code 3",
     "pod/db-1 has failed and does not restart: its container ended with exit code 3",
   ]);
@@ -40,7 +40,9 @@ it("shows the output of a dependency's failed health check", () => {
     reason: "Unhealthy",
     message: "refused",
   };
-  const answer = whyOf(PODS, { objects: [web, db({ running: {} }, [condition]), NODE] });
+  const answer = explainFirstObject(PODS, {
+    objects: [web, db({ running: {} }, [condition]), NODE],
+  });
   expect(sentencesOf(answer)).toEqual([
     "pod/web-1 will not start: it depends on db, which is unhealthy",
     "pod/db-1 is unhealthy: it fails the HEALTHCHECK of its image",
@@ -50,7 +52,7 @@ it("shows the output of a dependency's failed health check", () => {
 
 it("sees no problem in a service that has finished with exit code 0", () => {
   const objects = [object(REPLICA_SETS, "db"), db({ terminated: { exitCode: 0 } }), NODE];
-  expect(whyOf(REPLICA_SETS, { objects })).toMatchObject({
+  expect(explainFirstObject(REPLICA_SETS, { objects })).toMatchObject({
     isWell: true,
     text: "has finished with exit code 0",
   });

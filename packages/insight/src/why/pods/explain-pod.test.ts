@@ -159,7 +159,7 @@ describe("explainPod()", () => {
     expect(explainGivenPod([pod, NODE, combined]).evidence).toEqual([failure]);
   });
 
-  it("shows the event for this container's exit before the log, and no other events", () => {
+  it("shows only the event for this container's exit, and puts it before the log", () => {
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
     const portConflictEvent = (message: string, container: string, at: string): Event => ({
       ...event("PortConflict", message),
@@ -202,7 +202,7 @@ describe("explainPod()", () => {
     expect(explainGivenPod([pod, NODE, taken, namesake]).help).toEqual([help]);
   });
 
-  it("does not blame a container's exit on another pod that answers on its port", () => {
+  it("does not blame a container's exit on another pod that listens on the same port", () => {
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
     const answered =
       "Port 80 of this pod is answered by pod default/a, which listens on 0.0.0.0:80, so the pod is not ready.";
@@ -391,7 +391,7 @@ describe("explainPod()", () => {
     );
   });
 
-  it("treats a pod as healthy if its container only stopped with its node", () => {
+  it("treats a pod as healthy if its container stopped only because its node stopped", () => {
     const lastState = { terminated: { exitCode: 143, finishedAt: "2026-01-01T00:08:59Z" } };
     const pod = scheduledPod({}, { ready: true, state: running, restartCount: 2, lastState });
     const conditions = [{ type: "Ready", status: "True" }];
@@ -409,7 +409,7 @@ describe("explainPod()", () => {
     );
   });
 
-  it("treats a fixed pod as healthy once it has run longer than it did between crashes", () => {
+  it("treats a fixed pod as healthy once its uptime exceeds the earlier time between crashes", () => {
     const terminated = {
       exitCode: 1,
       startedAt: "2026-01-01T00:08:49Z",

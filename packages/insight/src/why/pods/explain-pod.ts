@@ -28,7 +28,7 @@ import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";
 import { missingFolderHelp } from "../placement/explain-lost-volumes.js";
 import { explainPlacement } from "../placement/explain-placement.js";
-import { explainContainer, type PlacedContainer } from "./explain-container.js";
+import { explainContainer, type LocatedContainer } from "./explain-container.js";
 import { explainDependencies } from "./explain-dependencies.js";
 import { hostProcessHelp } from "./host-process-help.js";
 import { withMissingImages } from "./missing-image.js";
@@ -37,8 +37,8 @@ import { explainMissingReferences } from "./missing-references.js";
 import { podTemplate } from "./pod-template.js";
 
 export function explainPod(facts: Facts, pod: Stored<Pod>): Answer {
-  if (pod.metadata.deletionTimestamp !== undefined) return explainLeaving(facts, pod);
-  const answer = explainStaying(facts, pod);
+  if (pod.metadata.deletionTimestamp !== undefined) return explainTerminating(facts, pod);
+  const answer = explainUndeletedPod(facts, pod);
   return answer.isWell ? answer : explainOldTemplate(facts, pod, answer);
 }
 
@@ -56,28 +56,28 @@ function explainOldTemplate(facts: Facts, pod: Stored<Pod>, answer: Answer): Ans
   };
 }
 
-function explainStaying(facts: Facts, pod: Stored<Pod>): Answer {
+function explainUndeletedPod(facts: Facts, pod: Stored<Pod>): Answer {
   const { spec, status } = pod;
   if (status?.phase === "Succeeded") return healthyAnswer(nameOf("pod", pod), "has completed");
   if (hasFinished(pod)) return healthyAnswer(nameOf("pod", pod), "has finished with exit code 0");
   if (status?.phase === "Failed") return explainFailure(facts, pod);
   if (!spec?.nodeName) return explainWaiting(facts, pod);
-  const answer = withMissingImages(facts, explainPlaced(facts, pod), [pod]);
+  const answer = withMissingImages(facts, explainScheduledPod(facts, pod), [pod]);
   const policies = policiesOf(facts, pod);
   return policies.length === 0
     ? answer
     : { ...answer, causes: [...(answer.causes ?? []), ...policies] };
 }
 
-function explainPlaced(facts: Facts, pod: Stored<Pod>): Answer {
-  const troubles = [nodeTrouble(facts, pod), ...containerTroubles(facts, pod)].filter(
+function explainScheduledPod(facts: Facts, pod: Stored<Pod>): Answer {
+  const troubles = [explainNodeProblem(facts, pod), ...explainContainerProblems(facts, pod)].filter(
     (one) => one !== undefined,
   );
   const isReady = pod.status?.conditions?.some(
     ({ type, status: is }) => type === "Ready" && is === "True",
   );
   if (isReady && troubles.length === 0) return explainReady(facts, pod);
-  const [first, ...others] = troubles.length > 0 ? troubles : startTroubles(facts, pod);
+  const [first, ...others] = troubles.length > 0 ? troubles : explainStartProblems(facts, pod);
   if (!first) return explainGates(facts, pod);
   return others.length === 0 ? first : { ...first, causes: [...(first.causes ?? []), ...others] };
 }
@@ -102,7 +102,11 @@ function explainReady(facts: Facts, pod: Stored<Pod>): Answer {
 function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
   const [gate] = pod.spec?.schedulingGates ?? [];
   if (!gate)
-    return missingClaims(facts, pod) ?? unboundClaims(facts, pod) ?? explainPlacement(facts, pod);
+    return (
+      explainMissingClaims(facts, pod) ??
+      explainUnboundClaims(facts, pod) ??
+      explainPlacement(facts, pod)
+    );
   if (gate.name === WAIT_FOR) return explainDependencies(facts, pod, explainPod);
   const text = `waits for a node: its scheduling gate ${gate.name} is closed`;
   return problemAnswer(nameOf("pod", pod), text, {
@@ -111,7 +115,7 @@ function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
   });
 }
 
-function missingClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
+function explainMissingClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const hasClaims = pod.spec?.volumes?.some((volume) => volume.persistentVolumeClaim);
   if (!hasClaims) return undefined;
   return explainMissingReferences(facts, pod).find(({ text }) =>
@@ -120,7 +124,7 @@ function missingClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
 }
 
 /** Claims that need a volume before the scheduler looks for a node. */
-function unboundClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
+function explainUnboundClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const { namespace = "" } = pod.metadata;
   for (const [i, volume] of (pod.spec?.volumes ?? []).entries()) {
     const name = volumeClaimName(pod, volume);
@@ -138,7 +142,7 @@ function unboundClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
 
 // ── On its node ────────────────────────────────────────────────────────────────────────────────
 
-function nodeTrouble(facts: Facts, pod: Stored<Pod>): Answer | undefined {
+function explainNodeProblem(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const name = pod.spec?.nodeName ?? "";
   const node = facts.find(NODES, { name });
   if (node === undefined) return undefined;
@@ -146,7 +150,7 @@ function nodeTrouble(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   if (node === "absent") {
     return problemAnswer(about, `is on node/${name}, which does not exist`, {
       field: "spec.nodeName",
-      help: [forceHelp(about, pod)],
+      help: [forceDeleteHelp(about, pod)],
     });
   }
   const why = explainNodeReadiness(facts, node);
@@ -163,7 +167,7 @@ function nodeTrouble(facts: Facts, pod: Stored<Pod>): Answer | undefined {
  * Advice to force the deletion. It contains a warning, because a pod that still runs while its
  * successor starts may write to the same data.
  */
-function forceHelp(about: string, pod: Pod): string {
+function forceDeleteHelp(about: string, pod: Pod): string {
   return `if that machine is certainly off, or no longer runs the pod: kubectl delete ${withNamespace(about, pod)} --force --grace-period=0`;
 }
 
@@ -171,7 +175,7 @@ function forceHelp(about: string, pod: Pod): string {
  * Problems of the containers. A running init container delays all others, so only that one is
  * reported.
  */
-function containerTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
+function explainContainerProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const { spec, status } = pod;
   const explained =
     (list: "initContainers" | "containers") => (container: Container, i: number) => {
@@ -205,7 +209,7 @@ const LOG_LINES = 5;
 
 function explainRunningInitContainer(
   facts: Facts,
-  { pod, container, place, status }: PlacedContainer,
+  { pod, container, place, status }: LocatedContainer,
 ): Answer {
   const { namespace = "", name } = pod.metadata;
   const since = ageOf(status?.state?.running?.startedAt, facts.nowMs);
@@ -228,7 +232,7 @@ const START_EVENTS = [
   "NetworkNotReady",
 ];
 
-function startTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
+function explainStartProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const missing = explainMissingReferences(facts, pod);
   if (missing.length > 0) return missing;
   const about = nameOf("pod", pod);
@@ -283,7 +287,8 @@ function explainFailure(facts: Facts, pod: Stored<Pod>): Answer {
   if (reason === HOST_PROCESS_FORBIDDEN)
     return problemAnswer(about, text, { help: hostProcessHelp(facts, pod) });
   // The containers of an evicted pod ended because of their node, not by themselves.
-  const causes = reason === "Evicted" ? nodePressure(facts, pod) : containerTroubles(facts, pod);
+  const causes =
+    reason === "Evicted" ? nodePressure(facts, pod) : explainContainerProblems(facts, pod);
   const [first] = causes;
   return reason === undefined && first ? first : problemAnswer(about, text, { causes });
 }
@@ -299,19 +304,19 @@ function nodePressure(facts: Facts, { spec }: Pod): readonly Answer[] {
   );
 }
 
-function explainLeaving(facts: Facts, pod: Stored<Pod>): Answer {
+function explainTerminating(facts: Facts, pod: Stored<Pod>): Answer {
   const about = nameOf("pod", pod);
   const held = explainFinalizers(facts, { about, object: pod });
   const isOver = hasEnded(pod);
   if (held && (isOver || !pod.spec?.nodeName)) return held;
   const { deletionTimestamp = "", deletionGracePeriodSeconds: grace = 0 } = pod.metadata;
   const leftMs = Date.parse(deletionTimestamp) - facts.nowMs;
-  const lost = nodeTrouble(facts, pod);
+  const lost = explainNodeProblem(facts, pod);
   if (lost) {
     return problemAnswer(about, `was deleted, but its node cannot confirm that it has ended`, {
       field: "spec.nodeName",
       causes: [lost],
-      help: [forceHelp(about, pod)],
+      help: [forceDeleteHelp(about, pod)],
     });
   }
   if (leftMs > 0) {

@@ -19,12 +19,12 @@ const UNANSWERED = new RegExp(
 );
 const ON_THIS_MACHINE = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?\//;
 
-export function isUnanswered(message: string): boolean {
+export function isRegistryUnreachable(message: string): boolean {
   return UNANSWERED.test(message);
 }
 
 export function imageHelp(image: string, message: string): readonly string[] {
-  if (!isUnanswered(message)) {
+  if (!isRegistryUnreachable(message)) {
     return [
       "correct the image's name and tag; for a private registry, name a secret in spec.imagePullSecrets",
     ];

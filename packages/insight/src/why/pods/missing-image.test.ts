@@ -2,7 +2,7 @@ import { DAEMON_SETS, type KubeObject, REPLICA_SETS } from "@sagong/api";
 import type { PodSpec } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { whyOf, explainGivenPod } from "../testing/why-of.js";
+import { explainFirstObject, explainGivenPod } from "../testing/why-of.js";
 
 const owner = { apiVersion: "apps/v1", name: "shop", uid: "uid-of-shop", controller: true };
 const LOST = "runs as a process of its machine, because its image is not available: shop:2";
@@ -18,7 +18,7 @@ function node(containerRuntimeVersion = "runc://1.1.5"): KubeObject {
 /** A ready pod on node `a`, whose containers have these images. */
 function pod(
   name: string,
-  { scheme = "process", images = ["shop:2"], spec = {} }: PodParts = {},
+  { scheme = "process", images = ["shop:2"], spec = {} }: PodOptions = {},
 ): KubeObject {
   const one = podOf(name, { spec: { nodeName: "a", ...spec } });
   const containerStatuses = images.map((image, i) => ({
@@ -43,7 +43,7 @@ function pod(
   } as KubeObject;
 }
 
-interface PodParts {
+interface PodOptions {
   readonly scheme?: string;
   readonly images?: readonly string[];
   readonly spec?: Partial<PodSpec>;
@@ -80,7 +80,7 @@ describe("withMissingImages()", () => {
     const pods = [pod("shop-1"), pod("shop-2"), node()];
     const causes = [{ about: "pod/shop-1", alike: ["pod/shop-2"], isWell: true, text: LOST }];
     const set = { apiVersion: "apps/v1", kind: "ReplicaSet", metadata, spec: { replicas: 2 } };
-    expect(whyOf(REPLICA_SETS, { objects: [set, ...pods] })).toEqual({
+    expect(explainFirstObject(REPLICA_SETS, { objects: [set, ...pods] })).toEqual({
       about: "replicaset/shop",
       isWell: true,
       text: "has all 2 pods ready",
@@ -88,6 +88,8 @@ describe("withMissingImages()", () => {
     });
     const status = { desiredNumberScheduled: 2, numberAvailable: 2, updatedNumberScheduled: 2 };
     const daemons = { apiVersion: "apps/v1", kind: "DaemonSet", metadata, status };
-    expect(whyOf(DAEMON_SETS, { objects: [daemons, ...pods] })).toMatchObject({ causes });
+    expect(explainFirstObject(DAEMON_SETS, { objects: [daemons, ...pods] })).toMatchObject({
+      causes,
+    });
   });
 });

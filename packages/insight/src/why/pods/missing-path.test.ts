@@ -51,7 +51,7 @@ function claimWith(spec: PersistentVolumeSpec): readonly KubeObject[] {
 }
 
 describe("explainMissingPath()", () => {
-  it("names the volume, the folder, the node and both solutions", () => {
+  it("names the volume, the folder and the node, and suggests two fixes", () => {
     const volume = { name: "data", hostPath: { path: "/srv/shop data", type: "Directory" } };
     const message = "hostPath type check failed: /srv/shop data is not a directory";
     expect(explainFailedVolume(volume, message)).toEqual({
@@ -77,7 +77,7 @@ describe("explainMissingPath()", () => {
   it.each([
     ["our node", 'persistentvolume "pv-1": path "/srv/a" is not a directory'],
     ["the kubelet", 'path "/srv/a" does not exist'],
-  ])("finds the claim whose volume folder %s reports as missing", (_, message) => {
+  ])("finds the claim if %s reports that its volume folder is missing", (_, message) => {
     const answer = explainFailedVolume(CLAIMED, message, claimWith({ local: { path: "/srv/a" } }));
     expect([answer.text, answer.field, answer.help]).toEqual([
       "cannot start: its volume data (persistentvolume/pv-1) needs the directory /srv/a, which node/node-1 does not have",

@@ -5,7 +5,7 @@
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Stored } from "@sagong/api";
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 
@@ -50,7 +50,7 @@ export function explainMissingPath(
     field,
     help: [
       kind === "directory"
-        ? `restore the data of ${path} on ${node}, or begin with an empty directory there: mkdir -p ${shellWord(path)}`
+        ? `restore the data of ${path} on ${node}, or begin with an empty directory there: mkdir -p ${quoteIfNeeded(path)}`
         : `provide ${path} on ${node}, or let the pod run on a node that has it`,
       ...(created === undefined
         ? []
@@ -66,7 +66,7 @@ function volumeAt(
   path: string,
 ): FoundVolume | undefined {
   const { name, hostPath } = volume;
-  if (isAt(hostPath, path)) return { name, field: `${field}.hostPath` };
+  if (hasPath(hostPath, path)) return { name, field: `${field}.hostPath` };
   const claimName = volumeClaimName(pod, volume);
   if (claimName === undefined) return undefined;
   const { namespace = "" } = pod.metadata;
@@ -74,11 +74,11 @@ function volumeAt(
   const persistentVolume = claim?.spec?.volumeName;
   if (persistentVolume === undefined) return undefined;
   const { spec } = facts.get(PERSISTENT_VOLUMES, { name: persistentVolume }) ?? {};
-  if (!isAt(spec?.hostPath, path) && !isAt(spec?.local, path)) return undefined;
+  if (!hasPath(spec?.hostPath, path) && !hasPath(spec?.local, path)) return undefined;
   const source = volume.ephemeral ? "ephemeral" : "persistentVolumeClaim";
   return { name, field: `${field}.${source}`, persistentVolume };
 }
 
-function isAt(source: { readonly path: string } | undefined, path: string): boolean {
+function hasPath(source: { readonly path: string } | undefined, path: string): boolean {
   return source?.path === path;
 }

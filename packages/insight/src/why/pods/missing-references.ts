@@ -14,7 +14,7 @@ import type {
   Secret,
   Volume,
 } from "@sagong/api/gen/core-v1";
-import { shellWord, similarNames } from "@sagong/base";
+import { quoteIfNeeded, similarNames } from "@sagong/base";
 import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";
@@ -53,7 +53,7 @@ export function explainMissingReferences(facts: Facts, pod: Stored<Pod>): readon
         return [
           problemAnswer(about, text, {
             field,
-            help: [`sagong undo ${kind}/${shellWord(name)} -n ${namespace}`],
+            help: [`sagong undo ${kind}/${quoteIfNeeded(name)} -n ${namespace}`],
           }),
         ];
       }
@@ -63,7 +63,7 @@ export function explainMissingReferences(facts: Facts, pod: Stored<Pod>): readon
       return [
         problemAnswer(about, text, {
           field,
-          help: meant.length > 0 ? meant : [createHelp(reference, namespace)],
+          help: meant.length > 0 ? meant : [createObjectHelp(reference, namespace)],
         }),
       ];
     }
@@ -82,13 +82,13 @@ export function explainMissingReferences(facts: Facts, pod: Stored<Pod>): readon
   });
 }
 
-function createHelp({ kind, name = "", keys = [] }: Reference, namespace: string): string {
+function createObjectHelp({ kind, name = "", keys = [] }: Reference, namespace: string): string {
   if (kind === "persistentvolumeclaim")
     return `create persistentvolumeclaim/${name} in ${namespace}`;
   const literals =
-    keys.map((key) => ` --from-literal=${shellWord(key)}=…`).join("") || " --from-file=…";
+    keys.map((key) => ` --from-literal=${quoteIfNeeded(key)}=…`).join("") || " --from-file=…";
   const type = kind === "secret" ? "secret generic" : "configmap";
-  return `kubectl create ${type} ${shellWord(name)} -n ${namespace}${literals}`;
+  return `kubectl create ${type} ${quoteIfNeeded(name)} -n ${namespace}${literals}`;
 }
 
 /** All objects from which the pod gets settings and volumes. */

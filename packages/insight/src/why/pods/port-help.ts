@@ -29,12 +29,12 @@ const EVERYWHERE: readonly string[] = ["0.0.0.0", "[::]"];
  */
 const ANSWERED = /^Port \d+ of this pod is answered by /;
 
-export function canEndContainer(message: string): boolean {
+export function canKillContainer(message: string): boolean {
   return !ANSWERED.test(message);
 }
 
 /** Parses an event's message. Undefined if it names no program. */
-export function portHolder(message: string): PortHolder | undefined {
+export function parsePortHolder(message: string): PortHolder | undefined {
   const [, namespace, name, outsider, address, port] = HOLDER.exec(message) ?? [];
   if (!address || !port || (!name && !outsider)) return undefined;
   const isEverywhere = EVERYWHERE.includes(address);
@@ -48,9 +48,9 @@ export function portHelp(
   pod: Stored<Pod>,
   messages: readonly string[],
 ): readonly string[] | undefined {
-  const holder = messages.map(portHolder).findLast((one) => one !== undefined);
+  const holder = messages.map(parsePortHolder).findLast((one) => one !== undefined);
   if (!holder) return undefined;
-  if (!holder.pod || holder.outsider !== undefined) return outsiderHelp(holder);
+  if (!holder.pod || holder.outsider !== undefined) return externalProcessHelp(holder);
   const { port, isEverywhere } = holder;
   const { namespace, name } = holder.pod;
   const there = facts.find(PODS, { namespace, name });
@@ -72,7 +72,12 @@ export function portHelp(
 }
 
 /** Solutions for programs on this machine that the cluster cannot stop. */
-function outsiderHelp({ pod, port, outsider = "", isEverywhere }: PortHolder): readonly string[] {
+function externalProcessHelp({
+  pod,
+  port,
+  outsider = "",
+  isEverywhere,
+}: PortHolder): readonly string[] {
   const who = pod ? `pod ${pod.namespace}/${pod.name} of another cluster, ${outsider},` : outsider;
   if (!isEverywhere) return [OWN_ADDRESS];
   const there = pod ? "let it listen on its own address there ($POD_IP), or delete it" : "stop it";

@@ -13,12 +13,14 @@ export function probeText({ httpGet, tcpSocket, grpc, exec }: Probe): string {
  * Describes the response to a probe. Empty if the program did not respond. Also works with the
  * messages of Kubernetes' kubelet.
  */
-export function answerText(failure: string | undefined): string {
-  const answer = answerOf(failure);
+export function probeResponseText(failure: string | undefined): string {
+  const answer = parseProbeResponse(failure);
   return answer ? ` (it answered ${answer.given}, expected ${answer.expected})` : "";
 }
 
-function answerOf(failure = ""): { readonly given: string; readonly expected: string } | undefined {
+function parseProbeResponse(
+  failure = "",
+): { readonly given: string; readonly expected: string } | undefined {
   const status = /HTTP probe failed with statuscode: (\d+)/.exec(failure)?.[1];
   if (status !== undefined) return { given: status, expected: "a status from 200 to 399" };
   const health = /responded with "(\w+)"/.exec(failure)?.[1];
@@ -46,7 +48,7 @@ export function probeHelp(
     const command = (probe?.exec?.command ?? []).map(shellWord).join(" ");
     return `run the probe's command: ${exec} ${command}`;
   }
-  const answer = answerOf(failure);
+  const answer = parseProbeResponse(failure);
   if (answer) {
     const what = probe?.httpGet ? "path" : "service";
     return `check why the program answers ${answer.given}: ${logs}; or correct the probe's ${what}`;

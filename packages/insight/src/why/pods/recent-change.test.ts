@@ -4,7 +4,7 @@ import { changedFields } from "@sagong/api/patch";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
 import type { PastChange } from "../facts.js";
-import { whyOf } from "../testing/why-of.js";
+import { explainFirstObject } from "../testing/why-of.js";
 
 const FAILED = "2026-01-01T00:09:00Z";
 const conditions = [{ type: "Ready", status: "True" }];
@@ -35,7 +35,7 @@ function change(name: string, more: Partial<PastChange> = {}): PastChange {
 }
 
 /** Causes of a crash after `changes`, with their solutions. */
-function causes(
+function explainCrashCauses(
   changes: Readonly<Record<string, readonly PastChange[]>>,
   events: readonly Event[] = [],
   hasWorkload = false,
@@ -50,7 +50,7 @@ function causes(
   const ownerReferences = hasWorkload ? [ownerOf("ReplicaSet")] : [];
   const metadata = { ...pod.metadata, ownerReferences, annotations };
   const crashed = { apiVersion: "v1", kind: "Pod", ...pod, metadata, status };
-  const answer = whyOf(PODS, {
+  const answer = explainFirstObject(PODS, {
     objects: [crashed, NODE, ...events, ...(hasWorkload ? WORKLOAD : [])],
     changes,
   });
@@ -58,7 +58,7 @@ function causes(
 }
 
 it("reports the change before a crash, its author, and how to undo it", () => {
-  expect(causes({ settings: [change("url")] })).toEqual([
+  expect(explainCrashCauses({ settings: [change("url")] })).toEqual([
     [
       "configmap/settings was changed 60s before that by ann (kubectl): data.url: old → new",
       "if that change is the cause: sagong undo configmap/settings -n default",
@@ -76,15 +76,15 @@ it("does not suggest an undo if the container exited because of a port conflict"
     message:
       "Container main ended because port 80 is taken by pod default/old, which listens on 0.0.0.0:80.",
   } as Event;
-  expect(causes({ settings: [change("url")] }, [taken])).toEqual([
+  expect(explainCrashCauses({ settings: [change("url")] }, [taken])).toEqual([
     ["configmap/settings was changed 60s before that by ann (kubectl): data.url: old → new"],
   ]);
 });
 
-it("reports that a fix has not taken effect yet, instead of repeating the undo", () => {
+it("reports that a fix has not taken effect yet, instead of suggesting the undo again", () => {
   const ms = Date.parse("2026-01-01T00:09:30Z");
   const undo = change("url", { revision: 9, ms, author: "bob (sagong)" });
-  expect(causes({ settings: [change("url"), undo] }, [], true)).toEqual([
+  expect(explainCrashCauses({ settings: [change("url"), undo] }, [], true)).toEqual([
     [
       "configmap/settings was changed 60s before that by ann (kubectl): data.url: old → new; bob (sagong) changed it again 30s ago, and the container has not started since",
       "wait: the container starts again at most 5 minutes after its end",
@@ -93,11 +93,11 @@ it("reports that a fix has not taken effect yet, instead of repeating the undo",
   ]);
 });
 
-it("suggests undoing the right change after later ones, and hides secret values", () => {
+it("suggests undoing the faulty change even after later changes, and hides secret values", () => {
   const later = change("other", { revision: 9, ms: Date.parse("2026-01-01T00:09:30Z") });
   const secret = (word: string) => ({ kind: "Secret", data: { word } });
   const fields = changedFields(secret("old"), secret("new"));
-  expect(causes({ key: [change("word", { fields }), later] })).toEqual([
+  expect(explainCrashCauses({ key: [change("word", { fields }), later] })).toEqual([
     [
       "secret/key was changed 60s before that by ann (kubectl): data.word",
       "if that change is the cause: sagong undo secret/key -n default --to 6",
@@ -110,15 +110,15 @@ it("names the files that sagong dev has updated since the last change", () => {
     "sagong.dev/updated-files": `2026-01-01T00:${time}Z server.js\n2026-01-01T00:09:30Z later.js`,
   });
   const settings = [change("url")];
-  expect(causes({ settings }, [], false, updateAnnotation("08:58"))).toEqual([
+  expect(explainCrashCauses({ settings }, [], false, updateAnnotation("08:58"))).toEqual([
     ["pod/web got new files from sagong dev 2s before that: server.js"],
   ]);
-  expect(causes({ settings }, [], false, updateAnnotation("09:00.400"))?.flat()).toEqual([
-    "pod/web got new files from sagong dev just before that: server.js",
-  ]);
-  expect(causes({ settings }, [], false, updateAnnotation("07:00"))?.flat()[0]).toContain(
-    "configmap/settings was changed 60s before that",
-  );
+  expect(
+    explainCrashCauses({ settings }, [], false, updateAnnotation("09:00.400"))?.flat(),
+  ).toEqual(["pod/web got new files from sagong dev just before that: server.js"]);
+  expect(
+    explainCrashCauses({ settings }, [], false, updateAnnotation("07:00"))?.flat()[0],
+  ).toContain("configmap/settings was changed 60s before that");
 });
 
 const RESTARTS = ["kubectl.kubernetes.io/restartedAt", "sagong.dev/configuration"];
@@ -128,13 +128,17 @@ it.each(RESTARTS)("does not treat a restart by %s as a change", (annotation) => 
   const restart = { field: "spec.template.metadata.annotations", after };
   const fields = [{ field: "data.url", before: "a", after: "b" }];
   const url = change("url", { fields, ms: Date.parse("2026-01-01T00:07:00Z") });
-  const found = causes({ settings: [url], web: [change("", { fields: [restart] })] }, [], true);
+  const found = explainCrashCauses(
+    { settings: [url], web: [change("", { fields: [restart] })] },
+    [],
+    true,
+  );
   expect(found?.map(([text]) => text)).toEqual([
     "configmap/settings was changed 2m before that by ann (kubectl): data.url: a → b",
   ]);
   const changed = { field: "spec.template.spec.containers[main].image", before: "1", after: "2" };
   const image = change("", { fields: [restart, changed] });
-  expect(causes({ settings: [url], web: [image] }, [], true)?.flat()).toContain(
+  expect(explainCrashCauses({ settings: [url], web: [image] }, [], true)?.flat()).toContain(
     "deployment/web was changed 60s before that by ann (kubectl): spec.template.spec.containers[main].image: 1 → 2",
   );
 });
@@ -144,7 +148,7 @@ it.each([
   ["changed long before", change("url", { ms: Date.parse("2025-12-31T00:00:00Z") })],
   ["changed after the crash", change("url", { ms: Date.parse("2026-01-01T00:09:30Z") })],
 ])("does not blame settings that were %s", (_, one) => {
-  expect(causes({ settings: [one] }) ?? []).toEqual([]);
+  expect(explainCrashCauses({ settings: [one] }) ?? []).toEqual([]);
 });
 
 it("does not blame a change made while the container was already crashing", () => {
@@ -156,10 +160,10 @@ it("does not blame a change made while the container was already crashing", () =
     reason: "BackOff",
     firstTimestamp: "2026-01-01T00:07:00Z",
   } as Event;
-  expect(causes({ settings: [change("url")] }, [backOff]) ?? []).toEqual([]);
+  expect(explainCrashCauses({ settings: [change("url")] }, [backOff]) ?? []).toEqual([]);
 });
 
-it("uses all events to date the first crash, and ignores crashes before a recovery", () => {
+it("finds the time of the first crash from all events, and ignores crashes before a recovery", () => {
   const backOff = (firstTimestamp: string, lastTimestamp: string) =>
     ({
       apiVersion: "v1",
@@ -177,9 +181,13 @@ it("uses all events to date the first crash, and ignores crashes before a recove
     backOff("2025-12-31T23:50:00Z", "2026-01-01T00:04:00Z"),
   ];
   const later = change("name", { revision: 9 });
-  expect(causes({ settings: [earlier, later] }, restarted)?.[0]?.[0]).toContain("data.url");
+  expect(explainCrashCauses({ settings: [earlier, later] }, restarted)?.[0]?.[0]).toContain(
+    "data.url",
+  );
   const recovered = [restarted[0]!, backOff("2025-12-31T23:50:00Z", "2025-12-31T23:52:00Z")];
-  expect(causes({ settings: [earlier, later] }, recovered)?.[0]?.[0]).toContain("data.name");
+  expect(explainCrashCauses({ settings: [earlier, later] }, recovered)?.[0]?.[0]).toContain(
+    "data.name",
+  );
 });
 
 it("advises correcting the Compose file, and hides the annotations derived from that file", () => {
@@ -191,9 +199,11 @@ it("advises correcting the Compose file, and hides the annotations derived from 
   const web = [change("", { fields: changedFields(template("a", "1"), template("b", "2")) })];
   const annotations = { "sagong.dev/revision": "b" };
   const advice = "correct the Compose file";
-  expect(causes({ web }, [], true, annotations)?.flat()).toEqual([
+  expect(explainCrashCauses({ web }, [], true, annotations)?.flat()).toEqual([
     expect.stringMatching(/\(kubectl\): spec.template.spec.containers\[\w+\].image: 1 → 2$/),
     advice,
   ]);
-  expect(causes({ settings: [change("url")] }, [], true, annotations)?.flat()).toContain(advice);
+  expect(
+    explainCrashCauses({ settings: [change("url")] }, [], true, annotations)?.flat(),
+  ).toContain(advice);
 });

@@ -50,7 +50,7 @@ interface SuspectedObject {
   readonly key: ObjectKey;
 }
 
-interface Suspect extends SuspectedObject {
+interface SuspectedChange extends SuspectedObject {
   readonly change: PastChange;
   /** Whether it is the latest change of the object. Undo then needs no revision. */
   readonly isLast: boolean;
@@ -60,7 +60,7 @@ interface Suspect extends SuspectedObject {
   readonly isFromCompose?: boolean;
 }
 
-export interface Failure {
+export interface FailureTimes {
   /** Time of the first failure. */
   readonly sinceMs: number;
   /** Time of the latest attempt to run. Later changes had no effect yet. */
@@ -75,9 +75,12 @@ export interface Failure {
 export function recentChange(
   facts: Facts,
   pod: Stored<Pod>,
-  { sinceMs, triedMs, isRunning = false }: Failure,
+  { sinceMs, triedMs, isRunning = false }: FailureTimes,
 ): Answer | undefined {
-  const suspects = [...references(facts, pod, sinceMs), ...template(facts, pod, sinceMs)];
+  const suspects = [
+    ...suspectedReferenceChanges(facts, pod, sinceMs),
+    ...suspectedTemplateChanges(facts, pod, sinceMs),
+  ];
   const suspect = suspects.toSorted((a, b) => a.change.ms - b.change.ms).at(-1);
   const update = latestUpdate(pod, sinceMs);
   if (update && update.atMs > (suspect?.change.ms ?? 0)) {
@@ -90,7 +93,7 @@ export function recentChange(
   if (!suspect) return undefined;
   const { about, change, correction } = suspect;
   const text = `was changed ${beforeText(sinceMs - change.ms)} by ${change.author}: ${fieldsText(suspect)}`;
-  if (!correction || correction.ms < triedMs) return problemAnswer(about, text, undoOf(suspect));
+  if (!correction || correction.ms < triedMs) return problemAnswer(about, text, undoHelp(suspect));
   const since = agoText(facts.nowMs - correction.ms);
   return problemAnswer(
     about,
@@ -112,11 +115,14 @@ function latestUpdate(pod: Pod, failedMs: number): FileUpdate | undefined {
  */
 export function rolloutChange(facts: Facts, object: SuspectedObject): Answer | undefined {
   const changes = facts.changes(object.resource, object.key);
-  const [suspect] = suspected(object, changes, { failedMs: facts.nowMs, below: TEMPLATE });
+  const [suspect] = findSuspectedChanges(object, changes, {
+    failedMs: facts.nowMs,
+    below: TEMPLATE,
+  });
   if (!suspect) return undefined;
   const { about, change } = suspect;
   const text = `was changed ${agoText(facts.nowMs - change.ms)} by ${change.author}: ${fieldsText(suspect)}`;
-  return problemAnswer(about, text, undoOf(suspect));
+  return problemAnswer(about, text, undoHelp(suspect));
 }
 
 /** Maximum wait of the kubelet between two starts of a container. */
@@ -145,24 +151,24 @@ export function latestChange(facts: Facts, object: SuspectedObject): Answer | un
   const text = `was ${change.what} ${agoText(facts.nowMs - change.ms)} by ${change.author}`;
   if (change.what === "created") return problemAnswer(about, text);
   const suspect = { ...object, change, isLast: true };
-  return problemAnswer(about, `${text}: ${fieldsText(suspect)}`, undoOf(suspect));
+  return problemAnswer(about, `${text}: ${fieldsText(suspect)}`, undoHelp(suspect));
 }
 
-function fieldsText({ change }: Suspect): string {
+function fieldsText({ change }: SuspectedChange): string {
   return formatList(
     change.fields.map((one) => (one.isHidden ? one.field : fieldChangeText(one))),
     MAX_FIELDS,
   );
 }
 
-function undoOf({
+function undoHelp({
   about,
   resource,
   key,
   change,
   isLast,
   isFromCompose,
-}: Suspect): Pick<Answer, "help" | "change"> {
+}: SuspectedChange): Pick<Answer, "help" | "change"> {
   if (isFromCompose) return { help: ["correct the Compose file"] };
   const to = isLast ? "" : ` --to ${change.revision - 1}`;
   const { revision, ms: atMs } = change;
@@ -183,7 +189,7 @@ const PAUSE_MS = 15 * 60 * 1_000;
  * find the first crash, because a restarted kubelet starts a new event. Older events describe
  * earlier crashes that the container recovered from.
  */
-export function crashTimes(last: ContainerStateTerminated, events: readonly Event[]): Failure {
+export function crashTimes(last: ContainerStateTerminated, events: readonly Event[]): FailureTimes {
   const triedMs = Date.parse(last.finishedAt ?? "");
   const backOffs = events
     .filter(({ reason }) => reason === "BackOff")
@@ -201,7 +207,11 @@ export function crashTimes(last: ContainerStateTerminated, events: readonly Even
   return { sinceMs, triedMs };
 }
 
-function references(facts: Facts, pod: Pod, failedMs: number): readonly Suspect[] {
+function suspectedReferenceChanges(
+  facts: Facts,
+  pod: Pod,
+  failedMs: number,
+): readonly SuspectedChange[] {
   const { namespace } = pod.metadata;
   const names = new Map(referencesOf(pod).map((one) => [`${one.kind}/${one.name}`, one]));
   return [...names].flatMap(([about, { kind, name }]) => {
@@ -209,22 +219,27 @@ function references(facts: Facts, pod: Pod, failedMs: number): readonly Suspect[
     const key = { namespace, name };
     const resource = kind === "secret" ? SECRETS : CONFIG_MAPS;
     const changes = facts.changes(resource, key);
-    return suspected({ about, resource, key }, changes, { failedMs, below: "" })
+    return findSuspectedChanges({ about, resource, key }, changes, { failedMs, below: "" })
       .filter(({ change }) => change.ms >= failedMs - RECENT_MS)
       .map((one) => ({ ...one, isFromCompose: isComposeService(pod) }));
   });
 }
 
-function template(facts: Facts, pod: Stored<Pod>, failedMs: number): readonly Suspect[] {
+function suspectedTemplateChanges(
+  facts: Facts,
+  pod: Stored<Pod>,
+  failedMs: number,
+): readonly SuspectedChange[] {
   const found = podTemplate(facts, pod);
   const resource = WORKLOADS.find(({ kind }) => found?.about.startsWith(`${kind.toLowerCase()}/`));
   if (!found || !resource || found.isOld) return [];
   const { namespace, name = "" } = found.workload.metadata;
   const key = { namespace, name };
   const object = { about: found.about, resource, key };
-  return suspected(object, facts.changes(resource, key), { failedMs, below: TEMPLATE }).filter(
-    ({ change }) => change.ms >= failedMs - RECENT_MS,
-  );
+  return findSuspectedChanges(object, facts.changes(resource, key), {
+    failedMs,
+    below: TEMPLATE,
+  }).filter(({ change }) => change.ms >= failedMs - RECENT_MS);
 }
 
 /**
@@ -235,21 +250,21 @@ function isRestart({ field, after }: FieldChange): boolean {
   return isRecord(after) && Object.keys(after).every((name) => OF_RESTARTS.includes(name));
 }
 
-function isRevision({ field }: FieldChange): boolean {
+function isRevisionChange({ field }: FieldChange): boolean {
   return field.endsWith(SERVICE_REVISION);
 }
 
 /** Leaves out the annotations that `sagong dev` derives from a Compose file. */
 function visibleFields({ fields }: PastChange): readonly FieldChange[] {
-  if (!fields.some(isRevision)) return fields;
+  if (!fields.some(isRevisionChange)) return fields;
   return fields.filter(({ field }) => !field.includes(".annotations.sagong.dev/"));
 }
 
-function suspected(
+function findSuspectedChanges(
   object: SuspectedObject,
   changes: readonly PastChange[],
   { failedMs, below }: { readonly failedMs: number; readonly below: string },
-): readonly Suspect[] {
+): readonly SuspectedChange[] {
   const matters = (one: FieldChange): boolean => one.field.startsWith(below) && !isRestart(one);
   const at = changes.findLastIndex(
     (one) => one.what === "changed" && visibleFields(one).some(matters) && one.ms <= failedMs,
@@ -263,7 +278,7 @@ function suspected(
     {
       ...object,
       change: { ...change, fields },
-      isFromCompose: change.fields.some(isRevision),
+      isFromCompose: change.fields.some(isRevisionChange),
       // Undo ignores changes of the status.
       isLast: later.every((one) => one.what === "changed" && one.fields.length === 0),
       correction: later.findLast((one) => one.fields.some(({ field }) => names.has(field))),

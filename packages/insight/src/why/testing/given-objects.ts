@@ -6,7 +6,7 @@ import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import type { Answer } from "../answer.js";
 
-interface Parts {
+interface ObjectFields {
   readonly metadata?: object | undefined;
   readonly spec?: object | undefined;
   readonly status?: object | undefined;
@@ -15,7 +15,7 @@ interface Parts {
 export function object(
   resource: Resource,
   name: string,
-  { metadata, ...parts }: Parts = {},
+  { metadata, ...parts }: ObjectFields = {},
 ): KubeObject {
   const { group, version, kind } = resource;
   const apiVersion = group === "" ? version : `${group}/${version}`;

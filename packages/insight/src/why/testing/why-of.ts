@@ -38,7 +38,7 @@ export interface GivenCluster {
 
 export const NOW = "2026-01-01T00:10:00Z";
 
-export function whyOf(resource: Resource, cluster: GivenCluster): Answer {
+export function explainFirstObject(resource: Resource, cluster: GivenCluster): Answer {
   const [object] = cluster.objects;
   if (!object) throw new Error("expected an object to ask about");
   const replies = new Map<string, Reply>();
@@ -54,7 +54,7 @@ export function whyOf(resource: Resource, cluster: GivenCluster): Answer {
 
 export function explainGivenPod(objects: readonly KubeObject[], log?: readonly string[]): Answer {
   const typed = objects.map((object) => ({ apiVersion: "v1", kind: "Pod", ...object }));
-  return whyOf(PODS, { objects: typed, ...(log ? { log } : {}) });
+  return explainFirstObject(PODS, { objects: typed, ...(log ? { log } : {}) });
 }
 
 function reply(

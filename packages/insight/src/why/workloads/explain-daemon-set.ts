@@ -9,17 +9,22 @@ import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { clusterOf } from "../placement/build-cluster-view.js";
 import { checkPlacement } from "../placement/check-placement.js";
-import { obstacleAnswers, waysOut } from "../placement/explain-placement.js";
+import { explainBlockers, placementHelp } from "../placement/explain-placement.js";
 import { withMissingImages } from "../pods/missing-image.js";
-import { explainUnseen } from "./explain-replicas.js";
-import { creationFailure, explainFinished, podsOf, explainPodProblems } from "./owned-pods.js";
+import { explainUnobservedGeneration } from "./explain-replicas.js";
+import {
+  explainCreationFailure,
+  explainFinished,
+  podsOf,
+  explainPodProblems,
+} from "./owned-pods.js";
 
 export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
   const about = nameOf("daemonset", set);
   const { status, spec, metadata } = set;
   const unseen =
     explainFinalizers(facts, { about, object: set }) ??
-    explainUnseen(about, set, status?.observedGeneration);
+    explainUnobservedGeneration(about, set, status?.observedGeneration);
   if (unseen) return unseen;
   const {
     desiredNumberScheduled: wanted = 0,
@@ -38,8 +43,8 @@ export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
       : [];
     return problemAnswer(about, "has no pods: no node matches its template", {
       field: "spec.template.spec",
-      causes: obstacleAnswers(nodes),
-      help: waysOut(nodes),
+      causes: explainBlockers(nodes),
+      help: placementHelp(nodes),
     });
   }
   if (numberAvailable >= wanted && updatedNumberScheduled >= wanted) {
@@ -53,7 +58,7 @@ export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
   const pods = podsOf(facts, set);
   const finished = explainFinished(about, pods, wanted);
   if (finished) return finished;
-  const refused = pods.length < wanted ? creationFailure(facts, set, about) : [];
+  const refused = pods.length < wanted ? explainCreationFailure(facts, set, about) : [];
   return problemAnswer(about, `has ${numberAvailable} of ${formatCount(wanted, "pod")} available`, {
     causes: [...refused, ...explainPodProblems(facts, pods)],
   });

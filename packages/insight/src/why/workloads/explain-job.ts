@@ -7,7 +7,7 @@ import { formatCount } from "@sagong/base";
 import { withNamespace, type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
-import { creationFailure, filterOwnedBy, podsOf, explainPodProblems } from "./owned-pods.js";
+import { explainCreationFailure, filterOwnedBy, podsOf, explainPodProblems } from "./owned-pods.js";
 
 export function explainJob(facts: Facts, job: Stored<Job>): Answer {
   const about = nameOf("job", job);
@@ -32,12 +32,12 @@ export function explainJob(facts: Facts, job: Stored<Job>): Answer {
       field: "spec.suspend",
       help: [
         `kubectl patch ${withNamespace(about, job)} -p '{"spec":{"suspend":false}}'`,
-        ...templateSuspends(facts, job),
+        ...suspendedTemplateHelp(facts, job),
       ],
     });
   }
   const troubles = explainPodProblems(facts, pods);
-  const refused = active === 0 ? creationFailure(facts, job, about) : [];
+  const refused = active === 0 ? explainCreationFailure(facts, job, about) : [];
   const done = `${succeeded} of ${job.spec?.completions ?? 1} done`;
   if (troubles.length + refused.length === 0)
     return healthyAnswer(about, `is running: ${done}, ${formatCount(active, "pod")} running`);
@@ -50,7 +50,7 @@ export function explainJob(facts: Facts, job: Stored<Job>): Answer {
   });
 }
 
-function templateSuspends(facts: Facts, job: Job): readonly string[] {
+function suspendedTemplateHelp(facts: Facts, job: Job): readonly string[] {
   const owner = ownerOf(job);
   if (owner?.kind !== CRON_JOBS.kind) return [];
   const { name } = owner;
@@ -113,13 +113,13 @@ export function explainCronJob(facts: Facts, cron: Stored<CronJob>): Answer {
   const jobs = filterOwnedBy(facts.list(JOBS, cron.metadata.namespace) ?? [], cron);
   const last = jobs.toSorted((a, b) => startOf(a) - startOf(b)).at(-1);
   const why = last && explainJob(facts, last);
-  const next = nextText(facts, schedule, timeZone);
+  const next = nextRunText(facts, schedule, timeZone);
   if (why && !why.isWell)
     return problemAnswer(about, `has a failing last job; ${next}`, { causes: [why] });
   return healthyAnswer(about, `waits for its time: ${next}`);
 }
 
-function nextText(facts: Facts, schedule: string, timeZone: string | undefined): string {
+function nextRunText(facts: Facts, schedule: string, timeZone: string | undefined): string {
   const next = cronTimes(schedule, timeZone).nextMs(facts.nowMs);
   return next === undefined
     ? `${schedule} never occurs`

@@ -11,7 +11,7 @@ import { withMissingImages } from "../pods/missing-image.js";
 import { ordinalOf } from "../pods/pod-template.js";
 import { rolloutChange } from "../pods/recent-change.js";
 import {
-  creationFailure,
+  explainCreationFailure,
   explainFinished,
   filterOwnedBy,
   podsOf,
@@ -22,7 +22,7 @@ export function explainDeployment(facts: Facts, deployment: Stored<Deployment>):
   const about = nameOf("deployment", deployment);
   const { spec, status } = deployment;
   const held = explainFinalizers(facts, { about, object: deployment });
-  const unseen = held ?? explainUnseen(about, deployment, status?.observedGeneration);
+  const unseen = held ?? explainUnobservedGeneration(about, deployment, status?.observedGeneration);
   if (unseen) return unseen;
   const wanted = spec?.replicas ?? 1;
   const {
@@ -102,7 +102,7 @@ export function explainReplicaSet(
   const about = nameOf(kind, set);
   const unseen =
     explainFinalizers(facts, { about, object: set }) ??
-    explainUnseen(about, set, set.status?.observedGeneration);
+    explainUnobservedGeneration(about, set, set.status?.observedGeneration);
   if (unseen) return unseen;
   const wanted = set.spec?.replicas ?? 1;
   const pods = replicasOf(facts, set);
@@ -116,7 +116,7 @@ export function explainReplicaSet(
     missing > 0
       ? `has ${pods.length} of ${formatCount(wanted, "pod")}, ${ready} ready`
       : `has ${ready} of ${formatCount(wanted, "pod")} ready`;
-  const refused = missing > 0 ? creationFailure(facts, set, about) : [];
+  const refused = missing > 0 ? explainCreationFailure(facts, set, about) : [];
   return problemAnswer(about, text, {
     causes: [...refused, ...explainPodProblems(facts, pods)],
   });
@@ -129,7 +129,7 @@ export function explainStatefulSet(facts: Facts, set: Stored<StatefulSet>): Answ
   const about = nameOf("statefulset", set);
   const unseen =
     explainFinalizers(facts, { about, object: set }) ??
-    explainUnseen(about, set, set.status?.observedGeneration);
+    explainUnobservedGeneration(about, set, set.status?.observedGeneration);
   if (unseen) return unseen;
   const wanted = set.spec?.replicas ?? 1;
   const start = set.spec?.ordinals?.start ?? 0;
@@ -150,7 +150,7 @@ export function explainStatefulSet(facts: Facts, set: Stored<StatefulSet>): Answ
     isOrdered && first && waiting > 0
       ? `; ${waiting} more ${waiting === 1 ? "waits" : "wait"} for pod/${first.metadata.name}`
       : "";
-  const refused = waiting > 0 && !first ? creationFailure(facts, set, about) : [];
+  const refused = waiting > 0 && !first ? explainCreationFailure(facts, set, about) : [];
   if (ready === wanted && set.spec?.updateStrategy?.type === "OnDelete") {
     return problemAnswer(
       about,
@@ -175,7 +175,7 @@ function replicasOf(facts: Facts, set: KubeObject): readonly Stored<Pod>[] {
 }
 
 /** Explains that the controller has not processed the last change yet. */
-export function explainUnseen(
+export function explainUnobservedGeneration(
   about: string,
   { metadata }: KubeObject,
   observed: number | undefined,

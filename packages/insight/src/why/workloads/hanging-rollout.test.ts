@@ -6,7 +6,7 @@ import type { Event } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import type { Answer } from "../answer.js";
 import type { PastChange } from "../facts.js";
-import { whyOf } from "../testing/why-of.js";
+import { explainFirstObject } from "../testing/why-of.js";
 
 const WEB = {
   apiVersion: "apps/v1",
@@ -54,7 +54,10 @@ function lines({ about, text, help = [], causes = [] }: Answer): readonly string
 }
 
 it("names the change that started the rollout, and the author of the blocking quota", () => {
-  const answer = whyOf(DEPLOYMENTS, { objects: [WEB, NEW_PODS, REFUSED], changes: CHANGES });
+  const answer = explainFirstObject(DEPLOYMENTS, {
+    objects: [WEB, NEW_PODS, REFUSED],
+    changes: CHANGES,
+  });
   expect(lines(answer)).toEqual([
     "deployment/web is rolling out: 0 of 2 changed, 2 of 2 pods available",
     "replicaset/web-2 has 0 of 1 pod, 0 ready",

@@ -4,7 +4,7 @@ import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import type { Answer } from "../answer.js";
-import { whyOf } from "../testing/why-of.js";
+import { explainFirstObject } from "../testing/why-of.js";
 
 const ownerMetadata = (kind: string, name: string) => ({
   ownerReferences: [{ apiVersion: "apps/v1", kind, name, uid: `uid-of-${name}`, controller: true }],
@@ -85,10 +85,10 @@ describe("explainPod()", () => {
   const fresh = pod("web-2-x", ownerMetadata("ReplicaSet", "web-2"), CRASHED);
   const rollout = [deployment, replicaSet("web-1", 1), replicaSet("web-2", 2), fresh, NODE];
 
-  it("says how to remove an old pod that holds the port that its replacement needs", () => {
+  it("says how to remove an old pod that blocks its replacement's port", () => {
     const old = pod("web-1-x", ownerMetadata("ReplicaSet", "web-1"), READY);
     const event = taken("web-2-x", "default/web-1-x, which listens on 0.0.0.0:80");
-    expect(helpOf(whyOf(DEPLOYMENTS, { objects: [...rollout, old, event] }))).toEqual([
+    expect(helpOf(explainFirstObject(DEPLOYMENTS, { objects: [...rollout, old, event] }))).toEqual([
       "so that the new pod gets port 80, which pod/web-1-x of the older template uses on all addresses (until then no pod answers): kubectl scale replicaset/web-1 -n default --replicas=0",
     ]);
   });
@@ -121,7 +121,7 @@ describe("explainPod()", () => {
       taken("web-2-x", by),
     ];
     const objects = [fresh, ...rollout.filter((one) => one !== fresh), ...others];
-    expect(whyOf(PODS, { objects }).help).toEqual([help]);
+    expect(explainFirstObject(PODS, { objects }).help).toEqual([help]);
   });
 
   it("names the workload whose template needs the corrected image", () => {
@@ -130,7 +130,7 @@ describe("explainPod()", () => {
     const status = { ...CRASHED, containerStatuses };
     const broken = pod("web-2-x", ownerMetadata("ReplicaSet", "web-2"), status);
     const objects = [broken, ...rollout.filter((one) => one !== fresh)];
-    expect(whyOf(PODS, { objects }).help?.at(-1)).toBe(
+    expect(explainFirstObject(PODS, { objects }).help?.at(-1)).toBe(
       "kubectl edit deployment/web -n default: the pod is created from its template",
     );
   });
@@ -147,7 +147,9 @@ describe("explainPod()", () => {
   const LOGS = "kubectl logs pod/db-0 -n default -c main, for the whole log";
 
   it("suggests deleting a broken StatefulSet pod after its template was fixed", () => {
-    const answer = whyOf(STATEFUL_SETS, { objects: [database(), first("db-1"), NODE] });
+    const answer = explainFirstObject(STATEFUL_SETS, {
+      objects: [database(), first("db-1"), NODE],
+    });
     expect(answer.causes?.[0]?.text).toBe(
       "does not stay up: its container ended with exit code 1; restarted once; its template is older than that of statefulset/db, which does not replace it",
     );
@@ -159,7 +161,7 @@ describe("explainPod()", () => {
   it("suggests deleting all broken pods when there are several", () => {
     const pods = ["db-0", "db-1"].map((name) => first("db-1", name));
     const set = database({ replicas: 2 });
-    expect(helpOf(whyOf(STATEFUL_SETS, { objects: [set, ...pods, NODE] }))).toEqual([
+    expect(helpOf(explainFirstObject(STATEFUL_SETS, { objects: [set, ...pods, NODE] }))).toEqual([
       "to get a pod of the new template: kubectl delete pod/db-0 pod/db-1 -n default",
     ]);
   });
@@ -172,8 +174,10 @@ describe("explainPod()", () => {
       "db-1",
     ],
     ["the update replaces it automatically", database({ podManagementPolicy: "Parallel" }), "db-1"],
-  ])("suggests only the logs for a broken StatefulSet pod when %s", (_, set, hash) => {
-    expect(helpOf(whyOf(STATEFUL_SETS, { objects: [set, first(hash), NODE] }))).toEqual([LOGS]);
+  ])("suggests only checking the logs of a broken StatefulSet pod when %s", (_, set, hash) => {
+    expect(
+      helpOf(explainFirstObject(STATEFUL_SETS, { objects: [set, first(hash), NODE] })),
+    ).toEqual([LOGS]);
   });
 
   it("suggests deleting an outdated, broken DaemonSet pod that blocks updates", () => {
@@ -185,7 +189,7 @@ describe("explainPod()", () => {
     });
     const labels = { "controller-revision-hash": "db-1" };
     const old = pod("db-x", { labels, ...ownerMetadata("DaemonSet", "db") }, CRASHED);
-    expect(whyOf(PODS, { objects: [old, set, ...revisions, NODE] }).help).toEqual([
+    expect(explainFirstObject(PODS, { objects: [old, set, ...revisions, NODE] }).help).toEqual([
       "to get a pod of the new template: kubectl delete pod/db-x -n default",
     ]);
   });

@@ -2,7 +2,7 @@
 import { type KubeObject, PODS, RESOURCE_QUOTAS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasFinished, isReady } from "@sagong/api/types";
-import { formatCount, shellWord } from "@sagong/base";
+import { formatCount, quoteIfNeeded } from "@sagong/base";
 import { withNamespace, type Answer, healthyAnswer, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { explainPod } from "../pods/explain-pod.js";
@@ -69,7 +69,11 @@ export function explainPodProblems(facts: Facts, pods: readonly Stored<Pod>[]): 
  * Explains why no pod was created, based on the last rejection. Typical causes are a quota, a
  * policy or a service account.
  */
-export function creationFailure(facts: Facts, owner: KubeObject, about: string): readonly Answer[] {
+export function explainCreationFailure(
+  facts: Facts,
+  owner: KubeObject,
+  about: string,
+): readonly Answer[] {
   const refused = facts.events(owner).findLast(({ reason }) => reason === "FailedCreate")?.message;
   if (refused === undefined) return [];
   const quota = quotaOf(refused);
@@ -102,7 +106,7 @@ function refusalHelp(message: string, owner: KubeObject): readonly string[] {
   const [, account] = /serviceaccount "([^"]+)" not found/i.exec(message) ?? [];
   if (account !== undefined)
     return [
-      `kubectl create ${withNamespace(`serviceaccount ${shellWord(account.replace(/^.*\//, ""))}`, owner)}`,
+      `kubectl create ${withNamespace(`serviceaccount ${quoteIfNeeded(account.replace(/^.*\//, ""))}`, owner)}`,
     ];
   return [];
 }

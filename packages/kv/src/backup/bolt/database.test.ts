@@ -1,4 +1,4 @@
-import { bytesOf, concatBytes, crc32c, decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { totalByteLength, concatBytes, crc32c, decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { fnv1a } from "./meta-page.js";
 import { PAGE_BRANCH, PAGE_BYTES, PAGE_LEAF, viewOf, writePageHead } from "./page-format.js";
@@ -14,8 +14,8 @@ describe("writeDatabase()", () => {
     );
     expect(database.bucketNames).toEqual(["empty", "large", "many"]);
     expect([...database.pairs("empty")]).toEqual([]);
-    expect([...database.pairs("large")].map(text)).toEqual(large.map(text));
-    expect([...database.pairs("many")].map(text)).toEqual(many.map(text));
+    expect([...database.pairs("large")].map(summarizePair)).toEqual(large.map(summarizePair));
+    expect([...database.pairs("many")].map(summarizePair)).toEqual(many.map(summarizePair));
     expect([...database.pairs("other")]).toEqual([]);
   });
 
@@ -25,7 +25,7 @@ describe("writeDatabase()", () => {
       value,
     ]);
     const database = new BoltDatabase(fileOf(await encodeDatabase([bucket("long", long)])));
-    expect([...database.pairs("long")].map(text)).toEqual(long.map(text));
+    expect([...database.pairs("long")].map(summarizePair)).toEqual(long.map(summarizePair));
   });
 
   it("writes as many bytes as planDatabase() predicted", async () => {
@@ -36,12 +36,12 @@ describe("writeDatabase()", () => {
       ),
     ];
     const { sizeBytes } = await planDatabase(buckets);
-    expect(bytesOf([await encodeDatabase(buckets)])).toBe(sizeBytes);
+    expect(totalByteLength([await encodeDatabase(buckets)])).toBe(sizeBytes);
   });
 });
 
 describe("BoltDatabase", () => {
-  it("rejects branches that repeatedly point to the same empty page", async () => {
+  it("rejects branch pages that repeatedly point to the same empty page", async () => {
     const bytes = Buffer.from(
       await encodeDatabase([
         bucket(
@@ -84,7 +84,9 @@ describe("BoltDatabase", () => {
     const pairs = numberedPairs(10, () => new Uint8Array(3));
     const bytes = await encodeDatabase([bucket("a", pairs)]);
     bytes.fill(0xff, 16, 80);
-    expect([...new BoltDatabase(fileOf(bytes)).pairs("a")].map(text)).toEqual(pairs.map(text));
+    expect([...new BoltDatabase(fileOf(bytes)).pairs("a")].map(summarizePair)).toEqual(
+      pairs.map(summarizePair),
+    );
   });
 
   it("rejects any page whose ID does not match its position", async () => {
@@ -122,7 +124,7 @@ function bucket(name: string, pairs: readonly Pair[] = []): BucketSource {
 }
 
 /** Summarises a pair. Comparing the checksums of large values is faster than comparing their bytes. */
-function text([key, value]: Pair | FoundPair): string {
+function summarizePair([key, value]: Pair | FoundPair): string {
   return `${decodeUtf8(key)} ${value.length} ${crc32c(value)}`;
 }
 

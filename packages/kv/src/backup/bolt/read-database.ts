@@ -94,7 +94,7 @@ export class BoltDatabase {
     ];
     for (let next = waiting.pop(); next; next = waiting.pop()) {
       const { depth } = next;
-      const page = typeof next.page === "number" ? this.#page(next.page) : next.page;
+      const page = typeof next.page === "number" ? this.#readPage(next.page) : next.page;
       // Empty pages have no keys, so the key order check cannot detect repeated visits to such a
       // page.
       if (typeof next.page === "number") pagesLeft -= 1 + page.head.overflow;
@@ -117,7 +117,7 @@ export class BoltDatabase {
     }
   }
 
-  #page(id: number): Page {
+  #readPage(id: number): Page {
     const { pageBytes, pages } = this.#meta;
     const offset = id * pageBytes;
     if (id < 2 || id >= pages) {

@@ -104,13 +104,13 @@ export class TreeWriter {
     const id = this.#nextPage;
     const pages = Math.ceil(node.bytes / PAGE_BYTES);
     this.#nextPage += pages;
-    this.#options.emit?.(this.#page(node.elements, { id, pages, isLeaf: level === 0 }));
+    this.#options.emit?.(this.#encodePage(node.elements, { id, pages, isLeaf: level === 0 }));
     node.elements = [];
     node.bytes = PAGE_HEAD_BYTES;
     return { id, key: first.key };
   }
 
-  #page(
+  #encodePage(
     elements: readonly Element[],
     place: { readonly id: number; readonly pages: number; readonly isLeaf: boolean },
   ): Uint8Array {

@@ -31,14 +31,14 @@ const SNAPSHOT = /^(\d{16})_(\d{4}-\d\d-\d\dT)(\d\d)-(\d\d)-(\d\d\.\d{3}Z)\.db$/
 const CHANGES = /^(\d{16})\.changes$/;
 
 export function snapshotName(revision: number, timeMs: number): string {
-  return `${digits(revision)}_${new Date(timeMs).toISOString().replaceAll(":", "-")}.db`;
+  return `${padRevision(revision)}_${new Date(timeMs).toISOString().replaceAll(":", "-")}.db`;
 }
 
 export function changesName(firstRevision: number): string {
-  return `${digits(firstRevision)}.changes`;
+  return `${padRevision(firstRevision)}.changes`;
 }
 
-function digits(revision: number): string {
+function padRevision(revision: number): string {
   return String(revision).padStart(REVISION_DIGITS, "0");
 }
 
@@ -60,7 +60,7 @@ export async function listBackup(dir: string): Promise<BackupFiles> {
 }
 
 /** Returns the files with the changes after `revision`. */
-export function changesBehind(
+export function changeFilesAfter(
   changes: readonly ChangeFile[],
   revision: number,
 ): readonly ChangeFile[] {
@@ -76,7 +76,7 @@ export async function pruneBackup(dir: string, sinceMs: number): Promise<number>
   const { snapshots, changes } = await listBackup(dir);
   const base = snapshots.findLast(({ timeMs }) => timeMs <= sinceMs);
   if (!base) return 0;
-  const needed = new Set(changesBehind(changes, base.revision));
+  const needed = new Set(changeFilesAfter(changes, base.revision));
   const old = [
     ...snapshots.slice(0, snapshots.indexOf(base)),
     ...changes

@@ -60,7 +60,7 @@ export function* readRecords(path: string): Generator<FoundRecord, void> {
     }
     for (let offset = FILE_HEAD_BYTES; offset < file.sizeBytes;) {
       const end = validRecordEnd(file, offset);
-      if (end === undefined) return checkTorn(file, offset);
+      if (end === undefined) return checkIsTornTail(file, offset);
       const record = BackupRecord.decode(file.read(offset + HEAD_BYTES, end - offset - HEAD_BYTES));
       yield { record, offset, end };
       offset = end;
@@ -83,7 +83,7 @@ function validRecordEnd(file: FileWindow, offset: number): number | undefined {
   return crc32c(file.read(offset + HEAD_BYTES, length)) === checksum ? end : undefined;
 }
 
-function checkTorn(file: FileWindow, offset: number): void {
+function checkIsTornTail(file: FileWindow, offset: number): void {
   for (let at = offset + 1; at < file.sizeBytes; at++) {
     if (validRecordEnd(file, at) === undefined) continue;
     const why = `the record there is damaged, and more records follow at ${at}`;

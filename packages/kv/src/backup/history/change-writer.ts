@@ -37,7 +37,7 @@ export class ChangeWriter {
     const writer = new ChangeWriter(dir, clusterId);
     const files = (await listBackup(dir)).changes.toReversed();
     for (const { path } of files) {
-      for (const { record } of readRecords(path)) writer.#remember(record);
+      for (const { record } of readRecords(path)) writer.#rememberLastEvents(record);
       if (writer.#lastEvents.length > 0) break;
     }
     for (const { path, firstRevision } of files) {
@@ -92,7 +92,7 @@ export class ChangeWriter {
 
   async append(record: BackupRecord): Promise<void> {
     await this.#write(record);
-    this.#remember(record);
+    this.#rememberLastEvents(record);
     this.#lastRevision = record.revision;
     if (this.#file && this.#file.sizeBytes >= FILE_BYTES) await this.endFile();
   }
@@ -109,7 +109,7 @@ export class ChangeWriter {
       .some((event) => !known.some((bytes) => bytes.equals(Event.encode(event))));
   }
 
-  #remember({ events }: BackupRecord): void {
+  #rememberLastEvents({ events }: BackupRecord): void {
     const revision = events.at(-1)?.kv?.modRevision;
     if (revision === undefined) return;
     this.#lastEvents = events.filter(({ kv }) => kv?.modRevision === revision);

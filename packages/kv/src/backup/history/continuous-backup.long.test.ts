@@ -45,7 +45,7 @@ afterEach(async () => {
   await rm(parent, { recursive: true, force: true });
 });
 
-function start(more: { readonly keepMs?: number } = {}): void {
+function startBackup(more: { readonly keepMs?: number } = {}): void {
   const stopping = new AbortController();
   const told: string[] = [];
   const ended = continuousBackup({
@@ -101,7 +101,7 @@ async function readServedState(revision: number): Promise<Map<string, string>> {
   );
 }
 
-async function writeSomething(random: Random): Promise<number> {
+async function writeRandomChange(random: Random): Promise<number> {
   const key = fromBinaryString(`key-${randomBelow(random, 8)}`);
   const value = encodeUtf8("v".repeat(randomBelow(random, 200)));
   const kind = randomBelow(random, 6);
@@ -119,16 +119,16 @@ const EMPTY_PUT = { lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: f
 
 it("restores any revision after arbitrary writes and restarts of the backup", async () => {
   const random = seededRandom(7);
-  for (let i = 0; i < 10; i++) await writeSomething(random);
-  start();
+  for (let i = 0; i < 10; i++) await writeRandomChange(random);
+  startBackup();
   await waitUntilRestorable(1);
   let last = 0;
   for (let round = 0; round < 3; round++) {
-    for (let i = 0; i < 30; i++) last = await writeSomething(random);
+    for (let i = 0; i < 30; i++) last = await writeRandomChange(random);
     await waitUntilRestorable(last);
     await running?.stop();
-    for (let i = 0; i < 5; i++) last = await writeSomething(random);
-    start();
+    for (let i = 0; i < 5; i++) last = await writeRandomChange(random);
+    startBackup();
     await waitUntilRestorable(last);
   }
   const { revisions } = await readBackup(dir);
@@ -143,7 +143,7 @@ it("restores any revision after arbitrary writes and restarts of the backup", as
 });
 
 it("restores a requested time, and reports the available range if that time is not covered", async () => {
-  start();
+  startBackup();
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   await waitUntilRestorable(2);
   const { id } = await client.leaseGrant({ ttl: 500 });
@@ -164,13 +164,13 @@ it("restores a requested time, and reports the available range if that time is n
 
 it("starts over with a snapshot if the store has compacted the missing revisions", async () => {
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
-  start();
+  startBackup();
   await waitUntilRestorable(2);
   await running?.stop();
   for (let i = 0; i < 10; i++)
     await client.put({ key: encodeUtf8("a"), value: encodeUtf8(`${i}`) });
   await client.compact({ revision: 10 });
-  start();
+  startBackup();
   await waitUntilRestorable(12);
   expect(running?.told.join()).toContain("changes from revision 3 to 12 are missing");
   expect((await readBackup(dir)).revisions).toEqual([
@@ -196,7 +196,7 @@ it("rejects a snapshot older than the recorded changes, because the history diff
 });
 
 it("tolerates a torn last record, and reports the position of other damage", async () => {
-  start();
+  startBackup();
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   await waitUntilRestorable(2);
   for (let i = 0; i < 5; i++) {
@@ -219,12 +219,12 @@ it("tolerates a torn last record, and reports the position of other damage", asy
     /\.changes: the file is damaged at offset \d+: the record there is damaged/,
   );
   await writeFile(path, whole);
-  start();
+  startBackup();
   await waitUntilRestorable(7);
 });
 
 it("rejects a folder that is used by another process or contains no backup", async () => {
-  start();
+  startBackup();
   await waitUntilRestorable(1);
   const again = continuousBackup({
     dir,
@@ -249,7 +249,7 @@ it("continuousBackup() takes a snapshot after authentication is enabled", async 
     });
   await client.call(userAdd, AuthUserAddRequest.create({ name: "root", password: "secret" }));
   await client.call(userGrantRole, { user: "root", role: "root" });
-  start();
+  startBackup();
   await waitForFullSave();
   await running?.stop();
   await client.call(authEnable, {});
@@ -258,7 +258,7 @@ it("continuousBackup() takes a snapshot after authentication is enabled", async 
     { endpoints: store.clientUrls, user: { name: "root", password: "secret" } },
     { clock },
   );
-  start();
+  startBackup();
   await waitForFullSave();
   const isEnabled = await withBackup(dir, {}, async (contents) => contents.authState()?.enabled);
   expect(isEnabled).toBe(true);

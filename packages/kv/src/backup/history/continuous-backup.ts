@@ -88,7 +88,7 @@ class Backup {
       await this.#snapshots.resume(await listBackup(dir), changes.lastRevision ?? 0);
       while (!signal.aborted) {
         try {
-          await this.#follow(changes);
+          await this.#watchChanges(changes);
         } catch (error) {
           if (signal.aborted || !(error instanceof RpcError) || !isTransient(error.code))
             throw error;
@@ -103,7 +103,7 @@ class Backup {
   }
 
   /** Runs until aborted, or until the store has compacted the next changes. */
-  async #follow(changes: ChangeWriter): Promise<void> {
+  async #watchChanges(changes: ChangeWriter): Promise<void> {
     const { client, clock, signal, tell } = this.#options;
     // Starts at the last known revision, not the next one. A watch that starts at a future revision
     // gets no answer to progress requests.
@@ -138,7 +138,7 @@ class Backup {
         `changes from revision ${(changes.lastRevision ?? startRevision) + 1} to ${revision} are missing, because the store has compacted them: continuing with a new snapshot`,
       );
       await changes.begin(revision);
-      this.#snapshots.beginAnew(revision);
+      this.#snapshots.restartAfterGap(revision);
     } finally {
       timer.cancel();
     }

@@ -4,7 +4,7 @@ import type { BackupRecord } from "../../gen/store.js";
 import { DamagedFileError } from "../bolt/damaged-file-error.js";
 import { SnapshotContents, type StoreContents } from "../snapshot-contents.js";
 import { SnapshotFile } from "../snapshot-file.js";
-import { type BackupFiles, changesBehind, listBackup } from "./backup-folder.js";
+import { type BackupFiles, changeFilesAfter, listBackup } from "./backup-folder.js";
 import { readRecords } from "./change-records.js";
 import { StateAtRevision } from "./state-at-revision.js";
 import { findRestorable, type RestorableRange } from "./restorable.js";
@@ -44,7 +44,7 @@ export async function withBackup<T>(
     await file.checkHash();
     const contents = new SnapshotContents(file.database);
     const records = function* (): Generator<BackupRecord> {
-      for (const { path } of changesBehind(files.changes, base.revision)) yield* recordsOf(path);
+      for (const { path } of changeFilesAfter(files.changes, base.revision)) yield* recordsOf(path);
     };
     return await use(new StateAtRevision(contents, records, revision), revision);
   } catch (error) {
@@ -71,13 +71,10 @@ function revisionOf(restorable: RestorableRange, { atMs, revision }: Wanted): nu
 }
 
 /** Whether the backup has all changes since the last snapshot up to `revision`. */
-export function isWholeBehindSnapshot(
-  { snapshots, changes }: BackupFiles,
-  revision: number,
-): boolean {
+export function hasAllChangesUpTo({ snapshots, changes }: BackupFiles, revision: number): boolean {
   const last = snapshots.at(-1);
   if (!last) return false;
-  const files = { snapshots: [last], changes: changesBehind(changes, last.revision) };
+  const files = { snapshots: [last], changes: changeFilesAfter(changes, last.revision) };
   const { revisions } = findRestorable(files, recordsOf);
   return revisions.some(({ from, to }) => from === last.revision && to === revision);
 }

@@ -12,7 +12,7 @@ const record = (timeMs: number, revision: number): BackupRecord =>
 const revisionAt = (records: readonly BackupRecord[], atMs: number): number | undefined =>
   findRestorable(FILES, () => [HEAD, ...records], atMs).revisionAt;
 
-it("cannot restore a time when the backup was down and the store changed", () => {
+it("cannot restore to a time at which the backup was not running and the store changed", () => {
   const records = [record(2_000, 6), record(0, 9), record(5_000, 9), record(6_000, 10)];
   expect([1_500, 2_000, 3_000, 4_999, 5_000, 6_000].map((at) => revisionAt(records, at))).toEqual([
     5,
@@ -26,7 +26,7 @@ it("cannot restore a time when the backup was down and the store changed", () =>
   expect(revisions).toEqual([{ from: 5, to: 10 }]);
 });
 
-it("can restore any time in a long gap only if nothing changed during it", () => {
+it("can restore to a time in a long backup gap only if nothing changed during the gap", () => {
   expect(revisionAt([record(2_000, 6), record(900_000, 6)], 500_000)).toBe(6);
   expect(revisionAt([record(2_000, 6), record(900_000, 7)], 500_000)).toBeUndefined();
 });

@@ -13,7 +13,7 @@ import { SnapshotContents } from "../snapshot-contents.js";
 import { SnapshotFile } from "../snapshot-file.js";
 import { type BackupFiles, snapshotName } from "./backup-folder.js";
 import type { BackupOptions } from "./continuous-backup.js";
-import { isWholeBehindSnapshot } from "./open-backup.js";
+import { hasAllChangesUpTo } from "./open-backup.js";
 
 const NEW_NAME = "snapshot.new";
 /** Interval for checking whether a snapshot is due. Also the retry delay. */
@@ -26,7 +26,7 @@ export class SnapshotSeries {
   /** The backup has all changes after this revision. */
   #startRevision = 0;
   #lastMs: number | undefined;
-  /** The `authMark` at the last snapshot. Undefined if the store does not report it. */
+  /** The `authFingerprint` at the last snapshot. Undefined if the store does not report it. */
   #authMark: string | undefined;
   /** Time of the last check whether a snapshot is due. */
   #checkedMs: number | undefined;
@@ -42,13 +42,13 @@ export class SnapshotSeries {
     await rm(join(this.#options.dir, NEW_NAME), { force: true });
     this.#startRevision = (files.changes.at(-1)?.firstRevision ?? 1) - 1;
     const last = files.snapshots.at(-1);
-    if (!last || !isWholeBehindSnapshot(files, lastRevision)) return;
+    if (!last || !hasAllChangesUpTo(files, lastRevision)) return;
     this.#lastMs = last.timeMs;
-    this.#authMark = await authMarkOf(last.path);
+    this.#authMark = await authFingerprintOf(last.path);
   }
 
   /** Changes up to `revision` are missing, so a snapshot is due at once. */
-  beginAnew(revision: number): void {
+  restartAfterGap(revision: number): void {
     this.#startRevision = revision;
     this.#lastMs = undefined;
     this.#checkedMs = undefined;
@@ -77,7 +77,7 @@ export class SnapshotSeries {
     if (this.#checkedMs !== undefined && nowMs - this.#checkedMs < LOOK_MS) return false;
     this.#checkedMs = nowMs;
     if (this.#lastMs === undefined || nowMs - this.#lastMs >= snapshotMs) return true;
-    return (await this.#fetchAuthMark()) !== this.#authMark;
+    return (await this.#fetchAuthFingerprint()) !== this.#authMark;
   }
 
   /** Resolves when no snapshot is being taken. */
@@ -88,7 +88,7 @@ export class SnapshotSeries {
   async #take(knownRevision: number): Promise<void> {
     const { client, clock, dir, signal, tell } = this.#options;
     const path = join(dir, NEW_NAME);
-    const mark = await this.#fetchAuthMark();
+    const mark = await this.#fetchAuthFingerprint();
     let timeMs = 0;
     const messages = async function* () {
       for await (const message of client.snapshot({ signal })) {
@@ -97,7 +97,7 @@ export class SnapshotSeries {
       }
     };
     const sizeBytes = await saveSnapshot(messages(), path);
-    const revision = await scanFile(path);
+    const revision = await verifySnapshotFile(path);
     if (revision < knownRevision) {
       throw new Error(
         `the member that was asked is at revision ${revision}, and the changes go up to ${knownRevision}: it is behind, ` +
@@ -112,12 +112,12 @@ export class SnapshotSeries {
     tell(`saved the whole store as of revision ${revision}, ${sizeBytes} bytes`);
   }
 
-  async #fetchAuthMark(): Promise<string | undefined> {
+  async #fetchAuthFingerprint(): Promise<string | undefined> {
     const { client, signal } = this.#options;
     try {
       const request = AuthStatusRequest.create();
       const status = await client.call(AuthService.methods.authStatus, request, { signal });
-      return authMark(status.authRevision, status.enabled);
+      return authFingerprint(status.authRevision, status.enabled);
     } catch (error) {
       // etcd 3.4 does not have this method.
       if (error instanceof RpcError) return this.#authMark;
@@ -127,14 +127,14 @@ export class SnapshotSeries {
 }
 
 /**
- * Returns the `authMark` of a snapshot. Users may have changed while
+ * Returns the `authFingerprint` of a snapshot. Users may have changed while
  * no backup was running.
  */
-async function authMarkOf(path: string): Promise<string> {
+async function authFingerprintOf(path: string): Promise<string> {
   const file = await SnapshotFile.open(path);
   try {
     const state = new SnapshotContents(file.database).authState();
-    return authMark(state?.revision ?? 0, state?.enabled ?? false);
+    return authFingerprint(state?.revision ?? 0, state?.enabled ?? false);
   } finally {
     await file.close();
   }
@@ -144,12 +144,12 @@ async function authMarkOf(path: string): Promise<string> {
  * A fingerprint of the users and roles. It includes `isEnabled`, because enabling authentication
  * does not increment the auth revision.
  */
-function authMark(revision: number, isEnabled: boolean): string {
+function authFingerprint(revision: number, isEnabled: boolean): string {
   return `${revision} ${isEnabled}`;
 }
 
 /** Checks a snapshot and returns its revision. Rejects if the file could not be restored. */
-async function scanFile(path: string): Promise<number> {
+async function verifySnapshotFile(path: string): Promise<number> {
   const file = await SnapshotFile.open(path);
   try {
     const versions = new SnapshotContents(file.database).versions();

@@ -39,7 +39,9 @@ export const AUTH: FlagGroup<AuthFlags, AuthConfig> = {
       kind: NATURAL,
       default: String(STORE_DEFAULTS.bcryptCost),
       caveat: (cost) =>
-        isCost(cost) ? undefined : `expected 4 to 31, so that ${STORE_DEFAULTS.bcryptCost} is used`,
+        isValidBcryptCost(cost)
+          ? undefined
+          : `expected 4 to 31, so that ${STORE_DEFAULTS.bcryptCost} is used`,
       help: "Cost of hashing a password, from 4 to 31. Each step doubles the work.",
     },
   },
@@ -47,7 +49,9 @@ export const AUTH: FlagGroup<AuthFlags, AuthConfig> = {
     authToken: flags["auth-token"],
     // etcd uses its default if the value is 0.
     authTokenTtlMs: flags["auth-token-ttl"] * 1_000 || STORE_DEFAULTS.authTokenTtlMs,
-    bcryptCost: isCost(flags["bcrypt-cost"]) ? flags["bcrypt-cost"] : STORE_DEFAULTS.bcryptCost,
+    bcryptCost: isValidBcryptCost(flags["bcrypt-cost"])
+      ? flags["bcrypt-cost"]
+      : STORE_DEFAULTS.bcryptCost,
   }),
   check: ({
     bcryptCost = STORE_DEFAULTS.bcryptCost,
@@ -59,6 +63,6 @@ export const AUTH: FlagGroup<AuthFlags, AuthConfig> = {
     ]),
 };
 
-function isCost(cost: number): boolean {
+function isValidBcryptCost(cost: number): boolean {
   return cost >= BCRYPT_COSTS.least && cost <= BCRYPT_COSTS.most;
 }

@@ -130,7 +130,7 @@ export const CLUSTERING: FlagGroup<
           'Choose one of "initial-cluster", "discovery" or "discovery-srv"',
       );
     }
-    const advertised = texts(flags["initial-advertise-peer-urls"]);
+    const advertised = urlTexts(flags["initial-advertise-peer-urls"]);
     const initialCluster = initialMembers(flags["initial-cluster"], {
       alone: [{ name: flags.name, peerUrls: advertised.toSorted() }],
       isGiven: isGiven("initial-cluster"),
@@ -141,7 +141,7 @@ export const CLUSTERING: FlagGroup<
     const isJoining = flags["initial-cluster-state"] === "existing";
     const self = isJoining && initialCluster.find(({ name }) => name === flags.name);
     return {
-      advertiseClientUrls: texts(flags["advertise-client-urls"]),
+      advertiseClientUrls: urlTexts(flags["advertise-client-urls"]),
       initialAdvertisePeerUrls: self ? self.peerUrls : advertised,
       initialCluster,
       discoverySrv:
@@ -175,7 +175,9 @@ export const CLUSTERING: FlagGroup<
       seen.add(address);
     }
     const advertised = config.initialAdvertisePeerUrls;
-    return mayBeSame(self.peerUrls, advertised) ? undefined : describeMismatch(self, advertised);
+    return mayResolveToSameUrls(self.peerUrls, advertised)
+      ? undefined
+      : describeMismatch(self, advertised);
   },
 };
 
@@ -183,7 +185,7 @@ export const CLUSTERING: FlagGroup<
  * Whether the URLs differ only in their hosts, and one host is a name. That name may resolve to the
  * other host's address.
  */
-function mayBeSame(some: readonly string[], others: readonly string[]): boolean {
+function mayResolveToSameUrls(some: readonly string[], others: readonly string[]): boolean {
   const shapes = [some, others].map((urls) =>
     urls.map((url) => url.replace(/\/\/.*:/, "//:")).toSorted(),
   );
@@ -239,7 +241,7 @@ function parseMembers(text: string): readonly InitialMember[] {
       );
     }
     const urls = byName.get(name) ?? [];
-    urls.push(...texts(parsed.value));
+    urls.push(...urlTexts(parsed.value));
     byName.set(name, urls);
   }
   return [...byName].map(([name, urls]) => ({ name, peerUrls: urls.toSorted() }));
@@ -250,6 +252,6 @@ function splitOnce(row: string): readonly [string, string] {
   return at < 0 ? [row, ""] : [row.slice(0, at), row.slice(at + 1)];
 }
 
-function texts(urls: readonly StoreUrl[]): readonly string[] {
+function urlTexts(urls: readonly StoreUrl[]): readonly string[] {
   return urls.map((url) => url.text);
 }

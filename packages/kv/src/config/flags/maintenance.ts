@@ -77,13 +77,16 @@ export const MAINTENANCE: FlagGroup<
     return {
       quotaBackendBytes: flags["quota-backend-bytes"] || STORE_DEFAULTS.quotaBackendBytes,
       autoCompaction: compaction.policy,
-      corruptCheck: corruptCheck(flags, flags["feature-gates"]),
+      corruptCheck: corruptCheckPolicy(flags, flags["feature-gates"]),
       comparesAfterStart: flags["compare-after-start"],
     };
   },
 };
 
-function corruptCheck(flags: MaintenanceFlags, gates: FeatureGates): HashCheckPolicy | undefined {
+function corruptCheckPolicy(
+  flags: MaintenanceFlags,
+  gates: FeatureGates,
+): HashCheckPolicy | undefined {
   const withinMs = flags["compact-hash-check-time"];
   if (withinMs === 0) {
     throw new ConfigError("--compact-hash-check-time must be >0 (set to 0s)");

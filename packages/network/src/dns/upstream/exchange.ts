@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { connect } from "node:net";
 import type { SocketAddress } from "@sagong/api/meta";
 import { type Clock, hostAndPort } from "@sagong/base";
-import { addLengthPrefix, MessageFrames } from "../message-frames.js";
+import { addLengthPrefix, MessageFrameDecoder } from "../message-frames.js";
 import type { Protocol } from "../query.js";
 
 /**
@@ -12,7 +12,7 @@ import type { Protocol } from "../query.js";
  */
 const LIMIT_MS = 2_000;
 
-export interface Exchange {
+export interface UpstreamQuery {
   readonly server: SocketAddress;
   readonly protocol: Protocol;
   /** Query with the ID that the response must have. */
@@ -20,8 +20,8 @@ export interface Exchange {
 }
 
 /** Sends a query. Only the sender and the ID of the response are checked, not its content. */
-export async function exchange(
-  { server, protocol, query }: Exchange,
+export async function sendQuery(
+  { server, protocol, query }: UpstreamQuery,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<Buffer> {
   signal.throwIfAborted();
@@ -46,12 +46,12 @@ export async function exchange(
         ),
       ),
     );
-    const stop = (protocol === "udp" ? askByDatagram : askByStream)({ server, query, take, fail });
+    const stop = (protocol === "udp" ? queryOverUdp : queryOverTcp)({ server, query, take, fail });
     signal.addEventListener("abort", abort);
   });
 }
 
-interface Asking extends Pick<Exchange, "server" | "query"> {
+interface PendingQuery extends Pick<UpstreamQuery, "server" | "query"> {
   readonly take: (message: Buffer) => void;
   readonly fail: (error: Error) => void;
 }
@@ -60,7 +60,7 @@ interface Asking extends Pick<Exchange, "server" | "query"> {
  * Sends the query over UDP. Returns a function that closes the socket. Each query gets its own
  * random port, which helps to protect against forged responses.
  */
-function askByDatagram({ server, query, take, fail }: Asking): () => void {
+function queryOverUdp({ server, query, take, fail }: PendingQuery): () => void {
   const socket = createSocket(server.host.includes(":") ? "udp6" : "udp4");
   let isOpen = true;
   socket.on("message", take);
@@ -77,8 +77,8 @@ function askByDatagram({ server, query, take, fail }: Asking): () => void {
   };
 }
 
-function askByStream({ server, query, take, fail }: Asking): () => void {
-  const frames = new MessageFrames();
+function queryOverTcp({ server, query, take, fail }: PendingQuery): () => void {
+  const frames = new MessageFrameDecoder();
   const socket = connect(server);
   socket.on("data", (chunk: Buffer) => {
     for (const message of frames.take(chunk)) take(message);

@@ -6,7 +6,7 @@ import { type Clock, errorText } from "@sagong/base";
 import { decode, TRUNCATED_RESPONSE } from "dns-packet";
 import { type Protocol, RCODE } from "../query.js";
 import { AnswerCache } from "./answer-cache.js";
-import { exchange } from "./exchange.js";
+import { sendQuery } from "./exchange.js";
 
 const DNS_PORT = 53;
 /** Maximum number of servers to try per query: the same limit as in resolv.conf (MAXNS). */
@@ -66,8 +66,8 @@ export class Forwarder {
     for (const server of this.#servers().slice(0, SERVERS_MAX)) {
       const numbered = withId(query, randomInt(2 ** 16));
       try {
-        const answer = await exchange({ server, protocol, query: numbered }, around);
-        const fault = faultOf(answer, numbered);
+        const answer = await sendQuery({ server, protocol, query: numbered }, around);
+        const fault = findResponseError(answer, numbered);
         if (fault === undefined) return withId(answer, 0);
         faults.push(fault);
       } catch (error) {
@@ -88,7 +88,7 @@ export function withId(message: Buffer, id: number): Buffer {
  * Returns the reason why a response is unusable. It may not match the query, or it may be an error
  * that another server might not return.
  */
-function faultOf(answer: Buffer, query: Buffer): string | undefined {
+function findResponseError(answer: Buffer, query: Buffer): string | undefined {
   const { type, flags = 0, questions: [said] = [] } = decode(answer);
   const [asked] = decode(query).questions ?? [];
   const isSame =

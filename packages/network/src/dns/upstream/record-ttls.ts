@@ -15,20 +15,20 @@ const OPT = 41;
  * incomplete.
  */
 export function ttlSeconds(message: Buffer): number | undefined {
-  const all = lifetimeOffsets(message).map((at) => message.readUInt32BE(at));
+  const all = ttlOffsets(message).map((at) => message.readUInt32BE(at));
   return all.length === 0 ? undefined : Math.min(...all);
 }
 
 /** A copy of the message in which all lifetimes are reduced. */
 export function reduceTtls(message: Buffer, seconds: number): Buffer {
   const copy = Buffer.from(message);
-  for (const at of lifetimeOffsets(copy)) {
+  for (const at of ttlOffsets(copy)) {
     copy.writeUInt32BE(Math.max(0, copy.readUInt32BE(at) - seconds), at);
   }
   return copy;
 }
 
-function lifetimeOffsets(message: Buffer): readonly number[] {
+function ttlOffsets(message: Buffer): readonly number[] {
   const count = (at: number): number => message.readUInt16BE(at);
   let at = HEADER_BYTES;
   for (let i = 0; i < count(4); i++) at = endOfName(message, at) + QUESTION_BYTES;

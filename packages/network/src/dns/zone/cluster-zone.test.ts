@@ -23,7 +23,7 @@ const shop: Service = {
   spec: { type: "ExternalName", externalName: "api.example.com." },
 };
 
-function slice(service: Service, endpoints: readonly Endpoint[]): EndpointSlice {
+function createEndpointSlice(service: Service, endpoints: readonly Endpoint[]): EndpointSlice {
   const { namespace, name = "" } = service.metadata;
   return {
     metadata: { namespace, name: `${name}-1`, labels: { "kubernetes.io/service-name": name } },
@@ -34,8 +34,8 @@ function slice(service: Service, endpoints: readonly Endpoint[]): EndpointSlice 
 }
 
 const slices = [
-  slice(web, [{ addresses: ["127.64.0.9"] }]),
-  slice(db, [
+  createEndpointSlice(web, [{ addresses: ["127.64.0.9"] }]),
+  createEndpointSlice(db, [
     { addresses: ["127.64.0.1"], hostname: "db-0", conditions: { ready: true } },
     { addresses: ["127.64.0.2"] },
     { addresses: ["127.64.0.3"], hostname: "db-2", conditions: { ready: false } },
@@ -90,7 +90,7 @@ describe("ClusterZone", () => {
     });
   });
 
-  it("returns the ready pods of a headless service, together and by hostname", () => {
+  it("resolves a headless service to all ready pods, and a pod's hostname to that pod", () => {
     const addresses = (name: string) =>
       records(`${name}.shop.svc.cluster.local`)?.filter(isAddress);
     expect(addresses("db")).toEqual(["A 127.64.0.1", "A 127.64.0.2"]);
@@ -144,7 +144,7 @@ describe("ClusterZone", () => {
     expect(records("web.shop.pod.cluster.local")).toBeUndefined();
   });
 
-  it("distinguishes empty non-terminal names from names that do not exist", () => {
+  it("distinguishes a name that only has subdomains from a name that does not exist", () => {
     const isThere = (name: string): boolean => records(`${name}.cluster.local`) !== undefined;
     const parents = ["svc", "pod", "shop.svc", "shop.pod", "_tcp.web.shop.svc"];
     expect(parents.filter(isThere)).toEqual(parents);
@@ -170,6 +170,6 @@ describe("ClusterZone", () => {
 
   it("serves its dns-version and SOA records", () => {
     expect(records("dns-version.cluster.local")).toEqual(['TXT ["1.1.0"]']);
-    expect(zone.recordsOf("cluster.local")).toEqual([zone.authority("cluster.local")]);
+    expect(zone.recordsOf("cluster.local")).toEqual([zone.authorityRecord("cluster.local")]);
   });
 });

@@ -61,7 +61,7 @@ export class ClusterZone {
   }
 
   /** The record for negative responses (RFC 2308). */
-  authority(zone: string): ZoneRecord {
+  authorityRecord(zone: string): ZoneRecord {
     return { ...this.#startOfAuthority(), name: zone, ttl: TTL_SECONDS };
   }
 
@@ -88,11 +88,11 @@ export class ClusterZone {
       return [{ type: "TXT", data: [SCHEMA_VERSION] }];
     }
     if (kind === "svc") return this.#recordsInNamespace(namespace, rest);
-    if (kind === "pod") return this.#pods(namespace, rest);
+    if (kind === "pod") return this.#podRecords(namespace, rest);
     return undefined;
   }
 
-  #pods(
+  #podRecords(
     namespace: string | undefined,
     [dashed, ...more]: readonly string[],
   ): readonly RecordData[] | undefined {
@@ -118,12 +118,12 @@ export class ClusterZone {
     if (service === undefined || more.length > 0) return undefined;
     const ports = this.#ports(service);
     if (second === undefined) {
-      const own = this.#service(service);
+      const own = this.#serviceRecords(service);
       return own && [...own, ...portRecords(ports)];
     }
     if (!second.startsWith("_")) {
       if (third !== undefined) return undefined;
-      const named = this.#endpoints(service).filter(
+      const named = this.#readyEndpoints(service).filter(
         (endpoint) => endpointName(endpoint) === second,
       );
       const target = `${second}.${this.#hostOf(service)}`;
@@ -135,7 +135,7 @@ export class ClusterZone {
     return undefinedIfEmpty(portRecords(named.filter((port) => port.name === third)));
   }
 
-  #service(service: Service): readonly RecordData[] | undefined {
+  #serviceRecords(service: Service): readonly RecordData[] | undefined {
     const { type, externalName = "" } = service.spec ?? {};
     if (type === "ExternalName") {
       const target = externalName.replace(/\.$/, "").toLowerCase();
@@ -143,16 +143,16 @@ export class ClusterZone {
       return isName ? [{ type: "CNAME", data: target }] : undefined;
     }
     if (!isHeadless(service)) return addressesOf(service).map(addressRecord);
-    return undefinedIfEmpty(addressRecords(this.#endpoints(service)));
+    return undefinedIfEmpty(addressRecords(this.#readyEndpoints(service)));
   }
 
   /**
    * Endpoints that accept requests. If the service publishes all addresses, the endpoint slices mark every
    * endpoint as ready.
    */
-  #endpoints({ metadata }: Service): readonly Endpoint[] {
+  #readyEndpoints({ metadata }: Service): readonly Endpoint[] {
     const { namespace = "", name = "" } = metadata;
-    return this.#directory.slicesOf(namespace, name).flatMap(readyOf);
+    return this.#directory.slicesOf(namespace, name).flatMap(readyEndpointsOf);
   }
 
   /** All ports, each with the DNS name of the service or endpoint that listens there. */
@@ -160,12 +160,12 @@ export class ClusterZone {
     const { namespace = "", name = "" } = service.metadata;
     const host = this.#hostOf(service);
     if (service.spec?.type === "ExternalName") return [];
-    if (!isHeadless(service)) return (service.spec?.ports ?? []).flatMap(listeningPort(host));
+    if (!isHeadless(service)) return (service.spec?.ports ?? []).flatMap(toListeningPorts(host));
     return this.#directory
       .slicesOf(namespace, name)
       .flatMap((slice) =>
-        readyOf(slice).flatMap((endpoint) =>
-          (slice.ports ?? []).flatMap(listeningPort(`${endpointName(endpoint)}.${host}`)),
+        readyEndpointsOf(slice).flatMap((endpoint) =>
+          (slice.ports ?? []).flatMap(toListeningPorts(`${endpointName(endpoint)}.${host}`)),
         ),
       );
   }
@@ -180,7 +180,7 @@ export class ClusterZone {
       const { namespace = "", labels } = slice.metadata;
       const service = this.#directory.service(namespace, labels?.[SERVICE_LABEL] ?? "");
       if (service === undefined || !isHeadless(service)) return [];
-      return readyOf(slice)
+      return readyEndpointsOf(slice)
         .filter(({ addresses }) => addresses.some((address) => reverseName(address) === name))
         .map((endpoint) => `${endpointName(endpoint)}.${this.#hostOf(service)}`);
     });
@@ -198,7 +198,7 @@ interface ListeningPort {
   readonly target: string;
 }
 
-function listeningPort(target: string): (port: EndpointPort) => readonly ListeningPort[] {
+function toListeningPorts(target: string): (port: EndpointPort) => readonly ListeningPort[] {
   return ({ name, protocol = "TCP", port }) =>
     port === undefined
       ? []
@@ -232,7 +232,7 @@ export function addressesOf({ spec }: Service): readonly string[] {
 }
 
 /** The ready endpoints. A missing condition means ready (discovery/v1, EndpointConditions). */
-function readyOf({ endpoints }: EndpointSlice): readonly Endpoint[] {
+function readyEndpointsOf({ endpoints }: EndpointSlice): readonly Endpoint[] {
   return (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
 }
 

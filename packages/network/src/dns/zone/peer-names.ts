@@ -34,7 +34,7 @@ export class PeerNames {
    * asker, and undefined if the zone or an upstream server must answer.
    */
   addressesOf(name: string, from: string | undefined): readonly string[] | undefined {
-    const searched = this.#inSearchDomain(name);
+    const searched = this.#parseSearchDomain(name);
     if (searched) {
       const asker = this.#peers.withUid(searched.uid);
       return (asker && this.#find(asker, searched.name)) ?? [];
@@ -43,7 +43,7 @@ export class PeerNames {
     if (asker === undefined) return undefined;
     if (!`.${name}`.endsWith(`.${this.#zone}`)) return this.#find(asker, name);
     const { namespace } = asker;
-    const short = before(name, `.${namespace}.svc.${this.#zone}`);
+    const short = stripSuffix(name, `.${namespace}.svc.${this.#zone}`);
     if (short === undefined || this.#peers.named(namespace, short).length === 0) return undefined;
     if (this.#services.service(namespace, short)?.spec?.clusterIP !== "None") return undefined;
     return this.#find(asker, short) ?? [];
@@ -51,12 +51,12 @@ export class PeerNames {
 
   /** Whether the name is in the search domain of a pod whose address has not been reported yet. */
   isFromUnknownPod(name: string): boolean {
-    const searched = this.#inSearchDomain(name);
+    const searched = this.#parseSearchDomain(name);
     return searched !== undefined && this.#peers.withUid(searched.uid) === undefined;
   }
 
-  #inSearchDomain(name: string): { readonly name: string; readonly uid: string } | undefined {
-    const rest = before(name, `.${PEERS_SUBDOMAIN}.${this.#zone}`) ?? "";
+  #parseSearchDomain(name: string): { readonly name: string; readonly uid: string } | undefined {
+    const rest = stripSuffix(name, `.${PEERS_SUBDOMAIN}.${this.#zone}`) ?? "";
     const dot = rest.lastIndexOf(".");
     return dot < 0 ? undefined : { name: rest.slice(0, dot), uid: rest.slice(dot + 1) };
   }
@@ -69,9 +69,9 @@ export class PeerNames {
     const name = asker.links.get(asked) ?? asked;
     let isKnown = false;
     for (const network of asker.networks.keys()) {
-      const short = before(name, `.${network}`);
+      const short = stripSuffix(name, `.${network}`);
       for (const one of short === undefined ? [name] : [name, short]) {
-        const peers = this.#inNetwork(asker.namespace, network, one);
+        const peers = this.#peersInNetwork(asker.namespace, network, one);
         const addresses = addressesOfRunning(peers);
         if (addresses.length > 0) return addresses;
         isKnown ||= peers.length > 0;
@@ -80,7 +80,7 @@ export class PeerNames {
     return isKnown ? [] : undefined;
   }
 
-  #inNetwork(namespace: string, network: string, name: string): readonly Peer[] {
+  #peersInNetwork(namespace: string, network: string, name: string): readonly Peer[] {
     const named = (one: string): readonly Peer[] =>
       this.#peers.named(namespace, one).filter((peer) => peer.networks.get(network)?.includes(one));
     const exact = name.endsWith(REPLICA_SUFFIX) ? [] : named(name);
@@ -100,6 +100,6 @@ function addressesOfRunning(peers: readonly Peer[]): readonly string[] {
   return [...new Set(chosen.map(({ address }) => address))].slice(0, ADDRESSES_MAX);
 }
 
-function before(name: string, suffix: string): string | undefined {
+function stripSuffix(name: string, suffix: string): string | undefined {
   return name.endsWith(suffix) ? name.slice(0, -suffix.length) : undefined;
 }

@@ -4,7 +4,7 @@ import { ActiveConnections } from "./active-connections.js";
 it("ActiveConnections selects a fraction of the active connections, each at most once", () => {
   const active = new ActiveConnections();
   const connections = Array.from({ length: 8 }, () => ({ interval: 0 }));
-  const countSelected = () => connections.filter((one) => active.see(one)).length;
+  const countSelected = () => connections.filter((one) => active.recordRequest(one)).length;
   expect(countSelected()).toBe(0);
   active.beginInterval(0.5);
   expect([countSelected(), countSelected()]).toEqual([4, 0]);
@@ -14,20 +14,20 @@ it("ActiveConnections selects a fraction of the active connections, each at most
   expect(countSelected()).toBe(0);
 });
 
-it("ActiveConnections keeps the only connection of a process", () => {
+it("ActiveConnections never selects the only connection of a process", () => {
   const active = new ActiveConnections();
   active.beginInterval(0.5);
-  expect(active.see({ interval: 0 })).toBe(false);
+  expect(active.recordRequest({ interval: 0 })).toBe(false);
 });
 
 it("ActiveConnections counts the connections of the last interval", () => {
   const active = new ActiveConnections();
   const [first, second] = [{ interval: 0 }, { interval: 0 }];
-  for (const one of [first, second, first]) active.see(one);
+  for (const one of [first, second, first]) active.recordRequest(one);
   expect(active.count).toBe(0);
   active.beginInterval(0);
   expect(active.count).toBe(2);
-  active.see(first);
+  active.recordRequest(first);
   active.beginInterval(0);
   expect(active.count).toBe(1);
 });

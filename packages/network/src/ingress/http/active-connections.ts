@@ -25,7 +25,7 @@ export class ActiveConnections {
   }
 
   /** Called for each request. Returns whether its connection is selected. */
-  see(connection: TrackedConnection): boolean {
+  recordRequest(connection: TrackedConnection): boolean {
     if (connection.interval === this.#interval) return false;
     connection.interval = this.#interval;
     this.#count++;

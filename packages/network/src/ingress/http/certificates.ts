@@ -5,7 +5,7 @@ import type { Secret } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { KeyPair } from "@sagong/client/pki";
 import { encodeName, keyIdentifier, writeCertificate } from "@sagong/rpc/x509";
-import type { CertificateUse } from "../routes/certificate-use.js";
+import type { CertificateBinding } from "../routes/certificate-use.js";
 
 interface CachedCertificate {
   readonly version: string | undefined;
@@ -21,7 +21,7 @@ export class Certificates {
   readonly #secretOf: (key: string) => Secret | undefined;
   readonly #logger: Logger;
   readonly #known = new Map<string, CachedCertificate>();
-  #uses: readonly CertificateUse[] = [];
+  #uses: readonly CertificateBinding[] = [];
 
   constructor(
     secretOf: (key: string) => Secret | undefined,
@@ -31,7 +31,7 @@ export class Certificates {
     this.#logger = logger;
   }
 
-  use(uses: readonly CertificateUse[]): void {
+  setCertificateUses(uses: readonly CertificateBinding[]): void {
     this.#uses = uses;
     const secrets = new Set(uses.map(({ secret }) => secret));
     for (const key of this.#known.keys()) if (!secrets.has(key)) this.#known.delete(key);

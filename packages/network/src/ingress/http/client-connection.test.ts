@@ -3,11 +3,11 @@ import { text as textOf } from "node:stream/consumers";
 import { type Random, randomBelow, seededRandom, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
-import { ClientSocket, responsesIn } from "../testing/client-socket.js";
+import { ClientSocket, parseResponses } from "../testing/client-socket.js";
 import { ClientConnection } from "./client-connection.js";
 import type { ResponseMessage } from "./endpoint-response.js";
 import type { Exchange } from "./exchange.js";
-import { answerText } from "./write-response.js";
+import { respondWithText } from "./write-response.js";
 
 async function open(onRequest: (exchange: Exchange) => void = () => {}) {
   const clock = new VirtualClock();
@@ -109,7 +109,7 @@ it("pipelined requests are answered in order", async () => {
   expect(requests.map(({ target }) => target)).toEqual(["/a", "/b"]);
   requests[1]?.respond(answer(Readable.from([Buffer.from("2")])));
   await settle();
-  expect(responsesIn(client.received, []).map(({ body }) => body)).toEqual(["1", "2"]);
+  expect(parseResponses(client.received, []).map(({ body }) => body)).toEqual(["1", "2"]);
 });
 
 it("HEAD, 204 and 304 responses are sent without a body", async () => {
@@ -120,7 +120,7 @@ it("HEAD, 204 and 304 responses are sent without a body", async () => {
   client.send(`HEAD /200 HTTP/1.1\r\n${HOST}\r\n`);
   for (const status of [204, 304, 200]) client.send(`GET /${status} HTTP/1.1\r\n${HOST}\r\n`);
   await settle();
-  const found = responsesIn(client.received, ["HEAD"]);
+  const found = parseResponses(client.received, ["HEAD"]);
   const lengths = found.map(({ head }) => /content-length: \d+/.exec(head)?.[0]);
   expect(found.map(({ body }) => body)).toEqual(["", "", "", "hello"]);
   expect(lengths).toEqual([
@@ -152,7 +152,7 @@ it("100 Continue is sent only when the handler reads the body", async () => {
   wanted.client.send("abc");
   await settle();
   expect(wanted.client.received).toMatch(/200 OK[^]*keep-alive[^]*abc$/);
-  const refused = await open((exchange) => answerText(exchange, { status: 404, text: "no" }));
+  const refused = await open((exchange) => respondWithText(exchange, { status: 404, text: "no" }));
   refused.client.send(head);
   await settle();
   expect(refused.client.received).toMatch(/^HTTP\/1.1 404 [^]*connection: close/);
@@ -167,7 +167,9 @@ it("trailers are forwarded in both directions", async () => {
   client.send("0\r\nX-Sum: 1\r\nContent-Length: 9\r\n\r\n");
   await settle();
   expect(requests).toHaveLength(1);
-  expect(responsesIn(client.received, [])).toMatchObject([{ body: "a", trailers: "X-Sum: 1\r\n" }]);
+  expect(parseResponses(client.received, [])).toMatchObject([
+    { body: "a", trailers: "X-Sum: 1\r\n" },
+  ]);
 });
 
 it("a response that does not match its Content-Length closes the connection", async () => {
@@ -196,7 +198,9 @@ it("a slow client gets the whole response, with backpressure", async () => {
   await settle();
   expect(taken).toBeLessThan(10);
   client.resumeReading();
-  await expect.poll(() => responsesIn(client.received, [])[0]?.body.length).toBe(100 * part.length);
+  await expect
+    .poll(() => parseResponses(client.received, [])[0]?.body.length)
+    .toBe(100 * part.length);
 });
 
 it("a disconnect aborts the request, but a half-closed client gets its response", async () => {
@@ -211,7 +215,7 @@ it("a disconnect aborts the request, but a half-closed client gets its response"
 
   const { client, requests, clock } = await open();
   client.send(GET);
-  client.finish();
+  client.halfClose();
   await settle();
   clock.advance(5_000);
   requests[0]?.respond(answer(Buffer.from("late")));
@@ -239,19 +243,19 @@ it("clients time out after a partial header, between requests, and after a half-
 
   const gone = await open();
   gone.client.send(GET);
-  gone.client.finish();
+  gone.client.halfClose();
   await settle();
   gone.clock.advance(12_000);
   expect(gone.client.destroyed).toBe(true);
 });
 
-interface Sent {
+interface SentRequest {
   readonly method: string;
   readonly body: string;
   readonly text: string;
 }
 
-function randomRequest(random: Random, target: string): Sent {
+function randomRequest(random: Random, target: string): SentRequest {
   const method = ["GET", "HEAD", "POST", "PUT"][randomBelow(random, 4)] ?? "GET";
   const body = "abcdefgh\r\n".repeat(randomBelow(random, 30)).slice(0, randomBelow(random, 300));
   const head = `${method} ${target} HTTP/1.1\r\n${HOST}`;
@@ -293,7 +297,7 @@ it("requests are parsed the same way no matter how their bytes are split (300 se
     );
     const methods = sent.map(({ method }) => method);
     await expect
-      .poll(() => responsesIn(client.received, methods).map(({ body }) => body), { interval: 1 })
+      .poll(() => parseResponses(client.received, methods).map(({ body }) => body), { interval: 1 })
       .toEqual(expected);
   }
 });

@@ -213,7 +213,7 @@ export class ClientConnection
       this.#input = undefined;
       if (!this.#exchange) this.#options.timeouts.set(this, IDLE_MS);
     }
-    this.#hold(left);
+    this.#bufferPipelinedBytes(left);
     if (!this.#exchange) this.#readRequests();
     else if (this.#held.length > HEADER_BYTES) this.#socket.pause();
   };
@@ -222,7 +222,7 @@ export class ClientConnection
    * Buffers bytes of the next requests. An empty slice is not stored, because it would keep its
    * whole parent buffer in memory.
    */
-  #hold(bytes: Buffer): void {
+  #bufferPipelinedBytes(bytes: Buffer): void {
     if (bytes.length === 0) return;
     this.#held = this.#held.length === 0 ? bytes : Buffer.concat([this.#held, bytes]);
   }
@@ -238,7 +238,7 @@ export class ClientConnection
         const isFirst = !this.#heads.hasBegun;
         const text = this.#heads.read(bytes);
         if (text !== undefined)
-          this.#begin(parseRequestHead(text, this.#scanner), this.#heads.takeRest());
+          this.#startExchange(parseRequestHead(text, this.#scanner), this.#heads.takeRest());
         else if (isFirst) this.#options.timeouts.set(this, HEADERS_MS);
       } catch (error) {
         this.#refuse(error);
@@ -248,12 +248,12 @@ export class ClientConnection
     if (this.#hasClientEnded && !this.#exchange && !this.#input) this.#end();
   }
 
-  #begin(head: Http1RequestHead, rest: Buffer): void {
+  #startExchange(head: Http1RequestHead, rest: Buffer): void {
     const { length, isChunked, expect } = head.fields;
     const bodyEnd = isChunked ? "last chunk" : (length ?? 0);
     const begun = bodyEnd === 0 ? undefined : beginBody(bodyEnd, rest, this);
     this.#input = begun?.rest;
-    this.#hold(begun ? rest.subarray(begun.used) : rest);
+    this.#bufferPipelinedBytes(begun ? rest.subarray(begun.used) : rest);
     this.#expectsContinue = begun?.rest !== undefined && expect?.toLowerCase() === "100-continue";
     this.#hasResponded = false;
     this.timeoutAtMs = Infinity;
@@ -264,12 +264,12 @@ export class ClientConnection
 
   /** Called when the whole response was passed to the socket. */
   #onSent(): void {
-    if (this.#socket.writableLength === 0) return this.#finish();
+    if (this.#socket.writableLength === 0) return this.#finishExchange();
     this.#options.timeouts.set(this, STREAM_MS);
-    this.#socket.write(NO_BYTES, () => this.#finish()); // Called after all earlier bytes.
+    this.#socket.write(NO_BYTES, () => this.#finishExchange()); // Called after all earlier bytes.
   }
 
-  #finish(): void {
+  #finishExchange(): void {
     const exchange = this.#exchange;
     if (!exchange) return; // The connection was closed.
     this.#exchange = undefined;
@@ -316,7 +316,7 @@ export class ClientConnection
 
   readonly #onClientEnd = (): void => {
     this.#hasClientEnded = true;
-    if (this.#input?.endConnection() === false) return void this.#socket.destroy();
+    if (this.#input?.onConnectionEnd() === false) return void this.#socket.destroy();
     if (this.#exchange) this.#watchHalfOpen();
     else this.#end();
   };

@@ -6,7 +6,7 @@ import { afterEach, expect, it } from "vitest";
 import { type SocketEndpoint, socketEndpoint } from "../routes/service-endpoints.js";
 import { Cancellation } from "./cancellation.js";
 import { ConnectionPool } from "./connection-pool.js";
-import type { UpstreamAnswer, UpstreamRequest } from "./endpoint-response.js";
+import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.js";
 
 const clock = new VirtualClock();
 const connections = new ConnectionPool({ clock });
@@ -16,11 +16,11 @@ afterEach(() => {
   server?.close();
 });
 
-function askPool(
+function sendThroughPool(
   endpoint: SocketEndpoint,
   request: UpstreamRequest,
   isRepeated = false,
-): Promise<UpstreamAnswer> {
+): Promise<UpstreamResponse> {
   return new Promise((resolve, reject) => {
     connections.ask(endpoint, request, {
       isRepeated,
@@ -34,7 +34,7 @@ function askPool(
  * Starts a server that sends these pieces for each request and counts its connections. Returns a
  * client for it.
  */
-async function open(
+async function startScriptedServer(
   pieces: readonly string[],
   { ends = false, method = "GET", isRepeated = false } = {},
 ) {
@@ -63,7 +63,7 @@ async function open(
   const ask = async () => {
     const cancellation = new Cancellation();
     const endpoint = socketEndpoint("127.0.0.1", port);
-    const answer = await askPool(endpoint, { ...request, cancellation }, isRepeated);
+    const answer = await sendThroughPool(endpoint, { ...request, cancellation }, isRepeated);
     const { status, lines, body } = answer;
     const parts = Buffer.isBuffer(body) ? [body] : await (body as Readable).toArray();
     const text = Buffer.concat(parts as Buffer[]).toString("latin1");
@@ -87,7 +87,7 @@ it.each([
   "a response with %s is parsed whole or byte by byte, on one connection",
   async (_, text, status, body) => {
     for (const pieces of [[text], text.split("")]) {
-      const { ask, opened } = await open(pieces);
+      const { ask, opened } = await startScriptedServer(pieces);
       for (let i = 0; i < 3; i++) expect(await ask()).toMatchObject({ status, text: body });
       expect(opened()).toBe(1);
       server?.close();
@@ -97,7 +97,7 @@ it.each([
 
 it("trailers and header fields arrive unchanged", async () => {
   const head = "HTTP/1.1 200 OK\r\nX-A:  b\r\nTransfer-Encoding: chunked\r\n\r\n";
-  const { ask } = await open([`${head}0\r\nX-Last: 1\r\nX-Last: 2\r\n\r\n`]);
+  const { ask } = await startScriptedServer([`${head}0\r\nX-Last: 1\r\nX-Last: 2\r\n\r\n`]);
   expect(await ask()).toMatchObject({
     lines: "X-A:  b\r\n",
     trailers: "X-Last: 1\r\nX-Last: 2\r\n",
@@ -105,19 +105,23 @@ it("trailers and header fields arrive unchanged", async () => {
 });
 
 it("a response without a length ends when its connection closes", async () => {
-  const { ask, opened } = await open(["HTTP/1.1 200 OK\r\n\r\nhel", "lo"], { ends: true });
+  const { ask, opened } = await startScriptedServer(["HTTP/1.1 200 OK\r\n\r\nhel", "lo"], {
+    ends: true,
+  });
   expect([(await ask()).text, (await ask()).text, opened()]).toEqual(["hello", "hello", 2]);
 });
 
-it("a retried request gets a new connection", async () => {
+it("a request is retried on a new connection", async () => {
   const answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
-  const { ask, opened } = await open([answer], { isRepeated: true });
+  const { ask, opened } = await startScriptedServer([answer], { isRepeated: true });
   expect([(await ask()).text, (await ask()).text, opened()]).toEqual(["ok", "ok", 2]);
 });
 
 it("extra bytes after a response are not used as the next response", async () => {
   const answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
-  const { ask, opened } = await open([`${answer}HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nbad`]);
+  const { ask, opened } = await startScriptedServer([
+    `${answer}HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nbad`,
+  ]);
   expect([(await ask()).text, (await ask()).text, opened()]).toEqual(["ok", "ok", 2]);
 });
 
@@ -139,18 +143,18 @@ it.each([
   ["a chunk without a size", `${CHUNKED}-1\r\n\r\n0\r\n\r\n`],
   ["a truncated body", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello"],
 ])("a response with %s is an error", async (_name, text) => {
-  const { ask } = await open([text], { ends: true });
+  const { ask } = await startScriptedServer([text], { ends: true });
   await expect(ask()).rejects.toThrow(/answer|response|closed|protocol/);
 });
 
 it("a response to HEAD has no body, regardless of Content-Length", async () => {
   const head = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n";
-  const { ask, opened } = await open([head], { method: "HEAD" });
+  const { ask, opened } = await startScriptedServer([head], { method: "HEAD" });
   expect([(await ask()).text, (await ask()).text, opened()]).toEqual(["", "", 1]);
 });
 
 /** Starts a server that keeps all requests as text, and answers each with `pieces`. */
-async function openRecorder(pieces: (received: string) => string) {
+async function startRecordingServer(pieces: (received: string) => string) {
   const received: string[] = [];
   server = createServer((socket) => {
     const at = received.push("") - 1;
@@ -164,7 +168,7 @@ async function openRecorder(pieces: (received: string) => string) {
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
   const ask = (request: Partial<UpstreamRequest>) =>
-    askPool(socketEndpoint("127.0.0.1", port), {
+    sendThroughPool(socketEndpoint("127.0.0.1", port), {
       method: "POST",
       path: "/",
       lines: "host: x\r\n",
@@ -180,7 +184,7 @@ async function openRecorder(pieces: (received: string) => string) {
 const OK = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
 
 it("a request that cannot be retried gets a new connection, which is then pooled", async () => {
-  const { ask, received } = await openRecorder((text) =>
+  const { ask, received } = await startRecordingServer((text) =>
     text.endsWith("0\r\nA: b\r\n\r\n") || text.endsWith("abc") || /GET .*\r\n\r\n$/s.test(text)
       ? OK
       : "",
@@ -198,14 +202,18 @@ it("a request that cannot be retried gets a new connection, which is then pooled
 });
 
 it("a connection is not reused if the server responds before the request ends", async () => {
-  const { ask, received } = await openRecorder((text) => (text.includes("\r\n\r\n") ? OK : ""));
+  const { ask, received } = await startRecordingServer((text) =>
+    text.includes("\r\n\r\n") ? OK : "",
+  );
   await ask({ body: new PassThrough(), length: 9 });
   await ask({ method: "GET" });
   expect(received).toHaveLength(2);
 });
 
 it("a request is not sent on an idle connection that has been closed", async () => {
-  const { ask, opened } = await open(["HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"]);
+  const { ask, opened } = await startScriptedServer([
+    "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n",
+  ]);
   await ask();
   clock.advance(5_000);
   expect(await ask()).toMatchObject({ status: 200 });

@@ -2,7 +2,7 @@
 import type { Clock } from "@sagong/base";
 import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
 import type { SocketEndpoint } from "../routes/service-endpoints.js";
-import { type SendRequest, mayRepeat, type UpstreamRequest } from "./endpoint-response.js";
+import { type SendRequest, isRetryable, type UpstreamRequest } from "./endpoint-response.js";
 import { EndpointConnection } from "./endpoint-connection.js";
 
 /**
@@ -30,8 +30,9 @@ export class ConnectionPool {
    * gets a new connection if it is not safe to retry, or if it is already a retry.
    */
   readonly ask: SendRequest = (endpoint, request, receiver) => {
-    const head = requestText(request);
-    const idle = mayRepeat(request) && !receiver.isRepeated ? this.#takeIdle(endpoint) : undefined;
+    const head = formatRequestHead(request);
+    const idle =
+      isRetryable(request) && !receiver.isRepeated ? this.#takeIdle(endpoint) : undefined;
     const connection = idle ?? this.#connect(endpoint);
     connection.ask(request, head, receiver);
   };
@@ -53,14 +54,14 @@ export class ConnectionPool {
     const connection = new EndpointConnection(endpoint, {
       clock: this.#clock,
       timeouts: this.#timeouts,
-      onIdle: (one) => this.#keep(key, one),
-      onClose: (one) => this.#forget(key, one),
+      onIdle: (one) => this.#addIdle(key, one),
+      onClose: (one) => this.#removeConnection(key, one),
     });
     this.#open.add(connection);
     return connection;
   }
 
-  #keep(key: string, connection: EndpointConnection): void {
+  #addIdle(key: string, connection: EndpointConnection): void {
     let idle = this.#idle.get(key);
     if (!idle) this.#idle.set(key, (idle = []));
     if (idle.length >= IDLE_MAX) return connection.close();
@@ -68,7 +69,7 @@ export class ConnectionPool {
     idle.push(connection);
   }
 
-  #forget(key: string, connection: EndpointConnection): void {
+  #removeConnection(key: string, connection: EndpointConnection): void {
     this.#open.delete(connection);
     const idle = this.#idle.get(key);
     const at = idle?.indexOf(connection) ?? -1;
@@ -78,7 +79,14 @@ export class ConnectionPool {
 }
 
 /** The head of a request. Its lines are already valid. */
-function requestText({ method, path, lines, length, body, upgrade }: UpstreamRequest): string {
+function formatRequestHead({
+  method,
+  path,
+  lines,
+  length,
+  body,
+  upgrade,
+}: UpstreamRequest): string {
   if (!PATH.test(path))
     throw new TypeError("Cannot send the path: it has characters that must be escaped");
   // Without a length or encoding, the server would parse the body as the next request.

@@ -12,7 +12,7 @@ import type { SocketEndpoint } from "../routes/service-endpoints.js";
 const REST_MS = 5_000;
 const RESTING_MAX = 10_000;
 
-export class EndpointChoice {
+export class EndpointPicker {
   readonly #clock: Clock;
   readonly #ejectedUntilMs = new Map<string, number>();
   #next = 0;
@@ -41,7 +41,7 @@ export class EndpointChoice {
   }
 
   /** Avoids an endpoint for a while, because it refused a connection or did not respond. */
-  avoid(endpoint: SocketEndpoint): void {
+  eject(endpoint: SocketEndpoint): void {
     if (this.#ejectedUntilMs.size >= RESTING_MAX) this.#ejectedUntilMs.clear();
     this.#ejectedUntilMs.set(endpoint.key, this.#clock.monotonicMs() + REST_MS);
   }

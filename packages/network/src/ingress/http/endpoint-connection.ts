@@ -87,7 +87,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     });
     socket.on("data", this.#read);
     socket.on("drain", () => this.#output?.drained());
-    socket.on("end", () => this.#input?.endConnection());
+    socket.on("end", () => this.#input?.onConnectionEnd());
     socket.on("error", (error) => {
       this.#error ??= error;
     });

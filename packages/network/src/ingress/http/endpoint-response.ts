@@ -39,7 +39,7 @@ export interface ResponseMessage {
   readonly trailers: () => string;
 }
 
-export interface UpstreamAnswer extends ResponseMessage {
+export interface UpstreamResponse extends ResponseMessage {
   /**
    * Set if the endpoint accepted the upgrade. `head` contains the first bytes of the new protocol.
    */
@@ -52,7 +52,7 @@ export interface UpstreamAnswer extends ResponseMessage {
  */
 const IDEMPOTENT = new Set(["DELETE", "GET", "HEAD", "OPTIONS", "PUT"]);
 
-export function mayRepeat({ method, body, upgrade }: UpstreamRequest): boolean {
+export function isRetryable({ method, body, upgrade }: UpstreamRequest): boolean {
   return (
     IDEMPOTENT.has(method) && (body === undefined || Buffer.isBuffer(body)) && upgrade === undefined
   );
@@ -68,7 +68,7 @@ export interface AttemptReceiver {
    * closed.
    */
   readonly isRepeated: boolean;
-  onAnswer(answer: UpstreamAnswer): void;
+  onAnswer(answer: UpstreamResponse): void;
   onFailure(endpoint: SocketEndpoint, error: AttemptError): void;
 }
 

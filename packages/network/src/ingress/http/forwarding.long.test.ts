@@ -18,7 +18,11 @@ import { connect, createServer as createTcpServer, type Socket } from "node:net"
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { INGRESSES, SECRETS, SERVICES } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
-import { type IngressCluster, openIngressCluster, ruleTo } from "@sagong/fixtures/ingress-cluster";
+import {
+  type IngressCluster,
+  openIngressCluster,
+  ingressSpecFor,
+} from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { selfSignedPair } from "./certificates.js";
@@ -32,9 +36,12 @@ describe("an ingress", () => {
 
   const URL_OF_WEB = "http://web.localhost/";
   /** Starts the servers. Resolves when the route works. */
-  async function open(ports: Parameters<IngressCluster["serve"]>[1], port = {}): Promise<void> {
+  async function startServers(
+    ports: Parameters<IngressCluster["serve"]>[1],
+    port = {},
+  ): Promise<void> {
     await cluster.serve("web", ports, port);
-    await cluster.route("web", ruleTo("web", { host: "web.localhost" }));
+    await cluster.route("web", ingressSpecFor("web", { host: "web.localhost" }));
     await cluster.until(URL_OF_WEB, ({ status }) => status !== 404);
   }
 
@@ -60,7 +67,7 @@ describe("an ingress", () => {
   }
 
   it("skips an endpoint that refuses connections, even for requests with a body", async () => {
-    await open([await closedPort(), await cluster.listen(serverAnswering("here"))]);
+    await startServers([await closedPort(), await cluster.listen(serverAnswering("here"))]);
     for (const method of ["GET", "POST", "GET", "POST"]) {
       const body = method === "POST" ? "a=1" : "";
       expect(await cluster.get(URL_OF_WEB, { method, body })).toMatchObject({
@@ -78,12 +85,12 @@ describe("an ingress", () => {
       else response.end("here");
     });
     const port = await cluster.listen(server);
-    await open([port]);
+    await startServers([port]);
     expect((await cluster.get(URL_OF_WEB)).text).toBe("here");
     expect(requests).toBeGreaterThan(2);
   });
 
-  it("fails no request while pods close keep-alive connections and one terminates", async () => {
+  it("loses no request while pods close keep-alive connections and one pod terminates", async () => {
     let answers = 0;
     const pods = Array.from({ length: 3 }, () =>
       createServer((request, response) => {
@@ -93,7 +100,7 @@ describe("an ingress", () => {
         request.resume().once("end", () => response.end("here"));
       }),
     );
-    await open(await Promise.all(pods.map((pod) => cluster.listen(pod))));
+    await startServers(await Promise.all(pods.map((pod) => cluster.listen(pod))));
     const agent = new Agent({ keepAlive: true });
     const faults: string[] = [];
     const ask = async (methods: readonly string[]): Promise<void> => {
@@ -113,10 +120,10 @@ describe("an ingress", () => {
   });
 
   it("sends requests to the new service after a route changes", async () => {
-    await open([await cluster.listen(serverAnswering("old"))]);
+    await startServers([await cluster.listen(serverAnswering("old"))]);
     await cluster.serve("other", [await cluster.listen(serverAnswering("new"))]);
     expect((await cluster.get(URL_OF_WEB)).text).toBe("old");
-    const spec = ruleTo("other", { host: "web.localhost" });
+    const spec = ingressSpecFor("other", { host: "web.localhost" });
     await cluster.client.update(INGRESSES, {
       metadata: { namespace: "default", name: "web" },
       spec,
@@ -127,20 +134,20 @@ describe("an ingress", () => {
   it("uses terminating endpoints only if no other endpoint is left", async () => {
     const ending = { ready: false, serving: true, terminating: true };
     const old = { port: await cluster.listen(serverAnswering("old")), conditions: ending };
-    await open([old]);
+    await startServers([old]);
     expect((await cluster.get(URL_OF_WEB)).text).toBe("old");
     await cluster.serve("both", [old, await cluster.listen(serverAnswering("new"))]);
-    await cluster.route("both", ruleTo("both", { host: "both" }));
+    await cluster.route("both", ingressSpecFor("both", { host: "both" }));
     const answer = await cluster.until("http://both/", ({ status }) => status === 200);
     expect(answer.text).toBe("new");
   });
 
   it("returns 503 if a service has no pods, and 502 if the service does not speak HTTP", async () => {
-    await open([]);
+    await startServers([]);
     expect((await cluster.get(URL_OF_WEB)).status).toBe(503);
     const noise = await cluster.listen(createTcpServer((socket) => void socket.end("noise\n")));
     await cluster.serve("noise", [noise]);
-    await cluster.route("noise", ruleTo("noise", { host: "noise" }));
+    await cluster.route("noise", ingressSpecFor("noise", { host: "noise" }));
     const { status } = await cluster.until("http://noise/", (answer) => answer.status !== 404);
     expect(status).toBe(502);
   });
@@ -158,7 +165,7 @@ describe("an ingress", () => {
       silent: "502: the service's pod closed the connection without a response\n",
     };
     for (const [name, text] of Object.entries(expected)) {
-      await cluster.route(name, ruleTo(name, { host: name }));
+      await cluster.route(name, ingressSpecFor(name, { host: name }));
       const answer = await cluster.until(`http://${name}/`, ({ status }) => status !== 404);
       expect(answer.text).toBe(text);
     }
@@ -169,7 +176,7 @@ describe("an ingress", () => {
       response.write("first ");
       setImmediate(() => response.end("last"));
     });
-    await open([await cluster.listen(server)]);
+    await startServers([await cluster.listen(server)]);
     const socket = connect({
       port: cluster.ingress.ports.http ?? 0,
       host: "127.0.0.1",
@@ -186,7 +193,7 @@ describe("an ingress", () => {
     sockets.on("connection", (socket, { url }) => {
       socket.on("message", (data) => socket.send(`${url} ${String(data as Buffer)}`));
     });
-    await open([await cluster.listen(server)]);
+    await startServers([await cluster.listen(server)]);
     const client = new WebSocket(`ws://127.0.0.1:${cluster.ingress.ports.http}/chat`, {
       headers: { host: "web.localhost" },
     });
@@ -209,7 +216,7 @@ describe("an ingress", () => {
       stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
       stream.pipe(stream);
     });
-    await open([await cluster.listen(server)], { appProtocol: "kubernetes.io/h2c" });
+    await startServers([await cluster.listen(server)], { appProtocol: "kubernetes.io/h2c" });
     const session = connectHttp2(`http://127.0.0.1:${cluster.ingress.ports.http}`);
     const head = {
       ":method": "POST",
@@ -241,7 +248,7 @@ describe("an ingress", () => {
       const { servername } = request.socket as TLSSocket;
       response.end(`${servername} ${(await request.setEncoding("utf8").toArray()).join("")}`);
     });
-    await open([await cluster.listen(server)], { appProtocol: "https" });
+    await startServers([await cluster.listen(server)], { appProtocol: "https" });
     const first = await cluster.until(URL_OF_WEB, ({ status }) => status === 200);
     expect(first.text).toBe("web.default.svc ");
     const answer = await cluster.get(URL_OF_WEB, { method: "POST", body: "a=1" });
@@ -267,8 +274,8 @@ describe("an ingress", () => {
     });
     const port = await cluster.listen(server);
     await cluster.serve("web", [port]);
-    await cluster.route("web", ruleTo("web", { host: "other" }));
-    await cluster.route("any", ruleTo("web", { host: "web.localhost" }));
+    await cluster.route("web", ingressSpecFor("web", { host: "other" }));
+    await cluster.route("any", ingressSpecFor("web", { host: "web.localhost" }));
     let response: IncomingMessage;
     do {
       const sent = httpRequest({
@@ -301,7 +308,7 @@ describe("an ingress", () => {
     });
     await cluster.serve("web", [await cluster.listen(serverAnswering("here"))]);
     const tls = [{ hosts: ["web.localhost"], secretName: "cert" }];
-    await cluster.route("web", { ...ruleTo("web", { host: "web.localhost" }), tls });
+    await cluster.route("web", { ...ingressSpecFor("web", { host: "web.localhost" }), tls });
     const connectWithServerName = async (
       servername: string,
     ): Promise<{ socket: Socket; cert: string }> => {
@@ -359,7 +366,7 @@ describe("an ingress", () => {
     ["HTML in its host", "GET / HTTP/1.1\r\nHost: <b>x</b>\r\nConnection: close\r\n\r\n", 400],
   ])("a request with %s is refused", async (_name, text, status) => {
     let asked = 0;
-    await open([
+    await startServers([
       await cluster.listen(createServer((_request, response) => void (asked++, response.end()))),
     ]);
     const before = asked;
@@ -373,7 +380,7 @@ describe("an ingress", () => {
     const server = createServer(
       (request, response) => void response.end(JSON.stringify(request.headers)),
     );
-    await open([await cluster.listen(server)]);
+    await startServers([await cluster.listen(server)]);
     const headers = {
       connection: "close, x-own",
       "x-own": "1",
@@ -394,7 +401,7 @@ describe("an ingress", () => {
       const body = (await request.setEncoding("utf8").toArray()).join("");
       response.end(`${body} ${request.headers.upgrade}`);
     });
-    await open([await cluster.listen(server)]);
+    await startServers([await cluster.listen(server)]);
     const answer = await raw(
       "POST / HTTP/1.1\r\nHost: web.localhost\r\nConnection: Upgrade, close\r\nUpgrade: h2c\r\nContent-Length: 3\r\n\r\nabc",
     );

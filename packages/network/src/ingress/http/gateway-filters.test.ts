@@ -5,7 +5,7 @@ import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import {
   type IngressCluster,
   openIngressCluster,
-  type TestAnswer,
+  type TestResponse,
 } from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 
@@ -17,7 +17,7 @@ afterEach(() => cluster.close());
 
 const namespace = "default";
 
-async function open(rules: NonNullable<HTTPRoute["spec"]["rules"]>): Promise<void> {
+async function startGateway(rules: NonNullable<HTTPRoute["spec"]["rules"]>): Promise<void> {
   const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
   const metadata = { namespace, name: "edge" };
   await cluster.client.create(GATEWAYS, {
@@ -31,7 +31,7 @@ async function open(rules: NonNullable<HTTPRoute["spec"]["rules"]>): Promise<voi
 }
 
 /** Whether the ingress knows the route and its endpoints. */
-const isRouted = ({ status }: TestAnswer) => status !== 404 && status !== 503;
+const isRouted = ({ status }: TestResponse) => status !== 404 && status !== 503;
 
 const header = (name: string, value: string) => ({ set: [{ name, value }] });
 
@@ -49,7 +49,7 @@ it("applies per-backend filters, and mirrors a request with its body", async () 
   });
   await cluster.serve("web", [await cluster.listen(echo)]);
   await cluster.serve("copies", [await cluster.listen(listening)]);
-  await open([
+  await startGateway([
     {
       matches: [{ path: { type: "PathPrefix", value: "/v1" } }],
       filters: [
@@ -89,7 +89,7 @@ it("returns 504 when either timeout of a route is exceeded", async () => {
   const silent = createServer(() => {});
   await cluster.serve("web", [await cluster.listen(silent)]);
   const backendRefs = [{ name: "web", port: 80 }];
-  await open([
+  await startGateway([
     {
       matches: [{ path: { type: "RegularExpression", value: "/w[a-z]+" } }],
       timeouts: { request: "50ms" },

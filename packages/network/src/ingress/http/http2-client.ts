@@ -48,7 +48,7 @@ export class Http2Client {
     let hasAnswered = false;
     let trailers = "";
     cancellation.onCancel = () => sent.close(constants.NGHTTP2_CANCEL);
-    sent.setTimeout(isStreaming(request) ? STREAM_MS : ANSWER_MS, () => {
+    sent.setTimeout(isGrpcCall(request) ? STREAM_MS : ANSWER_MS, () => {
       isLate = true;
       sent.close(constants.NGHTTP2_CANCEL);
     });
@@ -125,6 +125,6 @@ export class Http2Client {
  * Whether the request is a gRPC call. A gRPC server may send nothing until it has its first
  * message.
  */
-function isStreaming({ lines }: UpstreamRequest): boolean {
+function isGrpcCall({ lines }: UpstreamRequest): boolean {
   return String(headersOf(lines)["content-type"] ?? "").startsWith("application/grpc");
 }

@@ -5,7 +5,7 @@ import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { selfSignedPair } from "./certificates.js";
 import { IngressServer } from "./ingress-server.js";
-import { answerText } from "./write-response.js";
+import { respondWithText } from "./write-response.js";
 
 const clock = realClock();
 const host = "127.0.0.1";
@@ -20,7 +20,7 @@ beforeEach(async () => {
       hosts: [host],
       ports: { http: 0, https: 0 },
       tls: selfSignedPair({ clock }),
-      handle: (exchange) => answerText(exchange, { status: 200, text: "hello" }),
+      handle: (exchange) => respondWithText(exchange, { status: 200, text: "hello" }),
       onListening: (open) => {
         port = open.http;
       },
@@ -35,7 +35,7 @@ afterEach(async () => {
 });
 
 /** Sends a request over a kept connection. Returns the connection header of the response. */
-async function ask(): Promise<string | undefined> {
+async function sendOnKeepAlive(): Promise<string | undefined> {
   const sent = get({ host, port, agent });
   const [response] = (await once(sent, "response")) as [IncomingMessage]; // Node's types have no events.
   await response.toArray();
@@ -43,20 +43,20 @@ async function ask(): Promise<string | undefined> {
 }
 
 describe("IngressServer", () => {
-  it("moveConnections() closes connections after their next response", async () => {
-    expect(await ask()).toBe("keep-alive");
-    server.moveConnections(1);
-    expect(await ask()).toBe("close");
-    server.moveConnections(0);
-    expect(await ask()).toBe("keep-alive");
+  it("shedConnections() closes connections after their next response", async () => {
+    expect(await sendOnKeepAlive()).toBe("keep-alive");
+    server.shedConnections(1);
+    expect(await sendOnKeepAlive()).toBe("close");
+    server.shedConnections(0);
+    expect(await sendOnKeepAlive()).toBe("keep-alive");
   });
 
-  it("retire() answers on open connections, and accepts no new ones", async () => {
-    await ask();
+  it("startDraining() answers on open connections, and accepts no new ones", async () => {
+    await sendOnKeepAlive();
     expect(server.connections).toBe(1);
-    server.retire();
-    expect(await ask()).toBe("close");
+    server.startDraining();
+    expect(await sendOnKeepAlive()).toBe("close");
     await expect.poll(() => server.connections).toBe(0);
-    await expect(ask()).rejects.toThrow("ECONNREFUSED");
+    await expect(sendOnKeepAlive()).rejects.toThrow("ECONNREFUSED");
   });
 });

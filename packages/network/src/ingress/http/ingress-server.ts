@@ -15,7 +15,7 @@ import { ActiveConnections } from "./active-connections.js";
 import { ClientConnection, HEADER_BYTES, IDLE_MS } from "./client-connection.js";
 import type { Exchange } from "./exchange.js";
 import { Http2Exchange } from "./http2-exchange.js";
-import { answerText } from "./write-response.js";
+import { respondWithText } from "./write-response.js";
 
 export interface IngressServerOptions {
   readonly hosts: readonly string[];
@@ -93,7 +93,7 @@ export class IngressServer {
             const connection = new ClientConnection(socket, {
               ...connectionOptions,
               onRequest: (exchange) => {
-                if (this.#active.see(seen)) connection.shutdown();
+                if (this.#active.recordRequest(seen)) connection.shutdown();
                 this.#handle(exchange);
               },
             });
@@ -126,13 +126,13 @@ export class IngressServer {
     return this.#listener.connections;
   }
 
-  /** Number of HTTP/1.1 connections with requests between the last two calls of `moveConnections`. */
+  /** Number of HTTP/1.1 connections with requests between the last two calls of `shedConnections`. */
   get activeConnections(): number {
     return this.#active.count;
   }
 
   /** Accepts connections from a port, which may belong to another process. */
-  adopt(port: OpenPort): void {
+  acceptFromPort(port: OpenPort): void {
     const { entry, host, server } = port;
     this.#listener.adopt(server, entry === "https" ? "tls" : "plain");
     this.#openPorts.add(port);
@@ -146,7 +146,7 @@ export class IngressServer {
    * `share` is a fraction from 0 to 1. HTTP/2 connections stay, because some clients cannot
    * continue on a new connection.
    */
-  moveConnections(share: number): void {
+  shedConnections(share: number): void {
     this.#active.beginInterval(share);
   }
 
@@ -154,10 +154,10 @@ export class IngressServer {
    * Stops accepting connections. Open connections close when idle, or after their next HTTP/1.1
    * response.
    */
-  retire(): void {
+  startDraining(): void {
     this.#listener.pause();
     this.#openPorts.clear();
-    this.moveConnections(1);
+    this.shedConnections(1);
   }
 
   /** Closes the server. Running requests have `graceMs` to finish. */
@@ -178,7 +178,7 @@ export class IngressServer {
       server.listen({ host, port });
       await once(server, "listening");
       if (this.#isClosing) return void server.close();
-      this.adopt({ entry, host, server });
+      this.acceptFromPort({ entry, host, server });
       this.#logger.info("listening for requests", { entry, host, port: portOf(server) });
     } catch (error) {
       this.#logger.warn("cannot listen on the port: retrying every 5 s", {
@@ -201,7 +201,7 @@ export class IngressServer {
       this.#options.handle(exchange);
     } catch (error) {
       this.#logger.error("request failed unexpectedly", { error: errorText(error) });
-      answerText(exchange, { status: 500, text: "the ingress cannot forward the request" });
+      respondWithText(exchange, { status: 500, text: "the ingress cannot forward the request" });
     }
   }
 }

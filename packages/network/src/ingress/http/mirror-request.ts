@@ -10,15 +10,15 @@ import { Cancellation } from "./cancellation.js";
 const BODY_BYTES = 1024 * 1024;
 
 /** Copies a request. Resolves with undefined if the body is too long or incomplete. */
-export async function copyOf(request: UpstreamRequest): Promise<UpstreamRequest | undefined> {
+export async function copyRequest(request: UpstreamRequest): Promise<UpstreamRequest | undefined> {
   const cancellation = new Cancellation();
   if (!(request.body instanceof Readable)) return { ...request, cancellation };
-  const body = await readBeside(request.body);
+  const body = await collectBodyPassively(request.body);
   return body && { ...request, cancellation, body, length: body.length };
 }
 
 /** Collects the body while another reader consumes it. Does not start reading itself. */
-function readBeside(body: Readable): Promise<Buffer | undefined> {
+function collectBodyPassively(body: Readable): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const parts: Buffer[] = [];
     let length = 0;

@@ -4,7 +4,11 @@
  */
 import { createServer } from "node:http";
 import { EVENTS, GATEWAYS, HTTP_ROUTES, INGRESSES, NAMESPACES, SERVICES } from "@sagong/api";
-import { type IngressCluster, openIngressCluster, ruleTo } from "@sagong/fixtures/ingress-cluster";
+import {
+  type IngressCluster,
+  openIngressCluster,
+  ingressSpecFor,
+} from "@sagong/fixtures/ingress-cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
 const namespace = "default";
@@ -29,11 +33,11 @@ describe("protected routes", () => {
     for (const [i, [path, name, value]] of GUARDS.entries()) {
       await cluster.client.create(INGRESSES, {
         metadata: { namespace, name: `guard-${i}`, annotations: { [`${NGINX}/${name}`]: value } },
-        spec: ruleTo("web", { host: i === 1 ? "api.test" : host, path }),
+        spec: ingressSpecFor("web", { host: i === 1 ? "api.test" : host, path }),
       });
     }
-    await cluster.route("all", ruleTo("web", { host }));
-    await cluster.route("rest", ruleTo("web"));
+    await cluster.route("all", ingressSpecFor("web", { host }));
+    await cluster.route("rest", ingressSpecFor("web"));
     await cluster.until("http://other.test/", ({ status }) => status === 200);
   });
   afterAll(() => cluster.close());

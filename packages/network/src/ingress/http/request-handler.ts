@@ -4,14 +4,14 @@ import type { Backend, ForwardAction, Mirror, Route } from "../routes/route.js";
 import { admitsClient } from "../routes/protect-route.js";
 import type { RouteTable } from "../routes/route-table.js";
 import { applyPathChange, type PortPair, redirectTarget } from "../routes/change-path.js";
-import type { UpstreamAnswer, UpstreamRequest } from "./endpoint-response.js";
+import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.js";
 import { ServiceClient, type ServiceClientParts } from "./service-client.js";
 import { Cancellation } from "./cancellation.js";
-import { copyOf } from "./mirror-request.js";
+import { copyRequest } from "./mirror-request.js";
 import type { Exchange } from "./exchange.js";
 import { applyHeaderChange, fieldLine, requestLines } from "./forwarded-headers.js";
-import { type Refusal, RequestHead } from "./request-head.js";
-import { answerText, joinStreams } from "./write-response.js";
+import { type ErrorResponse, RequestHead } from "./request-head.js";
+import { respondWithText, pipeUpgradedStreams } from "./write-response.js";
 
 export interface RequestHandlerParts extends ServiceClientParts {
   /** Undefined until the informers have synced. */
@@ -49,30 +49,30 @@ export class RequestHandler {
   /** Answers a request, now or later. */
   handle(exchange: Exchange): void {
     const head = RequestHead.read(exchange);
-    if ("text" in head) return answerText(exchange, head);
+    if ("text" in head) return respondWithText(exchange, head);
     const table = this.#parts.table();
     if (!table)
-      return answerText(exchange, {
+      return respondWithText(exchange, {
         status: 503,
         text: "the ingress is starting: ingresses and routes are not loaded yet",
       });
     const route = table.find(head);
-    if (!route) return answerText(exchange, { status: 404, text: NOT_FOUND });
+    if (!route) return respondWithText(exchange, { status: 404, text: NOT_FOUND });
     const { action, clients } = route;
     if (clients && !admitsClient(clients, exchange.peer))
-      return answerText(exchange, { status: 403, text: NOT_LISTED });
+      return respondWithText(exchange, { status: 403, text: NOT_LISTED });
     switch (action.type) {
       case "refuse":
-        return answerText(exchange, action);
+        return respondWithText(exchange, action);
       case "fail":
-        return answerText(exchange, { status: 500, text: NOWHERE });
+        return respondWithText(exchange, { status: 500, text: NOWHERE });
       case "redirect": {
         const location = redirectTarget(head, action, {
           prefix: route.match.path.value,
           doors: this.#parts.doors(),
         });
         const refusal = { status: action.status, text: "redirected" };
-        return answerText(exchange, refusal, fieldLine("location", location));
+        return respondWithText(exchange, refusal, fieldLine("location", location));
       }
       case "forward":
         return this.#forward(exchange, head, { route, action });
@@ -84,8 +84,8 @@ export class RequestHandler {
     head: RequestHead,
     { route, action }: { readonly route: Route; readonly action: ForwardAction },
   ): void {
-    const backend = this.#backendOf(action.backends);
-    if (!backend?.service) return answerText(exchange, { status: 500, text: NOWHERE });
+    const backend = this.#pickBackend(action.backends);
+    if (!backend?.service) return respondWithText(exchange, { status: 500, text: NOWHERE });
     const { requestMs = 0, attemptMs = 0 } = action.timeouts ?? {};
     const cancellation = new Cancellation();
     let isLate = false;
@@ -113,10 +113,10 @@ export class RequestHandler {
     };
     for (const mirror of action.mirrors ?? NO_MIRRORS) this.#sendToMirror(asked, mirror);
     for (const mirror of backend.mirrors ?? NO_MIRRORS) this.#sendToMirror(asked, mirror);
-    const onResult = (result: Refusal | UpstreamAnswer): void => {
+    const onResult = (result: ErrorResponse | UpstreamResponse): void => {
       if ("text" in result) {
-        if (isLate) answerText(exchange, { status: 504, text: LATE });
-        else if (!cancellation.isCancelled) answerText(exchange, result);
+        if (isLate) respondWithText(exchange, { status: 504, text: LATE });
+        else if (!cancellation.isCancelled) respondWithText(exchange, result);
         return;
       }
       if (result.upgraded) timer?.cancel();
@@ -127,18 +127,18 @@ export class RequestHandler {
 
   #respond(
     exchange: Exchange,
-    answer: UpstreamAnswer,
+    answer: UpstreamResponse,
     { action, backend }: { readonly action: ForwardAction; readonly backend: Backend },
   ): void {
     try {
       if (exchange.upgrade !== undefined && answer.upgraded)
-        return joinStreams(answer, exchange.takeConnection(), exchange.upgrade);
+        return pipeUpgradedStreams(answer, exchange.takeConnection(), exchange.upgrade);
       if (!action.responseHeaders && !backend.responseHeaders) return exchange.respond(answer);
       const changed = applyHeaderChange(answer.lines, action.responseHeaders);
       exchange.respond({ ...answer, lines: applyHeaderChange(changed, backend.responseHeaders) });
     } catch (error) {
       this.#parts.logger.error("cannot forward a response", { error: errorText(error) });
-      answerText(exchange, { status: 500, text: "the ingress cannot forward the response" });
+      respondWithText(exchange, { status: 500, text: "the ingress cannot forward the response" });
     }
   }
 
@@ -146,10 +146,10 @@ export class RequestHandler {
     if (request.upgrade !== undefined || this.#copies.size >= COPIES_MAX) return;
     if (share < 1 && randomFraction(this.#parts.random) >= share) return;
     this.#copies.run("copy", async () => {
-      const copy = await copyOf(request);
+      const copy = await copyRequest(request);
       if (!copy) return;
       await new Promise<void>((resolve) => {
-        const onResult = (result: Refusal | UpstreamAnswer): void => {
+        const onResult = (result: ErrorResponse | UpstreamResponse): void => {
           if ("body" in result && !Buffer.isBuffer(result.body)) result.body.resume();
           resolve();
         };
@@ -158,7 +158,7 @@ export class RequestHandler {
     });
   }
 
-  #backendOf(backends: readonly Backend[]): Backend | undefined {
+  #pickBackend(backends: readonly Backend[]): Backend | undefined {
     if (backends.length === 1 && backends[0]?.weight !== 0) return backends[0];
     const all = backends.reduce((sum, { weight }) => sum + weight, 0);
     let at = randomFraction(this.#parts.random) * all;

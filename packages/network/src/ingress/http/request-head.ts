@@ -1,11 +1,11 @@
 /** The parts of a request that select its route. */
 import type { Entry } from "../routes/route.js";
 import type { RoutedRequest } from "../routes/match-request.js";
-import { normalPath } from "../routes/request-path.js";
+import { normalizePath } from "../routes/request-path.js";
 import type { ReceivedRequest } from "./exchange.js";
 
 /** Response to a rejected request. */
-export interface Refusal {
+export interface ErrorResponse {
   readonly status: number;
   readonly text: string;
 }
@@ -44,18 +44,18 @@ export class RequestHead implements RoutedRequest {
     this.search = place.search;
   }
 
-  static read(request: ReceivedRequest): RequestHead | Refusal {
+  static read(request: ReceivedRequest): RequestHead | ErrorResponse {
     // Absolute URLs are meant for proxies, but servers must accept them, too (RFC 9112 §3.2.2).
     const absolute = request.target.startsWith("/")
       ? undefined
       : ABSOLUTE.exec(request.target)?.groups;
     const authority = absolute?.["authority"] ?? request.authority ?? "";
     const host = AUTHORITY.exec(authority)?.[1];
-    if (host === undefined) return refusal("expected exactly one Host header");
+    if (host === undefined) return badRequest("expected exactly one Host header");
     const target = absolute ? absolute["rest"] || "/" : request.target;
     const mark = target.indexOf("?");
-    const path = normalPath(mark === -1 ? target : target.slice(0, mark));
-    if (path === undefined) return refusal("the path is not valid");
+    const path = normalizePath(mark === -1 ? target : target.slice(0, mark));
+    if (path === undefined) return badRequest("the path is not valid");
     const search = mark === -1 ? "" : target.slice(mark);
     return new RequestHead(request, {
       host: (host.endsWith(".") ? host.slice(0, -1) : host).toLowerCase(),
@@ -75,6 +75,6 @@ export class RequestHead implements RoutedRequest {
   }
 }
 
-function refusal(text: string): Refusal {
+function badRequest(text: string): ErrorResponse {
   return { status: 400, text };
 }

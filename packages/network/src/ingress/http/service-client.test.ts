@@ -2,16 +2,16 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { socketEndpoint } from "../routes/service-endpoints.js";
 import { Cancellation } from "./cancellation.js";
-import { type SendRequest, AttemptError, type UpstreamAnswer } from "./endpoint-response.js";
-import type { Refusal } from "./request-head.js";
+import { type SendRequest, AttemptError, type UpstreamResponse } from "./endpoint-response.js";
+import type { ErrorResponse } from "./request-head.js";
 import { ServiceClient } from "./service-client.js";
 
 /** Sends a request to a service whose only endpoint refuses the first connection. */
-function askAfterRefusal() {
+function sendToRefusingEndpoint() {
   const clock = new VirtualClock();
   const cancellation = new Cancellation();
-  const results: (Refusal | UpstreamAnswer)[] = [];
-  const answer: UpstreamAnswer = {
+  const results: (ErrorResponse | UpstreamResponse)[] = [];
+  const answer: UpstreamResponse = {
     status: 200,
     lines: "",
     hasDate: false,
@@ -50,14 +50,14 @@ function askAfterRefusal() {
 }
 
 it("ServiceClient.ask() retries the only endpoint after a delay", () => {
-  const { clock, results, answer } = askAfterRefusal();
+  const { clock, results, answer } = sendToRefusingEndpoint();
   expect(results).toEqual([]);
   clock.advance(100);
   expect(results).toEqual([answer]);
 });
 
 it("ServiceClient.ask() sends nothing if the client disconnects during the delay", () => {
-  const { clock, cancellation, results, attempts } = askAfterRefusal();
+  const { clock, cancellation, results, attempts } = sendToRefusingEndpoint();
   cancellation.cancel();
   clock.advance(100);
   expect(results).toMatchObject([{ status: 502 }]);

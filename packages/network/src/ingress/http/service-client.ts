@@ -12,12 +12,12 @@ import {
   type SendRequest,
   AttemptError,
   type AttemptReceiver,
-  mayRepeat,
-  type UpstreamAnswer,
+  isRetryable,
+  type UpstreamResponse,
   type UpstreamRequest,
 } from "./endpoint-response.js";
-import { EndpointChoice } from "./endpoint-choice.js";
-import type { Refusal } from "./request-head.js";
+import { EndpointPicker } from "./endpoint-choice.js";
+import type { ErrorResponse } from "./request-head.js";
 
 export interface ServiceClientParts {
   readonly endpointsOf: (key: ServicePortKey) => ServiceEndpoints;
@@ -53,28 +53,28 @@ export interface ServiceRequest {
   /** Timeout for the complete response of one endpoint. 0 means no timeout. */
   readonly attemptMs: number;
   /** Called once, with the response or the reason why there is none. Must not throw. */
-  readonly onResult: (result: Refusal | UpstreamAnswer) => void;
+  readonly onResult: (result: ErrorResponse | UpstreamResponse) => void;
 }
 
 export class ServiceClient {
   readonly #parts: ServiceClientParts;
-  readonly #choice: EndpointChoice;
+  readonly #choice: EndpointPicker;
 
   constructor(parts: ServiceClientParts) {
     this.#parts = parts;
-    this.#choice = new EndpointChoice(parts);
+    this.#choice = new EndpointPicker(parts);
   }
 
   ask(asked: ServiceRequest): void {
-    new Attempts(asked, this.#parts, this.#choice).tryNextEndpoint();
+    new RequestAttempts(asked, this.#parts, this.#choice).tryNextEndpoint();
   }
 }
 
 /** The attempts to get a response for one request. */
-class Attempts implements AttemptReceiver {
+class RequestAttempts implements AttemptReceiver {
   readonly #asked: ServiceRequest;
   readonly #parts: ServiceClientParts;
-  readonly #choice: EndpointChoice;
+  readonly #choice: EndpointPicker;
   #attempts = 0;
   #waits = 0;
   #repeats = 0;
@@ -84,7 +84,7 @@ class Attempts implements AttemptReceiver {
   #timer: Timer | undefined;
   #isLate = false;
 
-  constructor(asked: ServiceRequest, parts: ServiceClientParts, choice: EndpointChoice) {
+  constructor(asked: ServiceRequest, parts: ServiceClientParts, choice: EndpointPicker) {
     this.#asked = asked;
     this.#parts = parts;
     this.#choice = choice;
@@ -108,7 +108,7 @@ class Attempts implements AttemptReceiver {
       clock.schedule(WAIT_MS, () => this.tryNextEndpoint());
       return;
     }
-    if (attemptMs > 0) this.#timer = clock.schedule(attemptMs, () => this.#expire());
+    if (attemptMs > 0) this.#timer = clock.schedule(attemptMs, () => this.#onTimeout());
     try {
       (isHttp2 ? askHttp2 : askHttp1)(endpoint, request, this);
     } catch (error) {
@@ -116,7 +116,7 @@ class Attempts implements AttemptReceiver {
     }
   }
 
-  onAnswer(answer: UpstreamAnswer): void {
+  onAnswer(answer: UpstreamResponse): void {
     if (this.#timer) {
       if (Buffer.isBuffer(answer.body) || answer.upgraded) this.#timer.cancel();
       else answer.body.once("close", () => this.#timer?.cancel());
@@ -132,13 +132,13 @@ class Attempts implements AttemptReceiver {
     const failure = isLate ? new AttemptError(error, { wasTaken: "maybe", isLate }) : error;
     this.#failure = failure;
     (this.#tried ??= new Set()).add(endpoint.key);
-    if (failure.wasTaken === "no") this.#choice.avoid(endpoint);
-    else if (failure.isLate || !mayRepeat(request) || this.#repeats++ === REPEATS_MAX)
+    if (failure.wasTaken === "no") this.#choice.eject(endpoint);
+    else if (failure.isLate || !isRetryable(request) || this.#repeats++ === REPEATS_MAX)
       return this.#fail();
     this.tryNextEndpoint();
   }
 
-  #expire(): void {
+  #onTimeout(): void {
     this.#isLate = true;
     this.#asked.request.cancellation.onCancel?.(); // Only cancels this attempt.
   }
@@ -151,7 +151,7 @@ class Attempts implements AttemptReceiver {
       service: `${namespace}/${name}:${port}`,
       error: errorText(this.#failure),
     });
-    onResult(refusalOf(this.#failure));
+    onResult(errorResponseOf(this.#failure));
   }
 }
 
@@ -159,7 +159,7 @@ class Attempts implements AttemptReceiver {
  * The response for a failed request. Does not contain the original error, which would reveal
  * internal addresses.
  */
-function refusalOf({ isLate, wasTaken, cause }: AttemptError): Refusal {
+function errorResponseOf({ isLate, wasTaken, cause }: AttemptError): ErrorResponse {
   if (isLate) return { status: 504, text: LATE };
   if (wasTaken === "no") return { status: 502, text: REFUSED };
   return { status: 502, text: hasCode(cause, "ECONNRESET") ? SILENT : BROKEN };

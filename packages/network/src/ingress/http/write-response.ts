@@ -1,12 +1,12 @@
 /** Writes responses that the ingress generates itself, and joins connections after an upgrade. */
 import type { Duplex } from "node:stream";
-import { STREAM_MS, type UpstreamAnswer } from "./endpoint-response.js";
+import { STREAM_MS, type UpstreamResponse } from "./endpoint-response.js";
 import type { Exchange } from "./exchange.js";
 
 const NO_TRAILERS = (): string => "";
 
 /** Sends a text response. `text` must not contain anything from the client. */
-export function answerText(
+export function respondWithText(
   exchange: Exchange,
   { status, text }: { readonly status: number; readonly text: string },
   lines = "",
@@ -23,8 +23,8 @@ export function answerText(
 }
 
 /** Connects both sides after an upgrade, until either side ends. */
-export function joinStreams(
-  { lines, upgraded }: UpstreamAnswer,
+export function pipeUpgradedStreams(
+  { lines, upgraded }: UpstreamResponse,
   client: Duplex,
   protocol: string,
 ): void {

@@ -28,7 +28,7 @@ export class ConnectionTimeouts {
 
   add(connection: TimedConnection): void {
     this.#connections.add(connection);
-    this.#timer ??= this.#clock.schedule(CHECK_MS, () => this.#check());
+    this.#timer ??= this.#clock.schedule(CHECK_MS, () => this.#expireConnections());
   }
 
   delete(connection: TimedConnection): void {
@@ -38,7 +38,7 @@ export class ConnectionTimeouts {
     this.#timer = undefined;
   }
 
-  #check(): void {
+  #expireConnections(): void {
     this.#timer = undefined;
     const nowMs = this.#clock.monotonicMs();
     for (const connection of this.#connections) {
@@ -47,6 +47,6 @@ export class ConnectionTimeouts {
       connection.onTimeout();
     }
     if (this.#connections.size > 0)
-      this.#timer ??= this.#clock.schedule(CHECK_MS, () => this.#check());
+      this.#timer ??= this.#clock.schedule(CHECK_MS, () => this.#expireConnections());
   }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { HeadReader } from "./head-reader.js";
 import { ChunkedDecoder } from "./message/chunked-decoder.js";
-import { isConnectionKept } from "./message/request-head.js";
+import { isKeepAlive } from "./message/request-head.js";
 
 const readChunks = (extension: string): number =>
   new ChunkedDecoder().read(Buffer.from(`1${extension}\r\na\r\n0\r\n\r\n`), () => {});
@@ -23,7 +23,7 @@ it.each([
   ["x-close", false, true],
   ["a ,close", false, false],
 ])("reads the options in Connection: %s as whole words", (value, isHttp10, isKept) => {
-  expect(isConnectionKept(value, isHttp10)).toBe(isKept);
+  expect(isKeepAlive(value, isHttp10)).toBe(isKept);
 });
 
 it("accepts a header at the size limit whose end arrives in two parts", () => {

@@ -36,7 +36,7 @@ export function beginBody(bodyEnd: BodyEnd, bytes: Buffer, source: BodySource): 
     const body = bytes.length === bodyEnd ? bytes : bytes.subarray(0, bodyEnd);
     return { body, trailers: NO_TRAILERS, used: bodyEnd, rest: undefined };
   }
-  if (bodyEnd !== "last chunk") return beginStream(new IncomingBody(bodyEnd, source), bytes);
+  if (bodyEnd !== "last chunk") return beginStreamedBody(new IncomingBody(bodyEnd, source), bytes);
   const decoder = new ChunkedDecoder();
   const parts: Buffer[] = [];
   const used = decoder.read(bytes, (from, to) => void parts.push(bytes.subarray(from, to)));
@@ -56,7 +56,7 @@ export function beginBody(bodyEnd: BodyEnd, bytes: Buffer, source: BodySource): 
   };
 }
 
-function beginStream(rest: IncomingBody, bytes: Buffer): StartedBody {
+function beginStreamedBody(rest: IncomingBody, bytes: Buffer): StartedBody {
   if (bytes.length > 0) rest.read(bytes);
   return { body: rest.stream, trailers: NO_TRAILERS, used: bytes.length, rest };
 }
@@ -125,7 +125,7 @@ export class IncomingBody {
   }
 
   /** Called when the other side has ended the connection. Returns whether the body is complete. */
-  endConnection(): boolean {
+  onConnectionEnd(): boolean {
     if (this.#bodyEnd === "end of connection") this.finish();
     return this.#isComplete;
   }

@@ -1,7 +1,7 @@
 /** Maps hosts to the secrets that hold their certificates. */
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 
-export interface CertificateUse {
+export interface CertificateBinding {
   /**
    * Hosts in lower case, with or without a wildcard. A single empty string stands for the names in
    * the certificate.
@@ -11,7 +11,7 @@ export interface CertificateUse {
   readonly secret: string;
 }
 
-export function certificatesOf({ metadata, spec }: Ingress): readonly CertificateUse[] {
+export function certificatesOf({ metadata, spec }: Ingress): readonly CertificateBinding[] {
   return (spec?.tls ?? []).flatMap(({ hosts = [], secretName }) =>
     secretName
       ? {

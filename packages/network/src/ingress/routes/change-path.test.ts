@@ -16,17 +16,20 @@ it.each<[string, Entry, Partial<RedirectAction>, string]>([
   ["web.test:8", "http", { scheme: "https" }, "https://web.test/x?y"],
   ["web.test:8", "http", {}, "http://web.test:8/x?y"],
   ["web.test:443", "http", {}, "http://web.test:443/x?y"],
-])("redirects %s over %s with %o to %s", (authority, entry, action, expected) => {
-  const request = {
-    entry,
-    authority,
-    host: "web.test",
-    method: "GET",
-    path: "/x",
-    search: "?y",
-    query: () => undefined,
-    header: () => undefined,
-  };
-  const redirect = { type: "redirect", status: 302, ...action } as const;
-  expect(redirectTarget(request, redirect, { prefix: "/", doors })).toBe(expected);
-});
+])(
+  "redirects a request for %s over %s with the action %o to %s",
+  (authority, entry, action, expected) => {
+    const request = {
+      entry,
+      authority,
+      host: "web.test",
+      method: "GET",
+      path: "/x",
+      search: "?y",
+      query: () => undefined,
+      header: () => undefined,
+    };
+    const redirect = { type: "redirect", status: 302, ...action } as const;
+    expect(redirectTarget(request, redirect, { prefix: "/", doors })).toBe(expected);
+  },
+);

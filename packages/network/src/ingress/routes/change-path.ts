@@ -1,5 +1,5 @@
 /** Calculates the new path of a rewritten request, and the target of a redirect. */
-import { withoutSlash } from "./match-path.js";
+import { withoutTrailingSlash } from "./match-path.js";
 import type { Entry, PathChange, RedirectAction } from "./route.js";
 import type { RoutedRequest } from "./match-request.js";
 
@@ -11,8 +11,8 @@ export function applyPathChange(
 ): string {
   if (!change) return path;
   if (change.type === "whole") return change.value;
-  const rest = path.slice(withoutSlash(prefix).length);
-  return `${withoutSlash(change.value)}${rest}` || "/";
+  const rest = path.slice(withoutTrailingSlash(prefix).length);
+  return `${withoutTrailingSlash(change.value)}${rest}` || "/";
 }
 
 const PORTS = { http: 80, https: 443 } as const;
@@ -31,16 +31,16 @@ export function redirectTarget(
   const asked = /:(\d+)$/.exec(request.authority)?.[1];
   const own = asked === undefined ? PORTS[request.entry] : Number(asked);
   // If the scheme changes, the port must change to the one for the new scheme.
-  const beside = isEntry(scheme)
+  const beside = isEntryScheme(scheme)
     ? doors.find((one) => one[request.entry] === own)?.[scheme]
     : undefined;
   const given = port ?? (scheme === request.entry ? own : beside);
-  const isUsual = given === undefined || (isEntry(scheme) && given === PORTS[scheme]);
+  const isUsual = given === undefined || (isEntryScheme(scheme) && given === PORTS[scheme]);
   const place = isUsual ? "" : `:${given}`;
   const name = host ?? request.host;
   return `${scheme}://${name}${place}${applyPathChange(request.path, path, prefix)}${request.search}`;
 }
 
-function isEntry(scheme: string): scheme is Entry {
+function isEntryScheme(scheme: string): scheme is Entry {
   return scheme in PORTS;
 }

@@ -22,7 +22,7 @@ import type {
   RequestMatch,
   RouteFilters,
 } from "./route.js";
-import type { Fault } from "./listeners.js";
+import type { ConditionFault } from "./listeners.js";
 import type { PatternCompiler } from "./regular-expression.js";
 
 const PATTERN = "RegularExpression";
@@ -39,7 +39,7 @@ const FIELD_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
 export function findUnsupportedPart(
   { spec }: HTTPRoute,
   compile: PatternCompiler,
-): Fault | undefined {
+): ConditionFault | undefined {
   for (const [i, rule] of (spec.rules ?? []).entries()) {
     const { filters = [] } = rule;
     const at = `spec.rules[${i}]`;
@@ -47,21 +47,21 @@ export function findUnsupportedPart(
       const message = `${at}.filters has both RequestRedirect and URLRewrite`;
       return { reason: "IncompatibleFilters", message };
     }
-    const message = faultOf(rule, compile);
+    const message = findRuleError(rule, compile);
     if (message !== undefined) return { reason: "UnsupportedValue", message: `${at}.${message}` };
   }
   return undefined;
 }
 
 /** A message about an unsupported part of the rule. Begins with the name of the field. */
-function faultOf(
+function findRuleError(
   { matches = [], filters = [], backendRefs = [], timeouts }: HTTPRouteRule,
   compile: PatternCompiler,
 ): string | undefined {
   for (const [name, text] of Object.entries(timeouts ?? {}))
     if (typeof text === "string" && !DURATION.test(text))
       return `timeouts.${name}: "${text}" is not a duration such as 10s or 1m30s`;
-  for (const { type, value = "" } of matches.flatMap(valuesOf))
+  for (const { type, value = "" } of matches.flatMap(valueMatchesOf))
     if (type === PATTERN && !compile(value))
       return `matches: "${value}" is not a regular expression in RE2 syntax`;
   const rewrites = [filters, ...backendRefs.map((one) => one.filters ?? [])].flat();
@@ -69,21 +69,21 @@ function faultOf(
     (urlRewrite ?? requestRedirect)?.path?.type === "ReplacePrefixMatch";
   if (rewrites.some(isPrefix) && matches.some(({ path }) => path?.type === PATTERN))
     return "filters: ReplacePrefixMatch needs matches of the type PathPrefix";
-  const own = filters.map(filterFault).find((fault) => fault !== undefined);
+  const own = filters.map(findFilterError).find((fault) => fault !== undefined);
   if (own !== undefined) return `filters: ${own}`;
   for (const [i, { filters: given = [] }] of backendRefs.entries()) {
     const isRedirect = given.some(({ requestRedirect }) => requestRedirect);
     const fault = isRedirect
       ? "a backend cannot have the type RequestRedirect"
-      : given.map(filterFault).find((one) => one !== undefined);
+      : given.map(findFilterError).find((one) => one !== undefined);
     if (fault !== undefined) return `backendRefs[${i}].filters: ${fault}`;
   }
   return undefined;
 }
 
-function filterFault(filter: HTTPRouteFilter): string | undefined {
+function findFilterError(filter: HTTPRouteFilter): string | undefined {
   const { type, requestHeaderModifier, responseHeaderModifier } = filter;
-  if (isForeign(filter))
+  if (isUnknownFilter(filter))
     return `the type ${type} is not supported, so the rule refuses its requests`;
   const changes = [requestHeaderModifier, responseHeaderModifier];
   const fields = changes.flatMap((one) => [...(one?.set ?? []), ...(one?.add ?? [])]);
@@ -91,15 +91,15 @@ function filterFault(filter: HTTPRouteFilter): string | undefined {
   return bad && `the value of ${bad.name} has characters that no header may have`;
 }
 
-export function hasForeignFilter({ filters = [], backendRefs = [] }: HTTPRouteRule): boolean {
-  return [...filters, ...backendRefs.flatMap((one) => one.filters ?? [])].some(isForeign);
+export function hasUnknownFilter({ filters = [], backendRefs = [] }: HTTPRouteRule): boolean {
+  return [...filters, ...backendRefs.flatMap((one) => one.filters ?? [])].some(isUnknownFilter);
 }
 
 /**
  * Whether the filter's type is unknown. Other API servers can have newer definitions, with types
  * such as ExternalAuth.
  */
-function isForeign({ type }: HTTPRouteFilter): boolean {
+function isUnknownFilter({ type }: HTTPRouteFilter): boolean {
   return !/^(?:(?:Request|Response)HeaderModifier|RequestMirror|RequestRedirect|URLRewrite)$/.test(
     type,
   );
@@ -107,10 +107,10 @@ function isForeign({ type }: HTTPRouteFilter): boolean {
 
 export function usesPatterns({ spec }: HTTPRoute): boolean {
   const matches = (spec.rules ?? []).flatMap((rule) => rule.matches ?? []);
-  return matches.flatMap(valuesOf).some(({ type }) => type === PATTERN);
+  return matches.flatMap(valueMatchesOf).some(({ type }) => type === PATTERN);
 }
 
-function valuesOf({
+function valueMatchesOf({
   path,
   headers = [],
   queryParams = [],
@@ -156,10 +156,10 @@ export function actionOf(
   }
   if (backends.length === 0) return { type: "fail" };
   const limits = timeouts ? { timeouts: timeoutsOf(timeouts) } : {};
-  return { type: "forward", backends, ...treatmentOf(filters, mirrors), ...limits };
+  return { type: "forward", backends, ...routeFiltersOf(filters, mirrors), ...limits };
 }
 
-export function treatmentOf(
+export function routeFiltersOf(
   filters: readonly HTTPRouteFilter[],
   mirrors: readonly Mirror[],
 ): RouteFilters {

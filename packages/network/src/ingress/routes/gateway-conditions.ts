@@ -5,7 +5,7 @@ import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
 import type { PlannedListener, PlannedParent } from "./gateway-routes.js";
-import type { Fault } from "./listeners.js";
+import type { ConditionFault } from "./listeners.js";
 
 export interface ConditionContext {
   readonly nowText: string;
@@ -77,7 +77,7 @@ export function routeStatus(
 
 type NewCondition = Pick<Condition, "message" | "reason" | "status" | "type">;
 
-export function condition(type: string, fault: Fault | undefined): NewCondition {
+export function condition(type: string, fault: ConditionFault | undefined): NewCondition {
   return fault
     ? { type, status: "False", ...fault }
     : { type, status: "True", reason: type, message: "" };

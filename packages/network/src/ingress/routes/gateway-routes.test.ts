@@ -31,7 +31,7 @@ function plan(objects: Partial<GatewayObjects>) {
 }
 
 /** Reasons of the faults for the route's first parent. */
-function faultsOf(objects: Partial<GatewayObjects>) {
+function faultReasonsOf(objects: Partial<GatewayObjects>) {
   const [parent] = [...plan(objects).parents.values()].flat();
   return [parent?.fault?.reason, parent?.referenceFault?.reason];
 }
@@ -151,7 +151,7 @@ describe("planGateways()", () => {
   ])("reports why a route with %s is not attached", (_name, spec, namespace, reason) => {
     const listeners = [{ ...listener, hostname: "*.example.com" }];
     const objects = { gateways: [gateway({ listeners })], routes: [route(spec, namespace)] };
-    expect(faultsOf(objects)[0]).toBe(reason);
+    expect(faultReasonsOf(objects)[0]).toBe(reason);
     expect(plan(objects).routes.filter(({ action }) => action.type !== "refuse")).toEqual([]);
   });
 
@@ -164,13 +164,13 @@ describe("planGateways()", () => {
         to: [{ group: "", kind: "Service" }],
       },
     };
-    expect(faultsOf({ routes: [route({ rules })] })).toEqual([undefined, "RefNotPermitted"]);
-    expect(faultsOf({ routes: [route({ rules })], grants: [grant] })).toEqual([
+    expect(faultReasonsOf({ routes: [route({ rules })] })).toEqual([undefined, "RefNotPermitted"]);
+    expect(faultReasonsOf({ routes: [route({ rules })], grants: [grant] })).toEqual([
       undefined,
       undefined,
     ]);
     const missing = [{ backendRefs: [{ name: "none", port: 80 }] }];
-    expect(faultsOf({ routes: [route({ rules: missing })] })).toEqual([
+    expect(faultReasonsOf({ routes: [route({ rules: missing })] })).toEqual([
       undefined,
       "BackendNotFound",
     ]);
@@ -182,7 +182,7 @@ describe("planGateways()", () => {
     [undefined, { ports: [{ port: 80, appProtocol: "https" }] }],
   ])("reports the reason %s for a backend service with %o", (reason, spec) => {
     const serviceOf = () => ({ metadata: { name: "web" }, spec });
-    expect(faultsOf({ routes: [route({ rules: [toWeb] })], serviceOf })).toEqual([
+    expect(faultReasonsOf({ routes: [route({ rules: [toWeb] })], serviceOf })).toEqual([
       undefined,
       reason,
     ]);
@@ -215,7 +215,7 @@ describe("planGateways()", () => {
     ]).toEqual([true, false, false, false, false, false]);
   });
 
-  it("accepts HTTP on 80 and HTTPS with a certificate on 443, and reports other listeners", () => {
+  it("accepts HTTP on port 80 and HTTPS with a certificate on 443, and reports unsupported listeners", () => {
     const tls = (name: string) => ({ certificateRefs: [{ name }] });
     const listeners = [
       listener,

@@ -17,18 +17,24 @@ import type {
   ReferenceGrant,
 } from "@sagong/api/gen/gateway-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
-import type { CertificateUse } from "./certificate-use.js";
+import type { CertificateBinding } from "./certificate-use.js";
 import {
   actionOf,
-  hasForeignFilter,
+  hasUnknownFilter,
   matchesOf,
-  treatmentOf,
+  routeFiltersOf,
   findUnsupportedPart,
 } from "./convert-http-route.js";
-import { commonHost, entryOf, type Fault, isGranted, takesRoutesOf } from "./listeners.js";
+import {
+  intersectHostnames,
+  entryPointOf,
+  type ConditionFault,
+  isReferenceGranted,
+  allowsRoutesFrom,
+} from "./listeners.js";
 import type { PatternCompiler } from "./regular-expression.js";
 import type { Action, Backend, Entry, Mirror, Route, ServicePortKey } from "./route.js";
-import { speech } from "./service-endpoints.js";
+import { backendProtocolOf } from "./service-endpoints.js";
 
 export interface GatewayObjects {
   readonly classes: readonly GatewayClass[];
@@ -44,21 +50,21 @@ export interface GatewayObjects {
 export interface PlannedListener {
   readonly name: string;
   /** The reason why the listener accepts no requests. */
-  readonly fault: Fault | undefined;
+  readonly fault: ConditionFault | undefined;
   /** The reason why the listener's certificate cannot be used. */
-  readonly referenceFault: Fault | undefined;
+  readonly referenceFault: ConditionFault | undefined;
   attachedRoutes: number;
 }
 
 export interface PlannedParent {
   readonly parentRef: ParentReference;
-  readonly fault: Fault | undefined;
-  readonly referenceFault: Fault | undefined;
+  readonly fault: ConditionFault | undefined;
+  readonly referenceFault: ConditionFault | undefined;
 }
 
 export interface GatewayPlan {
   readonly routes: readonly Route[];
-  readonly certificates: readonly CertificateUse[];
+  readonly certificates: readonly CertificateBinding[];
   /** Listeners of our gateways by the gateway's key. */
   readonly listeners: ReadonlyMap<string, readonly PlannedListener[]>;
   readonly parents: ReadonlyMap<string, readonly PlannedParent[]>;
@@ -86,13 +92,13 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
       .filter(({ spec }) => spec.controllerName === CONTROLLER_NAME)
       .map(({ metadata }) => metadata.name),
   );
-  const certificates: CertificateUse[] = [];
+  const certificates: CertificateBinding[] = [];
   const gateways = new Map(
     objects.gateways
       .filter(({ spec }) => ours.has(spec.gatewayClassName))
       .map((gateway) => {
         const listeners = gateway.spec.listeners.map((listener): OpenListener => {
-          const entry = entryOf(listener);
+          const entry = entryPointOf(listener);
           const isOpen = typeof entry === "string";
           const found = entry === "https" ? certificatesOf(listener, gateway, objects) : [];
           const referenceFault = "reason" in found ? found : undefined;
@@ -115,11 +121,11 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
       const namespace = parentRef.namespace ?? route.metadata.namespace;
       const parent = gateways.get(`${namespace}/${name}`);
       if (group !== GATEWAYS.group || kind !== GATEWAYS.kind || !parent) return [];
-      const attached = attach(route, parentRef, parent, objects);
+      const attached = findAcceptingListeners(route, parentRef, parent, objects);
       const { backends, mirrors, fault: referenceFault } = backendsOf(route, objects);
       if ("reason" in attached) return [{ parentRef, fault: attached, referenceFault }];
       const fault = findUnsupportedPart(route, objects.compile);
-      const own = routesAt(route, attached, { ...objects, backends, mirrors });
+      const own = routesForListeners(route, attached, { ...objects, backends, mirrors });
       if (fault) {
         routes.push(...own.filter(({ action }) => action === FOREIGN_FILTER));
         return [{ parentRef, fault, referenceFault }];
@@ -137,7 +143,7 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
 }
 
 /** The listeners that accept the route, or the reason why none does. */
-function attach(
+function findAcceptingListeners(
   route: HTTPRoute,
   { sectionName, port }: ParentReference,
   {
@@ -145,7 +151,7 @@ function attach(
     listeners,
   }: { readonly gateway: Gateway; readonly listeners: readonly OpenListener[] },
   { namespaceOf }: GatewayObjects,
-): readonly OpenListener[] | Fault {
+): readonly OpenListener[] | ConditionFault {
   const named = listeners.filter(
     ({ listener }) =>
       (sectionName === undefined || listener.name === sectionName) &&
@@ -154,25 +160,25 @@ function attach(
   if (named.length === 0)
     return { reason: "NoMatchingParent", message: "the gateway has no such listener" };
   const namespace = namespaceOf(route.metadata.namespace ?? "");
-  const allowed = named.filter(({ listener }) => takesRoutesOf(listener, gateway, namespace));
+  const allowed = named.filter(({ listener }) => allowsRoutesFrom(listener, gateway, namespace));
   if (allowed.length === 0)
     return {
       reason: "NotAllowedByListeners",
       message: "no listener accepts routes of this namespace",
     };
-  const met = allowed.filter(({ listener }) => hostsAt(route, listener).length > 0);
+  const met = allowed.filter(({ listener }) => hostsForListener(route, listener).length > 0);
   if (met.length === 0)
     return { reason: "NoMatchingListenerHostname", message: "no listener has a matching hostname" };
   return met;
 }
 
-function hostsAt({ spec }: HTTPRoute, { hostname = "" }: Listener): readonly string[] {
+function hostsForListener({ spec }: HTTPRoute, { hostname = "" }: Listener): readonly string[] {
   const own = spec.hostnames && spec.hostnames.length > 0 ? spec.hostnames : [""];
-  const common = own.map((host) => commonHost(hostname.toLowerCase(), host.toLowerCase()));
+  const common = own.map((host) => intersectHostnames(hostname.toLowerCase(), host.toLowerCase()));
   return common.filter((host) => host !== undefined);
 }
 
-function routesAt(
+function routesForListeners(
   route: HTTPRoute,
   listeners: readonly OpenListener[],
   { backends, mirrors, compile }: Omit<ResolvedBackends, "fault"> & Pick<GatewayObjects, "compile">,
@@ -180,7 +186,7 @@ function routesAt(
   const { namespace = "", name } = keyOf(route);
   const createdAt = route.metadata.creationTimestamp ?? "";
   return (route.spec.rules ?? []).flatMap((rule, index) => {
-    const action = hasForeignFilter(rule)
+    const action = hasUnknownFilter(rule)
       ? FOREIGN_FILTER
       : actionOf(rule, {
           backends: backends[index] ?? [],
@@ -190,7 +196,7 @@ function routesAt(
     return listeners.flatMap(({ listener, entry }) =>
       entry === undefined
         ? []
-        : hostsAt(route, listener).flatMap((host) =>
+        : hostsForListener(route, listener).flatMap((host) =>
             matchesOf(rule, compile).map((match): Route => ({
               entries: [entry],
               host,
@@ -208,13 +214,13 @@ interface ResolvedBackends {
   /** Backends per rule. */
   readonly backends: readonly (readonly Backend[])[];
   readonly mirrors: readonly (readonly Mirror[])[];
-  readonly fault: Fault | undefined;
+  readonly fault: ConditionFault | undefined;
 }
 
 function backendsOf(route: HTTPRoute, objects: GatewayObjects): ResolvedBackends {
-  let fault: Fault | undefined;
+  let fault: ConditionFault | undefined;
   const resolve = (reference: BackendObjectReference): ServicePortKey | undefined => {
-    const own = backendFault(reference, route, objects);
+    const own = findBackendFault(reference, route, objects);
     fault ??= own;
     const { name, port = 0, namespace = namespaceOf(route) } = reference;
     return own ? undefined : { namespace, name, port };
@@ -223,33 +229,37 @@ function backendsOf(route: HTTPRoute, objects: GatewayObjects): ResolvedBackends
   const mirrorsOf = (filters: readonly HTTPRouteFilter[]): readonly Mirror[] =>
     filters.flatMap(({ requestMirror }) => {
       const service = requestMirror && resolve(requestMirror.backendRef);
-      return service ? { service, share: shareOf(requestMirror) } : [];
+      return service ? { service, share: mirrorFractionOf(requestMirror) } : [];
     });
   const { rules = [] } = route.spec;
   const backends = rules.map(({ backendRefs = [] }) =>
     backendRefs.map((reference): Backend => {
       const { weight = 1, filters = [] } = reference;
-      return { service: resolve(reference), weight, ...treatmentOf(filters, mirrorsOf(filters)) };
+      return {
+        service: resolve(reference),
+        weight,
+        ...routeFiltersOf(filters, mirrorsOf(filters)),
+      };
     }),
   );
   return { backends, mirrors: rules.map(({ filters = [] }) => mirrorsOf(filters)), fault };
 }
 
-function shareOf({ percent = 100, fraction }: HTTPRequestMirrorFilter): number {
+function mirrorFractionOf({ percent = 100, fraction }: HTTPRequestMirrorFilter): number {
   return fraction ? fraction.numerator / (fraction.denominator ?? 100) : percent / 100;
 }
 
-function backendFault(
+function findBackendFault(
   { group = "", kind = "Service", name, namespace: other, port }: BackendObjectReference,
   route: HTTPRoute,
   { grants, serviceOf }: GatewayObjects,
-): Fault | undefined {
+): ConditionFault | undefined {
   const own = namespaceOf(route);
   const namespace = other ?? own;
   if (group !== "" || kind !== "Service")
     return { reason: "InvalidKind", message: `backends are services, not ${kind}` };
   const target = { group, kind, namespace, name };
-  if (!isGranted({ kind: HTTP_ROUTES.kind, namespace: own }, target, grants))
+  if (!isReferenceGranted({ kind: HTTP_ROUTES.kind, namespace: own }, target, grants))
     return refNotPermitted(`the service ${namespace}/${name}`);
   const service = serviceOf(`${namespace}/${name}`);
   if (!service)
@@ -261,7 +271,7 @@ function backendFault(
     return { reason: "InvalidKind", message };
   }
   const { appProtocol } = service.spec?.ports?.find((one) => one.port === port) ?? {};
-  if (speech(appProtocol)) return undefined;
+  if (backendProtocolOf(appProtocol)) return undefined;
   const message = `the port ${port} of ${namespace}/${name} has the protocol ${appProtocol}`;
   return { reason: "UnsupportedProtocol", message };
 }
@@ -270,13 +280,17 @@ function certificatesOf(
   { tls, hostname = "" }: Listener,
   gateway: Gateway,
   { grants, secretOf }: GatewayObjects,
-): readonly CertificateUse[] | Fault {
+): readonly CertificateBinding[] | ConditionFault {
   const own = namespaceOf(gateway);
-  const uses: CertificateUse[] = [];
+  const uses: CertificateBinding[] = [];
   for (const { group = "", kind = "Secret", name, namespace = own } of tls?.certificateRefs ?? []) {
     const secret = `${namespace}/${name}`;
     if (
-      !isGranted({ kind: GATEWAYS.kind, namespace: own }, { group, kind, namespace, name }, grants)
+      !isReferenceGranted(
+        { kind: GATEWAYS.kind, namespace: own },
+        { group, kind, namespace, name },
+        grants,
+      )
     )
       return refNotPermitted(`the secret ${secret}`);
     if (group !== "" || kind !== "Secret" || !secretOf(secret))
@@ -287,7 +301,7 @@ function certificatesOf(
   return { reason: "InvalidCertificateRef", message: "HTTPS needs a certificate" };
 }
 
-function refNotPermitted(what: string): Fault {
+function refNotPermitted(what: string): ConditionFault {
   return {
     reason: "RefNotPermitted",
     message: `no ReferenceGrant allows the reference to ${what}`,

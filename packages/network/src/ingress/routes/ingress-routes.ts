@@ -2,14 +2,14 @@
 import { keyOf } from "@sagong/api";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
 import { findForeignSettings } from "@sagong/api/kinds";
-import { protectRoute } from "./protect-route.js";
+import { applyAccessRestrictions } from "./protect-route.js";
 import type { Action, Entry, Route } from "./route.js";
 
 const ENTRIES: readonly Entry[] = ["http", "https"];
 
 export function ingressRoutes(ingress: Ingress): readonly Route[] {
   const settings = findForeignSettings(ingress);
-  return routesOfSpec(ingress).flatMap((route) => protectRoute(route, settings));
+  return routesOfSpec(ingress).flatMap((route) => applyAccessRestrictions(route, settings));
 }
 
 function routesOfSpec(ingress: Ingress): readonly Route[] {

@@ -5,7 +5,7 @@ import type { Gateway, Listener, ReferenceGrant } from "@sagong/api/gen/gateway-
 import { matchesLabels } from "@sagong/api/selectors";
 import type { Entry } from "./route.js";
 
-export interface Fault {
+export interface ConditionFault {
   readonly reason: string;
   readonly message: string;
 }
@@ -23,7 +23,7 @@ const ENTRIES: Readonly<Record<string, { readonly port: number; readonly entry: 
 };
 
 /** The entry point for a listener. Only the ports of the service `sagong-ingress` are available. */
-export function entryOf({ protocol, port, tls }: Listener): Entry | Fault {
+export function entryPointOf({ protocol, port, tls }: Listener): Entry | ConditionFault {
   const known = ENTRIES[protocol];
   if (!known || tls?.mode === "Passthrough") {
     const message = "the supported protocols are HTTP, and HTTPS with TLS mode Terminate";
@@ -34,7 +34,7 @@ export function entryOf({ protocol, port, tls }: Listener): Entry | Fault {
   return { reason: "PortUnavailable", message };
 }
 
-export function takesRoutesOf(
+export function allowsRoutesFrom(
   { allowedRoutes = {} }: Listener,
   gateway: Gateway,
   namespace: Namespace | undefined,
@@ -57,7 +57,7 @@ export function takesRoutesOf(
  * Returns the hosts that match both the listener and the route, or undefined if there are none. An
  * empty string stands for every host.
  */
-export function commonHost(listener: string, route: string): string | undefined {
+export function intersectHostnames(listener: string, route: string): string | undefined {
   if (listener === "" || listener === route) return route;
   if (route === "") return listener;
   if (listener.startsWith("*.") && route.endsWith(listener.slice(1))) return route;
@@ -68,7 +68,7 @@ export function commonHost(listener: string, route: string): string | undefined 
  * Whether an object may refer to another one. References within a namespace are always allowed.
  * Others need a ReferenceGrant in the target's namespace.
  */
-export function isGranted(
+export function isReferenceGranted(
   from: Pick<Reference, "kind" | "namespace">,
   to: Reference,
   grants: readonly ReferenceGrant[],

@@ -7,11 +7,11 @@ import type { PathMatch } from "./route.js";
 export function matchesPath({ type, value, pattern }: PathMatch, path: string): boolean {
   if (pattern) return pattern(path);
   if (type === "Exact") return path === value;
-  const prefix = withoutSlash(value);
+  const prefix = withoutTrailingSlash(value);
   return path.startsWith(prefix) && (path.length === prefix.length || path[prefix.length] === "/");
 }
 
 /** Removes the final slash, which has no meaning in a prefix. */
-export function withoutSlash(prefix: string): string {
+export function withoutTrailingSlash(prefix: string): string {
   return prefix.endsWith("/") ? prefix.slice(0, -1) : prefix;
 }

@@ -17,10 +17,11 @@ export interface RoutedRequest {
 export function matchesRequest({ match }: Route, request: RoutedRequest): boolean {
   if (!matchesPath(match.path, request.path)) return false;
   if (match.method !== undefined && match.method !== request.method) return false;
-  if (!match.headers.every((field) => hasValue(field, request.header(field.name)))) return false;
-  return match.query.every((field) => hasValue(field, request.query(field.name)));
+  if (!match.headers.every((field) => matchesFieldValue(field, request.header(field.name))))
+    return false;
+  return match.query.every((field) => matchesFieldValue(field, request.query(field.name)));
 }
 
-function hasValue({ value, pattern }: FieldMatch, given: string | undefined): boolean {
+function matchesFieldValue({ value, pattern }: FieldMatch, given: string | undefined): boolean {
   return pattern ? given !== undefined && pattern(given) : given === value;
 }

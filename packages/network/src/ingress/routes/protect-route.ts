@@ -10,13 +10,13 @@ const CLOSED: Action = {
 };
 const TO_HTTPS: Action = { type: "redirect", status: 308, scheme: "https" };
 
-export function protectRoute(route: Route, settings: ForeignSettings): readonly Route[] {
+export function applyAccessRestrictions(route: Route, settings: ForeignSettings): readonly Route[] {
   const { closedBy, allowLists, denied, needsHttps } = settings;
   if (closedBy.length > 0)
     return [
       {
         ...route,
-        match: { ...route.match, path: widenExpressionPath(route.match.path) },
+        match: { ...route.match, path: widenRegexPath(route.match.path) },
         action: CLOSED,
       },
     ];
@@ -47,7 +47,7 @@ export function admitsClient({ allowLists, denied }: ClientLists, peer: string):
  * nothing, and its requests would fall through to a broader route. The result matches everything
  * that begins with the path's fixed part, ignoring case.
  */
-function widenExpressionPath(path: PathMatch): PathMatch {
+function widenRegexPath(path: PathMatch): PathMatch {
   const { value } = path;
   if (!EXPRESSION_SYNTAX.test(value)) return path;
   const end = value.search(/[.()[{*+?|^$\\]/);

@@ -9,7 +9,7 @@ const UNRESERVED = /[\w.~-]/;
 const BROKEN_ESCAPE = /%(?![\da-f]{2})/i;
 
 /** The normalized path. Undefined if the path is invalid. */
-export function normalPath(path: string): string | undefined {
+export function normalizePath(path: string): string | undefined {
   if (!path.startsWith("/")) return undefined;
   if (!path.includes("%") && !path.includes("/.")) return path;
   if (BROKEN_ESCAPE.test(path)) return undefined;
@@ -17,7 +17,7 @@ export function normalPath(path: string): string | undefined {
     const character = String.fromCharCode(Number.parseInt(escaped.slice(1), 16));
     return UNRESERVED.test(character) ? character : escaped.toUpperCase();
   });
-  return plain.includes("/.") ? withoutDots(plain) : plain;
+  return plain.includes("/.") ? removeDotSegments(plain) : plain;
 }
 
 /**
@@ -25,9 +25,9 @@ export function normalPath(path: string): string | undefined {
  * slashes and backslashes as one slash, and drop the parameters of segments. For them, `//admin`
  * and `/admin;x` are `/admin`.
  */
-export function loosePath(path: string): string {
+export function toLenientPath(path: string): string {
   if (!/\/\/|[%;\\]/.test(path)) return path;
-  return withoutDots(
+  return removeDotSegments(
     path
       .replaceAll(/%2F|%5C|\\/g, "/")
       .replaceAll(/;[^/]*/g, "")
@@ -36,7 +36,7 @@ export function loosePath(path: string): string {
 }
 
 /** Removes dot segments (RFC 3986 §5.2.4). */
-function withoutDots(path: string): string {
+function removeDotSegments(path: string): string {
   const segments: string[] = [];
   const given = path.split("/").slice(1);
   for (const [i, segment] of given.entries()) {

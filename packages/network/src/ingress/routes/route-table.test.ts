@@ -1,7 +1,7 @@
 import type { IngressSpec } from "@sagong/api/gen/networking-v1";
 import { describe, expect, it } from "vitest";
 import { ingressRoutes } from "./ingress-routes.js";
-import { normalPath } from "./request-path.js";
+import { normalizePath } from "./request-path.js";
 import type { Route } from "./route.js";
 import type { RoutedRequest } from "./match-request.js";
 import { RouteTable } from "./route-table.js";
@@ -30,7 +30,7 @@ function request(url: string, more: Partial<RoutedRequest> = {}): RoutedRequest 
   return {
     entry: "http",
     host: url.slice(0, slash),
-    path: normalPath(url.slice(slash)) ?? "",
+    path: normalizePath(url.slice(slash)) ?? "",
     method: "GET",
     query: () => undefined,
     header: () => undefined,
@@ -65,7 +65,7 @@ describe("RouteTable", () => {
     ["/admin Prefix", "/public/../admin/x", true],
     ["/admin Prefix", "/%61dmin", true],
     ["/public Prefix", "/public/%2e%2E/admin", false],
-  ])("%s matches %s: %s", (rule, path, isTaken) => {
+  ])("the rule %s matches the path %s: %s", (rule, path, isTaken) => {
     const table = new RouteTable(routesOf("web", rules(rule)));
     expect(table.find(request(`any${path}`)) !== undefined).toBe(isTaken);
   });
@@ -114,7 +114,7 @@ describe("RouteTable", () => {
   });
 });
 
-describe("normalPath()", () => {
+describe("normalizePath()", () => {
   it.each([
     ["/a/./b/../c", "/a/c"],
     ["/a/..", "/"],
@@ -123,5 +123,5 @@ describe("normalPath()", () => {
     ["/a%2", undefined],
     ["a", undefined],
     ["/.well-known/x", "/.well-known/x"],
-  ])("%s → %s", (path, expected) => expect(normalPath(path)).toBe(expected));
+  ])("normalizes %s to %s", (path, expected) => expect(normalizePath(path)).toBe(expected));
 });

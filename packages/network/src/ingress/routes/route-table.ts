@@ -4,10 +4,10 @@
  * host matches the request, the next host is checked.
  */
 import { compareText } from "@sagong/base";
-import { withoutSlash } from "./match-path.js";
+import { withoutTrailingSlash } from "./match-path.js";
 import { matchesRequest, type RoutedRequest } from "./match-request.js";
 import { isProtected } from "./protect-route.js";
-import { loosePath } from "./request-path.js";
+import { toLenientPath } from "./request-path.js";
 import type { Route } from "./route.js";
 
 export class RouteTable {
@@ -34,7 +34,7 @@ export class RouteTable {
    */
   find(request: RoutedRequest): Route | undefined {
     const found = this.#find(request);
-    const path = this.#hasProtected ? loosePath(request.path) : request.path;
+    const path = this.#hasProtected ? toLenientPath(request.path) : request.path;
     if (path === request.path || found?.action.type === "refuse") return found;
     const { entry, host, method } = request;
     const other = this.#find({
@@ -50,7 +50,7 @@ export class RouteTable {
 
   #find(request: RoutedRequest): Route | undefined {
     const { host } = request;
-    const exact = this.#findAt(host, request, 0);
+    const exact = this.#findForHost(host, request, 0);
     if (exact || host === "") return exact;
     let labels = 1;
     for (
@@ -58,14 +58,14 @@ export class RouteTable {
       dot !== -1;
       dot = host.indexOf(".", dot + 1)
     ) {
-      const found = this.#findAt(`*${host.slice(dot)}`, request, labels++);
+      const found = this.#findForHost(`*${host.slice(dot)}`, request, labels++);
       if (found) return found;
     }
-    return this.#findAt("", request, 0);
+    return this.#findForHost("", request, 0);
   }
 
   /** Finds a route for a host. `labels`: number of labels that the wildcard would replace. */
-  #findAt(host: string, request: RoutedRequest, labels: number): Route | undefined {
+  #findForHost(host: string, request: RoutedRequest, labels: number): Route | undefined {
     return this.#routes[request.entry]
       .get(host)
       ?.find(
@@ -84,7 +84,8 @@ function compareRoutes(a: Route, b: Route): number {
   return (
     Number(a.origin.isDefault ?? false) - Number(b.origin.isDefault ?? false) ||
     RANKS[a.match.path.type] - RANKS[b.match.path.type] ||
-    withoutSlash(b.match.path.value).length - withoutSlash(a.match.path.value).length ||
+    withoutTrailingSlash(b.match.path.value).length -
+      withoutTrailingSlash(a.match.path.value).length ||
     Number(b.match.method !== undefined) - Number(a.match.method !== undefined) ||
     b.match.headers.length - a.match.headers.length ||
     b.match.query.length - a.match.query.length ||

@@ -46,7 +46,7 @@ const SPEECHES: Readonly<Record<string, BackendProtocol>> = {
 };
 
 /** The protocol for an `appProtocol`. Undefined if it is not supported. */
-export function speech(appProtocol = ""): BackendProtocol | undefined {
+export function backendProtocolOf(appProtocol = ""): BackendProtocol | undefined {
   return SPEECHES[appProtocol.toLowerCase()];
 }
 
@@ -79,7 +79,7 @@ export function serviceEndpoints(
     (isExternal && typeof wanted === "number" ? { port: wanted } : undefined);
   if (!port || (port.protocol ?? "TCP") !== "TCP")
     return none("the service has no such TCP port as the route names");
-  const spoken = speech(port.appProtocol);
+  const spoken = backendProtocolOf(port.appProtocol);
   if (!spoken)
     return none(`the service's port has the protocol ${port.appProtocol}, which is not supported`);
   const { isHttp2 } = spoken;
@@ -99,11 +99,12 @@ export function serviceEndpoints(
     return (endpoints ?? []).map((endpoint) => ({ endpoint, port: at }));
   });
   const ready = known.filter(({ endpoint }) => endpoint.conditions?.ready ?? true);
-  const chosen = ready.length > 0 ? ready : known.filter(({ endpoint }) => isLast(endpoint));
+  const chosen =
+    ready.length > 0 ? ready : known.filter(({ endpoint }) => isTerminatingButServing(endpoint));
   const endpoints = chosen.flatMap(({ endpoint: { addresses }, port: at }) =>
     addresses.slice(0, 1).map((address) => socketEndpoint(address, at, tls)),
   );
-  return { endpoints: withoutDoubles(endpoints), isHttp2 };
+  return { endpoints: withoutDuplicates(endpoints), isHttp2 };
 }
 
 export function socketEndpoint(address: string, port: number, tls?: EndpointTls): SocketEndpoint {
@@ -111,12 +112,12 @@ export function socketEndpoint(address: string, port: number, tls?: EndpointTls)
   return tls ? { key: `${key} ${tls.serverName}`, address, port, tls } : { key, address, port };
 }
 
-function isLast({ conditions }: Endpoint): boolean {
+function isTerminatingButServing({ conditions }: Endpoint): boolean {
   return conditions?.terminating === true && conditions.serving === true;
 }
 
 /** Removes duplicates. An endpoint may be in two slices while it moves between them. */
-function withoutDoubles(endpoints: readonly SocketEndpoint[]): readonly SocketEndpoint[] {
+function withoutDuplicates(endpoints: readonly SocketEndpoint[]): readonly SocketEndpoint[] {
   const byKey = new Map(endpoints.map((one) => [one.key, one]));
   return [...byKey.values()];
 }

@@ -26,7 +26,7 @@ export class ClientSocket extends Duplex {
   }
 
   /** Closes the client's side. */
-  finish(): void {
+  halfClose(): void {
     this.push(null);
   }
 
@@ -64,7 +64,10 @@ export interface ReceivedResponse {
  * Splits the text that a client received into responses. `methods` lists the request methods. Omits
  * an incomplete response at the end.
  */
-export function responsesIn(text: string, methods: readonly string[]): readonly ReceivedResponse[] {
+export function parseResponses(
+  text: string,
+  methods: readonly string[],
+): readonly ReceivedResponse[] {
   const found: ReceivedResponse[] = [];
   let at = 0;
   while (at < text.length) {

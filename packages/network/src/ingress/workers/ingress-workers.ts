@@ -57,24 +57,24 @@ export class IngressWorkers {
     const serving = this.#workersInPhase("serving");
     const loads = [own, ...serving.map(({ load }) => load)];
     const [ownShare = 0, ...shares] = sharesToMove(loads);
-    server.moveConnections(ownShare);
+    server.shedConnections(ownShare);
     for (const [index, worker] of serving.entries()) {
       worker.serve(server.openPorts);
-      worker.move(shares[index] ?? 0);
+      worker.shedConnections(shares[index] ?? 0);
     }
-    if (this.#workersInPhase("starting").length === 0) this.#adjust(loads);
+    if (this.#workersInPhase("starting").length === 0) this.#scaleWorkers(loads);
   }
 
-  #adjust(loads: readonly ProcessLoad[]): void {
+  #scaleWorkers(loads: readonly ProcessLoad[]): void {
     const { processesMax } = this.#options.program;
     const limits = { elapsedMs: LOAD_INTERVAL_MS, processesMax };
     const { change, history } = planProcesses(this.#history, loads, limits);
     this.#history = history;
-    if (change === 1) this.#add();
-    else if (change === -1) this.#workersInPhase("serving").at(-1)?.retire();
+    if (change === 1) this.#addWorker();
+    else if (change === -1) this.#workersInPhase("serving").at(-1)?.startDraining();
   }
 
-  #add(): void {
+  #addWorker(): void {
     const { clock, logger } = this.#around;
     const [retiring] = this.#workersInPhase("retiring");
     if (retiring) return retiring.serve(this.#server.openPorts);

@@ -33,7 +33,7 @@ describe("planProcesses()", () => {
     expect(firstChange([load(1), load(1)], 2)).toEqual([]);
   });
 
-  it("adds no process if it would get no connection", () => {
+  it("adds no process if the new process would get no connections", () => {
     expect(firstChange([load(1, 0)])).toEqual([]);
     expect(firstChange([load(1, 1)])).toEqual([]);
     expect(firstChange([load(1, 2)])).toEqual([2, 1]);

@@ -41,7 +41,7 @@ export async function startIngressWorker(
     parent.on("message", (received, socket) => {
       const message = received as MessageToWorker; // The parent runs the same program.
       if (message.type === "begin") resolve(message.defaultPair);
-      else if (server) follow(server, message, socket);
+      else if (server) handleParentMessage(server, message, socket);
     });
   });
   const ports = { http: 0, https: 0 }; // Not used: the parent has opened the ports.
@@ -86,7 +86,7 @@ export async function startIngressWorker(
   };
 }
 
-function follow(
+function handleParentMessage(
   server: IngressServer,
   message: Exclude<MessageToWorker, { readonly type: "begin" }>,
   socket: unknown,
@@ -95,12 +95,12 @@ function follow(
     case "accept": {
       const { entry, host } = message;
       // The socket is undefined if the parent closed it before it was sent.
-      if (socket instanceof Server) server.adopt({ entry, host, server: socket });
+      if (socket instanceof Server) server.acceptFromPort({ entry, host, server: socket });
       return;
     }
     case "move":
-      return server.moveConnections(message.share);
+      return server.shedConnections(message.share);
     case "retire":
-      return server.retire();
+      return server.startDraining();
   }
 }

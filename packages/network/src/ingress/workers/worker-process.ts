@@ -91,7 +91,7 @@ export class WorkerProcess {
 
   /** Lets the worker accept connections from these ports, if it does not already. */
   serve(ports: Iterable<OpenPort>): void {
-    if (this.phase === "retiring") this.move(0);
+    if (this.phase === "retiring") this.shedConnections(0);
     this.phase = "serving";
     for (const port of ports) {
       if (this.#ports.has(port)) continue;
@@ -101,12 +101,12 @@ export class WorkerProcess {
   }
 
   /** Asks a share of the worker's clients to connect again. */
-  move(share: number): void {
+  shedConnections(share: number): void {
     this.#send({ type: "move", share });
   }
 
   /** Tells the worker to exit as soon as its clients no longer need it. */
-  retire(): void {
+  startDraining(): void {
     this.phase = "retiring";
     this.#ports.clear();
     this.#send({ type: "retire" });

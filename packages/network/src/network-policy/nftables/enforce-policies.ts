@@ -2,7 +2,7 @@
  * Tracks the content of the kernel's table, and writes the transactions that update it. New and
  * deleted pods only change set elements. Chains only change with policies.
  *
- * I1 After each accepted transaction, the table has the state that results from `emptyTable` and all
+ * I1 After each accepted transaction, the table has the state that results from `emptyTableCommands` and all
  *    changes.
  * I2 Within a transaction nothing is used before it exists, or deleted while it is still used.
  */
@@ -13,13 +13,13 @@ import type { TrafficChange } from "../plan/traffic-plan.js";
 import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";
 import { ruleTexts } from "./rule-text.js";
 import {
-  emptyTable,
+  emptyTableCommands,
   isolationChain,
   isolationMap,
   type LookupSet,
-  namedPortPurpose,
+  namedPortSetKey,
   policyChain,
-  selectionPurpose,
+  selectionSetKey,
   hairpinSetName,
   setsOf,
 } from "./table-layout.js";
@@ -64,7 +64,7 @@ export class PolicyTable {
 
   /** The transaction for a change. Empty if nothing has to be done. */
   transaction({ policies, standings }: TrafficChange): string {
-    const lines = this.#exists ? [] : [...emptyTable(this.#table)];
+    const lines = this.#exists ? [] : [...emptyTableCommands(this.#table)];
     this.#exists = true;
     const setsBefore = this.#sets;
     const chains = this.#changePolicies(policies);
@@ -93,7 +93,7 @@ export class PolicyTable {
       for (const direction of DIRECTIONS) {
         const chain = policyChain(direction, policy);
         const rules = now?.[direction];
-        if (rules) written.push(...this.#chain(chain, texts(rules, direction)));
+        if (rules) written.push(...this.#chainCommands(chain, uniqueRuleTexts(rules, direction)));
         else if (before?.[direction]) removed.push(this.#line("delete chain", chain));
       }
     }
@@ -105,7 +105,7 @@ export class PolicyTable {
   }
 
   /** Commands that create or replace a chain. */
-  #chain(chain: string, rules: readonly string[]): readonly string[] {
+  #chainCommands(chain: string, rules: readonly string[]): readonly string[] {
     return [
       this.#line("add chain", chain),
       this.#line("flush chain", chain),
@@ -131,7 +131,7 @@ export class PolicyTable {
     const [fresh, idle] = this.#countChainUsers(added, removed);
     return [
       ...fresh.flatMap(({ direction, policies }) =>
-        this.#chain(isolationChain(direction, policies), [
+        this.#chainCommands(isolationChain(direction, policies), [
           ...policies.map((policy) => `jump ${policyChain(direction, policy)}`),
           "counter drop",
         ]),
@@ -200,9 +200,9 @@ export class PolicyTable {
       return set ? [{ set: set.name, key }] : [];
     };
     const lookups = [
-      ...standing.selections.flatMap((key) => lookup(selectionPurpose(key, family), address)),
+      ...standing.selections.flatMap((key) => lookup(selectionSetKey(key, family), address)),
       ...standing.namedPorts.flatMap(({ name, protocol, port }) =>
-        lookup(namedPortPurpose(name, family), `${address} . ${protocol.toLowerCase()} . ${port}`),
+        lookup(namedPortSetKey(name, family), `${address} . ${protocol.toLowerCase()} . ${port}`),
       ),
     ];
     const self = { set: hairpinSetName(family), key: `${address} . ${address}` };
@@ -210,7 +210,10 @@ export class PolicyTable {
   }
 }
 
-function texts(rules: PolicyRules[Direction] & {}, direction: Direction): readonly string[] {
+function uniqueRuleTexts(
+  rules: PolicyRules[Direction] & {},
+  direction: Direction,
+): readonly string[] {
   return [...new Set(rules.flatMap((rule) => ruleTexts(rule, direction)))];
 }
 

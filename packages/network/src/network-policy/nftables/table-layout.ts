@@ -36,7 +36,7 @@ export function isolationChain(direction: Direction, policies: readonly string[]
 }
 
 /** Commands that create an empty table. An existing table with this name is replaced. */
-export function emptyTable(table: string): readonly string[] {
+export function emptyTableCommands(table: string): readonly string[] {
   return [
     `add table inet ${table}`,
     `delete table inet ${table}`,
@@ -96,11 +96,11 @@ export interface LookupSet {
   readonly type: string;
 }
 
-export function selectionPurpose(selection: string, family: IpFamily): string {
+export function selectionSetKey(selection: string, family: IpFamily): string {
   return `${family} of pods ${selection}`;
 }
 
-export function namedPortPurpose(port: string, family: IpFamily): string {
+export function namedPortSetKey(port: string, family: IpFamily): string {
   return `${family} of port ${port}`;
 }
 
@@ -112,12 +112,12 @@ export function setsOf({ ingress = [], egress = [] }: PolicyRules): readonly Loo
       const names = ports.flatMap((port) => (port.kind === "name" ? port.name : []));
       return [
         ...selections.map((key) => ({
-          purpose: selectionPurpose(key, family),
+          purpose: selectionSetKey(key, family),
           name: selectionSet(key, family),
           type,
         })),
         ...names.map((name) => ({
-          purpose: namedPortPurpose(name, family),
+          purpose: namedPortSetKey(name, family),
           name: namedPortSet(name, family),
           type: `${type} . inet_proto . inet_service`,
         })),

@@ -1,5 +1,5 @@
 /** The connections that network policies allow. Pure. */
-export { sharesItsNodesNetwork } from "./pod-facts.js";
+export { usesHostNetwork } from "./pod-facts.js";
 export { policyRules } from "./policy-rules.js";
 export { evaluatePolicies, type PolicyLookup } from "./predict-decision.js";
 export { TrafficPlan } from "./traffic-plan.js";

@@ -4,7 +4,7 @@ import type { Labels } from "@sagong/api/selectors";
 import { hasEnded } from "@sagong/api/types";
 import type { Protocol } from "./traffic-rules.js";
 
-export interface PodFacts {
+export interface PodNetworkInfo {
   /** Key of the pod: `namespace/name`. */
   readonly key: string;
   readonly namespace: string;
@@ -25,9 +25,9 @@ export interface NamedPort {
  * Returns undefined for a pod without its own network. Pods in the host network count as their
  * machine. The address of a finished pod may already belong to another one.
  */
-export function podFacts(pod: Pod): PodFacts | undefined {
+export function podNetworkInfoOf(pod: Pod): PodNetworkInfo | undefined {
   const { metadata, spec, status } = pod;
-  if (hasEnded(pod) || sharesItsNodesNetwork(pod)) return undefined;
+  if (hasEnded(pod) || usesHostNetwork(pod)) return undefined;
   const addresses = (status?.podIPs ?? []).map(({ ip }) => ip);
   if (addresses.length === 0) return undefined;
   const sidecars = (spec?.initContainers ?? []).filter(
@@ -53,7 +53,7 @@ export function podFacts(pod: Pod): PodFacts | undefined {
  * Whether the pod uses its node's network. This is the case if the pod requests the host network,
  * or if the node gives its pods only loopback addresses.
  */
-export function sharesItsNodesNetwork({ spec, status }: Pod): boolean {
+export function usesHostNetwork({ spec, status }: Pod): boolean {
   if (spec?.hostNetwork === true) return true;
   return (status?.podIPs ?? []).some(({ ip }) => ip.startsWith("127.") || ip === "::1");
 }

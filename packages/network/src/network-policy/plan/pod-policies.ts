@@ -2,10 +2,10 @@
  * Finds the policies that apply to a pod. If a policy applies to a direction, connections in that
  * direction are refused unless a policy allows them. Pure.
  */
-import type { NamedPort, PodFacts } from "./pod-facts.js";
+import type { NamedPort, PodNetworkInfo } from "./pod-facts.js";
 import type { Direction, PolicyRules } from "./traffic-rules.js";
 
-export type PodMatcher = (pod: PodFacts) => boolean;
+export type PodMatcher = (pod: PodNetworkInfo) => boolean;
 
 /** Everything that policies say about a pod's address. */
 export interface PodPolicies extends Readonly<Record<Direction, readonly string[] | undefined>> {
@@ -23,7 +23,7 @@ export interface PodPolicies extends Readonly<Record<Direction, readonly string[
 }
 
 export function podPolicies(
-  pod: PodFacts,
+  pod: PodNetworkInfo,
   {
     policies,
     peers,
@@ -38,12 +38,12 @@ export function podPolicies(
     pod: pod.key,
     selections: peers.filter(({ includes }) => includes(pod)).map(({ key }) => key),
     namedPorts: pod.namedPorts,
-    ingress: namesOf(applying, "ingress"),
-    egress: namesOf(applying, "egress"),
+    ingress: policyNamesOf(applying, "ingress"),
+    egress: policyNamesOf(applying, "egress"),
   };
 }
 
-function namesOf(
+function policyNamesOf(
   applying: readonly PolicyRules[],
   direction: Direction,
 ): readonly string[] | undefined {

@@ -46,12 +46,12 @@ function peerOf(
   { ipBlock, namespaceSelector, podSelector = {} }: NetworkPolicyPeer,
   namespace: string,
 ): Peer[] {
-  if (ipBlock) return blockOf(ipBlock);
+  if (ipBlock) return ipBlockPeers(ipBlock);
   const namespaces = namespaceSelector ? { selector: namespaceSelector } : { name: namespace };
   return [{ kind: "pods", selection: selectionOf(namespaces, podSelector) }];
 }
 
-function blockOf({ cidr, except = [] }: IPBlock): Peer[] {
+function ipBlockPeers({ cidr, except = [] }: IPBlock): Peer[] {
   const range = parseRange(cidr);
   const exceptions = except.map(parseRange);
   if (!range || exceptions.includes(undefined)) return [];

@@ -4,7 +4,7 @@ import { matchesLabels } from "@sagong/api/selectors";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { namespaceObject, podObject, policyObject } from "../testing/objects.js";
-import { connectionsOf, type World, world } from "../testing/random-worlds.js";
+import { connectionsOf, type ClusterState, world } from "../testing/random-worlds.js";
 import { type Connection, evaluatePolicies } from "./predict-decision.js";
 import type { PodPolicies } from "./pod-policies.js";
 import { TrafficPlan } from "./traffic-plan.js";
@@ -12,7 +12,7 @@ import { TrafficPlan } from "./traffic-plan.js";
 const RUNS = { numRuns: 50 };
 
 /** Passes the differences between two worlds to the plan. */
-function applyDifferences(plan: TrafficPlan, now: World, before?: World): void {
+function applyDifferences(plan: TrafficPlan, now: ClusterState, before?: ClusterState): void {
   for (const [name, labels] of now.namespaces)
     plan.setNamespace(name, { metadata: { name, labels } });
   for (const [key, pod] of now.pods) plan.setPod(key, podObject(key, pod));
@@ -33,7 +33,7 @@ describe("evaluatePolicies()", () => {
         plan.takeChange();
         const misjudged = connectionsOf(now).filter(
           (connection) =>
-            evaluatePolicies(connection, plan).isAllowed !== isAllowedByTheBook(connection, now),
+            evaluatePolicies(connection, plan).isAllowed !== isAllowedBySpec(connection, now),
         );
         expect(misjudged).toEqual([]);
       }),
@@ -125,9 +125,9 @@ describe("TrafficPlan", () => {
 });
 
 /** The rules of the documentation, checked one after the other without any index. */
-function isAllowedByTheBook(
+function isAllowedBySpec(
   { source, destination, protocol, port }: Connection,
-  all: World,
+  all: ClusterState,
 ): boolean {
   if (source === destination) return true;
   const podAt = (address: string): string | undefined =>

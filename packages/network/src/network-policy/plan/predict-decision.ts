@@ -52,13 +52,13 @@ export function evaluatePolicies(connection: Connection, known: PolicyLookup): P
     if (!own || !policies) continue;
     const isMet = policies
       .flatMap((policy) => known.rulesOf(policy)?.[direction] ?? [])
-      .some((rule) => passes(rule, { connection, receiver, other, address }));
+      .some((rule) => matchesRule(rule, { connection, receiver, other, address }));
     if (!isMet) return { isAllowed: false, direction, pod: own.pod, policies };
   }
   return { isAllowed: true };
 }
 
-interface Side {
+interface ConnectionSide {
   readonly connection: Connection;
   readonly receiver: PodPolicies | undefined;
   readonly other: PodPolicies | undefined;
@@ -66,14 +66,14 @@ interface Side {
   readonly address: IpAddress | undefined;
 }
 
-function passes({ peers, ports }: TrafficRule, side: Side): boolean {
+function matchesRule({ peers, ports }: TrafficRule, side: ConnectionSide): boolean {
   return (
-    (peers === undefined || peers.some((peer) => isPeer(peer, side))) &&
-    (ports === undefined || ports.some((port) => isPort(port, side)))
+    (peers === undefined || peers.some((peer) => matchesPeer(peer, side))) &&
+    (ports === undefined || ports.some((port) => matchesPort(port, side)))
   );
 }
 
-function isPeer(peer: Peer, { other, address }: Side): boolean {
+function matchesPeer(peer: Peer, { other, address }: ConnectionSide): boolean {
   if (peer.kind === "pods") return other?.selections.includes(peer.selection.key) ?? false;
   if (!address) return false;
   return (
@@ -81,7 +81,10 @@ function isPeer(peer: Peer, { other, address }: Side): boolean {
   );
 }
 
-function isPort(match: PortMatch, { connection: { protocol, port }, receiver }: Side): boolean {
+function matchesPort(
+  match: PortMatch,
+  { connection: { protocol, port }, receiver }: ConnectionSide,
+): boolean {
   if (match.protocol !== protocol) return false;
   switch (match.kind) {
     case "all":

@@ -10,7 +10,7 @@
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import { labelMatcher, type Labels } from "@sagong/api/selectors";
-import { type PodFacts, podFacts } from "./pod-facts.js";
+import { type PodNetworkInfo, podNetworkInfoOf } from "./pod-facts.js";
 import { type PodMatcher, type PodPolicies, podPolicies } from "./pod-policies.js";
 import { policyRules } from "./policy-rules.js";
 import type { PodSelection, PolicyRules } from "./traffic-rules.js";
@@ -33,8 +33,8 @@ export class TrafficPlan {
     { readonly rules: PolicyRules; readonly applies: PodMatcher }
   >();
   readonly #namespaces = new Map<string, Labels>();
-  readonly #pods = new Map<string, PodFacts>();
-  readonly #claims = new Map<string, readonly PodFacts[]>();
+  readonly #pods = new Map<string, PodNetworkInfo>();
+  readonly #claims = new Map<string, readonly PodNetworkInfo[]>();
   /** Pod selections in the rules of all policies, without duplicates. */
   #peers: readonly { readonly key: string; readonly includes: PodMatcher }[] = [];
   readonly #changedPolicies = new Set<string>();
@@ -60,10 +60,10 @@ export class TrafficPlan {
 
   setPod(key: string, pod: Pod | undefined): void {
     const before = this.#pods.get(key);
-    const now = pod && podFacts(pod);
+    const now = pod && podNetworkInfoOf(pod);
     if (before) {
       this.#pods.delete(key);
-      for (const address of before.addresses) this.#unclaim(address, before);
+      for (const address of before.addresses) this.#removeAddressClaim(address, before);
       this.#markChanged(before);
     }
     if (!now) return;
@@ -85,7 +85,7 @@ export class TrafficPlan {
       for (const address of this.#claims.keys()) this.#changedAddresses.add(address);
     }
     const standings = new Map<string, PodPolicies | undefined>();
-    const byPod = new Map<PodFacts, PodPolicies>();
+    const byPod = new Map<PodNetworkInfo, PodPolicies>();
     for (const address of this.#changedAddresses) {
       const pod = this.#podAt(address);
       const standing = pod && (byPod.get(pod) ?? this.#policiesOf(pod));
@@ -98,7 +98,7 @@ export class TrafficPlan {
   }
 
   /** Makes the next `takeChange` return everything. Used when the packet filter is rebuilt. */
-  forget(): void {
+  markAllChanged(): void {
     for (const key of this.#policies.keys()) this.#changedPolicies.add(key);
     for (const address of this.#claims.keys()) this.#changedAddresses.add(address);
   }
@@ -113,7 +113,7 @@ export class TrafficPlan {
     return pod && this.#policiesOf(pod);
   }
 
-  #policiesOf(pod: PodFacts): PodPolicies {
+  #policiesOf(pod: PodNetworkInfo): PodPolicies {
     const isEnforcedHere = this.#node === undefined || pod.node === this.#node;
     return podPolicies(pod, {
       policies: isEnforcedHere ? [...this.#policies.values()] : [],
@@ -130,23 +130,23 @@ export class TrafficPlan {
       this.#namespaces.has(namespace) && isPlace(this.#namespaces.get(namespace)) && isPod(labels);
   }
 
-  #podAt(address: string): PodFacts | undefined {
-    return youngest(this.#claims.get(address) ?? []);
+  #podAt(address: string): PodNetworkInfo | undefined {
+    return newestPod(this.#claims.get(address) ?? []);
   }
 
-  #unclaim(address: string, pod: PodFacts): void {
+  #removeAddressClaim(address: string, pod: PodNetworkInfo): void {
     const others = (this.#claims.get(address) ?? []).filter((other) => other !== pod);
     if (others.length > 0) this.#claims.set(address, others);
     else this.#claims.delete(address);
   }
 
-  #markChanged({ addresses }: PodFacts): void {
+  #markChanged({ addresses }: PodNetworkInfo): void {
     for (const address of addresses) this.#changedAddresses.add(address);
   }
 }
 
-function youngest(claims: readonly PodFacts[]): PodFacts | undefined {
-  return claims.reduce<PodFacts | undefined>(
+function newestPod(claims: readonly PodNetworkInfo[]): PodNetworkInfo | undefined {
+  return claims.reduce<PodNetworkInfo | undefined>(
     (best, pod) => (best === undefined || pod.createdAt >= best.createdAt ? pod : best),
     undefined,
   );

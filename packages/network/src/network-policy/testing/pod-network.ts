@@ -44,13 +44,13 @@ export interface ReceivedMessage {
   readonly text: string;
 }
 
-interface Programs {
+interface ProbePrograms {
   /** The program for TCP and UDP. */
   readonly program: ChildProcess;
   readonly sctpProgram: ChildProcess;
 }
 
-interface Place extends Programs {
+interface TestHost extends ProbePrograms {
   readonly addresses: Addresses;
 }
 
@@ -69,7 +69,7 @@ export class PodNetwork {
   readonly #node: NetworkNamespace;
   readonly #around: NetworkNamespace;
   readonly #programs: ChildProcess[] = [];
-  readonly #places = new Map<string, Place>();
+  readonly #places = new Map<string, TestHost>();
   readonly #heard = new Map<number, ReceivedMessage>();
   readonly nftables: Nftables;
   #portNext = PORT_FIRST;
@@ -107,10 +107,10 @@ export class PodNetwork {
   async probe(probes: readonly Probe[]): Promise<readonly (ReceivedMessage | undefined)[]> {
     const numbered = probes.map((probe) => ({ probe, port: this.#portNext++ }));
     for (const { probe, port } of numbered) this.sendFromPort(probe, port);
-    const kept = await this.#keptOf(numbered.map(({ port }) => port));
+    const kept = await this.#findDroppedPorts(numbered.map(({ port }) => port));
     const answers: (ReceivedMessage | undefined)[] = [];
     for (const { port } of numbered)
-      answers.push(kept.has(port) ? undefined : await this.heard(port));
+      answers.push(kept.has(port) ? undefined : await this.waitForMessage(port));
     return answers;
   }
 
@@ -128,7 +128,7 @@ export class PodNetwork {
   }
 
   /** Resolves when a message from this port was received. */
-  async heard(port: number): Promise<ReceivedMessage> {
+  async waitForMessage(port: number): Promise<ReceivedMessage> {
     for (;;) {
       const heard = this.#heard.get(port);
       if (heard) return heard;
@@ -143,7 +143,7 @@ export class PodNetwork {
     await Promise.all([this.#node.close(), this.#around.close()]);
   }
 
-  #place(name: string): Place {
+  #place(name: string): TestHost {
     const place = this.#places.get(name);
     if (!place) throw new Error(`there is no place ${name}`);
     return place;
@@ -153,11 +153,11 @@ export class PodNetwork {
    * Returns the ports whose packets reached the filter by one check and had not left it by the next
    * check.
    */
-  async #keptOf(ports: readonly number[]): Promise<ReadonlySet<number>> {
+  async #findDroppedPorts(ports: readonly number[]): Promise<ReadonlySet<number>> {
     const open = new Set(ports);
     const kept = new Set<number>();
     for (let before: ReadonlySet<number> = new Set(); open.size > 0;) {
-      const { came, passed } = await this.#witnessed();
+      const { came, passed } = await this.#readSeenPorts();
       for (const port of open) {
         // Packets between a pod and its own node never reach the filter.
         const isThrough = passed.has(port) || this.#heard.has(port);
@@ -169,7 +169,7 @@ export class PodNetwork {
     return kept;
   }
 
-  async #witnessed(): Promise<Readonly<Record<"came" | "passed", ReadonlySet<number>>>> {
+  async #readSeenPorts(): Promise<Readonly<Record<"came" | "passed", ReadonlySet<number>>>> {
     const text = await this.nftables.run("list table inet witness");
     const portsOf = (set: string): ReadonlySet<number> => {
       const elements = new RegExp(`set ${set} {[^}]*elements = {([^}]*)}`).exec(text)?.[1] ?? "";
@@ -184,7 +184,11 @@ export class PodNetwork {
       return [name, { IPv4: `10.244.${row}.${last}`, IPv6: `fd00:244:${row}::${last}` }];
     });
     await this.#node.run("sh", "-ec", nodeScript(this.#around.pid));
-    await this.#around.run("sh", "-ec", aroundScript(places.map(([, addresses]) => addresses)));
+    await this.#around.run(
+      "sh",
+      "-ec",
+      outerNamespaceScript(places.map(([, addresses]) => addresses)),
+    );
     await this.nftables.run(WITNESS);
     const [node, around] = await this.#startPrograms();
     this.#places.set("node", { ...node, addresses: NODE });
@@ -193,9 +197,9 @@ export class PodNetwork {
   }
 
   /** Starts the programs in the node's namespace and in the surrounding namespace. */
-  async #startPrograms(): Promise<readonly [Programs, Programs]> {
+  async #startPrograms(): Promise<readonly [ProbePrograms, ProbePrograms]> {
     const folder = await mkdtemp(`${tmpdir()}/sagong-sctp-`);
-    const startIn = async ({ entrance }: NetworkNamespace): Promise<Programs> => ({
+    const startIn = async ({ entrance }: NetworkNamespace): Promise<ProbePrograms> => ({
       program: await this.#start([...entrance, process.execPath, PROGRAM, ...PORTS]),
       sctpProgram: await this.#start([...entrance, `${folder}/sctp`]),
     });
@@ -254,7 +258,7 @@ function nodeScript(around: number): string {
  * checked last, and packets from an address leave through that address's link. Packets between two
  * pods therefore pass the node.
  */
-function aroundScript(pods: readonly Addresses[]): string {
+function outerNamespaceScript(pods: readonly Addresses[]): string {
   const places = [[OUTSIDE, 0] as const, ...pods.map((pod, i) => [pod, 1 + (i % WIRES)] as const)];
   const setUp = (family: IpFamily): string => {
     const wires = Array.from({ length: WIRES + 1 }, (_, wire) => {

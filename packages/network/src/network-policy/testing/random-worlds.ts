@@ -11,14 +11,14 @@ import type {
 import fc from "fast-check";
 import type { Connection } from "../plan/predict-decision.js";
 
-export interface World {
+export interface ClusterState {
   /** Pods by `namespace/name`. */
-  readonly pods: ReadonlyMap<string, WorldPod>;
+  readonly pods: ReadonlyMap<string, ClusterStatePod>;
   readonly namespaces: ReadonlyMap<string, Readonly<Record<string, string>>>;
   readonly policies: ReadonlyMap<string, NetworkPolicySpec>;
 }
 
-export interface WorldPod {
+export interface ClusterStatePod {
   readonly addresses: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly ports: readonly {
@@ -93,7 +93,7 @@ const namedPorts = fc.array(fc.record({ name: portName, containerPort: port, pro
 });
 const pod = fc.record({ labels, ports: namedPorts });
 
-export const world: fc.Arbitrary<World> = fc
+export const world: fc.Arbitrary<ClusterState> = fc
   .record({
     pods: fc.tuple(...NAMES.map(() => fc.option(pod, { nil: undefined, freq: 5 }))),
     namespaces: fc.tuple(...NAMESPACES.map(() => labels)),
@@ -114,7 +114,7 @@ function addressesOf(i: number): readonly string[] {
 }
 
 /** Connections between all addresses of the same family, including external ones. */
-export function connectionsOf({ pods }: World): readonly Connection[] {
+export function connectionsOf({ pods }: ClusterState): readonly Connection[] {
   const places = [...[...pods.values()].map(({ addresses }) => addresses), OUTSIDE];
   return [0, 1].flatMap((family) =>
     places.flatMap((from) =>

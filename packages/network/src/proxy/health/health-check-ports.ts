@@ -5,7 +5,7 @@
  */
 import { errorText, hasCode } from "@sagong/base";
 import type { ListeningServer } from "@sagong/client/controller";
-import { type HttpAnswer, serveAnswers } from "./http-responses.js";
+import { type HttpResponse, startHttpServer } from "./http-responses.js";
 
 export interface HealthCheck {
   readonly port: number;
@@ -58,11 +58,11 @@ export class HealthCheckPorts {
     await Promise.all((known?.servers ?? []).map((server) => server.close()));
     if (!check) return;
     const open: OpenPort = { ...check, hosts: [], servers: [] };
-    const answer = (): HttpAnswer => this.#answer(service, open.localEndpoints);
+    const answer = (): HttpResponse => this.#healthResponse(service, open.localEndpoints);
     try {
       for (const host of hosts) {
         try {
-          open.servers.push(await serveAnswers({ host, port: check.port }, answer));
+          open.servers.push(await startHttpServer({ host, port: check.port }, answer));
           open.hosts.push(host);
         } catch (error) {
           if (!hasCode(error, "EADDRNOTAVAIL")) throw error;
@@ -80,7 +80,7 @@ export class HealthCheckPorts {
     await Promise.all([...this.#ports.keys()].map((service) => this.set(service, undefined)));
   }
 
-  #answer(service: string, localEndpoints: number): HttpAnswer {
+  #healthResponse(service: string, localEndpoints: number): HttpResponse {
     const [namespace, name] = service.split("/");
     const isHealthy = this.#options.isHealthy();
     const body = { service: { namespace, name }, localEndpoints, serviceProxyHealthy: isHealthy };

@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { serveAnswers } from "./http-responses.js";
+import { startHttpServer } from "./http-responses.js";
 
-describe("serveAnswers()", () => {
+describe("startHttpServer()", () => {
   it("rejects requests from websites", async () => {
     const answer = { type: "text/plain", body: "ok" };
-    const server = await serveAnswers({ host: "127.0.0.1", port: 0 }, () => answer);
+    const server = await startHttpServer({ host: "127.0.0.1", port: 0 }, () => answer);
     onTestFinished(() => server.close());
     const url = `http://127.0.0.1:${server.port}/metrics`;
     expect((await fetch(url)).status).toBe(200);

@@ -4,7 +4,7 @@ import { isApiError } from "@sagong/api";
 import { errorText, websiteRefusal } from "@sagong/base";
 import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status?: number;
   readonly type: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -15,9 +15,9 @@ export interface HttpAnswer {
  * Starts the server. Rejects if the address is in use. `answer` returns undefined for unknown
  * paths.
  */
-export function serveAnswers(
+export function startHttpServer(
   at: ListenAddress,
-  answer: (path: string, accept: string | undefined) => HttpAnswer | undefined,
+  answer: (path: string, accept: string | undefined) => HttpResponse | undefined,
 ): Promise<ListeningServer> {
   const server = createServer((request, response) => {
     const refusal = websiteRefusal(request);
@@ -30,7 +30,7 @@ export function serveAnswers(
       return;
     }
     const { pathname } = new URL(request.url ?? "/", "http://proxy");
-    let found: HttpAnswer | undefined;
+    let found: HttpResponse | undefined;
     try {
       found = answer(pathname, request.headers.accept);
     } catch (error) {

@@ -5,7 +5,7 @@
  */
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
-import type { HttpAnswer } from "./http-responses.js";
+import type { HttpResponse } from "./http-responses.js";
 
 /**
  * Maximum waiting time of a change, as in kube-proxy: twice its sync period of 30 s, and at least
@@ -44,7 +44,7 @@ export class ProxyHealth {
   }
 
   /** The answer for `/healthz` and `/livez`. Undefined for other paths. */
-  answer(path: string): HttpAnswer | undefined {
+  answer(path: string): HttpResponse | undefined {
     if (path !== "/healthz" && path !== "/livez") return undefined;
     const { isHealthy } = this;
     const isEligible = this.#isNodeEligible();
@@ -52,10 +52,10 @@ export class ProxyHealth {
     const now = this.#clock.wallMs();
     // Monitoring tools take a recent time as a sign of life. A healthy proxy therefore reports the
     // current time, even if nothing has changed.
-    const lastUpdated = timeOf(isGood ? now : this.#updatedMs);
+    const lastUpdated = formatTime(isGood ? now : this.#updatedMs);
     const body = {
       lastUpdated,
-      currentTime: timeOf(now),
+      currentTime: formatTime(now),
       ...(path === "/healthz" ? { nodeEligible: isEligible } : {}),
       healthy: isHealthy,
     };
@@ -72,6 +72,6 @@ export class ProxyHealth {
   }
 }
 
-function timeOf(ms: number): string {
+function formatTime(ms: number): string {
   return new Date(ms).toISOString();
 }

@@ -4,7 +4,7 @@
  * Parses the output of `nft list sets` for `table`. Returns commands that copy the clients into the
  * sets that still exist in the new table. Clients of removed endpoints are dropped.
  */
-export function keepSessionAffinity(
+export function affinityRestoreCommands(
   listing: string,
   table: string,
   sets: ReadonlySet<string>,

@@ -13,7 +13,7 @@ import type { ListenAddress } from "../userspace/listen-places.js";
  * Whether the userspace proxy must listen on this address and port, because the kernel cannot serve
  * them.
  */
-export function isAtLocalhost({ kind, address }: ListenAddress): boolean {
+export function needsLocalhostListener({ kind, address }: ListenAddress): boolean {
   return kind === "node" && isLoopback(address);
 }
 
@@ -22,7 +22,7 @@ export class LocalhostPortsProxy implements ServiceProxy {
   readonly #kernel: ServiceProxy;
   readonly #process: ServiceProxy;
 
-  /** `process` must listen only where `isAtLocalhost` is true. */
+  /** `process` must listen only where `needsLocalhostListener` is true. */
   constructor(kernel: ServiceProxy, process: ServiceProxy) {
     this.name = kernel.name;
     this.#kernel = kernel;
@@ -31,7 +31,7 @@ export class LocalhostPortsProxy implements ServiceProxy {
 
   async apply(change: RuleChange): Promise<ReadonlyMap<string, string>> {
     const faults = await Promise.all([
-      this.#process.apply(changeOfPorts(change)),
+      this.#process.apply(nodePortChangeOf(change)),
       this.#kernel.apply(change),
     ]);
     return new Map(faults.flatMap((found) => [...found]));
@@ -50,7 +50,7 @@ export class LocalhostPortsProxy implements ServiceProxy {
  * Returns the part of a change that concerns node ports. Most services have no node port, so the
  * userspace proxy ignores those services.
  */
-function changeOfPorts({ set, removed, node }: RuleChange): RuleChange {
+function nodePortChangeOf({ set, removed, node }: RuleChange): RuleChange {
   const [own, others]: [Map<string, ServiceRule>, string[]] = [new Map(), []];
   for (const [key, rule] of set) {
     // The userspace proxy does not support SCTP.

@@ -15,7 +15,7 @@ const SETTING = "net.ipv4.conf.all.route_localnet";
  * Returns messages by rule key. `entrance` is a command prefix that enters another network
  * namespace.
  */
-export async function loopbackFaults(
+export async function findLoopbackProblems(
   rules: ReadonlyMap<string, ServiceRule>,
   entrance: readonly string[] = [],
 ): Promise<ReadonlyMap<string, string>> {

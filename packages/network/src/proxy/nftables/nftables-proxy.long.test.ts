@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { createLogger, type LogRecord } from "@sagong/base";
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { changeTo, exampleRule, removalOf } from "../testing/rule-examples.js";
+import { changeSettingRules, exampleRule, removalOf } from "../testing/rule-examples.js";
 import { serviceProxySuite } from "../testing/service-proxy-suite.js";
 import { userspaceProcess } from "../userspace/testing/userspace-process.js";
 import { LocalhostPortsProxy } from "./localhost-ports.js";
@@ -37,7 +37,7 @@ serviceProxySuite("NftablesProxy", {
   },
 });
 
-describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("NftablesProxy alone", () => {
   let network: NetworkNamespace;
   const endpoints = ["10.244.1.2", "10.244.1.3"].map((address) => ({
     address,
@@ -56,14 +56,14 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
 
   it("apply() keeps the session affinity of a previous proxy", async () => {
     const before = await open();
-    await before.apply(changeTo(sticky));
+    await before.apply(changeSettingRules(sticky));
     await before.close();
     const clients = "clients_1000_10.96.0.10_tcp_80_10.244.1.3_80";
     await network.run("nft", `add element ip sagong-test ${clients} { 10.0.0.7 }`);
     const next = await open();
-    await next.apply(changeTo(sticky));
+    await next.apply(changeSettingRules(sticky));
     expect(await network.run("nft", `list set ip sagong-test ${clients}`)).toContain("10.0.0.7");
-    await next.apply(changeTo({ ...sticky, endpoints: endpoints.slice(0, 1) }));
+    await next.apply(changeSettingRules({ ...sticky, endpoints: endpoints.slice(0, 1) }));
     await next.apply(removalOf(sticky));
     await next.restore();
     expect(await list()).not.toContain("clients_");
@@ -73,7 +73,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     const proxy = await open();
     await proxy.restore();
     expect(await list()).toBe("");
-    await proxy.apply(changeTo(sticky));
+    await proxy.apply(changeSettingRules(sticky));
     const whole = await list();
     await proxy.restore();
     expect(await list()).toBe(whole);
@@ -94,13 +94,13 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     const dns = { protocol: "UDP", port: 53 } as const;
     try {
       await proxy.apply(
-        changeTo(exampleRule("web", endpoints), exampleRule("dns", endpoints, dns)),
+        changeSettingRules(exampleRule("web", endpoints), exampleRule("dns", endpoints, dns)),
       );
-      await proxy.apply(changeTo(exampleRule("web", endpoints.slice(1))));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpoints.slice(1))));
       writeFileSync(gate, "");
       const restored = proxy.restore();
-      await proxy.apply(changeTo(exampleRule("dns", endpoints.slice(1), dns)));
-      await proxy.apply(changeTo(exampleRule("web", endpoints.slice(0, 1))));
+      await proxy.apply(changeSettingRules(exampleRule("dns", endpoints.slice(1), dns)));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpoints.slice(0, 1))));
       const now = await network.run("nft", "list map ip sagong-test tcp_endpoints");
       expect(now).toContain("10.244.1.2");
       expect(now).not.toContain("10.244.1.3");
@@ -111,7 +111,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     }
   });
 
-  it("apply() clears stale flows when a failed change is retried with the next change", async () => {
+  it("apply() clears the stale flows of a failed change when the next change succeeds", async () => {
     const folder = mkdtempSync(`${tmpdir()}/sagong-nftables-`);
     const fault = `${folder}/fault`;
     const fail = `if [ "$1" = nft ] && [ -e ${fault} ]; then exit 1; fi; exec "$@"`;
@@ -123,13 +123,13 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     const create = `conntrack -I ${flow} ${answer} --timeout 600`.split(" ");
     try {
       writeFileSync(fault, "");
-      await expect(proxy.apply(changeTo(dns))).rejects.toThrow("Cannot change nftables");
+      await expect(proxy.apply(changeSettingRules(dns))).rejects.toThrow("Cannot change nftables");
       await expect(
-        proxy.apply(changeTo({ ...dns, endpoints: [], external: NOWHERE })),
+        proxy.apply(changeSettingRules({ ...dns, endpoints: [], external: NOWHERE })),
       ).rejects.toThrow("Cannot change nftables");
       await network.run(...create);
       rmSync(fault);
-      await proxy.apply(changeTo());
+      await proxy.apply(changeSettingRules());
       await vi.waitFor(async () =>
         expect(await network.run("conntrack", "-L", "-p", "udp")).not.toContain("10.244.1.3"),
       );
@@ -141,9 +141,9 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
 
   it("close() keeps the rules unless cleanup on exit is enabled", async () => {
     const other = await open({ tableName: "other" });
-    await other.apply(changeTo(sticky));
+    await other.apply(changeSettingRules(sticky));
     const proxy = await open({ cleanupOnExit: true });
-    await proxy.apply(changeTo(sticky));
+    await proxy.apply(changeSettingRules(sticky));
     expect(await list()).toContain("table ip sagong-test ");
     await other.close();
     await proxy.close();
@@ -154,9 +154,9 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
   it("apply() reports endpoints that a loopback address cannot reach", async () => {
     const rule = exampleRule("web", endpoints, { clusterIp: "127.96.0.10" });
     const proxy = await open();
-    const [fault = ""] = (await proxy.apply(changeTo(rule))).values();
+    const [fault = ""] = (await proxy.apply(changeSettingRules(rule))).values();
     expect(fault).toContain("expected net.ipv4.conf.all.route_localnet=1");
     await network.run("sysctl", "-q", "-w", "net.ipv4.conf.all.route_localnet=1");
-    expect((await proxy.apply(changeTo(rule))).size).toBe(0);
+    expect((await proxy.apply(changeSettingRules(rule))).size).toBe(0);
   });
 });

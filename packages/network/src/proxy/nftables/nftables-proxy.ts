@@ -17,8 +17,8 @@ import { type TableOptions, tableText } from "./ruleset/table.js";
 import { TableState } from "./ruleset/table-state.js";
 import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
-import { loopbackFaults } from "./loopback-faults.js";
-import { keepSessionAffinity } from "./keep-session-affinity.js";
+import { findLoopbackProblems } from "./loopback-faults.js";
+import { affinityRestoreCommands } from "./keep-session-affinity.js";
 import { UdpFlows } from "./udp-flows.js";
 
 export interface NftablesProxyOptions {
@@ -102,7 +102,8 @@ export class NftablesProxy implements ServiceProxy {
   restore(): Promise<void> {
     return this.#mutex.run(async () => {
       if (!this.#hasApplied) return;
-      if (this.#tables && (await this.#tablesExist())) return this.#sweep(this.#tables);
+      if (this.#tables && (await this.#tablesExist()))
+        return this.#deleteUnusedChains(this.#tables);
       this.#logger.warn("the nftables table was deleted: creating it again", {
         table: this.#options.tableName,
       });
@@ -125,7 +126,7 @@ export class NftablesProxy implements ServiceProxy {
   async #tablesExist(): Promise<boolean> {
     const chains = this.#families.map((family) => `add chain ${this.#tableOf(family)} refuse\n`);
     try {
-      await this.#nftables.change(chains.join(""));
+      await this.#nftables.runInSession(chains.join(""));
       return true;
     } catch (error) {
       if (error instanceof NftablesError && error.fault === "refused") return false;
@@ -144,8 +145,8 @@ export class NftablesProxy implements ServiceProxy {
     const refused = this.#tables
       ? await this.#changeTables(this.#tables, { set, removed, node })
       : await this.#rebuild();
-    this.#flows.follow(this.#changed.splice(0));
-    return new Map([...(await loopbackFaults(set, this.#options.entrance)), ...refused]);
+    this.#flows.scheduleCleanup(this.#changed.splice(0));
+    return new Map([...(await findLoopbackProblems(set, this.#options.entrance)), ...refused]);
   }
 
   async #changeTables(
@@ -155,7 +156,7 @@ export class NftablesProxy implements ServiceProxy {
     const { script, refused } = this.#scriptOf(tables, change);
     if (script === "") return refused;
     try {
-      await this.#nftables.change(script);
+      await this.#nftables.runInSession(script);
       return refused;
     } catch (error) {
       // Either another program has changed the table, or this is a bug of ours. A complete rebuild
@@ -177,19 +178,21 @@ export class NftablesProxy implements ServiceProxy {
     const empty = this.#families.map((family) => tableText({ ...this.#options, name, family }));
     const change = { set: this.#rules, removed: [], node: this.#node };
     const { script, refused } = this.#scriptOf(tables, change);
-    await this.#nftables.run([...empty, script, await this.#keepSessionAffinity(tables)].join(""));
+    await this.#nftables.run(
+      [...empty, script, await this.#affinityRestoreScript(tables)].join(""),
+    );
     this.#tables = tables;
     this.#background.run("prepare", () => this.#nftables.prepare());
     return refused;
   }
 
-  async #keepSessionAffinity(tables: ReadonlyMap<IpFamily, TableState>): Promise<string> {
+  async #affinityRestoreScript(tables: ReadonlyMap<IpFamily, TableState>): Promise<string> {
     let script = "";
     for (const [family, table] of tables) {
-      const sets = table.clientSets();
+      const sets = table.affinitySetNames();
       if (sets.size === 0) continue;
       const listing = await this.#nftables.run(`list sets ${DIALECTS[family].ip}\n`);
-      script += keepSessionAffinity(listing, this.#tableOf(family), sets);
+      script += affinityRestoreCommands(listing, this.#tableOf(family), sets);
     }
     return script;
   }
@@ -202,8 +205,8 @@ export class NftablesProxy implements ServiceProxy {
     let script = "";
     for (const [family, table] of tables) {
       const own = new Map([...set].filter(([, rule]) => rule.family === family));
-      const change = table.change({ set: own, removed });
-      script += change.script + table.moveNode(node);
+      const change = table.applyChange({ set: own, removed });
+      script += change.script + table.updateNodeAddresses(node);
       for (const [key, fault] of change.refused) refused.set(key, fault);
     }
     for (const [key, { family }] of set) {
@@ -217,11 +220,11 @@ export class NftablesProxy implements ServiceProxy {
    * Deletes unused chains and sets. If the kernel still uses some of them, the next call tries
    * again.
    */
-  async #sweep(tables: ReadonlyMap<IpFamily, TableState>): Promise<void> {
+  async #deleteUnusedChains(tables: ReadonlyMap<IpFamily, TableState>): Promise<void> {
     for (const table of tables.values()) {
-      const { script, done } = table.sweep();
+      const { script, done } = table.planCleanup();
       if (script === "") continue;
-      await this.#nftables.change(script).then(done, (error: unknown) => {
+      await this.#nftables.runInSession(script).then(done, (error: unknown) => {
         if (!(error instanceof NftablesError)) throw error;
         this.#logger.debug("chains are still held", { error: error.message });
       });

@@ -1,6 +1,6 @@
 import type { IpFamily } from "@sagong/api/meta";
 import { createLogger, randomBelow, seededRandom } from "@sagong/base";
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
 import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
 import { exampleRule } from "../testing/rule-examples.js";
@@ -47,7 +47,7 @@ function randomRule(below: (limit: number) => number): ServiceRule {
 }
 
 /** Returns the table's content. Omits endpoint indexes and the owners of contested addresses. */
-async function keysIn(network: NetworkNamespace, table: string): Promise<readonly string[]> {
+async function readTableKeys(network: NetworkNamespace, table: string): Promise<readonly string[]> {
   const texts = await Promise.all(
     ["ip", "ip6"].map((ip) => network.run("nft", "list", "table", ip, table)),
   );
@@ -62,9 +62,9 @@ async function keysIn(network: NetworkNamespace, table: string): Promise<readonl
   );
 }
 
-describe.skipIf(!canMakeNetworks())("random changes in the kernel", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("random changes in the kernel", () => {
   it.concurrent.each(HISTORIES)(
-    "are all accepted, and give the same rules as a new table: %i",
+    "are all accepted, and result in the same rules as a table built from scratch: %i",
     async (seed) => {
       const random = seededRandom(seed);
       const below = (limit: number): number => randomBelow(random, limit);
@@ -101,7 +101,9 @@ describe.skipIf(!canMakeNetworks())("random changes in the kernel", () => {
           if (below(8) === 0) await proxy.restore();
         }
         await (await open("fresh")).apply({ set: rules, removed: [], node: NODE });
-        expect(await keysIn(network, "changed")).toEqual(await keysIn(network, "fresh"));
+        expect(await readTableKeys(network, "changed")).toEqual(
+          await readTableKeys(network, "fresh"),
+        );
       } finally {
         await network.close();
       }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { exampleRule } from "../testing/rule-examples.js";
-import { liveTargetsOf, staleFlows } from "./udp-flows.js";
+import { liveTargetsOf, findStaleFlows } from "./udp-flows.js";
 
 const endpoint = (address: string): { address: string; port: number; isLocal: boolean } => ({
   address,
@@ -10,7 +10,7 @@ const endpoint = (address: string): { address: string; port: number; isLocal: bo
 const flow = (to: string, port: number, by: string): string =>
   `udp      17 29 src=10.1.0.9 dst=${to} sport=4000 dport=${port} src=${by} dst=10.1.0.9 sport=5353 dport=4000 [ASSURED] mark=0 use=1`;
 
-it("staleFlows() finds flows to endpoints that the service no longer has", () => {
+it("findStaleFlows() finds flows to endpoints that the service no longer has", () => {
   const dns = { protocol: "UDP", port: 53, nodePort: 30_053 } as const;
   const before = exampleRule("dns", [endpoint("10.1.0.1"), endpoint("10.1.0.2")], dns);
   const now = exampleRule("dns", [endpoint("10.1.0.2")], dns);
@@ -22,9 +22,9 @@ it("staleFlows() finds flows to endpoints that the service no longer has", () =>
     flow("10.96.0.11", 53, "10.1.0.1"),
   ].join("\n");
   const stale = { endpoint: "10.1.0.1", port: "53", dst: "10.96.0.10" };
-  expect(staleFlows(list, liveTargetsOf([now], [before]))).toEqual([
+  expect(findStaleFlows(list, liveTargetsOf([now], [before]))).toEqual([
     stale,
     { ...stale, port: "30053", dst: "192.0.2.1" },
   ]);
-  expect(staleFlows(list, liveTargetsOf([], [now]))).toHaveLength(3);
+  expect(findStaleFlows(list, liveTargetsOf([], [now]))).toHaveLength(3);
 });

@@ -6,7 +6,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { IpFamily } from "@sagong/api/meta";
 import { errorText, hasCode, type Logger, TaskGroup } from "@sagong/base";
-import { withToolPath } from "@sagong/base/real";
+import { envWithToolPath } from "@sagong/base/real";
 import type { ServiceRule } from "../service-rule.js";
 
 const execute = promisify(execFile);
@@ -35,10 +35,11 @@ export function liveTargetsOf(
   changed: readonly ServiceRule[],
 ): LiveTargets {
   const targets = new Map<string, Set<string>>();
-  for (const rule of changed) for (const front of frontsOf(rule)) targets.set(front, new Set());
+  for (const rule of changed)
+    for (const front of udpDestinationsOf(rule)) targets.set(front, new Set());
   for (const rule of rules) {
     const { endpoints, external } = rule;
-    for (const front of frontsOf(rule)) {
+    for (const front of udpDestinationsOf(rule)) {
       const live = targets.get(front);
       if (!live) continue;
       for (const { address, port } of [...endpoints, ...external.endpoints, ...external.near])
@@ -48,7 +49,7 @@ export function liveTargetsOf(
   return targets;
 }
 
-function frontsOf(rule: ServiceRule): readonly string[] {
+function udpDestinationsOf(rule: ServiceRule): readonly string[] {
   if (rule.protocol !== "UDP") return [];
   const { clusterIp, externalIps, loadBalancerIps, port, nodePort } = rule;
   const fronts = [clusterIp, ...externalIps, ...loadBalancerIps].map((ip) => `${ip} ${port}`);
@@ -61,7 +62,7 @@ const FLOW =
 /**
  * Finds stale flows in the output of `conntrack -L`. Flows with the same endpoint appear only once.
  */
-export function staleFlows(list: string, live: LiveTargets): readonly StaleFlows[] {
+export function findStaleFlows(list: string, live: LiveTargets): readonly StaleFlows[] {
   const stale = new Map<string, StaleFlows>();
   for (const line of list.split("\n")) {
     const { dst = "", port = "", endpoint = "", endpointPort = "" } = FLOW.exec(line)?.groups ?? {};
@@ -102,7 +103,7 @@ export class UdpFlows {
    * Deletes the flows that lost their endpoint through a change. `changed` contains the old and the
    * new versions of the rules.
    */
-  follow(changed: readonly ServiceRule[]): void {
+  scheduleCleanup(changed: readonly ServiceRule[]): void {
     if (!this.#canDeleteFlows) return;
     this.#changed.push(...changed.filter(({ protocol }) => protocol === "UDP"));
     if (this.#isBusy || this.#changed.length === 0) return;
@@ -134,12 +135,12 @@ export class UdpFlows {
     const run = async (action: string, ...flow: readonly string[]): Promise<string> => {
       const udp = ["-f", family === "IPv4" ? "ipv4" : "ipv6", "-p", "udp"]; // Needed to get port numbers.
       const args = [...first, action, ...udp, ...flow];
-      return (await execute(program, args, { maxBuffer: LIST_BYTES_MAX, env: withToolPath() }))
+      return (await execute(program, args, { maxBuffer: LIST_BYTES_MAX, env: envWithToolPath() }))
         .stdout;
     };
     const list = await run("-L");
     // Uses the current rules, because there may have been another change in the meantime.
-    for (const flow of staleFlows(list, liveTargetsOf(this.#options.rules(), changed))) {
+    for (const flow of findStaleFlows(list, liveTargetsOf(this.#options.rules(), changed))) {
       const { dst, port, endpoint } = flow;
       await run("-D", "--orig-dst", dst, "--orig-port-dst", port, "--reply-src", endpoint).catch(
         (error: unknown) => {

@@ -1,22 +1,22 @@
 import { fileURLToPath } from "node:url";
-import { canMakeNetworks } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
 import { proxyProcess } from "../testing/proxy-process.js";
-import { changeTo, exampleRule } from "../testing/rule-examples.js";
+import { changeSettingRules, exampleRule } from "../testing/rule-examples.js";
 import { NODE, OUTSIDE, POD_RANGES, ServiceNetwork } from "../testing/service-network.js";
-import { mayEnter } from "./on-demand-proxy.js";
+import { isClientAllowed } from "./on-demand-proxy.js";
 
 const CLUSTER_IP = "10.96.0.10";
 const TIMEOUT_MS = 120_000;
 
-describe.skipIf(!canMakeNetworks())("an on-demand service in the kernel", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("an on-demand service in the kernel", () => {
   const open = proxyProcess(
     "kernel",
     fileURLToPath(new URL("testing/kernel-program.ts", import.meta.url)),
   );
 
   it(
-    "holds connections from node, pods and outside until a pod is ready",
+    "holds connections from the node, pods and external clients until a pod is ready",
     async () => {
       const network = await ServiceNetwork.open("pods with addresses of their own");
       const proxy = open(network.node);
@@ -26,9 +26,11 @@ describe.skipIf(!canMakeNetworks())("an on-demand service in the kernel", () => 
         await a.peer.serve("a", target);
         const nodePort = 30_080;
         const stopped = exampleRule("web", [], { isOnDemand: true, nodePort });
-        expect(await proxy.apply(changeTo(stopped))).toEqual(new Map());
+        expect(await proxy.apply(changeSettingRules(stopped))).toEqual(new Map());
         const service = { protocol: "TCP", address: CLUSTER_IP, port: 80 } as const;
-        expect(await network.nodePeer.askInVain(service)).toEqual([{ fault: "NO_ANSWER" }]);
+        expect(await network.nodePeer.probeExpectingTimeout(service)).toEqual([
+          { fault: "NO_ANSWER" },
+        ]);
         const held = Promise.all([
           network.nodePeer.ask(service),
           b.peer.ask(service),
@@ -36,10 +38,12 @@ describe.skipIf(!canMakeNetworks())("an on-demand service in the kernel", () => 
           network.nodePeer.ask({ ...service, address: "127.0.0.1", port: nodePort }),
         ]);
         const endpoints = [{ ...target, isLocal: true }];
-        await proxy.apply(changeTo(exampleRule("web", endpoints, { isOnDemand: true, nodePort })));
+        await proxy.apply(
+          changeSettingRules(exampleRule("web", endpoints, { isOnDemand: true, nodePort })),
+        );
         expect((await held).map(([answer]) => answer?.server)).toEqual(["a", "a", "a", "a"]);
         // Without the mark, the kernel connects to the pod itself.
-        await proxy.apply(changeTo(exampleRule("web", endpoints)));
+        await proxy.apply(changeSettingRules(exampleRule("web", endpoints)));
         expect(await b.peer.ask(service)).toMatchObject([{ client: b.addresses.IPv4 }]);
       } finally {
         await proxy.close();
@@ -50,10 +54,10 @@ describe.skipIf(!canMakeNetworks())("an on-demand service in the kernel", () => 
   );
 });
 
-it("mayEnter() allows other machines only if the service is exposed to them", () => {
+it("isClientAllowed() allows connections from other machines only if the service is exposed to them", () => {
   const node = { addresses: [NODE.IPv4], podRanges: POD_RANGES };
   const may = (client: string, rule = {}): boolean =>
-    mayEnter(exampleRule("web", [], rule), { client, node });
+    isClientAllowed(exampleRule("web", [], rule), { client, node });
   expect(["127.0.0.1", NODE.IPv4, "10.244.1.2"].every((client) => may(client))).toBe(true);
   expect(may(OUTSIDE.IPv4)).toBe(false);
   expect(may(OUTSIDE.IPv4, { nodePort: 30_080 })).toBe(true);

@@ -9,17 +9,17 @@ import { errorText } from "@sagong/base";
 import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
 import { Connections } from "../userspace/connections.js";
-import { EndpointChoice } from "../userspace/endpoint-choice.js";
+import { EndpointPicker } from "../userspace/endpoint-choice.js";
 import type { ChosenEndpoints } from "../userspace/front.js";
-import { isNear, isWithin } from "../userspace/listen-places.js";
-import { openTcpFront, type TcpFront } from "../userspace/tcp-front.js";
+import { isLocalClient, isInRanges } from "../userspace/listen-places.js";
+import { openTcpFrontend, type TcpFrontend } from "../userspace/tcp-front.js";
 import type { UserspaceProxyDependencies } from "../userspace/userspace-proxy.js";
 
 interface Gate {
   rule: ServiceRule;
-  readonly choice: EndpointChoice;
+  readonly choice: EndpointPicker;
   readonly address: string;
-  readonly front: TcpFront;
+  readonly front: TcpFrontend;
 }
 
 export class OnDemandProxy implements ServiceProxy {
@@ -51,7 +51,7 @@ export class OnDemandProxy implements ServiceProxy {
     const rules = new Map(set);
     for (const [key, rule] of own) {
       try {
-        rules.set(key, throughGate(rule, await this.#openGate(key, rule)));
+        rules.set(key, redirectToGate(rule, await this.#openGate(key, rule)));
       } catch (error) {
         faults.set(key, `Cannot hold connections for the first pod: ${errorText(error)}`);
       }
@@ -87,12 +87,12 @@ export class OnDemandProxy implements ServiceProxy {
     }
     const { clock } = this.#dependencies;
     const place = { protocol: "TCP", address, port: 0, family, kind: "cluster" } as const;
-    const front = await openTcpFront(place, {
+    const front = await openTcpFrontend(place, {
       clock,
       connections: this.#connections,
       served: (client) => this.#chooseEndpoints(key, client),
     });
-    const gate = { rule, address, front, choice: new EndpointChoice(this.#dependencies) };
+    const gate = { rule, address, front, choice: new EndpointPicker(this.#dependencies) };
     this.#gates.set(key, gate);
     await known?.front.close();
     return gate;
@@ -100,10 +100,10 @@ export class OnDemandProxy implements ServiceProxy {
 
   #chooseEndpoints(key: string, client: string): ChosenEndpoints {
     const gate = this.#gates.get(key);
-    if (!gate || !mayEnter(gate.rule, { client, node: this.#node }))
+    if (!gate || !isClientAllowed(gate.rule, { client, node: this.#node }))
       return { endpoints: [], note: () => {} };
     const { rule, choice } = gate;
-    const open = isNear(client, this.#node) ? rule.endpoints : rule.external.endpoints;
+    const open = isLocalClient(client, this.#node) ? rule.endpoints : rule.external.endpoints;
     const { namespace, name } = rule.service;
     return {
       ...choice.choose(client, open, rule),
@@ -116,16 +116,16 @@ export class OnDemandProxy implements ServiceProxy {
  * Whether a client may use a gate's port. Other machines can reach the port directly, so it must
  * not grant more access than the service's own addresses do.
  */
-export function mayEnter(
+export function isClientAllowed(
   { nodePort, externalIps, loadBalancerIps, sourceRanges }: ServiceRule,
   { client, node }: { readonly client: string; readonly node: NodeNetwork },
 ): boolean {
-  if (isNear(client, node)) return true;
+  if (isLocalClient(client, node)) return true;
   const isPublic = nodePort !== undefined || externalIps.length + loadBalancerIps.length > 0;
-  return isPublic && (sourceRanges.length === 0 || isWithin(client, sourceRanges));
+  return isPublic && (sourceRanges.length === 0 || isInRanges(client, sourceRanges));
 }
 
-function throughGate(rule: ServiceRule, { address, front }: Gate): ServiceRule {
+function redirectToGate(rule: ServiceRule, { address, front }: Gate): ServiceRule {
   const endpoints = [{ address, port: front.port, isLocal: true }];
   const external = { endpoints, near: endpoints, keepsSource: false };
   return { ...rule, endpoints, external, hasEndpoints: true };

@@ -11,7 +11,7 @@ import { errorText, TaskGroup, type Timer } from "@sagong/base";
 import { type ControllerContext, referenceTo } from "@sagong/client/controller";
 import type { OnDemandTraffic } from "../on-demand-traffic.js";
 
-export interface UseReportsParts {
+export interface UsageReporterParts {
   readonly nodeName: string;
   readonly traffic: OnDemandTraffic;
   /** The service with the key `namespace/name`. */
@@ -28,9 +28,9 @@ interface WrittenEvent {
   count: number;
 }
 
-export class UseReports {
+export class UsageReporter {
   readonly #context: ControllerContext;
-  readonly #parts: UseReportsParts;
+  readonly #parts: UsageReporterParts;
   /** The Event of each service, by the service's UID. */
   readonly #written = new Map<string, WrittenEvent>();
   readonly #tasks: TaskGroup;
@@ -38,7 +38,7 @@ export class UseReports {
   #lastMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
-  constructor(context: ControllerContext, parts: UseReportsParts) {
+  constructor(context: ControllerContext, parts: UsageReporterParts) {
     this.#context = context;
     this.#parts = parts;
     this.#tasks = new TaskGroup((error) => this.#warnNotReported(error));
@@ -69,9 +69,9 @@ export class UseReports {
   async #report(): Promise<void> {
     const { traffic, serviceOf } = this.#parts;
     this.#lastMs = this.#context.clock.monotonicMs();
-    const used = [...traffic.takeUsed()].flatMap((key) => serviceOf(key) ?? []);
+    const used = [...traffic.takeUsedServices()].flatMap((key) => serviceOf(key) ?? []);
     try {
-      await Promise.all(used.map((service) => this.#write(service)));
+      await Promise.all(used.map((service) => this.#writeUsageEvent(service)));
       if (traffic.hasConnections) this.#schedule(USE_REPORT_MS);
     } catch (error) {
       this.#warnNotReported(error);
@@ -79,7 +79,7 @@ export class UseReports {
     }
   }
 
-  async #write(service: Service): Promise<void> {
+  async #writeUsageEvent(service: Service): Promise<void> {
     const { client } = this.#context;
     const { namespace, name = "", uid = "" } = service.metadata;
     const lastTimestamp = this.#context.nowText();

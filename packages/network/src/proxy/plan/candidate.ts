@@ -3,7 +3,7 @@ import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { type IpFamily, ipFamilyOf, ipText, parseIp } from "@sagong/api/meta";
 import type { Endpoint, Protocol } from "../service-rule.js";
 
-export interface Candidate extends Endpoint {
+export interface EndpointCandidate extends Endpoint {
   readonly isReady: boolean;
   /** Whether the endpoint is terminating, but still serving. */
   readonly isServingLast: boolean;
@@ -28,8 +28,8 @@ export function candidatesOf(
     slices,
     nodes,
   }: { readonly slices: readonly EndpointSlice[]; readonly nodes: readonly string[] },
-): readonly Candidate[] {
-  const found = new Map<string, Candidate>();
+): readonly EndpointCandidate[] {
+  const found = new Map<string, EndpointCandidate>();
   for (const { ports, endpoints } of slices) {
     for (const own of ports ?? []) {
       if ((own.name ?? "") !== name || (own.protocol ?? "TCP") !== protocol) continue;

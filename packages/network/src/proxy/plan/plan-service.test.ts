@@ -92,13 +92,13 @@ describe("planService()", () => {
   });
 
   it.each([
-    ["endpoints for this zone", { a: zone("z1"), b: zone("z2") }, "a"],
-    ["all endpoints if one has no hint", { a: zone("z1") }, "ab"],
-    ["all endpoints if none is for this zone", { a: zone("z2"), b: zone("z3") }, "ab"],
-    ["endpoints for this node", { a: node("n1"), b: node("n2") }, "a"],
+    ["endpoints for this zone", { a: zoneHint("z1"), b: zoneHint("z2") }, "a"],
+    ["all endpoints if one has no hint", { a: zoneHint("z1") }, "ab"],
+    ["all endpoints if none is for this zone", { a: zoneHint("z2"), b: zoneHint("z3") }, "ab"],
+    ["endpoints for this node", { a: nodeHint("n1"), b: nodeHint("n2") }, "a"],
     [
       "endpoints for this zone if none is for this node",
-      { a: { ...node("n2"), ...zone("z2") }, b: { ...node("n3"), ...zone("z1") } },
+      { a: { ...nodeHint("n2"), ...zoneHint("z2") }, b: { ...nodeHint("n3"), ...zoneHint("z1") } },
       "b",
     ],
   ])("follows topology hints to %s", (_, hints, expected) => {
@@ -199,10 +199,10 @@ describe("planService()", () => {
   });
 });
 
-function zone(name: string): NonNullable<Endpoint["hints"]> {
+function zoneHint(name: string): NonNullable<Endpoint["hints"]> {
   return { forZones: [{ name }] };
 }
 
-function node(name: string): NonNullable<Endpoint["hints"]> {
+function nodeHint(name: string): NonNullable<Endpoint["hints"]> {
   return { forNodes: [{ name }] };
 }

@@ -41,10 +41,10 @@ export function planService(
   slices: readonly EndpointSlice[],
   node: ProxyNode,
 ): ServicePlan {
-  if (spec.type === "ExternalName" || !isOurs(metadata.labels)) return NOTHING;
+  if (spec.type === "ExternalName" || !isHandledByProxy(metadata.labels)) return NOTHING;
   const { namespace = "", name = "" } = metadata;
   const clusterIps = spec.clusterIPs ?? [spec.clusterIP ?? ""];
-  const ours = slices.filter((slice) => isOurs(slice.metadata.labels));
+  const ours = slices.filter((slice) => isHandledByProxy(slice.metadata.labels));
   const rules: ServiceRule[] = [];
   const local = new Map<IpFamily, Set<string>>();
   // Headless services have no cluster IP and therefore no family here.
@@ -87,7 +87,7 @@ export function planService(
   };
 }
 
-function isOurs(labels: Readonly<Record<string, string>> = {}): boolean {
+function isHandledByProxy(labels: Readonly<Record<string, string>> = {}): boolean {
   return NOT_OURS.every((label) => labels[label] === undefined);
 }
 

@@ -2,9 +2,9 @@
  * Selects the endpoints for connections that begin on this node or arrive at it, by the service's
  * `internalTrafficPolicy`, `externalTrafficPolicy` and the topology hints. Pure.
  */
-import { isReachable, type ServiceSpec } from "@sagong/api/kinds";
+import { isExternallyReachable, type ServiceSpec } from "@sagong/api/kinds";
 import type { Endpoint, ServiceRule } from "../service-rule.js";
-import type { Candidate } from "./candidate.js";
+import type { EndpointCandidate } from "./candidate.js";
 
 /** The location of this machine. One machine may run several nodes. */
 export interface NodeTopology {
@@ -16,12 +16,12 @@ export interface NodeTopology {
 /** With the policy `Local`, connections only go to endpoints on this node. */
 export function endpointsByPolicy(
   spec: ServiceSpec,
-  all: readonly Candidate[],
+  all: readonly EndpointCandidate[],
   place: NodeTopology,
 ): Pick<ServiceRule, "endpoints" | "external" | "hasEndpoints"> {
   const anywhere = clusterEndpoints(all, place);
   const here = localEndpoints(all);
-  const keepsSource = isReachable(spec) && spec.externalTrafficPolicy === "Local";
+  const keepsSource = isExternallyReachable(spec) && spec.externalTrafficPolicy === "Local";
   return {
     endpoints: spec.internalTrafficPolicy === "Local" ? here : anywhere,
     external: { endpoints: keepsSource ? here : anywhere, near: anywhere, keepsSource },
@@ -33,10 +33,13 @@ export function endpointsByPolicy(
  * Returns the ready endpoints that are intended for this location. If no endpoint in the cluster is
  * ready, returns terminating endpoints that still serve.
  */
-function clusterEndpoints(all: readonly Candidate[], place: NodeTopology): readonly Endpoint[] {
+function clusterEndpoints(
+  all: readonly EndpointCandidate[],
+  place: NodeTopology,
+): readonly Endpoint[] {
   const ready = all.filter(({ isReady }) => isReady);
   return toEndpoints(
-    ready.length > 0 ? nearOf(ready, place) : all.filter((one) => one.isServingLast),
+    ready.length > 0 ? applyTopologyHints(ready, place) : all.filter((one) => one.isServingLast),
   );
 }
 
@@ -44,7 +47,7 @@ function clusterEndpoints(all: readonly Candidate[], place: NodeTopology): reado
  * The ready endpoints on this node, or else its terminating ones that still serve. Ignores topology
  * hints.
  */
-function localEndpoints(all: readonly Candidate[]): readonly Endpoint[] {
+function localEndpoints(all: readonly EndpointCandidate[]): readonly Endpoint[] {
   const local = all.filter(({ isLocal }) => isLocal);
   const ready = local.filter(({ isReady }) => isReady);
   return toEndpoints(ready.length > 0 ? ready : local.filter((one) => one.isServingLast));
@@ -55,7 +58,10 @@ function localEndpoints(all: readonly Candidate[]): readonly Endpoint[] {
  * endpoint is intended for this location. An endpoint without a hint means that the hints are being
  * updated (KEP-2433, KEP-3015).
  */
-function nearOf(ready: readonly Candidate[], { nodes, zones }: NodeTopology): readonly Candidate[] {
+function applyTopologyHints(
+  ready: readonly EndpointCandidate[],
+  { nodes, zones }: NodeTopology,
+): readonly EndpointCandidate[] {
   if (ready.every(({ forNodes }) => forNodes.length > 0)) {
     const here = ready.filter(({ forNodes }) => forNodes.some((node) => nodes.includes(node)));
     if (here.length > 0) return here;
@@ -67,6 +73,6 @@ function nearOf(ready: readonly Candidate[], { nodes, zones }: NodeTopology): re
   return ready;
 }
 
-function toEndpoints(chosen: readonly Candidate[]): readonly Endpoint[] {
+function toEndpoints(chosen: readonly EndpointCandidate[]): readonly Endpoint[] {
   return chosen.map(({ address, port, isLocal }) => ({ address, port, isLocal }));
 }

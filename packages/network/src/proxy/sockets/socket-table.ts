@@ -28,7 +28,7 @@ export function parseSocketTable(text: string, protocol: "TCP" | "UDP"): Listeni
     "gm",
   );
   return [...text.matchAll(form)].map(([, address = "", port = "", inode = ""]) => ({
-    address: addressText(address),
+    address: parseHexAddress(address),
     port: Number.parseInt(port, 16),
     inode,
   }));
@@ -41,8 +41,8 @@ export function parseSocketTable(text: string, protocol: "TCP" | "UDP"): Listeni
 export function parseConnections(text: string): string[] {
   const form = /^ *\d+: ([0-9A-F]+):([0-9A-F]{4}) ([0-9A-F]+):([0-9A-F]{4}) (?!0A)/gm;
   return [...text.matchAll(form)].flatMap(([, own = "", ownPort = "", far = "", farPort = ""]) => [
-    `${addressText(own)} ${Number.parseInt(ownPort, 16)}`,
-    `${addressText(far)} ${Number.parseInt(farPort, 16)}`,
+    `${parseHexAddress(own)} ${Number.parseInt(ownPort, 16)}`,
+    `${parseHexAddress(far)} ${Number.parseInt(farPort, 16)}`,
   ]);
 }
 
@@ -64,7 +64,7 @@ export function findAcceptingSockets(
 }
 
 /** Parses an address. It consists of 32-bit words in little-endian byte order. */
-function addressText(hex: string): string {
+function parseHexAddress(hex: string): string {
   const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) =>
     (word.match(/../g) ?? []).toReversed().map((byte) => Number.parseInt(byte, 16)),
   );

@@ -72,16 +72,16 @@ export class NetworkPeer {
   }
 
   /** Opens one connection that should get no answer. Uses a shorter timeout. */
-  askInVain(at: Target): Promise<readonly Answer[]> {
+  probeExpectingTimeout(at: Target): Promise<readonly Answer[]> {
     return this.#request({ do: "ask", at, count: 1, patienceMs: SILENCE_MS });
   }
 
   /** Opens a TCP connection or UDP socket that stays open. `talk` uses it again. */
-  async hold(name: string, at: Target): Promise<Answer | undefined> {
+  async openConnection(name: string, at: Target): Promise<Answer | undefined> {
     return (await this.#request({ do: "hold", name, at, patienceMs: PATIENCE_MS }))[0];
   }
 
-  async talk(name: string): Promise<Answer | undefined> {
+  async sendOnConnection(name: string): Promise<Answer | undefined> {
     return (await this.#request({ do: "talk", name, patienceMs: PATIENCE_MS }))[0];
   }
 

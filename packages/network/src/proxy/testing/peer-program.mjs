@@ -10,25 +10,25 @@ import { createInterface } from "node:readline";
 
 const held = new Map();
 
-async function carryOut(request) {
+async function handleRequest(request) {
   switch (request.do) {
     case "serve":
       await serve(request.name, request.at);
       return [];
     case "ask": {
       const { at, count, patienceMs } = request;
-      return Promise.all(Array.from({ length: count }, () => askOnce(at, patienceMs)));
+      return Promise.all(Array.from({ length: count }, () => probeOnce(at, patienceMs)));
     }
     case "hold": {
       const socket = await open(request.at, request.patienceMs);
       socket.unref(); // The program ends with its input.
       held.set(request.name, socket);
-      return [await firstWords(socket, request.patienceMs)];
+      return [await sendAndReadAddresses(socket, request.patienceMs)];
     }
     case "talk": {
       const socket = held.get(request.name);
       if (!socket) throw new Error(`nothing is held as ${request.name}`);
-      return [await firstWords(socket, request.patienceMs)];
+      return [await sendAndReadAddresses(socket, request.patienceMs)];
     }
   }
 }
@@ -53,10 +53,10 @@ async function serve(name, { protocol, address, port }) {
   server.unref();
 }
 
-async function askOnce(at, patienceMs) {
+async function probeOnce(at, patienceMs) {
   try {
     const socket = await open(at, patienceMs);
-    const answer = await firstWords(socket, patienceMs);
+    const answer = await sendAndReadAddresses(socket, patienceMs);
     if ("destroy" in socket) socket.destroy();
     else socket.close();
     return answer;
@@ -73,17 +73,17 @@ async function open({ protocol, address, port }, patienceMs) {
     return socket;
   }
   const socket = connect({ port, host: address });
-  await inTime(once(socket, "connect"), patienceMs, () => socket.destroy());
+  await withTimeout(once(socket, "connect"), patienceMs, () => socket.destroy());
   return socket;
 }
 
 /** Sends a message and returns the two addresses in the server's answer. */
-async function firstWords(socket, patienceMs) {
+async function sendAndReadAddresses(socket, patienceMs) {
   try {
     const said = once(socket, "destroy" in socket ? "data" : "message");
     if ("destroy" in socket) socket.write("?");
     else socket.send("?");
-    const [words] = await inTime(said, patienceMs, () => {});
+    const [words] = await withTimeout(said, patienceMs, () => {});
     const [server = "", client = ""] = String(words).split(" ");
     return { server, client };
   } catch (error) {
@@ -91,7 +91,7 @@ async function firstWords(socket, patienceMs) {
   }
 }
 
-function inTime(promise, patienceMs, giveUp) {
+function withTimeout(promise, patienceMs, giveUp) {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       reject(Object.assign(new Error("no answer"), { code: "NO_ANSWER" }));
@@ -107,7 +107,7 @@ function codeOf(error) {
 
 for await (const line of createInterface({ input: process.stdin })) {
   const { id, ...request } = JSON.parse(line);
-  carryOut(request).then(
+  handleRequest(request).then(
     (answers) => process.stdout.write(`${JSON.stringify({ id, answers })}\n`),
     (error) => process.stdout.write(`${JSON.stringify({ id, error: String(error) })}\n`),
   );

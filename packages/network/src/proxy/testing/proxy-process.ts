@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { canMakeNetworks, type NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, type NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll } from "vitest";
 import { emitProgram } from "../../testing/emitted-program.js";
 import { RemoteProxy } from "./remote-proxy.js";
@@ -17,7 +17,7 @@ export function proxyProcess(
   let program: string;
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), `sagong-${name}-`));
-    if (canMakeNetworks()) program = await emitProgram(entry, dir);
+    if (canCreateNetworkNamespaces()) program = await emitProgram(entry, dir);
   });
   afterAll(() => rmSync(dir, { recursive: true, force: true }));
   return (network) => new RemoteProxy(name, network, [program, ...args]);

@@ -32,7 +32,7 @@ export function exampleRule(
   };
 }
 
-export function changeTo(...rules: readonly ServiceRule[]): RuleChange {
+export function changeSettingRules(...rules: readonly ServiceRule[]): RuleChange {
   return {
     set: new Map(rules.map((rule) => [ruleKey(rule), rule])),
     removed: [],

@@ -61,7 +61,7 @@ export class ServiceNetwork {
     const [pods] = await Promise.all([
       kind === "pods on loopback"
         ? loopbackPods(openPeer(node))
-        : separatePods(node, openNetwork, openPeer),
+        : createBridgedPods(node, openNetwork, openPeer),
       connectOutside(node, outside),
     ]);
     return new ServiceNetwork(
@@ -105,7 +105,7 @@ function loopbackPods(peer: NetworkPeer): readonly [Pod, Pod] {
   ];
 }
 
-async function separatePods(
+async function createBridgedPods(
   node: NetworkNamespace,
   openNetwork: () => Promise<NetworkNamespace>,
   openPeer: (network: NetworkNamespace) => NetworkPeer,

@@ -4,12 +4,12 @@
  * the client's address.
  */
 import type { IpFamily } from "@sagong/api/meta";
-import { canMakeNetworks, type NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, type NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { ServiceProxy } from "../service-proxy.js";
 import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
 import type { Answer, NetworkPeer, Target } from "./network-peer.js";
-import { changeTo, exampleRule, removalOf } from "./rule-examples.js";
+import { changeSettingRules, exampleRule, removalOf } from "./rule-examples.js";
 import { OUTSIDE, type Pod, type PodKind, ServiceNetwork } from "./service-network.js";
 
 export interface ServiceProxyFixture {
@@ -32,7 +32,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
   // Both kinds run in parallel, because they mostly wait for small programs. Each has its own
   // network, and its tests run in order.
   const beside = { concurrent: true, timeout: TIMEOUT_MS };
-  describe.skipIf(!canMakeNetworks()).each(kinds)(`${name}: %s`, beside, (kind) => {
+  describe.skipIf(!canCreateNetworkNamespaces()).each(kinds)(`${name}: %s`, beside, (kind) => {
     const haveOwn = kind === "pods with addresses of their own";
     const itWithOwn = haveOwn ? it.sequential : it.skip;
     let network: ServiceNetwork;
@@ -78,7 +78,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
 
     it.sequential("balances a cluster IP over its endpoints, from the node and from pods", async () => {
       const proxy = await start();
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf("ab"))));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("ab"))));
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe("a b");
       // A pod can also reach itself.
       expect(await ask(at(CLUSTER_IP.IPv4), pods[0].peer)).toBe("a b");
@@ -86,51 +86,53 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
 
     it.sequential("follows changes, and keeps connections to the remaining endpoints", async () => {
       const proxy = await start();
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf("a"))));
-      expect(await client.hold("one", at(CLUSTER_IP.IPv4))).toMatchObject({ server: "a" });
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf("ab"))));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("a"))));
+      expect(await client.openConnection("one", at(CLUSTER_IP.IPv4))).toMatchObject({
+        server: "a",
+      });
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("ab"))));
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe("a b");
       const other = exampleRule("other", endpointsOf("b"), { clusterIp: "10.96.0.11" });
-      await proxy.apply(changeTo(other));
+      await proxy.apply(changeSettingRules(other));
       await proxy.apply(removalOf(other));
-      expect(await client.talk("one")).toMatchObject({ server: "a" });
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf("b"))));
+      expect(await client.sendOnConnection("one")).toMatchObject({ server: "a" });
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("b"))));
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe("b");
     });
 
-    it.sequential("rejects connections without endpoints, and drops them if only other nodes have some", async () => {
+    it.sequential("rejects connections if there are no endpoints, and drops them if all endpoints are remote", async () => {
       const proxy = await start();
       const web = exampleRule("web", []);
-      await proxy.apply(changeTo(web));
+      await proxy.apply(changeSettingRules(web));
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe("ECONNREFUSED");
       expect(await ask(at(CLUSTER_IP.IPv4, 80), pods[0].peer)).toBe("ECONNREFUSED");
-      await proxy.apply(changeTo({ ...web, hasEndpoints: true }));
-      expect(serversOf(await client.askInVain(at(CLUSTER_IP.IPv4)))).toBe("NO_ANSWER");
+      await proxy.apply(changeSettingRules({ ...web, hasEndpoints: true }));
+      expect(serversOf(await client.probeExpectingTimeout(at(CLUSTER_IP.IPv4)))).toBe("NO_ANSWER");
     });
 
-    it.sequential("forwards UDP, and moves a known client when its endpoint is removed", async () => {
+    it.sequential("forwards UDP, and moves a client to another endpoint when its endpoint is removed", async () => {
       const proxy = await start();
       const dns = { protocol: "UDP", port: 53 } as const;
-      await proxy.apply(changeTo(exampleRule("dns", endpointsOf("a"), dns)));
+      await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("a"), dns)));
       const target = at(CLUSTER_IP.IPv4, 53, "UDP");
-      expect(await client.hold("two", target)).toMatchObject({ server: "a" });
-      await proxy.apply(changeTo(exampleRule("dns", endpointsOf("b"), dns)));
-      await expect.poll(() => client.talk("two")).toMatchObject({ server: "b" });
+      expect(await client.openConnection("two", target)).toMatchObject({ server: "a" });
+      await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("b"), dns)));
+      await expect.poll(() => client.sendOnConnection("two")).toMatchObject({ server: "b" });
       expect(await ask(target, pods[0].peer)).toBe("b");
     });
 
     it.sequential("keeps session affinity across changes", async () => {
       const proxy = await start();
       const sticky = { affinitySeconds: 100 };
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf("ab"), sticky)));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("ab"), sticky)));
       const first = await ask(at(CLUSTER_IP.IPv4)); // All connections at the same time.
       expect(["a", "b"]).toContain(first);
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe(first);
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf(first), sticky)));
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf("ab"), sticky)));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf(first), sticky)));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("ab"), sticky)));
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe(first);
       const other = first === "a" ? "b" : "a";
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf(other), sticky)));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf(other), sticky)));
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe(other);
     });
 
@@ -141,7 +143,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
         externalIps: haveOwn ? ["198.51.100.1"] : ["127.64.64.1"],
         loadBalancerIps: haveOwn ? ["198.51.100.2"] : ["127.64.64.2"],
       };
-      await proxy.apply(changeTo(exampleRule("web", endpointsOf("ab"), addresses)));
+      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("ab"), addresses)));
       const from = haveOwn ? [client, network.outsidePeer, pods[0].peer] : [client];
       for (const peer of from) {
         expect(await ask(at(haveOwn ? "192.0.2.1" : "127.0.0.1", 30_080), peer)).toBe("a b");
@@ -156,15 +158,15 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       const nodePort = 30_080;
       const web = exampleRule("web", endpointsOf("ab"), { nodePort });
       const dns = { nodePort, protocol: "UDP", clusterIp: "10.96.0.11" } as const;
-      await proxy.apply(changeTo(web, exampleRule("dns", endpointsOf("ab"), dns)));
+      await proxy.apply(changeSettingRules(web, exampleRule("dns", endpointsOf("ab"), dns)));
       for (const localhost of ["127.0.0.1", "::1"]) {
         expect(await ask(at(localhost, nodePort))).toBe("a b");
         expect(await ask(at(localhost, nodePort, "UDP"))).toBe("a b");
       }
       const external = { ...web.external, endpoints: [], keepsSource: true };
-      await proxy.apply(changeTo({ ...web, external }));
+      await proxy.apply(changeSettingRules({ ...web, external }));
       expect(await ask(at("127.0.0.1", nodePort))).toBe("a b");
-      await proxy.apply(changeTo(exampleRule("web", [], { nodePort })));
+      await proxy.apply(changeSettingRules(exampleRule("web", [], { nodePort })));
       expect(await ask(at("127.0.0.1", nodePort))).toBe("ECONNREFUSED");
     });
 
@@ -177,8 +179,10 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
         externalIps,
         clusterIp: "10.96.0.11",
       });
-      expect([...(await proxy.apply(changeTo(first))).keys()]).toEqual([]);
-      expect([...(await proxy.apply(changeTo(second))).keys()]).toEqual([ruleKey(second)]);
+      expect([...(await proxy.apply(changeSettingRules(first))).keys()]).toEqual([]);
+      expect([...(await proxy.apply(changeSettingRules(second))).keys()]).toEqual([
+        ruleKey(second),
+      ]);
       expect(await ask(at(target))).toBe("a");
       expect(await ask(at("10.96.0.11"))).toBe("b");
       await proxy.apply(removalOf(first));
@@ -189,15 +193,17 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       const before = await start();
       const web = exampleRule("web", endpointsOf("a"));
       const old = exampleRule("old", endpointsOf("a"), { clusterIp: "10.96.0.12" });
-      await before.apply(changeTo(web, old));
-      expect(await client.hold("three", at(CLUSTER_IP.IPv4))).toMatchObject({ server: "a" });
+      await before.apply(changeSettingRules(web, old));
+      expect(await client.openConnection("three", at(CLUSTER_IP.IPv4))).toMatchObject({
+        server: "a",
+      });
       await before.close();
       const next = await start();
-      await next.apply(changeTo(web));
+      await next.apply(changeSettingRules(web));
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe("a");
-      expect(serversOf(await client.askInVain(at("10.96.0.12")))).not.toBe("a");
+      expect(serversOf(await client.probeExpectingTimeout(at("10.96.0.12")))).not.toBe("a");
       if (lacks.includes("connections that outlive it")) return;
-      expect(await client.talk("three")).toMatchObject({ server: "a" });
+      expect(await client.sendOnConnection("three")).toMatchObject({ server: "a" });
     });
 
     itWithOwn("works with IPv6", async () => {
@@ -205,15 +211,15 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       const v6: Partial<ServiceRule> = { family: "IPv6", clusterIp: CLUSTER_IP.IPv6 };
       const outside = { nodePort: 30_080, externalIps: ["fd00:51::1"] };
       const web = exampleRule("web", endpointsOf("ab", "IPv6"), { ...v6, ...outside });
-      await proxy.apply(changeTo(web));
+      await proxy.apply(changeSettingRules(web));
       expect(await ask(at(CLUSTER_IP.IPv6))).toBe("a b");
       expect(await ask(at(CLUSTER_IP.IPv6), pods[0].peer)).toBe("a b");
       expect(await ask(at("fd00:2::1", 30_080), network.outsidePeer)).toBe("a b");
       expect(await ask(at("fd00:51::1"), network.outsidePeer)).toBe("a b");
-      await proxy.apply(changeTo(exampleRule("web", [], v6)));
+      await proxy.apply(changeSettingRules(exampleRule("web", [], v6)));
       expect(await ask(at(CLUSTER_IP.IPv6))).toBe("ECONNREFUSED");
       const affinitySeconds = 100;
-      await proxy.apply(changeTo({ ...web, affinitySeconds }));
+      await proxy.apply(changeSettingRules({ ...web, affinitySeconds }));
       expect(await ask(at(CLUSTER_IP.IPv6))).toMatch(/^[ab]$/);
     });
 
@@ -222,10 +228,12 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       const loadBalancerIps = ["198.51.100.1"];
       const web = exampleRule("web", endpointsOf("ab"), { loadBalancerIps });
       const others = ["203.0.113.0/24", "203.0.113.0/28"];
-      await proxy.apply(changeTo({ ...web, sourceRanges: others }));
+      await proxy.apply(changeSettingRules({ ...web, sourceRanges: others }));
       const target = at("198.51.100.1");
-      expect(serversOf(await network.outsidePeer.askInVain(target))).toBe("NO_ANSWER");
-      await proxy.apply(changeTo({ ...web, sourceRanges: [...others, `${OUTSIDE.IPv4}/32`] }));
+      expect(serversOf(await network.outsidePeer.probeExpectingTimeout(target))).toBe("NO_ANSWER");
+      await proxy.apply(
+        changeSettingRules({ ...web, sourceRanges: [...others, `${OUTSIDE.IPv4}/32`] }),
+      );
       expect(await ask(target, network.outsidePeer)).toBe("a b");
     });
 
@@ -238,7 +246,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
           nodePort: 30_080,
           external: { endpoints: here, near: all, keepsSource: true },
         });
-        await proxy.apply(changeTo(web));
+        await proxy.apply(changeSettingRules(web));
         const target = at("192.0.2.1", 30_080);
         const answers = await network.outsidePeer.ask(target, MANY);
         expect(new Set(answers.map(({ server, client: seen }) => `${server} ${seen}`))).toEqual(
@@ -247,8 +255,10 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
         expect(await ask(target)).toBe("a b");
         expect(await ask(target, pods[0].peer)).toBe("a b");
         const external = { endpoints: [], near: all, keepsSource: true };
-        await proxy.apply(changeTo({ ...web, external }));
-        expect(serversOf(await network.outsidePeer.askInVain(target))).toBe("NO_ANSWER");
+        await proxy.apply(changeSettingRules({ ...web, external }));
+        expect(serversOf(await network.outsidePeer.probeExpectingTimeout(target))).toBe(
+          "NO_ANSWER",
+        );
         expect(await ask(target)).toBe("a b");
       },
     );

@@ -10,7 +10,7 @@ import type { ChosenEndpoints } from "./front.js";
 /** Maximum number of remembered clients per service port. The oldest ones are dropped first. */
 const MAX_CLIENTS = 10_000;
 
-export class EndpointChoice {
+export class EndpointPicker {
   readonly #clock: Clock;
   readonly #random: Random;
   /** The latest connection of each client address. The map is ordered from oldest to newest. */
@@ -33,7 +33,7 @@ export class EndpointChoice {
       if (a && b) [order[i], order[j]] = [b, a];
     }
     if (affinitySeconds === undefined) return { endpoints: order, note: () => this.#last.clear() };
-    const note = (endpoint: Endpoint): void => this.#remember(client, endpoint);
+    const note = (endpoint: Endpoint): void => this.#recordAffinity(client, endpoint);
     const last = this.#last.get(client);
     if (last && this.#clock.monotonicMs() - last.atMs <= affinitySeconds * 1_000) {
       const rank = (endpoint: Endpoint): number => Number(endpointKey(endpoint) !== last.key);
@@ -45,7 +45,7 @@ export class EndpointChoice {
     return { endpoints: order, note };
   }
 
-  #remember(client: string, endpoint: Endpoint): void {
+  #recordAffinity(client: string, endpoint: Endpoint): void {
     this.#last.delete(client);
     this.#last.set(client, { key: endpointKey(endpoint), atMs: this.#clock.monotonicMs() });
     const [first] = this.#last.keys();

@@ -1,11 +1,11 @@
 /** A listening address of a service port, and its dependencies. */
 import type { Socket } from "node:net";
 import type { Clock } from "@sagong/base";
-import type { Visit } from "../on-demand-traffic.js";
+import type { TrackedConnection } from "../on-demand-traffic.js";
 import type { Endpoint } from "../service-rule.js";
 import type { Connections } from "./connections.js";
 
-export interface Front {
+export interface Frontend {
   /** Drops UDP flows whose endpoint is no longer allowed. Called when the rule has changed. */
   dropStaleFlows(): void;
   /** Accepts no new connections. Existing ones continue. */
@@ -17,13 +17,13 @@ export interface ChosenEndpoints {
   readonly endpoints: readonly Endpoint[];
   readonly note: (taken: Endpoint) => void;
   /** Registers a connection to an on-demand service, which waits if there is no endpoint. */
-  readonly enter?: (client: Socket) => Visit | undefined;
+  readonly enter?: (client: Socket) => TrackedConnection | undefined;
 }
 
 /** Returns the endpoints for a client according to the current rule. */
 export type EndpointChooser = (client: string) => ChosenEndpoints;
 
-export interface FrontDependencies {
+export interface FrontendDependencies {
   readonly served: EndpointChooser;
   readonly connections: Connections;
   readonly clock: Clock;

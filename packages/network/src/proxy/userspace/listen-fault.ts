@@ -8,7 +8,7 @@ const PRIVILEGED_PORTS = 1_024;
 /** Suggested value for ip_unprivileged_port_start, which allows nearly all common service ports. */
 const HTTP_PORT = 80;
 
-export function listenFault(
+export function describeListenError(
   { protocol, address, port, family, kind }: ListenAddress,
   error: unknown,
   platform: NodeJS.Platform = process.platform,
@@ -24,11 +24,11 @@ export function listenFault(
   if (hasCode(error, "EADDRINUSE"))
     return `${start}another program uses the port; the service will be available when the port is free`;
   if (hasCode(error, "EADDRNOTAVAIL"))
-    return `${start}this machine does not have the address; ${helpFor(address, { kind, family, platform })}`;
+    return `${start}this machine does not have the address; ${permissionHint(address, { kind, family, platform })}`;
   return `${start}${errorText(error)}`;
 }
 
-function helpFor(
+function permissionHint(
   address: string,
   {
     kind,

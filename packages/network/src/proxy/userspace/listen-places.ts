@@ -22,7 +22,7 @@ export interface ListenAddress {
 }
 
 /** Returns a unique key for a protocol, address and port on this machine. */
-export function placeKey({ protocol, address, port }: ListenAddress): string {
+export function listenAddressKey({ protocol, address, port }: ListenAddress): string {
   return `${protocol} ${address} ${port}`;
 }
 
@@ -31,7 +31,7 @@ export function placeKey({ protocol, address, port }: ListenAddress): string {
  * so that the system refuses its connections. An on-demand service keeps listening and holds the
  * connections instead.
  */
-export function placesOf(
+export function listenAddressesOf(
   rule: ServiceRule,
   nodePortAddresses: readonly string[],
 ): readonly ListenAddress[] {
@@ -54,7 +54,9 @@ export function placesOf(
     ...(nodePort === undefined ? [] : hosts.map((address) => at("node", address, nodePort))),
   ];
   const seen = new Set<string>();
-  return places.filter((place) => !seen.has(placeKey(place)) && seen.add(placeKey(place)));
+  return places.filter(
+    (place) => !seen.has(listenAddressKey(place)) && seen.add(listenAddressKey(place)),
+  );
 }
 
 /** The endpoints for a client. Empty if the client is not allowed. */
@@ -65,20 +67,23 @@ export function endpointsFor(
 ): readonly Endpoint[] {
   if (kind === "cluster") return rule.endpoints;
   const { sourceRanges, external } = rule;
-  if (kind === "balancer" && sourceRanges.length > 0 && !isWithin(client, sourceRanges)) return [];
+  if (kind === "balancer" && sourceRanges.length > 0 && !isInRanges(client, sourceRanges))
+    return [];
   // Local processes that connect to an address of this machine use the same address as their
   // source.
-  return client === address || isNear(client, node) ? external.near : external.endpoints;
+  return client === address || isLocalClient(client, node) ? external.near : external.endpoints;
 }
 
 const LOOPBACK = ["127.0.0.0/8", "::1/128"];
 
 /** Whether a client is on this node. */
-export function isNear(client: string, { addresses, podRanges }: NodeNetwork): boolean {
-  return addresses.includes(client) || isWithin(client, LOOPBACK) || isWithin(client, podRanges);
+export function isLocalClient(client: string, { addresses, podRanges }: NodeNetwork): boolean {
+  return (
+    addresses.includes(client) || isInRanges(client, LOOPBACK) || isInRanges(client, podRanges)
+  );
 }
 
-export function isWithin(client: string, ranges: readonly string[]): boolean {
+export function isInRanges(client: string, ranges: readonly string[]): boolean {
   const address = parseIp(client);
   if (!address) return false;
   return ranges.some((text) => {

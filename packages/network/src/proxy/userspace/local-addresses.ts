@@ -35,12 +35,12 @@ export class LocalAddresses {
    * Makes the interface hold exactly the addresses in `rules`. If the system refuses an address,
    * the later attempt to listen on that address reports the problem.
    */
-  async follow(rules: Iterable<ServiceRule>): Promise<void> {
+  async syncAddresses(rules: Iterable<ServiceRule>): Promise<void> {
     if (this.#ranges.length === 0) return;
     const wanted = new Set<string>();
     for (const { clusterIp, loadBalancerIps, externalIps } of rules) {
       for (const address of [clusterIp, ...loadBalancerIps, ...externalIps]) {
-        if (this.#isWithin(address)) wanted.add(address);
+        if (this.#isInRanges(address)) wanted.add(address);
       }
     }
     const known = this.#known ?? new Set();
@@ -60,7 +60,7 @@ export class LocalAddresses {
     this.#known = undefined;
   }
 
-  #isWithin(text: string): boolean {
+  #isInRanges(text: string): boolean {
     const address = parseIp(text);
     return address !== undefined && this.#ranges.some((range) => rangeHolds(range, address));
   }

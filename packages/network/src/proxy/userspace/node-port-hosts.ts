@@ -1,7 +1,7 @@
 /** Addresses of this machine on which node ports listen (kube-proxy's --nodeport-addresses). */
 import { networkInterfaces } from "node:os";
 import type { NodeNetwork } from "../service-proxy.js";
-import { isWithin } from "./listen-places.js";
+import { isInRanges } from "./listen-places.js";
 
 /** All addresses of the machine, the node's own ones, or those within the given ranges. */
 export type NodePortAddresses = "all" | "primary" | readonly string[];
@@ -17,5 +17,5 @@ export function hostsOfNodePorts(
     ...own.filter(({ scopeid = 0 }) => scopeid === 0).map(({ address }) => address),
     ...addresses,
   ]);
-  return [...all].filter((address) => at === "all" || isWithin(address, at));
+  return [...all].filter((address) => at === "all" || isInRanges(address, at));
 }

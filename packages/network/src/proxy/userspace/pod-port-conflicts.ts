@@ -26,7 +26,7 @@ export class SocketSnapshot {
 
   constructor(rules: Iterable<ServiceRule>) {
     for (const rule of rules) {
-      for (const { address, port } of podsOf(rule)) {
+      for (const { address, port } of podEndpointsOf(rule)) {
         const key = `${rule.protocol} ${port}`;
         this.#pods.set(key, (this.#pods.get(key) ?? new Set()).add(address));
       }
@@ -34,12 +34,12 @@ export class SocketSnapshot {
   }
 
   /** Determines how a service's pods use a port, even if they use the port for other services. */
-  async claim(
+  async findPodClaim(
     { protocol, port }: Pick<ListenAddress, "protocol" | "port">,
     rule: ServiceRule,
   ): Promise<PodClaim> {
     const there = this.#pods.get(`${protocol} ${port}`);
-    const rivals = podsOf(rule).filter(({ address }) => there?.has(address));
+    const rivals = podEndpointsOf(rule).filter(({ address }) => there?.has(address));
     if (rivals.length === 0 || process.platform !== "linux") return "none";
     const sockets = await this.#sockets(protocol);
     const listening = rivals.flatMap(({ address }) =>
@@ -50,7 +50,10 @@ export class SocketSnapshot {
   }
 
   /** Whether a client is or was recently connected to this place directly, bypassing the proxy. */
-  async isUsed({ address, port }: Pick<ListenAddress, "address" | "port">): Promise<boolean> {
+  async hasDirectConnection({
+    address,
+    port,
+  }: Pick<ListenAddress, "address" | "port">): Promise<boolean> {
     this.#connections ??= readConnections();
     return (await this.#connections).has(`${address} ${port}`);
   }
@@ -62,6 +65,6 @@ export class SocketSnapshot {
   }
 }
 
-function podsOf({ endpoints, external }: ServiceRule): ServiceRule["endpoints"] {
+function podEndpointsOf({ endpoints, external }: ServiceRule): ServiceRule["endpoints"] {
   return [...endpoints, ...external.near].filter(({ address }) => address.startsWith("127."));
 }

@@ -6,7 +6,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import type { Endpoint } from "../service-rule.js";
-import type { ChosenEndpoints, Front, FrontDependencies } from "./front.js";
+import type { ChosenEndpoints, Frontend, FrontendDependencies } from "./front.js";
 import type { ListenAddress } from "./listen-places.js";
 
 /**
@@ -22,16 +22,16 @@ const SILENCE_MS = 60_000;
 /** Keep-alive interval, which detects peers that disappeared. */
 const KEEP_ALIVE_MS = 60_000;
 
-export interface TcpFront extends Front {
+export interface TcpFrontend extends Frontend {
   /** The actual port. Useful if the system chose it. */
   readonly port: number;
 }
 
 /** Starts to listen. Rejects with the system's error if the address is not available. */
-export async function openTcpFront(
+export async function openTcpFrontend(
   { address, port, family }: ListenAddress,
-  dependencies: FrontDependencies,
-): Promise<TcpFront> {
+  dependencies: FrontendDependencies,
+): Promise<TcpFrontend> {
   const { connections } = dependencies;
   const server: Server = createServer({ allowHalfOpen: true, pauseOnConnect: true }, (client) => {
     if (!connections.add(client)) return;
@@ -52,7 +52,7 @@ export async function openTcpFront(
   };
 }
 
-async function forward(client: Socket, dependencies: FrontDependencies): Promise<void> {
+async function forward(client: Socket, dependencies: FrontendDependencies): Promise<void> {
   const destroyClient = (): void => void client.destroy();
   client.on("error", destroyClient);
   const { remoteAddress = "" } = client;
@@ -67,14 +67,14 @@ async function forward(client: Socket, dependencies: FrontDependencies): Promise
   if (!upstream) return void client.resetAndDestroy();
   if (client.destroyed) return void upstream.destroy();
   client.off("error", destroyClient);
-  join(client, upstream);
+  pipeBothWays(client, upstream);
 }
 
 /** Connects to the first endpoint that accepts. Resolves with undefined if none does. */
 async function connectToAny(
   { endpoints, note }: ChosenEndpoints,
   client: string,
-  dependencies: FrontDependencies,
+  dependencies: FrontendDependencies,
 ): Promise<Socket | undefined> {
   for (const endpoint of endpoints) {
     const upstream = await connectTo(endpoint, client, dependencies);
@@ -89,13 +89,13 @@ async function connectToAny(
 async function connectTo(
   { address, port }: Endpoint,
   client: string,
-  { connections, clock }: FrontDependencies,
+  { connections, clock }: FrontendDependencies,
 ): Promise<Socket | undefined> {
   const upstream = connect({
     host: address,
     port,
     allowHalfOpen: true,
-    ...sourceFor(client, address),
+    ...sourceAddressOptions(client, address),
   });
   if (!connections.add(upstream)) return undefined;
   const late = clock.schedule(CONNECT_MS, () => upstream.destroy(new Error("no answer")));
@@ -110,14 +110,17 @@ async function connectTo(
 }
 
 /** Lets pods on loopback keep their own source address. A process may use any loopback address. */
-function sourceFor(client: string, endpoint: string): { readonly localAddress?: string } {
+function sourceAddressOptions(
+  client: string,
+  endpoint: string,
+): { readonly localAddress?: string } {
   const isPod = client.startsWith("127.") && client !== "127.0.0.1";
   return isPod && client !== endpoint && endpoint.startsWith("127.")
     ? { localAddress: client }
     : {};
 }
 
-function join(client: Socket, upstream: Socket): void {
+function pipeBothWays(client: Socket, upstream: Socket): void {
   for (const [one, other] of [
     [client, upstream],
     [upstream, client],

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { type IpFamily, ipFamilyOf } from "@sagong/api/meta";
 import type { Timer } from "@sagong/base";
 import { type Endpoint, endpointKey } from "../service-rule.js";
-import type { ChosenEndpoints, Front, FrontDependencies } from "./front.js";
+import type { ChosenEndpoints, Frontend, FrontendDependencies } from "./front.js";
 import type { ListenAddress } from "./listen-places.js";
 
 /** Idle time after which a flow ends: the same as the kernel's nf_conntrack_udp_timeout_stream. */
@@ -21,11 +21,11 @@ const MAX_FLOWS = 2_048;
 const MAX_UNANSWERED = 4;
 
 /** Starts to listen. Rejects with the system's error if the address is not available. */
-export async function openUdpFront(
+export async function openUdpFrontend(
   { address, port, family }: ListenAddress,
-  dependencies: FrontDependencies,
-): Promise<Front> {
-  const socket = open(family);
+  dependencies: FrontendDependencies,
+): Promise<Frontend> {
+  const socket = createUdpSocket(family);
   try {
     socket.bind({ address, port, exclusive: true });
     await once(socket, "listening");
@@ -33,21 +33,21 @@ export async function openUdpFront(
     socket.close();
     throw error;
   }
-  return new UdpFront(socket, dependencies);
+  return new UdpFrontend(socket, dependencies);
 }
 
-function open(family: IpFamily | undefined): Socket {
+function createUdpSocket(family: IpFamily | undefined): Socket {
   return family === "IPv6" ? createSocket({ type: "udp6", ipv6Only: true }) : createSocket("udp4");
 }
 
-class UdpFront implements Front {
+class UdpFrontend implements Frontend {
   readonly #socket: Socket;
-  readonly #dependencies: FrontDependencies;
+  readonly #dependencies: FrontendDependencies;
   /** Flows by the client's address and port. The most recently active client is last in the map. */
   readonly #flows = new Map<string, Flow>();
   #sweep: Timer | undefined;
 
-  constructor(socket: Socket, dependencies: FrontDependencies) {
+  constructor(socket: Socket, dependencies: FrontendDependencies) {
     this.#socket = socket;
     this.#dependencies = dependencies;
     socket.on("message", (data, from) => this.#forwardDatagram(data, from));
@@ -105,7 +105,7 @@ class UdpFront implements Front {
   }
 }
 
-interface FlowEnds {
+interface FlowCallbacks {
   readonly answer: (data: Buffer) => void;
   /** Called if no endpoint accepts datagrams. The client's next datagram starts a new flow. */
   readonly end: () => void;
@@ -118,7 +118,7 @@ interface FlowEnds {
 class Flow {
   readonly client: RemoteInfo;
   readonly #chosen: ChosenEndpoints;
-  readonly #ends: FlowEnds;
+  readonly #ends: FlowCallbacks;
   #tried = 0;
   #socket: Socket | undefined;
   #isConnected = false;
@@ -130,7 +130,7 @@ class Flow {
    */
   #unanswered: Buffer[] = [];
 
-  constructor(client: RemoteInfo, chosen: ChosenEndpoints, ends: FlowEnds) {
+  constructor(client: RemoteInfo, chosen: ChosenEndpoints, ends: FlowCallbacks) {
     this.client = client;
     this.#chosen = chosen;
     this.#ends = ends;
@@ -167,7 +167,7 @@ class Flow {
     this.#tried++;
     const endpoint = this.#endpoint;
     if (!endpoint) return this.#ends.end();
-    const socket = open(ipFamilyOf(endpoint.address));
+    const socket = createUdpSocket(ipFamilyOf(endpoint.address));
     this.#socket = socket;
     socket.once("connect", () => {
       if (this.#socket !== socket) return;

@@ -35,7 +35,7 @@ afterEach(async () => {
 });
 
 /** A server that responds to each connection with its name, or calls `serve`. */
-async function endpoint(name: string, serve?: (socket: Socket) => void): Promise<Endpoint> {
+async function startEndpoint(name: string, serve?: (socket: Socket) => void): Promise<Endpoint> {
   const server = createServer({ allowHalfOpen: true }, serve ?? ((socket) => socket.end(name)));
   server.listen({ host: HOST, port: 0 });
   await once(server, "listening");
@@ -86,7 +86,7 @@ const apply = (...rules: readonly ServiceRule[]): Promise<ReadonlyMap<string, st
   proxy.apply({ set: new Map(rules.map((rule) => [ruleKey(rule), rule])), removed: [], node });
 
 /** The complete response of the service, or the error. */
-async function ask(port: number, { host = HOST, text = "" } = {}): Promise<string> {
+async function requestService(port: number, { host = HOST, text = "" } = {}): Promise<string> {
   const socket = connect({ host, port, allowHalfOpen: true });
   const parts: Buffer[] = [];
   socket.on("data", (part: Buffer) => parts.push(part));
@@ -100,53 +100,57 @@ async function ask(port: number, { host = HOST, text = "" } = {}): Promise<strin
 }
 
 describe("a service over TCP", () => {
-  it("forwards to its endpoints from its address and its node port", async () => {
-    const rule = await ruleOf([await endpoint("a"), await endpoint("b")], {
+  it("forwards connections from its address and its node port to its endpoints", async () => {
+    const rule = await ruleOf([await startEndpoint("a"), await startEndpoint("b")], {
       nodePort: NODE_PORT,
     });
     expect((await apply(rule)).size).toBe(0);
     const answers = new Set<string>();
     for (let i = 0; i < 20; i++)
-      answers.add(await (i % 2 ? ask(rule.port) : ask(NODE_PORT, { host: "127.0.0.1" })));
+      answers.add(
+        await (i % 2
+          ? requestService(rule.port)
+          : requestService(NODE_PORT, { host: "127.0.0.1" })),
+      );
     expect([...answers].toSorted()).toEqual(["a", "b"]);
   });
 
   it("skips endpoints that refuse connections, and refuses clients if no endpoint is left", async () => {
     const gone = { address: HOST, port: await freePort(), isLocal: true };
-    const rule = await ruleOf([gone, await endpoint("b")]);
+    const rule = await ruleOf([gone, await startEndpoint("b")]);
     await apply(rule);
-    for (let i = 0; i < 10; i++) expect(await ask(rule.port)).toBe("b");
+    for (let i = 0; i < 10; i++) expect(await requestService(rule.port)).toBe("b");
     await apply({ ...rule, endpoints: [gone] });
-    expect(await ask(rule.port)).toBe("ECONNRESET");
+    expect(await requestService(rule.port)).toBe("ECONNRESET");
     await apply({ ...rule, endpoints: [], hasEndpoints: false });
-    expect(await ask(rule.port)).toBe("ECONNREFUSED");
+    expect(await requestService(rule.port)).toBe("ECONNREFUSED");
     await apply(rule);
-    expect(await ask(rule.port)).toBe("b");
+    expect(await requestService(rule.port)).toBe("b");
   });
 
   it("lets clients of an on-demand service wait for its first endpoint", async () => {
     const rule = { ...(await ruleOf([])), isOnDemand: true };
     await apply(rule);
-    const waiting = Promise.all([ask(rule.port), ask(rule.port)]);
+    const waiting = Promise.all([requestService(rule.port), requestService(rule.port)]);
     expect(await Promise.race([waiting, waitBriefly()])).toBe("nothing");
     const starting = { address: HOST, port: await freePort(), isLocal: true };
     await apply({ ...rule, endpoints: [starting], hasEndpoints: true });
     expect(await Promise.race([waiting, waitBriefly()])).toBe("nothing");
-    await apply({ ...rule, endpoints: [await endpoint("a")], hasEndpoints: true });
+    await apply({ ...rule, endpoints: [await startEndpoint("a")], hasEndpoints: true });
     expect(await waiting).toEqual(["a", "a"]);
   });
 
   it("supports half-close, and transfers large data in both directions", async () => {
-    const echo = await endpoint("", (socket) => void socket.pipe(socket));
+    const echo = await startEndpoint("", (socket) => void socket.pipe(socket));
     const rule = await ruleOf([echo]);
     await apply(rule);
     const text = "0123456789".repeat(1_000_000);
-    expect((await ask(rule.port, { text })) === text).toBe(true);
+    expect((await requestService(rule.port, { text })) === text).toBe(true);
   });
 
   it("applies backpressure", async () => {
     let taken = 0;
-    const slow = await endpoint("", (socket) => {
+    const slow = await startEndpoint("", (socket) => {
       clean.push(() => void socket.destroy());
       socket.pause();
     });
@@ -163,45 +167,47 @@ describe("a service over TCP", () => {
 
   it("keeps its connections when endpoints are added and removed", async () => {
     const [first, second] = [
-      await endpoint("", (socket) => void socket.pipe(socket)),
-      await endpoint("b"),
+      await startEndpoint("", (socket) => void socket.pipe(socket)),
+      await startEndpoint("b"),
     ];
     const rule = await ruleOf([first]);
     await apply(rule);
     const socket = connect({ host: HOST, port: rule.port });
     socket.write("one");
-    expect(String(await nextOf(socket))).toBe("one");
+    expect(String(await readNextChunk(socket))).toBe("one");
     await apply({ ...rule, endpoints: [second] });
-    expect(await ask(rule.port)).toBe("b");
+    expect(await requestService(rule.port)).toBe("b");
     await proxy.apply({ set: new Map(), removed: [ruleKey(rule)], node });
-    expect(await ask(rule.port)).toBe("ECONNREFUSED");
+    expect(await requestService(rule.port)).toBe("ECONNREFUSED");
     socket.write("two");
-    expect(String(await nextOf(socket))).toBe("two");
+    expect(String(await readNextChunk(socket))).toBe("two");
     socket.destroy();
   });
 
   it("keeps session affinity until its timeout", async () => {
-    const endpoints = await Promise.all(["a", "b", "c", "d"].map((name) => endpoint(name)));
+    const endpoints = await Promise.all(["a", "b", "c", "d"].map((name) => startEndpoint(name)));
     const rule = await ruleOf(endpoints, { affinitySeconds: 60 });
     await apply(rule);
-    const atOnce = await Promise.all(Array.from({ length: 10 }, () => ask(rule.port)));
+    const atOnce = await Promise.all(Array.from({ length: 10 }, () => requestService(rule.port)));
     const [first] = atOnce;
     expect(new Set(atOnce).size).toBe(1);
-    for (let i = 0; i < 10; i++) expect(await ask(rule.port)).toBe(first);
+    for (let i = 0; i < 10; i++) expect(await requestService(rule.port)).toBe(first);
     const others = endpoints.filter((_, i) => "abcd"[i] !== first);
     await apply({ ...rule, endpoints: others });
-    const second = await ask(rule.port);
+    const second = await requestService(rule.port);
     expect(second).not.toBe(first);
-    for (let i = 0; i < 10; i++) expect(await ask(rule.port)).toBe(second);
+    for (let i = 0; i < 10; i++) expect(await requestService(rule.port)).toBe(second);
   });
 
   it("accepts only allowed sources at a load balancer's address", async () => {
-    const rule = await ruleOf([await endpoint("a")], { loadBalancerIps: [BALANCER] });
+    const rule = await ruleOf([await startEndpoint("a")], { loadBalancerIps: [BALANCER] });
     await apply({ ...rule, sourceRanges: ["127.0.0.1/32"] });
-    expect(await ask(rule.port, { host: BALANCER })).toBe("a");
+    expect(await requestService(rule.port, { host: BALANCER })).toBe("a");
     await apply({ ...rule, sourceRanges: ["10.0.0.0/8"] });
-    expect(await Promise.race([ask(rule.port, { host: BALANCER }), waitBriefly()])).toBe("nothing");
-    expect(await ask(rule.port)).toBe("a");
+    expect(await Promise.race([requestService(rule.port, { host: BALANCER }), waitBriefly()])).toBe(
+      "nothing",
+    );
+    expect(await requestService(rule.port)).toBe("a");
   });
 });
 
@@ -214,9 +220,9 @@ describe("a service with the same port as its pods", () => {
     server.listen({ host: "0.0.0.0", port });
     await once(server, "listening");
     clean.push(() => void server.close());
-    expect(await ask(port)).toBe("pod");
+    expect(await requestService(port)).toBe("pod");
     expect((await apply(rule)).size).toBe(0);
-    expect(await ask(port)).toBe("pod");
+    expect(await requestService(port)).toBe("pod");
   });
 
   it("releases the port to a server that restarts and now listens on all addresses", async () => {
@@ -226,7 +232,7 @@ describe("a service with the same port as its pods", () => {
     const endpoints = [{ address: HOST, port, isLocal: true }];
     const rule = await ruleOf(endpoints, { port, clusterIp: BALANCER });
     await apply(rule);
-    expect(await ask(port, { host: BALANCER })).toBe("");
+    expect(await requestService(port, { host: BALANCER })).toBe("");
     pod.close();
     await once(pod, "close");
     await apply(rule);
@@ -234,7 +240,7 @@ describe("a service with the same port as its pods", () => {
     server.listen({ host: "0.0.0.0", port });
     await once(server, "listening");
     clean.push(() => void server.close());
-    expect(await ask(port, { host: BALANCER })).toBe("pod");
+    expect(await requestService(port, { host: BALANCER })).toBe("pod");
   });
 
   it("frees the port for an on-demand service's first pod, and keeps the client waiting", async () => {
@@ -252,21 +258,21 @@ describe("a service with the same port as its pods", () => {
     const stopped = await ruleOf([], more);
     const first = await serve();
     await apply(running);
-    expect(await ask(port, { host: BALANCER })).toBe("pod");
+    expect(await requestService(port, { host: BALANCER })).toBe("pod");
     first.close();
     await once(first, "close");
     await apply(stopped);
-    const waiting = ask(port, { host: BALANCER });
-    await expect.poll(() => ask(port, { host: BALANCER })).toBe("ECONNREFUSED");
+    const waiting = requestService(port, { host: BALANCER });
+    await expect.poll(() => requestService(port, { host: BALANCER })).toBe("ECONNREFUSED");
     await serve();
     await apply(running);
     expect(await waiting).toBe("pod");
   });
 
   it("serves the port once the pod listens on its own address", async () => {
-    const pod = await endpoint("pod");
+    const pod = await startEndpoint("pod");
     await apply(await ruleOf([pod], { port: pod.port, clusterIp: BALANCER }));
-    expect(await ask(pod.port, { host: BALANCER })).toBe("pod");
+    expect(await requestService(pod.port, { host: BALANCER })).toBe("pod");
   });
 });
 
@@ -274,8 +280,8 @@ describe("a port that is in use", () => {
   it("is reported, does not block other ports, and is retried", async () => {
     const holder = createServer().listen({ host: HOST, port: 0 });
     await once(holder, "listening");
-    const taken = await ruleOf([await endpoint("a")], { port: portOf(holder) });
-    const other = { ...(await ruleOf([await endpoint("b")])), portName: "other" };
+    const taken = await ruleOf([await startEndpoint("a")], { port: portOf(holder) });
+    const other = { ...(await ruleOf([await startEndpoint("b")])), portName: "other" };
     const faults = await apply(taken, other);
     expect([...faults]).toEqual([
       [
@@ -283,29 +289,29 @@ describe("a port that is in use", () => {
         `Cannot listen on ${HOST}:${taken.port}/TCP: another program uses the port; the service will be available when the port is free`,
       ],
     ]);
-    expect(await ask(other.port)).toBe("b");
+    expect(await requestService(other.port)).toBe("b");
     holder.close();
     await once(holder, "close");
     expect((await apply()).size).toBe(0);
-    expect(await ask(taken.port)).toBe("a");
+    expect(await requestService(taken.port)).toBe("a");
   });
 
-  it("is given to the first service that asked, then to the next", async () => {
-    const first = await ruleOf([await endpoint("a")]);
+  it("goes to the service that requested it first, and then to the next service", async () => {
+    const first = await ruleOf([await startEndpoint("a")]);
     const service = { namespace: "default", name: "late" };
-    const late = { ...(await ruleOf([await endpoint("b")])), service, port: first.port };
+    const late = { ...(await ruleOf([await startEndpoint("b")])), service, port: first.port };
     await apply(first);
     expect([...(await apply(late)).values()]).toEqual([
       `Cannot listen on ${HOST}:${first.port}/TCP: the service default/web already does`,
     ]);
-    expect(await ask(first.port)).toBe("a");
+    expect(await requestService(first.port)).toBe("a");
     await proxy.apply({ set: new Map(), removed: [ruleKey(first)], node });
-    expect(await ask(first.port)).toBe("b");
+    expect(await requestService(first.port)).toBe("b");
   });
 });
 
 describe("a service over UDP", () => {
-  it("replies from its own address, pins each client, and skips refusing endpoints", async () => {
+  it("replies from the service's address, keeps a client on one endpoint, and skips refusing endpoints", async () => {
     const gone = { address: HOST, port: await freePort(), isLocal: true };
     const endpoints = [gone, await startEchoServer("a"), await startEchoServer("b")];
     const rule = await ruleOf(endpoints, { protocol: "UDP" });
@@ -362,7 +368,7 @@ function waitBriefly(): Promise<string> {
   return new Promise((resolve) => setTimeout(() => resolve("nothing"), 300));
 }
 
-async function nextOf(socket: Socket): Promise<unknown> {
+async function readNextChunk(socket: Socket): Promise<unknown> {
   return (await once(socket, "data"))[0];
 }
 

@@ -21,15 +21,20 @@ import type { OnDemandTraffic } from "../on-demand-traffic.js";
 import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
 import { Connections } from "./connections.js";
-import { EndpointChoice } from "./endpoint-choice.js";
-import type { ChosenEndpoints, Front } from "./front.js";
-import { listenFault } from "./listen-fault.js";
-import { endpointsFor, type ListenAddress, placeKey, placesOf } from "./listen-places.js";
+import { EndpointPicker } from "./endpoint-choice.js";
+import type { ChosenEndpoints, Frontend } from "./front.js";
+import { describeListenError } from "./listen-fault.js";
+import {
+  endpointsFor,
+  type ListenAddress,
+  listenAddressKey,
+  listenAddressesOf,
+} from "./listen-places.js";
 import { LocalAddresses } from "./local-addresses.js";
 import { hostsOfNodePorts, type NodePortAddresses } from "./node-port-hosts.js";
 import { type PodClaim, SocketSnapshot } from "./pod-port-conflicts.js";
-import { openTcpFront } from "./tcp-front.js";
-import { openUdpFront } from "./udp-front.js";
+import { openTcpFrontend } from "./tcp-front.js";
+import { openUdpFrontend } from "./udp-front.js";
 
 /**
  * Delay between attempts to open an address. Short at first, because a pod may just be starting.
@@ -44,14 +49,14 @@ const FREE_MS = 60_000;
 interface ServedRule {
   readonly rule: ServiceRule;
   readonly places: readonly ListenAddress[];
-  readonly choice: EndpointChoice;
+  readonly choice: EndpointPicker;
 }
 
 interface Listener {
   readonly place: ListenAddress;
   /** Key of the rule that owns this address and port. Undefined while the owner changes. */
   owner: string | undefined;
-  front: Front | undefined;
+  front: Frontend | undefined;
   /** Use of this port by the pods of the service. */
   claim: PodClaim;
   /** Whether a pod of the service listened on all addresses, or ended before it could listen. */
@@ -96,7 +101,7 @@ export class UserspaceProxy implements ServiceProxy {
   readonly #addresses: LocalAddresses;
   /** Rules by their key. */
   readonly #rules = new Map<string, ServedRule>();
-  /** Listeners by `placeKey`. */
+  /** Listeners by `listenAddressKey`. */
   readonly #listeners = new Map<string, Listener>();
   /** Reported problems by rule key. */
   #reportedFaults: ReadonlyMap<string, string> = new Map();
@@ -137,22 +142,22 @@ export class UserspaceProxy implements ServiceProxy {
     for (const key of removed) this.#rules.delete(key);
     const hosts = hostsOfNodePorts(this.#options.nodePortAddresses, node);
     const setRule = (key: string, rule: ServiceRule): void => {
-      const choice = this.#rules.get(key)?.choice ?? new EndpointChoice(this.#dependencies);
-      const places = placesOf(rule, hosts).filter(this.#options.isOwn ?? (() => true));
+      const choice = this.#rules.get(key)?.choice ?? new EndpointPicker(this.#dependencies);
+      const places = listenAddressesOf(rule, hosts).filter(this.#options.isOwn ?? (() => true));
       this.#rules.set(key, { rule, choice, places });
     };
     for (const [key, rule] of set) setRule(key, rule);
     if (isMoved) for (const [key, { rule }] of this.#rules) setRule(key, rule);
-    await this.#addresses.follow([...this.#rules.values()].map(({ rule }) => rule));
-    this.#claimAll();
+    await this.#addresses.syncAddresses([...this.#rules.values()].map(({ rule }) => rule));
+    this.#assignListeners();
     this.#backoff.reset();
     const touched = [...(isMoved ? this.#rules.keys() : set.keys())];
     for (const key of touched)
       for (const place of this.#rules.get(key)?.places ?? [])
-        this.#listeners.get(placeKey(place))?.front?.dropStaleFlows();
-    await this.#leavePorts(touched);
+        this.#listeners.get(listenAddressKey(place))?.front?.dropStaleFlows();
+    await this.#releasePortsForPods(touched);
     await this.#reconcile();
-    const [faults, reported] = [this.#faults(), this.#reportedFaults];
+    const [faults, reported] = [this.#errorsByRule(), this.#reportedFaults];
     this.#reportedFaults = faults;
     return new Map(
       [...faults].filter(([key, fault]) => set.has(key) || reported.get(key) !== fault),
@@ -160,14 +165,15 @@ export class UserspaceProxy implements ServiceProxy {
   }
 
   /** Assigns each listener to a rule that needs it. A current owner keeps its listener. */
-  #claimAll(): void {
+  #assignListeners(): void {
     for (const [name, listener] of this.#listeners) {
       const owner = this.#rules.get(listener.owner ?? "");
-      if (!owner?.places.some((place) => placeKey(place) === name)) listener.owner = undefined;
+      if (!owner?.places.some((place) => listenAddressKey(place) === name))
+        listener.owner = undefined;
     }
     for (const [key, { places }] of this.#rules) {
       for (const place of places) {
-        const name = placeKey(place);
+        const name = listenAddressKey(place);
         const listener = this.#listeners.get(name) ?? {
           place,
           owner: key,
@@ -187,15 +193,15 @@ export class UserspaceProxy implements ServiceProxy {
    * Closes the listeners whose port a starting pod may need. The proxy reopens them if the pod
    * listens only on its own address.
    */
-  async #leavePorts(keys: Iterable<string>): Promise<void> {
+  async #releasePortsForPods(keys: Iterable<string>): Promise<void> {
     const sockets = this.#snapshot();
     for (const key of keys) {
       const served = this.#rules.get(key);
       for (const place of served?.places ?? []) {
-        const listener = this.#listeners.get(placeKey(place));
+        const listener = this.#listeners.get(listenAddressKey(place));
         if (!served || listener?.owner !== key || !listener.front) continue;
         await this.#updateClaim(listener, served.rule, sockets);
-        if (isLeftToPod(listener, served.rule)) await closeFront(listener);
+        if (isReservedForPod(listener, served.rule)) await closeFrontend(listener);
       }
     }
   }
@@ -206,7 +212,7 @@ export class UserspaceProxy implements ServiceProxy {
     sockets: SocketSnapshot,
   ): Promise<void> {
     const before = listener.claim;
-    listener.claim = await sockets.claim(listener.place, rule);
+    listener.claim = await sockets.findPodClaim(listener.place, rule);
     if (rule.endpoints.length === 0) listener.needsPort ||= before === "starting";
     else if (listener.claim !== "starting") listener.needsPort = listener.claim === "everywhere";
     if (rule.endpoints.length > 0) listener.freeUntilMs = 0;
@@ -232,7 +238,7 @@ export class UserspaceProxy implements ServiceProxy {
     if (this.#isClosed || missing.every(({ front }) => front !== undefined)) return;
     this.#retry = this.#dependencies.clock.schedule(this.#backoff.nextMs(), () => {
       void this.#mutex.run(async () => {
-        this.#claimAll();
+        this.#assignListeners();
         await this.#reconcile();
       });
     });
@@ -247,10 +253,14 @@ export class UserspaceProxy implements ServiceProxy {
     await this.#updateClaim(listener, rule, sockets);
     const { clock, traffic } = this.#dependencies;
     // Connections that bypass the proxy must be recorded as use here.
-    if (rule.isOnDemand && listener.claim === "everywhere" && (await sockets.isUsed(place)))
-      traffic?.note(serviceText(owner));
-    if (isLeftToPod(listener, rule) || clock.monotonicMs() < listener.freeUntilMs) return;
-    const open = place.protocol === "UDP" ? openUdpFront : openTcpFront;
+    if (
+      rule.isOnDemand &&
+      listener.claim === "everywhere" &&
+      (await sockets.hasDirectConnection(place))
+    )
+      traffic?.recordUse(serviceNameOf(owner));
+    if (isReservedForPod(listener, rule) || clock.monotonicMs() < listener.freeUntilMs) return;
+    const open = place.protocol === "UDP" ? openUdpFrontend : openTcpFrontend;
     try {
       listener.front = await open(place, {
         served: (client) => this.#chooseEndpoints(listener, client),
@@ -259,7 +269,7 @@ export class UserspaceProxy implements ServiceProxy {
       });
     } catch (error) {
       // The last pod of an on-demand service may still be ending.
-      if (!listener.needsPort) listener.fault = listenFault(place, error);
+      if (!listener.needsPort) listener.fault = describeListenError(place, error);
     }
   }
 
@@ -268,7 +278,7 @@ export class UserspaceProxy implements ServiceProxy {
     const { clock } = this.#dependencies;
     if (clock.monotonicMs() < listener.freeUntilMs) return;
     listener.freeUntilMs = clock.monotonicMs() + FREE_MS;
-    void this.#mutex.run(() => closeFront(listener));
+    void this.#mutex.run(() => closeFrontend(listener));
   }
 
   #chooseEndpoints(listener: Listener, client: string): ChosenEndpoints {
@@ -281,22 +291,22 @@ export class UserspaceProxy implements ServiceProxy {
     if (rule.isOnDemand && !rule.hasEndpoints && listener.needsPort) this.#freePort(listener);
     return {
       ...(rule.isOnDemand && traffic
-        ? { enter: (socket) => traffic.enter(serviceText(owner), socket) }
+        ? { enter: (socket) => traffic.enter(serviceNameOf(owner), socket) }
         : {}),
       ...choice.choose(client, open, rule),
     };
   }
 
-  #faults(): ReadonlyMap<string, string> {
+  #errorsByRule(): ReadonlyMap<string, string> {
     const faults = new Map<string, string>();
     for (const [key, { rule, places }] of this.#rules) {
       if (rule.protocol === "SCTP") faults.set(key, "Cannot forward SCTP without nftables");
       for (const place of places) {
-        const listener = this.#listeners.get(placeKey(place));
+        const listener = this.#listeners.get(listenAddressKey(place));
         const fault =
           listener?.owner === key
             ? listener.fault
-            : `Cannot listen on ${place.address}:${place.port}/${place.protocol}: the service ${serviceText(listener?.owner)} already does`;
+            : `Cannot listen on ${place.address}:${place.port}/${place.protocol}: the service ${serviceNameOf(listener?.owner)} already does`;
         if (fault !== undefined) faults.set(key, fault);
       }
     }
@@ -305,18 +315,18 @@ export class UserspaceProxy implements ServiceProxy {
 }
 
 /** Whether a pod itself listens on this address and port, or may do so soon. */
-function isLeftToPod({ claim, needsPort }: Listener, { isOnDemand }: ServiceRule): boolean {
+function isReservedForPod({ claim, needsPort }: Listener, { isOnDemand }: ServiceRule): boolean {
   // If possible, an on-demand service keeps listening while its first pod starts.
   return claim === "everywhere" || (claim === "starting" && (needsPort || !isOnDemand));
 }
 
-async function closeFront(listener: Listener): Promise<void> {
+async function closeFrontend(listener: Listener): Promise<void> {
   const { front } = listener;
   listener.front = undefined;
   await front?.close();
 }
 
 /** `namespace/name` of the service in a rule's key. */
-function serviceText(key = ""): string {
+function serviceNameOf(key = ""): string {
   return key.replace(/:.*/, "");
 }

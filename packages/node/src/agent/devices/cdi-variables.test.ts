@@ -25,7 +25,7 @@ describe("cdiVariables()", () => {
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
-  it("returns the variables of devices and their specs, and prefers the later folder", () => {
+  it("returns the variables of devices and their specs, and a later folder overrides an earlier one", () => {
     expect(cdiVariables(["a.com/gpu=x", "a.com/gpu=b"], folders)).toEqual({
       ALL: "1",
       X: "new",

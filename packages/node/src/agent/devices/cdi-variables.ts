@@ -12,16 +12,19 @@ import { RuntimeError } from "../runtime/runtime.js";
 /** CDI's default folders. Later folders take precedence. */
 export const CDI_FOLDERS: readonly string[] = ["/etc/cdi", "/var/run/cdi"];
 
-interface Edits {
+interface CdiContainerEdits {
   /** Entries of the form `NAME=value`. */
   readonly env?: readonly string[];
 }
 
-interface Specification {
+interface CdiSpec {
   /** The kind in the form `vendor.com/class`. */
   readonly kind?: string;
-  readonly devices?: readonly { readonly name?: string; readonly containerEdits?: Edits }[];
-  readonly containerEdits?: Edits;
+  readonly devices?: readonly {
+    readonly name?: string;
+    readonly containerEdits?: CdiContainerEdits;
+  }[];
+  readonly containerEdits?: CdiContainerEdits;
 }
 
 /**
@@ -33,9 +36,9 @@ export function cdiVariables(
   folders: readonly string[],
 ): Readonly<Record<string, string>> {
   if (ids.length === 0) return {};
-  const specifications = folders.toReversed().flatMap(readFolder);
+  const specifications = folders.toReversed().flatMap(readCdiSpecs);
   const left = new Set(ids);
-  const edits: Edits[] = [];
+  const edits: CdiContainerEdits[] = [];
   for (const { kind, devices = [], containerEdits = {} } of specifications) {
     const own = devices.filter(({ name }) => left.delete(`${kind}=${name}`));
     if (own.length > 0) edits.push(containerEdits);
@@ -55,14 +58,14 @@ export function cdiVariables(
   );
 }
 
-function readFolder(folder: string): readonly Specification[] {
+function readCdiSpecs(folder: string): readonly CdiSpec[] {
   if (!existsSync(folder)) return [];
   const names = readdirSync(folder).filter((name) => /\.(json|yaml)$/.test(name));
   return names.map((name) => {
     const path = join(folder, name);
     try {
       // CDI defines the type. JSON files are valid YAML.
-      return (parseKubernetesYaml(readFileSync(path, "utf8")) ?? {}) as Specification;
+      return (parseKubernetesYaml(readFileSync(path, "utf8")) ?? {}) as CdiSpec;
     } catch (error) {
       const why = `CDI device injection failed: cannot read ${path}: ${errorText(error)}`;
       throw new RuntimeError("CreateContainerError", why);

@@ -13,7 +13,7 @@ import {
   type RegisterRequest,
   RegistrationService,
 } from "@sagong/api/gen/grpc/device-plugin";
-import { isExtended } from "@sagong/api/types";
+import { isExtendedResource } from "@sagong/api/types";
 import { errorText, type Logger, TaskGroup } from "@sagong/base";
 import {
   type Channel,
@@ -183,7 +183,7 @@ export class DevicePlugins {
       throw new RpcError(StatusCode.invalidArgument, why);
     };
     if (version !== VERSION) refuse(`version is "${version}", expected "${VERSION}"`);
-    if (!isExtended(resourceName)) {
+    if (!isExtendedResource(resourceName)) {
       refuse(`resource_name is "${resourceName}", expected a name such as "example.com/gpu"`);
     }
     if (endpoint === "" || basename(endpoint) !== endpoint) {

@@ -31,7 +31,7 @@ export interface Allocation {
   readonly cdiIds: readonly string[];
 }
 
-interface Content {
+interface DeviceRecordsFile {
   /** Keyed by the claim's uid. */
   readonly claims: Readonly<Record<string, PreparedClaim>>;
   /** Keyed by the pod's uid. */
@@ -48,15 +48,15 @@ export class DeviceRecords {
 
   constructor(path: string) {
     this.#path = path;
-    const empty: Content = { claims: {}, allocations: {}, drivers: [] };
-    const content = readRecordFile<Content>(path) ?? empty;
+    const empty: DeviceRecordsFile = { claims: {}, allocations: {}, drivers: [] };
+    const content = readRecordFile<DeviceRecordsFile>(path) ?? empty;
     this.claims = new Map(Object.entries(content.claims));
     this.allocations = new Map(Object.entries(content.allocations));
     this.drivers = new Set(content.drivers);
   }
 
   save(): void {
-    const content: Content = {
+    const content: DeviceRecordsFile = {
       claims: Object.fromEntries(this.claims),
       allocations: Object.fromEntries(this.allocations),
       drivers: [...this.drivers],

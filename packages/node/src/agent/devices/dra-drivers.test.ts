@@ -48,7 +48,7 @@ describe("DraDrivers", () => {
   const slices = async (): Promise<readonly string[]> =>
     (await cluster.client.list(RESOURCE_SLICES)).items.map(({ metadata }) => metadata.name ?? "");
 
-  it("deletes the slices of an unregistered driver, unless it returns soon", async () => {
+  it("deletes the ResourceSlices of an unregistered driver, unless the driver soon registers again", async () => {
     for (const name of ["a", "b"]) await cluster.client.create(NODES, { metadata: { name } });
     await createSlice("back-a", "back.example.com", "a");
     await createSlice("gone-a", "gone.example.com", "a");

@@ -55,7 +55,7 @@ export class DraDrivers {
 
   /** Also handles drivers that disappeared while no agent ran. */
   start(): void {
-    this.#wipeSoon((slice) => isOfNode(slice));
+    this.#scheduleSliceRemoval((slice) => isOwnedByNode(slice));
   }
 
   /** Registers a driver. Throws if none of its versions is supported. */
@@ -77,7 +77,7 @@ export class DraDrivers {
   remove(name: string): void {
     void this.#drivers.get(name)?.close();
     this.#drivers.delete(name);
-    this.#wipeSoon(({ spec }) => spec.driver === name);
+    this.#scheduleSliceRemoval(({ spec }) => spec.driver === name);
   }
 
   async close(): Promise<void> {
@@ -202,7 +202,7 @@ export class DraDrivers {
     // Nodes may not read the slices of other nodes.
     const fieldSelector = `spec.nodeName=${nodeName}`;
     const { items } = await client.list(RESOURCE_SLICES, { fieldSelector, signal });
-    return items.some((slice) => slice.spec.driver === driver && isOfNode(slice));
+    return items.some((slice) => slice.spec.driver === driver && isOwnedByNode(slice));
   }
 
   #save(uid: string, claim: PreparedClaim): void {
@@ -212,7 +212,7 @@ export class DraDrivers {
   }
 
   /** Removes the matching slices of this node after a delay, unless their drivers have returned by then. */
-  #wipeSoon(isMeant: (slice: ResourceSlice) => boolean): void {
+  #scheduleSliceRemoval(isMeant: (slice: ResourceSlice) => boolean): void {
     const { clock, client, nodeName, signal } = this.#dependencies;
     const timer = clock.schedule(WIPE_MS, () => {
       this.#wipes.delete(timer);
@@ -233,6 +233,6 @@ export class DraDrivers {
  * Whether the slice was created by a node's driver. Such slices are owned by the Node and deleted
  * with it.
  */
-function isOfNode({ metadata }: ResourceSlice): boolean {
+function isOwnedByNode({ metadata }: ResourceSlice): boolean {
   return (metadata.ownerReferences ?? []).some(({ kind }) => kind === "Node");
 }

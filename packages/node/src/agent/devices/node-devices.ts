@@ -179,7 +179,10 @@ export class NodeDevices {
       prepared
         .filter(({ users }) => users[uid]?.includes(name))
         .flatMap(({ devices }) => devices)
-        .filter(({ requests }) => !request || requests.length === 0 || requests.some(isOf(request)))
+        .filter(
+          ({ requests }) =>
+            !request || requests.length === 0 || requests.some(requestMatcher(request)),
+        )
         .flatMap(({ cdiIds }) => cdiIds),
     );
   }
@@ -189,6 +192,6 @@ export class NodeDevices {
  * Matches a request by name. For a request with alternatives, the name ends with the chosen
  * alternative, as in `gpu/large`.
  */
-function isOf(request: string): (one: string) => boolean {
+function requestMatcher(request: string): (one: string) => boolean {
   return (one) => one.split("/", 1)[0] === request;
 }

@@ -51,13 +51,13 @@ export class PluginWatcher {
 
   start(): void {
     mkdirSync(this.#path, { recursive: true, mode: 0o700 });
-    this.#watcher = watch(this.#path, () => this.#wake());
+    this.#watcher = watch(this.#path, () => this.#requestScan());
     this.#watcher.on("error", (error) =>
       this.#dependencies.logger.warn("cannot watch the folder for plug-ins", {
         error: errorText(error),
       }),
     );
-    this.#wake();
+    this.#requestScan();
   }
 
   async close(): Promise<void> {
@@ -68,7 +68,7 @@ export class PluginWatcher {
     await this.#scanning;
   }
 
-  #wake(): void {
+  #requestScan(): void {
     this.#isDue = true;
     this.#scanning ??= this.#scanWhileDue();
   }
@@ -83,13 +83,13 @@ export class PluginWatcher {
     if (this.#closed || this.#seen.size === 0) return;
     const isWaiting = [...this.#seen.values()].some(({ plugin }) => !plugin);
     const { clock } = this.#dependencies;
-    this.#timer = clock.schedule(isWaiting ? RETRY_MS : CHECK_MS, () => this.#wake());
+    this.#timer = clock.schedule(isWaiting ? RETRY_MS : CHECK_MS, () => this.#requestScan());
   }
 
   async #scanOnce(): Promise<void> {
     const sockets = socketsIn(this.#path);
     for (const [path, seen] of this.#seen) {
-      if (sockets.get(path) !== seen.file) this.#forget(path, seen);
+      if (sockets.get(path) !== seen.file) this.#deregisterPlugin(path, seen);
     }
     await Promise.all(
       [...sockets].map(async ([path, file]) => {
@@ -125,7 +125,7 @@ export class PluginWatcher {
       if (this.#closed) return;
       logger.debug("plug-in does not answer", { path, error: errorText(error) });
       // The next check treats the plug-in as new.
-      if (seen.plugin) this.#forget(path, seen);
+      if (seen.plugin) this.#deregisterPlugin(path, seen);
     }
   }
 
@@ -138,7 +138,7 @@ export class PluginWatcher {
     }
   }
 
-  #forget(path: string, { channel, plugin, isRegistered }: PluginSocket): void {
+  #deregisterPlugin(path: string, { channel, plugin, isRegistered }: PluginSocket): void {
     this.#seen.delete(path);
     void channel.close();
     if (!plugin || !isRegistered) return;

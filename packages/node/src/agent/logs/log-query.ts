@@ -31,7 +31,7 @@ export function parseCriLine(record: string): LogLine | undefined {
   return { time, stream, partial: tag === "P", text };
 }
 
-export function selects({ stream, time }: LogLine, query: LogQuery): boolean {
+export function matchesLogQuery({ stream, time }: LogLine, query: LogQuery): boolean {
   if (query.stream !== "All" && query.stream.toLowerCase() !== stream) return false;
   return query.sinceMs === undefined || Date.parse(time) >= query.sinceMs;
 }

@@ -130,7 +130,7 @@ describe("readLog()", () => {
     expect(Buffer.concat(log).toString()).toBe(expected);
   });
 
-  it("tails lines across files and blocks", async () => {
+  it("returns the last lines, even if they span several files and blocks", async () => {
     const lines = Array.from({ length: 5_000 }, (_none, n) => `${n} ${"x".repeat(n % 100)}`);
     const written = lines.map((line) => record(1, line));
     writeFileSync(`${path}.1`, written.slice(0, 4_000).join(""));

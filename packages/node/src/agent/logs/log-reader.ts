@@ -5,7 +5,7 @@
  */
 import { type Clock, sleep } from "@sagong/base";
 import { type LogFile, openLogFiles, openNext, openOldest } from "./open-log-files.js";
-import { type LogQuery, parseCriLine, renderLine, selects } from "./log-query.js";
+import { type LogQuery, parseCriLine, renderLine, matchesLogQuery } from "./log-query.js";
 import { type Position, recordsBackwards, recordsFrom } from "./log-records.js";
 
 export interface LogSource {
@@ -26,7 +26,7 @@ export async function* readLog(source: LogSource, query: LogQuery): AsyncGenerat
   let isLineStart = true;
   for await (const record of readSelectedLines(source, query)) {
     const line = parseCriLine(record);
-    if (!line || !selects(line, query)) continue;
+    if (!line || !matchesLogQuery(line, query)) continue;
     const bytes = Buffer.from(renderLine(line, { query, isLineStart }), "latin1");
     isLineStart = !line.partial;
     yield bytes.subarray(0, left);
@@ -38,7 +38,7 @@ export async function* readLog(source: LogSource, query: LogQuery): AsyncGenerat
 async function* readSelectedLines(source: LogSource, query: LogQuery): AsyncGenerator<string> {
   const files = await openLogFiles(source.path);
   try {
-    const start = await startOf(files, query);
+    const start = await findStartPosition(files, query);
     let position: Position = { offset: 0 };
     for (const [index, { handle }] of files.entries()) {
       if (index < start.index) continue;
@@ -54,13 +54,16 @@ async function* readSelectedLines(source: LogSource, query: LogQuery): AsyncGene
   }
 }
 
-interface Start {
+interface StartPosition {
   readonly index: number;
   readonly offset: number;
 }
 
 /** Returns the earliest position where the first requested line can start. */
-async function startOf(files: readonly LogFile[], query: LogQuery): Promise<Start> {
+async function findStartPosition(
+  files: readonly LogFile[],
+  query: LogQuery,
+): Promise<StartPosition> {
   const { tailLines, sinceMs = 0 } = query;
   const recent = files.findIndex(({ modifiedAtMs }) => modifiedAtMs >= sinceMs);
   const first = { index: recent < 0 ? files.length - 1 : recent, offset: 0 };
@@ -72,7 +75,7 @@ async function startOf(files: readonly LogFile[], query: LogQuery): Promise<Star
     if (left === 0) return { index, offset: (await file.handle.stat()).size };
     for await (const { record, offset } of recordsBackwards(file.handle)) {
       const line = parseCriLine(record);
-      if (line && selects(line, query) && --left === 0) return { index, offset };
+      if (line && matchesLogQuery(line, query) && --left === 0) return { index, offset };
     }
   }
   return first;

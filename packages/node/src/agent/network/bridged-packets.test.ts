@@ -22,7 +22,7 @@ it("a missing bridge netfilter setting is reported", async () => {
 const refuse = (program: string): Promise<never> =>
   Promise.reject(new Error(`${program}: Operation not permitted`));
 
-it("a user who cannot run modprobe loads the module by adding a rule that needs it", async () => {
+it("the module is loaded through a rule that needs it if the user cannot run modprobe", async () => {
   const path = `${folder}/bridge-nf-call-iptables`;
   await enableBridgeFilter(folder, async (program, args) => {
     if (!args.includes("physdev")) return refuse(program);

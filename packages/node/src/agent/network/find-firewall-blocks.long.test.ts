@@ -1,18 +1,18 @@
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { findFirewallBlocks, type FirewallBlock } from "./find-firewall-blocks.js";
 
 const nft = (hook: string, rules: string, more = ""): string =>
   `nft 'table inet mine { ${more} chain gate { type filter hook ${hook} priority 0; ${rules}; }; }'`;
 
-describe.skipIf(!canMakeNetworks())("findFirewallBlocks()", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("findFirewallBlocks()", () => {
   let network: NetworkNamespace;
   beforeEach(async () => {
     network = await NetworkNamespace.open();
   });
   afterEach(() => network.close());
 
-  async function blocksAfter(script: string): Promise<readonly FirewallBlock[]> {
+  async function findBlocksAfterScript(script: string): Promise<readonly FirewallBlock[]> {
     await network.run("sh", "-ec", script);
     return findFirewallBlocks(["10.244.1.0/24", "fd00:244::/64"], network.entrance);
   }
@@ -42,11 +42,11 @@ describe.skipIf(!canMakeNetworks())("findFirewallBlocks()", () => {
     ],
     ["ip6tables -A FORWARD -s fd00::/8 -j DROP", "The ip6tables chain FORWARD"],
   ])("reports the cause after `%s`, until the fix is applied", async (script, cause) => {
-    const blocks = await blocksAfter(script);
+    const blocks = await findBlocksAfterScript(script);
     expect(blocks).toMatchObject([
       { cause: expect.stringContaining(cause), isOpenedByNode: false },
     ]);
-    expect(await blocksAfter(blocks[0]?.fix ?? "")).toEqual([]);
+    expect(await findBlocksAfterScript(blocks[0]?.fix ?? "")).toEqual([]);
   });
 
   it.each([
@@ -57,15 +57,19 @@ describe.skipIf(!canMakeNetworks())("findFirewallBlocks()", () => {
     nft("output", "policy drop"),
     "iptables -A FORWARD -o docker0 -j DROP; iptables -A FORWARD -s 10.244.1.7 -j DROP",
   ])("finds nothing after `%s`", async (script) => {
-    expect(await blocksAfter(script)).toEqual([]);
+    expect(await findBlocksAfterScript(script)).toEqual([]);
   });
 
-  it("marks an iptables DROP policy as a block that the node fixes itself", async () => {
-    expect(await blocksAfter("iptables -P FORWARD DROP")).toMatchObject([{ isOpenedByNode: true }]);
+  it("reports an iptables DROP policy as a problem that the node fixes itself", async () => {
+    expect(await findBlocksAfterScript("iptables -P FORWARD DROP")).toMatchObject([
+      { isOpenedByNode: true },
+    ]);
   });
 
   it("suggests the firewalld command for a firewalld table", async () => {
-    const [block] = await blocksAfter(nft("forward", "reject").replace("mine", "firewalld"));
+    const [block] = await findBlocksAfterScript(
+      nft("forward", "reject").replace("mine", "firewalld"),
+    );
     expect(block?.fix).toContain("--zone=trusted --add-source=10.244.1.0/24");
   });
 });

@@ -3,9 +3,9 @@
  * administrator, so they are only reported. The report includes the command that lets the traffic
  * through.
  */
-import { shellWord } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
-import { type NamespacePrefix, listIptables, runIn } from "./machine-firewall.js";
+import { type NamespacePrefix, listIptables, runInNamespace } from "./machine-firewall.js";
 import { parseIptables, parseNftTable } from "./parse-firewall.js";
 import { BRIDGES, EXPECTED } from "./plan-firewall.js";
 import { type FirewallChain, type PodPacket, tracePacket } from "./trace-packet.js";
@@ -57,14 +57,14 @@ export async function findFirewallBlocks(
       const reason = found === "policy" ? "has the policy drop" : `drops packets (${found.text})`;
       return {
         cause: `${place} ${reason}, so ${EFFECTS[hook]}`,
-        fix: fixOf(table, { chain: chain.name, hook, ranges }),
+        fix: suggestFix(table, { chain: chain.name, hook, ranges }),
         isOpenedByNode: table.isOfIptables && found === "policy",
       };
     });
   });
 }
 
-function fixOf(
+function suggestFix(
   { name, isOfIptables }: Table,
   {
     chain,
@@ -87,7 +87,7 @@ function fixOf(
   const rules = (hook === "forward" ? ["iifname", "oifname"] : ["iifname"]).map(
     (side) => `insert rule ${name} ${chain} ${side} "${BRIDGE_PREFIX}*" accept`,
   );
-  return `nft ${shellWord(rules.join("; "))}`;
+  return `nft ${quoteIfNeeded(rules.join("; "))}`;
 }
 
 async function readIptables(entrance: NamespacePrefix): Promise<readonly Table[]> {
@@ -105,7 +105,7 @@ async function readIptables(entrance: NamespacePrefix): Promise<readonly Table[]
  */
 async function readNftables(entrance: NamespacePrefix): Promise<readonly Table[]> {
   const listed = JSON.parse(
-    await runIn(entrance, "nft", "--json", "list", "chains"),
+    await runInNamespace(entrance, "nft", "--json", "list", "chains"),
   ) as ListedChains;
   const names = listed.nftables.flatMap(
     ({ chain: { family = "", table = "", name = "", hook } = {} }) => {
@@ -118,7 +118,7 @@ async function readNftables(entrance: NamespacePrefix): Promise<readonly Table[]
   return Promise.all(
     [...new Set(names)].map(async (name) => {
       const chains = parseNftTable(
-        await runIn(entrance, "nft", "list", "table", ...name.split(" ")),
+        await runInNamespace(entrance, "nft", "list", "table", ...name.split(" ")),
       );
       return { name, isOfIptables: false, isIpv6: name.startsWith("ip6 "), chains };
     }),

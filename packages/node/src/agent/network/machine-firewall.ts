@@ -1,21 +1,21 @@
 /** Lets the traffic of pods through the machine's firewall. */
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { CHAINS, type FirewallNeeds, planFirewall } from "./plan-firewall.js";
+import { CHAINS, type FirewallRequirements, planFirewall } from "./plan-firewall.js";
 
 /** Command prefix that enters another network namespace. */
 export type NamespacePrefix = readonly string[];
 
 /** Adds and removes iptables rules until they match `needs`. Idempotent. */
 export async function openFirewall(
-  needs: FirewallNeeds,
+  needs: FirewallRequirements,
   entrance: NamespacePrefix = [],
 ): Promise<void> {
   for (const program of ["iptables", "ip6tables"]) {
     for (const chain of CHAINS) {
       const listing = await listIptables(program, [chain], entrance);
       for (const words of planFirewall(chain, listing, needs))
-        await runIn(entrance, program, "--wait", ...words);
+        await runInNamespace(entrance, program, "--wait", ...words);
     }
   }
 }
@@ -27,7 +27,7 @@ export async function listIptables(
   entrance: NamespacePrefix,
 ): Promise<string> {
   if (findExecutable(program, toolFolders()) === undefined) return "";
-  return runIn(entrance, program, "--wait", "-S", ...chains).catch((error: unknown) => {
+  return runInNamespace(entrance, program, "--wait", "-S", ...chains).catch((error: unknown) => {
     if (error instanceof Error && NO_TABLE.test(error.message)) return "";
     throw error;
   });
@@ -35,7 +35,10 @@ export async function listIptables(
 
 const NO_TABLE = /does not exist|not supported|is incompatible/i;
 
-export function runIn(entrance: NamespacePrefix, ...command: readonly string[]): Promise<string> {
+export function runInNamespace(
+  entrance: NamespacePrefix,
+  ...command: readonly string[]
+): Promise<string> {
   const [program = "", ...args] = [...entrance, ...command];
   return runTool(program, args);
 }

@@ -19,7 +19,7 @@ const TUNNEL_PORT = 8472;
 const OVERHEAD = { IPv4: 50, IPv6: 70 } as const;
 
 /** Returns how this machine reaches each address. Unreachable addresses are missing in the result. */
-export async function findReach(
+export async function findReachability(
   addresses: readonly string[],
 ): Promise<ReadonlyMap<string, Reachability>> {
   const found = new Map<string, Reachability>();
@@ -66,7 +66,7 @@ export class MachineRoutes {
     const stays = new Set(wanted.map(({ cidr }) => cidr));
     await runCommands(stale.flatMap((route) => commandsToRemove(route, stays)));
     if (wanted.some(({ isTunnelled }) => isTunnelled)) await makeTunnel(own);
-    else if (stale.some(({ isTunnelled }) => isTunnelled)) await dropTunnel();
+    else if (stale.some(({ isTunnelled }) => isTunnelled)) await deleteTunnelIfUnused();
     await runCommands(wanted.flatMap(commandsToAdd), { mustPass: true });
     writeRecordFile(this.#recordPath, wanted);
   }
@@ -74,7 +74,7 @@ export class MachineRoutes {
 
 function commandsToAdd({ cidr, node, isTunnelled }: PodRoute): readonly Line[] {
   if (!isTunnelled) return [["ip", `route replace ${cidr} via ${node}`]];
-  const [base, mac] = [baseOf(cidr), macOf(node)];
+  const [base, mac] = [networkAddressOf(cidr), macOf(node)];
   return [
     ["bridge", `fdb replace ${mac} dev ${TUNNEL} dst ${node}`],
     ["ip", `neigh replace ${base} lladdr ${mac} dev ${TUNNEL} nud permanent`],
@@ -90,7 +90,7 @@ function commandsToRemove(
   { cidr, isTunnelled }: PodRoute,
   stays: ReadonlySet<string>,
 ): readonly Line[] {
-  const neighbour: Line = ["ip", `neigh delete ${baseOf(cidr)} dev ${TUNNEL}`];
+  const neighbour: Line = ["ip", `neigh delete ${networkAddressOf(cidr)} dev ${TUNNEL}`];
   return [
     ...(stays.has(cidr) ? [] : [["ip", `route delete ${cidr}`] as const]),
     ...(isTunnelled ? [neighbour] : []),
@@ -129,14 +129,14 @@ async function makeTunnel(own: string): Promise<void> {
  * Deletes the tunnel unless another agent of this machine uses it. An agent that stops at the same
  * time may have deleted it already.
  */
-async function dropTunnel(): Promise<void> {
+async function deleteTunnelIfUnused(): Promise<void> {
   const show = ["neigh", "show", "dev", TUNNEL, "nud", "permanent"];
   const neighbours = await runTool("ip", show).catch(() => undefined);
   if (neighbours?.trim() !== "") return;
   await runTool("ip", ["link", "delete", TUNNEL]).catch(() => undefined);
 }
 
-function baseOf(cidr: string): string {
+function networkAddressOf(cidr: string): string {
   return cidr.replace(/\/.*$/, "");
 }
 

@@ -25,7 +25,7 @@ export function masqueradeRules({ table, own, inside }: MasqueradeOptions): stri
     return `    ${family} saddr { ${from.join(", ")} } ${family} daddr != { ${known.join(", ")} } masquerade`;
   });
   return [
-    ...removalOf(table),
+    ...tableRemovalCommands(table),
     `table inet ${table} {`,
     "  chain postrouting {",
     "    type nat hook postrouting priority 100",
@@ -37,6 +37,6 @@ export function masqueradeRules({ table, own, inside }: MasqueradeOptions): stri
 }
 
 /** Returns commands that remove the table, whether or not it exists. */
-export function removalOf(table: string): readonly string[] {
+export function tableRemovalCommands(table: string): readonly string[] {
   return [`table inet ${table}`, `delete table inet ${table}`];
 }

@@ -15,7 +15,7 @@ import type { ContainerRuntime } from "../runtime/runtime.js";
 import { enableBridgeFilter } from "./bridged-packets.js";
 import { findFirewallBlocks } from "./find-firewall-blocks.js";
 import { openFirewall } from "./machine-firewall.js";
-import { findReach, MachineRoutes } from "./machine-routes.js";
+import { findReachability, MachineRoutes } from "./machine-routes.js";
 import { masqueradeRules } from "./masquerade.js";
 import { NodePolicies } from "./node-policies.js";
 import type { PodTraffic } from "./plan-firewall.js";
@@ -76,7 +76,7 @@ export class NodeNetwork {
     this.#nodes = new Informer({ resource: NODES }, dependencies);
     this.#routes = new MachineRoutes(`${options.dataDir}/routes.json`);
     this.#queue = new WorkQueue(() => this.#sync(), dependencies, 1);
-    const tables = tablesOf(options.dataDir);
+    const tables = tableNamesOf(options.dataDir);
     this.#table = tables.pods;
     const { nodeName, hasRoutes } = options;
     this.#policies = hasRoutes
@@ -91,7 +91,8 @@ export class NodeNetwork {
     this.#policies?.start();
     this.#nodes.start();
     this.#nodes.onChange((now, before) => {
-      if (!now || !before || placeOf(now) !== placeOf(before)) this.#queue.add(KEY);
+      if (!now || !before || networkFingerprintOf(now) !== networkFingerprintOf(before))
+        this.#queue.add(KEY);
     });
   }
 
@@ -124,7 +125,7 @@ export class NodeNetwork {
     if (!hasRoutes) return;
     await this.#enableBridgeFilter();
     const others = nodes.filter((node) => node !== self);
-    const plan = planRoutes(nodeName, nodes, await findReach(others.flatMap(addressesOf)));
+    const plan = planRoutes(nodeName, nodes, await findReachability(others.flatMap(addressesOf)));
     await this.#routes.set(plan.routes, address);
     const rules = masqueradeRules({ table: this.#table, own, inside: plan.inside });
     await runTool("nft", ["-f", "-"], rules);
@@ -150,7 +151,7 @@ export class NodeNetwork {
 }
 
 /** Names of the agent's nftables tables. */
-function tablesOf(dataDir: string): { readonly pods: string; readonly policies: string } {
+function tableNamesOf(dataDir: string): { readonly pods: string; readonly policies: string } {
   const mark = createHash("sha256").update(dataDir).digest("hex").slice(0, 8);
   return { pods: `sagong_pods_${mark}`, policies: `sagong_policies_${mark}` };
 }
@@ -158,8 +159,8 @@ function tablesOf(dataDir: string): { readonly pods: string; readonly policies: 
 /** Removes the routes and rules of an agent that is not running. */
 export async function removeNodeNetwork(dataDir: string, logger: Logger): Promise<void> {
   await new MachineRoutes(`${dataDir}/routes.json`).set([], "");
-  for (const table of Object.values(tablesOf(dataDir))) await removeRules({ table }, logger);
-  await closeFirewall(tablesOf(dataDir).pods, logger);
+  for (const table of Object.values(tableNamesOf(dataDir))) await removeRules({ table }, logger);
+  await closeFirewall(tableNamesOf(dataDir).pods, logger);
 }
 
 /** Never rejects, because the other parts must still close. */
@@ -170,6 +171,6 @@ async function closeFirewall(owner: string, logger: Logger): Promise<void> {
 }
 
 /** Returns the Node fields that affect other nodes' networking. */
-function placeOf(node: Node): string {
+function networkFingerprintOf(node: Node): string {
   return [...rangesOf(node), ...addressesOf(node)].join();
 }

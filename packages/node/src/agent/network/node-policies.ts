@@ -62,13 +62,13 @@ export class NodePolicies {
   }
 
   async #start(): Promise<RunningNetworkPolicies | undefined> {
-    if (!(await this.#mayRead())) return undefined;
+    if (!(await this.#canReadPolicies())) return undefined;
     const { nodeName: node, table } = this.#options;
     return startNetworkPolicies({ node, table, nftables: this.#nftables }, this.#dependencies);
   }
 
   /** Waits for the API server's response. Without permission, informers would retry forever. */
-  async #mayRead(): Promise<boolean> {
+  async #canReadPolicies(): Promise<boolean> {
     const { client, clock, onUnenforced } = this.#dependencies;
     const { signal } = this.#closing;
     for (;;) {

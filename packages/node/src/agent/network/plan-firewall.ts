@@ -14,7 +14,7 @@ export type Chain = (typeof CHAINS)[number];
  */
 export type PodTraffic = "cluster" | "node" | "none";
 
-export interface FirewallNeeds {
+export interface FirewallRequirements {
   /** Marks the rules of one agent. */
   readonly owner: string;
   readonly traffic: PodTraffic;
@@ -45,7 +45,7 @@ const RULES: readonly Rule[] = [
 export function planFirewall(
   chain: Chain,
   listing: string,
-  { owner, traffic }: FirewallNeeds,
+  { owner, traffic }: FirewallRequirements,
 ): readonly (readonly string[])[] {
   const drops = listing.split("\n").includes(`-P ${chain} DROP`);
   return RULES.filter((rule) => rule.chain === chain).flatMap(({ name, match, isForCluster }) => {

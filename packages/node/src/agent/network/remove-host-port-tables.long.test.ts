@@ -1,4 +1,4 @@
-import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { removeHostPortTables } from "./remove-host-port-tables.js";
 
@@ -12,7 +12,7 @@ table ${ip} nat {
   chain PREROUTING { type nat hook prerouting priority -100; fib daddr type local jump CNI-HOSTPORT-DNAT; }
 }`;
 
-describe.skipIf(!canMakeNetworks())("removeHostPortTables()", () => {
+describe.skipIf(!canCreateNetworkNamespaces())("removeHostPortTables()", () => {
   let network: NetworkNamespace;
   beforeEach(async () => {
     network = await NetworkNamespace.open();

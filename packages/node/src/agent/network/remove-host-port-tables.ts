@@ -36,7 +36,7 @@ export async function removeHostPortTables(entrance: readonly string[] = []): Pr
     const table = `${family} nat`;
     if (!tables.split("\n").includes(`table ${table}`)) continue;
     const listing = await runTool(program, [...args, "-j", "list", "table", family, "nat"]);
-    if (!isLeftOver(JSON.parse(listing) as TableListing)) continue;
+    if (!hasOnlyBaseChains(JSON.parse(listing) as TableListing)) continue;
     // If another cluster's pod has taken a host port in the meantime, the kernel refuses the first
     // line. The whole transaction then fails.
     const removal = `delete chain ${table} ${MARK_CHAIN}\ndelete table ${table}\n`;
@@ -48,7 +48,7 @@ export async function removeHostPortTables(entrance: readonly string[] = []): Pr
  * Whether the table contains only the base chains that the plug-in creates with the first host
  * port.
  */
-function isLeftOver({ nftables }: TableListing): boolean {
+function hasOnlyBaseChains({ nftables }: TableListing): boolean {
   const known = new Set(["metainfo", "table", "chain", "rule"]);
   const chains = nftables.flatMap(({ chain }) => chain?.name ?? []);
   return (

@@ -1,7 +1,7 @@
 /** Removes this node's rules from the machine's packet filter when the agent closes. */
 import { errorText, type Logger } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
-import { removalOf } from "./masquerade.js";
+import { tableRemovalCommands } from "./masquerade.js";
 import { removeHostPortTables } from "./remove-host-port-tables.js";
 
 export interface RemoveRulesOptions {
@@ -20,7 +20,7 @@ export async function removeRules(
 ): Promise<void> {
   const [program, ...args] = [...entrance, "nft"];
   try {
-    await runTool(program, [...args, "-f", "-"], removalOf(table).join("\n"));
+    await runTool(program, [...args, "-f", "-"], tableRemovalCommands(table).join("\n"));
     await removeHostPortTables(entrance);
   } catch (error) {
     logger.warn("network rules of pods were not removed", { error: errorText(error) });

@@ -68,14 +68,18 @@ function matches(conditions: string, packet: PodPacket): boolean {
   if (conditions.replaceAll(CONDITION, "").trim() !== "") return false;
   return [...conditions.matchAll(CONDITION)].every(([, field = "", not, list = ""]) => {
     const values = list.split(/[\s,{}"]+/).filter((value) => value !== "");
-    const results = values.map((value) => hasValue(packet, field, value));
+    const results = values.map((value) => matchesField(packet, field, value));
     if (results.includes(undefined)) return false;
     return results.includes(true) === (not === undefined);
   });
 }
 
 /** Undefined if the answer is not known. */
-function hasValue({ hook, address }: PodPacket, field: string, value: string): boolean | undefined {
+function matchesField(
+  { hook, address }: PodPacket,
+  field: string,
+  value: string,
+): boolean | undefined {
   if (value.startsWith("@")) return undefined; // A named set.
   // Pods reach their machine through services, whose addresses are translated.
   if (field.startsWith("ct ")) return value === "new" || (value === "dnat" && hook === "input");

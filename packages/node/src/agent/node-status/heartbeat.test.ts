@@ -3,7 +3,7 @@ import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { elapse, type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
+import { advanceClock, type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { NodeFacts } from "../node-object.js";
 import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
@@ -53,7 +53,7 @@ beforeEach(async () => {
     onCondition: (reason) => events.push(reason),
   });
   heartbeat.start();
-  await elapse(clock, 10);
+  await advanceClock(clock, 10);
 });
 afterEach(async () => {
   await heartbeat.close();
@@ -110,12 +110,12 @@ describe("Heartbeat", () => {
   it("renews the lease every 10 s, and the status every 5 min", async () => {
     const times = new Set<string | undefined>();
     for (let i = 0; i < 29; i++) {
-      await elapse(clock, 10_000);
+      await advanceClock(clock, 10_000);
       times.add((await lease()).spec?.renewTime);
     }
     expect(times.size).toBe(29);
     expect((await getReadyCondition())?.lastHeartbeatTime).toBe("2026-01-01T00:00:00Z");
-    await elapse(clock, 10_000);
+    await advanceClock(clock, 10_000);
     expect((await getReadyCondition())?.lastHeartbeatTime).toBe("2026-01-01T00:05:00Z");
     expect((await getReadyCondition())?.lastTransitionTime).toBe("2026-01-01T00:00:00Z");
   });
@@ -128,10 +128,10 @@ describe("Heartbeat", () => {
     };
     const getAllocatableGpus = async () => (await node()).status?.allocatable?.["example.com/gpu"];
     await advertise("4");
-    await elapse(clock, 10_000);
+    await advanceClock(clock, 10_000);
     expect(await getAllocatableGpus()).toBe("4");
     await advertise(null);
-    await elapse(clock, 10_000);
+    await advanceClock(clock, 10_000);
     expect(await getAllocatableGpus()).toBeUndefined();
   });
 
@@ -143,18 +143,18 @@ describe("Heartbeat", () => {
       { status: { conditions } },
       { type: "merge", subresource: "status" },
     );
-    await elapse(clock, 10_000);
+    await advanceClock(clock, 10_000);
     expect(await getReadyCondition()).toMatchObject({ status: "True", reason: "KubeletReady" });
   });
 
   it("does not register a deleted node again until the agent restarts", async () => {
     await cluster.client.delete(NODES, { name: "n" });
-    await elapse(clock, 60_000);
+    await advanceClock(clock, 60_000);
     await expect(node()).rejects.toMatchObject({ reason: "NotFound" });
     await heartbeat.close();
     heartbeat = new Heartbeat(FACTS, { client: flakyClient(), clock, logger: silentLogger });
     heartbeat.start();
-    await elapse(clock, 10);
+    await advanceClock(clock, 10);
     expect((await getReadyCondition())?.status).toBe("True");
   });
 
@@ -166,7 +166,7 @@ describe("Heartbeat", () => {
     }
     events.length = 0;
     pressure = { ...NO_PRESSURE, disk: true };
-    await elapse(clock, 10_000);
+    await advanceClock(clock, 10_000);
     expect(await condition("DiskPressure")).toMatchObject({
       status: "True",
       reason: "KubeletHasDiskPressure",
@@ -176,10 +176,10 @@ describe("Heartbeat", () => {
 
   it("retries every second while the server is down", async () => {
     isDown = true;
-    await elapse(clock, 60_000);
+    await advanceClock(clock, 60_000);
     const before = (await lease()).spec?.renewTime;
     isDown = false;
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     expect((await lease()).spec?.renewTime).not.toBe(before);
   });
 });

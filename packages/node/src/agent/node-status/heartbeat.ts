@@ -97,7 +97,7 @@ export class Heartbeat {
     signal.addEventListener("abort", () => this.#requests.abort(signal.reason), { once: true });
     // A running heartbeat could otherwise report the node as ready afterwards.
     await this.close();
-    await this.#keepNode();
+    await this.#syncNode();
   }
 
   async close(): Promise<void> {
@@ -111,7 +111,7 @@ export class Heartbeat {
     const { clock, logger } = this.#dependencies;
     let delayMs = RENEW_MS;
     try {
-      const node = await this.#keepNode();
+      const node = await this.#syncNode();
       if (node) await this.#renewLease(node);
       if (this.#failing) logger.info("heartbeat works again");
       this.#failing = false;
@@ -130,7 +130,7 @@ export class Heartbeat {
   }
 
   /** Registers the node on the first call. Later, posts its status if it has changed or a report is due. */
-  async #keepNode(): Promise<Stored<Node> | undefined> {
+  async #syncNode(): Promise<Stored<Node> | undefined> {
     const { client, clock, readPressure, readNetworkNotReadyReason, onCondition } =
       this.#dependencies;
     const node = await this.#getOrCreate();

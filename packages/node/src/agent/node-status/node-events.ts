@@ -24,7 +24,7 @@ export class NodeEvents {
     this.#dependencies.events.record({ about, type, reason, message });
   }
 
-  conditionChanged(reason: string): void {
+  recordConditionChange(reason: string): void {
     this.record(reason, `Node ${this.#nodeName} status is now: ${reason}`);
   }
 
@@ -37,12 +37,12 @@ export class NodeEvents {
     this.record("LimitsNotEnforced", message);
   }
 
-  podTrafficBlocked(message: string): void {
+  reportBlockedPodTraffic(message: string): void {
     this.#dependencies.logger.warn(message);
     this.record("PodTrafficBlocked", message, "Warning");
   }
 
-  policiesNotEnforced(why: string): void {
+  reportUnenforcedPolicies(why: string): void {
     const message = `Network policies are not enforced ${why}`;
     this.#dependencies.logger.warn(message);
     this.record("NetworkPoliciesNotEnforced", message, "Warning");

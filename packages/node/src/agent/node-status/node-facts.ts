@@ -1,7 +1,7 @@
 /** Reads properties of this machine for the Node object. */
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { availableParallelism, hostname, platform, release, totalmem } from "node:os";
-import { processorName } from "@sagong/base/real";
+import { architectureName } from "@sagong/base/real";
 import type { NodeAgentOptions } from "../agent-options.js";
 import type { NodeFacts } from "../node-object.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
@@ -34,7 +34,7 @@ export async function readNodeFacts(
       kernelVersion: release(),
       osImage: osImage(),
       operatingSystem: platform() === "win32" ? "windows" : platform(),
-      architecture: processorName(),
+      architecture: architectureName(),
       runtimeVersion: `${name}://${version}`,
       agentVersion,
     },

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { nodePaths } from "./node-mounts.js";
+import { nodeRuntimePaths } from "./node-mounts.js";
 
-it("nodePaths() adds the program, and library folders outside the system folders", () => {
+it("nodeRuntimePaths() adds the program, and library folders outside the system folders", () => {
   const maps = [
     "/opt/my env/bin/node",
     "/opt/my env/lib/libnode.so.127",
@@ -10,9 +10,9 @@ it("nodePaths() adds the program, and library folders outside the system folders
     "/home/ada/app/classic-level.node",
     "[heap]",
   ].map((path) => `7f00-7f01 r--p 00000000 08:01 42     ${path}\n`);
-  const system = nodePaths("/usr/bin/node", "");
+  const system = nodeRuntimePaths("/usr/bin/node", "");
   expect(system).not.toContain("/usr/bin/node");
-  expect(nodePaths("/opt/my env/bin/node", maps.join(""))).toEqual([
+  expect(nodeRuntimePaths("/opt/my env/bin/node", maps.join(""))).toEqual([
     ...system,
     "/opt/my env/bin/node",
     "/opt/my env/lib",

@@ -14,7 +14,7 @@ const SYSTEM_PATHS: readonly string[] = [
 ];
 
 export function nodeMounts(): readonly Mount[] {
-  return nodePaths(process.execPath, readFileSync("/proc/self/maps", "utf8"))
+  return nodeRuntimePaths(process.execPath, readFileSync("/proc/self/maps", "utf8"))
     .filter((path) => existsSync(path))
     .map((path) => ({ containerPath: path, hostPath: path, readOnly: true }));
 }
@@ -24,7 +24,7 @@ export function nodeMounts(): readonly Mount[] {
  * folder, because the loader finds it through a symlink. No returned path is inside another
  * returned path.
  */
-export function nodePaths(program: string, maps: string): readonly string[] {
+export function nodeRuntimePaths(program: string, maps: string): readonly string[] {
   const libraries = maps.match(/(?<= )\/.+\.so(?:\.\d+)*$/gm) ?? [];
   const all = [...new Set([...SYSTEM_PATHS, program, ...libraries.map((one) => dirname(one))])];
   return all.filter((path) => !all.some((other) => path.startsWith(`${other}/`)));

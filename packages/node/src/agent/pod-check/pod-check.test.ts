@@ -26,7 +26,7 @@ describe("PodCheck with a runtime that starts no container", () => {
     },
   } as unknown as ContainerRuntime;
 
-  function open(hasRoutes = true): PodCheck {
+  function createPodCheck(hasRoutes = true): PodCheck {
     const node = { node: () => undefined, services: () => [], onChange: () => {} };
     const around = { runtime, clock, random: seededRandom(1), logger: silentLogger };
     const check = new PodCheck({ dataDir, network: { hasRoutes } }, { ...node, ...around });
@@ -41,8 +41,8 @@ describe("PodCheck with a runtime that starts no container", () => {
   });
   afterEach(() => rmSync(dataDir, { recursive: true }));
 
-  it("runs once for two callers, removes its pod, and repeats until close() is called", async () => {
-    const check = open();
+  it("runs one check for two callers, removes its pod, and retries until close() is called", async () => {
+    const check = createPodCheck();
     await Promise.all([check.result({ isFresh: true }), check.result({ isFresh: true })]);
     expect([check.failure, sandboxes]).toEqual(["A container does not start: no runc", []]);
     expect(createContainer).toHaveBeenCalledTimes(1);
@@ -62,18 +62,18 @@ describe("PodCheck with a runtime that starts no container", () => {
       uid: "web",
       logDirectory: "",
     });
-    const check = open();
+    const check = createPodCheck();
     const result = check.result({ isFresh: false });
     await expect.poll(() => sandboxes.length).toBe(2);
     clock.advance(60_000);
     await result;
     expect(check.failure).toContain("within 60 s");
-    await open().recover();
+    await createPodCheck().removeLeftoverPods();
     expect(sandboxes.map(({ id }) => id)).toEqual(["web"]);
   });
 
   it("is skipped if third-party plug-ins provide the pod network", async () => {
-    const { steps } = await open(false).result({ isFresh: true });
+    const { steps } = await createPodCheck(false).result({ isFresh: true });
     expect(steps).toMatchObject([{ outcome: "skipped" }]);
   });
 });

@@ -13,7 +13,7 @@ import type { NodeAgentOptions } from "../agent-options.js";
 import { findFirewallBlocks } from "../network/find-firewall-blocks.js";
 import { rangesOf } from "../network/plan-routes.js";
 import { CLUSTER_DOMAIN } from "../pods/open-pods.js";
-import { hasOci, type ProbeDependencies, removeProbePods } from "./probe-pod.js";
+import { hasOciRuntime, type ProbeDependencies, removeProbePods } from "./probe-pod.js";
 import { failedStartStep, type ProbePlan, runProbes } from "./run-probes.js";
 
 export type PodCheckOptions = Pick<
@@ -68,7 +68,7 @@ export class PodCheck {
    * Removes the pods that a previous agent's check left behind, so that this agent does not mistake
    * them for cluster pods.
    */
-  recover(): Promise<void> {
+  removeLeftoverPods(): Promise<void> {
     return removeProbePods(this.#folder, this.#dependencies.runtime);
   }
 
@@ -113,7 +113,7 @@ export class PodCheck {
   async #run(): Promise<PodCheckResult> {
     const { network } = this.#options;
     const { signal } = this.#closing;
-    if (!network && !hasOci(this.#dependencies.runtime))
+    if (!network && !hasOciRuntime(this.#dependencies.runtime))
       return skippedResult("Pods have neither containers of runc nor networks of their own");
     // Plug-ins such as Calico refuse a pod that has no API object.
     if (network?.hasRoutes === false) return skippedResult("Other CNI plug-ins connect the pods");
@@ -122,7 +122,7 @@ export class PodCheck {
     const steps = await runProbes(this.#plan(), { ...this.#dependencies, signal }).catch(
       (error: unknown) => [failedStartStep(`its pod cannot be removed: ${errorText(error)}`)],
     );
-    return { steps, causes: await this.#causesOf(steps) };
+    return { steps, causes: await this.#findFailureCauses(steps) };
   }
 
   #plan(): ProbePlan {
@@ -145,7 +145,7 @@ export class PodCheck {
     };
   }
 
-  async #causesOf(steps: readonly PodCheckStep[]): Promise<PodCheckResult["causes"]> {
+  async #findFailureCauses(steps: readonly PodCheckStep[]): Promise<PodCheckResult["causes"]> {
     const { node, logger } = this.#dependencies;
     const self = node();
     const isBlocked = steps.some(

@@ -37,7 +37,7 @@ export class ProbePod {
   /** Creates the pod's network. `removeProbePods()` removes it. */
   static async open(folder: string, dependencies: ProbeDependencies): Promise<ProbePod> {
     const { runtime, random } = dependencies;
-    const isOci = hasOci(runtime);
+    const isOci = hasOciRuntime(runtime);
     const uid = newRuntimeId(random);
     const id = await runtime.runPodSandbox({
       namespace: NAMESPACE,
@@ -93,7 +93,7 @@ export class ProbePod {
 }
 
 /** Whether the runtime runs images by itself, with runc or crun. */
-export function hasOci(runtime: ContainerRuntime): boolean {
+export function hasOciRuntime(runtime: ContainerRuntime): boolean {
   return runtime.handlers?.has("oci") === true;
 }
 

@@ -1,7 +1,7 @@
 /** One run of a pod check: starts the probe pods, and turns their answers into steps. */
 import type { PodCheckStep } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import { hasOci, type ProbeDependencies, ProbePod, removeProbePods } from "./probe-pod.js";
+import { hasOciRuntime, type ProbeDependencies, ProbePod, removeProbePods } from "./probe-pod.js";
 import type { ProbeAnswer, ProbeTask } from "./probe-program.js";
 
 export interface ProbePlan extends Pick<ProbeTask, "patienceMs" | "name" | "service"> {
@@ -25,7 +25,9 @@ export async function runProbes(
     const pod = hasPeer ? await startPeer(folder, dependencies) : undefined;
     const task = { ...plan, pod };
     const answer = await (await ProbePod.open(folder, dependencies)).run(task);
-    const message = hasOci(runtime) ? "A container starts" : "A pod starts as a host process";
+    const message = hasOciRuntime(runtime)
+      ? "A container starts"
+      : "A pod starts as a host process";
     return [{ name: "container", outcome: "passed", message }, ...networkSteps(task, answer)];
   } catch (error) {
     return [failedStartStep(errorText(error))];

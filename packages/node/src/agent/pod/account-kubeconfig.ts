@@ -25,7 +25,7 @@ export function writeAccountKubeconfig(
 ): string {
   const folder = join(context.podDir, "kubeconfig");
   const path = join(folder, container.name);
-  const config = accountConfig(context, accountFolder(container, context), variables);
+  const config = buildKubeconfig(context, serviceAccountFolder(container, context), variables);
   mkdirSync(folder, { recursive: true, mode: 0o755 });
   writeFileSync(path, stringify({ apiVersion: "v1", kind: "Config", ...config }), { mode: 0o644 });
   return path;
@@ -35,7 +35,7 @@ export function writeAccountKubeconfig(
  * Returns undefined for a container without a token, for example with
  * `automountServiceAccountToken: false`.
  */
-function accountFolder(
+function serviceAccountFolder(
   { volumeMounts = [] }: Container,
   context: VolumeContext,
 ): string | undefined {
@@ -44,7 +44,7 @@ function accountFolder(
   return volume && mountSource(context, volume, mount?.subPath).path;
 }
 
-function accountConfig(
+function buildKubeconfig(
   { pod }: VolumeContext,
   folder: string | undefined,
   {

@@ -21,7 +21,7 @@ export interface Refusal {
   readonly message: string;
 }
 
-export interface NodeRoom {
+export interface NodeAdmissionState {
   /** Must include labels, taints and allocatable resources. */
   readonly node: Node;
   /** All other pods that run on this node or are about to. */
@@ -36,17 +36,17 @@ export interface NodeRoom {
 const OS_LABEL = "kubernetes.io/os";
 
 /** Returns the first reason to refuse the pod, or undefined if the pod may run. */
-export function admitPod(pod: Pod, room: NodeRoom): Refusal | undefined {
+export function admitPod(pod: Pod, room: NodeAdmissionState): Refusal | undefined {
   const { node } = room;
-  const candidate = candidateOf(room);
+  const candidate = candidateNodeOf(room);
   const asked = podInfoOf(pod);
   return (
-    (room.appliesSysctls ? refusedSysctl(pod) : undefined) ??
-    wrongSystem(pod, node) ??
-    lackingResource(asked, candidate) ??
-    failedFilter(nodeAffinity, asked, candidate) ??
-    failedFilter(nodePorts, asked, candidate) ??
-    untoleratedTaint(pod, node)
+    (room.appliesSysctls ? checkSysctls(pod) : undefined) ??
+    checkOperatingSystem(pod, node) ??
+    checkResourceFit(asked, candidate) ??
+    checkFilterPlugin(nodeAffinity, asked, candidate) ??
+    checkFilterPlugin(nodePorts, asked, candidate) ??
+    checkTaints(pod, node)
   );
 }
 
@@ -54,8 +54,8 @@ export function admitPod(pod: Pod, room: NodeRoom): Refusal | undefined {
  * Checks a requested resize of a running pod (KEP-1287). Returns undefined if the node has enough
  * resources.
  */
-export function admitResize(pod: Pod, room: NodeRoom): PendingResize | undefined {
-  const candidate = candidateOf(room);
+export function admitResize(pod: Pod, room: NodeAdmissionState): PendingResize | undefined {
+  const candidate = candidateNodeOf(room);
   const asked = podInfoOf(withoutStatus(pod));
   for (const name of ["memory", "cpu"]) {
     const [requested = 0, capacity = 0] = [asked.requests[name], candidate.allocatable[name]];
@@ -63,11 +63,11 @@ export function admitResize(pod: Pod, room: NodeRoom): PendingResize | undefined
     const message = `Node didn't have enough capacity: ${name}, requested: ${requested}, capacity: ${capacity}`;
     return { reason: "Infeasible", message };
   }
-  const lacking = lackingResource(asked, candidate);
+  const lacking = checkResourceFit(asked, candidate);
   return lacking && { reason: "Deferred", message: lacking.message };
 }
 
-function candidateOf({ node, pods }: NodeRoom): CandidateNode {
+function candidateNodeOf({ node, pods }: NodeAdmissionState): CandidateNode {
   const info = new NodeInfo();
   info.node = node as Stored<Node>; // The filters need neither its UID nor its version.
   for (const other of pods) info.add(podInfoOf(withoutStatus(other)));
@@ -82,12 +82,12 @@ function withoutStatus({ status: _status, ...pod }: Pod): Pod {
   return pod;
 }
 
-function refusedSysctl(pod: Pod): Refusal | undefined {
+function checkSysctls(pod: Pod): Refusal | undefined {
   const message = forbiddenSysctl(pod);
   return message === undefined ? undefined : { reason: "SysctlForbidden", message };
 }
 
-function wrongSystem({ metadata, spec }: Pod, node: Node): Refusal | undefined {
+function checkOperatingSystem({ metadata, spec }: Pod, node: Node): Refusal | undefined {
   const system = node.status?.nodeInfo?.operatingSystem;
   const label = metadata.labels?.[OS_LABEL];
   if (label !== undefined && label !== (node.metadata.labels?.[OS_LABEL] ?? system)) {
@@ -99,7 +99,7 @@ function wrongSystem({ metadata, spec }: Pod, node: Node): Refusal | undefined {
   return { reason: "PodOSNotSupported", message };
 }
 
-function lackingResource(
+function checkResourceFit(
   { requests }: PodInfo,
   { allocatable, requested, podCount }: CandidateNode,
 ): Refusal | undefined {
@@ -114,7 +114,7 @@ function lackingResource(
   for (const { name, amount, used } of amounts) {
     const capacity = allocatable[name];
     // Extended resources that this node does not count, such as devices, are checked elsewhere.
-    if (capacity === undefined && isExtended(name)) continue;
+    if (capacity === undefined && isExtendedResource(name)) continue;
     if (amount === 0 || amount <= (capacity ?? 0) - used) continue;
     return {
       reason: `OutOf${name}`,
@@ -124,11 +124,11 @@ function lackingResource(
   return undefined;
 }
 
-function isExtended(name: string): boolean {
+function isExtendedResource(name: string): boolean {
   return name.includes("/") && !name.includes("kubernetes.io/");
 }
 
-function failedFilter(
+function checkFilterPlugin(
   plugin: NodeLocalFilterPlugin,
   asked: PodInfo,
   node: CandidateNode,
@@ -138,7 +138,7 @@ function failedFilter(
 }
 
 /** Only NoExecute taints matter here. Other effects concern scheduling. */
-function untoleratedTaint(pod: Pod, { spec }: Node): Refusal | undefined {
+function checkTaints(pod: Pod, { spec }: Node): Refusal | undefined {
   const taints = (spec?.taints ?? []).filter(({ effect }) => effect === "NoExecute");
   if (taints.every((taint) => tolerates(pod, taint))) return undefined;
   return predicateRefusal("TaintToleration", "node(s) had taints that the pod didn't tolerate");

@@ -41,13 +41,16 @@ describe("chooseRuntimeHandler()", () => {
       "a program in a volume, by relative path",
       { image: "node", command: ["app/run"], volumeMounts: [{ name: "app", mountPath: "/app/" }] },
     ],
-  ])("falls back to processes if the image is missing, for %s", (_, container) => {
-    expect(choose(IMAGES_IF_THERE, [container])).toEqual({
-      handler: undefined,
-      fallback: "process",
-    });
-    expect(choose(IMAGES, [container])).toEqual({ handler: undefined });
-  });
+  ])(
+    "falls back to host processes if the image is missing and the container specifies %s",
+    (_, container) => {
+      expect(choose(IMAGES_IF_THERE, [container])).toEqual({
+        handler: undefined,
+        fallback: "process",
+      });
+      expect(choose(IMAGES, [container])).toEqual({ handler: undefined });
+    },
+  );
 
   it("waits for the image if any container's command is missing on the machine", () => {
     for (const other of [

@@ -13,7 +13,7 @@ import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { isHostImage } from "@sagong/api/types";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 
-export interface HandlerQuestion {
+export interface HandlerChoiceInput {
   readonly runtime: Pick<ContainerRuntime, "features" | "handlers" | "fallbackHandler">;
   /** Handler of the pod's RuntimeClass, if it has one. */
   readonly ofClass: string | undefined;
@@ -32,7 +32,7 @@ export interface HandlerChoice {
 }
 
 /** Applies the rules at the top of this file. Pure. */
-export function chooseRuntimeHandler({ spec }: Pod, question: HandlerQuestion): HandlerChoice {
+export function chooseRuntimeHandler({ spec }: Pod, question: HandlerChoiceInput): HandlerChoice {
   const { runtime, ofClass, isProgram } = question;
   if (ofClass) return { handler: ofClass };
   const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
@@ -49,7 +49,7 @@ export function chooseRuntimeHandler({ spec }: Pod, question: HandlerQuestion): 
   }
   const { fallbackHandler: fallback } = runtime;
   const canFallBack = containers.every(
-    (one) => isHostCommand(one, isProgram) || isProgramOfVolume(one),
+    (one) => isHostCommand(one, isProgram) || isCommandInVolume(one),
   );
   return { handler: undefined, ...(fallback && canFallBack ? { fallback } : {}) };
 }
@@ -69,14 +69,14 @@ const runsOnHost = ({ image = "" }: Container): boolean => isHostImage(image);
  */
 function isHostCommand(
   { command = [], args = [] }: Container,
-  isProgram: HandlerQuestion["isProgram"],
+  isProgram: HandlerChoiceInput["isProgram"],
 ): boolean {
   const [program] = [...command, ...args];
   return program !== undefined && isProgram(program);
 }
 
 /** A host process refers to a program in a volume by a path relative to its root folder. */
-function isProgramOfVolume({ command = [], volumeMounts = [] }: Container): boolean {
+function isCommandInVolume({ command = [], volumeMounts = [] }: Container): boolean {
   const [program = "/"] = command;
   const path = program.startsWith(ROOT) ? program.slice(ROOT.length) : program;
   if (path.startsWith("/") && path === program) return false;

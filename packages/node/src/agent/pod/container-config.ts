@@ -45,7 +45,7 @@ export async function containerConfig(
   { attempt, previous, image }: Attempt,
   place: VolumeContext,
 ): Promise<ContainerConfig> {
-  const env = await environment(container, place, image !== undefined);
+  const env = await resolveEnvironment(container, place, image !== undefined);
   const variables = new Map(env.map(({ name, value }) => [name, value]));
   const expand = (text: string): string => expandVariables(text, variables);
   const devices = containerDevices(container, place);
@@ -78,7 +78,8 @@ export async function containerConfig(
       ? { podCreatedAtMs: Date.parse(place.pod.metadata.creationTimestamp ?? "") }
       : {}),
     hostsPath:
-      mounts.find(({ containerPath }) => containerPath === HOSTS)?.hostPath ?? writeHosts(place),
+      mounts.find(({ containerPath }) => containerPath === HOSTS)?.hostPath ??
+      writeHostsFile(place),
     limits: containerLimits(place.pod, container, place.node),
     ...(devices.length > 0 ? { devices } : {}),
     user: containerUser(place.pod, container),
@@ -105,7 +106,7 @@ const HOSTS = "/etc/hosts";
 const SECCOMP_PROFILES = "/var/lib/kubelet/seccomp";
 
 /** Writes the hosts file again for each container, because the pod's network may have changed. */
-function writeHosts({ pod, podDir, podIp, podIps = [podIp], node }: VolumeContext): string {
+function writeHostsFile({ pod, podDir, podIp, podIps = [podIp], node }: VolumeContext): string {
   const path = join(podDir, "etc-hosts");
   const hostname = podHostname(pod, node);
   const domain = podDomain(pod, node.names.domain);
@@ -117,7 +118,7 @@ function writeHosts({ pod, podDir, podIp, podIps = [podIp], node }: VolumeContex
   return path;
 }
 
-async function environment(
+async function resolveEnvironment(
   container: Container,
   place: VolumeContext,
   /** Whether the container runs from an image, which sets its own variables. */
@@ -148,8 +149,8 @@ async function environment(
         : { KUBECONFIG: writeAccountKubeconfig(container, place, services) }),
       HOSTNAME: podHostname(pod, node),
     },
-    configMaps: await load(references.configMaps, (name) => sources.configMap(name)),
-    secrets: await load(references.secrets, (name) => sources.secret(name)),
+    configMaps: await loadExistingObjects(references.configMaps, (name) => sources.configMap(name)),
+    secrets: await loadExistingObjects(references.secrets, (name) => sources.secret(name)),
   });
   // Device variables override those of the pod, because they describe where the devices really are.
   const devices = Object.entries(await sources.deviceVariables(pod, container));
@@ -159,7 +160,7 @@ async function environment(
 }
 
 /** Loads the objects that exist. */
-async function load<T>(
+async function loadExistingObjects<T>(
   names: ReadonlySet<string>,
   get: (name: string) => Promise<T | undefined>,
 ): Promise<Map<string, T>> {

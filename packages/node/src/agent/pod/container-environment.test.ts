@@ -32,7 +32,7 @@ const from = (valueFrom: EnvVarSource, container: Partial<Container> = {}): stri
   environment({ ...container, env: [{ name: "X", valueFrom }] })["X"];
 
 describe("containerEnvironment()", () => {
-  it("lets env override envFrom, and later envFrom sources override earlier ones and base", () => {
+  it("gives env precedence over envFrom, and a later envFrom source over earlier variables", () => {
     const envFrom = [{ configMapRef: { name: "cm" } }, { prefix: "S_", secretRef: { name: "s" } }];
     expect(environment({ envFrom, env: [{ name: "one", value: "mine" }] })).toEqual({
       PATH: "/bin",

@@ -42,7 +42,7 @@ export function containerEnvironment(input: EnvironmentInput): EnvironmentVariab
   }
   for (const { name, value, valueFrom } of input.container.env ?? []) {
     const text = valueFrom
-      ? sourceValue(input, valueFrom)
+      ? resolveValueFrom(input, valueFrom)
       : expandVariables(value ?? "", variables);
     if (text !== undefined) variables.set(name, text);
   }
@@ -74,7 +74,7 @@ export function environmentReferences(pod: Pod): {
   return { configMaps, secrets };
 }
 
-function sourceValue(input: EnvironmentInput, source: EnvVarSource): string | undefined {
+function resolveValueFrom(input: EnvironmentInput, source: EnvVarSource): string | undefined {
   if (source.fieldRef) {
     const value = downwardField(input.pod, source.fieldRef.fieldPath, input);
     if (value === undefined) {
@@ -85,7 +85,7 @@ function sourceValue(input: EnvironmentInput, source: EnvVarSource): string | un
   if (source.configMapKeyRef) {
     const { name = "", key, optional } = source.configMapKeyRef;
     const map = input.configMaps.get(name);
-    return keyValue(map && configMapText(map)[key], {
+    return requireKeyValue(map && configMapEntries(map)[key], {
       kind: "ConfigMap",
       name,
       key,
@@ -97,7 +97,7 @@ function sourceValue(input: EnvironmentInput, source: EnvVarSource): string | un
   if (source.secretKeyRef) {
     const { name = "", key, optional } = source.secretKeyRef;
     const secret = input.secrets.get(name);
-    return keyValue(secret && secretText(secret)[key], {
+    return requireKeyValue(secret && decodeSecretData(secret)[key], {
       kind: "Secret",
       name,
       key,
@@ -112,7 +112,7 @@ function sourceValue(input: EnvironmentInput, source: EnvVarSource): string | un
   );
 }
 
-interface KeyPlace {
+interface KeyReference {
   readonly kind: "ConfigMap" | "Secret";
   readonly name: string;
   readonly key: string;
@@ -121,7 +121,7 @@ interface KeyPlace {
   readonly present: boolean;
 }
 
-function keyValue(value: string | undefined, place: KeyPlace): string | undefined {
+function requireKeyValue(value: string | undefined, place: KeyReference): string | undefined {
   if (value !== undefined || place.optional) return value;
   if (!place.present) throw configError(`${place.kind.toLowerCase()} "${place.name}" not found`);
   throw configError(
@@ -135,7 +135,7 @@ function configMapData(
 ): Record<string, string> {
   const map = input.configMaps.get(name);
   if (!map && !optional) throw configError(`configmap "${name}" not found`);
-  return map ? configMapText(map) : {};
+  return map ? configMapEntries(map) : {};
 }
 
 function secretData(
@@ -144,14 +144,14 @@ function secretData(
 ): Record<string, string> {
   const secret = input.secrets.get(name);
   if (!secret && !optional) throw configError(`secret "${name}" not found`);
-  return secret ? secretText(secret) : {};
+  return secret ? decodeSecretData(secret) : {};
 }
 
-function configMapText(map: ConfigMap): Record<string, string> {
+function configMapEntries(map: ConfigMap): Record<string, string> {
   return { ...map.data };
 }
 
-function secretText(secret: Secret): Record<string, string> {
+function decodeSecretData(secret: Secret): Record<string, string> {
   return Object.fromEntries(
     Object.entries(secret.data ?? {}).map(([key, base64]) => [
       key,

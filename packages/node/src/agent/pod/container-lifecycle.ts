@@ -11,7 +11,7 @@ import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ResourceLimits } from "../runtime/model/resource-limits.js";
 import { type ContainerRuntime, RuntimeError, type RuntimeHandler } from "../runtime/runtime.js";
 import { containerConfig } from "./container-config.js";
-import { MIN_GRACE_MS, MIN_STOP_MS, ownGraceMs } from "./grace-period.js";
+import { MIN_GRACE_MS, MIN_STOP_MS, specGracePeriodMs } from "./grace-period.js";
 import { ensureImage } from "./images/ensure-image.js";
 import { MissingImageError } from "./images/image-error.js";
 import type { ImagePuller } from "./images/image-puller.js";
@@ -21,12 +21,12 @@ import { isAttempt, isEphemeral, type StartFailure } from "./pod-observation.js"
 import { resourceAnnotations } from "./resize/container-resources.js";
 import {
   containerLimits,
-  hasPodLimits,
+  podLimitsMatch,
   podLimits,
   limitsDuringResize,
 } from "./resize/resource-limits.js";
 import { runLifecycleHandler } from "./run-lifecycle-handler.js";
-import { checkImageUser, ignoredOf, notAppliedWarning } from "./security-context.js";
+import { checkImageUser, ignoredContainerFields, notAppliedWarning } from "./security-context.js";
 import { type VolumeContext, VolumeError } from "./volumes/volume-context.js";
 
 export interface ContainerLifecycleOptions {
@@ -87,7 +87,7 @@ export class ContainerLifecycle {
     try {
       const context = this.#options.context();
       await this.#checkHostProcesses();
-      if (context.podLimits && !hasPodLimits(context.podLimits, context.pod))
+      if (context.podLimits && !podLimitsMatch(context.podLimits, context.pod))
         await this.#raisePodLimits();
       await this.#dropOldAttempts(context.sandboxId, name, attempt);
       mkdirSync(this.#options.logDir, { recursive: true });
@@ -219,7 +219,7 @@ export class ContainerLifecycle {
   #reportIgnoredFields(pod: Pod): void {
     const { event } = this.#dependencies;
     const { securityFields } = this.#options.context().handler.features;
-    const ignored = ignoredOf(pod, "ephemeralContainers", securityFields);
+    const ignored = ignoredContainerFields(pod, "ephemeralContainers", securityFields);
     if (ignored.length > 0) event(notAppliedWarning(ignored));
   }
 
@@ -231,7 +231,7 @@ export class ContainerLifecycle {
     event({ container, type: "Warning", reason, message: "PostStartHook failed" });
     event({ container, type: "Normal", reason: "Killing", message: reason });
     const { spec } = this.#options.context().pod;
-    await runtime.stopContainer(containerId, ownGraceMs(spec));
+    await runtime.stopContainer(containerId, specGracePeriodMs(spec));
   }
 
   /**

@@ -10,10 +10,10 @@ import type {
 import { timeText } from "@sagong/api/meta";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import { dockerPolicyOf } from "./docker-restart.js";
-import { delayMsAfter, initFailure, willRestart } from "./plan-pod-actions.js";
+import { delayBeforeRestartMs, findFailedInitContainer, willRestart } from "./plan-pod-actions.js";
 import {
   attemptsOf,
-  isFailureOf,
+  failureCountsAsAttempt,
   isInit,
   isSidecar,
   type PodObservation,
@@ -52,8 +52,8 @@ export function containerStatus(
   const { current, previous } = attemptsOf(observation, container.name);
   const probes = current ? observation.probes.get(current.id) : undefined;
   const isRunning = current?.phase === "running";
-  const place: Place = { observation, options, current };
-  const state = presentState(container, place);
+  const place: StatusContext = { observation, options, current };
+  const state = currentApiState(container, place);
   const isTask = isInit(observation.pod, container) && !isSidecar(observation.pod, container);
   const isDone = isTask && state.terminated?.exitCode === 0;
   const last = state.terminated || isRunning ? previous : (currentIfEnded(current) ?? previous);
@@ -66,14 +66,14 @@ export function containerStatus(
     restartCount: current?.attempt ?? 0,
     image: container.image ?? "",
     imageID: "",
-    ...(current ? factsOf(current, container, options) : {}),
+    ...(current ? createdContainerFields(current, container, options) : {}),
     started: isRunning && probes?.started === true,
     ...(container.volumeMounts?.length ? { volumeMounts: mountsOf(container, options) } : {}),
   };
 }
 
 /** Returns the status fields that exist only for a created container. */
-function factsOf(
+function createdContainerFields(
   { id, user, annotations, imageRef }: ContainerState,
   container: Container,
   { scheme }: ContainerStatusOptions,
@@ -105,7 +105,7 @@ function mountsOf(
   });
 }
 
-interface Place {
+interface StatusContext {
   readonly observation: PodObservation;
   readonly options: ContainerStatusOptions;
   readonly current: ContainerState | undefined;
@@ -115,15 +115,15 @@ function currentIfEnded(current: ContainerState | undefined): ContainerState | u
   return current?.phase === "exited" ? current : undefined;
 }
 
-function presentState(container: Container, place: Place): ApiContainerState {
+function currentApiState(container: Container, place: StatusContext): ApiContainerState {
   const { observation, options, current } = place;
   if (current?.phase === "running") {
     return { running: { startedAt: timeText(current.startedAtMs ?? 0) } };
   }
   if (current === undefined && willNeverStart(container, place)) return { terminated: NEVER_SEEN };
   const failure = observation.startFailures.get(container.name);
-  if (failure && !isFailureOf(failure, current)) {
-    return { waiting: waitingFor(failure, container, observation.nowMs) };
+  if (failure && !failureCountsAsAttempt(failure, current)) {
+    return { waiting: waitingAfterFailure(failure, container, observation.nowMs) };
   }
   if (current?.phase === "exited") {
     const waiting = waitingForRestart(observation, container, current);
@@ -136,7 +136,7 @@ function presentState(container: Container, place: Place): ApiContainerState {
 }
 
 /** Whether the container will never start because the pod has already ended (the kubelet's TerminatePod). */
-function willNeverStart({ name }: Container, { observation, options }: Place): boolean {
+function willNeverStart({ name }: Container, { observation, options }: StatusContext): boolean {
   const { pod, eviction, busy } = observation;
   const isOver = eviction !== undefined || pod.status?.phase === "Failed";
   return isOver && !options.isInitializing && !busy.has(name);
@@ -146,7 +146,7 @@ function willNeverStart({ name }: Container, { observation, options }: Place): b
  * Returns the waiting state after a failed start. A failed image pull becomes ImagePullBackOff, as
  * in the kubelet.
  */
-function waitingFor(
+function waitingAfterFailure(
   failure: StartFailure,
   { image }: Container,
   nowMs: number,
@@ -166,12 +166,13 @@ function waitingForRestart(
 ): ContainerStateWaiting | undefined {
   const { pod, nowMs, reset } = observation;
   if (pod.metadata.deletionTimestamp !== undefined || observation.eviction) return undefined;
-  if (!willRestart(observation, container, ended) || initFailure(observation)) return undefined;
+  if (!willRestart(observation, container, ended) || findFailedInitContainer(observation))
+    return undefined;
   const failure = observation.startFailures.get(container.name);
   if (failure && nowMs < (backOffAtMs(failure) ?? 0)) {
     return { reason: failure.reason, message: failure.message };
   }
-  const delayMs = delayMsAfter(observation, container, ended);
+  const delayMs = delayBeforeRestartMs(observation, container, ended);
   // Under Docker's policies, `terminated` is only reported for a container that will not restart.
   const isDocker = dockerPolicyOf(pod, container) !== undefined;
   if (isDocker && delayMs === 0) return { reason: "ContainerCreating" };
@@ -188,7 +189,7 @@ function waitingForRestart(
   };
 }
 
-function terminatedState(state: ContainerState, place: Place): ContainerStateTerminated {
+function terminatedState(state: ContainerState, place: StatusContext): ContainerStateTerminated {
   const message = messageOf(state, place.observation);
   return {
     exitCode: state.exitCode ?? 137,

@@ -2,7 +2,11 @@ import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { RESTART_POLICY, RUN_REQUEST, serviceState, serviceStateText } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import type { ContainerState } from "../runtime/model/container-state.js";
-import { dockerDelayMs, dockerRestartAnnotations, findInterrupted } from "./docker-restart.js";
+import {
+  dockerDelayMs,
+  dockerRestartAnnotations,
+  findInterruptedContainers,
+} from "./docker-restart.js";
 import type { NodeContext } from "./node-context.js";
 import { planPod } from "./plan-pod-actions.js";
 import { podStatus } from "./pod-status.js";
@@ -16,7 +20,7 @@ const podWith = (policy: string, status: PodStatus = {}): Pod => ({
   status,
 });
 
-function endedRun(
+function exitedAttempt(
   pod: Pod,
   exitCode: number,
   previous?: ContainerState,
@@ -28,13 +32,13 @@ function endedRun(
 }
 
 /** Returns the first runs (at most 20) of a container that always exits with the same code. */
-function runsOf(pod: Pod, exitCode: number, isBack = false): readonly ContainerState[] {
-  const runs = [endedRun(pod, exitCode, undefined, isBack)];
+function simulateAttempts(pod: Pod, exitCode: number, isBack = false): readonly ContainerState[] {
+  const runs = [exitedAttempt(pod, exitCode, undefined, isBack)];
   while (runs.length < 20) {
     const observation = observePod(pod, { containers: runs.slice(-1), nowMs: 100_000 });
     const [action] = planPod(observation).actions;
     if (action?.kind !== "start-container") break;
-    runs.push(endedRun(pod, exitCode, action.previous));
+    runs.push(exitedAttempt(pod, exitCode, action.previous));
   }
   return runs;
 }
@@ -47,25 +51,28 @@ describe("Docker's restart policies", () => {
     ["on-failure:2", 1, 3, "exited with code 1"],
     ["on-failure", 1, 20, "restarting after exit code 1"],
     ["always", 0, 20, "restarting after exit code 0"],
-  ])("%s with exit code %i gives %i runs, and the state %s", (policy, code, count, text) => {
-    const pod = podWith(policy);
-    const runs = runsOf(pod, code);
-    expect(runs).toHaveLength(count);
-    const observation = observePod(pod, { containers: runs.slice(-1), nowMs: 100_000 });
-    const status = podStatus(observation, { hostIp: "", scheme: "x" });
-    expect(serviceStateText(serviceState({ ...pod, status }, []))).toBe(text);
-    // A controller would replace a pod in a final phase.
-    expect(status.phase).toBe("Running");
-  });
+  ])(
+    "the policy %s with exit code %i runs the container %i times, and the state is %s",
+    (policy, code, count, text) => {
+      const pod = podWith(policy);
+      const runs = simulateAttempts(pod, code);
+      expect(runs).toHaveLength(count);
+      const observation = observePod(pod, { containers: runs.slice(-1), nowMs: 100_000 });
+      const status = podStatus(observation, { hostIp: "", scheme: "x" });
+      expect(serviceStateText(serviceState({ ...pod, status }, []))).toBe(text);
+      // A controller would replace a pod in a final phase.
+      expect(status.phase).toBe("Running");
+    },
+  );
 
   it("gives the pod of a Job its final phase", () => {
     const pod = { ...podWith("no"), spec: { containers: [container], restartPolicy: "Never" } };
-    const observation = observePod(pod, { containers: [endedRun(pod, 1)] });
+    const observation = observePod(pod, { containers: [exitedAttempt(pod, 1)] });
     expect(podStatus(observation, { hostIp: "", scheme: "x" }).phase).toBe("Failed");
   });
 
   it("doubles the delay from 100 ms to a minute, and resets it after 10 s of running", () => {
-    const runs = runsOf(podWith("always"), 1);
+    const runs = simulateAttempts(podWith("always"), 1);
     expect(runs.map(dockerDelayMs).slice(0, 3)).toEqual([100, 200, 400]);
     expect(runs.slice(-1).map(dockerDelayMs)).toEqual([60_000]);
     expect(runs.slice(-1).map((run) => dockerDelayMs({ ...run, finishedAtMs: 10_001 }))).toEqual([
@@ -75,14 +82,14 @@ describe("Docker's restart policies", () => {
 
   it("retries a container that fails soon after its node restarted", () => {
     const pod = podWith("no");
-    expect(runsOf(pod, 1, true)).toHaveLength(13);
-    expect(runsOf(pod, 0, true)).toHaveLength(1);
-    const late = { ...endedRun(pod, 1, undefined, true), finishedAtMs: 60_001 };
+    expect(simulateAttempts(pod, 1, true)).toHaveLength(13);
+    expect(simulateAttempts(pod, 0, true)).toHaveLength(1);
+    const late = { ...exitedAttempt(pod, 1, undefined, true), finishedAtMs: 60_001 };
     expect(planPod(observePod(pod, { containers: [late], nowMs: 100_000 })).actions).toEqual([]);
   });
 
   it("names an invalid policy in the error", () => {
-    expect(() => endedRun(podWith("never"), 0)).toThrow(
+    expect(() => exitedAttempt(podWith("never"), 0)).toThrow(
       `${RESTART_POLICY}: "never" is invalid, expected no`,
     );
   });
@@ -96,7 +103,7 @@ describe("the annotation sagong.dev/run-request", () => {
   const actionsFor = (pod: Pod, ...containers: readonly ContainerState[]): readonly string[] =>
     planPod(observePod(pod, { containers, nowMs: 2 })).actions.map(({ kind }) => kind);
   const runningIn = (pod: Pod): ContainerState => ({
-    ...endedRun(pod, 0),
+    ...exitedAttempt(pod, 0),
     phase: "running",
     image: "i",
   });
@@ -104,7 +111,7 @@ describe("the annotation sagong.dev/run-request", () => {
   it("stops a container, and keeps it stopped under the policy always", () => {
     const [before, pod] = [podWith("always"), requested("always", "stop")];
     expect(actionsFor(pod, runningIn(before))).toEqual(["stop-container"]);
-    expect(planPod(observePod(pod, { containers: [endedRun(before, 143)] }))).toEqual({
+    expect(planPod(observePod(pod, { containers: [exitedAttempt(before, 143)] }))).toEqual({
       actions: [],
     });
     expect(actionsFor(pod)).toEqual([]);
@@ -113,15 +120,15 @@ describe("the annotation sagong.dev/run-request", () => {
   it("restarts a container once for each new value, without a delay", () => {
     const [before, pod] = [requested("no", "1"), requested("no", "2")];
     expect(actionsFor(pod, runningIn(before))).toEqual(["stop-container"]);
-    expect(actionsFor(pod, endedRun(before, 143))).toEqual(["start-container"]);
+    expect(actionsFor(pod, exitedAttempt(before, 143))).toEqual(["start-container"]);
     expect(actionsFor(pod, runningIn(pod))).toEqual([]);
-    expect(runsOf(pod, 1)).toHaveLength(1);
+    expect(simulateAttempts(pod, 1)).toHaveLength(1);
   });
 
   it("resets the delay and the retries", () => {
     const pod = requested("on-failure:2", "1");
-    const last = runsOf(podWith("on-failure:2"), 1).at(-1);
-    expect(endedRun(pod, 1, last).annotations).toEqual(endedRun(pod, 1).annotations);
+    const last = simulateAttempts(podWith("on-failure:2"), 1).at(-1);
+    expect(exitedAttempt(pod, 1, last).annotations).toEqual(exitedAttempt(pod, 1).annotations);
   });
 
   it("has no effect without one of Docker's policies", () => {
@@ -130,7 +137,7 @@ describe("the annotation sagong.dev/run-request", () => {
   });
 });
 
-describe("findInterrupted()", () => {
+describe("findInterruptedContainers()", () => {
   const reported = {
     containerStatuses: [{ containerID: "x://id", state: { terminated: {} } }],
   } as unknown as PodStatus;
@@ -140,15 +147,18 @@ describe("findInterrupted()", () => {
     ["a kill while no agent ran", true, 137, {}, {}],
     ["its own end while no agent ran", false, 1, {}, {}],
     ["its own end before a reboot", false, 0, { bootId: "second" }, reported],
-  ])("after %s, starting again is %s", (_cause, isAgain, exitCode, now, status) => {
-    const pod = podWith("no", status);
-    const containers = [endedRun(pod, exitCode)];
-    const interrupted = findInterrupted(containers, {
-      pod,
-      node: { ...node, ...now },
-      watchedSinceMs: 5,
-    });
-    const { actions } = planPod(observePod(pod, { containers, interrupted, nowMs: 5 }));
-    expect(actions.map(({ kind }) => kind)).toEqual(isAgain ? ["start-container"] : []);
-  });
+  ])(
+    "checks a container after %s (needs a restart: %s)",
+    (_cause, isAgain, exitCode, now, status) => {
+      const pod = podWith("no", status);
+      const containers = [exitedAttempt(pod, exitCode)];
+      const interrupted = findInterruptedContainers(containers, {
+        pod,
+        node: { ...node, ...now },
+        watchedSinceMs: 5,
+      });
+      const { actions } = planPod(observePod(pod, { containers, interrupted, nowMs: 5 }));
+      expect(actions.map(({ kind }) => kind)).toEqual(isAgain ? ["start-container"] : []);
+    },
+  );
 });

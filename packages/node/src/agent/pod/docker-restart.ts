@@ -57,7 +57,7 @@ export function dockerPolicyOf(pod: Pod, container: Container): RestartPolicy | 
  * Whether the pod stays in phase Running after its containers have ended permanently. If the pod
  * reached a final phase, its controller would replace it and the program would run again.
  */
-export function staysAfterEnd(pod: Pod): boolean {
+export function staysRunningAfterExit(pod: Pod): boolean {
   return restartPolicyOf(pod) !== undefined && (pod.spec?.restartPolicy ?? "Always") === "Always";
 }
 
@@ -76,7 +76,7 @@ export function openRequestOf(
   return isNew ? "restart" : undefined;
 }
 
-export function restartsByDocker(
+export function dockerPolicyRestarts(
   { when, retries = Infinity }: RestartPolicy,
   ended: ContainerState,
 ): boolean {
@@ -126,7 +126,7 @@ export function dockerRestartAnnotations(
  * shows a container's exit, the container exited by itself. `watchedSinceMs` is when this agent
  * started watching the pod.
  */
-export function findInterrupted(
+export function findInterruptedContainers(
   containers: readonly ContainerState[],
   {
     pod,

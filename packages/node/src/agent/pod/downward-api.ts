@@ -35,9 +35,9 @@ export function downwardField(
     case "metadata.uid":
       return metadata.uid;
     case "metadata.labels":
-      return mapText(metadata.labels);
+      return formatMap(metadata.labels);
     case "metadata.annotations":
-      return mapText(metadata.annotations);
+      return formatMap(metadata.annotations);
     case "spec.nodeName":
       return spec?.nodeName ?? "";
     case "spec.serviceAccountName":
@@ -106,7 +106,7 @@ function amountOf(
   return pod.spec?.resources?.limits?.[name] ?? allocatable[name] ?? "0";
 }
 
-function mapText(values: Readonly<Record<string, string>> | undefined): string {
+function formatMap(values: Readonly<Record<string, string>> | undefined): string {
   return Object.entries(values ?? {})
     .toSorted(([a], [b]) => compareText(a, b))
     .map(([key, value]) => `${key}=${JSON.stringify(value)}`)

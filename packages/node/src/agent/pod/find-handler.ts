@@ -13,7 +13,7 @@ import {
   type HandlerChoice,
   imageHandlerOf,
 } from "./choose-runtime-handler.js";
-import { findImageObstacle } from "./images/image-obstacle.js";
+import { explainUnavailableImage } from "./images/image-obstacle.js";
 import type { NodeContext, PodSources } from "./node-context.js";
 import type { PodEvent } from "./pod-event.js";
 
@@ -25,7 +25,7 @@ export interface FoundHandler {
   readonly warning?: PodEvent;
 }
 
-interface HandlerPlace {
+interface HandlerContext {
   readonly runtime: ContainerRuntime;
   readonly node: NodeContext;
 }
@@ -37,13 +37,13 @@ interface HandlerPlace {
  */
 export async function findHandler(
   pod: Pod,
-  { runtime, node, sources }: HandlerPlace & { readonly sources: HandlerSources },
+  { runtime, node, sources }: HandlerContext & { readonly sources: HandlerSources },
 ): Promise<FoundHandler> {
   const { runtimeClassName } = pod.spec ?? {};
   const ofClass = runtimeClassName && (await sources.runtimeHandler(runtimeClassName));
   const { handler, fallback } = chooseHandler(pod, { runtime, node, ofClass });
   const { images, features } = handlerOf(runtime, handler);
-  const why = fallback && images && (await findImageObstacle(pod, { images, sources }));
+  const why = fallback && images && (await explainUnavailableImage(pod, { images, sources }));
   if (!why && features.unpacksImages) return { handler };
   const imageHandler = imageHandlerOf(runtime);
   const asksForHost = ofClass || allContainers(pod).some(({ image = "" }) => isHostImage(image));
@@ -64,7 +64,7 @@ export async function findHandler(
 /** `ofClass` is the handler of the pod's RuntimeClass, if it has one. */
 export function chooseHandler(
   pod: Pod,
-  place: HandlerPlace & { readonly ofClass: string | undefined },
+  place: HandlerContext & { readonly ofClass: string | undefined },
 ): HandlerChoice {
   const env = Object.entries(place.node.hostEnv).map(([name, value]) => ({ name, value }));
   const isHostProgram = (word: string): boolean =>

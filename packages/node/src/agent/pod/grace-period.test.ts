@@ -4,7 +4,7 @@ import { graceMsOf } from "./grace-period.js";
 const spec = { containers: [], terminationGracePeriodSeconds: 20 };
 
 describe("the grace period of a container", () => {
-  it("uses the deletion's value first, then the probe's, then the pod's", () => {
+  it("comes from the deletion request, or else from the probe, or else from the pod", () => {
     const deleted = { metadata: { deletionGracePeriodSeconds: 5 }, spec };
     expect(graceMsOf(deleted, { graceSeconds: 9 })).toBe(5_000);
     expect(graceMsOf({ metadata: {}, spec }, { graceSeconds: 9 })).toBe(9_000);

@@ -11,23 +11,23 @@ export const MIN_STOP_MS = 2_000;
 /** Minimum time for preStop. */
 export const MIN_GRACE_MS = 1_000;
 
-export interface GraceChoice {
+export interface GracePeriodOverrides {
   /** Grace period of a failed probe. The grace period of a deletion takes precedence. */
   readonly graceSeconds?: number | undefined;
   readonly graceSecondsMax?: number | undefined;
 }
 
 /** The grace period that the pod itself asks for. */
-export function ownGraceMs(spec: Pod["spec"]): number {
+export function specGracePeriodMs(spec: Pod["spec"]): number {
   return Number(spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS) * 1_000;
 }
 
 /** Returns the grace period for a container that is being stopped now. */
 export function graceMsOf(
   { metadata, spec }: Pick<Pod, "metadata" | "spec">,
-  { graceSeconds, graceSecondsMax = Infinity }: GraceChoice,
+  { graceSeconds, graceSecondsMax = Infinity }: GracePeriodOverrides,
 ): number {
   const seconds = metadata.deletionGracePeriodSeconds ?? graceSeconds;
-  const graceMs = seconds === undefined ? ownGraceMs(spec) : Number(seconds) * 1_000;
+  const graceMs = seconds === undefined ? specGracePeriodMs(spec) : Number(seconds) * 1_000;
   return Math.min(graceMs, graceSecondsMax * 1_000);
 }

@@ -22,7 +22,7 @@ export interface HttpGetOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   /** Status code. If a redirect was not followed, this is the redirect's status. */
   readonly status: number;
   /** First part of the response body. */
@@ -34,7 +34,10 @@ const BODY_BYTES_MAX = 10 * 1024;
 const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 
 /** Rejects with an error text like Go's. */
-export async function httpGet(action: HTTPGetAction, options: HttpGetOptions): Promise<HttpAnswer> {
+export async function httpGet(
+  action: HTTPGetAction,
+  options: HttpGetOptions,
+): Promise<HttpResponse> {
   const { clock, timeoutMs, signal } = options;
   const given = urlOf(action, options);
   const first = new URL(given);
@@ -50,7 +53,7 @@ export async function httpGet(action: HTTPGetAction, options: HttpGetOptions): P
       const response = await send(url, headers, aborted);
       const next = redirectOf(response, url);
       if (next?.hostname !== first.hostname) {
-        return { status: response.statusCode ?? 0, body: await readStart(response) };
+        return { status: response.statusCode ?? 0, body: await readBodyPrefix(response) };
       }
       response.destroy();
       url = next;
@@ -117,7 +120,7 @@ function redirectOf({ statusCode = 0, headers }: IncomingMessage, url: URL): URL
   return new URL(location, url.href);
 }
 
-async function readStart(response: IncomingMessage): Promise<string> {
+async function readBodyPrefix(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response) {

@@ -8,7 +8,7 @@ import { volumeOwner } from "./volumes/volume-owner.js";
 
 const NAMES = Array.from({ length: 20_000 }, (_, at) => `n${at}`);
 
-it("finds many groups in a long group file", () => {
+it("finds many groups in the long group file of an image", () => {
   const container = { name: "c" };
   const pod: Pod = {
     metadata: { annotations: { [GROUP_ADD]: NAMES.join(",") } },

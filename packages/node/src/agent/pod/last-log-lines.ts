@@ -13,7 +13,7 @@ const READ_BYTES = 16 * 1024;
 /** Returns the last log lines of a container, from both streams. */
 export function lastLogLines(path: string): string {
   if (!existsSync(path)) return "";
-  const records = readEnd(path, READ_BYTES)
+  const records = readFileTail(path, READ_BYTES)
     .split("\n")
     .slice(-LINES_MAX - 1);
   const text = records
@@ -24,7 +24,7 @@ export function lastLogLines(path: string): string {
 }
 
 /** Reads at most `bytesMax` bytes from the end of a file. */
-export function readEnd(path: string, bytesMax: number): string {
+export function readFileTail(path: string, bytesMax: number): string {
   const file = openSync(path, "r");
   try {
     const { size } = fstatSync(file);

@@ -10,7 +10,7 @@ import type {
   ServiceAccountTokenProjection,
 } from "@sagong/api/gen/core-v1";
 import type { RegistryCredentials } from "../runtime/image-service.js";
-import type { ClusterNames } from "./names/pod-dns.js";
+import type { ClusterDnsSettings } from "./names/pod-dns.js";
 import type { PublishRequest, UnpackRequest } from "./volumes/volume-context.js";
 
 export interface NodeContext {
@@ -21,7 +21,7 @@ export interface NodeContext {
   /** Host name of the machine, which pods with hostNetwork share. */
   readonly hostname: string;
   /** DNS settings of the cluster. */
-  readonly names: ClusterNames;
+  readonly names: ClusterDnsSettings;
   /**
    * The allocatable resources from the Node's status. They are the default limits for containers
    * without their own.

@@ -10,7 +10,7 @@ import { observePod } from "./testing/observe-pod.js";
 const NOW = 1_000_000;
 const NAMES = ["a", "b"];
 
-interface PodTraits {
+interface PodOptions {
   readonly restartPolicy?: string;
   readonly inits?: readonly Container[];
   readonly going?: boolean;
@@ -22,7 +22,7 @@ function pod({
   inits = [],
   going = false,
   grace = 30,
-}: PodTraits = {}): Pod {
+}: PodOptions = {}): Pod {
   return {
     metadata: {
       name: "p",
@@ -103,7 +103,7 @@ describe("planPod()", () => {
     expect(plan(pod({ restartPolicy }), [exitedState("a", code), state("b")])).toEqual(wanted);
   });
 
-  it("counts the backoff from the container's exit, and wakes when it expires", () => {
+  it("counts the backoff from the container's exit, and plans again when the backoff expires", () => {
     const crashed = exitedState("a", 1, { annotations: { [BACKOFF_ANNOTATION]: "10000" } });
     const waiting = planPod(observe(pod(), [crashed, state("b")]));
     expect(waiting).toEqual({ actions: [], wakeAtMs: NOW + 9_000 });

@@ -18,24 +18,24 @@ import {
   dockerDelayMs,
   dockerPolicyOf,
   openRequestOf,
-  restartsByDocker,
-  staysAfterEnd,
+  dockerPolicyRestarts,
+  staysRunningAfterExit,
 } from "./docker-restart.js";
-import { type GraceChoice, graceMsOf } from "./grace-period.js";
+import { type GracePeriodOverrides, graceMsOf } from "./grace-period.js";
 import {
   attemptsOf,
   isAttempt,
   isEphemeral,
-  isFailureOf,
+  failureCountsAsAttempt,
   isInit,
   isSidecar,
   isTerminating,
   type PodObservation,
 } from "./pod-observation.js";
-import { neededResize } from "./resize/container-resources.js";
-import { hasPodLimits } from "./resize/resource-limits.js";
+import { requiredResizeAction } from "./resize/container-resources.js";
+import { podLimitsMatch } from "./resize/resource-limits.js";
 import { restartDelayMs } from "./restart-backoff.js";
-import { restartsAfter, restartsAll } from "./restart-policy.js";
+import { shouldRestart, shouldRestartAll } from "./restart-policy.js";
 import { backOffAtMs, startFailureDelayMs } from "./start-failure-backoff.js";
 
 export type PodAction =
@@ -83,13 +83,13 @@ export function planPod(observation: PodObservation): PodPlan {
   const { pod } = observation;
   if (isTerminating(pod)) return planTermination(observation);
   // The object and its logs stay until somebody deletes the pod.
-  if (observation.eviction || isDone(observation)) return planStopRemaining(observation);
+  if (observation.eviction || hasFinalPhase(observation)) return planStopRemaining(observation);
   if (!observation.sandbox || observation.sandbox.isReady === false)
     return planSandbox(observation);
-  if (observation.volumes !== "ready") return plan([{ kind: "prepare-volumes" }]);
-  if (restartCause(observation)) return planReset(observation);
+  if (observation.volumes !== "ready") return planOf([{ kind: "prepare-volumes" }]);
+  if (findRestartAllTrigger(observation)) return planRestartAll(observation);
   const wakes: number[] = [];
-  const actions = [...planContainers(observation, wakes), ...planPodSize(observation)];
+  const actions = [...planContainers(observation, wakes), ...planPodResize(observation)];
   const deadlineMs = activeDeadlineMs(pod);
   if (deadlineMs !== undefined) wakes.push(deadlineMs);
   return { actions, wakeAtMs: wakes.length > 0 ? Math.min(...wakes) : undefined };
@@ -104,11 +104,11 @@ export function activeDeadlineMs(pod: Pod): number | undefined {
 }
 
 /** Whether the pod's phase is final: every main container has ended and none will restart. */
-export function isDone(observation: PodObservation): boolean {
+export function hasFinalPhase(observation: PodObservation): boolean {
   const { pod } = observation;
   if (hasEnded(pod)) return true;
-  if (initFailure(observation)) return true;
-  if (staysAfterEnd(pod)) return false;
+  if (findFailedInitContainer(observation)) return true;
+  if (staysRunningAfterExit(pod)) return false;
   const containers = pod.spec?.containers ?? [];
   return (
     containers.length > 0 &&
@@ -120,7 +120,7 @@ export function isDone(observation: PodObservation): boolean {
 }
 
 /** Returns the init container that failed and will not restart, which ends the pod. */
-export function initFailure(observation: PodObservation): ContainerState | undefined {
+export function findFailedInitContainer(observation: PodObservation): ContainerState | undefined {
   for (const container of observation.pod.spec?.initContainers ?? []) {
     const { current } = attemptsOf(observation, container.name);
     if (current?.phase !== "exited" || current.exitCode === 0) continue;
@@ -145,21 +145,21 @@ export function willRestart(
   const request = openRequestOf(pod, container, ended);
   if (request) return request === "restart";
   if (isSidecar(pod, container) || replaced.has(ended.id) || reset.has(ended.id)) return true;
-  if (restartCause(observation)) return true;
+  if (findRestartAllTrigger(observation)) return true;
   if (isInit(pod, container) && ended.exitCode === 0) return false;
   const policy = dockerPolicyOf(pod, container);
-  if (policy) return observation.interrupted.has(ended.id) || restartsByDocker(policy, ended);
-  return restartsAfter(pod, container, ended.exitCode ?? 137);
+  if (policy) return observation.interrupted.has(ended.id) || dockerPolicyRestarts(policy, ended);
+  return shouldRestart(pod, container, ended.exitCode ?? 137);
 }
 
 /** Delay before an ended container restarts. Containers that the agent has ended restart at once. */
-export function delayMsAfter(
+export function delayBeforeRestartMs(
   observation: PodObservation,
   container: Container,
   ended: ContainerState,
 ): number {
   const isEndedByAgent =
-    observation.replaced.has(ended.id) || isRestartedByOther(observation, container, ended);
+    observation.replaced.has(ended.id) || isRestartedExternally(observation, container, ended);
   if (isEndedByAgent || openRequestOf(observation.pod, container, ended)) return 0;
   return dockerPolicyOf(observation.pod, container) ? dockerDelayMs(ended) : restartDelayMs(ended);
 }
@@ -168,27 +168,27 @@ export function delayMsAfter(
  * Whether the container restarts only because its node was stopped, or because another container
  * triggered a restart of the whole pod.
  */
-function isRestartedByOther(
+function isRestartedExternally(
   { reset, interrupted }: PodObservation,
   container: Container,
   ended: ContainerState,
 ): boolean {
   if (interrupted.has(ended.id)) return true;
-  return reset.has(ended.id) && !restartsAll(container, ended.exitCode ?? 137);
+  return reset.has(ended.id) && !shouldRestartAll(container, ended.exitCode ?? 137);
 }
 
 /** Returns the container whose exit restarts all of the pod's containers (KEP-5532). */
-export function restartCause(observation: PodObservation): Container | undefined {
+export function findRestartAllTrigger(observation: PodObservation): Container | undefined {
   const { initContainers = [], containers = [] } = observation.pod.spec ?? {};
   return [...initContainers, ...containers].find((container) => {
     const { current } = attemptsOf(observation, container.name);
     const isNew = current?.phase === "exited" && !observation.reset.has(current.id);
-    return isNew && restartsAll(container, current.exitCode ?? 137);
+    return isNew && shouldRestartAll(container, current.exitCode ?? 137);
   });
 }
 
 /** Ends all containers, without their grace period. */
-function planReset(observation: PodObservation): PodPlan {
+function planRestartAll(observation: PodObservation): PodPlan {
   const { pod, busy } = observation;
   const { initContainers = [], containers = [] } = pod.spec ?? {};
   const all = [...initContainers, ...containers];
@@ -200,23 +200,23 @@ function planReset(observation: PodObservation): PodPlan {
   const stops = alive
     .filter(({ container }) => !busy.has(container.name))
     .map(({ container, containerId }) =>
-      stop(pod, container, {
+      stopAction(pod, container, {
         containerId,
         message: `Stopping container ${container.name}: ${message}`,
         graceSecondsMax: 0,
       }),
     );
   const isWaiting = alive.length > 0 || all.some(({ name }) => busy.has(name));
-  return plan(isWaiting ? stops : [{ kind: "reset-containers" }]);
+  return planOf(isWaiting ? stops : [{ kind: "reset-containers" }]);
 }
 
-function plan(actions: readonly PodAction[]): PodPlan {
+function planOf(actions: readonly PodAction[]): PodPlan {
   return { actions, wakeAtMs: undefined };
 }
 
 function nextInitContainer(observation: PodObservation): Container | undefined {
   // After a main container has run, init containers are not repeated, even if they were removed.
-  if (mainStarted(observation)) return undefined;
+  if (hasMainContainerStarted(observation)) return undefined;
   return (observation.pod.spec?.initContainers ?? []).find((container) => {
     const { current } = attemptsOf(observation, container.name);
     if (!isSidecar(observation.pod, container)) {
@@ -227,7 +227,7 @@ function nextInitContainer(observation: PodObservation): Container | undefined {
   });
 }
 
-function mainStarted(observation: PodObservation): boolean {
+function hasMainContainerStarted(observation: PodObservation): boolean {
   const names = new Set(observation.pod.spec?.containers.map(({ name }) => name));
   return observation.containers.some(
     (one) => names.has(one.name) && isAttempt(one) && !observation.reset.has(one.id),
@@ -268,7 +268,7 @@ function planContainer(
     const atMs = backOffAtMs(failure) ?? 0;
     if (observation.nowMs < atMs) wakes.push(atMs);
     const readyAtMs = failure.atMs + startFailureDelayMs(failure.count, failure.reason);
-    if (!isFailureOf(failure, current) && observation.nowMs < readyAtMs) {
+    if (!failureCountsAsAttempt(failure, current) && observation.nowMs < readyAtMs) {
       wakes.push(readyAtMs);
       return [];
     }
@@ -291,18 +291,18 @@ function planRunning(
   const request = openRequestOf(pod, container, { annotations });
   if (request) {
     const message = `Stopping container ${container.name}: a ${request} was requested`;
-    return [stop(pod, container, { containerId, message })];
+    return [stopAction(pod, container, { containerId, message })];
   }
   const isLasting = !isInit(pod, container) || isSidecar(pod, container);
-  const resize = neededResize(pod, container, { annotations });
+  const resize = requiredResizeAction(pod, container, { annotations });
   if (isLasting && resize === "restart") {
     const message = `Container ${container.name} resize requires restart`;
-    return [{ ...stop(pod, container, { containerId, message }), isReplaced: true }];
+    return [{ ...stopAction(pod, container, { containerId, message }), isReplaced: true }];
   }
   if (isLasting && image !== (container.image ?? "")) {
     const what = isInit(pod, container) ? "Init container" : "Container";
     const message = `${what} ${container.name} definition changed, will be restarted`;
-    return [{ ...stop(pod, container, { containerId, message }), isReplaced: true }];
+    return [{ ...stopAction(pod, container, { containerId, message }), isReplaced: true }];
   }
   const { started, unhealthy: message } = probes.get(containerId) ?? {};
   if (message === undefined) {
@@ -310,20 +310,22 @@ function planRunning(
   }
   const probe = started ? container.livenessProbe : container.startupProbe;
   const graceSeconds = probe?.terminationGracePeriodSeconds;
-  return [stop(pod, container, { containerId, message, graceSeconds })];
+  return [stopAction(pod, container, { containerId, message, graceSeconds })];
 }
 
 /**
  * Plans the pod's resize, which happens after its containers are resized. Until then, the pod's
  * limits cover both the old and the new size (`limitsDuringResize`).
  */
-function planPodSize(observation: PodObservation): PodAction[] {
+function planPodResize(observation: PodObservation): PodAction[] {
   const { pod, sandbox, containers } = observation;
   const isKnown = sandbox?.limits !== undefined;
-  if (isKnown ? hasPodLimits(sandbox.limits, pod) : !pod.spec?.resources) return [];
+  if (isKnown ? podLimitsMatch(sandbox.limits, pod) : !pod.spec?.resources) return [];
   const isChanging = allContainers(pod).some((container) => {
     const { current } = attemptsOf(observation, container.name);
-    return current?.phase === "running" && neededResize(pod, container, current) !== undefined;
+    return (
+      current?.phase === "running" && requiredResizeAction(pod, container, current) !== undefined
+    );
   });
   return isChanging || containers.length === 0 ? [] : [{ kind: "resize-pod" }];
 }
@@ -333,14 +335,14 @@ function planRestart(
   { container, ended, wakes }: { container: Container; ended: ContainerState; wakes: number[] },
 ): PodAction[] {
   if (!willRestart(observation, container, ended)) return [];
-  const delayMs = delayMsAfter(observation, container, ended);
+  const delayMs = delayBeforeRestartMs(observation, container, ended);
   const readyAtMs = (ended.finishedAtMs ?? 0) + delayMs;
   if (observation.nowMs < readyAtMs) {
     wakes.push(readyAtMs);
     return [];
   }
   // The backoff does not grow if the container has not caused the restart.
-  const previous = isRestartedByOther(observation, container, ended) ? undefined : ended;
+  const previous = isRestartedExternally(observation, container, ended) ? undefined : ended;
   return [{ kind: "start-container", container, attempt: ended.attempt + 1, previous }];
 }
 
@@ -364,11 +366,11 @@ function planTermination(observation: PodObservation): PodPlan {
     });
     const busy = wave.some(({ name }) => observation.busy.has(name));
     if (alive.length === 0 && !busy) continue;
-    return plan(
+    return planOf(
       alive
         .filter(({ container }) => !observation.busy.has(container.name))
         .map(({ container, current }) =>
-          stop(pod, container, {
+          stopAction(pod, container, {
             containerId: current.id,
             message: "",
             graceSecondsMax: observation.eviction?.graceSeconds,
@@ -377,29 +379,29 @@ function planTermination(observation: PodObservation): PodPlan {
     );
   }
   // Wait for running actions. Otherwise they could create something for the pod after its teardown.
-  return plan(observation.busy.size > 0 ? [] : [{ kind: "teardown" }]);
+  return planOf(observation.busy.size > 0 ? [] : [{ kind: "teardown" }]);
 }
 
 /** Stops the remaining containers, but keeps their files. */
 function planStopRemaining(observation: PodObservation): PodPlan {
   const { actions } = planTermination(observation);
-  if (!actions.some(({ kind }) => kind === "teardown")) return plan(actions);
-  return plan(observation.sandbox?.isReady ? [{ kind: "stop-sandbox" }] : []);
+  if (!actions.some(({ kind }) => kind === "teardown")) return planOf(actions);
+  return planOf(observation.sandbox?.isReady ? [{ kind: "stop-sandbox" }] : []);
 }
 
 function planSandbox({ sandboxRetryAtMs, nowMs }: PodObservation): PodPlan {
   if (sandboxRetryAtMs !== undefined && nowMs < sandboxRetryAtMs) {
     return { actions: [], wakeAtMs: sandboxRetryAtMs };
   }
-  return plan([{ kind: "run-sandbox" }]);
+  return planOf([{ kind: "run-sandbox" }]);
 }
 
-interface StopReason extends GraceChoice {
+interface StopReason extends GracePeriodOverrides {
   readonly containerId: string;
   readonly message: string;
 }
 
-function stop(
+function stopAction(
   pod: Pod,
   container: Container,
   { containerId, message, ...choice }: StopReason,

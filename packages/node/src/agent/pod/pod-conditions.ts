@@ -5,11 +5,11 @@
 import { allContainers } from "@sagong/api";
 import type { ContainerStatus, PodCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import { HEALTH_CONDITION, healthFinding, mayRestartAll } from "@sagong/api/types";
-import { restartCause } from "./plan-pod-actions.js";
+import { HEALTH_CONDITION, healthConditionFields, mayRestartAll } from "@sagong/api/types";
+import { findRestartAllTrigger } from "./plan-pod-actions.js";
 import { attemptsOf, isSidecar, type PodObservation } from "./pod-observation.js";
-import { neededResize } from "./resize/container-resources.js";
-import { hasPodLimits } from "./resize/resource-limits.js";
+import { requiredResizeAction } from "./resize/container-resources.js";
+import { podLimitsMatch } from "./resize/resource-limits.js";
 
 export interface ConditionInput {
   readonly phase: string;
@@ -32,8 +32,11 @@ export function podConditions(observation: PodObservation, input: ConditionInput
       "PodReadyToStartContainers",
       { status: sandbox && sandbox.isReady !== false && !isOver ? "True" : "False" },
     ],
-    ["Initialized", initializedFinding(observation, input)],
-    ["Ready", containersReady.status === "True" ? gates(observation) : containersReady],
+    ["Initialized", checkInitialized(observation, input)],
+    [
+      "Ready",
+      containersReady.status === "True" ? checkReadinessGates(observation) : containersReady,
+    ],
     ["ContainersReady", containersReady],
     ...restartAllConditions(observation, input.phase),
     ...disruptionConditions(observation),
@@ -64,7 +67,7 @@ function restartAllConditions(
   phase: string,
 ): (readonly [type: string, finding: Finding])[] {
   if (!allContainers(observation.pod).some(mayRestartAll)) return [];
-  const isUnderWay = phase !== "Failed" && restartCause(observation) !== undefined;
+  const isUnderWay = phase !== "Failed" && findRestartAllTrigger(observation) !== undefined;
   const reason = "RestartAllContainersStarted";
   const message = "container exited with restart policy rule";
   const finding = isUnderWay ? { ...TRUE, reason, message } : { status: "False" };
@@ -84,7 +87,7 @@ function healthConditions({
   probes,
 }: PodObservation): (readonly [type: string, finding: Finding])[] {
   const health = [...probes.values()].find((one) => one.health)?.health;
-  return health ? [[HEALTH_CONDITION, healthFinding(health)]] : [];
+  return health ? [[HEALTH_CONDITION, healthConditionFields(health)]] : [];
 }
 
 /** Conditions that only exist while they apply. No other component writes them. */
@@ -103,10 +106,10 @@ function resizeConditions(
 ): (readonly [type: string, finding: Finding])[] {
   const { pod, pendingResize, sandbox } = observation;
   const isUnderWay =
-    (sandbox?.limits && !hasPodLimits(sandbox.limits, pod)) ||
+    (sandbox?.limits && !podLimitsMatch(sandbox.limits, pod)) ||
     allContainers(pod).some((container) => {
       const { current } = attemptsOf(observation, container.name);
-      return current !== undefined && neededResize(pod, container, current) !== undefined;
+      return current !== undefined && requiredResizeAction(pod, container, current) !== undefined;
     });
   return [
     ...(pendingResize ? [["PodResizePending", { status: "True", ...pendingResize }] as const] : []),
@@ -130,7 +133,7 @@ function containersReadiness(
   return { status: "False", reason: "ContainersNotReady", message };
 }
 
-function initializedFinding(
+function checkInitialized(
   { pod, reported }: PodObservation,
   { phase, isInitialized, statuses }: ConditionInput,
 ): Finding {
@@ -148,7 +151,7 @@ function initializedFinding(
   return { status: "False", reason: "ContainersNotInitialized", message };
 }
 
-function gates({ pod }: PodObservation): Finding {
+function checkReadinessGates({ pod }: PodObservation): Finding {
   const closed = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
     const condition = pod.status?.conditions?.find(({ type }) => type === conditionType);
     if (condition?.status === "True") return [];

@@ -28,7 +28,7 @@ export class PodLoop {
     this.#options = options;
     this.#tasks = new TaskGroup((error, name) => {
       options.onError(error, name);
-      this.wakeIn(RETRY_MS);
+      this.requestSyncIn(RETRY_MS);
     });
   }
 
@@ -38,7 +38,7 @@ export class PodLoop {
   }
 
   /** Requests another pass. */
-  kick(): void {
+  requestSync(): void {
     if (this.#hasEnded) return;
     this.#again = true;
     if (this.#isLooping) return;
@@ -47,7 +47,7 @@ export class PodLoop {
   }
 
   /** Requests a pass after a delay. */
-  wakeIn(delayMs: number): void {
+  requestSyncIn(delayMs: number): void {
     if (this.#hasEnded) return;
     const { clock } = this.#options;
     const atMs = clock.monotonicMs() + delayMs;
@@ -55,7 +55,7 @@ export class PodLoop {
     this.#wake?.timer.cancel();
     const timer = clock.schedule(delayMs, () => {
       this.#wake = undefined;
-      this.kick();
+      this.requestSync();
     });
     this.#wake = { atMs, timer };
   }
@@ -66,7 +66,7 @@ export class PodLoop {
   }
 
   /** Runs `action` unless one with the same name is running. Afterwards the loop runs again. */
-  runOnce(name: string, action: () => Promise<void>): void {
+  runUnlessRunning(name: string, action: () => Promise<void>): void {
     if (this.#busy.has(name) || this.#hasEnded) return;
     this.#busy.add(name);
     this.#tasks.run(name, async () => {
@@ -75,7 +75,7 @@ export class PodLoop {
       } finally {
         this.#busy.delete(name);
       }
-      this.kick();
+      this.requestSync();
     });
   }
 

@@ -49,7 +49,7 @@ export interface PodObservation {
   /** Explains why a requested resize has not been applied yet. */
   readonly pendingResize: PendingResize | undefined;
   /** Explains why the agent itself is ending the pod, independently of the API. */
-  readonly eviction: PodEnd | undefined;
+  readonly eviction: PodTermination | undefined;
 }
 
 export interface ObservedSandbox {
@@ -63,7 +63,7 @@ export interface ObservedSandbox {
   readonly isReady?: boolean | undefined;
 }
 
-export interface PodEnd {
+export interface PodTermination {
   readonly reason: string;
   readonly message: string;
   /** Maximum grace period for the containers. Default: the pod's own. */
@@ -117,7 +117,10 @@ export function isAttempt({ startedAtMs, reason }: ContainerState): boolean {
  * Whether the failed start counts as an attempt. If it does, the restart policy decides about the
  * next attempt.
  */
-export function isFailureOf(failure: StartFailure, ended: ContainerState | undefined): boolean {
+export function failureCountsAsAttempt(
+  failure: StartFailure,
+  ended: ContainerState | undefined,
+): boolean {
   return failure.containerId !== undefined && failure.containerId === ended?.id;
 }
 

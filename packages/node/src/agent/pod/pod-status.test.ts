@@ -38,7 +38,7 @@ describe("podStatus()", () => {
     expect(after).toEqual(former);
   });
 
-  it("reports why the node rejected a pod, instead of its containers' waiting state", () => {
+  it("reports why the node rejected a pod, instead of reporting its containers as waiting", () => {
     const eviction = { reason: "OutOfcpu", message: "too large" };
     const observation = { ...observe(pod, 10 * SECOND_MS, undefined), sandbox: undefined };
     const refused = podStatus({ ...observation, eviction }, CONTEXT);

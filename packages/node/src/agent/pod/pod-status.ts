@@ -7,11 +7,11 @@ import type { PodStatus } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { hasEnded, podTotals } from "@sagong/api/types";
 import { containerStatus } from "./container-status.js";
-import { staysAfterEnd } from "./docker-restart.js";
-import { initFailure, isInitialized, willRestart } from "./plan-pod-actions.js";
+import { staysRunningAfterExit } from "./docker-restart.js";
+import { findFailedInitContainer, isInitialized, willRestart } from "./plan-pod-actions.js";
 import { podConditions } from "./pod-conditions.js";
 import { attemptsOf, type ObservedSandbox, type PodObservation } from "./pod-observation.js";
-import { hasPodLimits } from "./resize/resource-limits.js";
+import { podLimitsMatch } from "./resize/resource-limits.js";
 
 export interface PodStatusContext {
   readonly hostIp: string;
@@ -25,7 +25,7 @@ export interface PodStatusContext {
 
 export function podStatus(observation: PodObservation, context: PodStatusContext): PodStatus {
   const { pod, reported, sandbox, eviction } = observation;
-  if (pod.status && isLeftover(observation)) return pod.status;
+  if (pod.status && isEndedWithoutContainers(observation)) return pod.status;
   const spec = pod.spec;
   const initialized = isInitialized(observation);
   const { scheme, supportsRecursiveReadOnly } = context;
@@ -80,7 +80,7 @@ function resourcesOfPod({
   if (!pod.spec?.resources) return {};
   const allocatedResources = podTotals(pod.spec, "requests");
   const resources = { ...pod.spec.resources, requests: allocatedResources };
-  const isResized = !sandbox?.limits || hasPodLimits(sandbox.limits, pod);
+  const isResized = !sandbox?.limits || podLimitsMatch(sandbox.limits, pod);
   const before = (reported ?? pod.status)?.resources;
   return { allocatedResources, resources: isResized ? resources : (before ?? resources) };
 }
@@ -89,7 +89,7 @@ function resourcesOfPod({
  * Whether the pod has ended and this node no longer has its containers, for example after the store
  * was restored from a backup. Only the pod's status then records how the containers ended.
  */
-function isLeftover({ pod, containers }: PodObservation): boolean {
+function isEndedWithoutContainers({ pod, containers }: PodObservation): boolean {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   const known = [...initContainerStatuses, ...containerStatuses];
   return (
@@ -108,7 +108,7 @@ function podPhase(observation: PodObservation, initialized: boolean): string {
   const { pod, eviction } = observation;
   const decided = pod.status?.phase;
   if (decided === "Succeeded" || decided === "Failed") return decided;
-  if (eviction || initFailure(observation)) return "Failed";
+  if (eviction || findFailedInitContainer(observation)) return "Failed";
   const containers = pod.spec?.containers ?? [];
   const states = containers.map(({ name }) => attemptsOf(observation, name).current);
   if (states.length > 0 && states.every((state) => state?.phase === "exited")) {
@@ -117,7 +117,7 @@ function podPhase(observation: PodObservation, initialized: boolean): string {
       const ended = states[i];
       return ended !== undefined && willRestart(observation, container, ended);
     });
-    if ((isAgain || staysAfterEnd(pod)) && !isStopping) return "Running";
+    if ((isAgain || staysRunningAfterExit(pod)) && !isStopping) return "Running";
     return states.every((state) => state?.exitCode === 0) ? "Succeeded" : "Failed";
   }
   if (!initialized) return "Pending";

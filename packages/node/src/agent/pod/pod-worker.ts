@@ -19,7 +19,7 @@ import type { ContainerRuntime } from "../runtime/runtime.js";
 import type { Refusal } from "./admit-pod.js";
 import { backoffEvents } from "./backoff-events.js";
 import { ContainerLifecycle } from "./container-lifecycle.js";
-import { findInterrupted } from "./docker-restart.js";
+import { findInterruptedContainers } from "./docker-restart.js";
 import type { ImagePuller } from "./images/image-puller.js";
 import { lastLogLines } from "./last-log-lines.js";
 import type { NodeContext, PodDevices, PodSources } from "./node-context.js";
@@ -31,15 +31,15 @@ import {
   isAttempt,
   isTerminating,
   type ObservedSandbox,
-  type PodEnd,
+  type PodTermination,
   type PodObservation,
 } from "./pod-observation.js";
 import { podStatus } from "./pod-status.js";
-import { addressInUse } from "./ports/port-findings.js";
+import { parseAddressInUse } from "./ports/port-findings.js";
 import type { PortWatch, ServingPod } from "./ports/port-watch.js";
 import { PodProbes } from "./probes/pod-probes.js";
 import type { ProbeMetrics } from "./probes/probe-metrics.js";
-import { ResetContainers } from "./reset-containers.js";
+import { ResetContainerIds } from "./reset-containers.js";
 import { type PendingResize, PodAllocation } from "./resize/pod-allocation.js";
 import { withoutBackoff } from "./restart-backoff.js";
 import { SANDBOX_CHANGED, SandboxBackoff } from "./sandbox-backoff.js";
@@ -106,7 +106,7 @@ export class PodWorker {
   /** Termination messages, keyed by container id. */
   readonly #terminationMessages = new Map<string, string>();
   readonly #replaced = new Set<string>();
-  readonly #reset: ResetContainers;
+  readonly #reset: ResetContainerIds;
   readonly #createdAtMs: number;
   #eviction: PodObservation["eviction"];
   #sandbox: Sandbox | undefined;
@@ -121,7 +121,7 @@ export class PodWorker {
     this.#dependencies = dependencies;
     this.#createdAtMs = dependencies.clock.wallMs();
     this.#eviction = options.refusal;
-    this.#reset = new ResetContainers(options.podDir);
+    this.#reset = new ResetContainerIds(options.podDir);
     this.#event = (event) => dependencies.event(this.#pod, event);
     this.#allocation = new PodAllocation(pod, {
       podDir: options.podDir,
@@ -151,7 +151,7 @@ export class PodWorker {
           podLimits: this.#sandbox?.limits,
           handler: handlerOf(dependencies.runtime, this.#sandbox?.handler),
         }),
-        limitPod: (limits) => this.#limitPod(limits),
+        limitPod: (limits) => this.#applyPodLimits(limits),
         signal: this.#closing.signal,
         ending: this.#ending.signal,
       },
@@ -163,7 +163,7 @@ export class PodWorker {
       scheme: () => handlerOf(dependencies.runtime, this.#sandbox?.handler).features.scheme,
       otherAt: async (place) =>
         this.serving && dependencies.ports.describeOtherListener(this.serving, place),
-      onChange: () => this.kick(),
+      onChange: () => this.requestSync(),
       onEvent: this.#event,
     });
   }
@@ -193,30 +193,30 @@ export class PodWorker {
 
   update(pod: Stored<Pod>): void {
     this.#allocation.setDesired(pod);
-    this.kick();
+    this.requestSync();
   }
 
   /** Ends the pod permanently, regardless of its restart policy. The object stays with the phase Failed. */
-  evict(end: PodEnd): void {
+  evict(end: PodTermination): void {
     if (!this.isActive) return;
     this.#eviction = end;
-    this.kick();
+    this.requestSync();
   }
 
   /**
    * Called when the API object was deleted without waiting for this agent. Ends the pod now, with
    * its grace period.
    */
-  forget(): void {
+  onForceDeleted(): void {
     this.#isForgotten = true;
-    if (isTerminating(this.#pod)) return this.kick();
+    if (isTerminating(this.#pod)) return this.requestSync();
     const deletionTimestamp = new Date(this.#dependencies.clock.wallMs()).toISOString();
     this.update({ ...this.#pod, metadata: { ...this.#pod.metadata, deletionTimestamp } });
   }
 
   /** Requests another pass of the loop. */
-  kick(): void {
-    this.#loop.kick();
+  requestSync(): void {
+    this.#loop.requestSync();
   }
 
   /**
@@ -249,7 +249,7 @@ export class PodWorker {
     const resizeAtMs = isDeferred ? observation.nowMs + RESIZE_RETRY_MS : undefined;
     const wakes = [wakeAtMs, resizeAtMs, this.#refreshVolumes(observation.nowMs)];
     const next = Math.min(...wakes.map((at) => at ?? Number.POSITIVE_INFINITY));
-    if (Number.isFinite(next)) this.#loop.wakeIn(Math.max(0, next - clock.wallMs()));
+    if (Number.isFinite(next)) this.#loop.requestSyncIn(Math.max(0, next - clock.wallMs()));
   }
 
   /**
@@ -261,7 +261,7 @@ export class PodWorker {
     const pod = { ...this.#pod, status: this.#reported };
     const dueAtMs = volumeRefreshAtMs(pod, this.#volumes);
     if (dueAtMs === undefined || nowMs < dueAtMs) return dueAtMs;
-    this.#loop.runOnce("volumes", () => this.#prepareVolumes());
+    this.#loop.runUnlessRunning("volumes", () => this.#prepareVolumes());
     return undefined;
   }
 
@@ -288,13 +288,15 @@ export class PodWorker {
       busy: this.#loop.busy,
       replaced: this.#replaced,
       reset: this.#reset.ids,
-      interrupted: findInterrupted(containers, {
+      interrupted: findInterruptedContainers(containers, {
         pod: this.#pod,
         node: this.#options.node,
         watchedSinceMs: this.#createdAtMs,
       }),
       messages: this.#terminationMessages,
-      withoutPort: serving ? await this.#dependencies.ports.withoutPort(serving) : new Set(),
+      withoutPort: serving
+        ? await this.#dependencies.ports.findConflictingContainers(serving)
+        : new Set(),
       volumes: this.#volumes.state,
       pendingResize: this.#allocation.pending,
       eviction: this.#eviction,
@@ -325,11 +327,11 @@ export class PodWorker {
       !sandbox
     )
       return;
-    const inUse = addressInUse(lastLogLines(ended.logPath));
+    const inUse = parseAddressInUse(lastLogLines(ended.logPath));
     if (!inUse) return;
     const target = { pod: this.#pod, sandbox, containers: [] };
     const told = { container: container.name, inUse };
-    this.#loop.run("tell taken port", () => this.#dependencies.ports.reportTaken(target, told));
+    this.#loop.run("tell taken port", () => this.#dependencies.ports.reportPortInUse(target, told));
   }
 
   async #refreshSandbox(): Promise<void> {
@@ -345,7 +347,7 @@ export class PodWorker {
     this.#sandbox = { id, ip, ips, isReady, group, handler, limits };
   }
 
-  async #limitPod(limits: ResourceLimits): Promise<void> {
+  async #applyPodLimits(limits: ResourceLimits): Promise<void> {
     const sandbox = this.#sandbox;
     if (!sandbox) return;
     await this.#dependencies.runtime.updatePodSandbox(sandbox.id, limits);
@@ -375,7 +377,7 @@ export class PodWorker {
       supportsRecursiveReadOnly,
     });
     const isResizing = this.#reported.conditions?.some(({ type }) => type === RESIZE_IN_PROGRESS);
-    if (!isResizing) this.#allocation.finish();
+    if (!isResizing) this.#allocation.completeResize();
     for (const event of backoffEvents(observation, before, this.#reported)) this.#event(event);
     if (hasEnded({ ...this.#pod, status: this.#reported })) this.#releaseResources();
     onStatus(this.#pod, this.#reported);
@@ -387,32 +389,38 @@ export class PodWorker {
     if (this.#running.length > 0) return;
     // The teardown of a deleted pod removes all volumes.
     if (this.#volumes.hasSecrets && !isTerminating(this.#pod))
-      this.#loop.runOnce("volumes", () => this.#volumes.removeSecrets());
+      this.#loop.runUnlessRunning("volumes", () => this.#volumes.removeSecrets());
     if (!devices?.holdsResourcesOf(this.#pod)) return;
-    this.#loop.runOnce("devices", () => devices.release(this.#pod.metadata.uid));
+    this.#loop.runUnlessRunning("devices", () => devices.release(this.#pod.metadata.uid));
   }
 
   #applyAction(action: PodAction): void {
     switch (action.kind) {
       case "run-sandbox":
-        return this.#loop.runOnce("sandbox", () => this.#runSandbox());
+        return this.#loop.runUnlessRunning("sandbox", () => this.#runSandbox());
       case "stop-sandbox":
-        return this.#loop.runOnce("sandbox", () => this.#stopSandbox());
+        return this.#loop.runUnlessRunning("sandbox", () => this.#stopSandbox());
       case "prepare-volumes":
-        return this.#loop.runOnce("volumes", () => this.#prepareVolumes());
+        return this.#loop.runUnlessRunning("volumes", () => this.#prepareVolumes());
       case "start-container":
-        return this.#loop.runOnce(action.container.name, () => this.#startContainer(action));
+        return this.#loop.runUnlessRunning(action.container.name, () =>
+          this.#startContainer(action),
+        );
       case "stop-container":
         if (action.isReplaced) this.#replaced.add(action.containerId);
-        return this.#loop.runOnce(action.container.name, () => this.#containers.stop(action));
+        return this.#loop.runUnlessRunning(action.container.name, () =>
+          this.#containers.stop(action),
+        );
       case "resize-container":
-        return this.#loop.runOnce(action.container.name, () => this.#containers.resize(action));
+        return this.#loop.runUnlessRunning(action.container.name, () =>
+          this.#containers.resize(action),
+        );
       case "reset-containers":
-        return this.#loop.runOnce("reset containers", () => this.#resetContainers());
+        return this.#loop.runUnlessRunning("reset containers", () => this.#resetContainers());
       case "resize-pod":
-        return this.#loop.runOnce("resize pod", () => this.#containers.resizePod());
+        return this.#loop.runUnlessRunning("resize pod", () => this.#containers.resizePod());
       case "teardown":
-        return this.#loop.runOnce("teardown", () => this.#teardown());
+        return this.#loop.runUnlessRunning("teardown", () => this.#teardown());
     }
   }
 
@@ -424,12 +432,12 @@ export class PodWorker {
       const handlerBefore = this.#sandbox?.handler;
       const place = { ...this.#options, sources, users, handlerBefore };
       await startPodSandbox(this.#pod, place, { runtime, event: this.#event });
-      this.#sandboxBackoff.succeed();
+      this.#sandboxBackoff.recordSuccess();
     } catch (error) {
       if (this.#closed) return; // The next agent continues.
       const message = `Failed to create pod sandbox: ${errorText(error)}`;
       this.#event({ type: "Warning", reason: "FailedCreatePodSandBox", message });
-      this.#sandboxBackoff.fail(clock.wallMs());
+      this.#sandboxBackoff.recordFailure(clock.wallMs());
       logger.warn("pod sandbox could not be created", { error: errorText(error) });
     }
     await this.#refreshSandbox();

@@ -10,7 +10,7 @@ import type { ContainerState } from "../runtime/model/container-state.js";
 
 const FILE = "reset-containers";
 
-export class ResetContainers {
+export class ResetContainerIds {
   readonly #path: string;
   #ids: ReadonlySet<string>;
 

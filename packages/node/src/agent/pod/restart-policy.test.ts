@@ -1,6 +1,6 @@
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { restartsAfter } from "./restart-policy.js";
+import { shouldRestart } from "./restart-policy.js";
 
 const pod = (restartPolicy: string): Pod => ({
   metadata: {},
@@ -11,7 +11,7 @@ const restart = (operator: string, ...values: number[]) => ({
   exitCodes: { operator, values },
 });
 
-describe("restartsAfter()", () => {
+describe("shouldRestart()", () => {
   it.each<[string, Partial<Container>, string, readonly number[]]>([
     ["follows the pod's policy", {}, "OnFailure", [1, 2]],
     ["follows its own policy first", { restartPolicy: "Never" }, "Always", []],
@@ -35,7 +35,7 @@ describe("restartsAfter()", () => {
     ],
   ])("a container %s", (_what, container, policy, restarted) => {
     const codes = [0, 1, 2].filter((code) =>
-      restartsAfter(pod(policy), { name: "c", ...container }, code),
+      shouldRestart(pod(policy), { name: "c", ...container }, code),
     );
     expect(codes).toEqual(restarted);
   });

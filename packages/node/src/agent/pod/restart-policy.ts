@@ -5,20 +5,23 @@ import type { Container, ContainerRestartRule, Pod } from "@sagong/api/gen/core-
  * Applies the first rule that matches the exit code (KEP-5307), then the container's policy, then
  * the pod's.
  */
-export function restartsAfter(pod: Pod, container: Container, exitCode: number): boolean {
+export function shouldRestart(pod: Pod, container: Container, exitCode: number): boolean {
   const { restartPolicy, restartPolicyRules = [] } = container;
-  if (restartPolicy === undefined) return isRestarted(pod.spec?.restartPolicy, exitCode);
+  if (restartPolicy === undefined) return policyRestarts(pod.spec?.restartPolicy, exitCode);
   const rule = restartPolicyRules.find((one) => matches(one, exitCode));
-  return rule !== undefined || isRestarted(restartPolicy, exitCode);
+  return rule !== undefined || policyRestarts(restartPolicy, exitCode);
 }
 
 /** Whether this exit restarts all containers in the pod (KEP-5532). */
-export function restartsAll({ restartPolicyRules = [] }: Container, exitCode: number): boolean {
+export function shouldRestartAll(
+  { restartPolicyRules = [] }: Container,
+  exitCode: number,
+): boolean {
   const rule = restartPolicyRules.find((one) => matches(one, exitCode));
   return rule?.action === "RestartAllContainers";
 }
 
-function isRestarted(policy: string | undefined, exitCode: number): boolean {
+function policyRestarts(policy: string | undefined, exitCode: number): boolean {
   switch (policy) {
     case "Never":
       return false;

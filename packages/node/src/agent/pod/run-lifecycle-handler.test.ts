@@ -22,7 +22,7 @@ const run = (handler: LifecycleHandler, commands: (readonly string[])[] = []) =>
     signal: new AbortController().signal,
   });
 
-it("a hook's command runs without variable expansion, unlike a probe's", async () => {
+it("a hook's command runs without variable expansion, unlike a probe's command", async () => {
   const commands: (readonly string[])[] = [];
   await run({ exec: { command: ["echo", "$(A)"] } }, commands);
   expect(commands).toEqual([["echo", "$(A)"]]);

@@ -41,7 +41,7 @@ export async function runLifecycleHandler(
       return undefined;
     }
     if (handler.httpGet) {
-      await getAnyAnswer(handler.httpGet, { ...context, timeoutMs });
+      await runHttpHook(handler.httpGet, { ...context, timeoutMs });
       return undefined;
     }
     return "unsupported lifecycle handler: expected exec, httpGet or sleep";
@@ -54,7 +54,7 @@ export async function runLifecycleHandler(
  * Sends the request and accepts any status. If the server does not speak TLS, the request is
  * repeated without TLS, as in the kubelet.
  */
-async function getAnyAnswer(
+async function runHttpHook(
   action: HTTPGetAction,
   context: Omit<HttpGetOptions, "userAgent">,
 ): Promise<void> {

@@ -21,12 +21,12 @@ export class SandboxBackoff {
     return this.#nextAtMs;
   }
 
-  succeed(): void {
+  recordSuccess(): void {
     this.#backoff.reset();
     this.#nextAtMs = undefined;
   }
 
-  fail(nowMs: number): void {
+  recordFailure(nowMs: number): void {
     this.#nextAtMs = nowMs + this.#backoff.nextMs();
   }
 }

@@ -1,11 +1,11 @@
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { containerSecurity, containerUser, ignoredSecurity } from "./security-context.js";
+import { containerSecurity, containerUser, ignoredSecurityFields } from "./security-context.js";
 
 type PodContext = NonNullable<Pod["spec"]>["securityContext"];
 type OwnContext = Container["securityContext"];
 
-function place(ofPod: PodContext, own: OwnContext): [Pod, Container] {
+function podAndContainer(ofPod: PodContext, own: OwnContext): [Pod, Container] {
   const container: Container = { name: "c", ...(own ? { securityContext: own } : {}) };
   const spec = { containers: [container], ...(ofPod ? { securityContext: ofPod } : {}) };
   return [{ metadata: { namespace: "ns", name: "p", uid: "u" }, spec }, container];
@@ -13,17 +13,17 @@ function place(ofPod: PodContext, own: OwnContext): [Pod, Container] {
 
 describe("containerUser()", () => {
   it("returns no user if the spec names none", () => {
-    expect(containerUser(...place(undefined, { privileged: true }))).toBeUndefined();
+    expect(containerUser(...podAndContainer(undefined, { privileged: true }))).toBeUndefined();
   });
 
   it("prefers each container field to the pod's field", () => {
     const ofPod = { runAsUser: 1, runAsGroup: 2 };
-    expect(containerUser(...place(ofPod, { runAsUser: 7 }))).toEqual({
+    expect(containerUser(...podAndContainer(ofPod, { runAsUser: 7 }))).toEqual({
       uid: 7,
       gid: 2,
       nonRoot: false,
     });
-    expect(containerUser(...place({ runAsNonRoot: true }, undefined))).toEqual({
+    expect(containerUser(...podAndContainer({ runAsNonRoot: true }, undefined))).toEqual({
       uid: undefined,
       gid: undefined,
       nonRoot: true,
@@ -32,34 +32,34 @@ describe("containerUser()", () => {
 
   it("adds the pod's groups to all its containers", () => {
     const ofPod = { fsGroup: 3, supplementalGroups: [4] };
-    expect(containerUser(...place(ofPod, undefined))).toMatchObject({ groups: [4, 3] });
+    expect(containerUser(...podAndContainer(ofPod, undefined))).toMatchObject({ groups: [4, 3] });
   });
 
   it("rejects root if the spec forbids it", () => {
-    expect(() => containerUser(...place({ runAsNonRoot: true }, { runAsUser: 0 }))).toThrow(
-      'container\'s runAsUser breaks non-root policy (pod: "p_ns(u)", container: c)',
-    );
+    expect(() =>
+      containerUser(...podAndContainer({ runAsNonRoot: true }, { runAsUser: 0 })),
+    ).toThrow('container\'s runAsUser breaks non-root policy (pod: "p_ns(u)", container: c)');
   });
 });
 
 it("containerSecurity() rejects a profile without a name (CVE-2023-2431)", () => {
   const seccompProfile = { type: "Localhost", localhostProfile: "" };
   for (const [pod, container] of [
-    place({ seccompProfile }, undefined),
-    place(undefined, { seccompProfile }),
+    podAndContainer({ seccompProfile }, undefined),
+    podAndContainer(undefined, { seccompProfile }),
   ] as const)
     expect(() => containerSecurity(pod, container, "/profiles")).toThrow(
       "localhostProfile must be set",
     );
 });
 
-describe("ignoredSecurity()", () => {
+describe("ignoredSecurityFields()", () => {
   it("lists only the settings that are requested but not applied", () => {
-    const [pod] = place(
+    const [pod] = podAndContainer(
       { runAsUser: 1, fsGroup: 2, supplementalGroups: [] },
       { privileged: false, allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
     );
-    expect(ignoredSecurity(pod, ["runAsUser"])).toEqual([
+    expect(ignoredSecurityFields(pod, ["runAsUser"])).toEqual([
       "spec.securityContext.fsGroup",
       "spec.containers{c}.securityContext.allowPrivilegeEscalation",
       "spec.containers{c}.securityContext.capabilities",

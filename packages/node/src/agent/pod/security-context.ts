@@ -136,16 +136,16 @@ function definedUserFields({ runAsUser, runAsGroup, runAsNonRoot }: UserFields =
  * Returns the paths of security fields that are set but not in `applied`. Fields that request
  * nothing (false, an empty list) are skipped.
  */
-export function ignoredSecurity({ spec }: Pod, applied: readonly string[]): string[] {
+export function ignoredSecurityFields({ spec }: Pod, applied: readonly string[]): string[] {
   return [
     ...ignoredFields("spec.securityContext", spec?.securityContext, applied),
-    ...ignoredOf({ spec }, "initContainers", applied),
-    ...ignoredOf({ spec }, "containers", applied),
+    ...ignoredContainerFields({ spec }, "initContainers", applied),
+    ...ignoredContainerFields({ spec }, "containers", applied),
   ];
 }
 
 /** Returns the paths of the ignored security fields for one list of containers. */
-export function ignoredOf(
+export function ignoredContainerFields(
   { spec }: Pick<Pod, "spec">,
   list: "containers" | "ephemeralContainers" | "initContainers",
   applied: readonly string[],

@@ -37,7 +37,7 @@ const NODE = {
  * Starts a sandbox with these runtime features. Returns the requested configurations and the pod's
  * events.
  */
-async function start(
+async function startSandbox(
   features: Partial<RuntimeFeatures>,
   {
     pod = POD,
@@ -81,30 +81,30 @@ async function start(
 }
 
 it.each([true, false])(
-  "marks the sandbox of a container with privileged: %s",
+  "sets the sandbox's privileged flag from a container with privileged: %s",
   async (privileged) => {
     const initContainers = [{ name: "setup", securityContext: { privileged } }];
     const pod = { ...POD, spec: { initContainers, containers: [{ name: "web" }] } };
-    const { made } = await start({}, { pod });
+    const { made } = await startSandbox({}, { pod });
     expect(made).toMatchObject([{ isPrivileged: privileged }]);
   },
 );
 
 describe("startPodSandbox() of a pod with hostUsers: false", () => {
   it("gives the pod its own user namespace", async () => {
-    const { made, events } = await start({ hasUserNamespaces: true, hasOwnNames: true });
+    const { made, events } = await startSandbox({ hasUserNamespaces: true, hasOwnNames: true });
     expect(made).toMatchObject([{ userNamespace: { length: 65_536 } }]);
     expect(events).toEqual([]);
   });
 
   it("fails if its images would run in the host's user namespace", async () => {
-    await expect(start({})).rejects.toThrow(
+    await expect(startSandbox({})).rejects.toThrow(
       "can't set `spec.hostUsers: false`, runtime does not support user namespaces",
     );
   });
 
   it("warns if the pod runs as host processes", async () => {
-    const { made, events } = await start({ unpacksImages: false });
+    const { made, events } = await startSandbox({ unpacksImages: false });
     expect(made[0]?.userNamespace).toBeUndefined();
     expect(events).toContainEqual({
       type: "Warning",
@@ -139,7 +139,7 @@ describe("startPodSandbox() when images are preferred", () => {
   });
 
   it("runs the machine's command if the image is not available, and reports it", async () => {
-    const { made, events } = await start({ hasOwnNames: true }, more());
+    const { made, events } = await startSandbox({ hasOwnNames: true }, more());
     expect(made[0]?.runtimeHandler).toBe("process");
     expect(events).toEqual([
       {
@@ -152,30 +152,32 @@ describe("startPodSandbox() when images are preferred", () => {
 
   it("waits for the image if host processes are forbidden, and reports it", async () => {
     const verdict = { kind: "forbidden", message: "No" } as const;
-    const { made, events } = await start({ hasOwnNames: true }, { ...more(), verdict });
+    const { made, events } = await startSandbox({ hasOwnNames: true }, { ...more(), verdict });
     expect(made[0]?.runtimeHandler).toBeUndefined();
     expect(events).toEqual([
       { type: "Warning", reason: "HostProcessForbidden", message: "No. It waits for its images" },
     ]);
   });
 
-  it("waits to choose a runtime until it knows whether host processes are allowed", async () => {
+  it("chooses no runtime until it knows whether host processes are allowed", async () => {
     const verdict = { kind: "unknown", message: "no answer" } as const;
-    await expect(start({}, { ...more(), verdict })).rejects.toThrow("no answer");
-    expect((await start({}, { ...more(["node:1"]), verdict })).made).toHaveLength(1);
+    await expect(startSandbox({}, { ...more(), verdict })).rejects.toThrow("no answer");
+    expect((await startSandbox({}, { ...more(["node:1"]), verdict })).made).toHaveLength(1);
   });
 
-  it("uses images if host processes are forbidden, even on a node that prefers them", async () => {
+  it("uses images if host processes are forbidden, even on a node that prefers host processes", async () => {
     const oci = { features: { ...processes.features, unpacksImages: true } };
     const node = { pod, handlers: new Map([["oci", oci]]) };
     const verdict = { kind: "forbidden", message: "No" } as const;
-    const { made } = await start({ unpacksImages: false }, { ...node, verdict });
+    const { made } = await startSandbox({ unpacksImages: false }, { ...node, verdict });
     expect(made[0]?.runtimeHandler).toBe("oci");
-    expect((await start({ unpacksImages: false }, node)).made[0]?.runtimeHandler).toBeUndefined();
+    expect(
+      (await startSandbox({ unpacksImages: false }, node)).made[0]?.runtimeHandler,
+    ).toBeUndefined();
   });
 
   it("waits for the image if its registry denies the pull", async () => {
-    const { made, events } = await start({ hasOwnNames: true }, more([], true));
+    const { made, events } = await startSandbox({ hasOwnNames: true }, more([], true));
     expect(made[0]?.runtimeHandler).toBeUndefined();
     expect(events).toEqual([]);
   });
@@ -186,20 +188,24 @@ describe("startPodSandbox() when images are preferred", () => {
       { name: "d", image: "node:1", command: ["/bin/sh"] },
     ];
     const mixed = { ...more(["node:1"], true), pod: { ...pod, spec: { containers } } };
-    expect((await start({ hasOwnNames: true }, mixed)).made[0]?.runtimeHandler).toBe("process");
+    expect((await startSandbox({ hasOwnNames: true }, mixed)).made[0]?.runtimeHandler).toBe(
+      "process",
+    );
   });
 
-  it("uses a local image, even if it must be pulled again", async () => {
-    const { made } = await start({ hasOwnNames: true }, more(["node:1"]));
+  it("chooses the image runtime for a local image, even if the image must be pulled again", async () => {
+    const { made } = await startSandbox({ hasOwnNames: true }, more(["node:1"]));
     expect(made[0]?.runtimeHandler).toBeUndefined();
     const [container] = pod.spec?.containers ?? [];
     const containers = [{ ...container, name: "c", imagePullPolicy: "Always" }];
     const always = { ...more(["node:1"]), pod: { ...pod, spec: { containers } } };
-    expect((await start({ hasOwnNames: true }, always)).made[0]?.runtimeHandler).toBeUndefined();
+    expect(
+      (await startSandbox({ hasOwnNames: true }, always)).made[0]?.runtimeHandler,
+    ).toBeUndefined();
   });
 
   it("keeps a pod's runtime when its sandbox is recreated", async () => {
-    const { made } = await start(
+    const { made } = await startSandbox(
       { hasOwnNames: true },
       { ...more(["node:1"]), handlerBefore: "process" },
     );

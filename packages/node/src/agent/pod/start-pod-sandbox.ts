@@ -13,10 +13,10 @@ import type { PodEventSink } from "./pod-event.js";
 import { podHostname } from "./pod-hostname.js";
 import { savePod } from "./pod-record.js";
 import { podLimits } from "./resize/resource-limits.js";
-import { ignoredSecurity, notAppliedWarning } from "./security-context.js";
+import { ignoredSecurityFields, notAppliedWarning } from "./security-context.js";
 import type { UserRanges } from "./user-ranges.js";
 
-export interface SandboxPlace {
+export interface SandboxContext {
   readonly podDir: string;
   readonly logDir: string;
   readonly node: NodeContext;
@@ -37,7 +37,7 @@ const PROTOCOLS: Readonly<Record<string, PortMapping["protocol"]>> = {
 
 export async function startPodSandbox(
   pod: Stored<Pod>,
-  place: SandboxPlace,
+  place: SandboxContext,
   { runtime, event }: { readonly runtime: ContainerRuntime; readonly event: PodEventSink },
 ): Promise<void> {
   const { podDir, logDir, node, users } = place;
@@ -93,13 +93,13 @@ export async function startPodSandbox(
   }
   const ignored = [
     ...(pod.spec?.hostUsers === false && !hasOwnUsers ? ["spec.hostUsers"] : []),
-    ...ignoredSecurity(pod, securityFields),
+    ...ignoredSecurityFields(pod, securityFields),
   ];
   if (ignored.length > 0) event(notAppliedWarning(ignored));
-  for (const message of hasOwnNames ? dns.omissions : namesNotApplied(pod)) {
+  for (const message of hasOwnNames ? dns.omissions : ignoredDnsWarnings(pod)) {
     event({ type: "Warning", reason: "DNSConfigForming", message });
   }
-  const user = otherUser(pod);
+  const user = firstNonRootUser(pod);
   if (unpacksImages || user === undefined || node.closedFolder === undefined) return;
   event({
     type: "Warning",
@@ -131,7 +131,7 @@ function wantsUserNamespace(
  * Returns messages about name resolution settings that are ignored because pods use the machine's
  * files.
  */
-function namesNotApplied({ metadata, spec }: Pod): readonly string[] {
+function ignoredDnsWarnings({ metadata, spec }: Pod): readonly string[] {
   const fields = [
     ...(spec?.hostAliases?.length ? ["spec.hostAliases"] : []),
     ...(spec?.dnsConfig ? ["spec.dnsConfig"] : []),
@@ -145,7 +145,7 @@ function namesNotApplied({ metadata, spec }: Pod): readonly string[] {
 }
 
 /** Returns the first user other than root that a container runs as. */
-function otherUser(pod: Pod): number | undefined {
+function firstNonRootUser(pod: Pod): number | undefined {
   const { containers = [], initContainers = [] } = pod.spec ?? {};
   for (const { securityContext } of [...initContainers, ...containers]) {
     const uid = securityContext?.runAsUser ?? pod.spec?.securityContext?.runAsUser;

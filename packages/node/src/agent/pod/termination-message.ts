@@ -7,12 +7,12 @@
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { makeOpenFolder } from "../folder-access.js";
+import { makePublicFolder } from "../folder-access.js";
 import type { Mount } from "../runtime/model/container-config.js";
 import type { ContainerState } from "../runtime/model/container-state.js";
-import { lastLogLines, readEnd } from "./last-log-lines.js";
+import { lastLogLines, readFileTail } from "./last-log-lines.js";
 
-export interface TerminationPlace {
+export interface TerminationContext {
   readonly pod: Pod;
   /** The pod's folder. */
   readonly podDir: string;
@@ -21,11 +21,14 @@ export interface TerminationPlace {
 const BYTES_MAX = 4 * 1024;
 
 /** Creates the empty file for the message and returns its mount. */
-export function terminationMount(place: TerminationPlace, container: Container): Mount | undefined {
+export function terminationMount(
+  place: TerminationContext,
+  container: Container,
+): Mount | undefined {
   const { terminationMessagePath: containerPath } = container;
   if (!containerPath || isInForbiddenVolume(place.pod, container)) return undefined;
   const folder = folderOf(place, container);
-  makeOpenFolder(folder);
+  makePublicFolder(folder);
   const hostPath = join(folder, "termination-log");
   writeFileSync(hostPath, "");
   // The container may run as any user. chmod is not affected by the umask.
@@ -33,14 +36,14 @@ export function terminationMount(place: TerminationPlace, container: Container):
   return { containerPath, hostPath, readOnly: false };
 }
 
-export interface EndedPlace extends TerminationPlace {
+export interface TerminationReadContext extends TerminationContext {
   /** Called if the message cannot be saved, for example because the disk is full. */
   readonly onError: (error: unknown) => void;
 }
 
 /** Returns the message of an ended attempt. Must be called before the next attempt starts. */
 export function terminationMessage(
-  place: EndedPlace,
+  place: TerminationReadContext,
   container: Container,
   { attempt, exitCode, logPath }: ContainerState,
 ): string {
@@ -48,11 +51,11 @@ export function terminationMessage(
   const kept = join(folder, `message-${attempt}`);
   if (existsSync(kept)) return readFileSync(kept, "utf8");
   const file = join(folder, "termination-log");
-  const written = existsSync(file) ? readEnd(file, BYTES_MAX) : "";
+  const written = existsSync(file) ? readFileTail(file, BYTES_MAX) : "";
   const isTold = container.terminationMessagePolicy === "FallbackToLogsOnError" && exitCode !== 0;
   const message = written === "" && isTold ? lastLogLines(logPath) : written;
   try {
-    makeOpenFolder(folder);
+    makePublicFolder(folder);
     writeFileSync(kept, message, { mode: 0o600 });
   } catch (error) {
     place.onError(error);
@@ -60,7 +63,7 @@ export function terminationMessage(
   return message;
 }
 
-function folderOf({ podDir }: TerminationPlace, { name }: Container): string {
+function folderOf({ podDir }: TerminationContext, { name }: Container): string {
   return join(podDir, "containers", name);
 }
 

@@ -36,7 +36,7 @@ export class UserRanges {
    * that already has a sandbox keeps its range.
    */
   async withRange<T>(uid: string, use: (range: IdRange) => Promise<T>): Promise<T> {
-    const range = await this.#mutex.run(() => this.#choose(uid));
+    const range = await this.#mutex.run(() => this.#chooseRange(uid));
     try {
       return await use(range);
     } finally {
@@ -44,12 +44,12 @@ export class UserRanges {
     }
   }
 
-  async #choose(uid: string): Promise<IdRange> {
+  async #chooseRange(uid: string): Promise<IdRange> {
     const sandboxes = await this.#runtime.listPodSandboxes();
     const known = sandboxes.map(({ config }) => config);
     const own = known.find((one) => one.uid === uid)?.userNamespace;
     const taken = [...known.map(({ userNamespace }) => userNamespace), ...this.#reserved.values()];
-    const range = own ?? freeRange(uid, new Set(taken.map((one) => one?.hostId)));
+    const range = own ?? findFreeRange(uid, new Set(taken.map((one) => one?.hostId)));
     this.#reserved.set(uid, range);
     return range;
   }
@@ -59,7 +59,7 @@ export class UserRanges {
  * Finds a free range. The search starts at a position derived from the pod's uid, so that agents on
  * the same machine rarely collide.
  */
-function freeRange(uid: string, taken: ReadonlySet<number | undefined>): IdRange {
+function findFreeRange(uid: string, taken: ReadonlySet<number | undefined>): IdRange {
   const count = LAST - FIRST + 1;
   const start = createHash("sha256").update(uid).digest().readUInt32BE();
   for (let step = 0; step < count; step++) {

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, delay, type Logger, type Random } from "@sagong/base";
-import { ownGraceMs } from "../pod/grace-period.js";
+import { specGracePeriodMs } from "../pod/grace-period.js";
 import { ImageAccess } from "../pod/images/image-access.js";
 import { ImagePuller } from "../pod/images/image-puller.js";
 import { restorePod } from "../pod/pod-record.js";
@@ -64,7 +64,7 @@ export async function endOrphanedPods(
   await Promise.all(
     left.map((sandbox) => {
       const podDir = join(root, "pods", sandbox.config.uid);
-      const pod = withGrace(restorePod(podDir, sandbox, containers), graceMsMax);
+      const pod = withCappedGracePeriod(restorePod(podDir, sandbox, containers), graceMsMax);
       return endPod(pod, { podDir, sandbox }, { ...dependencies, runtime });
     }),
   );
@@ -77,8 +77,8 @@ function isRunning({ phase }: ContainerState): boolean {
   return phase !== "exited";
 }
 
-function withGrace({ metadata, spec }: Stored<Pod>, graceMsMax: number): Stored<Pod> {
-  const deletionGracePeriodSeconds = Math.min(ownGraceMs(spec), graceMsMax) / 1_000;
+function withCappedGracePeriod({ metadata, spec }: Stored<Pod>, graceMsMax: number): Stored<Pod> {
+  const deletionGracePeriodSeconds = Math.min(specGracePeriodMs(spec), graceMsMax) / 1_000;
   return { metadata: { ...metadata, deletionGracePeriodSeconds }, spec };
 }
 
@@ -117,8 +117,8 @@ async function endPod(
     const containers = await runtime.listContainers();
     return !containers.some((one) => one.sandboxId === sandbox.id && isRunning(one));
   };
-  const forget = runtime.onChange((id) => void (id === sandbox.id && worker.kick()));
-  worker.kick();
+  const forget = runtime.onChange((id) => void (id === sandbox.id && worker.requestSync()));
+  worker.requestSync();
   while (!(await isOver())) await delay(dependencies.clock, POLL_MS);
   forget();
   await worker.close();

@@ -11,7 +11,7 @@ import { isApiError } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { HOST_PROCESS_CHECK, MIRROR_ANNOTATION } from "@sagong/api/types";
 
-export function checkPod({ metadata, spec }: Pod, node: Node): Pod {
+export function buildDryRunPod({ metadata, spec }: Pod, node: Node): Pod {
   const { name = "", uid = "" } = node.metadata;
   const { containers = [], runtimeClassName } = spec ?? {};
   return {
@@ -50,7 +50,7 @@ const LATER = new RegExp(
  * Reads the namespace's enforced level from the dry run's error. Returns undefined if the error
  * names no level.
  */
-export function levelOfRefusal(error: unknown): string | undefined {
+export function enforcedLevelOf(error: unknown): string | undefined {
   if (!isApiError(error)) return undefined;
   return LATER.test(error.message) ? "privileged" : VIOLATION.exec(error.message)?.[1];
 }

@@ -15,7 +15,7 @@ const FORBIDDEN = 'pods "sagong-host-process-check-x7k2p" is forbidden: ';
 const VIOLATION = `${FORBIDDEN}violates PodSecurity "restricted:latest": host namespaces (hostPID=true)`;
 
 /** A gate whose dry runs fail with `server.refusal`, if that is set. */
-function open() {
+function createGate() {
   const clock = new VirtualClock();
   const server: { refusal?: string; calls: number } = { calls: 0 };
   const gate = new HostProcessGate("allow", {
@@ -45,13 +45,13 @@ describe("HostProcessGate", () => {
     [`admission webhook "a.example" denied the request: ${FORBIDDEN}exceeded quota: a`, "unknown"],
     ['pods is forbidden: User "ada" cannot create resource "pods"', "unknown"],
   ])("interprets the server's response %s as %s", async (refusal, kind) => {
-    const { server, gate } = open();
+    const { server, gate } = createGate();
     server.refusal = refusal;
     expect(await gate.check(pod("a"))).toMatchObject({ kind });
   });
 
   it("allows only previously allowed pods if the server does not respond", async () => {
-    const { server, gate } = open();
+    const { server, gate } = createGate();
     const kinds = async (refusal: string, uid: string) => {
       server.refusal = refusal;
       return (await gate.check(pod(uid))).kind;
@@ -65,8 +65,8 @@ describe("HostProcessGate", () => {
   });
 });
 
-it("stopForbiddenProcesses() checks each namespace once, and stops its pods when it is labelled", async () => {
-  const { clock, server, gate } = open();
+it("stopForbiddenProcesses() checks a namespace once, and stops its pods when a label forbids them", async () => {
+  const { clock, server, gate } = createGate();
   const closing = new AbortController();
   const stopped: (string | undefined)[] = [];
   const ended = stopForbiddenProcesses(

@@ -8,7 +8,7 @@ import { type Clock, errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { HostProcessVerdict } from "../pod/node-context.js";
 import type { HostProcessPolicy } from "../runtime/runtime-kind.js";
-import { checkPod, levelOfRefusal } from "./host-process-check.js";
+import { buildDryRunPod, enforcedLevelOf } from "./host-process-check.js";
 
 export interface HostProcessGateDependencies {
   readonly client: Pick<ObjectClient, "create">;
@@ -69,10 +69,10 @@ export class HostProcessGate {
     closing.addEventListener("abort", abort);
     try {
       const { signal } = call;
-      await client.create(PODS, checkPod(pod, await node(signal)), { dryRun: true, signal });
+      await client.create(PODS, buildDryRunPod(pod, await node(signal)), { dryRun: true, signal });
       return "privileged";
     } catch (error) {
-      const level = levelOfRefusal(error);
+      const level = enforcedLevelOf(error);
       if (level === undefined) throw error;
       return level;
     } finally {

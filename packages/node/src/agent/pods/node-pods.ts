@@ -12,13 +12,13 @@ import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
-import { admitPod, admitResize, type NodeRoom, type Refusal } from "../pod/admit-pod.js";
+import { admitPod, admitResize, type NodeAdmissionState, type Refusal } from "../pod/admit-pod.js";
 import { chooseHandler } from "../pod/find-handler.js";
 import type { ImageAccess } from "../pod/images/image-access.js";
 import { ImagePuller } from "../pod/images/image-puller.js";
 import type { NodeContext, PodDevices, PodSources } from "../pod/node-context.js";
 import { type PodEvent, podReference } from "../pod/pod-event.js";
-import { isTerminating, type PodEnd } from "../pod/pod-observation.js";
+import { isTerminating, type PodTermination } from "../pod/pod-observation.js";
 import { restorePod } from "../pod/pod-record.js";
 import { PodWorker } from "../pod/pod-worker.js";
 import { PortWatch } from "../pod/ports/port-watch.js";
@@ -107,12 +107,14 @@ export class NodePods {
           reason,
           message,
         }),
-      onChange: (uid) => this.#workers.get(uid)?.kick(),
+      onChange: (uid) => this.#workers.get(uid)?.requestSync(),
     });
     this.#tasks = new TaskGroup((error, name) =>
       logger.error("agent task failed", { task: name, error: errorText(error) }),
     );
-    runtime.onChange((sandboxId) => this.#tasks.run("change", () => this.#kick(sandboxId)));
+    runtime.onChange((sandboxId) =>
+      this.#tasks.run("change", () => this.#syncWorkerOfSandbox(sandboxId)),
+    );
   }
 
   /** Returns the pods, ordered by the time when they were first seen. */
@@ -128,7 +130,7 @@ export class NodePods {
     return active.map(({ pod }) => ({ pod, podDir: this.#podDir(pod.metadata.uid) }));
   }
 
-  evict(pod: Stored<Pod>, end: PodEnd): void {
+  evict(pod: Stored<Pod>, end: PodTermination): void {
     const { reason, message } = end;
     this.#recordEvent(pod, { type: "Warning", reason, message });
     this.#workers.get(pod.metadata.uid)?.evict(end);
@@ -143,7 +145,7 @@ export class NodePods {
   onPodChange(uid: string, now: Stored<Pod> | undefined): void {
     const worker = this.#workers.get(uid);
     if (!now) {
-      if (!this.#admission.forget(uid)) worker?.forget();
+      if (!this.#admission.forget(uid)) worker?.onForceDeleted();
     } else if (!worker) this.#admission.add(now);
     else if (worker.pod.metadata.resourceVersion !== now.metadata.resourceVersion) {
       worker.update(now);
@@ -166,7 +168,7 @@ export class NodePods {
       const { uid, namespace, name } = sandbox.config;
       if (this.#workers.has(uid)) continue;
       logger.info("ending a pod that is no longer in the cluster", { pod: `${namespace}/${name}` });
-      this.#add(restorePod(this.#podDir(uid), sandbox, containers)).forget();
+      this.#add(restorePod(this.#podDir(uid), sandbox, containers)).onForceDeleted();
     }
     const { dataDir } = this.#options;
     for (const parent of [join(dataDir, "pods"), join(dataDir, "logs", "pods")]) {
@@ -184,7 +186,7 @@ export class NodePods {
       ...this.#dependencies,
       pods: () => this.#listHostProcesses(),
       judge: (pod: Pod) => hostProcesses.check(pod),
-      evict: (pod: Stored<Pod>, end: PodEnd) => this.evict(pod, end),
+      evict: (pod: Stored<Pod>, end: PodTermination) => this.evict(pod, end),
     };
     this.#tasks.run("host processes", () =>
       stopForbiddenProcesses(dependencies, this.#closing.signal),
@@ -225,14 +227,14 @@ export class NodePods {
     const { phase } = pod.status ?? {};
     const isOver = phase === "Succeeded" || phase === "Failed" || isTerminating(pod);
     if (isOver || this.#recoveredUids.has(pod.metadata.uid)) return undefined;
-    const room = this.#roomFor(pod);
+    const room = this.#admissionStateFor(pod);
     return this.#dependencies.refusal?.(pod) ?? admitPod(pod, node ? { ...room, node } : room);
   }
 
   #onAdmissionResult(pod: Stored<Pod>, refusal: Refusal | undefined): void {
-    if (!refusal) return this.#add(pod).kick();
+    if (!refusal) return this.#add(pod).requestSync();
     this.#recordEvent(pod, { type: "Warning", ...refusal });
-    this.#add(pod, { ...refusal, message: `Pod was rejected: ${refusal.message}` }).kick();
+    this.#add(pod, { ...refusal, message: `Pod was rejected: ${refusal.message}` }).requestSync();
   }
 
   /**
@@ -248,7 +250,7 @@ export class NodePods {
   }
 
   /** Returns the node with all other pods that run or are about to. */
-  #roomFor(pod: Pod): NodeRoom {
+  #admissionStateFor(pod: Pod): NodeAdmissionState {
     const { uid } = pod.metadata;
     const active = [...this.#workers.values()].filter(({ isActive }) => isActive);
     const pods = active.map((one) => one.pod).filter(({ metadata }) => metadata.uid !== uid);
@@ -274,7 +276,7 @@ export class NodePods {
         logger: logger.with({ pod: keyText(keyOf(pod)) }),
         sources: sources(namespace),
         event: (target, event) => this.#recordEvent(target, event),
-        admitResize: (target) => admitResize(target, this.#roomFor(target)),
+        admitResize: (target) => admitResize(target, this.#admissionStateFor(target)),
         onStatus: (target, status) => {
           this.#dependencies.metrics?.followPod(target, status);
           statuses.set(target, status);
@@ -295,7 +297,7 @@ export class NodePods {
     const { statuses, clock } = this.#dependencies;
     await statuses.flush(uid, this.#closing.signal);
     statuses.remove(uid);
-    while (!(await this.#removeObject(uid, pod))) {
+    while (!(await this.#tryDeletePod(uid, pod))) {
       const { signal } = this.#closing;
       // If the agent closes, the object stays. The next agent finds it without containers and
       // deletes it.
@@ -310,7 +312,7 @@ export class NodePods {
   }
 
   /** Returns false if the deletion must be tried again. */
-  async #removeObject(uid: string, pod: Pod): Promise<boolean> {
+  async #tryDeletePod(uid: string, pod: Pod): Promise<boolean> {
     const { client, logger } = this.#dependencies;
     try {
       const preconditions = { uid };
@@ -329,10 +331,10 @@ export class NodePods {
     }
   }
 
-  async #kick(sandboxId: string): Promise<void> {
+  async #syncWorkerOfSandbox(sandboxId: string): Promise<void> {
     const sandboxes = await this.#dependencies.runtime.listPodSandboxes();
     const uid = sandboxes.find(({ id }) => id === sandboxId)?.config.uid;
-    if (uid !== undefined) this.#workers.get(uid)?.kick();
+    if (uid !== undefined) this.#workers.get(uid)?.requestSync();
   }
 
   #podDir(uid: string): string {

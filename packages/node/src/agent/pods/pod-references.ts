@@ -57,7 +57,7 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
         clock,
         signal,
       }),
-    volumeOfClaim: (name) => storage.local.ofClaim({ namespace, name }),
+    volumeOfClaim: (name) => storage.local.volumeForClaim({ namespace, name }),
     mountCsi: (request) => storage.mountCsi(request),
     unpackImage: (request) => storage.images.unpack(request),
     requireDevices: (pod) => devices.prepare(pod),

@@ -7,7 +7,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { type Clock, type Logger, sleep } from "@sagong/base";
 import type { HostProcessVerdict } from "../pod/node-context.js";
-import type { PodEnd } from "../pod/pod-observation.js";
+import type { PodTermination } from "../pod/pod-observation.js";
 
 export interface ForbiddenProcessesDependencies {
   readonly clock: Clock;
@@ -15,7 +15,7 @@ export interface ForbiddenProcessesDependencies {
   /** Returns the pods that have running host processes. */
   readonly pods: () => Promise<readonly Stored<Pod>[]>;
   readonly judge: (pod: Stored<Pod>) => Promise<HostProcessVerdict>;
-  readonly evict: (pod: Stored<Pod>, end: PodEnd) => void;
+  readonly evict: (pod: Stored<Pod>, end: PodTermination) => void;
 }
 
 export const RECHECK_MS = 60_000;

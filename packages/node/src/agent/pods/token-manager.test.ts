@@ -7,7 +7,7 @@ import { TokenManager } from "./token-manager.js";
 
 const POD = { metadata: { namespace: "a", name: "web", uid: "1" }, spec: { containers: [] } };
 
-it("TokenManager caches a token for 80 % of its lifetime, and longer if renewal fails", async () => {
+it("TokenManager caches a token for 80 % of its lifetime, and keeps using it if renewal fails", async () => {
   const clock = new VirtualClock();
   let issued = 0;
   let isDown = false;

@@ -4,10 +4,10 @@
  */
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { canonicalQuantity, unitsOf } from "@sagong/api/meta";
+import { canonicalQuantity, toWholeUnits } from "@sagong/api/meta";
 import { podRequests, priorityOf } from "@sagong/scheduler/framework";
 import type { Signal, Signals } from "../stats/signals.js";
-import { leastOf, type Threshold } from "./thresholds.js";
+import { thresholdAmountOf, type Threshold } from "./thresholds.js";
 
 export interface PodUsage {
   readonly pod: Stored<Pod>;
@@ -61,7 +61,7 @@ export function evictionMessage(
 ): string {
   const resource = RESOURCE_OF[threshold.signal];
   const amount = signals[threshold.signal] ?? { available: 0, capacity: 0 };
-  const least = Math.floor(leastOf(threshold, amount));
+  const least = Math.floor(thresholdAmountOf(threshold, amount));
   const texts = [
     `The node was low on resource: ${resource}. `,
     `Threshold quantity: ${amountText(least)}, available: ${amountText(amount.available)}. `,
@@ -69,7 +69,7 @@ export function evictionMessage(
   if (resource !== "memory" && resource !== "ephemeral-storage") return texts.join("");
   for (const { name, resources } of pod.spec?.containers ?? []) {
     const [use = 0, asked = "0"] = [used.get(name), resources?.requests?.[resource]];
-    if (use <= unitsOf(asked)) continue;
+    if (use <= toWholeUnits(asked)) continue;
     texts.push(
       `Container ${name} was using ${amountText(use)}, request is ${asked}, has larger consumption of ${resource}. `,
     );

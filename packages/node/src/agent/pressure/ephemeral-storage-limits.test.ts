@@ -1,7 +1,7 @@
 import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import type { PodDisk } from "../stats/pod-disks.js";
-import { excessOf, isLimited } from "./ephemeral-storage-limits.js";
+import { findExceededLimit, hasStorageLimit } from "./ephemeral-storage-limits.js";
 
 const MIB = 1024 * 1024;
 const folders = (sizes: Record<string, number>) =>
@@ -21,18 +21,18 @@ const containerWithStorageLimit = (name: string, storage: string) => ({
   resources: { limits: { "ephemeral-storage": storage } },
 });
 
-describe("excessOf()", () => {
+describe("findExceededLimit()", () => {
   const cache = podOf({ volumes: [{ name: "cache", emptyDir: { sizeLimit: "10Mi" } }] });
 
   it("reports an emptyDir over its sizeLimit", () => {
-    expect(excessOf(cache, disk({ cache: 10 }))).toBeUndefined();
-    expect(excessOf(cache, disk({ cache: 11 }))).toEqual({
+    expect(findExceededLimit(cache, disk({ cache: 10 }))).toBeUndefined();
+    expect(findExceededLimit(cache, disk({ cache: 11 }))).toEqual({
       limit: "emptydirfs.limit",
       message: 'Usage of EmptyDir volume "cache" exceeds the limit "10Mi". ',
     });
   });
 
-  it("counts disk volumes and logs against the summed limits, but ignores memory volumes", () => {
+  it("counts disk volumes and logs against the pod's total limit, but ignores memory volumes", () => {
     const emptyDir = { medium: "Memory" };
     const volumes = [
       { name: "scratch", emptyDir: {} },
@@ -42,8 +42,8 @@ describe("excessOf()", () => {
       containers: [containerWithStorageLimit("a", "5Mi"), containerWithStorageLimit("b", "5Mi")],
       volumes,
     });
-    expect(excessOf(pod, disk({ scratch: 8, ram: 50 }, { a: 2 }))).toBeUndefined();
-    expect(excessOf(pod, disk({ scratch: 8 }, { a: 3 }))).toEqual({
+    expect(findExceededLimit(pod, disk({ scratch: 8, ram: 50 }, { a: 2 }))).toBeUndefined();
+    expect(findExceededLimit(pod, disk({ scratch: 8 }, { a: 3 }))).toEqual({
       limit: "ephemeralpodfs.limit",
       message: "Pod ephemeral local storage usage exceeds the total limit of containers 10Mi. ",
     });
@@ -53,18 +53,20 @@ describe("excessOf()", () => {
     const pod = podOf({
       containers: [containerWithStorageLimit("a", "5Mi"), containerWithStorageLimit("b", "50Mi")],
     });
-    expect(excessOf(pod, disk({}, { a: 6, b: 1 }))).toEqual({
+    expect(findExceededLimit(pod, disk({}, { a: 6, b: 1 }))).toEqual({
       limit: "ephemeralcontainerfs.limit",
       message: 'Container a exceeded its local ephemeral storage limit "5Mi". ',
     });
   });
 });
 
-describe("isLimited()", () => {
+describe("hasStorageLimit()", () => {
   it("is true if a limit is set", () => {
-    expect(isLimited(podOf({ volumes: [{ name: "scratch", emptyDir: {} }] }))).toBe(false);
-    expect(isLimited(podOf({ containers: [containerWithStorageLimit("a", "5Mi")] }))).toBe(true);
+    expect(hasStorageLimit(podOf({ volumes: [{ name: "scratch", emptyDir: {} }] }))).toBe(false);
+    expect(hasStorageLimit(podOf({ containers: [containerWithStorageLimit("a", "5Mi")] }))).toBe(
+      true,
+    );
     const volumes = [{ name: "cache", emptyDir: { sizeLimit: "1Mi" } }];
-    expect(isLimited(podOf({ volumes }))).toBe(true);
+    expect(hasStorageLimit(podOf({ volumes }))).toBe(true);
   });
 });

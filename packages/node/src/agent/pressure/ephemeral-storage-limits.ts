@@ -4,11 +4,11 @@
  * Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { unitsOf } from "@sagong/api/meta";
+import { toWholeUnits } from "@sagong/api/meta";
 import { podTotals } from "@sagong/api/types";
 import type { LocalLimit, PodDisk } from "../stats/pod-disks.js";
 
-export interface Excess {
+export interface ExceededLimit {
   readonly limit: LocalLimit;
   readonly message: string;
 }
@@ -16,17 +16,20 @@ export interface Excess {
 const STORAGE = "ephemeral-storage";
 
 /** Whether the pod has any disk limit. Otherwise its folders need not be measured. */
-export function isLimited({ spec }: Pod): boolean {
+export function hasStorageLimit({ spec }: Pod): boolean {
   if (!spec) return false;
   const isSized = spec.volumes?.some(({ emptyDir }) => emptyDir?.sizeLimit !== undefined) ?? false;
   return isSized || podTotals(spec, "limits")[STORAGE] !== undefined;
 }
 
-export function excessOf({ spec }: Pod, { volumes, roots, logs }: PodDisk): Excess | undefined {
+export function findExceededLimit(
+  { spec }: Pod,
+  { volumes, roots, logs }: PodDisk,
+): ExceededLimit | undefined {
   if (!spec) return undefined;
   for (const { name, emptyDir } of spec.volumes ?? []) {
     const size = emptyDir?.sizeLimit;
-    if (!isAbove(volumes.get(name)?.bytes, size)) continue;
+    if (!exceedsLimit(volumes.get(name)?.bytes, size)) continue;
     const message = `Usage of EmptyDir volume "${name}" exceeds the limit "${size}". `;
     return { limit: "emptydirfs.limit", message };
   }
@@ -36,14 +39,14 @@ export function excessOf({ spec }: Pod, { volumes, roots, logs }: PodDisk): Exce
   const onDisk = [...volumes].filter(([name]) => !inMemory.has(name));
   const all = [...onDisk, ...roots, ...logs].reduce((sum, [, { bytes }]) => sum + bytes, 0);
   const total = podTotals(spec, "limits")[STORAGE];
-  if (isAbove(all, total)) {
+  if (exceedsLimit(all, total)) {
     const message = `Pod ephemeral local storage usage exceeds the total limit of containers ${total}. `;
     return { limit: "ephemeralpodfs.limit", message };
   }
   for (const { name, resources } of spec.containers) {
     const most = resources?.limits?.[STORAGE];
     const used = (roots.get(name)?.bytes ?? 0) + (logs.get(name)?.bytes ?? 0);
-    if (!isAbove(used, most)) continue;
+    if (!exceedsLimit(used, most)) continue;
     const message = `Container ${name} exceeded its local ephemeral storage limit "${most}". `;
     return { limit: "ephemeralcontainerfs.limit", message };
   }
@@ -51,7 +54,7 @@ export function excessOf({ spec }: Pod, { volumes, roots, logs }: PodDisk): Exce
 }
 
 /** A limit of 0 means no limit. */
-function isAbove(bytes = 0, limit = "0"): boolean {
-  const most = unitsOf(limit);
+function exceedsLimit(bytes = 0, limit = "0"): boolean {
+  const most = toWholeUnits(limit);
   return most > 0 && bytes > most;
 }

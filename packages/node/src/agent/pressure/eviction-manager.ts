@@ -9,7 +9,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { KubeletConfiguration } from "@sagong/client/agent";
 import type { Refusal } from "../pod/admit-pod.js";
-import type { PodEnd } from "../pod/pod-observation.js";
+import type { PodTermination } from "../pod/pod-observation.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { type LocalLimit, podDisks, type PodLocation } from "../stats/pod-disks.js";
 import type { Signal, Signals } from "../stats/signals.js";
@@ -20,17 +20,22 @@ import {
   type PodUsage,
   RESOURCE_OF,
 } from "./choose-victim.js";
-import { excessOf, isLimited } from "./ephemeral-storage-limits.js";
+import { findExceededLimit, hasStorageLimit } from "./ephemeral-storage-limits.js";
 import { NO_PRESSURE, type NodePressure, PRESSURE_CONDITIONS } from "./node-pressure.js";
 import { AT_START, evaluatePressure } from "./pressure-state.js";
-import { defaultThresholds, type Portion, type Threshold, thresholdTexts } from "./thresholds.js";
+import {
+  defaultThresholds,
+  type AmountOrShare,
+  type Threshold,
+  thresholdTexts,
+} from "./thresholds.js";
 
 export interface EvictionOptions {
   /** Default: the kubelet's signals with smaller thresholds. An empty list disables them. */
   readonly hard?: readonly Threshold[] | undefined;
   readonly soft?: readonly Threshold[];
   /** Extra amount to free beyond a threshold after that threshold was crossed. Default: none. */
-  readonly reclaim?: ReadonlyMap<Signal, Portion>;
+  readonly reclaim?: ReadonlyMap<Signal, AmountOrShare>;
   /** Defines how long a condition stays set after it was last observed. */
   readonly transitionMs: number;
   /** Maximum grace period for pods that are evicted because of a soft threshold. */
@@ -47,7 +52,7 @@ export interface EvictionDependencies {
   readonly readSignals: () => Signals;
   /** Returns the running pods. */
   readonly pods: () => readonly PodLocation[];
-  readonly evict: (pod: Stored<Pod>, end: PodEnd) => void;
+  readonly evict: (pod: Stored<Pod>, end: PodTermination) => void;
   /** Called with the message for an event of the Node. */
   readonly onStarved: (message: string) => void;
   readonly onEvicted: (signal: Signal | LocalLimit) => void;
@@ -136,7 +141,7 @@ export class EvictionManager {
     this.#state = state;
     this.#pressure = pressure;
     // The resources that these pods release may be enough.
-    if ((await this.#evictExcessive()) || !starved) return;
+    if ((await this.#evictOverLimitPods()) || !starved) return;
     onStarved(`Attempting to reclaim ${RESOURCE_OF[starved.signal]}`);
     const victim = chooseVictim(starved.signal, await this.#podUsage(starved.signal));
     if (!victim || this.#closed) return;
@@ -147,15 +152,15 @@ export class EvictionManager {
   }
 
   /** Evicts pods that exceed their own disk limits. Returns whether there were any. */
-  async #evictExcessive(): Promise<boolean> {
+  async #evictOverLimitPods(): Promise<boolean> {
     const { runtime, pods, onEvicted } = this.#dependencies;
-    const limited = pods().filter(({ pod }) => isLimited(pod) && !isCritical(pod));
+    const limited = pods().filter(({ pod }) => hasStorageLimit(pod) && !isCritical(pod));
     if (limited.length === 0) return false;
     const disks = await podDisks(runtime, limited);
     let hasEvicted = false;
     for (const { pod } of limited) {
       const disk = disks.get(pod.metadata.uid);
-      const excess = disk && excessOf(pod, disk);
+      const excess = disk && findExceededLimit(pod, disk);
       if (!excess || this.#closed) continue;
       this.#evict(pod, { message: excess.message, graceSeconds: HARD_GRACE_SECONDS });
       onEvicted(excess.limit);
@@ -164,7 +169,7 @@ export class EvictionManager {
     return hasEvicted;
   }
 
-  #evict(pod: Stored<Pod>, end: Omit<PodEnd, "reason">): void {
+  #evict(pod: Stored<Pod>, end: Omit<PodTermination, "reason">): void {
     const { evict, logger } = this.#dependencies;
     const { namespace, name } = pod.metadata;
     logger.warn("evicting a pod", { pod: `${namespace}/${name}`, message: end.message });

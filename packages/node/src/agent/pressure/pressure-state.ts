@@ -5,7 +5,7 @@
  */
 import type { Signal, Signals } from "../stats/signals.js";
 import type { NodePressure } from "./node-pressure.js";
-import { leastOf, type Portion, type Threshold } from "./thresholds.js";
+import { thresholdAmountOf, type AmountOrShare, type Threshold } from "./thresholds.js";
 
 export interface PressureState {
   /** Maps each threshold to the time since which it has been crossed without interruption. */
@@ -16,7 +16,7 @@ export interface PressureState {
 
 export const AT_START: PressureState = { since: new Map(), seen: new Map() };
 
-export interface PressureFinding {
+export interface PressureEvaluation {
   readonly state: PressureState;
   readonly pressure: NodePressure;
   /** The threshold for which a pod should be evicted now. Memory comes first. */
@@ -36,16 +36,19 @@ export interface PressureInput {
   readonly nowMs: number;
   readonly transitionMs: number;
   /** Extra amount that must be free beyond a crossed threshold before the pressure ends. */
-  readonly reclaim?: ReadonlyMap<Signal, Portion> | undefined;
+  readonly reclaim?: ReadonlyMap<Signal, AmountOrShare> | undefined;
 }
 
-export function evaluatePressure(before: PressureState, input: PressureInput): PressureFinding {
+export function evaluatePressure(before: PressureState, input: PressureInput): PressureEvaluation {
   const { thresholds, signals, nowMs, transitionMs, reclaim } = input;
   const passed = thresholds.filter((threshold) => {
     const amount = signals[threshold.signal];
     if (amount === undefined) return false;
     const more = before.since.has(threshold) ? reclaim?.get(threshold.signal) : undefined;
-    return amount.available < leastOf(threshold, amount) + (more ? leastOf(more, amount) : 0);
+    return (
+      amount.available <
+      thresholdAmountOf(threshold, amount) + (more ? thresholdAmountOf(more, amount) : 0)
+    );
   });
   const since = new Map(passed.map((one) => [one, before.since.get(one) ?? nowMs]));
   const seen = new Map(before.seen);

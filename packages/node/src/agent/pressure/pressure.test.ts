@@ -4,10 +4,10 @@ import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import type { Signals } from "../stats/signals.js";
 import { chooseVictim, evictionMessage, type PodUsage } from "./choose-victim.js";
-import { AT_START, evaluatePressure, type PressureFinding } from "./pressure-state.js";
+import { AT_START, evaluatePressure, type PressureEvaluation } from "./pressure-state.js";
 import {
   defaultThresholds,
-  leastOf,
+  thresholdAmountOf,
   parseGracePeriods,
   parseMinimumReclaim,
   parseThresholds,
@@ -27,7 +27,7 @@ describe("thresholds", () => {
       isShare: false,
       graceMs: 0,
     });
-    expect(second && leastOf(second, { available: 0, capacity: 200 })).toBe(30);
+    expect(second && thresholdAmountOf(second, { available: 0, capacity: 200 })).toBe(30);
     const graces = parseGracePeriods("memory.available=1m30s");
     expect(parseThresholds("memory.available<1Gi", graces)[0]?.graceMs).toBe(90_000);
   });
@@ -54,7 +54,7 @@ describe("evaluatePressure()", () => {
     ...parseThresholds("memory.available<100Mi"),
     ...parseThresholds("memory.available<500Mi", graces),
   ];
-  const judge = (before: PressureFinding | undefined, available: number, nowMs: number) =>
+  const judge = (before: PressureEvaluation | undefined, available: number, nowMs: number) =>
     evaluatePressure(before?.state ?? AT_START, {
       thresholds,
       signals: memory(available),
@@ -83,7 +83,7 @@ describe("parseMinimumReclaim()", () => {
   it("reclaims the extra amount only after a threshold was crossed", () => {
     const thresholds = parseThresholds("memory.available<100Mi");
     const reclaim = parseMinimumReclaim("memory.available=500Mi");
-    const judge = (before: PressureFinding | undefined, available: number) =>
+    const judge = (before: PressureEvaluation | undefined, available: number) =>
       evaluatePressure(before?.state ?? AT_START, {
         thresholds,
         signals: memory(available),

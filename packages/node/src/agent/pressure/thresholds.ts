@@ -1,16 +1,16 @@
 /** Parses eviction thresholds in the format of the kubelet's --eviction-hard and related flags. Pure. */
-import { bytesText, unitsOf } from "@sagong/api/meta";
+import { bytesText, toWholeUnits } from "@sagong/api/meta";
 import { parseDurationMs } from "@sagong/base";
-import type { Amount, Signal, Signals } from "../stats/signals.js";
+import type { AvailableAndCapacity, Signal, Signals } from "../stats/signals.js";
 
 /** An absolute amount, or a share of the capacity. */
-export interface Portion {
+export interface AmountOrShare {
   readonly least: number;
   readonly isShare: boolean;
 }
 
 /** A resource is scarce if less than this amount is available. */
-export interface Threshold extends Portion {
+export interface Threshold extends AmountOrShare {
   readonly signal: Signal;
   /**
    * Defines how long the threshold must stay crossed before pods are evicted. 0 for a hard
@@ -45,7 +45,7 @@ export function defaultThresholds(atStart: Signals): readonly Threshold[] {
   return parseThresholds(DEFAULTS).map((threshold) => {
     const amount = atStart[threshold.signal];
     if (!amount) return threshold;
-    const least = Math.min(leastOf(threshold, amount), amount.available / 2);
+    const least = Math.min(thresholdAmountOf(threshold, amount), amount.available / 2);
     return { ...threshold, least, isShare: false };
   });
 }
@@ -62,16 +62,19 @@ export function thresholdTexts(thresholds: readonly Threshold[]): Readonly<Recor
 }
 
 /** Returns the absolute amount in the unit of the signal. */
-export function leastOf({ least, isShare }: Portion, { capacity }: Amount): number {
+export function thresholdAmountOf(
+  { least, isShare }: AmountOrShare,
+  { capacity }: AvailableAndCapacity,
+): number {
   return isShare ? least * capacity : least;
 }
 
 /** Parses `memory.available<500Mi,nodefs.available<10%`. Throws an error that describes an invalid entry. */
 export function parseThresholds(text: string, graces?: ReadonlyMap<Signal, number>): Threshold[] {
-  return wordsOf(text).map((word) => {
+  return splitCommaList(text).map((word) => {
     const [, name = "", value = ""] = /^([^<]+)<(.+)$/.exec(word) ?? [];
     const signal = signalOf(name, word);
-    const { least, isShare } = portionOf(value);
+    const { least, isShare } = parseAmountOrShare(value);
     if (!(least > 0)) {
       throw new Error(
         `Cannot read threshold "${word}": expected a positive quantity or percentage`,
@@ -89,7 +92,7 @@ export function parseThresholds(text: string, graces?: ReadonlyMap<Signal, numbe
 /** Parses `memory.available=1m30s`. Throws an error that describes an invalid entry. */
 export function parseGracePeriods(text: string): ReadonlyMap<Signal, number> {
   return new Map(
-    wordsOf(text).map((word) => {
+    splitCommaList(text).map((word) => {
       const [name = "", value = ""] = word.split("=");
       const graceMs = parseDurationMs(value);
       if (graceMs === undefined || graceMs <= 0) {
@@ -101,11 +104,11 @@ export function parseGracePeriods(text: string): ReadonlyMap<Signal, number> {
 }
 
 /** Parses `memory.available=0Mi,nodefs.available=5%`. Throws an error that describes an invalid entry. */
-export function parseMinimumReclaim(text: string): ReadonlyMap<Signal, Portion> {
+export function parseMinimumReclaim(text: string): ReadonlyMap<Signal, AmountOrShare> {
   return new Map(
-    wordsOf(text).map((word) => {
+    splitCommaList(text).map((word) => {
       const [name = "", value = ""] = word.split("=");
-      const portion = portionOf(value);
+      const portion = parseAmountOrShare(value);
       if (value === "" || !(portion.least >= 0)) {
         throw new Error(
           `Cannot read minimum reclaim "${word}": expected a quantity or percentage as in 500Mi`,
@@ -116,12 +119,12 @@ export function parseMinimumReclaim(text: string): ReadonlyMap<Signal, Portion> 
   );
 }
 
-function portionOf(value: string): Portion {
+function parseAmountOrShare(value: string): AmountOrShare {
   const isShare = value.endsWith("%");
-  return { least: isShare ? Number(value.slice(0, -1)) / 100 : unitsOf(value), isShare };
+  return { least: isShare ? Number(value.slice(0, -1)) / 100 : toWholeUnits(value), isShare };
 }
 
-function wordsOf(text: string): string[] {
+function splitCommaList(text: string): string[] {
   return text
     .split(",")
     .map((word) => word.trim())

@@ -14,7 +14,7 @@ import type {
   RemoteProcess,
 } from "./model/container-streams.js";
 import type { PodSandbox, PodSandboxConfig } from "./model/pod-sandbox.js";
-import type { Listener, PortHolder, PortPlace } from "./model/port-holders.js";
+import type { Listener, PortOwner, PortAddress } from "./model/port-holders.js";
 import type { ResourceLimits } from "./model/resource-limits.js";
 import {
   type ContainerRuntime,
@@ -43,10 +43,10 @@ export function chooseRuntime(
   choices: readonly CombinedRuntime[],
   options: Pick<ContainerRuntime, "fallbackHandler"> = {},
 ): ContainerRuntime {
-  return new ChosenRuntime(choices, options);
+  return new DispatchingRuntime(choices, options);
 }
 
-class ChosenRuntime implements ContainerRuntime {
+class DispatchingRuntime implements ContainerRuntime {
   readonly features: RuntimeFeatures;
   readonly images?: ImageService;
   readonly handlers: ReadonlyMap<string, RuntimeHandler>;
@@ -113,11 +113,11 @@ class ChosenRuntime implements ContainerRuntime {
   }
 
   async stopPodSandbox(sandboxId: string): Promise<void> {
-    await (await this.#find(sandboxId))?.stopPodSandbox(sandboxId);
+    await (await this.#findOwner(sandboxId))?.stopPodSandbox(sandboxId);
   }
 
   async removePodSandbox(sandboxId: string): Promise<void> {
-    const runtime = await this.#find(sandboxId);
+    const runtime = await this.#findOwner(sandboxId);
     if (!runtime) return;
     const containers = await runtime.listContainers();
     await runtime.removePodSandbox(sandboxId);
@@ -126,7 +126,7 @@ class ChosenRuntime implements ContainerRuntime {
   }
 
   async listPodSandboxes(): Promise<readonly PodSandbox[]> {
-    return this.#list(async (runtime) => {
+    return this.#listFromAllRuntimes(async (runtime) => {
       const name = this.#choices.find((one) => one.runtime === runtime)?.handler;
       return (await runtime.listPodSandboxes()).map(({ config, ...sandbox }) => ({
         ...sandbox,
@@ -151,11 +151,11 @@ class ChosenRuntime implements ContainerRuntime {
   }
 
   async stopContainer(containerId: string, graceMs: number): Promise<void> {
-    await (await this.#find(containerId))?.stopContainer(containerId, graceMs);
+    await (await this.#findOwner(containerId))?.stopContainer(containerId, graceMs);
   }
 
   async removeContainer(containerId: string): Promise<void> {
-    await (await this.#find(containerId))?.removeContainer(containerId);
+    await (await this.#findOwner(containerId))?.removeContainer(containerId);
     this.#owners.delete(containerId);
   }
 
@@ -164,11 +164,13 @@ class ChosenRuntime implements ContainerRuntime {
   }
 
   async listContainers(): Promise<readonly ContainerState[]> {
-    return this.#list((runtime) => runtime.listContainers());
+    return this.#listFromAllRuntimes((runtime) => runtime.listContainers());
   }
 
   async listContainerUsage(): Promise<readonly ContainerUsage[]> {
-    return this.#list(async (runtime) => (await runtime.listContainerUsage?.()) ?? []);
+    return this.#listFromAllRuntimes(
+      async (runtime) => (await runtime.listContainerUsage?.()) ?? [],
+    );
   }
 
   async execSync(
@@ -225,9 +227,9 @@ class ChosenRuntime implements ContainerRuntime {
    * answer on its own ports.
    */
   async #findPortHolders(
-    places: readonly PortPlace[],
-  ): Promise<readonly (readonly PortHolder[])[]> {
-    const found: (readonly PortHolder[])[] = places.map(() => []);
+    places: readonly PortAddress[],
+  ): Promise<readonly (readonly PortOwner[])[]> {
+    const found: (readonly PortOwner[])[] = places.map(() => []);
     const sandboxes = await this.listPodSandboxes();
     for (const runtime of this.#all) {
       const own = [...places.entries()].filter(
@@ -242,7 +244,7 @@ class ChosenRuntime implements ContainerRuntime {
     return found;
   }
 
-  async #list<T extends { readonly id: string }>(
+  async #listFromAllRuntimes<T extends { readonly id: string }>(
     list: (runtime: ContainerRuntime) => Promise<readonly T[]>,
   ): Promise<readonly T[]> {
     const lists = await Promise.all(
@@ -259,13 +261,13 @@ class ChosenRuntime implements ContainerRuntime {
    * Returns the runtime that owns a sandbox or container, even one that a previous agent left
    * behind.
    */
-  async #find(id: string): Promise<ContainerRuntime | undefined> {
+  async #findOwner(id: string): Promise<ContainerRuntime | undefined> {
     if (!this.#owners.has(id)) await Promise.all([this.listPodSandboxes(), this.listContainers()]);
     return this.#owners.get(id);
   }
 
   async #ownerOf(id: string): Promise<ContainerRuntime> {
-    const runtime = await this.#find(id);
+    const runtime = await this.#findOwner(id);
     if (runtime) return runtime;
     throw new RuntimeError("NotFound", `No pod sandbox or container "${id}"`);
   }

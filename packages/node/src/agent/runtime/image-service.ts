@@ -22,7 +22,7 @@ export interface ImageService {
   findPullObstacle?(
     reference: string,
     options: Pick<PullImageOptions, "credentials">,
-  ): Promise<PullObstacle | undefined>;
+  ): Promise<PullBlocker | undefined>;
   listImages(): Promise<readonly RuntimeImage[]>;
   /** Removes an image with all of its names. Idempotent. */
   removeImage(id: string): Promise<void>;
@@ -30,7 +30,7 @@ export interface ImageService {
   usage(): Promise<ImageUsage>;
 }
 
-export interface PullObstacle {
+export interface PullBlocker {
   readonly message: string;
   /** True if the registry refuses the image. False if the registry is unreachable. */
   readonly isRefusal: boolean;

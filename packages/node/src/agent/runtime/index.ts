@@ -1,5 +1,5 @@
 /** Container runtimes, and what they need from a machine. */
-export { groupsObstacle, hasUnifiedGroups, listCgroupMounts } from "./cgroups/find-cgroups.js";
+export { whyCgroupsUnavailable, usesCgroupV2, listCgroupMounts } from "./cgroups/find-cgroups.js";
 export { readHostUser } from "./host-user.js";
 export type { ContainerConfig } from "./model/container-config.js";
 export type { ContainerState } from "./model/container-state.js";
@@ -11,31 +11,31 @@ export { requirePodNetworks } from "./network/requirements.js";
 export { NodeMonitor } from "./oci/monitor/node-monitor.js";
 export {
   hasOverlay,
-  ociObstacle,
-  overlayTrial,
+  whyOciUnavailable,
+  overlayProbeCommand,
   supportsUserNamespaces,
 } from "./oci/requirements.js";
-export { findRunc, findTool, versionIn } from "./oci/runc.js";
+export { findRunc, findTool, parseVersion } from "./oci/runc.js";
 export { type NodeRuntimeDependencies, openNodeRuntime } from "./open-runtime.js";
 export { openProcessRuntime } from "./process/process-runtime.js";
 export { hostSecrets } from "./process/view/host-secrets.js";
-export { canOwnFiles } from "./process/view/own-files.js";
+export { canOverrideFiles } from "./process/view/own-files.js";
 export {
-  clusterNamespaceEntrance,
-  entranceOfProcess,
-  findLeftContainers,
-  hasComponentsLeft,
-  hasGroupsWithoutRoot,
-  hasManyIds,
-  newUserNamespace,
-  userNamespaceEntrance,
-  userNamespaceObstacle,
+  clusterNamespacePrefix,
+  nsenterPrefix,
+  findLeftoverContainers,
+  hasRunningComponents,
+  hasRootlessCgroups,
+  hasSubordinateIds,
+  unshareCommand,
+  userNamespacePrefix,
+  whyUserNamespaceUnavailable,
 } from "./rootless/entrance.js";
 export {
   examineTun,
-  obstaclesText,
-  type RootlessObstacle,
-  rootlessObstacles,
+  formatProblems,
+  type RootlessProblem,
+  findRootlessProblems,
 } from "./rootless/rootless-obstacles.js";
 export { type ContainerRuntime, RuntimeError } from "./runtime.js";
 export {

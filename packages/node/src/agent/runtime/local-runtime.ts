@@ -186,7 +186,7 @@ export abstract class LocalRuntime<C extends LocalContainer> {
   /** Ends processes in control groups of pods that no longer exist. */
   protected async endOtherGroups(): Promise<void> {
     const uids = this.sandboxes.list().map(({ config }) => config.uid);
-    await this.podGroups?.endOthers(new Set(uids), this.#clock);
+    await this.podGroups?.killOrphanedPods(new Set(uids), this.#clock);
   }
 
   protected async checkAll(): Promise<void> {

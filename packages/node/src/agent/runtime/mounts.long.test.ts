@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseMountTable } from "./mount-table.js";
 import { isMounted, mayMount, mount, removeMountedFolder, unmountBelow } from "./mounts.js";
-import { nfsObstacle, nfsRequest } from "../pod/volumes/nfs.js";
+import { whyNfsUnavailable, nfsRequest } from "../pod/volumes/nfs.js";
 
 let dir: string;
 beforeAll(() => {
@@ -22,7 +22,7 @@ describe("mounts", () => {
   });
 
   it.skipIf(!mayMount()).each(["by its path", "by a link"])(
-    "removing a folder keeps the data that is mounted in it, %s",
+    "removing a folder does not delete the data of mounts inside it, %s",
     async (way) => {
       const above = way === "by a link" ? join(dir, "link") : dir;
       if (above !== dir) symlinkSync(dir, above);
@@ -52,6 +52,6 @@ describe("NFS", () => {
 
   it("reports what is missing if the node cannot mount it", () => {
     const lacks = mayMount() ? "install nfs-common" : "runs as root";
-    expect(nfsObstacle([dir])).toContain(lacks);
+    expect(whyNfsUnavailable([dir])).toContain(lacks);
   });
 });

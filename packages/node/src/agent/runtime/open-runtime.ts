@@ -9,7 +9,7 @@ import type { NetworkList } from "./network/cni-config.js";
 import { nodeNetworkList } from "./network/cni-network.js";
 import { openPodNetwork, type PodNetworkOptions } from "./network/open-network.js";
 import { shareNetwork } from "./network/shared-network.js";
-import { ociObstacle } from "./oci/requirements.js";
+import { whyOciUnavailable } from "./oci/requirements.js";
 
 import { chooseRuntime } from "./combined-runtime.js";
 import type { ProcessUser } from "./model/container-state.js";
@@ -59,7 +59,7 @@ export async function openNodeRuntime(
   const { kind, endpoint = CRI_ENDPOINT } = options;
   // The path must be absolute, because it is passed to other programs.
   const rootDir = resolve(options.rootDir);
-  const obstacle = kind === "oci" || kind === "auto" ? ociObstacle() : undefined;
+  const obstacle = kind === "oci" || kind === "auto" ? whyOciUnavailable() : undefined;
   if (kind === "oci" && obstacle !== undefined) {
     throw new Error(`Cannot run containers from images (--container-runtime=oci): ${obstacle}`);
   }
@@ -71,7 +71,7 @@ export async function openNodeRuntime(
     { rootDir, podNetwork, isNew, hostUser, secrets },
     dependencies,
   );
-  dependencies.logger.info("container runtime chosen", reasonOf(options, obstacle));
+  dependencies.logger.info("container runtime chosen", explainRuntimeChoice(options, obstacle));
   const choices = [{ handler: PROCESS_HANDLER, runtime: processes }];
   // Loaded only if needed.
   if (hasOci) {
@@ -104,7 +104,7 @@ export async function openNodeRuntime(
   return chooseRuntime(choices.toReversed(), { fallbackHandler });
 }
 
-function reasonOf(
+function explainRuntimeChoice(
   { kind, prefersProcesses = false }: RequestedRuntime,
   obstacle: string | undefined,
 ): { readonly runtime: string; readonly why: string } {

@@ -15,7 +15,7 @@ import type {
   RemoteProcess,
 } from "./model/container-streams.js";
 import type { PodSandbox, PodSandboxConfig } from "./model/pod-sandbox.js";
-import type { Listener, PortHolder, PortPlace } from "./model/port-holders.js";
+import type { Listener, PortOwner, PortAddress } from "./model/port-holders.js";
 import type { ResourceLimits } from "./model/resource-limits.js";
 
 /** Features and images for pods whose RuntimeClass names the handler. */
@@ -103,7 +103,7 @@ export interface ContainerRuntime extends RuntimeHandler {
    * share a port. Undefined if the runtime gives each pod its own network, where conflicts are
    * impossible.
    */
-  findPortHolders?(places: readonly PortPlace[]): Promise<readonly (readonly PortHolder[])[]>;
+  findPortHolders?(places: readonly PortAddress[]): Promise<readonly (readonly PortOwner[])[]>;
 
   /**
    * Returns the ports on which a pod's processes listen. Undefined if the system does not provide

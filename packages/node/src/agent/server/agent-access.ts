@@ -33,7 +33,7 @@ export class AgentAccess {
    * Returns the kubelet's answer to a refused request, or undefined if the user may proceed.
    * Rejects with `ApiError` if the API server cannot decide.
    */
-  async refusalOf(request: IncomingMessage, isStream: boolean): Promise<Refusal | undefined> {
+  async refusalOf(request: IncomingMessage, isStream: boolean): Promise<AccessDenial | undefined> {
     const user = await this.#delegated.userOf(request);
     if (!user) return { code: 401, message: "Unauthorized" };
     if (isAdmin(user)) return undefined;
@@ -51,7 +51,7 @@ export class AgentAccess {
   }
 }
 
-export interface Refusal {
+export interface AccessDenial {
   readonly code: number;
   readonly message: string;
 }

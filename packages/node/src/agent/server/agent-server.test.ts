@@ -78,7 +78,11 @@ function withTokens(client: ObjectClient): ObjectClient {
 const UPGRADE = { connection: "Upgrade", upgrade: "SPDY/3.1" };
 
 /** Sends a request, with a certificate if `organization` is given. */
-async function ask(organization: string | undefined, path: string, headers = {}): Promise<string> {
+async function sendRequest(
+  organization: string | undefined,
+  path: string,
+  headers = {},
+): Promise<string> {
   const subject = { commonName: "jane", organization: organization ?? "" };
   const pair = organization === undefined ? {} : await pki.clientCertificate(organization, subject);
   const { port } = server;
@@ -94,33 +98,35 @@ describe("AgentServer", () => {
   it("forbids cluster users who are not authorized", async () => {
     const forbidden = (verb: string, part: string): string =>
       `403 Forbidden (user=jane, verb=${verb}, resource=nodes, subresource(s)=[${part}])`;
-    expect(await ask("developers", "/pods")).toBe(forbidden("get", "pods proxy"));
-    expect(await ask("developers", "/exec/default/web/main?command=true", UPGRADE)).toBe(
+    expect(await sendRequest("developers", "/pods")).toBe(forbidden("get", "pods proxy"));
+    expect(await sendRequest("developers", "/exec/default/web/main?command=true", UPGRADE)).toBe(
       forbidden("create", "proxy"),
     );
-    expect(await ask("developers", "/statusz")).toBe(forbidden("get", "statusz"));
-    expect(await ask("developers", "/flagz")).toBe(forbidden("get", "configz"));
-    expect(await ask("system:masters", "/healthz")).toBe("200 ok");
-    expect(await ask("system:masters", "/statusz")).toMatch(/^200 \nkubelet statusz\n/);
-    expect(await ask("system:masters", "/flagz")).toMatch(/^200 \nkubelet flagz\n/);
+    expect(await sendRequest("developers", "/statusz")).toBe(forbidden("get", "statusz"));
+    expect(await sendRequest("developers", "/flagz")).toBe(forbidden("get", "configz"));
+    expect(await sendRequest("system:masters", "/healthz")).toBe("200 ok");
+    expect(await sendRequest("system:masters", "/statusz")).toMatch(/^200 \nkubelet statusz\n/);
+    expect(await sendRequest("system:masters", "/flagz")).toMatch(/^200 \nkubelet flagz\n/);
   });
 
   it("serves the requests that the API server authorizes for a user", async () => {
-    expect(await ask("scrapers", "/metrics")).toBe("200 kubelet_running_pods 0\n");
-    expect(await ask("scrapers", "/metrics/cadvisor")).toBe("200 machine_cpu_cores 2\n");
-    expect(await ask("scrapers", "/metrics/probes")).toBe("200 prober_probe_total 1\n");
-    expect(await ask("scrapers", "/stats/summary")).toMatch(/^403 /);
-    expect(await ask("scrapers", "/containerLogs/default/web/main")).toMatch(/^403 /);
+    expect(await sendRequest("scrapers", "/metrics")).toBe("200 kubelet_running_pods 0\n");
+    expect(await sendRequest("scrapers", "/metrics/cadvisor")).toBe("200 machine_cpu_cores 2\n");
+    expect(await sendRequest("scrapers", "/metrics/probes")).toBe("200 prober_probe_total 1\n");
+    expect(await sendRequest("scrapers", "/stats/summary")).toMatch(/^403 /);
+    expect(await sendRequest("scrapers", "/containerLogs/default/web/main")).toMatch(/^403 /);
   });
 
   it("accepts a token of the cluster instead of a certificate", async () => {
     const good = { authorization: "Bearer good-token" };
-    expect(await ask(undefined, "/metrics", good)).toBe("200 kubelet_running_pods 0\n");
-    expect(await ask(undefined, "/pods", good)).toMatch(/^403 .*user=prometheus/);
-    expect(await ask(undefined, "/metrics", { authorization: "Bearer wrong" })).toBe(
+    expect(await sendRequest(undefined, "/metrics", good)).toBe("200 kubelet_running_pods 0\n");
+    expect(await sendRequest(undefined, "/pods", good)).toMatch(/^403 .*user=prometheus/);
+    expect(await sendRequest(undefined, "/metrics", { authorization: "Bearer wrong" })).toBe(
       "401 Unauthorized",
     );
-    expect(await ask(undefined, "/metrics")).toBe("401 Unauthorized");
-    expect(await ask(undefined, "/exec/default/web/main", UPGRADE)).toBe("401 Unauthorized");
+    expect(await sendRequest(undefined, "/metrics")).toBe("401 Unauthorized");
+    expect(await sendRequest(undefined, "/exec/default/web/main", UPGRADE)).toBe(
+      "401 Unauthorized",
+    );
   });
 });

@@ -109,7 +109,7 @@ export class AgentServer {
     const self = new AgentServer(server, options.flags, dependencies);
     server.on("request", (request: IncomingMessage, response: ServerResponse) => {
       self.#handle(request, response).catch((error: unknown) => {
-        if (isApiError(error)) return answer(response, error.code, error.message);
+        if (isApiError(error)) return sendText(response, error.code, error.message);
         dependencies.logger.warn("agent request failed", { error: errorText(error) });
         response.destroy();
       });
@@ -149,15 +149,15 @@ export class AgentServer {
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const refusal = await this.#dependencies.access.refusalOf(request, false);
-    if (refusal) return answer(response, refusal.code, refusal.message);
+    if (refusal) return sendText(response, refusal.code, refusal.message);
     const url = new URL(request.url ?? "/", "https://agent");
     const [, verb, namespace, pod, container] = url.pathname.split("/").map(decodeURIComponent);
     const isBelow = (route: string): boolean =>
       `${url.pathname}/`.startsWith(`${route.replace(/\/[A-Z].*/, "")}/`);
-    if (!AGENT_ROUTES.some(isBelow)) return answer(response, 404, NOT_FOUND);
-    if (verb === "healthz") return answer(response, 200, "ok");
+    if (!AGENT_ROUTES.some(isBelow)) return sendText(response, 404, NOT_FOUND);
+    if (verb === "healthz") return sendText(response, 200, "ok");
     if (verb === "configz")
-      return answerJson(response, { kubeletconfig: this.#dependencies.configuration() });
+      return sendJson(response, { kubeletconfig: this.#dependencies.configuration() });
     if (verb === "statusz" || verb === "flagz") {
       const page = this.#zpages[verb](request.headers.accept);
       response.writeHead(200, { "content-type": page.type, ...page.headers }).end(page.body);
@@ -166,24 +166,24 @@ export class AgentServer {
     const { podCheck } = this.#dependencies;
     if (verb === POD_CHECK_PATH && podCheck) {
       const isFresh = url.searchParams.get("fresh") === "true";
-      return answerJson(response, await podCheck.result({ isFresh }));
+      return sendJson(response, await podCheck.result({ isFresh }));
     }
     if (verb === "csi" && (await this.#dependencies.drivers.handle(request, response))) return;
     if (verb === "stats" && namespace === "summary")
-      return answerJson(response, await this.#dependencies.stats());
+      return sendJson(response, await this.#dependencies.stats());
     if (verb === "stats" && namespace === "listeners" && pod && container) {
       const found = await this.#dependencies.findListeners({ namespace: pod, pod: container });
-      if ("error" in found) return answer(response, found.code, found.error);
-      return answerJson(response, found);
+      if ("error" in found) return sendText(response, found.code, found.error);
+      return sendJson(response, found);
     }
     const metrics = verb === "metrics" ? await this.#renderMetrics(namespace) : undefined;
-    if (metrics !== undefined) return answer(response, 200, metrics, PROMETHEUS_TEXT);
+    if (metrics !== undefined) return sendText(response, 200, metrics, PROMETHEUS_TEXT);
     if (verb === "pods") {
       const items = this.#dependencies.pods();
-      return answerJson(response, { kind: "PodList", apiVersion: "v1", metadata: {}, items });
+      return sendJson(response, { kind: "PodList", apiVersion: "v1", metadata: {}, items });
     }
     if (request.method !== "GET" || verb !== "containerLogs" || !namespace || !pod || !container) {
-      return answer(response, 404, NOT_FOUND);
+      return sendText(response, 404, NOT_FOUND);
     }
     await this.#sendLog(response, { namespace, pod, container }, url.searchParams);
   }
@@ -195,7 +195,7 @@ export class AgentServer {
     if (name === "resource") return resourceMetrics(await stats());
     if (name === "cadvisor") return cadvisorMetrics();
     if (name === "probes") return probeMetrics();
-    return name === "slis" ? this.#health.renderPing() : undefined;
+    return name === "slis" ? this.#health.recordPingAndRender() : undefined;
   }
 
   async #sendLog(
@@ -206,7 +206,7 @@ export class AgentServer {
     const { clock, findLog } = this.#dependencies;
     const query = parseLogQuery(parameters, { pod: target.pod, nowMs: clock.wallMs() });
     const log = await findLog({ ...target, previous: query.previous });
-    if ("error" in log) return answer(response, 400, log.error);
+    if ("error" in log) return sendText(response, 400, log.error);
     const abort = new AbortController();
     response.once("close", () => abort.abort(new Error("client gone")));
     response.writeHead(200, { "content-type": "text/plain; charset=utf-8" });
@@ -219,12 +219,12 @@ export class AgentServer {
   }
 }
 
-function answerJson(response: ServerResponse, value: object): void {
+function sendJson(response: ServerResponse, value: object): void {
   response.writeHead(200, { "content-type": "application/json" });
   response.end(writeJson(value));
 }
 
-function answer(
+function sendText(
   response: ServerResponse,
   status: number,
   text: string,

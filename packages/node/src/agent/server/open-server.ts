@@ -40,7 +40,7 @@ export function openServer(
           sandboxes: await runtime.listPodSandboxes(),
           pods: (await stats.summary()).pods,
         }),
-      cadvisorMetrics: () => stats.cadvisor(),
+      cadvisorMetrics: () => stats.renderCadvisorMetrics(),
       probeMetrics: () => probeCounts.render(),
       findListeners: (request) => findPodListeners(request, { runtime, pods }),
       findLog: (request) => findContainerLog(request, { runtime, pods }),

@@ -8,7 +8,7 @@ import {
   PROCESS_TEST_TIMEOUT_MS,
   processesIn,
 } from "@sagong/fixtures/agent-cluster";
-import { elapse, type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
+import { advanceClock, type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { announceShutdown } from "./announce-shutdown.js";
 
@@ -70,10 +70,10 @@ describe("announceShutdown()", () => {
   it("updates the node, then the pods, and waits until their endpoints are removed", async () => {
     await createNode(cluster, "10.0.0.2");
     const announced = announce();
-    await elapse(clock, LIMIT_MS / 2);
+    await advanceClock(clock, LIMIT_MS / 2);
     expect(steps).toEqual(["node", "pods"]);
     await setServing(cluster, false);
-    await elapse(clock, 10);
+    await advanceClock(clock, 10);
     expect(steps).toEqual(["node", "pods", "containers"]);
     await announced;
   });
@@ -81,7 +81,7 @@ describe("announceShutdown()", () => {
   it("does not wait for endpoints that no other machine uses", async () => {
     await createNode(cluster, "10.0.0.1");
     const announced = announce();
-    await elapse(clock, 10);
+    await advanceClock(clock, 10);
     expect(steps).toEqual(["node", "pods", "containers"]);
     await announced;
   });
@@ -90,16 +90,16 @@ describe("announceShutdown()", () => {
     await announce(() => Promise.reject(new ApiError("ServiceUnavailable", "down")));
     expect(steps).toEqual(["containers"]);
     const announced = announce(() => new Promise(() => {}));
-    await elapse(clock, LIMIT_MS - 1);
+    await advanceClock(clock, LIMIT_MS - 1);
     expect(steps).toEqual(["containers"]);
-    await elapse(clock, 1);
+    await advanceClock(clock, 1);
     expect(steps).toEqual(["containers", "containers"]);
     await announced;
   });
 });
 
 it.skipIf(process.platform !== "linux")(
-  "an agent drains services before it stops containers, and is ready after a restart",
+  "an agent removes its pods from services before stopping them, and is ready after a restart",
   async () => {
     const cluster = await openAgentCluster({ podCidr: "127.113.0.0/16", shutdownGraceMs: 60_000 });
     const readyNode = async () => {

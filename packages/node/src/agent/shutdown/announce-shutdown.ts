@@ -90,7 +90,7 @@ async function waitForEndpointRemoval(
   const options = { sendInitialEvents: true, allowWatchBookmarks: true, signal };
   for await (const { type, object } of client.watch(ENDPOINT_SLICES, options)) {
     if (type === "BOOKMARK") isComplete = true;
-    else if (type !== "DELETED" && isServedBy(object, nodeName))
+    else if (type !== "DELETED" && hasEndpointOnNode(object, nodeName))
       serving.add(keyText(keyOf(object)));
     else serving.delete(keyText(keyOf(object)));
     if (isComplete && serving.size === 0) return;
@@ -103,7 +103,7 @@ const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
  * Whether the slice has a serving endpoint on this node. Slices of other controllers are ignored,
  * because they do not follow the readiness of pods.
  */
-function isServedBy({ metadata, endpoints }: EndpointSlice, nodeName: string): boolean {
+function hasEndpointOnNode({ metadata, endpoints }: EndpointSlice, nodeName: string): boolean {
   if (metadata.labels?.[MANAGED_BY] !== "endpointslice-controller.k8s.io") return false;
   return (endpoints ?? []).some(
     (endpoint) => endpoint.nodeName === nodeName && endpoint.conditions?.serving !== false,

@@ -2,7 +2,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, type Logger } from "@sagong/base";
 import type { ContainerRuntime } from "../runtime/runtime.js";
-import { shutdownWaves } from "./shutdown-waves.js";
+import { planShutdownGroups } from "./shutdown-waves.js";
 import { saveStoppedContainers } from "../pods/stopped-containers.js";
 
 export interface ShutdownOptions {
@@ -36,7 +36,7 @@ export async function shutDownContainers(
     const uid = sandboxes.find(({ id }) => id === sandboxId)?.config.uid;
     return { containerId, pod: pods.find(({ metadata }) => metadata.uid === uid) };
   });
-  for (const wave of shutdownWaves(running, { graceMs, criticalMs })) {
+  for (const wave of planShutdownGroups(running, { graceMs, criticalMs })) {
     await Promise.all(wave.map((one) => runtime.stopContainer(one.containerId, one.graceMs)));
   }
 }

@@ -1,19 +1,19 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { shutdownWaves } from "./shutdown-waves.js";
+import { planShutdownGroups } from "./shutdown-waves.js";
 
 const pod = (priority: number, terminationGracePeriodSeconds: number): Pod => ({
   metadata: {},
   spec: { priority, terminationGracePeriodSeconds, containers: [] },
 });
 
-it("shutdownWaves() stops critical pods last, each within its own grace period", () => {
+it("planShutdownGroups() stops critical pods last, each within its own grace period", () => {
   const grace = { graceMs: 8_000, criticalMs: 2_000 };
   const web = { containerId: "web", pod: pod(0, 30) };
   const quick = { containerId: "quick", pod: pod(1_000, 1) };
   const dns = { containerId: "dns", pod: pod(2_000_000_000, 30) };
   const stray = { containerId: "stray", pod: undefined };
-  expect(shutdownWaves([dns, web, quick, stray], grace)).toEqual([
+  expect(planShutdownGroups([dns, web, quick, stray], grace)).toEqual([
     [
       { containerId: "web", graceMs: 6_000 },
       { containerId: "quick", graceMs: 1_000 },
@@ -21,6 +21,6 @@ it("shutdownWaves() stops critical pods last, each within its own grace period",
     ],
     [{ containerId: "dns", graceMs: 2_000 }],
   ]);
-  expect(shutdownWaves([web], grace)).toEqual([[{ containerId: "web", graceMs: 8_000 }]]);
-  expect(shutdownWaves([dns], grace)).toEqual([[{ containerId: "dns", graceMs: 8_000 }]]);
+  expect(planShutdownGroups([web], grace)).toEqual([[{ containerId: "web", graceMs: 8_000 }]]);
+  expect(planShutdownGroups([dns], grace)).toEqual([[{ containerId: "dns", graceMs: 8_000 }]]);
 });

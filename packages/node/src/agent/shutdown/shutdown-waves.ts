@@ -3,7 +3,7 @@
  * itself needs, such as DNS, stop last, so that ordinary pods can use them until the end. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { ownGraceMs } from "../pod/grace-period.js";
+import { specGracePeriodMs } from "../pod/grace-period.js";
 import { isCritical } from "../pressure/choose-victim.js";
 
 export interface ShutdownGrace {
@@ -26,7 +26,7 @@ export interface RunningContainer {
 }
 
 /** Returns the waves, to be stopped one after the other. Containers of a wave are stopped together. */
-export function shutdownWaves(
+export function planShutdownGroups(
   running: readonly RunningContainer[],
   { graceMs, criticalMs }: ShutdownGrace,
 ): readonly (readonly ContainerStop[])[] {
@@ -34,13 +34,15 @@ export function shutdownWaves(
   const [first, last] = [running.filter((one) => !isLast(one)), running.filter(isLast)];
   const lastMs = first.length === 0 ? graceMs : Math.min(criticalMs, graceMs);
   const firstMs = last.length === 0 ? graceMs : graceMs - lastMs;
-  return [endings(first, firstMs), endings(last, lastMs)].filter((wave) => wave.length > 0);
+  return [toContainerStops(first, firstMs), toContainerStops(last, lastMs)].filter(
+    (wave) => wave.length > 0,
+  );
 }
 
 /** A pod never gets a longer grace period than its own. */
-function endings(running: readonly RunningContainer[], mostMs: number): ContainerStop[] {
+function toContainerStops(running: readonly RunningContainer[], mostMs: number): ContainerStop[] {
   return running.map(({ containerId, pod }) => ({
     containerId,
-    graceMs: Math.min(ownGraceMs(pod?.spec), mostMs),
+    graceMs: Math.min(specGracePeriodMs(pod?.spec), mostMs),
   }));
 }

@@ -15,7 +15,7 @@ it("AgentMetrics reports container restarts, and the time until the certificate 
   rmSync(folder, { recursive: true });
   const later: Clock = { ...realClock(), wallMs: () => Date.now() + 300 * DAY_MS };
   const metrics = new AgentMetrics("node-1", { clock: later, metrics: new MetricsRegistry() });
-  metrics.followCertificate(cert);
+  metrics.trackCertificateExpiry(cert);
   const config = { namespace: "shop", name: "web", uid: "u", logDirectory: "" };
   const attempt = (number: number, phase: "running" | "exited") =>
     ({ sandboxId: "s", name: "main", attempt: number, phase }) as const;

@@ -74,7 +74,7 @@ export class AgentMetrics {
    * Reports the remaining lifetime of the agent's certificate. The agent uses the same certificate
    * for its server and for its requests to the API server.
    */
-  followCertificate(certificate: string): void {
+  trackCertificateExpiry(certificate: string): void {
     const endMs = Date.parse(new X509Certificate(certificate).validTo);
     for (const use of ["client", "server"]) {
       const options = {

@@ -31,7 +31,7 @@ describe("claimUsage()", () => {
     expect(await claimUsage(join(dir, "absent"), undefined)).toBeUndefined();
   });
 
-  it("uses the driver's figures, and exports them as node metrics", async () => {
+  it("uses the usage that the driver reports, and exports it as node metrics", async () => {
     const clock = realClock();
     const cluster = await openMemoryCluster({ clock });
     const { client } = cluster;

@@ -30,7 +30,7 @@ const OPERATIONS: MethodLabels<ContainerRuntime> = {
 const SECONDS = Array.from({ length: 14 }, (_, i) => Number((0.005 * 2.5 ** i).toPrecision(12)));
 
 /** Wraps the runtime so that its operations are recorded as metrics. */
-export function measureRuntime(
+export function withRuntimeMetrics(
   runtime: ContainerRuntime,
   { clock, registry }: { readonly clock: Clock; readonly registry: MetricsRegistry },
 ): ContainerRuntime {

@@ -64,7 +64,7 @@ export class NodeStats {
   }
 
   /** Returns the text of `/metrics/cadvisor`. */
-  async cadvisor(): Promise<string> {
+  async renderCadvisorMetrics(): Promise<string> {
     return cadvisorMetrics({ ...(await this.#read()), capacity: machineCapacity() });
   }
 

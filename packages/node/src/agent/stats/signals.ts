@@ -7,9 +7,9 @@ export type Signal =
   | "nodefs.inodesFree"
   | "pid.available";
 
-export interface Amount {
+export interface AvailableAndCapacity {
   readonly available: number;
   readonly capacity: number;
 }
 
-export type Signals = Readonly<Partial<Record<Signal, Amount>>>;
+export type Signals = Readonly<Partial<Record<Signal, AvailableAndCapacity>>>;

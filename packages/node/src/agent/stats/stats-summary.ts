@@ -16,7 +16,7 @@ import type { FolderUsage } from "../runtime/folder-usage.js";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import type { InterfaceCounters } from "../runtime/network-stats.js";
 import type { PodDisk } from "./pod-disks.js";
-import type { Amount, Signals } from "./signals.js";
+import type { AvailableAndCapacity, Signals } from "./signals.js";
 import type { Usage } from "./usage-sampler.js";
 
 export interface StatsInput {
@@ -170,7 +170,7 @@ function machineStats(machine: Usage, signals: Signals): MachineStats {
 }
 
 function processLimit(
-  { available, capacity }: Amount,
+  { available, capacity }: AvailableAndCapacity,
   time: string,
 ): NonNullable<StatsSummary["node"]["rlimit"]> {
   return { time, maxpid: capacity, curproc: capacity - available };

@@ -6,14 +6,14 @@ import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished } from "vitest";
 import { ImageVolumes } from "./image-volumes.js";
 import { ImageAccess } from "../pod/images/image-access.js";
-import { startGuardedRegistry } from "../runtime/cri/testing/guarded-registry.js";
+import { startAuthenticatedRegistry } from "../runtime/cri/testing/guarded-registry.js";
 
 it("mounts an image volume for pods with accepted pull secrets, also after a restart", async () => {
   const clock = realClock();
   const dir = mkdtempSync(join(tmpdir(), "sagong-image-volumes-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const user = { username: "ann", password: "secret" };
-  const registry = await startGuardedRegistry({ within: (command) => command }, user);
+  const registry = await startAuthenticatedRegistry({ within: (command) => command }, user);
   onTestFinished(() => registry.close());
   const open = () => {
     const { signal } = new AbortController();

@@ -47,9 +47,9 @@ export class ImageVolumes implements CollectedImages {
     const { signal } = this.#dependencies;
     try {
       const store = await this.#open();
-      const { target, name } = await this.#ensure(store, request);
+      const { target, name } = await this.#ensureImage(store, request);
       const image = await store.openImage(target, hostPlatform(), name);
-      const hold = await store.hold();
+      const hold = await store.createHold();
       try {
         await hold.claim([...(await store.contentOf(target))]);
         await unpackImage(store, image, request.folder, { signal });
@@ -85,8 +85,8 @@ export class ImageVolumes implements CollectedImages {
   async removeImage(id: string): Promise<void> {
     const store = await this.#open();
     const images = (await store.list()).filter(({ target }) => target.digest === id);
-    await store.forget(images.map(({ name }) => name));
-    await store.collect();
+    await store.removeNames(images.map(({ name }) => name));
+    await store.collectGarbage();
   }
 
   async usage(): Promise<ImageUsage> {
@@ -98,7 +98,7 @@ export class ImageVolumes implements CollectedImages {
     return (this.#opened ??= ImageStore.open(this.#dir, this.#dependencies.clock));
   }
 
-  async #ensure(store: ImageStore, request: UnpackRequest): Promise<NamedImage> {
+  async #ensureImage(store: ImageStore, request: UnpackRequest): Promise<NamedImage> {
     const { reference = "", pullPolicy } = request.source;
     const name = storedName(parseImageReference(reference));
     const policy = pullPolicy ?? defaultPullPolicy(reference);
@@ -129,7 +129,7 @@ export class ImageVolumes implements CollectedImages {
     const { reference = "" } = source;
     const { signal, imageAccess, registries: settings = {} } = this.#dependencies;
     const credentials = await readCredentials();
-    const { pulled } = await imageAccess.note(this, reference, async () => {
+    const { pulled } = await imageAccess.runAndRecordPull(this, reference, async () => {
       const options = { credentials, signal, settings };
       const result = await pullWithCredentials(store, reference, options, this.#dependencies);
       const { pulled: image, acceptedAt } = result;

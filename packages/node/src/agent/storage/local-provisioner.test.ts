@@ -22,7 +22,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-async function runOn(claimName: string, pod: string, script: string, more: object = {}) {
+async function runPodOnClaim(claimName: string, pod: string, script: string, more: object = {}) {
   await cluster.client.create(PERSISTENT_VOLUME_CLAIMS, {
     metadata: { namespace: "default", name: claimName },
     spec: {
@@ -46,8 +46,8 @@ async function start(claimName: string, pod: string, script: string): Promise<vo
 const waitForSuccess = (pod: string) =>
   cluster.until(pod, ({ status }) => expect(status?.phase).toBe("Succeeded"));
 
-it("a claim's data outlives pod and agent, and is deleted with its volume", async () => {
-  await runOn("data", "first", "echo kept > data/file");
+it("a claim's data survives its pod and the agent, and is deleted with its volume", async () => {
+  await runPodOnClaim("data", "first", "echo kept > data/file");
   await waitForSuccess("first");
   await cluster.remove("first", 0);
   await cluster.waitUntilGone("first");
@@ -69,7 +69,7 @@ it("a claim's data outlives pod and agent, and is deleted with its volume", asyn
 });
 
 it("pods that start together with a new claim share one volume, without errors", async () => {
-  await runOn("shared", "one", "echo 1 >> data/file");
+  await runPodOnClaim("shared", "one", "echo 1 >> data/file");
   await Promise.all(["two", "three"].map((pod) => start("shared", pod, "echo 1 >> data/file")));
   for (const pod of ["one", "two", "three"]) {
     await waitForSuccess(pod);
@@ -101,7 +101,7 @@ it("creates the volume that kube-scheduler waits for before binding the pod", as
   expect(await claims()).not.toContain("elsewhere");
 });
 
-it("deletes only folders that it created, whatever path a volume names", async () => {
+it("deletes only folders that it created, regardless of the path in the volume's spec", async () => {
   const others = join(cluster.dataDir, "volumes", "precious");
   mkdirSync(others, { recursive: true });
   const onNode = { key: "metadata.name", operator: "In", values: ["node-1"] };
@@ -126,7 +126,7 @@ it("deletes only folders that it created, whatever path a volume names", async (
   };
   await release("precious");
   // Once this later volume is removed, the node has processed both volumes.
-  await runOn("later", "last", "true");
+  await runPodOnClaim("later", "last", "true");
   await waitForSuccess("last");
   const { items } = await cluster.client.list(PERSISTENT_VOLUMES);
   const later = items.find(({ spec }) => spec?.claimRef?.name === "later");
@@ -137,7 +137,7 @@ it("deletes only folders that it created, whatever path a volume names", async (
 
 it("reports that volume clones are not supported", async () => {
   const dataSource = { kind: "PersistentVolumeClaim", name: "data" };
-  await runOn("copy", "copier", "true", { dataSource });
+  await runPodOnClaim("copy", "copier", "true", { dataSource });
   await cluster.until("copier", (pod) => {
     const { message } = statusOf(pod, "main").state?.waiting ?? {};
     expect(message).toContain("snapshots and copies are not supported");

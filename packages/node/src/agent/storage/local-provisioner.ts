@@ -28,7 +28,7 @@ import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import {
   bindingPatch,
   classNameOf,
-  isHeldBy,
+  isBoundTo,
   LOCAL_PROVISIONER,
   nodeOfVolume,
   PROVISIONED_BY,
@@ -74,13 +74,13 @@ export class LocalProvisioner {
     this.#volumes = new Informer({ resource: PERSISTENT_VOLUMES }, dependencies);
     this.#released = new WorkQueue((name) => this.#remove(name), dependencies);
     this.#claims = new Informer({ resource: PERSISTENT_VOLUME_CLAIMS }, dependencies);
-    this.#waiting = new WorkQueue((key) => this.#createAhead(key), dependencies);
+    this.#waiting = new WorkQueue((key) => this.#provisionBeforeBinding(key), dependencies);
   }
 
   /** Starts removing released volumes, and creating the volumes that a scheduler is waiting for. */
   start(): void {
     this.#claims.onChange((now) => {
-      if (now && this.#isAwaited(now)) this.#waiting.add(keyText(keyOf(now)));
+      if (now && this.#isSelectedForNode(now)) this.#waiting.add(keyText(keyOf(now)));
     });
     this.#claims.start();
     this.#volumes.onChange((now) => {
@@ -99,7 +99,7 @@ export class LocalProvisioner {
    * Returns the volume that a claim is bound to. Creates it if the claim's class requires this.
    * Rejects with `VolumeError`.
    */
-  async ofClaim(key: ObjectKey): Promise<Stored<PersistentVolume>> {
+  async volumeForClaim(key: ObjectKey): Promise<Stored<PersistentVolume>> {
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const claim = await this.#find(PERSISTENT_VOLUME_CLAIMS, key);
       if (!claim) throw new VolumeError(`persistentvolumeclaim "${key.name}" not found`);
@@ -107,13 +107,13 @@ export class LocalProvisioner {
       if (name === undefined) continue;
       const volume = await this.#find(PERSISTENT_VOLUMES, { name });
       if (!volume) throw new VolumeError(`persistentvolume "${name}" not found`);
-      if (isHeldBy(volume, claim)) return volume;
+      if (isBoundTo(volume, claim)) return volume;
       throw new VolumeError(`persistentvolumeclaim "${key.name}" is not bound to "${name}" yet`);
     }
     throw new VolumeError(`persistentvolumeclaim "${key.name}" changes too often to be bound`);
   }
 
-  #isAwaited({ metadata, spec }: PersistentVolumeClaim): boolean {
+  #isSelectedForNode({ metadata, spec }: PersistentVolumeClaim): boolean {
     return metadata.annotations?.[SELECTED_NODE] === this.#nodeName && !spec?.volumeName;
   }
 
@@ -121,9 +121,9 @@ export class LocalProvisioner {
    * Creates the volume of a claim before its pod is bound to this node. kube-scheduler binds the pod
    * only after the controller has bound the claim to the volume. Sagong's scheduler does not wait.
    */
-  async #createAhead(key: string): Promise<void> {
+  async #provisionBeforeBinding(key: string): Promise<void> {
     const claim = this.#claims.get(key);
-    if (!claim || !this.#isAwaited(claim)) return;
+    if (!claim || !this.#isSelectedForNode(claim)) return;
     const storageClass = await this.#find(STORAGE_CLASSES, { name: classNameOf(claim) ?? "" });
     if (storageClass?.provisioner !== LOCAL_PROVISIONER) return;
     try {

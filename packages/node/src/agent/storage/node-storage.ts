@@ -4,8 +4,8 @@
  */
 import { join } from "node:path";
 import { ifFound, PERSISTENT_VOLUME_CLAIMS as CLAIMS, PERSISTENT_VOLUMES, PODS } from "@sagong/api";
-import { unitsOf } from "@sagong/api/meta";
-import { withoutResizes } from "@sagong/api/types";
+import { toWholeUnits } from "@sagong/api/meta";
+import { withoutResizeStatus } from "@sagong/api/types";
 import type { Clock, Logger, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
@@ -92,11 +92,12 @@ export class NodeStorage {
     const { namespace, name = "" } = found?.spec?.claimRef ?? {};
     const claim = await ifFound(client.get(CLAIMS, { namespace, name }, { signal }));
     const storage = found?.spec?.capacity?.["storage"] ?? "0";
-    const isGrown = unitsOf(storage) > unitsOf(claim?.status?.capacity?.["storage"] ?? "0");
+    const isGrown =
+      toWholeUnits(storage) > toWholeUnits(claim?.status?.capacity?.["storage"] ?? "0");
     if (!claim || claim.status?.phase !== "Bound" || !isGrown) return;
-    if (!(await this.csi.expand(volume, target, unitsOf(storage)))) return;
+    if (!(await this.csi.expand(volume, target, toWholeUnits(storage)))) return;
     const capacity = { ...claim.status.capacity, storage };
-    const wanted = { ...withoutResizes(claim.status), capacity };
+    const wanted = { ...withoutResizeStatus(claim.status), capacity };
     await writeStatus(client, CLAIMS, { object: claim, wanted });
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${volume.name}"`;
     for (const about of [referenceTo(PODS, pod), referenceTo(CLAIMS, claim)])

@@ -42,7 +42,7 @@ export async function* archiveFolder(
       mode: 0o755,
     });
   }
-  yield* folderEntries(
+  yield* archiveEntries(
     { root, linked: new Map(), seen },
     "",
     parts.map((part) => `${part}/`).join(""),
@@ -50,7 +50,7 @@ export async function* archiveFolder(
   yield TAR_END;
 }
 
-async function* folderEntries(
+async function* archiveEntries(
   walk: Walk,
   below: string,
   prefix: string,
@@ -65,7 +65,7 @@ async function* folderEntries(
     const entry = { name: prefix + own, mode: stats.mode & ALL_BITS, mtimeSeconds };
     if (stats.isDirectory()) {
       yield tarHeader({ ...entry, name: `${entry.name}/`, type: "directory" });
-      yield* folderEntries(walk, own, prefix);
+      yield* archiveEntries(walk, own, prefix);
     } else if (stats.isSymbolicLink()) {
       const target = await readlink(diskPath(path), { encoding: "buffer" });
       yield tarHeader({ ...entry, type: "symlink", linkName: decodeFileName(target) });
@@ -78,14 +78,17 @@ async function* folderEntries(
       }
       walk.linked.set(inode, entry.name);
       yield tarHeader({ ...entry, type: "file", size: stats.size });
-      yield* content(path, stats.size);
+      yield* readFileChunks(path, stats.size);
       yield tarPadding(stats.size);
     }
     // Sockets, pipes and devices belong to the machine, not to an image.
   }
 }
 
-async function* content(path: string, size: number): AsyncGenerator<Uint8Array, void, undefined> {
+async function* readFileChunks(
+  path: string,
+  size: number,
+): AsyncGenerator<Uint8Array, void, undefined> {
   let left = size;
   for await (const chunk of createReadStream(diskPath(path), { highWaterMark: READ_BYTES })) {
     left -= (chunk as Uint8Array).length;

@@ -102,7 +102,7 @@ describe("loadArchive()", () => {
     expect(loaded).toMatchObject([
       { name: "docker.io/library/web:1", target: { digest: image.target.digest } },
     ]);
-    expect((await other.collect()).freedBytes).toBe(0);
+    expect((await other.collectGarbage()).freedBytes).toBe(0);
   });
 
   it("reads Docker's older archive format, and can rename the image", async () => {

@@ -43,7 +43,7 @@ export async function buildImage(
   const { folder, at = "", base, config } = options;
   if (!(await stat(folder)).isDirectory())
     throw new ImageError("invalid", `${folder} is not a folder`);
-  const hold = await store.hold();
+  const hold = await store.createHold();
   try {
     const seen = { newestSeconds: 0 };
     const { layer, diffId } = await storeLayer(store, archiveFolder(folder, at, seen));

@@ -34,7 +34,7 @@ interface DockerEntry {
   readonly Layers: readonly string[];
 }
 
-interface Contents {
+interface ArchiveContents {
   /** Maps each path in the archive to its blob in the store. */
   readonly files: ReadonlyMap<string, { readonly digest: Digest; readonly size: number }>;
   readonly documents: ReadonlyMap<string, Uint8Array>;
@@ -49,7 +49,7 @@ export async function loadArchive(
   archive: AsyncIterable<Uint8Array>,
   { name, signal }: LoadOptions = {},
 ): Promise<readonly NamedImage[]> {
-  const hold = await store.hold();
+  const hold = await store.createHold();
   try {
     const contents = await readContents(store, archive, signal);
     const images = await imagesIn(store, contents);
@@ -68,7 +68,7 @@ async function readContents(
   store: ImageStore,
   archive: AsyncIterable<Uint8Array>,
   signal: AbortSignal | undefined,
-): Promise<Contents> {
+): Promise<ArchiveContents> {
   const files = new Map<string, { digest: Digest; size: number }>();
   const documents = new Map<string, Uint8Array>();
   for await (const item of readTar(decompress(archive))) {
@@ -115,7 +115,7 @@ async function storeFile(
 
 async function imagesIn(
   store: ImageStore,
-  { files, documents }: Contents,
+  { files, documents }: ArchiveContents,
 ): Promise<readonly NamedImage[]> {
   const index = documents.get("index.json");
   const docker = documents.get("manifest.json");
@@ -156,7 +156,7 @@ function dockerEntries(document: Uint8Array): readonly DockerEntry[] {
 async function manifestOf(
   store: ImageStore,
   { Config, Layers }: DockerEntry,
-  files: Contents["files"],
+  files: ArchiveContents["files"],
 ): Promise<Descriptor> {
   const part = (path: string): { digest: Digest; size: number } => {
     const found = files.get(posix.normalize(path));

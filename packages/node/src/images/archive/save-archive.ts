@@ -21,7 +21,7 @@ export async function* saveArchive(
     // Docker's document does not support platforms. Clients that need them read the OCI index.
     if (document.kind === "manifest") manifests.set(image, document);
   }
-  yield* file("oci-layout", Buffer.from('{"imageLayoutVersion":"1.0.0"}'));
+  yield* tarFileEntry("oci-layout", Buffer.from('{"imageLayoutVersion":"1.0.0"}'));
   for (const digest of [...digests].toSorted()) {
     const blob = await store.blobs.find(digest);
     if (!blob) continue; // This platform was not pulled.
@@ -29,13 +29,13 @@ export async function* saveArchive(
     yield* store.blobs.stream(digest) as AsyncIterable<Uint8Array>;
     yield tarPadding(blob.size);
   }
-  yield* file("index.json", Buffer.from(JSON.stringify(indexDocument(images))));
+  yield* tarFileEntry("index.json", Buffer.from(JSON.stringify(indexDocument(images))));
   const docker = [...manifests].map(([{ name }, { config, layers }]) => ({
     Config: pathOf(config.digest),
     RepoTags: name.includes("@") ? [] : [familiarName(name)],
     Layers: layers.map(({ digest }) => pathOf(digest)),
   }));
-  yield* file("manifest.json", Buffer.from(JSON.stringify(docker)));
+  yield* tarFileEntry("manifest.json", Buffer.from(JSON.stringify(docker)));
   yield TAR_END;
 }
 
@@ -43,7 +43,7 @@ function pathOf(digest: Digest): string {
   return `blobs/${digest.replace(":", "/")}`;
 }
 
-function* file(name: string, bytes: Buffer): Generator<Uint8Array, void, undefined> {
+function* tarFileEntry(name: string, bytes: Buffer): Generator<Uint8Array, void, undefined> {
   yield tarHeader({ name, type: "file", size: bytes.length });
   yield bytes;
   yield tarPadding(bytes.length);

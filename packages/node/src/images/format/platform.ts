@@ -2,7 +2,7 @@
  * The platform of an image: `linux/amd64`, `linux/arm/v7`. Names are those of Go. Pure except for
  * `hostPlatform`.
  */
-import { processorName } from "@sagong/base/real";
+import { architectureName } from "@sagong/base/real";
 import { ImageError } from "../image-error.js";
 import type { Descriptor } from "./manifest.js";
 
@@ -17,7 +17,7 @@ export interface Platform {
  * containers in a virtual machine with the same architecture.
  */
 export function hostPlatform(): Platform {
-  const architecture = processorName();
+  const architecture = architectureName();
   return {
     os: "linux",
     architecture,

@@ -49,13 +49,13 @@ async function fetchBlob(
   blob: Descriptor,
   options: DownloadOptions,
 ): Promise<void> {
-  const incoming = await store.blobs.receive(blob.digest);
+  const incoming = await store.blobs.openIncoming(blob.digest);
   const complete = async (): Promise<void> => {
     if (incoming.size > blob.size) await incoming.restart();
     if (incoming.size < blob.size) {
       await retry(
         options,
-        () => receive(incoming, blob, options),
+        () => downloadRemainder(incoming, blob, options),
         () => incoming.size,
       );
     }
@@ -65,29 +65,29 @@ async function fetchBlob(
   try {
     await complete().catch(async (error: unknown) => {
       // The partial file of an earlier attempt may have been damaged by a crash.
-      if (!isResumed || !isDamage(error)) throw error;
+      if (!isResumed || !isCorruptionError(error)) throw error;
       await incoming.restart();
       await complete();
     });
   } catch (error) {
-    if (isDamage(error)) await incoming.discard();
+    if (isCorruptionError(error)) await incoming.discard();
     else await incoming.keep();
     throw error;
   }
 }
 
-function isDamage(error: unknown): boolean {
+function isCorruptionError(error: unknown): boolean {
   return error instanceof ImageError && error.reason === "damaged";
 }
 
 /** Downloads from the current size to the end. Rejects with `unreachable` if the connection breaks again. */
-async function receive(
+async function downloadRemainder(
   incoming: IncomingBlob,
   blob: Descriptor,
   options: DownloadOptions,
 ): Promise<void> {
   const { client, repository, signal, onProgress } = options;
-  const { stream, offset } = await client.blob(repository, blob.digest, incoming.size);
+  const { stream, offset } = await client.fetchBlob(repository, blob.digest, incoming.size);
   if (offset !== incoming.size) await incoming.restart();
   const chunks = stream[Symbol.asyncIterator]();
   for (;;) {

@@ -48,7 +48,7 @@ const json = (value: object): Buffer => Buffer.from(JSON.stringify(value));
 const layerBytes = Buffer.alloc(300_000, "layer ");
 
 /** Adds an image with one layer, whose descriptor may be wrong. */
-function image(architecture = "amd64", layer: object = put(layerBytes)) {
+function addImage(architecture = "amd64", layer: object = put(layerBytes)) {
   const config = put(
     json({ architecture, os: "linux", rootfs: { type: "layers", diff_ids: [sha("x")] } }),
   );
@@ -100,8 +100,8 @@ const listImageNames = async (): Promise<string[]> => (await store.list()).map((
 
 describe("pullImage()", () => {
   it("pulls the platform's image by tag and by digest, and downloads it only once", async () => {
-    const own = image("amd64");
-    const other = image("arm64", put(Buffer.from("arm")));
+    const own = addImage("amd64");
+    const other = addImage("arm64", put(Buffer.from("arm")));
     const index = put(
       json({
         schemaVersion: 2,
@@ -125,17 +125,17 @@ describe("pullImage()", () => {
   describe("of an image that is in the store", () => {
     const indexOf = (...architectures: readonly string[]) => {
       const manifests = architectures.map((architecture) => ({
-        ...image(architecture),
+        ...addImage(architecture),
         platform: { os: "linux", architecture },
       }));
       return put(json({ schemaVersion: 2, mediaType: OCI_INDEX, manifests }));
     };
 
     it.each([
-      ["a manifest", () => image()],
+      ["a manifest", () => addImage()],
       ["an index", () => indexOf("arm64", "amd64")],
     ])(
-      "requests only the digest of %s, a request that rate limits do not count",
+      "requests only the digest of %s, which does not count towards rate limits",
       async (_what, make) => {
         const host = await startTestRegistry(make());
         const first = await pull(`${host}/web:1`);
@@ -146,10 +146,10 @@ describe("pullImage()", () => {
     );
 
     it("follows a tag that has moved", async () => {
-      const tagged = image();
+      const tagged = addImage();
       const host = await startTestRegistry(tagged);
       await pull(`${host}/web:1`);
-      tagged.digest = image("amd64", put(Buffer.from("newer"))).digest;
+      tagged.digest = addImage("amd64", put(Buffer.from("newer"))).digest;
       expect((await pull(`${host}/web:1`)).target.digest).toBe(tagged.digest);
     });
 
@@ -160,8 +160,8 @@ describe("pullImage()", () => {
       expect((await pull(`${host}/web:1`, { platform })).target).toMatchObject({ platform });
     });
 
-    it("refetches a manifest and a layer that the store has lost", async () => {
-      const target = image();
+    it("downloads a manifest and a layer again if the store has lost them", async () => {
+      const target = addImage();
       const host = await startTestRegistry(target);
       await pull(`${host}/web:1`);
       for (const digest of [target.digest, sha(layerBytes)]) {
@@ -173,7 +173,7 @@ describe("pullImage()", () => {
 
     it("works with a registry that rejects HEAD, and fails if it denies access", async () => {
       let refuses: readonly string[] = ["HEAD"];
-      const host = await startTestRegistry(image(), ({ method = "" }, response) => {
+      const host = await startTestRegistry(addImage(), ({ method = "" }, response) => {
         if (refuses.includes(method)) response.writeHead(403).end();
         return refuses.includes(method);
       });
@@ -185,7 +185,7 @@ describe("pullImage()", () => {
   });
 
   it("resumes an interrupted download, even after a failed pull", async () => {
-    const target = image();
+    const target = addImage();
     let breaks = 3;
     const host = await startTestRegistry(target, (request, response) => {
       if (!request.url?.endsWith(sha(layerBytes)) || breaks === 0) return false;
@@ -207,7 +207,7 @@ describe("pullImage()", () => {
   });
 
   it("resumes a killed process's download, and starts over if it is corrupt", async () => {
-    const host = await startTestRegistry(image());
+    const host = await startTestRegistry(addImage());
     const { pid } = spawnSync("true");
     const writePartialDownload = (text: Uint8Array): void =>
       writeFileSync(
@@ -222,15 +222,15 @@ describe("pullImage()", () => {
     writePartialDownload(layerBytes.subarray(0, 100_000));
     await pull(`${host}/web:1`);
     expect(ranges()).toEqual(["bytes=100000-"]);
-    await store.forget((await store.list()).map(({ name }) => name));
-    await store.collect();
+    await store.removeNames((await store.list()).map(({ name }) => name));
+    await store.collectGarbage();
     writePartialDownload(Buffer.alloc(100_000));
     await pull(`${host}/web:1`);
     expect(ranges()).toEqual(["bytes=100000-", "all"]);
   });
 
   it("gives up after five failed attempts, and reports the registry's error", async () => {
-    const host = await startTestRegistry(image(), (_, response) => {
+    const host = await startTestRegistry(addImage(), (_, response) => {
       response.writeHead(503).end('{"errors":[{"code":"X","message":"maintenance"}]}');
       return true;
     });
@@ -241,7 +241,7 @@ describe("pullImage()", () => {
   });
 
   it("fails immediately if the connection is refused", async () => {
-    const host = await startTestRegistry(image());
+    const host = await startTestRegistry(addImage());
     await new Promise((resolve) => server.close(resolve));
     const events: PullEvent[] = [];
     await expect(pull(`${host}/web:1`, { onEvent: (event) => events.push(event) })).rejects.toThrow(
@@ -252,7 +252,7 @@ describe("pullImage()", () => {
 
   it("resumes when a registry comes back after an outage during a download", async () => {
     let isFirst = true;
-    const host = await startTestRegistry(image(), (request, response) => {
+    const host = await startTestRegistry(addImage(), (request, response) => {
       if (!request.url?.endsWith(sha(layerBytes)) || !isFirst) return false;
       isFirst = false;
       response.writeHead(200, { "content-length": layerBytes.length });
@@ -298,14 +298,14 @@ describe("pullImage()", () => {
   ])("rejects a layer with %s, and discards it", async (_, layer, reason) => {
     put(layerBytes);
     blobs.set(sha("other"), layerBytes);
-    const host = await startTestRegistry(image("amd64", layer));
+    const host = await startTestRegistry(addImage("amd64", layer));
     await expect(pull(`${host}/web:1`)).rejects.toThrow(reason);
     expect(await listImageNames()).toEqual([]);
     expect(readdirSync(join(store.dir, "incoming"))).toEqual([]);
   });
 
   it("rejects a manifest with the wrong digest", async () => {
-    const target = image();
+    const target = addImage();
     const host = await startTestRegistry(target);
     const wrong = sha("wrong");
     blobs.set(wrong, blobs.get(target.digest) ?? Buffer.alloc(0));
@@ -314,8 +314,8 @@ describe("pullImage()", () => {
     );
   });
 
-  it("exchanges the password for a token, and sends it nowhere else", async () => {
-    const target = image();
+  it("exchanges the password for a token, and sends the password nowhere else", async () => {
+    const target = addImage();
     const told: (string | undefined)[] = [];
     const host = await startTestRegistry(target, (request, response) => {
       const { authorization } = request.headers;
@@ -345,7 +345,7 @@ describe("pullImage()", () => {
 
   it("reports errors of the registry or token server without leaking the password", async () => {
     let body = '{"details":"incorrect username or password"}';
-    const host = await startTestRegistry(image(), (request, response) => {
+    const host = await startTestRegistry(addImage(), (request, response) => {
       const realm = `http://${request.headers.host}/token`;
       const isBasic = request.url?.includes("/basic/");
       const challenge = isBasic ? 'Basic realm="x"' : `Bearer realm="${realm}"`;
@@ -367,7 +367,7 @@ describe("pullImage()", () => {
   });
 
   it("follows blob redirects without credentials", async () => {
-    const target = image();
+    const target = addImage();
     const elsewhere: (string | undefined)[] = [];
     const cdn = await startTestRegistry(
       target,
@@ -389,7 +389,7 @@ describe("pullImage()", () => {
   });
 
   it("tries mirrors first, passes them the registry's name, and fails over", async () => {
-    const target = image();
+    const target = addImage();
     const broken = await startTestRegistry({ digest: "none" });
     const mirror = await startTestRegistry(target);
     const events: PullEvent[] = [];
@@ -406,7 +406,7 @@ describe("pullImage()", () => {
   });
 
   it("fetches a layer once for two concurrent pulls", async () => {
-    const host = await startTestRegistry(image());
+    const host = await startTestRegistry(addImage());
     await Promise.all([pull(`${host}/web:1`), pull(`${host}/other:1`)]);
     expect(asked.filter((line) => line.includes(`/blobs/${sha(layerBytes)}`))).toHaveLength(1);
     expect(await listImageNames()).toHaveLength(4);
@@ -414,7 +414,7 @@ describe("pullImage()", () => {
 
   it("stops when it is aborted, and keeps the downloaded data", async () => {
     const stop = new AbortController();
-    const host = await startTestRegistry(image(), (request, response) => {
+    const host = await startTestRegistry(addImage(), (request, response) => {
       if (!request.url?.endsWith(sha(layerBytes))) return false;
       response.writeHead(200, { "content-length": layerBytes.length });
       response.write(layerBytes.subarray(0, 70_000));

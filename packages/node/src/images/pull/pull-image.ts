@@ -4,7 +4,7 @@
  * last, so that a name always leads to a complete image.
  */
 import type { Clock, Random } from "@sagong/base";
-import { neededBytesOf } from "@sagong/base";
+import { bytesNeededToResume } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
 import { type Digest, digestOf } from "../format/digest.js";
 import {
@@ -26,7 +26,7 @@ import type { DockerConfig } from "../registry-client/credentials.js";
 import { HttpClient } from "../registry-client/http-client.js";
 import { RegistryClient } from "../registry-client/registry-client.js";
 import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.js";
-import type { Hold, ImageStore } from "../store/image-store.js";
+import type { ContentHold, ImageStore } from "../store/image-store.js";
 import { downloadBlob } from "./download-blob.js";
 import type { PullEvent } from "./pull-event.js";
 import { retry, type RetryOptions } from "./retry.js";
@@ -74,7 +74,7 @@ export async function pullImage(
   const reference = parseImageReference(name);
   const { settings = {}, credentials: configs = [], signal, onEvent = () => undefined } = options;
   const http = new HttpClient();
-  const hold = await store.hold();
+  const hold = await store.createHold();
   try {
     const endpoints = endpointsOf(reference.registry, settings);
     for (const [at, endpoint] of endpoints.entries()) {
@@ -101,9 +101,9 @@ export async function pullImage(
 }
 
 /** One pull from one registry. */
-interface Pull {
+interface PullContext {
   readonly store: ImageStore;
-  readonly hold: Hold;
+  readonly hold: ContentHold;
   readonly client: RegistryClient;
   readonly reference: ImageReference;
   readonly platform: Platform;
@@ -120,7 +120,7 @@ interface ResolvedImage {
   readonly platform?: Platform | undefined;
 }
 
-async function pullFrom(pull: Pull): Promise<PulledImage> {
+async function pullFrom(pull: PullContext): Promise<PulledImage> {
   const { store, client, reference, onEvent } = pull;
   const name = referenceText(reference);
   onEvent({ kind: "resolving", name, host: client.host });
@@ -158,12 +158,12 @@ async function pullFrom(pull: Pull): Promise<PulledImage> {
  * Returns the stored manifest if the registry confirms its digest. Docker Hub limits the downloads
  * of manifests, and a pod with the pull policy Always pulls at each start.
  */
-async function resolveInStore(pull: Pull, name: string): Promise<ResolvedImage | undefined> {
+async function resolveInStore(pull: PullContext, name: string): Promise<ResolvedImage | undefined> {
   const { store, hold, client, reference, platform, retrying } = pull;
   const { registry, repository, tag, digest: wanted } = reference;
   if (!(await store.find(storedName(reference)))) return undefined;
   const digest = await retry(retrying, () =>
-    client.manifestDigest(repository, wanted ?? tag ?? ""),
+    client.fetchManifestDigest(repository, wanted ?? tag ?? ""),
   );
   if (digest === undefined || (wanted !== undefined && digest !== wanted)) return undefined;
   const { target } = (await store.find(referenceText({ registry, repository, digest }))) ?? {};
@@ -181,7 +181,7 @@ async function resolveInStore(pull: Pull, name: string): Promise<ResolvedImage |
   }
 }
 
-async function resolveInRegistry(pull: Pull, name: string): Promise<ResolvedImage> {
+async function resolveInRegistry(pull: PullContext, name: string): Promise<ResolvedImage> {
   const { tag, digest: wanted } = pull.reference;
   const first = await fetchManifest(pull, wanted ?? tag ?? "");
   const digest = digestOf(first, wanted);
@@ -195,15 +195,15 @@ async function resolveInRegistry(pull: Pull, name: string): Promise<ResolvedImag
 }
 
 /** `wanted` is a tag or a digest. */
-async function fetchManifest(pull: Pull, wanted: string): Promise<Buffer> {
+async function fetchManifest(pull: PullContext, wanted: string): Promise<Buffer> {
   const { client, reference, retrying } = pull;
-  const bytes = await retry(retrying, () => client.manifest(reference.repository, wanted));
+  const bytes = await retry(retrying, () => client.fetchManifest(reference.repository, wanted));
   if (!wanted.includes(":") || digestOf(bytes, wanted) === wanted) return bytes;
   throw new ImageError("damaged", `${client.host} gives ${digestOf(bytes, wanted)} for ${wanted}`);
 }
 
 async function downloadAll(
-  { store, hold, client, reference, onEvent, retrying }: Pull,
+  { store, hold, client, reference, onEvent, retrying }: PullContext,
   image: Pick<PulledImage, "name" | "digest">,
   all: readonly Descriptor[],
 ): Promise<void> {
@@ -251,7 +251,7 @@ async function requireSpace(
 ): Promise<void> {
   const bytes = missing.reduce((sum, { size }) => sum + size, 0);
   const room = await diskSpace(dir);
-  const free = Math.max(0, room.freeBytes - neededBytesOf(room));
+  const free = Math.max(0, room.freeBytes - bytesNeededToResume(room));
   if (bytes <= free) return;
   throw new ImageError(
     "refused",

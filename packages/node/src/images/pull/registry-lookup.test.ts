@@ -11,11 +11,11 @@ import {
   NoConnectionError,
   RegistryRefusalError,
 } from "../image-error.js";
-import { isInventedName, RegistryLookup } from "./registry-lookup.js";
+import { isPlaceholderName, RegistryLookup } from "./registry-lookup.js";
 
 /** A registry that has only the image `web:1`. Returns its address and the requests that it gets. */
 function startTestRegistry(): Promise<StartedServer> {
-  return serve((url) => (["/v2/web/manifests/1", "/v2/"].includes(url) ? 200 : 404));
+  return startServer((url) => (["/v2/web/manifests/1", "/v2/"].includes(url) ? 200 : 404));
 }
 
 interface StartedServer {
@@ -27,7 +27,7 @@ interface StartedServer {
  * Returns an address owned by this test that refuses connections: the local end of an open
  * connection.
  */
-async function closedAddress(): Promise<string> {
+async function refusingAddress(): Promise<string> {
   const { host } = await startTestRegistry();
   const socket = connect(Number(host.split(":")[1]), "127.0.0.1");
   onTestFinished(() => void socket.destroy());
@@ -35,7 +35,7 @@ async function closedAddress(): Promise<string> {
   return `127.0.0.1:${socket.localPort}`;
 }
 
-async function serve(statusOf: (url: string) => number): Promise<StartedServer> {
+async function startServer(statusOf: (url: string) => number): Promise<StartedServer> {
   const asked: string[] = [];
   const server = http.createServer(({ method, url = "" }, response) => {
     asked.push(`${method} ${url}`);
@@ -65,36 +65,39 @@ describe("requireImage() distinguishes a denied pull from an unreachable registr
       .requireImage(`${host}/web:2`, {})
       .catch((error: unknown) => error);
 
-  it.each([401, 403, 404, 429, 503])("a registry answers with status %i", async (status) => {
+  it.each([401, 403, 404, 429, 503])("if the registry responds with status %i", async (status) => {
     for (const ofRegistry of [200, 401]) {
-      const { host } = await serve((url) => (url === "/v2/" ? ofRegistry : status));
+      const { host } = await startServer((url) => (url === "/v2/" ? ofRegistry : status));
       expect(await failure(host)).toBeInstanceOf(RegistryRefusalError);
     }
   });
 
-  it.each([403, 404, 502])("a proxy answers every request with status %i", async (status) => {
-    const { host } = await serve(() => status);
-    const error = await failure(host);
-    expect(error).toBeInstanceOf(ImageError);
-    expect(error).not.toBeInstanceOf(RegistryRefusalError);
-  });
+  it.each([403, 404, 502])(
+    "if a proxy responds to every request with status %i",
+    async (status) => {
+      const { host } = await startServer(() => status);
+      const error = await failure(host);
+      expect(error).toBeInstanceOf(ImageError);
+      expect(error).not.toBeInstanceOf(RegistryRefusalError);
+    },
+  );
 
-  it("Docker Hub does not know the name of an official image", () => {
+  it("if Docker Hub does not know the name of an official image", () => {
     const isInvented = (name: string, reason: ImageErrorReason) =>
-      isInventedName(parseImageReference(name), { reason });
+      isPlaceholderName(parseImageReference(name), { reason });
     expect(isInvented("none", "denied")).toBe(true);
     expect(isInvented("busybox:no-such-tag", "not-found")).toBe(false);
     expect(isInvented("someone/private", "denied")).toBe(false);
     expect(isInvented("registry.example/library/none", "denied")).toBe(false);
   });
 
-  it("nothing listens at the registry's address", async () => {
-    expect(await failure(await closedAddress())).toBeInstanceOf(NoConnectionError);
+  it("if nothing listens at the registry's address", async () => {
+    expect(await failure(await refusingAddress())).toBeInstanceOf(NoConnectionError);
   });
 
-  it("a mirror does not have the image, and its registry is unreachable", async () => {
+  it("if a mirror lacks the image and the registry is unreachable", async () => {
     const { host, asked } = await startTestRegistry();
-    const closed = await closedAddress();
+    const closed = await refusingAddress();
     const settings = { mirrors: { [closed]: [`http://${host}`] } };
     const found = new RegistryLookup(realClock()).requireImage(`${closed}/web:2`, { settings });
     await expect(found).rejects.toBeInstanceOf(NoConnectionError);

@@ -47,11 +47,11 @@ export class RegistryLookup {
     if (known && startMs < known.untilMs) throw known.error;
     this.#unreachable.delete(registry);
     try {
-      await askEndpoints(name, options, this.#clock);
+      await queryEndpoints(name, options, this.#clock);
     } catch (error) {
       const nowMs = this.#clock.monotonicMs();
       if (error instanceof NoConnectionError && nowMs - startMs > SLOW_MS) {
-        this.#forgetPast(nowMs);
+        this.#pruneExpired(nowMs);
         this.#unreachable.set(registry, { error, untilMs: nowMs + UNREACHABLE_MS });
       }
       throw error;
@@ -59,14 +59,14 @@ export class RegistryLookup {
   }
 
   /** Keeps the map small, because users can name any number of registries. */
-  #forgetPast(nowMs: number): void {
+  #pruneExpired(nowMs: number): void {
     for (const [registry, { untilMs }] of this.#unreachable)
       if (untilMs <= nowMs) this.#unreachable.delete(registry);
   }
 }
 
 /** Asks the mirrors first, then the registry. The caller gets the registry's error. */
-async function askEndpoints(
+async function queryEndpoints(
   name: string,
   { settings = {}, credentials: configs = [], signal }: LookupOptions,
   clock: Clock,
@@ -84,7 +84,8 @@ async function askEndpoints(
         if (!(error instanceof ImageError) || signal?.aborted) throw error;
         const isLast = at === endpoints.length - 1;
         if (!isLast) continue;
-        const isRefused = !isInventedName(reference, error) && (await isRefusal(error, client));
+        const isRefused =
+          !isPlaceholderName(reference, error) && (await isRegistryRejection(error, client));
         throw isRefused ? new RegistryRefusalError(error) : error;
       }
     }
@@ -97,14 +98,14 @@ async function askEndpoints(
  * Whether the name is a placeholder that refers to no image, such as `none` in manifests for Sagong
  * 0.1. Docker Hub's official images are public, so "denied" means that the name does not exist.
  */
-export function isInventedName(
+export function isPlaceholderName(
   { registry, repository }: Pick<ImageReference, "registry" | "repository">,
   { reason }: Pick<ImageError, "reason">,
 ): boolean {
   return registry === DOCKER_HUB && repository.startsWith("library/") && reason === "denied";
 }
 
-async function isRefusal(error: ImageError, client: RegistryClient): Promise<boolean> {
+async function isRegistryRejection(error: ImageError, client: RegistryClient): Promise<boolean> {
   if (error instanceof NoConnectionError) return false;
   try {
     return await client.isRegistry();

@@ -46,7 +46,7 @@ export async function retry<T>(
         !(error instanceof NoConnectionError);
       failures = progress() > before ? 1 : failures + 1;
       if (!isTemporary || failures === TRIES || tries === TRIES_MAX || signal?.aborted) throw error;
-      const waitMs = waitAfter(failures, error, random);
+      const waitMs = retryDelayMs(failures, error, random);
       onRetry(error, waitMs);
       await delay(clock, waitMs, signal);
     }
@@ -57,7 +57,7 @@ export async function retry<T>(
  * Doubles the delay each time and adds random jitter, so that a hundred nodes do not return at the
  * same moment.
  */
-function waitAfter(failures: number, { retryAfterMs = 0 }: ImageError, random: Random): number {
+function retryDelayMs(failures: number, { retryAfterMs = 0 }: ImageError, random: Random): number {
   const ownMs = backoffMs({ firstMs: FIRST_WAIT_MS }, failures) * (0.5 + randomFraction(random));
   return Math.round(Math.min(WAIT_MS_MAX, Math.max(ownMs, retryAfterMs)));
 }

@@ -42,14 +42,18 @@ export async function pushImage(
   }
 }
 
-interface Push {
+interface PushContext {
   readonly store: ImageStore;
   readonly client: RegistryClient;
   readonly repository: string;
   readonly options: PushOptions;
 }
 
-async function pushDocument(push: Push, target: Descriptor, reference: string): Promise<void> {
+async function pushDocument(
+  push: PushContext,
+  target: Descriptor,
+  reference: string,
+): Promise<void> {
   const { store, client, repository, options } = push;
   const bytes = await store.blobs.read(target.digest);
   const document = parseManifest(bytes, target.digest);
@@ -62,7 +66,7 @@ async function pushDocument(push: Push, target: Descriptor, reference: string): 
 }
 
 async function pushBlob(
-  { store, client, repository, options }: Push,
+  { store, client, repository, options }: PushContext,
   blob: Descriptor,
 ): Promise<void> {
   const isThere = await retry(options, async () => {

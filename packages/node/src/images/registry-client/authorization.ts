@@ -4,7 +4,7 @@
  */
 import { ImageError } from "../image-error.js";
 import type { Credentials } from "./credentials.js";
-import { type HttpClient, readAnswer } from "./http-client.js";
+import { type HttpClient, readResponseBody } from "./http-client.js";
 import { refusalReason } from "./refusal-reason.js";
 
 export interface Challenge {
@@ -44,7 +44,7 @@ export async function authorizationFor(
   scope: string,
   { http, credentials, isInsecure, signal }: AuthorizationOptions,
 ): Promise<string | undefined> {
-  if (scheme === "basic") return credentials && basic(credentials);
+  if (scheme === "basic") return credentials && basicAuthHeader(credentials);
   const { realm = "", service } = parameters;
   if (!URL.canParse(realm) || !(isInsecure ? /^https?:/ : /^https:/).test(realm)) {
     throw new ImageError(
@@ -65,7 +65,7 @@ export async function authorizationFor(
     isInsecure,
     signal,
     ...(token === undefined
-      ? { headers: credentials ? { authorization: basic(credentials) } : {} }
+      ? { headers: credentials ? { authorization: basicAuthHeader(credentials) } : {} }
       : {
           method: "POST",
           headers: { "content-type": "application/x-www-form-urlencoded" },
@@ -77,7 +77,7 @@ export async function authorizationFor(
           }).toString(),
         }),
   });
-  const body = await readAnswer(answer, TOKEN_BYTES_MAX, url.host);
+  const body = await readResponseBody(answer, TOKEN_BYTES_MAX, url.host);
   const { statusCode = 0 } = answer;
   if (statusCode !== 200) {
     const refused = credentials
@@ -95,6 +95,6 @@ export async function authorizationFor(
   throw new ImageError("denied", `${url.host} answers without a token`);
 }
 
-function basic({ username, password }: Credentials): string {
+function basicAuthHeader({ username, password }: Credentials): string {
   return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
 }

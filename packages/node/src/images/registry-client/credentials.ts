@@ -87,9 +87,11 @@ export async function allCredentials(
   const names = isHub ? [HUB_KEY, "index.docker.io", DOCKER_HUB] : [registry];
   const helper = names.map((name) => credHelpers[name]).find((one) => one !== undefined);
   const program = helper ?? credsStore;
-  const helped = program ? await askHelper(program, isHub ? HUB_KEY : registry) : undefined;
+  const helped = program
+    ? await runCredentialHelper(program, isHub ? HUB_KEY : registry)
+    : undefined;
   const entries = Object.entries(auths)
-    .filter(([key]) => isFor(key, registry, repository))
+    .filter(([key]) => keyMatchesImage(key, registry, repository))
     .toSorted(([one], [other]) => other.length - one.length)
     .flatMap(([key, entry]) => credentialsOf(entry, key) ?? []);
   return helped ? [helped, ...entries] : entries;
@@ -99,7 +101,7 @@ export async function allCredentials(
  * Whether a key matches the image. Keys are hosts, optionally with patterns (`*.example.com`), a
  * scheme and a path.
  */
-function isFor(key: string, registry: string, repository: string): boolean {
+function keyMatchesImage(key: string, registry: string, repository: string): boolean {
   const [host = "", ...path] = key
     .replace(/^https?:\/\//, "")
     .replace(/\/+$/, "")
@@ -130,7 +132,7 @@ function credentialsOf(entry: AuthEntry, key: string): Credentials | undefined {
 }
 
 /** Runs a Docker credential helper: the registry on standard input, JSON on standard output. */
-function askHelper(name: string, registry: string): Promise<Credentials | undefined> {
+function runCredentialHelper(name: string, registry: string): Promise<Credentials | undefined> {
   const program = `docker-credential-${name}`;
   const deniedError = (why: string): ImageError =>
     new ImageError("denied", `Cannot get credentials for ${registry}: ${why}`);

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { OutgoingSettings, realClock } from "@sagong/base/real";
 import { openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { HttpClient, readAnswer } from "./http-client.js";
+import { HttpClient, readResponseBody } from "./http-client.js";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-http-client-"));
 const SSL_CERT_FILE = join(dir, "authorities.pem");
@@ -55,7 +55,7 @@ async function get(url: string, env: Readonly<Record<string, string>>): Promise<
   const client = new HttpClient({ settings: new OutgoingSettings(env) });
   try {
     const answer = await client.request({ url: new URL(url), isInsecure: false });
-    return (await readAnswer(answer, 1000, url)).toString();
+    return (await readResponseBody(answer, 1000, url)).toString();
   } finally {
     client.close();
   }
@@ -88,7 +88,7 @@ it("waits for a slow server whose name also has an unreachable address", async (
   expect(await get(secure, { SSL_CERT_FILE, HTTPS_PROXY })).toBe("secure");
 });
 
-it("uses the proxies of the environment", async () => {
+it("uses the proxies that environment variables configure", async () => {
   const address = `127.0.0.1:${portOf(proxy)}`;
   const env = { SSL_CERT_FILE, HTTPS_PROXY: `http://ann:s%3A1@${address}`, http_proxy: address };
   expect(await get("https://registry.test/v2/", env)).toBe("secure");

@@ -27,7 +27,7 @@ export interface HttpRequest {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface ConnectLimit {
+export interface ConnectTimeout {
   readonly clock: Clock;
   /** Timeout for establishing a connection, including the name lookup. */
   readonly msMax: number;
@@ -35,7 +35,7 @@ export interface ConnectLimit {
 
 export interface HttpClientOptions {
   /** Without a limit, the system decides when a connection has failed, often after minutes. */
-  readonly connectLimit?: ConnectLimit;
+  readonly connectLimit?: ConnectTimeout;
   /** Certificate authorities and proxies. Default: this machine's settings. */
   readonly settings?: OutgoingSettings;
 }
@@ -53,7 +53,7 @@ export class HttpClient {
 
   /** Origins that have responded before. Later failures to connect to them count as temporary. */
   readonly #answered = new Set<string>();
-  readonly #connectLimit: ConnectLimit | undefined;
+  readonly #connectLimit: ConnectTimeout | undefined;
 
   constructor({ connectLimit, settings = outgoingSettings() }: HttpClientOptions = {}) {
     this.#connectLimit = connectLimit;
@@ -129,9 +129,9 @@ export class HttpClient {
       sent.setTimeout(SILENCE_MS_MAX, () =>
         sent.destroy(new Error(`nothing came for ${SILENCE_MS_MAX / 1000} s`)),
       );
-      sent.on("socket", (socket) => limitConnecting(socket, this.#connectLimit));
+      sent.on("socket", (socket) => setConnectTimeout(socket, this.#connectLimit));
       sent.on("error", (error) =>
-        reject(signal?.aborted ? signal.reason : this.#unreachable(url, error)),
+        reject(signal?.aborted ? signal.reason : this.#unreachableError(url, error)),
       );
       // If the pipeline fails, it destroys `sent` with the same error.
       if (typeof body !== "function") sent.end(body);
@@ -143,7 +143,7 @@ export class HttpClient {
     url: URL,
     { headers, ...options }: Pick<HttpRequest, "method" | "headers" | "signal">,
   ): ClientRequest {
-    const target = this.#settings.plainTarget(url);
+    const target = this.#settings.plainHttpTarget(url);
     return http.request({
       ...options,
       ...target,
@@ -152,17 +152,17 @@ export class HttpClient {
     });
   }
 
-  #unreachable(url: URL, error: Error): ImageError {
+  #unreachableError(url: URL, error: Error): ImageError {
     // An AggregateError (all addresses of a name failed) has no message of its own.
     const code = "code" in error ? String(error.code) : "";
     const message = `Cannot reach ${url.origin}: ${error.message || code}`;
-    return isOfConnecting(error) && !this.#answered.has(url.origin)
+    return isConnectError(error) && !this.#answered.has(url.origin)
       ? new NoConnectionError(message)
       : new ImageError("unreachable", message);
   }
 }
 
-function limitConnecting(socket: Socket, limit: ConnectLimit | undefined): void {
+function setConnectTimeout(socket: Socket, limit: ConnectTimeout | undefined): void {
   if (!limit || !socket.connecting) return;
   const { clock, msMax } = limit;
   const timer = clock.schedule(msMax, () => {
@@ -173,7 +173,7 @@ function limitConnecting(socket: Socket, limit: ConnectLimit | undefined): void 
 }
 
 /** Reads a whole small response. Rejects if it has more than `bytesMax` bytes. */
-export async function readAnswer(
+export async function readResponseBody(
   answer: IncomingMessage,
   bytesMax: number,
   from: string,
@@ -192,8 +192,8 @@ export async function readAnswer(
 }
 
 /** Whether the error occurred while connecting, which includes the DNS lookup. */
-function isOfConnecting(error: unknown): boolean {
-  if (error instanceof AggregateError) return error.errors.every(isOfConnecting);
+function isConnectError(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.every(isConnectError);
   const { syscall } = error as NodeJS.ErrnoException;
   return syscall === "connect" || syscall === "getaddrinfo";
 }

@@ -17,7 +17,7 @@ async function serve(answer: RequestListener): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-it("putBlob() uploads to another server that the registry names, without credentials", async () => {
+it("putBlob() sends no credentials when the registry directs the upload to another server", async () => {
   const uploads: unknown[] = [];
   const storage = await serve((request, response) => {
     const { method, url, headers } = request;
@@ -50,7 +50,7 @@ it.each([
   onTestFinished(() => client.close());
   const endpoint = { host, protocol: "http:", path: "", isInsecure: true } as const;
   const registry = new RegistryClient(endpoint, { http: client, credentials: undefined });
-  await expect(registry.manifest("shop", "typo")).rejects.toMatchObject({
+  await expect(registry.fetchManifest("shop", "typo")).rejects.toMatchObject({
     message: `${host} ${text}`,
   });
 });

@@ -7,7 +7,7 @@ import { type Descriptor, MANIFEST_BYTES_MAX, MANIFEST_TYPES } from "../format/m
 import { ImageError } from "../image-error.js";
 import { authorizationFor, parseChallenge } from "./authorization.js";
 import { type Credentials, type DockerConfig, findCredentials } from "./credentials.js";
-import { type HttpClient, type HttpRequest, readAnswer } from "./http-client.js";
+import { type HttpClient, type HttpRequest, readResponseBody } from "./http-client.js";
 import { refusalReason } from "./refusal-reason.js";
 import type { RegistryEndpoint } from "./registry-settings.js";
 
@@ -25,7 +25,7 @@ export interface FoundBlob {
   readonly offset: number;
 }
 
-export interface Ping {
+export interface PingResult {
   readonly isRegistry: boolean;
   readonly status: number;
   /** The server's time, in the format of HTTP. */
@@ -69,25 +69,26 @@ export class RegistryClient {
   }
 
   /** Fetches a manifest by tag or digest. The bytes are unchanged, so that their digest can be checked. */
-  async manifest(repository: string, reference: string): Promise<Buffer> {
+  async fetchManifest(repository: string, reference: string): Promise<Buffer> {
     const what = `${repository}${reference.includes(":") ? "@" : ":"}${reference}`;
     const answer = await this.#requestManifest(repository, reference, "GET");
-    if (answer.statusCode !== 200) throw await this.#refusal(answer, what);
-    return readAnswer(answer, MANIFEST_BYTES_MAX, this.host);
+    if (answer.statusCode !== 200) throw await this.#toImageError(answer, what);
+    return readResponseBody(answer, MANIFEST_BYTES_MAX, this.host);
   }
 
   /** Checks that a pull would find the manifest. Registries do not count this as a pull. */
   async requireManifest(repository: string, reference: string): Promise<void> {
     const answer = await this.#requestManifest(repository, reference, "HEAD");
-    if (answer.statusCode !== 200) throw await this.#refusal(answer, `${repository}:${reference}`);
+    if (answer.statusCode !== 200)
+      throw await this.#toImageError(answer, `${repository}:${reference}`);
     answer.resume();
   }
 
   /**
    * Requests a manifest's digest. Registries do not count this as a pull. Returns undefined if the
-   * registry gives no digest. `manifest()` then gets the content, or the reason for the failure.
+   * registry gives no digest. `fetchManifest()` then gets the content, or the reason for the failure.
    */
-  async manifestDigest(repository: string, reference: string): Promise<string | undefined> {
+  async fetchManifestDigest(repository: string, reference: string): Promise<string | undefined> {
     const answer = await this.#requestManifest(repository, reference, "HEAD");
     answer.resume();
     return answer.statusCode === 200
@@ -106,7 +107,7 @@ export class RegistryClient {
   }
 
   /** Asks for the API's root without credentials. Rejects with `ImageError` if there is no response. */
-  async ping(): Promise<Ping> {
+  async ping(): Promise<PingResult> {
     const { http, signal } = this.#options;
     const { isInsecure } = this.#endpoint;
     const url = new URL("/v2/", await this.#findOrigin());
@@ -117,11 +118,11 @@ export class RegistryClient {
     return { isRegistry, status, date: headers.date };
   }
 
-  async blob(repository: string, digest: Digest, offset: number): Promise<FoundBlob> {
+  async fetchBlob(repository: string, digest: Digest, offset: number): Promise<FoundBlob> {
     const range: Record<string, string> = offset > 0 ? { range: `bytes=${offset}-` } : {};
     const answer = await this.#request(repository, `blobs/${digest}`, { headers: range });
     const isPart = answer.statusCode === 206;
-    if (answer.statusCode !== 200 && !isPart) throw await this.#refusal(answer, digest);
+    if (answer.statusCode !== 200 && !isPart) throw await this.#toImageError(answer, digest);
     const [, start = "0"] = /^bytes (\d+)-/.exec(answer.headers["content-range"] ?? "") ?? [];
     if (isPart && Number(start) !== offset) {
       answer.destroy();
@@ -136,7 +137,7 @@ export class RegistryClient {
   async hasBlob(repository: string, digest: Digest): Promise<boolean> {
     const answer = await this.#request(repository, `blobs/${digest}`, { method: "HEAD" });
     if (answer.statusCode === 404) return false;
-    if (answer.statusCode !== 200) throw await this.#refusal(answer, digest);
+    if (answer.statusCode !== 200) throw await this.#toImageError(answer, digest);
     answer.resume();
     return true;
   }
@@ -151,7 +152,7 @@ export class RegistryClient {
     const begun = await this.#request(repository, uploads, { method: "POST" });
     const { location } = begun.headers;
     if (begun.statusCode !== 202 || location === undefined)
-      throw await this.#refusal(begun, digest);
+      throw await this.#toImageError(begun, digest);
     begun.resume();
     const url = new URL(location, uploads);
     url.searchParams.set("digest", digest);
@@ -160,8 +161,8 @@ export class RegistryClient {
     const done =
       url.origin === uploads.origin
         ? await this.#request(repository, url, upload)
-        : await this.#requestElsewhere(url, upload);
-    if (done.statusCode !== 201) throw await this.#refusal(done, digest);
+        : await this.#requestWithoutCredentials(url, upload);
+    if (done.statusCode !== 201) throw await this.#toImageError(done, digest);
     done.resume();
   }
 
@@ -173,7 +174,8 @@ export class RegistryClient {
   ): Promise<void> {
     const request = { method: "PUT", headers: { "content-type": mediaType }, body: bytes } as const;
     const answer = await this.#request(repository, `manifests/${reference}`, request);
-    if (answer.statusCode !== 201) throw await this.#refusal(answer, `${repository}:${reference}`);
+    if (answer.statusCode !== 201)
+      throw await this.#toImageError(answer, `${repository}:${reference}`);
     answer.resume();
   }
 
@@ -234,7 +236,7 @@ export class RegistryClient {
   }
 
   /** Sends a request to another server that the registry names, without credentials. */
-  #requestElsewhere(
+  #requestWithoutCredentials(
     url: URL,
     request: Pick<HttpRequest, "method" | "headers" | "body">,
   ): Promise<IncomingMessage> {
@@ -269,9 +271,9 @@ export class RegistryClient {
     }
   }
 
-  async #refusal(answer: IncomingMessage, what: string): Promise<ImageError> {
+  async #toImageError(answer: IncomingMessage, what: string): Promise<ImageError> {
     const { statusCode = 0, headers } = answer;
-    const body = await readAnswer(answer, ERROR_BYTES_MAX, this.host);
+    const body = await readResponseBody(answer, ERROR_BYTES_MAX, this.host);
     const reason = refusalReason(body, this.#options.credentials);
     if (statusCode === 404) {
       const isNew = !reason.includes(what); // "There is no web:1" only repeats the sentence.

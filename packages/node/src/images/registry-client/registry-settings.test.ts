@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { endpointsOf, isLoopback, parseEndpoint } from "./registry-settings.js";
 
 describe("endpointsOf()", () => {
-  it("uses plain HTTP only for localhost and where it is configured", () => {
+  it("uses plain HTTP only for localhost and for registries that are configured for it", () => {
     const isInsecure = (registry: string): boolean | undefined =>
       endpointsOf(registry, { insecure: ["reg.lan", "other.lan:5000"] })[0]?.isInsecure;
     expect(

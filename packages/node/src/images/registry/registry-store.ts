@@ -74,7 +74,9 @@ export class RegistryStore {
     const names = images
       .filter(({ name, target }) => target.digest === digest && repositoryOf(name) === repository)
       .map(({ name }) => name);
-    await this.#store.forget(reference.includes(":") ? names : [nameOf(repository, reference)]);
+    await this.#store.removeNames(
+      reference.includes(":") ? names : [nameOf(repository, reference)],
+    );
   }
 
   async repositories(): Promise<readonly string[]> {

@@ -46,9 +46,9 @@ export async function startRegistry(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): Promise<RunningRegistry> {
   const store = await ImageStore.open(dir, clock);
-  await store.collect();
+  await store.collectGarbage();
   // Layers are pushed before the manifest that refers to them.
-  const hold = await store.hold();
+  const hold = await store.createHold();
   const registry = new Registry(store, clock);
   const server = http.createServer((request, response) => {
     registry.answer(request, response).catch((error: unknown) => {
@@ -120,9 +120,9 @@ class Registry {
       );
     }
     const parsed = { request, response, query, repository, reference };
-    if (kind === "manifests") return this.#manifest(parsed);
-    if (kind === "blobs") return this.#blob(parsed);
-    if (kind === "blobs/uploads") return this.#upload(parsed);
+    if (kind === "manifests") return this.#handleManifest(parsed);
+    if (kind === "blobs") return this.#handleBlob(parsed);
+    if (kind === "blobs/uploads") return this.#handleUpload(parsed);
     const { page, next } = pageOf(await this.#images.tags(repository), query);
     if (next) response.setHeader("link", `</v2/${repository}/tags/list?${next}>; rel="next"`);
     return sendJson(response, 200, { name: repository, tags: page });
@@ -132,7 +132,12 @@ class Registry {
     return this.#uploads.close();
   }
 
-  async #manifest({ request, response, repository, reference }: RegistryRequest): Promise<void> {
+  async #handleManifest({
+    request,
+    response,
+    repository,
+    reference,
+  }: RegistryRequest): Promise<void> {
     switch (request.method) {
       case "GET":
       case "HEAD": {
@@ -165,7 +170,7 @@ class Registry {
     }
   }
 
-  async #blob({ request, response, reference: digest }: RegistryRequest): Promise<void> {
+  async #handleBlob({ request, response, reference: digest }: RegistryRequest): Promise<void> {
     if (request.method !== "GET" && request.method !== "HEAD") throw methodNotAllowedError(request);
     const found = isDigest(digest) ? await this.#store.blobs.find(digest) : undefined;
     if (!found) throw new RegistryError(404, "BLOB_UNKNOWN", `There is no ${digest}`);
@@ -190,7 +195,7 @@ class Registry {
     else await pipeline(this.#store.blobs.stream(digest, { start, end }), response);
   }
 
-  async #upload({
+  async #handleUpload({
     request,
     response,
     query,

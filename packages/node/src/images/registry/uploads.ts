@@ -1,7 +1,7 @@
 /** Blob uploads: in one request, or in pieces over several requests. */
 import { randomUUID } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import { type Clock, neededBytesOf, Mutex } from "@sagong/base";
+import { type Clock, bytesNeededToResume, Mutex } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
 import type { Digest } from "../format/digest.js";
 import type { ImageStore } from "../store/image-store.js";
@@ -36,7 +36,7 @@ export class Uploads {
       throw new RegistryError(429, "TOOMANYREQUESTS", `${UPLOADS_MAX} uploads are under way`);
     }
     const id = randomUUID();
-    const blob = await this.#store.blobs.receive();
+    const blob = await this.#store.blobs.openIncoming();
     this.#uploads.set(id, {
       repository,
       blob,
@@ -66,7 +66,7 @@ export class Uploads {
       let bytesUntilCheck = 0;
       for await (const chunk of request as AsyncIterable<Buffer>) {
         if (bytesUntilCheck <= 0) {
-          await this.#checkRoom();
+          await this.#checkDiskSpace();
           bytesUntilCheck = ROOM_STEP_BYTES;
         }
         await blob.append(chunk);
@@ -117,9 +117,9 @@ export class Uploads {
     }
   }
 
-  async #checkRoom(): Promise<void> {
+  async #checkDiskSpace(): Promise<void> {
     const room = await diskSpace(this.#store.dir);
-    if (room.freeBytes - neededBytesOf(room) > ROOM_STEP_BYTES) return;
+    if (room.freeBytes - bytesNeededToResume(room) > ROOM_STEP_BYTES) return;
     throw new RegistryError(507, "BLOB_UPLOAD_INVALID", "The registry's disk is full");
   }
 }

@@ -96,7 +96,7 @@ export class BlobFolder {
     chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
     expected?: ExpectedBlob,
   ): Promise<Pick<Descriptor, "digest" | "size">> {
-    const incoming = await this.receive();
+    const incoming = await this.openIncoming();
     try {
       for await (const chunk of chunks) await incoming.append(chunk);
       return { digest: await incoming.commit(this.path, expected), size: incoming.size };
@@ -110,10 +110,10 @@ export class BlobFolder {
    * Opens a file for a new blob. Resumes an unfinished file for `digest` if this process or a dead
    * process left one.
    */
-  async receive(digest?: Digest): Promise<IncomingBlob> {
+  async openIncoming(digest?: Digest): Promise<IncomingBlob> {
     const name = digest?.replace(":", "-") ?? `unnamed-${randomUUID()}`;
     const own = join(this.#dir, "incoming", `${name}.${process.pid}.${nextOwn++}`);
-    await this.#adopt(name, own);
+    await this.#resumeAbandoned(name, own);
     return IncomingBlob.open(own, this.#clock, digest);
   }
 
@@ -134,17 +134,17 @@ export class BlobFolder {
 
   /** Removes unfinished downloads that are older than `beforeMs` and belong to dead processes. */
   async removeAbandoned(beforeMs: number): Promise<void> {
-    for (const { path, pid } of await this.#incoming()) {
-      if (isLive(path, pid)) continue;
+    for (const { path, pid } of await this.#listIncoming()) {
+      if (hasLiveWriter(path, pid)) continue;
       // The file is missing if another process has resumed the download.
       const { mtimeMs = 0 } = await stat(path).catch(() => ({ mtimeMs: undefined }));
       if (mtimeMs < beforeMs) await rm(path, { force: true });
     }
   }
 
-  async #adopt(name: string, own: string): Promise<void> {
-    for (const { path, of, pid } of await this.#incoming()) {
-      if (of !== name || isLive(path, pid)) continue;
+  async #resumeAbandoned(name: string, own: string): Promise<void> {
+    for (const { path, of, pid } of await this.#listIncoming()) {
+      if (of !== name || hasLiveWriter(path, pid)) continue;
       try {
         await rename(path, own);
         return;
@@ -155,7 +155,7 @@ export class BlobFolder {
     }
   }
 
-  async #incoming(): Promise<{ path: string; of: string; pid: number }[]> {
+  async #listIncoming(): Promise<{ path: string; of: string; pid: number }[]> {
     const folder = join(this.#dir, "incoming");
     await mkdir(folder, { recursive: true });
     return (await readdir(folder)).flatMap((file) => {
@@ -165,6 +165,6 @@ export class BlobFolder {
   }
 }
 
-function isLive(path: string, pid: number): boolean {
+function hasLiveWriter(path: string, pid: number): boolean {
   return pid === process.pid ? isBeingWritten(path) : identifyProcess(pid) !== undefined;
 }

@@ -54,7 +54,7 @@ async function takeLock(dir: string, own: string, clock: Clock): Promise<string>
     const holder = last === 0 ? undefined : await holderOf(join(dir, `lock-${last}`));
     if (holder === undefined || !isSameProcess(holder)) {
       const lock = join(dir, `lock-${last + 1}`);
-      if (await isLinked(own, lock)) {
+      if (await tryLink(own, lock)) {
         // Other processes may have taken and released locks since the check. In that case this
         // number is old and does not count.
         if ((await lastNumber(dir)) === last + 1) {
@@ -77,7 +77,7 @@ async function lastNumber(dir: string): Promise<number> {
   return Math.max(0, ...names.map((name) => Number(NAME.exec(name)?.[1] ?? 0)));
 }
 
-async function isLinked(from: string, to: string): Promise<boolean> {
+async function tryLink(from: string, to: string): Promise<boolean> {
   try {
     await link(from, to);
     return true;

@@ -46,30 +46,30 @@ const listImageNames = async (): Promise<string[]> =>
   (await store.list()).map(({ name }) => name).toSorted();
 
 describe("ImageStore", () => {
-  it("collect() removes the least recently used images first, and keeps images in use", async () => {
+  it("collectGarbage() removes the least recently used images first, and keeps images in use", async () => {
     await addImage("old", 10_000, 90_000);
     await addImage("older-but-used", 10_000, 120_000);
     await addImage("young", 10_000, 30_000);
-    const { names: removed, freedBytes } = await store.collect({
+    const { names: removed, freedBytes } = await store.collectGarbage({
       bytesMax: 22_000,
       inUse: new Set(["older-but-used"]),
     });
     expect(removed).toEqual(["old"]);
     expect(freedBytes).toBeGreaterThan(10_000);
     expect(await listImageNames()).toEqual(["older-but-used", "young"]);
-    expect((await store.collect({ bytesMax: 0 })).names).toHaveLength(2);
+    expect((await store.collectGarbage({ bytesMax: 0 })).names).toHaveLength(2);
     expect(await store.blobs.list()).toEqual([]);
   });
 
-  it("collect() keeps layers that a running pull needs", async () => {
+  it("collectGarbage() keeps layers that a running pull needs", async () => {
     const layer = await addImage("base", 100);
-    const hold = await store.hold();
+    const hold = await store.createHold();
     expect(await hold.claim([layer, `sha256:${"0".repeat(64)}`])).toEqual(new Set([layer]));
-    await store.forget(["base"]);
-    await store.collect();
+    await store.removeNames(["base"]);
+    await store.collectGarbage();
     expect(await store.blobs.find(layer)).toBeDefined();
     await hold.release();
-    await store.collect();
+    await store.collectGarbage();
     expect(await store.blobs.find(layer)).toBeUndefined();
   });
 
@@ -80,12 +80,12 @@ describe("ImageStore", () => {
     await expect(store.blobs.read(image?.target.digest ?? "")).rejects.toThrow(
       "its content does not match its digest",
     );
-    await store.forget(["web"]);
-    await store.collect();
+    await store.removeNames(["web"]);
+    await store.collectGarbage();
     expect(await store.blobs.list()).toEqual([]);
   });
 
-  it("loses no name when many are added concurrently", async () => {
+  it("loses no image name when many names are added concurrently", async () => {
     const other = await ImageStore.open(dir, clock);
     const target = { mediaType: "", digest: await store.blobs.put(Buffer.from("{}")), size: 2 };
     const all = Array.from({ length: 20 }, (_, at) => `name-${at}`);

@@ -27,13 +27,13 @@ import { withFolderLock } from "./folder-lock.js";
 import { type NamedImage, readIndex, writeIndex } from "./name-index.js";
 
 /** Protects content from removal while an image is being stored. */
-export interface Hold {
+export interface ContentHold {
   /** Returns the digests that are already in the store, and protects them. */
   claim(digests: readonly Digest[]): Promise<ReadonlySet<Digest>>;
   release(): Promise<void>;
 }
 
-export interface CollectionResult {
+export interface GarbageCollectionResult {
   readonly names: readonly string[];
   readonly freedBytes: number;
 }
@@ -93,7 +93,7 @@ export class ImageStore {
   }
 
   /** Removes names. Their content stays until `collect`. */
-  async forget(names: readonly string[]): Promise<void> {
+  async removeNames(names: readonly string[]): Promise<void> {
     await this.#changeNames((images) => images.filter(({ name }) => !names.includes(name)));
   }
 
@@ -121,7 +121,7 @@ export class ImageStore {
   }
 
   /** Creates a hold, which must be released. The hold of a dead process no longer counts. */
-  async hold(): Promise<Hold> {
+  async createHold(): Promise<ContentHold> {
     const path = join(this.dir, "holds", `${process.pid}.${nextHold++}`);
     await this.#withLock(() => writeFile(path, JSON.stringify(identifyProcess(process.pid))));
     return {
@@ -139,9 +139,9 @@ export class ImageStore {
    * Removes content that has no name. With `bytesMax`, also removes the least recently used images
    * until the store fits that size. Keeps images that have a name in `inUse`.
    */
-  async collect(
+  async collectGarbage(
     options: { readonly bytesMax?: number; readonly inUse?: ReadonlySet<string> } = {},
-  ): Promise<CollectionResult> {
+  ): Promise<GarbageCollectionResult> {
     const { bytesMax = Infinity, inUse = new Set() } = options;
     return this.#withLock(async () => {
       const blobs = new Map((await this.blobs.list()).map((blob) => [blob.digest, blob]));
@@ -164,7 +164,7 @@ export class ImageStore {
       // Names are removed first: content without a name is harmless, a name without content is not.
       if (kept.length < images.length) await writeIndex(this.dir, kept);
       const needed = digestsUsedBy(kept);
-      const heldSinceMs = await this.#heldSinceMs();
+      const heldSinceMs = await this.#oldestHoldStartMs();
       const free = [...blobs.values()].filter(
         ({ digest, usedMs: at }) => !needed.has(digest) && at < heldSinceMs - CLOCK_GRAIN_MS,
       );
@@ -223,7 +223,7 @@ export class ImageStore {
   /**
    * Start time of the oldest live hold. The hold may need any content written or used since then.
    */
-  async #heldSinceMs(): Promise<number> {
+  async #oldestHoldStartMs(): Promise<number> {
     let sinceMs = Infinity;
     const folder = join(this.dir, "holds");
     for (const file of await readdir(folder)) {

@@ -11,12 +11,12 @@ export class ByteSource {
   async read(count: number): Promise<Uint8Array> {
     if (this.#rest.length >= count) return this.#take(count);
     const parts: Uint8Array[] = [];
-    for await (const part of this.portion(count)) parts.push(part);
+    for await (const part of this.readChunks(count)) parts.push(part);
     return Buffer.concat(parts);
   }
 
   /** Yields the next `count` bytes in chunks. Yields fewer if the stream ends earlier. */
-  async *portion(count: number): AsyncGenerator<Uint8Array, void, undefined> {
+  async *readChunks(count: number): AsyncGenerator<Uint8Array, void, undefined> {
     for (let left = count; left > 0;) {
       if (this.#rest.length === 0) {
         const next = await this.#chunks.next();

@@ -78,12 +78,12 @@ export async function* readTar(
           throw damagedError("it ends before the entry of an extended header");
         break;
       }
-      checkSum(block);
+      verifyChecksum(block);
       const type = String.fromCharCode(block[156] ?? 0);
       const size = numberAt(block, 124, 12);
       if ("xgLK".includes(type)) {
         const total = type === "g" ? (described.globalBytes += size) : (described.ownBytes += size);
-        const text = await readDescription(source, size, total);
+        const text = await readExtendedHeader(source, size, total);
         // Only the last extended header counts, as in Go and GNU tar.
         if (type === "x") own = paxRecords(text);
         else if (type === "g") for (const [key, value] of paxRecords(text)) global.set(key, value);
@@ -103,7 +103,7 @@ export async function* readTar(
       await source.read((TAR_BLOCK - (entry.size % TAR_BLOCK)) % TAR_BLOCK);
     }
     // Read the rest, because the digest covers the whole stream.
-    for await (const _ of source.portion(Infinity));
+    for await (const _ of source.readChunks(Infinity));
   } finally {
     await source.close();
   }
@@ -117,7 +117,7 @@ function contentOf(source: ByteSource, { size, name }: TarEntry): AsyncIterable<
   let left = size;
   const next = async (): Promise<IteratorResult<Uint8Array, undefined>> => {
     if (left === 0) return { done: true, value: undefined };
-    for await (const value of source.portion(Math.min(left, CHUNK_BYTES))) {
+    for await (const value of source.readChunks(Math.min(left, CHUNK_BYTES))) {
       left -= value.length;
       return { done: false, value };
     }
@@ -129,7 +129,7 @@ function contentOf(source: ByteSource, { size, name }: TarEntry): AsyncIterable<
 const CHUNK_BYTES = 1024 * 1024;
 
 /** `total` includes the earlier headers that describe the same entry. */
-async function readDescription(
+async function readExtendedHeader(
   source: ByteSource,
   size: number,
   total: number,
@@ -237,7 +237,7 @@ function paxRecords(bytes: Uint8Array): Map<string, Uint8Array> {
 }
 
 /** Verifies the checksum: the sum of all bytes, with the checksum's own eight bytes counted as spaces. */
-function checkSum(block: Uint8Array): void {
+function verifyChecksum(block: Uint8Array): void {
   let sum = 8 * 0x20;
   for (const [at, byte] of block.entries()) if (at < 148 || at >= 156) sum += byte;
   if (sum !== numberAt(block, 148, 8)) throw damagedError("a header's checksum is wrong");

@@ -14,15 +14,15 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { readTar, type TarEntry } from "./read-tar.js";
 import { type NewTarEntry, TAR_END, tarHeader, tarPadding } from "./write-tar.js";
 
-interface Read extends TarEntry {
+interface ReadEntry extends TarEntry {
   readonly text: string;
 }
 
-async function read(bytes: Uint8Array, chunkBytes = bytes.length): Promise<Read[]> {
+async function read(bytes: Uint8Array, chunkBytes = bytes.length): Promise<ReadEntry[]> {
   const chunks = (async function* () {
     for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
   })();
-  const found: Read[] = [];
+  const found: ReadEntry[] = [];
   for await (const { entry, content } of readTar(chunks)) {
     const parts: Uint8Array[] = [];
     for await (const part of content) parts.push(part);
@@ -112,7 +112,7 @@ describe("readTar()", () => {
   });
 
   it.each(["gnu", "posix", "ustar"])(
-    "reads what tar writes as %s, in chunks of any size",
+    "reads archives that tar writes in the format %s, in chunks of any size",
     async (format) => {
       const dir = mkdtempSync(join(tmpdir(), "sagong-tar-"));
       onTestFinished(() => rmSync(dir, { recursive: true }));

@@ -25,13 +25,13 @@ const NAME_BYTES_MAX = 100;
 /** Returns the header of an entry. The content follows, and then `tarPadding`. */
 export function tarHeader(entry: NewTarEntry): Buffer {
   const records = extendedRecords(entry);
-  if (records.length === 0) return header(entry, FLAGS[entry.type]);
+  if (records.length === 0) return headerBlock(entry, FLAGS[entry.type]);
   const text = Buffer.concat(records);
   return Buffer.concat([
-    header({ name: "PaxHeaders/0", type: "file", size: text.length, mode: 0o644 }, "x"),
+    headerBlock({ name: "PaxHeaders/0", type: "file", size: text.length, mode: 0o644 }, "x"),
     text,
     tarPadding(text.length),
-    header(entry, FLAGS[entry.type]),
+    headerBlock(entry, FLAGS[entry.type]),
   ]);
 }
 
@@ -44,21 +44,21 @@ export const TAR_END: Buffer = Buffer.alloc(2 * TAR_BLOCK);
 function extendedRecords(entry: NewTarEntry): Buffer[] {
   const { name, linkName = "", size = 0, uid = 0, gid = 0, xattrs = new Map() } = entry;
   return [
-    ...(isShort(name) ? [] : [record("path", encodeFileName(name))]),
-    ...(isShort(linkName) ? [] : [record("linkpath", encodeFileName(linkName))]),
-    ...(size > SIZE_MAX ? [record("size", String(size))] : []),
-    ...(uid > ID_MAX ? [record("uid", String(uid))] : []),
-    ...(gid > ID_MAX ? [record("gid", String(gid))] : []),
-    ...[...xattrs].map(([key, value]) => record(`SCHILY.xattr.${key}`, value)),
+    ...(fitsInHeader(name) ? [] : [paxRecord("path", encodeFileName(name))]),
+    ...(fitsInHeader(linkName) ? [] : [paxRecord("linkpath", encodeFileName(linkName))]),
+    ...(size > SIZE_MAX ? [paxRecord("size", String(size))] : []),
+    ...(uid > ID_MAX ? [paxRecord("uid", String(uid))] : []),
+    ...(gid > ID_MAX ? [paxRecord("gid", String(gid))] : []),
+    ...[...xattrs].map(([key, value]) => paxRecord(`SCHILY.xattr.${key}`, value)),
   ];
 }
 
-function isShort(text: string): boolean {
+function fitsInHeader(text: string): boolean {
   return Buffer.byteLength(text) <= NAME_BYTES_MAX && /^[ -~]*$/.test(text);
 }
 
 /** Formats a pax record, whose length includes its own digits. */
-function record(key: string, value: string | Uint8Array): Buffer {
+function paxRecord(key: string, value: string | Uint8Array): Buffer {
   const rest = Buffer.concat([Buffer.from(` ${key}=`), Buffer.from(value), Buffer.from("\n")]);
   let length = rest.length;
   while (length !== rest.length + String(length).length)
@@ -66,7 +66,7 @@ function record(key: string, value: string | Uint8Array): Buffer {
   return Buffer.concat([Buffer.from(String(length)), rest]);
 }
 
-function header(entry: NewTarEntry, flag: string): Buffer {
+function headerBlock(entry: NewTarEntry, flag: string): Buffer {
   const { name, linkName = "", size = 0, mode = 0o644, uid = 0, gid = 0 } = entry;
   const { mtimeSeconds = 0, major = 0, minor = 0 } = entry;
   const block = Buffer.alloc(TAR_BLOCK);

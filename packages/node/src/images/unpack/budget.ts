@@ -2,7 +2,7 @@
  * Limits the total disk space that unpacking all layers may use. A small archive can expand to more
  * than any disk holds.
  */
-import { neededBytesOf } from "@sagong/base";
+import { bytesNeededToResume } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
 import { ImageError } from "../image-error.js";
 
@@ -26,7 +26,7 @@ export class UnpackBudget {
   /** Creates a budget that is also limited by the free space on the disk of `folder`. */
   static async of(folder: string, limits: UnpackLimits = UNPACK_LIMITS): Promise<UnpackBudget> {
     const room = await diskSpace(folder);
-    const free = Math.max(0, room.freeBytes - neededBytesOf(room));
+    const free = Math.max(0, room.freeBytes - bytesNeededToResume(room));
     return new UnpackBudget({ ...limits, bytes: Math.min(limits.bytes, free) });
   }
 

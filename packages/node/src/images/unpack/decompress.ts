@@ -31,7 +31,7 @@ export async function* decompress(
     else if (!startsWithBytes(ZSTD)) yield* whole;
     else if (createZstdDecompress)
       yield* pipeThrough(whole, createZstdDecompress({ chunkSize: CHUNK_BYTES }));
-    else yield* zstdInScript(whole);
+    else yield* decompressZstdInJs(whole);
   } catch (error) {
     // zlib's own errors mean that the data is invalid. Other errors come from the source or the
     // reader.
@@ -50,7 +50,7 @@ async function* pipeThrough(
 }
 
 /** Decompresses with `fzstd`, which returns its output through a callback for each piece of input. */
-async function* zstdInScript(
+async function* decompressZstdInJs(
   source: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { Decompress } = await import("fzstd");

@@ -20,32 +20,32 @@ export class RootFolder {
 
   readonly #onCreate: (path: string) => void;
 
-  /** `path` must be absolute. `onCreate` is called for each parent folder that `place()` creates. */
+  /** `path` must be absolute. `onCreate` is called for each parent folder that `preparePath()` creates. */
   constructor(path: string, onCreate: (path: string) => void = () => {}) {
     this.path = path;
     this.#onCreate = onCreate;
   }
 
   /** Returns the path for an entry and creates its parent folders. Returns the root itself for `./`. */
-  place(name: string): string {
+  preparePath(name: string): string {
     const parts = partsOf(name);
     const last = parts.pop();
-    return last === undefined ? this.path : join(this.#folder(parts, name, true), last);
+    return last === undefined ? this.path : join(this.#resolveFolder(parts, name, true), last);
   }
 
   /** Returns the path of an existing entry, for a hard link. Throws if a parent folder is missing. */
   find(name: string): string {
     const parts = partsOf(name);
     const last = parts.pop();
-    return last === undefined ? this.path : join(this.#folder(parts, name, false), last);
+    return last === undefined ? this.path : join(this.#resolveFolder(parts, name, false), last);
   }
 
   /** Clears the cache. Must be called whenever something is removed. */
-  forget(): void {
+  clearCache(): void {
     this.#known.clear();
   }
 
-  #folder(parts: readonly string[], name: string, isMade: boolean): string {
+  #resolveFolder(parts: readonly string[], name: string, isMade: boolean): string {
     const key = parts.join("/");
     const known = this.#known.get(key);
     if (known !== undefined) return known;

@@ -35,7 +35,7 @@ function tar(name: string, text: string): Buffer {
 }
 
 /** Stores an image with compressed layers and the digests for its configuration. */
-async function image(
+async function storeImage(
   ...layers: (readonly [packed: Uint8Array, diffId: string])[]
 ): Promise<OpenedImage> {
   const descriptors = [];
@@ -54,7 +54,7 @@ async function image(
 describe("unpackImage()", () => {
   it("applies all layers in order, with any compression", async () => {
     const [plain, packed] = [tar("plain", "1"), tar("d/b", "2")];
-    const layers = await image(
+    const layers = await storeImage(
       [plain, digestOf(plain)],
       [Buffer.from(ZSTD, "base64"), ZSTD_DIFF_ID],
       [gzipSync(packed), digestOf(packed)],
@@ -73,7 +73,7 @@ describe("unpackImage()", () => {
       ]);
       return [layer, digestOf(layer)];
     };
-    const layers = await image(
+    const layers = await storeImage(
       archive("app/a", "app/old/b", "apple", "srv/c"),
       archive("app/d", "app/.wh.old", ".wh.srv"),
     );
@@ -107,14 +107,14 @@ describe("unpackImage()", () => {
     ],
   ])("rejects %s, and leaves nothing behind", async (_, layer, reason) => {
     const good = tar("good", "1");
-    const bad = await image([good, digestOf(good)], [layer(), digestOf(good)]);
+    const bad = await storeImage([good, digestOf(good)], [layer(), digestOf(good)]);
     await expect(unpackImage(store, bad, join(dir, "out"))).rejects.toThrow(reason);
     expect(readdirSync(dir)).toEqual(["store"]);
   });
 
   it("stops a decompression bomb before the disk is full", async () => {
     const bomb = tar("bomb", "0".repeat(20_000_000));
-    const layers = await image([gzipSync(bomb), digestOf(bomb)]);
+    const layers = await storeImage([gzipSync(bomb), digestOf(bomb)]);
     const limits = { bytes: 1_000_000, entries: 100 };
     await expect(unpackImage(store, layers, join(dir, "out"), { limits })).rejects.toThrow(
       "there is room for",
@@ -124,7 +124,7 @@ describe("unpackImage()", () => {
 
   it("writes only into an empty folder", async () => {
     const layer = tar("a", "1");
-    const layers = await image([layer, digestOf(layer)]);
+    const layers = await storeImage([layer, digestOf(layer)]);
     mkdirSync(join(dir, "out"));
     await unpackForOverlay(store, layers, 0, join(dir, "out"), { lower: [] });
     writeFileSync(join(dir, "out/mine"), "");
@@ -141,7 +141,7 @@ describe("unpackImage()", () => {
       "e/gone": "5",
     });
     const over = tarOf({ "d/.wh..wh..opq": "", "d/new": "6", ".wh.gone": "", "e/.wh.gone": "" });
-    const layers = await image([base, digestOf(base)], [over, digestOf(over)]);
+    const layers = await storeImage([base, digestOf(base)], [over, digestOf(over)]);
     await unpackImage(store, layers, join(dir, "flat"));
     for (const layer of [0, 1])
       await unpackForOverlay(store, layers, layer, join(dir, `layer-${layer}`), { lower: [] });

@@ -31,11 +31,11 @@ export async function unpackImage(
   folder: string,
   options: UnpackImageOptions = {},
 ): Promise<SkippedMetadata> {
-  return intoFolder(folder, options, async (path, budget) => {
+  return unpackAtomically(folder, options, async (path, budget) => {
     const left = { owners: 0, devices: 0, attributes: 0 };
     for (const [at, layer] of manifest.layers.entries()) {
       const stored = { layer, diffId: config.rootfs.diff_ids[at] };
-      const { owners, devices, attributes } = await unpackStored(store, stored, path, {
+      const { owners, devices, attributes } = await unpackStoredLayer(store, stored, path, {
         budget,
         whiteouts: "apply",
         within: options.within,
@@ -69,8 +69,8 @@ export function unpackForOverlay(
   if (!descriptor)
     throw new RangeError(`There is no layer ${layer}, only ${manifest.layers.length}`);
   const stored = { layer: descriptor, diffId: config.rootfs.diff_ids[layer] };
-  return intoFolder(folder, options, (path, budget) =>
-    unpackStored(store, stored, path, {
+  return unpackAtomically(folder, options, (path, budget) =>
+    unpackStoredLayer(store, stored, path, {
       budget,
       whiteouts: "overlay",
       lower: options.lower,
@@ -83,7 +83,7 @@ export function unpackForOverlay(
  * Unpacks atomically, even if the process is killed. Unfinished files stay in a separate folder
  * next to the target.
  */
-async function intoFolder(
+async function unpackAtomically(
   folder: string,
   { limits }: UnpackImageOptions,
   unpack: (path: string, budget: UnpackBudget) => Promise<SkippedMetadata>,
@@ -122,7 +122,7 @@ interface StoredLayer {
   readonly diffId: Digest | undefined;
 }
 
-async function unpackStored(
+async function unpackStoredLayer(
   store: ImageStore,
   { layer, diffId }: StoredLayer,
   folder: string,

@@ -115,7 +115,7 @@ describe("unpackLayer()", () => {
     expect(readdirSync(dir)).toEqual(["root"]);
   });
 
-  it("keeps symlinks that point above the root, but resolves them within it", async () => {
+  it("keeps symlinks that point above the root, but resolves them inside the root", async () => {
     mkdirSync(join(dir, "etc"));
     await unpack([symlink("d/up", "../../../../etc"), file("d/up/x"), link("hard", "d/up/x")]);
     expect(readlinkSync(join(root, "d/up"))).toBe("../../../../etc");
@@ -142,7 +142,7 @@ describe("unpackLayer()", () => {
     expect(readdirSync(join(root, "d"))).toEqual([]);
   });
 
-  it("replaces a link by a file, and never writes through it", async () => {
+  it("replaces a link with a file, and never writes to the link's target", async () => {
     writeFileSync(join(dir, "outside"), "safe");
     symlinkSync(join(dir, "outside"), join(root, "a"));
     await unpack([file("a", "new")]);
@@ -232,7 +232,7 @@ describe("unpackLayer()", () => {
   );
 
   it.runIf(process.getuid?.() === 0)(
-    "takes the attributes of an implicit folder from the lower layers (root)",
+    "copies the attributes of a folder without a tar entry from the lower layers (root)",
     async () => {
       const [lowest, upper] = [join(dir, "lowest"), join(dir, "upper")];
       for (const one of [lowest, upper]) mkdirSync(one);

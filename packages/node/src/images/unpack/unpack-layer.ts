@@ -130,7 +130,7 @@ class LayerUnpacker {
   async add({ entry, content }: TarItem): Promise<void> {
     const { name, size } = entry;
     this.#options.budget.take(size, name);
-    const path = this.#root.place(name);
+    const path = this.#root.preparePath(name);
     const file = basename(path);
     if (path !== this.#root.path && file.startsWith(WHITEOUT))
       return this.#whiteOut(path, file, name);
@@ -141,13 +141,13 @@ class LayerUnpacker {
     for (let at = path; at !== this.#root.path && !this.#own.has(at); at = dirname(at))
       this.#own.add(at);
     for (const [attribute, value] of entry.xattrs) {
-      if (isCarried(attribute)) this.#attributes.push({ path, name: attribute, value });
+      if (isPreservedAttribute(attribute)) this.#attributes.push({ path, name: attribute, value });
     }
   }
 
   async end(): Promise<SkippedMetadata> {
-    await this.#makeSpecial();
-    await this.#markHidden();
+    await this.#makeSpecialFiles();
+    await this.#writeWhiteouts();
     const marks = (space: string): readonly Attribute[] =>
       [...this.#opaque].map((path) => ({
         path,
@@ -186,7 +186,7 @@ class LayerUnpacker {
     if (above.some((one) => path === one || path.startsWith(`${one}/`))) return;
     const parts = partsOf(relative(this.#root.path, path));
     for (const layer of this.#options.lower ?? []) {
-      const found = folderIn(layer, parts);
+      const found = findFolderInLayer(layer, parts);
       if (!found) continue;
       if (found === "hidden") return;
       const { uid, gid, mode, mtimeMs } = found;
@@ -210,7 +210,7 @@ class LayerUnpacker {
     const { type, linkName, name, uid, gid, mtimeSeconds } = entry;
     switch (type) {
       case "link": {
-        await this.#makeSpecial();
+        await this.#makeSpecialFiles();
         const target = this.#root.find(linkName);
         if (target === path) return;
         const found = lstatSync(diskPath(target), { throwIfNoEntry: false });
@@ -278,7 +278,7 @@ class LayerUnpacker {
     const isOverlay = this.#options.whiteouts === "overlay";
     if (file === OPAQUE) {
       if (isOverlay) this.#opaque.add(parent);
-      else this.#removeOthers(parent);
+      else this.#removeLowerEntries(parent);
       return;
     }
     const hidden = file.slice(WHITEOUT.length);
@@ -290,15 +290,15 @@ class LayerUnpacker {
     if (isOverlay) this.#hidden.add(target);
     else if (!this.#own.has(target)) this.#remove(target);
     else if (lstatSync(diskPath(target), { throwIfNoEntry: false })?.isDirectory())
-      this.#removeOthers(target);
+      this.#removeLowerEntries(target);
   }
 
   /** Removes everything that lower layers have put into the folder. */
-  #removeOthers(folder: string): void {
+  #removeLowerEntries(folder: string): void {
     for (const file of readdirSync(diskPath(folder), { encoding: "buffer" })) {
       const path = join(folder, decodeFileName(file));
       if (!this.#own.has(path)) this.#remove(path);
-      else if (lstatSync(diskPath(path)).isDirectory()) this.#removeOthers(path);
+      else if (lstatSync(diskPath(path)).isDirectory()) this.#removeLowerEntries(path);
     }
   }
 
@@ -309,7 +309,7 @@ class LayerUnpacker {
     const found = lstatSync(diskPath(path), { throwIfNoEntry: false });
     if (!found) return;
     rmSync(diskPath(path), { recursive: true });
-    this.#root.forget();
+    this.#root.clearCache();
     this.#attributes = this.#attributes.filter((one) => isElsewhere(one.path));
     if (!found.isDirectory()) return;
     for (const all of [this.#folders, this.#hidden, this.#opaque]) {
@@ -317,7 +317,7 @@ class LayerUnpacker {
     }
   }
 
-  async #makeSpecial(): Promise<void> {
+  async #makeSpecialFiles(): Promise<void> {
     if (this.#special.length === 0) return;
     const files = this.#special;
     this.#special = [];
@@ -339,7 +339,7 @@ class LayerUnpacker {
    * Marks removed paths for overlayfs. A missing path gets a whiteout, and a folder of this layer
    * becomes opaque. A file of this layer already hides the lower one.
    */
-  async #markHidden(): Promise<void> {
+  async #writeWhiteouts(): Promise<void> {
     const removed: SpecialFile[] = [];
     for (const path of this.#hidden) {
       const own = lstatSync(diskPath(path), { throwIfNoEntry: false });
@@ -371,7 +371,7 @@ class LayerUnpacker {
  * Attributes that are kept: capabilities of programs and `user.` attributes, except for those that
  * control overlayfs.
  */
-function isCarried(attribute: string): boolean {
+function isPreservedAttribute(attribute: string): boolean {
   return attribute === "security.capability" || /^user\.(?!overlay\.)/.test(attribute);
 }
 
@@ -379,7 +379,7 @@ function isCarried(attribute: string): boolean {
  * Looks up an image folder in one unpacked layer. Returns undefined if the layer does not have the
  * folder. Returns `hidden` if the layer removes the folder or replaces it with another file.
  */
-function folderIn(layer: string, parts: readonly string[]): Stats | "hidden" | undefined {
+function findFolderInLayer(layer: string, parts: readonly string[]): Stats | "hidden" | undefined {
   let at = layer;
   let found = lstatSync(layer);
   for (const part of parts) {

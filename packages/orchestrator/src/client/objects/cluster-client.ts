@@ -151,7 +151,7 @@ export function createClusterClient(
     apply: async (manifests, options) =>
       objects.apply(manifests, { namespace, ...checkOptionNames("apply", options) }),
     at: async (when) => {
-      const server = `${config.server.replace(/\/$/, "")}${await objects.rootAt(when)}`;
+      const server = `${config.server.replace(/\/$/, "")}${await objects.pathPrefixAt(when)}`;
       return createClusterClient({ ...config, server }, { clock, warn });
     },
     history: async (target, options) =>

@@ -46,7 +46,7 @@ export interface LiveDependencies {
 }
 
 /** Resolves when all objects are loaded. Rejects if the objects cannot be listed. */
-export async function followObjects<T extends KubeObject>(
+export async function startInformer<T extends KubeObject>(
   resource: Resource<T>,
   { onRetry, ...filter }: InformerOptions,
   { client, clock }: LiveDependencies,
@@ -58,10 +58,10 @@ export async function followObjects<T extends KubeObject>(
   );
   const informer = new Informer({ resource, ...filter }, { client, clock, logger }).start();
   await informer.synced();
-  return new InformedObjects(informer);
+  return new InformerView(informer);
 }
 
-class InformedObjects<T extends KubeObject> implements LiveObjects<T> {
+class InformerView<T extends KubeObject> implements LiveObjects<T> {
   readonly #informer: Informer<T>;
 
   constructor(informer: Informer<T>) {

@@ -3,7 +3,7 @@ import type { KubeObject, ObjectKey, Resource } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import type { DeleteOptions, ObjectClient, PatchType } from "@sagong/client";
 import {
-  followObjects,
+  startInformer,
   type InformerOptions,
   type LiveObjects,
   type Selection,
@@ -110,7 +110,7 @@ export class TypedResourceClient<T extends KubeObject> implements ResourceClient
   }
 
   informer(options: InformerOptions = {}): Promise<LiveObjects<T>> {
-    return followObjects(this.#resource, this.#withSelectionNamespace(options), this.#dependencies);
+    return startInformer(this.#resource, this.#withSelectionNamespace(options), this.#dependencies);
   }
 
   get #client(): ObjectClient {

@@ -21,7 +21,7 @@ import { type Entry, entryOf } from "./entry.js";
 import { boundsOf, type KeyRange } from "./key-range.js";
 import { HeldLease, type Lease } from "./lease.js";
 import { HeldLock, type Lock } from "./lock.js";
-import { claimLocation, type HoldOptions, type PlaceDependencies } from "./queue-place.js";
+import { acquireQueuePosition, type HoldOptions, type QueueDependencies } from "./queue-place.js";
 import {
   type SoftwareTransaction,
   transact,
@@ -48,7 +48,7 @@ import { ChangeWatch, type Watch } from "./watch.js";
 
 /** Creates the client. Closing it also closes `client`. */
 export function createStoreClient(client: EtcdClient, clock: Clock): StoreClient {
-  return new ProgramStoreClient({ client, clock, codec: text, parent: undefined });
+  return new EtcdStoreClient({ client, clock, codec: text, parent: undefined });
 }
 
 const DEFAULT_PAGE_SIZE = 1_000;
@@ -68,7 +68,7 @@ interface StoreClientParts<Value> {
   readonly parent: AbortSignal | undefined;
 }
 
-class ProgramStoreClient<Value> implements StoreClient<Value> {
+class EtcdStoreClient<Value> implements StoreClient<Value> {
   readonly admin: StoreAdmin;
   readonly #foundation: StoreClientParts<Value>;
   readonly #client: EtcdClient;
@@ -209,11 +209,11 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
 
   namespace(prefix: string): StoreClient<Value> {
     const client = namespacedClient(this.#client, encodeUtf8(prefix));
-    return new ProgramStoreClient({ ...this.#foundation, client, parent: this.#closed });
+    return new EtcdStoreClient({ ...this.#foundation, client, parent: this.#closed });
   }
 
   as<Other>(codec: Codec<Other>): StoreClient<Other> {
-    return new ProgramStoreClient({ ...this.#foundation, codec, parent: this.#closed });
+    return new EtcdStoreClient({ ...this.#foundation, codec, parent: this.#closed });
   }
 
   sync(options?: CallOptions): Promise<readonly string[]> {
@@ -259,7 +259,7 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
     return this.#read(range, { limit: 1, signal }, { keysOnly: true });
   }
 
-  #queueDependencies(): PlaceDependencies {
+  #queueDependencies(): QueueDependencies {
     const lease = (ttl: number, signal?: AbortSignal): Promise<Lease> =>
       this.lease(ttl, { signal });
     return { client: this.#client, lease };
@@ -270,7 +270,7 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
     options: HoldOptions & { readonly waits: boolean },
   ): Promise<Lock | undefined> {
     const request = { ...options, name, value: NO_VALUE };
-    return claimLocation((parts) => new HeldLock(parts), this.#queueDependencies(), request);
+    return acquireQueuePosition((parts) => new HeldLock(parts), this.#queueDependencies(), request);
   }
 }
 

@@ -4,12 +4,12 @@ import { Queue, setValue } from "@sagong/kv/client";
 import { type Codec, encodeWith } from "./codec.js";
 import { type Entry, entryOf } from "./entry.js";
 import {
-  claimLocation,
+  acquireQueuePosition,
   type Held,
-  HeldPlace,
+  HeldQueuePosition,
   type HoldOptions,
-  type PlaceDependencies,
-  type PlaceParts,
+  type QueueDependencies,
+  type QueuePositionParts,
 } from "./queue-place.js";
 
 /** Options of calls that only observe an election. */
@@ -44,12 +44,12 @@ export interface Leadership<Value = string> extends Held {
 
 export class QueueElection<Value> implements Election<Value> {
   readonly #name: string;
-  readonly #dependencies: PlaceDependencies & { readonly closed: AbortSignal };
+  readonly #dependencies: QueueDependencies & { readonly closed: AbortSignal };
   readonly #codec: Codec<Value>;
 
   constructor(
     name: string,
-    dependencies: PlaceDependencies & { readonly closed: AbortSignal },
+    dependencies: QueueDependencies & { readonly closed: AbortSignal },
     codec: Codec<Value>,
   ) {
     this.#name = name;
@@ -60,13 +60,13 @@ export class QueueElection<Value> implements Election<Value> {
   async campaign(value: Value | Uint8Array, options: HoldOptions = {}): Promise<Leadership<Value>> {
     const encoded = encodeWith(this.#codec, value);
     const request = { ...options, name: this.#name, value: encoded, waits: true };
-    const place = await claimLocation(
+    const place = await acquireQueuePosition(
       (parts) => new HeldLeadership(parts, this.#codec),
       this.#dependencies,
       request,
     );
     if (!place) throw new Error(`Cannot lead "${this.#name}": another does`); // Unreachable, because the call waits.
-    await place.correct(encoded);
+    await place.updateQueuedValue(encoded);
     return place;
   }
 
@@ -78,7 +78,7 @@ export class QueueElection<Value> implements Election<Value> {
   async *observe({ signal }: ObserveOptions = {}): AsyncGenerator<Entry<Value>> {
     const ended = this.#signalOf(signal);
     try {
-      for await (const { kv } of this.#queue(signal).firsts()) yield entryOf(kv, this.#codec);
+      for await (const { kv } of this.#queue(signal).watchFirst()) yield entryOf(kv, this.#codec);
     } catch (error) {
       if (!ended.aborted) throw error;
     }
@@ -94,10 +94,10 @@ export class QueueElection<Value> implements Election<Value> {
   }
 }
 
-class HeldLeadership<Value> extends HeldPlace implements Leadership<Value> {
+class HeldLeadership<Value> extends HeldQueuePosition implements Leadership<Value> {
   readonly #codec: Codec<Value>;
 
-  constructor(parts: PlaceParts, codec: Codec<Value>) {
+  constructor(parts: QueuePositionParts, codec: Codec<Value>) {
     super(parts);
     this.#codec = codec;
   }
@@ -112,12 +112,12 @@ class HeldLeadership<Value> extends HeldPlace implements Leadership<Value> {
    * Updates the value when the lease was already queued, because the existing queue key still has
    * the old value.
    */
-  async correct(value: Uint8Array): Promise<void> {
+  async updateQueuedValue(value: Uint8Array): Promise<void> {
     const { previous } = this.parts.place;
     if (previous && !equalBytes(previous.value, value)) await this.proclaim(value);
   }
 
   resign(): Promise<void> {
-    return this.giveUp();
+    return this.release();
   }
 }

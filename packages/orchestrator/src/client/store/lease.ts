@@ -43,7 +43,7 @@ export class HeldLease implements Lease {
     this.ended.addEventListener("abort", () => closed.removeEventListener("abort", release), {
       once: true,
     });
-    void this.#hold(ttlSeconds * 1000, askedAtMs); // Never rejects.
+    void this.#keepAlive(ttlSeconds * 1000, askedAtMs); // Never rejects.
   }
 
   get ended(): AbortSignal {
@@ -70,7 +70,7 @@ export class HeldLease implements Lease {
     return this.revoke();
   }
 
-  async #hold(ttlMs: number, askedAtMs: number): Promise<void> {
+  async #keepAlive(ttlMs: number, askedAtMs: number): Promise<void> {
     const paceMs = ttlMs / RENEWALS_PER_TTL;
     let endsAtMs = askedAtMs + ttlMs;
     let waitMs = paceMs;

@@ -1,4 +1,4 @@
-import { type Held, HeldPlace } from "./queue-place.js";
+import { type Held, HeldQueuePosition } from "./queue-place.js";
 
 /** A held lock. Release it with `unlock()`, or use `await using lock = await store.lock("report")`. */
 export interface Lock extends Held {
@@ -6,8 +6,8 @@ export interface Lock extends Held {
   unlock(): Promise<void>;
 }
 
-export class HeldLock extends HeldPlace implements Lock {
+export class HeldLock extends HeldQueuePosition implements Lock {
   unlock(): Promise<void> {
-    return this.giveUp();
+    return this.release();
   }
 }

@@ -27,7 +27,7 @@ describe("lock()", () => {
     expect([first.lost.aborted, second.lost.aborted]).toEqual([true, false]);
   });
 
-  it("fences the writes of a client that has lost the lock", async () => {
+  it("rejects the writes of a client that has lost the lock", async () => {
     const lock = await store.lock("report");
     const write = () => store.txn({ if: [lock.isHeld], do: [{ put: "result", value: "1" }] });
     expect((await write()).succeeded).toBe(true);
@@ -53,7 +53,7 @@ describe("lock()", () => {
     expect([await store.count({ prefix: "report/" }), lease.ended.aborted]).toEqual([0, false]);
   });
 
-  it("reports that it is lost when its lease ends", async () => {
+  it("notifies the holder that the lock is lost when its lease ends", async () => {
     const lease = await store.lease(60);
     const lock = await store.lock("report", { lease });
     await lease.revoke();

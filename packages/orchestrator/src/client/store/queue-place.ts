@@ -4,7 +4,7 @@
  * elect` and clientv3 use the same queues.
  */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
-import { leave, Queue, type EtcdClient, type TakenPlace } from "@sagong/kv/client";
+import { leave, Queue, type EtcdClient, type JoinResult } from "@sagong/kv/client";
 import type { Condition } from "./condition.js";
 import type { Lease } from "./lease.js";
 
@@ -41,26 +41,26 @@ export interface Held extends AsyncDisposable {
   readonly lost: AbortSignal;
 }
 
-export interface PlaceDependencies {
+export interface QueueDependencies {
   readonly client: EtcdClient;
   readonly lease: (ttlSeconds: number, signal: AbortSignal | undefined) => Promise<Lease>;
 }
 
 /** The parts of a place. */
-export interface PlaceParts {
+export interface QueuePositionParts {
   readonly client: EtcdClient;
-  readonly place: TakenPlace;
+  readonly place: JoinResult;
   readonly lease: Lease;
   /** Whether the lease is revoked together with the place. */
   readonly isOwnLease: boolean;
 }
 
-export class HeldPlace implements Held {
+export class HeldQueuePosition implements Held {
   readonly lost: AbortSignal;
-  protected readonly parts: PlaceParts;
+  protected readonly parts: QueuePositionParts;
   readonly #given = new AbortController();
 
-  constructor(parts: PlaceParts) {
+  constructor(parts: QueuePositionParts) {
     this.parts = parts;
     this.lost = AbortSignal.any([parts.lease.ended, this.#given.signal]);
   }
@@ -77,7 +77,7 @@ export class HeldPlace implements Held {
     return [this.key, "createRevision", "=", this.revision];
   }
 
-  async giveUp(): Promise<void> {
+  async release(): Promise<void> {
     if (this.#given.signal.aborted) return;
     this.#given.abort(new Error("it was given up"));
     const { client, place, lease, isOwnLease } = this.parts;
@@ -86,11 +86,11 @@ export class HeldPlace implements Held {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.giveUp();
+    return this.release();
   }
 }
 
-interface PlaceRequest extends HoldOptions {
+interface QueueRequest extends HoldOptions {
   readonly name: string;
   readonly value: Uint8Array;
   /**
@@ -103,10 +103,10 @@ interface PlaceRequest extends HoldOptions {
 const DEFAULT_TTL = 10;
 
 /** Joins the queue `name`, and resolves once this program is first in the queue. */
-export async function claimLocation<Kind extends HeldPlace>(
-  make: (parts: PlaceParts) => Kind,
-  { client, lease: grant }: PlaceDependencies,
-  { name, value, waits, lease: given = DEFAULT_TTL, signal }: PlaceRequest,
+export async function acquireQueuePosition<Kind extends HeldQueuePosition>(
+  make: (parts: QueuePositionParts) => Kind,
+  { client, lease: grant }: QueueDependencies,
+  { name, value, waits, lease: given = DEFAULT_TTL, signal }: QueueRequest,
 ): Promise<Kind | undefined> {
   const isOwnLease = typeof given === "number";
   const lease = isOwnLease ? await grant(given, signal) : given;
@@ -116,16 +116,16 @@ export async function claimLocation<Kind extends HeldPlace>(
     const queue = new Queue(client, encodeUtf8(name), waiting);
     const place = await queue.join(lease.id, value);
     held = make({ client, place, lease, isOwnLease });
-    if (waits) await queue.waitFor(place);
+    if (waits) await queue.waitUntilFirst(place);
     const { kv: first } = await queue.first();
     if (first?.createRevision === place.revision) return held;
     if (waits) throw new Error(`Cannot hold "${name}": its key ${held.key} was deleted`);
   } catch (error) {
     // Ignore cleanup errors: the key disappears with its lease anyway, and the caller needs the
     // original error.
-    await (held?.giveUp() ?? (isOwnLease ? lease.revoke() : undefined))?.catch(() => undefined);
+    await (held?.release() ?? (isOwnLease ? lease.revoke() : undefined))?.catch(() => undefined);
     throw waiting.aborted ? waiting.reason : error;
   }
-  await held.giveUp();
+  await held.release();
   return undefined;
 }

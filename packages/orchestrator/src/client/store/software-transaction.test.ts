@@ -57,7 +57,7 @@ describe("transact()", () => {
     expect(await transactWithConflict("serializable-snapshot", "b")).toEqual([2, "22"]);
   });
 
-  it("serializable-snapshot: also retries if a key that it only writes has changed", async () => {
+  it("serializable-snapshot: also retries if a key has changed that it writes but does not read", async () => {
     expect((await transactWithConflict("serializable-snapshot", "c"))[0]).toBe(2);
     expect((await transactWithConflict("serializable", "c"))[0]).toBe(1);
   });

@@ -42,7 +42,7 @@ describe("connectStore()", () => {
     expect(refusal(here)).toThrow(`Cannot use tls.ca: "${here}" holds no PEM text`);
   });
 
-  it("fails in time if nothing listens", async () => {
+  it("fails within the timeout if no server is listening", async () => {
     const nobody = connectStore({ endpoints: "127.0.0.1:1" });
     const failure = await nobody.get("a", { timeoutMs: 200 }).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(RpcError);

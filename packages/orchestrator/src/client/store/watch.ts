@@ -61,7 +61,7 @@ export class ChangeWatch<Value> implements Watch<Value> {
     this.revision = dependencies.revision;
     this.#range = range;
     this.#dependencies = dependencies;
-    this.#changes = this.#follow();
+    this.#changes = this.#watchWithRecovery();
   }
 
   [Symbol.asyncIterator](): AsyncIterator<Change<Value>> {
@@ -76,13 +76,13 @@ export class ChangeWatch<Value> implements Watch<Value> {
     this.stop();
   }
 
-  async *#follow(): AsyncGenerator<Change<Value>> {
+  async *#watchWithRecovery(): AsyncGenerator<Change<Value>> {
     const { onLost, signals } = this.#dependencies;
     const signal = AbortSignal.any([this.#stop.signal, ...signals]);
     let next = this.revision + 1;
     while (!signal.aborted) {
       try {
-        yield* this.#from(next, signal);
+        yield* this.#watchFrom(next, signal);
       } catch (error) {
         if (!(error instanceof CompactedError) || !onLost) throw error;
         next = error.compactRevision;
@@ -91,7 +91,7 @@ export class ChangeWatch<Value> implements Watch<Value> {
     }
   }
 
-  async *#from(startRevision: number, signal: AbortSignal): AsyncGenerator<Change<Value>> {
+  async *#watchFrom(startRevision: number, signal: AbortSignal): AsyncGenerator<Change<Value>> {
     const { client, previous: prevKv, codec } = this.#dependencies;
     const spec = { ...boundsOf(this.#range), startRevision, prevKv, signal };
     for await (const { events } of client.watch(spec)) {

@@ -5,15 +5,11 @@
 import { mkdirSync } from "node:fs";
 import { errorText } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
-import {
-  clusterNamespaceEntrance,
-  entranceOfProcess,
-  hasComponentsLeft,
-} from "@sagong/node/runtime";
+import { clusterNamespacePrefix, nsenterPrefix, hasRunningComponents } from "@sagong/node/runtime";
 import type { ClusterLayout } from "../../layout/layout.js";
 import { ClusterError } from "../../layout/options.js";
 import type { WaitDependencies } from "../../step-dependencies.js";
-import { until } from "../readiness.js";
+import { pollUntil } from "../readiness.js";
 import { NamespaceHolder } from "./namespace-holder.js";
 import { type LocalhostDependencies, SharedLocalhost } from "./shared-localhost.js";
 import { Uplink } from "./uplink.js";
@@ -37,13 +33,13 @@ export async function openClusterNamespace(
   const { dataDir, logDir, address, nodes } = layout;
   // If the previous supervisor was killed, its components stop by themselves. Their ports are not
   // visible from here.
-  await until(
+  await pollUntil(
     "the folder, which components of a killed start use,",
     dependencies,
-    async () => !hasComponentsLeft(dataDir),
+    async () => !hasRunningComponents(dataDir),
   );
-  const holder = await NamespaceHolder.start(clusterNamespaceEntrance(dataDir, address)).catch(
-    (error: unknown) => Promise.reject(cannotCreate(error)),
+  const holder = await NamespaceHolder.start(clusterNamespacePrefix(dataDir, address)).catch(
+    (error: unknown) => Promise.reject(namespaceError(error)),
   );
   const { pid } = holder;
   mkdirSync(logDir, { recursive: true });
@@ -54,12 +50,12 @@ export async function openClusterNamespace(
     await holder.close();
   };
   try {
-    const [program = "", ...words] = entranceOfProcess(pid, { hasMounts: false });
+    const [program = "", ...words] = nsenterPrefix(pid, { hasMounts: false });
     await runTool(program, [...words, "/bin/sh", "-ec", networkScript(layout)]);
     await Promise.all([localhost.open(), uplink.settled()]);
   } catch (error) {
     await close();
-    throw cannotCreate(error);
+    throw namespaceError(error);
   }
   const lost = holder.ended.then((how) => {
     throw new ClusterError(
@@ -68,7 +64,7 @@ export async function openClusterNamespace(
   });
   lost.catch(() => undefined); // The holder also ends when the namespace is closed.
   const entrance = (part: string): readonly string[] =>
-    entranceOfProcess(pid, { hasMounts: nodes.some(({ name }) => name === part) });
+    nsenterPrefix(pid, { hasMounts: nodes.some(({ name }) => name === part) });
   return { entrance, localhost, lost, close };
 }
 
@@ -91,6 +87,6 @@ function networkScript({ address, serviceIps, loadBalancerIps }: ClusterLayout):
   ].join("\n");
 }
 
-function cannotCreate(cause: unknown): ClusterError {
+function namespaceError(cause: unknown): ClusterError {
   return new ClusterError(`Cannot create the cluster's network namespace: ${errorText(cause)}`);
 }

@@ -31,12 +31,12 @@ process.on("message", ({ id, method, place }) => {
 });
 process.send({});`;
 
-interface Answer {
+interface HolderResponse {
   readonly id?: number;
   readonly error?: { readonly code: string; readonly message: string };
 }
 
-interface Request {
+interface PendingRequest {
   readonly resolve: (socket: unknown) => void;
   readonly reject: (error: Error) => void;
 }
@@ -45,7 +45,7 @@ export class NamespaceHolder implements Sockets {
   /** Resolves with the holder's last output when it has ended. */
   readonly ended: Promise<string>;
   readonly #child: ChildProcess;
-  readonly #requests = new Map<number, Request>();
+  readonly #requests = new Map<number, PendingRequest>();
   #lastId = 0;
 
   private constructor(child: ChildProcess) {
@@ -53,7 +53,7 @@ export class NamespaceHolder implements Sockets {
     let said = "";
     child.stderr?.on("data", (text) => (said = String(text).trim()));
     child.on("error", (error) => (said = error.message));
-    child.on("message", (answer: Answer, socket) => this.#settle(answer, socket));
+    child.on("message", (answer: HolderResponse, socket) => this.#settle(answer, socket));
     this.ended = new Promise((resolve) => {
       child.once("close", (code, signal) => {
         for (const { reject } of this.#requests.values()) reject(new Error(ENDED));
@@ -109,7 +109,7 @@ export class NamespaceHolder implements Sockets {
     return (await answer) as T; // The method determines the type.
   }
 
-  #settle({ id = 0, error }: Answer, socket: unknown): void {
+  #settle({ id = 0, error }: HolderResponse, socket: unknown): void {
     const request = this.#requests.get(id);
     this.#requests.delete(id);
     if (socket) return request?.resolve(socket);

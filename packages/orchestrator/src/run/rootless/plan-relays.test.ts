@@ -10,7 +10,7 @@ import {
 
 const NODE = "192.0.2.1";
 
-function texts(relays: readonly DesiredRelay[]): readonly string[] {
+function describeRelays(relays: readonly DesiredRelay[]): readonly string[] {
   return relays.map(({ protocol, from, to }) => `${protocol} ${from.host} ${from.port} ${to.host}`);
 }
 
@@ -23,7 +23,7 @@ describe("objectRelays()", () => {
       { port: 443 },
     ];
     const service: Service = { metadata: { name: "web" }, spec: { ports } };
-    expect(texts(objectRelays({ services: [service], pods: [] }, NODE))).toEqual([
+    expect(describeRelays(objectRelays({ services: [service], pods: [] }, NODE))).toEqual([
       `TCP 127.0.0.1 30080 ${NODE}`,
       `UDP 127.0.0.1 30053 ${NODE}`,
     ]);
@@ -39,14 +39,14 @@ describe("objectRelays()", () => {
       status: { phase },
     });
     const pods = [pod(81, false, "Running"), pod(80, true, "Pending"), pod(82, false, "Failed")];
-    expect(texts(objectRelays({ services: [], pods }, NODE))).toEqual([
+    expect(describeRelays(objectRelays({ services: [], pods }, NODE))).toEqual([
       `TCP 127.0.0.1 81 ${NODE}`,
       "TCP 127.0.0.1 80 127.0.0.1",
     ]);
   });
 });
 
-it("machineRelays() selects TCP and DNS servers on localhost, except the cluster's ports", () => {
+it("machineRelays() relays TCP and DNS servers on localhost, but not the cluster's own ports", () => {
   const listeners: readonly Listener[] = [
     { protocol: "TCP", address: "0.0.0.0", port: 5_000 },
     { protocol: "TCP", address: "127.0.0.1", port: 6_443 },
@@ -54,7 +54,7 @@ it("machineRelays() selects TCP and DNS servers on localhost, except the cluster
     { protocol: "UDP", address: "127.0.0.53", port: 53 },
     { protocol: "UDP", address: "0.0.0.0", port: 40_000 },
   ];
-  expect(texts(machineRelays(listeners, new Set([6_443])))).toEqual([
+  expect(describeRelays(machineRelays(listeners, new Set([6_443])))).toEqual([
     "TCP 127.0.0.1 5000 127.0.0.1",
     "UDP 127.0.0.53 53 127.0.0.53",
   ]);

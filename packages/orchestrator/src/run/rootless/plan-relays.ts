@@ -29,8 +29,8 @@ export function componentRelays(layout: ClusterLayout): readonly DesiredRelay[] 
   const needed = portsOf(layout).map(({ port }) => port);
   const ports = [...needed, dnsMetricsPort, ingressPorts.http, ingressPorts.https];
   return [
-    ...ports.map((port) => inward("TCP", port, forPods.has(port) ? address : HOST)),
-    inward("UDP", dnsPort, address),
+    ...ports.map((port) => inboundRelay("TCP", port, forPods.has(port) ? address : HOST)),
+    inboundRelay("UDP", dnsPort, address),
   ];
 }
 
@@ -61,7 +61,7 @@ export function objectRelays(
     );
   return [...ofServices, ...ofPods].flatMap(({ protocol = "TCP", port, host, owner }) =>
     port && (protocol === "TCP" || protocol === "UDP")
-      ? [{ ...inward(protocol, port, host), owner }]
+      ? [{ ...inboundRelay(protocol, port, host), owner }]
       : [],
   );
 }
@@ -116,6 +116,6 @@ function loopbackHosts(address: string): readonly string[] {
   return address.startsWith("127.") || address === IPV6_LOOPBACK ? [address] : [];
 }
 
-function inward(protocol: RelayRoute["protocol"], port: number, host: string): DesiredRelay {
+function inboundRelay(protocol: RelayRoute["protocol"], port: number, host: string): DesiredRelay {
   return { protocol, from: { host: HOST, port }, to: { host, port } };
 }

@@ -67,7 +67,7 @@ export class SharedLocalhost {
   /** Resolves when the components' ports are open. */
   async open(): Promise<void> {
     await this.#update();
-    this.#following = this.#follow();
+    this.#following = this.#runUpdateLoop();
   }
 
   /** Starts opening the ports of services and pods as well. The API server must be ready. */
@@ -102,7 +102,7 @@ export class SharedLocalhost {
     await this.#log.close();
   }
 
-  async #follow(): Promise<void> {
+  async #runUpdateLoop(): Promise<void> {
     const { clock, say } = this.#dependencies;
     for (;;) {
       // An abort only ends the wait.

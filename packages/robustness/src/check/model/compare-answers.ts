@@ -5,14 +5,14 @@ import type { StoreEvent } from "./versioned-store.js";
 
 /** The first difference as "what: got, expected"; undefined if there is none. */
 export function differenceOf(got: KvResponse, expected: KvResponse): string | undefined {
-  if (got.kind !== expected.kind) return say("kind", got.kind, expected.kind);
-  const atRevision = differ("revision", got.revision, expected.revision);
+  if (got.kind !== expected.kind) return describeMismatch("kind", got.kind, expected.kind);
+  const atRevision = describeIfDifferent("revision", got.revision, expected.revision);
   if (atRevision !== undefined) return atRevision;
   if (got.kind === "txn" && expected.kind === "txn") {
     return (
-      differ("succeeded", got.succeeded, expected.succeeded) ??
-      differ("number of answers", got.answers.length, expected.answers.length) ??
-      firstOf(got.answers, (answer, i) => {
+      describeIfDifferent("succeeded", got.succeeded, expected.succeeded) ??
+      describeIfDifferent("number of answers", got.answers.length, expected.answers.length) ??
+      firstDifference(got.answers, (answer, i) => {
         const wanted = expected.answers[i];
         const difference = wanted && differenceOf(answer, wanted);
         return difference === undefined ? undefined : `answer ${i + 1}: ${difference}`;
@@ -65,27 +65,27 @@ export function describeEvents(events: readonly StoreEvent[] | undefined): strin
 }
 
 function stepDifference(got: StepAnswer, expected: StepAnswer): string | undefined {
-  const atRevision = differ("revision", got.revision, expected.revision);
+  const atRevision = describeIfDifferent("revision", got.revision, expected.revision);
   if (got.kind === "range" && expected.kind === "range") {
     return (
       atRevision ??
-      differ("count", got.count, expected.count) ??
-      differ("more", got.more, expected.more) ??
+      describeIfDifferent("count", got.count, expected.count) ??
+      describeIfDifferent("more", got.more, expected.more) ??
       pairsDifference("kvs", got.kvs, expected.kvs)
     );
   }
   if (got.kind === "put" && expected.kind === "put") {
     if (isSamePair(got.prevKv, expected.prevKv)) return atRevision;
-    return say("prev_kv", describePair(got.prevKv), describePair(expected.prevKv));
+    return describeMismatch("prev_kv", describePair(got.prevKv), describePair(expected.prevKv));
   }
   if (got.kind === "delete" && expected.kind === "delete") {
     return (
       atRevision ??
-      differ("deleted", got.deleted, expected.deleted) ??
+      describeIfDifferent("deleted", got.deleted, expected.deleted) ??
       pairsDifference("prev_kvs", got.prevKvs, expected.prevKvs)
     );
   }
-  return say("kind", got.kind, expected.kind);
+  return describeMismatch("kind", got.kind, expected.kind);
 }
 
 function pairsDifference(
@@ -94,25 +94,27 @@ function pairsDifference(
   expected: readonly KvPair[],
 ): string | undefined {
   return (
-    firstOf(expected, (pair, i) =>
-      isSamePair(got[i], pair) ? undefined : say(what, describePair(got[i]), describePair(pair)),
-    ) ?? differ(`number of ${what}`, got.length, expected.length)
+    firstDifference(expected, (pair, i) =>
+      isSamePair(got[i], pair)
+        ? undefined
+        : describeMismatch(what, describePair(got[i]), describePair(pair)),
+    ) ?? describeIfDifferent(`number of ${what}`, got.length, expected.length)
   );
 }
 
-function differ<T extends string | number | boolean>(
+function describeIfDifferent<T extends string | number | boolean>(
   what: string,
   got: T,
   expected: T,
 ): string | undefined {
-  return got === expected ? undefined : say(what, String(got), String(expected));
+  return got === expected ? undefined : describeMismatch(what, String(got), String(expected));
 }
 
-function say(what: string, got: string, expected: string): string {
+function describeMismatch(what: string, got: string, expected: string): string {
   return `${what}: ${got}, expected ${expected}`;
 }
 
-function firstOf<T>(
+function firstDifference<T>(
   items: readonly T[],
   find: (item: T, index: number) => string | undefined,
 ): string | undefined {

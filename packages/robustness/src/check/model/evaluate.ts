@@ -46,14 +46,14 @@ export function evaluate(
   revision: number,
   request: Exclude<KvRequest, CompactOp>,
 ): Evaluation {
-  const draft = new Draft(store, revision);
+  const draft = new DraftState(store, revision);
   const answer = runStep(draft, request);
   const { events, isCertain } = draft;
   return { answer: { ...answer, revision: draft.revision }, events, isCertain };
 }
 
 /** The state at a revision, and the changes of a request so far. */
-class Draft {
+class DraftState {
   readonly events: StoreEvent[] = [];
   isCertain = true;
   readonly #store: VersionedStore;
@@ -111,20 +111,20 @@ class Draft {
   }
 }
 
-function runTxn(draft: Draft, { compares, success, failure }: TxnOp): TxnAnswer {
+function runTxn(draft: DraftState, { compares, success, failure }: TxnOp): TxnAnswer {
   const succeeded = compares.every((compare) => {
     const pairs = draft.rangeBefore(compare);
     // A range without keys is compared like a missing key.
     return pairs.length === 0
-      ? holds(undefined, compare)
-      : pairs.every((one) => holds(one, compare));
+      ? isCompareTrue(undefined, compare)
+      : pairs.every((one) => isCompareTrue(one, compare));
   });
   const answers = (succeeded ? success : failure).map((step) => runStep(draft, step));
   // `evaluate` sets the revision of the outermost transaction.
   return { kind: "txn", revision: 0, succeeded, answers };
 }
 
-function runStep(draft: Draft, step: TxnStep): StepAnswer {
+function runStep(draft: DraftState, step: TxnStep): StepAnswer {
   switch (step.kind) {
     case "range":
       return runRange(draft, step);
@@ -140,7 +140,7 @@ function runStep(draft: Draft, step: TxnStep): StepAnswer {
 }
 
 /** `count` is the number of all matching pairs. `more` is true if the limit shortened the list. */
-function runRange(draft: Draft, op: RangeOp): RangeAnswer {
+function runRange(draft: DraftState, op: RangeOp): RangeAnswer {
   const { revision } = draft;
   const past = op.revision !== undefined && op.revision > 0 ? op.revision : undefined;
   const all = draft.range(op, past);
@@ -153,7 +153,7 @@ function runRange(draft: Draft, op: RangeOp): RangeAnswer {
 }
 
 /** A put without a lease detaches the key from its old lease. A deleted key starts at version 1 again. */
-function runPut(draft: Draft, op: PutOp): PutAnswer {
+function runPut(draft: DraftState, op: PutOp): PutAnswer {
   const { key, value, prevKv } = op;
   const previous = draft.get(key);
   const lease = op.ignoreLease ? previous?.lease : op.lease;
@@ -169,7 +169,7 @@ function runPut(draft: Draft, op: PutOp): PutAnswer {
   return { kind: "put", revision, ...(prevKv && previous && { prevKv: previous }) };
 }
 
-function runDelete(draft: Draft, op: DeleteOp): DeleteAnswer {
+function runDelete(draft: DraftState, op: DeleteOp): DeleteAnswer {
   const found = draft.range(op);
   for (const { key } of found) draft.change(key, undefined);
   const { revision } = draft;
@@ -180,7 +180,7 @@ function runDelete(draft: Draft, op: DeleteOp): DeleteAnswer {
  * A missing key counts as 0, except that value comparisons on a missing key are always false, even
  * with `!=`.
  */
-function holds(pair: KvPair | undefined, { target, result, operand }: TxnCompare): boolean {
+function isCompareTrue(pair: KvPair | undefined, { target, result, operand }: TxnCompare): boolean {
   switch (target) {
     case "value":
       return pair !== undefined && compareValues(pair.value, result, String(operand));

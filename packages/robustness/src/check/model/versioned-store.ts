@@ -34,7 +34,7 @@ export class VersionedStore {
 
   /** `keys` must contain all keys that anyone may have written. */
   constructor(keys: Iterable<string>) {
-    this.#keys = [...new Set(keys)].toSorted(byOrder);
+    this.#keys = [...new Set(keys)].toSorted(compareKeys);
     for (const key of this.#keys) this.#versions.set(key, []);
   }
 
@@ -75,7 +75,7 @@ export class VersionedStore {
   isCertain(key: string, revision: number): boolean {
     if (this.#gaps.length === 0) return true;
     const known = this.#versionOf(key, revision)?.revision ?? FIRST_REVISION;
-    const gap = this.#gaps[firstPlace(this.#gaps.length, (i) => this.#gapAt(i) > revision) - 1];
+    const gap = this.#gaps[binarySearch(this.#gaps.length, (i) => this.#gapAt(i) > revision) - 1];
     return gap === undefined || gap < known;
   }
 
@@ -86,7 +86,7 @@ export class VersionedStore {
       return this.#versions.has(range.key) ? [range.key] : [];
     }
     const found: string[] = [];
-    for (let i = this.#placeOf(range.key); i < this.#keys.length; i++) {
+    for (let i = this.#keyIndexOf(range.key); i < this.#keys.length; i++) {
       const key = this.#keys[i] as string; // The loop keeps the index in range.
       if (!isInRange(range, key)) break;
       found.push(key);
@@ -99,7 +99,7 @@ export class VersionedStore {
     if (!versions) return undefined;
     // The binary search keeps the index in range.
     const at = (place: number): number => (versions[place] as Version).revision;
-    return versions[firstPlace(versions.length, (place) => at(place) > revision) - 1];
+    return versions[binarySearch(versions.length, (place) => at(place) > revision) - 1];
   }
 
   #gapAt(place: number): number {
@@ -108,13 +108,13 @@ export class VersionedStore {
 
   #add(key: string, version: Version): void {
     this.#versions.set(key, [version]);
-    this.#keys.splice(this.#placeOf(key), 0, key);
+    this.#keys.splice(this.#keyIndexOf(key), 0, key);
   }
 
   /** The position of the first key that is not below `key`. */
-  #placeOf(key: string): number {
+  #keyIndexOf(key: string): number {
     const at = (place: number): string => this.#keys[place] as string; // The search keeps the index in range.
-    return firstPlace(this.#keys.length, (place) => at(place) >= key);
+    return binarySearch(this.#keys.length, (place) => at(place) >= key);
   }
 }
 
@@ -122,7 +122,7 @@ export class VersionedStore {
  * Binary search: the first of `count` positions for which `isSo` is true, or `count` if there is
  * none. `isSo` must also be true for all later positions.
  */
-function firstPlace(count: number, isSo: (place: number) => boolean): number {
+function binarySearch(count: number, isSo: (place: number) => boolean): number {
   let [low, high] = [0, count];
   while (low < high) {
     const middle = (low + high) >>> 1;
@@ -136,6 +136,6 @@ export function keyOf(event: StoreEvent): string {
   return event.kind === "put" ? event.kv.key : event.key;
 }
 
-function byOrder(a: string, b: string): number {
+function compareKeys(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -9,7 +9,7 @@ import {
   checkWatchCompacted,
   checkWatchFilters,
   checkWatchPrevKv,
-  checkWatchTrue,
+  checkWatchContent,
 } from "./watch-content.js";
 import {
   checkWatchBookmarkable,
@@ -23,9 +23,9 @@ import {
   checkWatchOrdered,
   checkWatchUnique,
 } from "./watch-order.js";
-import { readWatch, type WatchReading } from "./watch-reading.js";
+import { analyzeWatch, type WatchAnalysis } from "./watch-reading.js";
 
-const CHECKS: readonly ((reading: WatchReading) => readonly Violation[])[] = [
+const CHECKS: readonly ((reading: WatchAnalysis) => readonly Violation[])[] = [
   checkWatchOrdered,
   checkWatchUnique,
   checkWatchAtomic,
@@ -34,7 +34,7 @@ const CHECKS: readonly ((reading: WatchReading) => readonly Violation[])[] = [
   checkWatchResumable,
   checkWatchBookmarkable,
   checkWatchStart,
-  checkWatchTrue,
+  checkWatchContent,
   checkWatchPrevKv,
   checkWatchFilters,
   checkWatchCompacted,
@@ -51,7 +51,7 @@ export function checkWatches(
   let lastWritten = 0;
   for (const revision of writers.keys()) lastWritten = Math.max(lastWritten, revision);
   return watches.flatMap((record) => {
-    const reading = readWatch(record, { store, lastWritten, compactions, context });
+    const reading = analyzeWatch(record, { store, lastWritten, compactions, context });
     return CHECKS.flatMap((check) => check(reading));
   });
 }

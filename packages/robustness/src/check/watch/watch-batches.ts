@@ -37,7 +37,7 @@ export function rangeOfWatch({ key, rangeEnd }: WatchRecord): KeyRange {
 }
 
 /** Whether the watch must see every event of these keys. */
-export function seesAll(record: WatchRecord, keys: Iterable<string>): boolean {
+export function coversAllEvents(record: WatchRecord, keys: Iterable<string>): boolean {
   if (record.filters.length > 0) return false;
   const range = rangeOfWatch(record);
   for (const key of keys) if (!isInRange(range, key)) return false;

@@ -18,28 +18,28 @@ import { describeEvent, describePair, isSameEvent, isSamePair } from "../model/c
 import { isInRange } from "../model/key-range.js";
 import { keyOf } from "../model/versioned-store.js";
 import { rangeOfWatch } from "./watch-batches.js";
-import { type DeliveredEvent, watchFault, type WatchReading } from "./watch-reading.js";
+import { type DeliveredEvent, watchViolation, type WatchAnalysis } from "./watch-reading.js";
 
-export function checkWatchTrue(reading: WatchReading): readonly Violation[] {
+export function checkWatchContent(reading: WatchAnalysis): readonly Violation[] {
   const violations: Violation[] = [];
   for (const { event, revision, batch } of reading.delivered) {
     const known = reading.store.eventsOf(revision);
     const isBeyond = revision > reading.store.lastRevision;
     if ((!known && !isBeyond) || known?.some((other) => isSameEvent(other, event))) continue;
     const text = `${describeEvent(event)} is no event of the store`;
-    violations.push(watchFault("watch-true", reading, { text, batch }));
+    violations.push(watchViolation("watch-true", reading, { text, batch }));
   }
   return violations;
 }
 
-export function checkWatchPrevKv(reading: WatchReading): readonly Violation[] {
+export function checkWatchPrevKv(reading: WatchAnalysis): readonly Violation[] {
   const { record, store } = reading;
   const violations: Violation[] = [];
   for (const delivered of reading.delivered) {
     const { event, revision, batch } = delivered;
     const fault = (text: string): void => {
       const full = `${describeEvent(event)} ${text}`;
-      violations.push(watchFault("watch-prev-kv", reading, { text: full, batch }));
+      violations.push(watchViolation("watch-prev-kv", reading, { text: full, batch }));
     };
     if (!record.prevKv) {
       if (event.prevKv) fault("came with a previous pair, which nobody asked for");
@@ -57,25 +57,25 @@ export function checkWatchPrevKv(reading: WatchReading): readonly Violation[] {
   return violations;
 }
 
-export function checkWatchFilters(reading: WatchReading): readonly Violation[] {
+export function checkWatchFilters(reading: WatchAnalysis): readonly Violation[] {
   const { record } = reading;
   const range = rangeOfWatch(record);
   return reading.delivered
     .filter(({ event }) => !isInRange(range, keyOf(event)) || record.filters.includes(event.kind))
     .map(({ event, batch }) => {
       const text = `${describeEvent(event)} was not asked for`;
-      return watchFault("watch-filters", reading, { text, batch });
+      return watchViolation("watch-filters", reading, { text, batch });
     });
 }
 
-export function checkWatchCompacted(reading: WatchReading): readonly Violation[] {
+export function checkWatchCompacted(reading: WatchAnalysis): readonly Violation[] {
   const { batches, record, compactions, context, delivered } = reading;
   const at = batches.findIndex(({ kind }) => kind === "canceled");
   const end = batches[at];
   if (!end) return [];
   const violations: Violation[] = [];
   const fault = (text: string, batch = end): void => {
-    violations.push(watchFault("watch-compacted", reading, { text, batch }));
+    violations.push(watchViolation("watch-compacted", reading, { text, batch }));
   };
   const late = batches[at + 1];
   if (late) fault("something came after its end", late);
@@ -99,7 +99,7 @@ export function checkWatchCompacted(reading: WatchReading): readonly Violation[]
 }
 
 function mayBeCompacted(
-  { compactions, context }: WatchReading,
+  { compactions, context }: WatchAnalysis,
   { revision, batch }: DeliveredEvent,
 ): boolean {
   if (context.compactsItself === true) return true;

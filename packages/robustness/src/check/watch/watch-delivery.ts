@@ -16,9 +16,9 @@
 import type { Violation } from "../../history/history.js";
 import { eventRevision } from "../../history/recording.js";
 import { describeEvents } from "../model/compare-answers.js";
-import { type ExpectedEvents, watchFault, type WatchReading } from "./watch-reading.js";
+import { type ExpectedEvents, watchViolation, type WatchAnalysis } from "./watch-reading.js";
 
-export function checkWatchReliable(reading: WatchReading): readonly Violation[] {
+export function checkWatchReliable(reading: WatchAnalysis): readonly Violation[] {
   const { delivered, expected, record, lastWritten } = reading;
   const revisions = new Set(delivered.map(({ revision }) => revision));
   let [from, to] = [Number.POSITIVE_INFINITY, 0];
@@ -32,27 +32,32 @@ export function checkWatchReliable(reading: WatchReading): readonly Violation[] 
   if (revisions.size === 0) from = 0;
   return expected
     .filter(({ revision }) => revision > from && revision <= to && !revisions.has(revision))
-    .map((missing) => watchFault("watch-reliable", reading, { text: missingText(missing) }));
+    .map((missing) =>
+      watchViolation("watch-reliable", reading, { text: describeMissingRevision(missing) }),
+    );
 }
 
-export function checkWatchResumable(reading: WatchReading): readonly Violation[] {
+export function checkWatchResumable(reading: WatchAnalysis): readonly Violation[] {
   const first = reading.delivered[0];
   if (!first) return [];
   return reading.expected
     .filter(({ revision }) => revision < first.revision)
     .map((missing) =>
-      watchFault("watch-resumable", reading, { text: missingText(missing), batch: first.batch }),
+      watchViolation("watch-resumable", reading, {
+        text: describeMissingRevision(missing),
+        batch: first.batch,
+      }),
     );
 }
 
-export function checkWatchBookmarkable(reading: WatchReading): readonly Violation[] {
+export function checkWatchBookmarkable(reading: WatchAnalysis): readonly Violation[] {
   const violations: Violation[] = [];
   let bookmark = 0;
   let place = 0;
   const delivered = new Set<number>();
   for (const batch of reading.batches) {
     const fault = (text: string): void => {
-      violations.push(watchFault("watch-bookmarkable", reading, { text, batch }));
+      violations.push(watchViolation("watch-bookmarkable", reading, { text, batch }));
     };
     const { headerRevision } = batch;
     if (batch.kind === "bookmark") {
@@ -61,7 +66,7 @@ export function checkWatchBookmarkable(reading: WatchReading): readonly Violatio
       for (let next = reading.expected[place]; next; next = reading.expected[++place]) {
         if (next.revision > headerRevision) break;
         if (delivered.has(next.revision)) continue;
-        fault(`progress ${headerRevision} is ahead of events: ${missingText(next)}`);
+        fault(`progress ${headerRevision} is ahead of events: ${describeMissingRevision(next)}`);
       }
     }
     const revisions = batch.events.map(eventRevision);
@@ -78,27 +83,27 @@ export function checkWatchBookmarkable(reading: WatchReading): readonly Violatio
   return violations;
 }
 
-export function checkWatchStart(reading: WatchReading): readonly Violation[] {
+export function checkWatchStart(reading: WatchAnalysis): readonly Violation[] {
   const { batches, first, record, delivered } = reading;
   const violations: Violation[] = [];
   const [answer] = batches;
   if (answer && answer.kind !== "created" && answer.kind !== "canceled") {
     const text = "something came before its creation was answered";
-    violations.push(watchFault("watch-start", reading, { text, batch: answer }));
+    violations.push(watchViolation("watch-start", reading, { text, batch: answer }));
   }
   for (const { revision, batch } of delivered) {
     if (first === undefined || revision >= first) continue;
     const text = `an event of revision ${revision} came, the first was to be ${first}`;
-    violations.push(watchFault("watch-start", reading, { text, batch }));
+    violations.push(watchViolation("watch-start", reading, { text, batch }));
   }
   for (const batch of batches) {
     if (batch.kind !== "bookmark" || batch.headerRevision >= record.startRevision) continue;
     const text = `progress ${batch.headerRevision} was told before revision ${record.startRevision}`;
-    violations.push(watchFault("watch-start", reading, { text, batch }));
+    violations.push(watchViolation("watch-start", reading, { text, batch }));
   }
   return violations;
 }
 
-function missingText({ revision, events }: ExpectedEvents): string {
+function describeMissingRevision({ revision, events }: ExpectedEvents): string {
   return `revision ${revision} is missing: ${describeEvents(events)}`;
 }

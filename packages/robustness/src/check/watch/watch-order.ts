@@ -17,11 +17,11 @@ import type { Violation } from "../../history/history.js";
 import { describeEvent, isSameEvent } from "../model/compare-answers.js";
 import { keyOf } from "../model/versioned-store.js";
 import type { WatchBatch } from "./watch-batches.js";
-import { watchFault, type WatchReading } from "./watch-reading.js";
+import { watchViolation, type WatchAnalysis } from "./watch-reading.js";
 
-export function checkWatchOrdered(reading: WatchReading): readonly Violation[] {
+export function checkWatchOrdered(reading: WatchAnalysis): readonly Violation[] {
   const violations: Violation[] = [];
-  const places = placesOf(reading);
+  const places = eventPositionsOf(reading);
   for (const [i, { event, revision, batch }] of reading.delivered.entries()) {
     const before = reading.delivered[i - 1];
     if (!before) continue;
@@ -30,26 +30,26 @@ export function checkWatchOrdered(reading: WatchReading): readonly Violation[] {
       (revision === before.revision && (places[i - 1]?.place ?? 0) > (places[i]?.place ?? 0));
     if (!isBehind) continue;
     const text = `${describeEvent(event)} came after ${describeEvent(before.event)}`;
-    violations.push(watchFault("watch-ordered", reading, { text, batch }));
+    violations.push(watchViolation("watch-ordered", reading, { text, batch }));
   }
   return violations;
 }
 
-export function checkWatchUnique(reading: WatchReading): readonly Violation[] {
+export function checkWatchUnique(reading: WatchAnalysis): readonly Violation[] {
   const violations: Violation[] = [];
-  const places = placesOf(reading);
+  const places = eventPositionsOf(reading);
   for (const [i, { event, batch }] of reading.delivered.entries()) {
     if (!places[i]?.isRepeated) continue;
     const text = `${describeEvent(event)} came again`;
-    violations.push(watchFault("watch-unique", reading, { text, batch }));
+    violations.push(watchViolation("watch-unique", reading, { text, batch }));
   }
   return violations;
 }
 
-export function checkWatchAtomic(reading: WatchReading): readonly Violation[] {
+export function checkWatchAtomic(reading: WatchAnalysis): readonly Violation[] {
   const violations: Violation[] = [];
   const fault = (text: string, batch: WatchBatch): void => {
-    violations.push(watchFault("watch-atomic", reading, { text, batch }));
+    violations.push(watchViolation("watch-atomic", reading, { text, batch }));
   };
   const first = new Map<number, WatchBatch>();
   const counts = new Map<WatchBatch, Map<number, number>>();
@@ -73,11 +73,11 @@ export function checkWatchAtomic(reading: WatchReading): readonly Violation[] {
   return violations;
 }
 
-export function checkWatchFragments(reading: WatchReading): readonly Violation[] {
+export function checkWatchFragments(reading: WatchAnalysis): readonly Violation[] {
   const { record } = reading;
   const violations: Violation[] = [];
   const fault = (text: string): void => {
-    violations.push(watchFault("watch-fragments", reading, { text }));
+    violations.push(watchViolation("watch-fragments", reading, { text }));
   };
   for (const [i, response] of record.responses.entries()) {
     if (!response.fragment) continue;
@@ -103,7 +103,7 @@ interface EventPosition {
  * Returns the position of every delivered event. Identical events in one revision are assigned
  * positions in order.
  */
-function placesOf({ store, delivered }: WatchReading): readonly EventPosition[] {
+function eventPositionsOf({ store, delivered }: WatchAnalysis): readonly EventPosition[] {
   const counts = new Map<string, number>();
   return delivered.map(({ event, revision }) => {
     const name = `${revision} ${event.kind} ${keyOf(event)}`;

@@ -12,7 +12,7 @@ import {
   type WatchBatch,
 } from "./watch-batches.js";
 
-export interface WatchReading {
+export interface WatchAnalysis {
   readonly record: WatchRecord;
   readonly batches: readonly WatchBatch[];
   /** The first revision that the watch must deliver; undefined if it was never created. */
@@ -46,10 +46,10 @@ export interface ExpectedEvents {
   readonly events: readonly StoreEvent[];
 }
 
-export function readWatch(
+export function analyzeWatch(
   record: WatchRecord,
-  surroundings: Pick<WatchReading, "store" | "lastWritten" | "compactions" | "context">,
-): WatchReading {
+  surroundings: Pick<WatchAnalysis, "store" | "lastWritten" | "compactions" | "context">,
+): WatchAnalysis {
   const batches = batchesOf(record);
   const first = firstRevisionOf(record);
   const delivered = batches.flatMap((batch) =>
@@ -61,7 +61,7 @@ export function readWatch(
   let last = record.reachedEnd ? lastWritten : 0;
   for (const { headerRevision } of batches) last = Math.max(last, headerRevision);
   for (const { revision } of delivered) last = Math.max(last, revision);
-  const expected = first === undefined ? [] : expectedOf(record, { first, last }, store);
+  const expected = first === undefined ? [] : expectedEventsOf(record, { first, last }, store);
   return { record, batches, first, delivered, expected, ...surroundings };
 }
 
@@ -76,9 +76,9 @@ function filterWatchedEvents(
   );
 }
 
-export function watchFault(
+export function watchViolation(
   guarantee: string,
-  { record, batches }: WatchReading,
+  { record, batches }: WatchAnalysis,
   { text, batch }: { readonly text: string; readonly batch?: WatchBatch | undefined },
 ): Violation {
   const at = batch ? ` [${batch.at}]` : "";
@@ -91,7 +91,7 @@ export function watchFault(
   };
 }
 
-function expectedOf(
+function expectedEventsOf(
   record: WatchRecord,
   { first, last }: { readonly first: number; readonly last: number },
   store: VersionedStore,

@@ -62,11 +62,11 @@ function planAutoscaler(random: Random, { safetyMs }: { readonly safetyMs: numbe
     string,
   ];
   // Loads end in .5, so that rounding does not affect the expected size.
-  const someLoad = (): UserAction => load(`${(below(11) + 0.5) * TARGET_MILLI}`);
+  const someLoad = (): UserAction => setLoadAction(`${(below(11) + 0.5) * TARGET_MILLI}`);
   const change = (): UserAction => {
     const kind = below(12);
     if (kind < 7) return someLoad();
-    if (kind < 8) return load("");
+    if (kind < 8) return setLoadAction("");
     if (kind < 10) return patch("bounds", autoscaler, boundsOf());
     if (kind < 11) return patch("template", [DEPLOYMENTS, NAME], { template: template(below(9)) });
     return deletePod;
@@ -103,7 +103,7 @@ function autoscalerOf(bounds: Bounds, stabilizationWindowSeconds: number): Horiz
 
 const template = (version: number) => labelledTemplate(NAME, { version, readyMs: 500 });
 
-function load(milli: string): UserAction {
+function setLoadAction(milli: string): UserAction {
   const change = { metadata: { annotations: { [LOAD_ANNOTATION]: milli } } };
   return {
     kind: milli === "" ? "no-metrics" : "load",

@@ -14,10 +14,13 @@ const DOWN_MS = 1_000;
 export const CONTROLLER_RESTART: Workload = {
   ...JOB,
   name: "controller-restart",
-  plan: planHandOvers,
+  plan: planControllerRestarts,
 };
 
-function planHandOvers(random: Random, cluster: Parameters<Workload["plan"]>[1]): WorkloadPlan {
+function planControllerRestarts(
+  random: Random,
+  cluster: Parameters<Workload["plan"]>[1],
+): WorkloadPlan {
   const plan = JOB.plan(random, cluster);
   const stops: FaultStep[] = [];
   let atMs = FIRST_MS;

@@ -67,8 +67,8 @@ class DaemonSetChecker implements WorkloadChecker {
     const [was, is] = [before, after] as [Pod | undefined, Pod | undefined];
     const set = this.#set;
     if (!set || ownerOf(is ?? was) !== set.metadata.uid) return;
-    if (!was && is) this.#checkMade(is);
-    if (was && isServing(was) && !(is && isServing(is))) this.#checkLost(was, is);
+    if (!was && is) this.#checkCreatedPod(is);
+    if (was && isServing(was) && !(is && isServing(is))) this.#checkLostPod(was, is);
   }
 
   describeMissing(): string | undefined {
@@ -91,17 +91,17 @@ class DaemonSetChecker implements WorkloadChecker {
     return this.#scene.store.list("/pods/") as Pod[]; // The key prefix determines the type.
   }
 
-  #checkMade(made: Pod): void {
-    const node = targetOf(made);
+  #checkCreatedPod(made: Pod): void {
+    const node = targetNodeOf(made);
     const own = filterOwnedBy(this.#pods, ownerOf(made)).filter(
-      (pod) => isActive(pod) && targetOf(pod) === node,
+      (pod) => isActive(pod) && targetNodeOf(pod) === node,
     );
     if (own.length < 2) return;
     const names = own.map(({ metadata }) => metadata.name).join(", ");
     this.#scene.violationLog.recordViolation("daemon-one-a-node", `${node} has ${names}`);
   }
 
-  #checkLost(pod: Pod, now: Pod | undefined): void {
+  #checkLostPod(pod: Pod, now: Pod | undefined): void {
     const { world, askedBy, violationLog } = this.#scene;
     const { name = "", uid = "" } = pod.metadata;
     const isTaken = !now || now.metadata.deletionTimestamp !== undefined;
@@ -120,7 +120,7 @@ class DaemonSetChecker implements WorkloadChecker {
 }
 
 /** The node for which the pod was created. */
-function targetOf({ spec }: Pod): string {
+function targetNodeOf({ spec }: Pod): string {
   const terms =
     spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   return terms?.[0]?.matchFields?.[0]?.values?.[0] ?? spec?.nodeName ?? "";

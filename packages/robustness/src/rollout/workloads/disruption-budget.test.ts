@@ -22,7 +22,7 @@ const MARKED: Pod = {
  * Deletes the only pod, whose disruption budget requires one pod, and returns the violations.
  * `asked` lists the requests for that pod.
  */
-async function violationsWhere(pod: Pod, asked: readonly Verb[]): Promise<readonly string[]> {
+async function violationsAfterDelete(pod: Pod, asked: readonly Verb[]): Promise<readonly string[]> {
   const world = new SimulatedWorld(1);
   const violationLog = new ViolationLog(world);
   const store = new SimulatedStore((change) => checker.onChange(change));
@@ -43,11 +43,11 @@ async function violationsWhere(pod: Pod, asked: readonly Verb[]): Promise<readon
 
 describe("the disruption budget checker", () => {
   it("detects an eviction that violates the budget, even if a user also asked to delete the pod", async () => {
-    expect(await violationsWhere(POD, ["evict"])).toEqual(["budget-kept"]);
-    expect(await violationsWhere(MARKED, ["evict", "delete"])).toEqual(["budget-kept"]);
+    expect(await violationsAfterDelete(POD, ["evict"])).toEqual(["budget-kept"]);
+    expect(await violationsAfterDelete(MARKED, ["evict", "delete"])).toEqual(["budget-kept"]);
   });
 
   it("lets a user delete a pod whose eviction was refused", async () => {
-    expect(await violationsWhere(POD, ["evict", "delete"])).toEqual([]);
+    expect(await violationsAfterDelete(POD, ["evict", "delete"])).toEqual([]);
   });
 });

@@ -72,7 +72,7 @@ class BudgetChecker implements WorkloadChecker {
     const isTaken = !is || is.metadata.deletionTimestamp !== undefined;
     // A budget may refuse the eviction, while another client deletes the pod: budgets do not apply
     // to deletions.
-    const isDeleted = askedBy("delete", `pods/${name}`) && !isMarked(was);
+    const isDeleted = askedBy("delete", `pods/${name}`) && !isEvicted(was);
     if (!isTaken || isDeleted || !askedBy("evict", `pods/${name}`)) {
       this.#lostMs.set(uid, world.nowMs);
       return;
@@ -92,6 +92,6 @@ class BudgetChecker implements WorkloadChecker {
 }
 
 /** Whether an eviction marked the pod. The API does this for every eviction that a budget allows. */
-function isMarked({ status }: Pod): boolean {
+function isEvicted({ status }: Pod): boolean {
   return status?.conditions?.some(({ reason }) => reason === "EvictionByEvictionAPI") ?? false;
 }

@@ -82,10 +82,10 @@ class JobChecker implements WorkloadChecker {
     if (!key.startsWith("/pods/")) return;
     const pod = (after ?? before) as Pod;
     const { phase } = pod.status ?? {};
-    if (phase === "Succeeded") this.#endedOf(pod).succeeded.add(pod.metadata.uid ?? "");
+    if (phase === "Succeeded") this.#endedPodsOf(pod).succeeded.add(pod.metadata.uid ?? "");
     // A pod that is being deleted may be counted as failed before it has ended.
     else if (phase === "Failed" || pod.metadata.deletionTimestamp !== undefined)
-      this.#endedOf(pod).failed.add(pod.metadata.uid ?? "");
+      this.#endedPodsOf(pod).failed.add(pod.metadata.uid ?? "");
     if (!before && after) this.#onPodCreated(after as Pod);
   }
 
@@ -104,7 +104,7 @@ class JobChecker implements WorkloadChecker {
     return undefined;
   }
 
-  #endedOf(pod: Pod): Record<Outcome, Set<string>> {
+  #endedPodsOf(pod: Pod): Record<Outcome, Set<string>> {
     const uid = ownerOf(pod);
     const known = this.#ended.get(uid) ?? { succeeded: new Set(), failed: new Set() };
     this.#ended.set(uid, known);

@@ -94,8 +94,8 @@ class StatefulSetChecker implements WorkloadChecker {
     const isTaken = was?.metadata.deletionTimestamp === undefined && is?.metadata.deletionTimestamp;
     if (was && isTaken) this.#checkPartition(was, set);
     if (set.spec?.podManagementPolicy === "Parallel") return;
-    if (!was) this.#checkMade(ordinal);
-    if (was && isTaken) this.#checkTaken(pod, set);
+    if (!was) this.#checkCreatedPod(ordinal);
+    if (was && isTaken) this.#checkScaleDownOrder(pod, set);
   }
 
   describeMissing(): string | undefined {
@@ -121,7 +121,7 @@ class StatefulSetChecker implements WorkloadChecker {
     return this.#scene.store.list("/pods/") as Pod[]; // The key prefix determines the type.
   }
 
-  #checkMade(ordinal: number): void {
+  #checkCreatedPod(ordinal: number): void {
     const { world, violationLog } = this.#scene;
     const ready = new Set(this.#pods.filter(isReady).map(ordinalOf));
     for (let below = 0; below < ordinal; below++) {
@@ -139,12 +139,12 @@ class StatefulSetChecker implements WorkloadChecker {
     const partition = Math.min(...shown.map(partitionOf));
     const size = Math.min(...shown.map(({ spec }) => spec?.replicas ?? 1));
     const isAllowed = ordinalOf(pod) >= Math.min(partition, size);
-    if (!this.#isByController(pod) || isAllowed || !isServing(pod)) return;
+    if (!this.#isDeletedByController(pod) || isAllowed || !isServing(pod)) return;
     const text = `${pod.metadata.name} was taken below the partition ${partition}`;
     violationLog.recordViolation("stateful-partition", text);
   }
 
-  #isByController({ metadata }: Pod): boolean {
+  #isDeletedByController({ metadata }: Pod): boolean {
     const asked = this.#scene.askedBy("delete", `pods/${metadata.name}`);
     return asked?.program.startsWith("controller-manager") ?? false;
   }
@@ -154,11 +154,11 @@ class StatefulSetChecker implements WorkloadChecker {
    * pod with an old template may instead have been deleted for an update, under the set's settings
    * at that time.
    */
-  #checkTaken(pod: Pod, set: StatefulSet): void {
+  #checkScaleDownOrder(pod: Pod, set: StatefulSet): void {
     const { world, violationLog } = this.#scene;
     const { name = "" } = pod.metadata;
     const isBeyond = ({ spec }: StatefulSet): boolean => ordinalOf(pod) >= (spec?.replicas ?? 1);
-    if (!this.#isByController(pod) || !isBeyond(set)) return;
+    if (!this.#isDeletedByController(pod) || !isBeyond(set)) return;
     const isForTemplate = this.#versions.some(
       (one) =>
         world.nowMs - one.untilMs <= LATE_MS &&

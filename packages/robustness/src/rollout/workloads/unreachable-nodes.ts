@@ -24,7 +24,7 @@ export const UNREACHABLE_NODES: Workload = {
   resources: ["nodes", "leases"],
   safetyMs: SAFETY_MS,
   faults: "not on nodes",
-  plan: planSilence,
+  plan: planUnreachableNodes,
   check: ({ store, violationLog }) => ({
     onChange: ({ key, before, after }) => {
       const isGoing = after?.metadata.deletionTimestamp !== undefined;
@@ -38,7 +38,7 @@ export const UNREACHABLE_NODES: Workload = {
   }),
 };
 
-function planSilence(random: Random, { nodes }: { readonly nodes: number }): WorkloadPlan {
+function planUnreachableNodes(random: Random, { nodes }: { readonly nodes: number }): WorkloadPlan {
   const atMs = 15_000 + randomBelow(random, 10_000);
   const forMs = 60_000 + randomBelow(random, 100_000);
   const steps = Array.from({ length: nodes }, (_, i) => ({

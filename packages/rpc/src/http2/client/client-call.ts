@@ -18,7 +18,7 @@ import type { MessageType } from "../../message/message-type.js";
 import type { AnyMethod } from "../../message/method.js";
 import { RpcError, StatusCode } from "../../status.js";
 import { toRpcError } from "../../to-rpc-error.js";
-import { contentOf } from "../grpc/message-writer.js";
+import { encodeMessageParts } from "../grpc/message-writer.js";
 import { MessageReader, onlyMessageOf } from "../grpc/message-reader.js";
 import type { HeaderField } from "../hpack/header-field.js";
 import type { ClientSocket } from "./client-socket.js";
@@ -77,7 +77,7 @@ export abstract class ClientCall extends DeadlineHolder {
       return this.finish(toRpcError(error, StatusCode.internal));
     }
     if (timeoutMs !== undefined) {
-      if (timeoutMs <= 0) return this.expired();
+      if (timeoutMs <= 0) return this.onDeadlineExpired();
       this.#deadlineMs = this.host.monotonicMs() + timeoutMs;
       this.host.deadlines.add(this, timeoutMs);
     }
@@ -98,7 +98,11 @@ export abstract class ClientCall extends DeadlineHolder {
     }
     this.#attempts++;
     this.link = link;
-    this.streamId = link.open(this, this.host.fields.head(this.method.path), this.#ownFields);
+    this.streamId = link.open(
+      this,
+      this.host.fields.commonFieldsFor(this.method.path),
+      this.#ownFields,
+    );
     this.sendRequest(link);
   }
 
@@ -120,7 +124,7 @@ export abstract class ClientCall extends DeadlineHolder {
     this.interrupt(this.#cancelledError());
   }
 
-  expired(): void {
+  onDeadlineExpired(): void {
     this.interrupt(new RpcError(StatusCode.deadlineExceeded, "Deadline exceeded"));
   }
 
@@ -164,7 +168,7 @@ export abstract class ClientCall extends DeadlineHolder {
       const message = "Cannot read the response: it ends within a message";
       return this.finish(new RpcError(StatusCode.internal, message));
     }
-    this.received(error);
+    this.onResponseEnd(error);
   }
 
   onReset(errorCode: number): void {
@@ -205,7 +209,7 @@ export abstract class ClientCall extends DeadlineHolder {
   /** Like `receive`, for a single message, which is the most frequent case. */
   protected abstract receiveOne(message: Uint8Array, bytes: number): void;
   /** The response has ended. Calls `finish`, at once or after all responses were read. */
-  protected abstract received(error: RpcError | undefined): void;
+  protected abstract onResponseEnd(error: RpcError | undefined): void;
   protected abstract ended(error: RpcError | undefined): void;
 
   /** Encodes a request. Throws `RpcError`. */
@@ -215,7 +219,7 @@ export abstract class ClientCall extends DeadlineHolder {
     return encodeRequest(type, request);
   }
 
-  protected consumed(bytes: number): void {
+  protected releaseWindow(bytes: number): void {
     this.link?.consume(this.streamId, bytes);
   }
 
@@ -230,7 +234,7 @@ function encodeRequest<T>(
   request: T | EncodedMessage,
 ): readonly Uint8Array[] {
   try {
-    return contentOf(type, request);
+    return encodeMessageParts(type, request);
   } catch (error) {
     throw new RpcError(StatusCode.internal, `Cannot encode a request: ${errorText(error)}`, {
       cause: error,

@@ -104,7 +104,7 @@ export class ClientSocket {
   }
 
   /** Must be called when the socket is connected. Starts HTTP/2. */
-  connected(): void {
+  onConnected(): void {
     this.#isConnected = true;
     this.wake();
   }

@@ -36,7 +36,7 @@ export function secureContextOf(tls: ChannelOptions["tls"]): SecureContext {
  * Explains why a server with a valid certificate is not the expected server. Used for Node's
  * `checkServerIdentity`.
  */
-export function faultOfServer(
+export function verifyServerIdentity(
   host: string,
   certificate: PeerCertificate,
   tls: ChannelOptions["tls"],
@@ -67,7 +67,7 @@ export function connectSocket(
     port,
     ALPNProtocols: ["h2"],
     servername: serverName,
-    checkServerIdentity: (_name, certificate) => faultOfServer(host, certificate, tls),
+    checkServerIdentity: (_name, certificate) => verifyServerIdentity(host, certificate, tls),
     rejectUnauthorized: tls?.skipsVerification !== true,
     ...(secureContext === undefined ? {} : { secureContext }),
   });

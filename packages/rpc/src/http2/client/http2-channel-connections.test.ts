@@ -10,7 +10,7 @@ import {
   open,
   REQUEST,
   serve,
-  succeed,
+  respondOk,
 } from "./testing/channel-server.js";
 
 afterEach(closeAll);
@@ -44,7 +44,7 @@ describe("Http2Channel: broken servers", () => {
     await expect(second).rejects.toMatchObject(failure);
   });
 
-  it("fails calls immediately after a failure until the next attempt is due", async () => {
+  it("fails calls immediately between a failed connection attempt and the next attempt", async () => {
     const closed = createTcpServer().listen(0, "127.0.0.1");
     await once(closed, "listening");
     // A TCP server, like the one in serve().
@@ -77,7 +77,7 @@ describe("Http2Channel: broken servers", () => {
   it("pings a silent server during a call, and disconnects if it does not reply", async () => {
     const clock = new VirtualClock();
     const { endpoint, sessions } = await serve((stream, headers) => {
-      if (headers[":path"] === check.path) succeed(stream);
+      if (headers[":path"] === check.path) respondOk(stream);
     });
     let pings = 0;
     const channel = open(endpoint, {}, { clock });

@@ -12,7 +12,7 @@ import {
   open,
   REQUEST,
   serve,
-  succeed,
+  respondOk,
 } from "./testing/channel-server.js";
 
 afterEach(closeAll);
@@ -102,7 +102,7 @@ describe("Http2Channel: responses", () => {
       message.slice(0, 6),
     ];
     for (const content of contents) {
-      expect(await callAndCatch((stream) => succeed(stream, content))).toMatchObject({
+      expect(await callAndCatch((stream) => respondOk(stream, content))).toMatchObject({
         name: "RpcError",
         code: StatusCode.internal,
       });
@@ -111,7 +111,7 @@ describe("Http2Channel: responses", () => {
 
   it("fails the call as internal if the response cannot be decoded", async () => {
     const content = prefixMessage(Uint8Array.of(0x0a, 0x7f));
-    expect(await callAndCatch((stream) => succeed(stream, content))).toMatchObject({
+    expect(await callAndCatch((stream) => respondOk(stream, content))).toMatchObject({
       code: StatusCode.internal,
       message: expect.stringContaining("Cannot decode grpc.health.v1.HealthCheckResponse"),
     });
@@ -141,7 +141,7 @@ describe("Http2Channel: responses", () => {
     expect(await callAndCatch(answer(new Uint8Array(100_000)), 1_000)).toMatchObject({
       code: StatusCode.resourceExhausted,
     });
-    expect(await callAndCatch((stream) => succeed(stream, gzipMessage(MESSAGE)))).toMatchObject({
+    expect(await callAndCatch((stream) => respondOk(stream, gzipMessage(MESSAGE)))).toMatchObject({
       name: "RpcError",
     });
     const brotli = await callAndCatch((stream) => {

@@ -11,7 +11,7 @@ import {
   open,
   REQUEST,
   serve,
-  succeed,
+  respondOk,
   watch,
 } from "./testing/channel-server.js";
 
@@ -24,7 +24,7 @@ describe("Http2Channel: streams and connections that the server does not process
     const { endpoint } = await serve((stream) => {
       calls++;
       if (refusals-- > 0) stream.close(constants.NGHTTP2_REFUSED_STREAM);
-      else succeed(stream);
+      else respondOk(stream);
     });
     const channel = open(endpoint);
     expect(await channel.unary(check, REQUEST)).toMatchObject({ status: 7 });
@@ -46,7 +46,7 @@ describe("Http2Channel: streams and connections that the server does not process
       }
       const parts: Buffer[] = [];
       stream.on("data", (part: Buffer) => parts.push(part));
-      stream.on("end", () => succeed(stream, Buffer.concat(parts)));
+      stream.on("end", () => respondOk(stream, Buffer.concat(parts)));
     });
     const mirror = { ...check, kind: "duplex", response: HealthCheckRequest } as const;
     const call = open(endpoint).duplex(mirror);
@@ -75,7 +75,7 @@ describe("Http2Channel: streams and connections that the server does not process
     const held: ServerHttp2Stream[] = [];
     const { endpoint, sessions } = await serve((stream) => {
       if (sessions.length === 1) held.push(stream);
-      else succeed(stream);
+      else respondOk(stream);
     });
     const channel = open(endpoint);
     const calls = [1, 2, 3].map(() => channel.unary(check, REQUEST));
@@ -85,14 +85,14 @@ describe("Http2Channel: streams and connections that the server does not process
     expect(sessions.length).toBe(2);
     expect(await channel.unary(check, REQUEST)).toMatchObject({ status: 7 });
     expect(sessions.length).toBe(2);
-    for (const stream of held.slice(0, 2)) succeed(stream);
+    for (const stream of held.slice(0, 2)) respondOk(stream);
     expect(await Promise.all(calls)).toMatchObject([{ status: 7 }, { status: 7 }, { status: 7 }]);
     await vi.waitFor(() => expect(sessions[0]?.destroyed).toBe(true));
   });
 
   it("fails the calls of a lost connection as unavailable, and reconnects", async () => {
     const { endpoint, sessions, sockets } = await serve((stream, headers) => {
-      if (headers[":path"] === check.path) succeed(stream);
+      if (headers[":path"] === check.path) respondOk(stream);
     });
     const channel = open(endpoint);
     await channel.unary(check, REQUEST);
@@ -122,7 +122,7 @@ describe("Http2Channel: streams and connections that the server does not process
     for (let answered = 0; answered < 4; answered++) {
       await vi.waitFor(() => expect(held.length).toBeGreaterThan(answered));
       expect(held.length).toBeLessThanOrEqual(answered + 2);
-      succeed(held[answered] as ServerHttp2Stream); // The test has waited for that many streams.
+      respondOk(held[answered] as ServerHttp2Stream); // The test has waited for that many streams.
     }
     expect(await Promise.all(calls)).toHaveLength(4);
     expect(held.length).toBe(4);

@@ -9,7 +9,7 @@ import {
   open,
   REQUEST,
   serve,
-  succeed,
+  respondOk,
 } from "./testing/channel-server.js";
 
 afterEach(closeAll);
@@ -19,7 +19,7 @@ describe("Http2Channel: requests", () => {
     const seen: IncomingHttpHeaders[] = [];
     const { endpoint } = await serve((stream, headers) => {
       seen.push(headers);
-      succeed(stream);
+      respondOk(stream);
     });
     const channel = open(endpoint);
     const metadata = { token: "x" };
@@ -43,7 +43,7 @@ describe("Http2Channel: requests", () => {
   });
 
   it("rejects metadata with invalid or reserved header fields", async () => {
-    const { endpoint } = await serve((stream) => succeed(stream));
+    const { endpoint } = await serve((stream) => respondOk(stream));
     const channel = open(endpoint);
     for (const name of ["Upper", ":path", "te", "grpc-status", "a b", "connection"]) {
       const call = channel.unary(check, REQUEST, { metadata: { [name]: "x" } });

@@ -239,7 +239,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   #connect(): void {
     this.#attemptMs = this.#clock.monotonicMs();
     const events = {
-      connected: (): void => socket.connected(),
+      connected: (): void => socket.onConnected(),
       refused: (reason: string): void => socket.refuse(reason),
     };
     if (this.#endpoint.isTls) this.#renewSecureContext();

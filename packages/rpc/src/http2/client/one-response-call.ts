@@ -24,15 +24,15 @@ abstract class OneResponseCall extends ClientCall {
 
   protected receive(messages: readonly Uint8Array[], bytes: number): void {
     for (const message of messages) this.#take(message);
-    this.consumed(bytes);
+    this.releaseWindow(bytes);
   }
 
   protected receiveOne(message: Uint8Array, bytes: number): void {
     this.#take(message);
-    this.consumed(bytes);
+    this.releaseWindow(bytes);
   }
 
-  protected received(error: RpcError | undefined): void {
+  protected onResponseEnd(error: RpcError | undefined): void {
     if (error !== undefined) return this.finish(error);
     if (this.#message === undefined) {
       return this.finish(new RpcError(StatusCode.internal, "The server sent no response"));
@@ -108,7 +108,7 @@ export class ClientStreamCall extends OneResponseCall {
   }
 
   override onResponse(fields: readonly HeaderField[], endStream: boolean): void {
-    this.#sender.keepNothing();
+    this.#sender.clearReplayBuffer();
     super.onResponse(fields, endStream);
   }
 
@@ -146,7 +146,7 @@ export class ClientStreamCall extends OneResponseCall {
     try {
       iterator = requests[Symbol.asyncIterator]();
       for (;;) {
-        const next = await this.#interruption.until(iterator.next());
+        const next = await this.#interruption.waitFor(iterator.next());
         if (next.done) break;
         await this.#sender.send(this.encode(next.value));
       }

@@ -36,10 +36,10 @@ export class RequestFields {
   }
 
   /** The fields that all requests to a method share. */
-  head(path: string): readonly HeaderField[] {
+  commonFieldsFor(path: string): readonly HeaderField[] {
     const known = this.#heads.get(path);
     if (known !== undefined) return known;
-    const head = this.#makeHead(path);
+    const head = this.#buildCommonFields(path);
     if (this.#heads.size >= KEPT_MAX) this.#heads.clear();
     this.#heads.set(path, head);
     return head;
@@ -50,13 +50,13 @@ export class RequestFields {
    * contains invalid fields.
    */
   extraFieldsFor({ timeoutMs, metadata }: CallOptions): readonly HeaderField[] | undefined {
-    const timeout = timeoutMs === undefined ? undefined : this.#timeout(timeoutMs);
+    const timeout = timeoutMs === undefined ? undefined : this.#timeoutFields(timeoutMs);
     if (metadata === undefined) return timeout;
     const fields = fieldsOf(metadata);
     return timeout === undefined ? fields : [...timeout, ...fields];
   }
 
-  #makeHead(path: string): readonly HeaderField[] {
+  #buildCommonFields(path: string): readonly HeaderField[] {
     const indexing = "incremental";
     return [
       { name: ":method", value: "POST", indexing },
@@ -70,7 +70,7 @@ export class RequestFields {
     ];
   }
 
-  #timeout(timeoutMs: number): readonly HeaderField[] {
+  #timeoutFields(timeoutMs: number): readonly HeaderField[] {
     const value = timeoutText(timeoutMs);
     const known = this.#timeouts.get(value);
     if (known !== undefined) return known;

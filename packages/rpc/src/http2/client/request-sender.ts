@@ -47,7 +47,7 @@ export class RequestSender {
     }
     let bytes = 0;
     for (const part of parts) bytes += part.length;
-    this.#keep(parts, bytes);
+    this.#bufferForReplay(parts, bytes);
     if (this.#link !== undefined && this.#link.send(this.#streamId, parts)) return SENT;
     this.#waitingBytes += bytes;
     return new Promise((resolve, reject) => void this.#waiting.push({ resolve, reject }));
@@ -77,7 +77,7 @@ export class RequestSender {
   }
 
   /** Drops the kept requests. The server has answered, so nothing will be sent again. */
-  keepNothing(): void {
+  clearReplayBuffer(): void {
     this.#kept = undefined;
   }
 
@@ -97,7 +97,7 @@ export class RequestSender {
     for (const { reject } of waiting) reject(error);
   }
 
-  #keep(parts: readonly Uint8Array[], bytes: number): void {
+  #bufferForReplay(parts: readonly Uint8Array[], bytes: number): void {
     if (this.#kept === undefined) return;
     // Before the call has a stream, all requests are kept. WAITING_BYTES_MAX limits them.
     if (this.#link !== undefined && this.#keptBytes + bytes > KEPT_BYTES_MAX) {

@@ -15,7 +15,7 @@ import { ResponseQueue } from "./response-queue.js";
 
 type Result = IteratorResult<unknown, undefined>;
 
-interface Reader {
+interface PendingRead {
   readonly resolve: (result: Result | Promise<Result>) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -23,9 +23,9 @@ interface Reader {
 const DONE: Result = { done: true, value: undefined };
 
 abstract class ResponseStreamCall extends ClientCall implements AsyncIterableIterator<unknown> {
-  readonly #queue = new ResponseQueue((bytes) => this.consumed(bytes));
+  readonly #queue = new ResponseQueue((bytes) => this.releaseWindow(bytes));
   /** Waiting readers. There is only one if the stream is read by `for await`. */
-  #readers: Reader[] = [];
+  #readers: PendingRead[] = [];
   /** The call's result, kept for later reads. Set when the call is over. */
   #end: { readonly error: RpcError | undefined } | undefined;
 
@@ -74,7 +74,7 @@ abstract class ResponseStreamCall extends ClientCall implements AsyncIterableIte
     this.receive([message], bytes);
   }
 
-  protected received(error: RpcError | undefined): void {
+  protected onResponseEnd(error: RpcError | undefined): void {
     this.finish(error);
   }
 
@@ -123,7 +123,7 @@ export class ServerStreamCall extends ResponseStreamCall {
   override next(): Promise<Result> {
     if (!this.#hasBegun && !this.isOver) {
       this.#hasBegun = true;
-      this.#begin();
+      this.#encodeAndSubmit();
     }
     return super.next();
   }
@@ -136,7 +136,7 @@ export class ServerStreamCall extends ResponseStreamCall {
     link.sendAndEnd(this.streamId, this.#parts);
   }
 
-  #begin(): void {
+  #encodeAndSubmit(): void {
     try {
       this.#parts = this.encode(this.#request);
     } catch (error) {
@@ -170,7 +170,7 @@ export class DuplexStreamCall extends ResponseStreamCall implements DuplexCall<u
   }
 
   override onResponse(fields: readonly HeaderField[], endStream: boolean): void {
-    this.#sender.keepNothing();
+    this.#sender.clearReplayBuffer();
     super.onResponse(fields, endStream);
   }
 

@@ -37,7 +37,7 @@ describe("ClientConnection: preface and SETTINGS", () => {
     expect(server.goaway).toBe(ErrorCode.protocolError);
     const pushing = new RawServer().open();
     pushing.request();
-    expect(pushing.raw(Uint8Array.of(0, 0, 4, 5, 4, 0, 0, 0, 1, 0, 0, 0, 2)).goaway).toBe(
+    expect(pushing.sendRaw(Uint8Array.of(0, 0, 4, 5, 4, 0, 0, 0, 1, 0, 0, 0, 2)).goaway).toBe(
       ErrorCode.protocolError,
     );
   });
@@ -83,14 +83,14 @@ describe("ClientConnection: requests and responses", () => {
       { kind: "trailers", streamId, fields: TRAILERS },
     ]);
     expect(server.connection.openStreams).toBe(0);
-    expect(server.resetOf(streamId)).toBeUndefined();
+    expect(server.resetCodeOf(streamId)).toBeUndefined();
   });
 
-  it("§8.1: a response that ends before its request ends the stream with NO_ERROR", () => {
+  it("§8.1: ends the stream with NO_ERROR if the response ends before the request", () => {
     const server = new RawServer().open();
     const streamId = server.request({ endStream: false });
     server.headers(streamId, { endStream: true });
-    expect(server.resetOf(streamId)).toBe(ErrorCode.noError);
+    expect(server.resetCodeOf(streamId)).toBe(ErrorCode.noError);
     expect(server.connection.openStreams).toBe(0);
     expect(server.connection.send(streamId, Uint8Array.of(1))).toBe(true);
     expect(server.read().kinds).toEqual(["headers", "rst-stream"]);
@@ -102,10 +102,10 @@ describe("ClientConnection: requests and responses", () => {
     server.headers(first, { fields: fieldsOf({ ":status": "103", link: "x" }) }).headers(first);
     expect(server.eventKinds).toEqual(["response"]);
     server.headers(second, { fields: fieldsOf({ ":status": "103" }), endStream: true });
-    expect(server.resetOf(second)).toBe(ErrorCode.protocolError);
+    expect(server.resetCodeOf(second)).toBe(ErrorCode.protocolError);
   });
 
-  it("§8.1.1, §8.3.2: malformed responses MUST be stream errors PROTOCOL_ERROR", () => {
+  it("§8.1.1, §8.3.2: a malformed response MUST be a stream error of type PROTOCOL_ERROR", () => {
     const bad = [
       fieldsOf({ "content-type": "a" }),
       fieldsOf({ ":status": "20" }),
@@ -120,7 +120,7 @@ describe("ClientConnection: requests and responses", () => {
     for (const fields of bad) {
       const server = new RawServer().open();
       server.headers(server.request(), { fields });
-      expect([server.resetOf(1), server.eventKinds]).toEqual([1, ["reset"]]);
+      expect([server.resetCodeOf(1), server.eventKinds]).toEqual([1, ["reset"]]);
     }
   });
 
@@ -132,16 +132,16 @@ describe("ClientConnection: requests and responses", () => {
     server.headers(3, { fields }).data(3, 4);
     server.headers(5, { fields }).data(5, 2, true);
     server.headers(7, { fields }).data(7, 2).data(7, 1, true);
-    expect([1, 3, 5, 7].map((id) => server.resetOf(id))).toEqual([1, 1, 1, undefined]);
+    expect([1, 3, 5, 7].map((id) => server.resetCodeOf(id))).toEqual([1, 1, 1, undefined]);
   });
 
   it("§8.1: content or trailers before the response headers are malformed", () => {
     const server = new RawServer().open();
     server.request();
-    expect(server.data(1, 1).resetOf(1)).toBe(ErrorCode.protocolError);
+    expect(server.data(1, 1).resetCodeOf(1)).toBe(ErrorCode.protocolError);
     server.request();
     server.headers(3, { fields: TRAILERS, endStream: true });
-    expect(server.resetOf(3)).toBe(ErrorCode.protocolError);
+    expect(server.resetCodeOf(3)).toBe(ErrorCode.protocolError);
   });
 
   it("an oversized header list resets its stream, and the HPACK tables stay in sync", () => {
@@ -149,7 +149,7 @@ describe("ClientConnection: requests and responses", () => {
     const [first, second] = [server.request(), server.request()];
     const known = { name: "big", value: "x".repeat(300), indexing: "incremental" } as const;
     server.headers(first, { fields: [...OK, known] });
-    expect(server.resetOf(first)).toBe(ErrorCode.enhanceYourCalm);
+    expect(server.resetCodeOf(first)).toBe(ErrorCode.enhanceYourCalm);
     expect(server.headers(second).events.at(-1)).toMatchObject({ kind: "response", fields: OK });
   });
 });
@@ -171,7 +171,7 @@ describe("ClientConnection: stream limits, refused streams and GOAWAY", () => {
     expect(server.connection.canOpen).toBe(true);
     server.request();
     expect(server.connection.canOpen).toBe(false);
-    server.forget().write((writer) => writer.settings([limit(3)]));
+    server.clearReceived().write((writer) => writer.settings([limit(3)]));
     expect(server.eventKinds).toEqual(["settings", "openable"]);
   });
 
@@ -187,10 +187,12 @@ describe("ClientConnection: stream limits, refused streams and GOAWAY", () => {
     ]);
   });
 
-  it("§6.8: GOAWAY lets earlier streams end, reports later ones as unprocessed, and closes", () => {
+  it("§6.8: after GOAWAY, finishes earlier streams, reports later streams as unprocessed, and closes", () => {
     const server = new RawServer().open();
     for (let i = 0; i < 3; i++) server.request();
-    server.forget().write((writer) => writer.goaway(3, ErrorCode.noError, new Uint8Array(0)));
+    server
+      .clearReceived()
+      .write((writer) => writer.goaway(3, ErrorCode.noError, new Uint8Array(0)));
     expect(server.events).toMatchObject([
       { kind: "draining" },
       { kind: "unprocessed", streamId: 5 },
@@ -235,7 +237,7 @@ describe("ClientConnection: stream limits, refused streams and GOAWAY", () => {
     const server = new RawServer().open();
     server.request();
     server.connection.reset(1, ErrorCode.cancel);
-    server.read().forget();
+    server.read().clearReceived();
     server.headers(1).data(1, 10).headers(1, { fields: TRAILERS, endStream: true });
     expect([server.kinds, server.eventKinds]).toEqual([[], []]);
     const ended = new RawServer().open();
@@ -255,10 +257,10 @@ describe("ClientConnection: flow control and limits", () => {
     expect(server.frames.at(-1)).toMatchObject({ flowBytes: 5, endStream: true });
   });
 
-  it("§6.9: widens the stream window on consumption, and the connection window on receipt", () => {
+  it("§6.9: grows the stream window when data is read, and the connection window when data arrives", () => {
     const server = new RawServer().open();
     for (let i = 0; i < 40; i++) server.headers(server.request());
-    server.forget();
+    server.clearReceived();
     const fill = (streamId: number): void => {
       for (let bytes = streamWindow; bytes > 0; bytes -= DEFAULT_FRAME_BYTES) {
         server.data(streamId, Math.min(bytes, DEFAULT_FRAME_BYTES));
@@ -271,10 +273,10 @@ describe("ClientConnection: flow control and limits", () => {
     const updated = server.frames.map((frame) => "streamId" in frame && frame.streamId);
     expect(new Set(updated)).toEqual(new Set([0]));
     server.connection.consume(1, streamWindow);
-    expect(server.forget().read().frames).toMatchObject([
+    expect(server.clearReceived().read().frames).toMatchObject([
       { kind: "window-update", streamId: 1, increment: streamWindow },
     ]);
-    expect(server.data(3, 1).resetOf(3)).toBe(ErrorCode.flowControlError);
+    expect(server.data(3, 1).resetCodeOf(3)).toBe(ErrorCode.flowControlError);
   });
 
   it("uses the default windows until its SETTINGS are acknowledged", () => {
@@ -283,8 +285,8 @@ describe("ClientConnection: flow control and limits", () => {
     for (let bytes = DEFAULT_WINDOW; bytes > 0; bytes -= DEFAULT_FRAME_BYTES) {
       server.data(1, Math.min(bytes, DEFAULT_FRAME_BYTES));
     }
-    expect(server.resetOf(1)).toBeUndefined();
-    expect(server.data(1, 1).resetOf(1)).toBe(ErrorCode.flowControlError);
+    expect(server.resetCodeOf(1)).toBeUndefined();
+    expect(server.data(1, 1).resetCodeOf(1)).toBe(ErrorCode.flowControlError);
   });
 
   it("disconnects from a flooding server with ENHANCE_YOUR_CALM", () => {
@@ -300,7 +302,7 @@ describe("ClientConnection: flow control and limits", () => {
       let rounds = 0;
       while (!server.connection.isClosed && rounds++ <= idleFrames.burst + settings.burst) {
         flood(server);
-        if (!server.connection.isClosed) server.forget();
+        if (!server.connection.isClosed) server.clearReceived();
       }
       expect(server.goaway).toBe(ErrorCode.enhanceYourCalm);
     }
@@ -322,7 +324,7 @@ describe("ClientConnection: flow control and limits", () => {
       fc.tuple(id, fc.nat(14)).map(
         ([i, code]) =>
           (s: RawServer) =>
-            s.raw(Uint8Array.of(0, 0, 4, 3, 0, 0, 0, 0, i, 0, 0, 0, code)),
+            s.sendRaw(Uint8Array.of(0, 0, 4, 3, 0, 0, 0, 0, i, 0, 0, 0, code)),
       ),
       id.map((i) => (s: RawServer) => s.write((writer) => writer.goaway(i, 0, PING))),
       id.map((i) => (s: RawServer) => s.connection.sendAndEnd(i, PING)),
@@ -330,7 +332,7 @@ describe("ClientConnection: flow control and limits", () => {
       fc
         .array(fc.record({ id: fc.nat(7), value: fc.nat(70_000) }))
         .map((list) => (s: RawServer) => s.write((writer) => writer.settings(list))),
-      fc.uint8Array({ maxLength: 40 }).map((bytes) => (s: RawServer) => s.raw(bytes)),
+      fc.uint8Array({ maxLength: 40 }).map((bytes) => (s: RawServer) => s.sendRaw(bytes)),
       fc.constant((s: RawServer) => s.connection.shutdown()),
     );
     fc.assert(

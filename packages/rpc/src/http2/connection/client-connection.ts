@@ -18,7 +18,7 @@ export class ClientConnection extends Connection<ClientState> {
   constructor(limits: ConnectionLimits, { clock }: ConnectionDependencies) {
     super(new ClientState({ limits, clock, holdsConnectionWindow: false }));
     const { writer } = this.state;
-    writer.raw(encodeUtf8(CLIENT_PREFACE)); // A client begins with the preface (§3.4).
+    writer.writeRaw(encodeUtf8(CLIENT_PREFACE)); // A client begins with the preface (§3.4).
     writer.settings([
       { id: SettingId.enablePush, value: 0 },
       { id: SettingId.initialWindowSize, value: limits.streamWindow },

@@ -67,30 +67,30 @@ export class ClientState extends ConnectionState<ClientEvent> {
         `HEADERS on the idle stream ${streamId}`, // §5.1, "idle"
       );
     }
-    if (this.closedStreams.recall(streamId) === "ended") {
+    if (this.closedStreams.closeReasonOf(streamId) === "ended") {
       throw new ConnectionError(
         ErrorCode.streamClosed,
         `HEADERS on the closed stream ${streamId}`, // §5.1, "closed"
       );
     }
-    this.spend("idleFrames", "HEADERS of a closed stream");
+    this.chargeFrame("idleFrames", "HEADERS of a closed stream");
   }
 
   receiveHead(stream: Stream, { fields, isTooLarge }: HeaderList, endStream: boolean): void {
     // §10.5.1 leaves the reaction open; gRPC converts this code to RESOURCE_EXHAUSTED.
-    if (isTooLarge) return this.fault(stream, ErrorCode.enhanceYourCalm);
+    if (isTooLarge) return this.resetOnPeerError(stream, ErrorCode.enhanceYourCalm);
     const { fault, status, contentLength } = this.#check(fields);
-    if (fault !== undefined) return this.fault(stream, ErrorCode.protocolError);
+    if (fault !== undefined) return this.resetOnPeerError(stream, ErrorCode.protocolError);
     if (status < 200) {
       // §8.1: interim responses precede the final one, which ends the stream.
-      if (endStream) return this.fault(stream, ErrorCode.protocolError);
-      return this.spend("idleFrames", "interim responses");
+      if (endStream) return this.resetOnPeerError(stream, ErrorCode.protocolError);
+      return this.chargeFrame("idleFrames", "interim responses");
     }
     const lacksContent = endStream && contentLength !== undefined && contentLength > 0;
-    if (lacksContent) return this.fault(stream, ErrorCode.protocolError);
+    if (lacksContent) return this.resetOnPeerError(stream, ErrorCode.protocolError);
     stream.hasRemoteHead = true;
     stream.contentBytesLeft = contentLength;
-    this.work();
+    this.countUsefulFrame();
     this.emit({ kind: "response", streamId: stream.id, fields, endStream });
     if (endStream) this.endRemote(stream);
   }
@@ -107,7 +107,7 @@ export class ClientState extends ConnectionState<ClientEvent> {
 
   /** Handles a GOAWAY frame (RFC 9113 §6.8). */
   receiveGoaway(lastStreamId: number, errorCode: number): void {
-    this.spend("idleFrames", "GOAWAY");
+    this.chargeFrame("idleFrames", "GOAWAY");
     const message = `the server takes no more streams (GOAWAY with the error ${errorCode})`;
     this.drain();
     for (const stream of this.streams.values()) {

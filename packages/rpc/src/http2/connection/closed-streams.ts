@@ -15,12 +15,12 @@ export class ClosedStreams {
    * Stores how a stream ended. `reset` means that we sent RST_STREAM, so frames that the peer had
    * already sent may still arrive.
    */
-  remember(streamId: number, how: "ended" | "reset"): void {
+  recordClosed(streamId: number, how: "ended" | "reset"): void {
     this.#slots[slotOf(streamId)] = how === "reset" ? (streamId | BY_US) >>> 0 : streamId;
   }
 
   /** Returns the way in which a stream ended; undefined if it was never open or ended long ago. */
-  recall(streamId: number): "ended" | "reset" | undefined {
+  closeReasonOf(streamId: number): "ended" | "reset" | undefined {
     const slot = this.#slots[slotOf(streamId)];
     if (slot === streamId) return "ended";
     return slot === (streamId | BY_US) >>> 0 ? "reset" : undefined;

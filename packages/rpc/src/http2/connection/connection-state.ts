@@ -76,7 +76,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
       events: {
         ended: (stream) => this.endLocal(stream),
         writable: ({ id }) => this.emitShared({ kind: "writable", streamId: id }),
-        worked: () => this.work(),
+        worked: () => this.countUsefulFrame(),
       },
     });
   }
@@ -121,23 +121,23 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
   }
 
   /** Counts a frame. Throws `ConnectionError` if the peer has sent too many of its kind. */
-  spend(allowed: LimitedFrameKind, what: string): void {
-    if (this.#allowances[allowed].spend(this.#nowMs)) return;
+  chargeFrame(allowed: LimitedFrameKind, what: string): void {
+    if (this.#allowances[allowed].tryTakeToken(this.#nowMs)) return;
     throw new ConnectionError(ErrorCode.enhanceYourCalm, `Too many of: ${what}`);
   }
 
   /** Counts a PING. Throws `ConnectionError` with the text that tells gRPC clients to ping less often. */
   receivePing(): void {
-    this.spend("idleFrames", "PING");
-    if (this.#pings?.spend(this.#nowMs) === false) {
+    this.chargeFrame("idleFrames", "PING");
+    if (this.#pings?.tryTakeToken(this.#nowMs) === false) {
       throw new ConnectionError(ErrorCode.enhanceYourCalm, "too_many_pings");
     }
   }
 
   /** Counts a frame that does real work. Each such frame allows the peer a few idle frames. */
-  work(): void {
-    this.#allowances.idleFrames.work();
-    this.#pings?.work();
+  countUsefulFrame(): void {
+    this.#allowances.idleFrames.refillForWork();
+    this.#pings?.refillForWork();
   }
 
   /** Adds a stream. Throws `ConnectionError` if it violates the peer's SETTINGS. */
@@ -167,7 +167,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
         return undefined;
       case SettingId.initialWindowSize:
         // One frame has room for 2,730 of these settings, and each one affects every open stream.
-        this.spend("settings", "SETTINGS_INITIAL_WINDOW_SIZE");
+        this.chargeFrame("settings", "SETTINGS_INITIAL_WINDOW_SIZE");
         if (this.sender.resizeWindows(value, this.streams.values())) return undefined;
         throw new ConnectionError(
           ErrorCode.flowControlError,
@@ -185,32 +185,32 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
   }
 
   /** Resets a stream after the peer has made an error on that stream (§5.4.2). */
-  fault(stream: Stream, code: ErrorCode): void {
+  resetOnPeerError(stream: Stream, code: ErrorCode): void {
     this.emitShared({ kind: "reset", streamId: stream.id, errorCode: code });
     this.reset(stream, code);
-    this.spend("resets", "errors of streams");
+    this.chargeFrame("resets", "errors of streams");
   }
 
   /** Removes a closed stream. `how` says whether our RST_STREAM closed it. */
   remove(stream: Stream, how: "ended" | "reset"): void {
     this.streams.delete(stream.id);
-    this.closedStreams.remember(stream.id, how);
+    this.closedStreams.recordClosed(stream.id, how);
     this.sender.forget(stream);
     if (stream.unconsumedBytes > 0 && this.holdsConnectionWindow) {
-      this.widen(stream.unconsumedBytes);
+      this.growWindow(stream.unconsumedBytes);
     }
     this.closeIfDrained();
   }
 
   /** Returns bytes to the connection's window. */
-  widen(bytes: number): void {
+  growWindow(bytes: number): void {
     const increment = this.window.consume(bytes);
     if (increment > 0) this.writer.windowUpdate(0, increment);
   }
 
   /** Returns consumed content to the connection's window, and to the stream's if the peer can still send. */
-  giveBack(bytes: number, stream: Stream): void {
-    if (this.holdsConnectionWindow) this.widen(bytes);
+  releaseWindow(bytes: number, stream: Stream): void {
+    if (this.holdsConnectionWindow) this.growWindow(bytes);
     if (stream.isRemoteEnded) return;
     const increment = stream.receiveWindow.consume(bytes);
     if (increment > 0) this.writer.windowUpdate(stream.id, increment);

@@ -122,7 +122,7 @@ export abstract class Connection<State extends AnyState> {
       throw new AssertionError(`the stream ${streamId} has fewer bytes to consume`);
     }
     stream.unconsumedBytes -= bytes;
-    this.state.giveBack(bytes, stream);
+    this.state.releaseWindow(bytes, stream);
   }
 
   /** Ends a stream early. There is no event for this. */

@@ -5,17 +5,17 @@ import { DEFAULT_FRAME_BYTES } from "../frames/frame.js";
 import type { FrameWriter } from "../frames/frame-writer.js";
 import { GET, RawClient } from "../testing/raw-client.js";
 import { fieldsOf, OK } from "../testing/raw-peer.js";
-import { DEFAULT_LIMITS, pauseBetweenPings } from "./limits.js";
+import { DEFAULT_LIMITS, pingLimits } from "./limits.js";
 
 const PING = new Uint8Array(8);
 const { resets, settings, idleFrames, fieldBlockBytesMax, continuationFramesMax } = DEFAULT_LIMITS;
 
 /** Counts how many identical frames it takes until the connection answers ENHANCE_YOUR_CALM. */
-function framesUntilCalm(client: RawClient, write: (writer: FrameWriter) => void): number {
+function countFramesUntilLimit(client: RawClient, write: (writer: FrameWriter) => void): number {
   for (let frames = 1; frames < 100_000; frames++) {
     client.write(write);
     if (client.goaway === ErrorCode.enhanceYourCalm) return frames;
-    client.forget();
+    client.clearReceived();
   }
   return Number.POSITIVE_INFINITY;
 }
@@ -53,25 +53,25 @@ describe("ServerConnection under attack", () => {
 
   it("PING flood (CVE-2019-9512) ends the connection", () => {
     const client = new RawClient().open();
-    const frames = framesUntilCalm(client, (writer) => writer.ping(PING, { isAck: false }));
+    const frames = countFramesUntilLimit(client, (writer) => writer.ping(PING, { isAck: false }));
     expect(frames).toBeLessThanOrEqual(idleFrames.burst + 1);
   });
 
-  it("tolerates two early PINGs, and resets the count on any request", () => {
+  it("tolerates two PINGs that arrive too soon, and resets the count after each request", () => {
     const ping = (writer: FrameWriter): void => writer.ping(PING, { isAck: false });
-    const patient = new RawClient({ pings: pauseBetweenPings(5_000) }).open();
+    const patient = new RawClient({ pings: pingLimits(5_000) }).open();
     for (let i = 0; i < 20; i++) {
       patient.write(ping);
       patient.clock.advance(5_000);
     }
     for (let streamId = 1; streamId < 40; streamId += 2) patient.write(ping).request(streamId);
     expect(patient.goaway).toBeUndefined();
-    expect(framesUntilCalm(patient, ping)).toBe(4);
+    expect(countFramesUntilLimit(patient, ping)).toBe(4);
   });
 
   it("SETTINGS flood (CVE-2019-9515) ends the connection", () => {
     const client = new RawClient().open();
-    expect(framesUntilCalm(client, (writer) => writer.settings([]))).toBe(settings.burst);
+    expect(countFramesUntilLimit(client, (writer) => writer.settings([]))).toBe(settings.burst);
   });
 
   it("WINDOW_UPDATE, PRIORITY and empty DATA floods disconnect (CVE-2019-9511, -9513, -9518)", () => {
@@ -79,13 +79,13 @@ describe("ServerConnection under attack", () => {
     const floods: ((writer: FrameWriter) => void)[] = [
       (writer) => writer.windowUpdate(0, 1),
       (writer) => writer.windowUpdate(1, 1),
-      (writer) => writer.raw(priority),
+      (writer) => writer.writeRaw(priority),
       (writer) => writer.data(1, new Uint8Array(0), { endStream: false }),
-      (writer) => writer.raw(Uint8Array.of(0, 0, 0, 0xfa, 0, 0, 0, 0, 0)),
+      (writer) => writer.writeRaw(Uint8Array.of(0, 0, 0, 0xfa, 0, 0, 0, 0, 0)),
     ];
     for (const flood of floods) {
       const client = new RawClient().open().request(1, { endStream: false });
-      expect(framesUntilCalm(client, flood)).toBeLessThanOrEqual(idleFrames.burst + 1);
+      expect(countFramesUntilLimit(client, flood)).toBeLessThanOrEqual(idleFrames.burst + 1);
     }
   });
 
@@ -95,7 +95,7 @@ describe("ServerConnection under attack", () => {
       client.data(1, 1);
       client.connection.consume(1, 1);
       client.write((writer) => writer.windowUpdate(1, 1));
-      client.write((writer) => writer.ping(PING, { isAck: false })).forget();
+      client.write((writer) => writer.ping(PING, { isAck: false })).clearReceived();
     }
     expect(client.connection.isClosed).toBe(false);
   });
@@ -109,10 +109,10 @@ describe("ServerConnection under attack", () => {
     expect(flood(1).goaway).toBe(ErrorCode.enhanceYourCalm);
     expect(flood(DEFAULT_FRAME_BYTES).goaway).toBe(ErrorCode.enhanceYourCalm);
     const empty = Uint8Array.of(0, 0, 0, 9, 0, 0, 0, 0, 1);
-    const client = new RawClient().open().raw(Uint8Array.of(0, 0, 0, 1, 0, 0, 0, 0, 1));
-    for (let i = 0; i < continuationFramesMax; i++) client.raw(empty);
+    const client = new RawClient().open().sendRaw(Uint8Array.of(0, 0, 0, 1, 0, 0, 0, 0, 1));
+    for (let i = 0; i < continuationFramesMax; i++) client.sendRaw(empty);
     expect(client.goaway).toBeUndefined();
-    expect(client.raw(empty).goaway).toBe(ErrorCode.enhanceYourCalm);
+    expect(client.sendRaw(empty).goaway).toBe(ErrorCode.enhanceYourCalm);
   });
 
   it("keeps its invariants and never throws, for any input in any order", () => {
@@ -136,9 +136,10 @@ describe("ServerConnection under attack", () => {
       fc
         .array(fc.record({ id: fc.nat(7), value: fc.nat(70_000) }))
         .map((list) => (c: RawClient) => c.write((writer) => writer.settings(list))),
-      fc.uint8Array({ maxLength: 40 }).map((bytes) => (c: RawClient) => c.raw(bytes)),
+      fc.uint8Array({ maxLength: 40 }).map((bytes) => (c: RawClient) => c.sendRaw(bytes)),
       id.map((streamId) => (c: RawClient) => {
-        if (c.connection.isOpen(streamId)) c.connection.respond(streamId, OK, { endStream: true });
+        if (c.connection.isOpen(streamId))
+          c.connection.sendResponseHead(streamId, OK, { endStream: true });
       }),
       fc.constant((c: RawClient) => c.connection.shutdown()),
     );
@@ -167,8 +168,8 @@ describe("ServerConnection under attack", () => {
   it("normal use of every feature stays within the limits", () => {
     const client = new RawClient().open();
     for (let i = 0; i < 5_000; i++) {
-      client.request(2 * i + 1, { fields: GET }).forget();
-      client.connection.respond(2 * i + 1, OK, { endStream: true });
+      client.request(2 * i + 1, { fields: GET }).clearReceived();
+      client.connection.sendResponseHead(2 * i + 1, OK, { endStream: true });
     }
     expect(client.read().connection.isClosed).toBe(false);
   });

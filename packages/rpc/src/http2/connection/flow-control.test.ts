@@ -10,8 +10,8 @@ const { streamWindow, queuedBytesMax } = DEFAULT_LIMITS;
 /** A stream whose answer has begun. */
 function beginAnswer(client: RawClient, streamId = 1): RawClient {
   client.request(streamId);
-  client.connection.respond(streamId, OK, { endStream: false });
-  return client.read().forget();
+  client.connection.sendResponseHead(streamId, OK, { endStream: false });
+  return client.read().clearReceived();
 }
 
 function dataBytes(client: RawClient, streamId?: number): number {
@@ -36,14 +36,14 @@ describe("ServerConnection: sending", () => {
     expect(dataBytes(client)).toBe(25);
   });
 
-  it("§6.9.1: MUST NOT send more than the connection's window, shared by streams in turn", () => {
+  it("§6.9.1: MUST NOT exceed the connection's window, which streams share round-robin", () => {
     const client = new RawClient().open([{ id: SettingId.initialWindowSize, value: WINDOW_MAX }]);
     beginAnswer(client, 1);
     beginAnswer(client, 3);
     client.connection.send(1, new Uint8Array(200_000));
     client.connection.send(3, new Uint8Array(200_000));
     expect(dataBytes(client.read())).toBe(DEFAULT_WINDOW);
-    client.forget().write((writer) => writer.windowUpdate(0, 4 * 16_384));
+    client.clearReceived().write((writer) => writer.windowUpdate(0, 4 * 16_384));
     expect([dataBytes(client, 1), dataBytes(client, 3)]).toEqual([2 * 16_384, 2 * 16_384]);
     client.write((writer) => writer.windowUpdate(0, 1_000_000));
     expect([dataBytes(client, 1) + DEFAULT_WINDOW, dataBytes(client, 3)]).toEqual([
@@ -51,7 +51,7 @@ describe("ServerConnection: sending", () => {
     ]);
   });
 
-  it("§6.9.1: END_STREAM needs no window", () => {
+  it("§6.9.1: sends END_STREAM even if the window is exhausted", () => {
     const client = beginAnswer(
       new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]),
     );
@@ -59,13 +59,13 @@ describe("ServerConnection: sending", () => {
     expect(client.read().frames).toMatchObject([{ kind: "data", flowBytes: 0, endStream: true }]);
   });
 
-  it("§6.9.2: SETTINGS MUST move the windows of open streams, even below zero", () => {
+  it("§6.9.2: SETTINGS MUST adjust the windows of open streams, even to below zero", () => {
     const client = beginAnswer(new RawClient().open());
     client.connection.send(1, new Uint8Array(70_000));
     expect(dataBytes(client.read())).toBe(65_535);
     client.write((writer) => writer.windowUpdate(0, 100_000));
     client.write((writer) => writer.settings([{ id: SettingId.initialWindowSize, value: 1_000 }]));
-    client.forget().write((writer) => writer.windowUpdate(1, 65_535 - 1_000));
+    client.clearReceived().write((writer) => writer.windowUpdate(1, 65_535 - 1_000));
     expect(dataBytes(client)).toBe(0);
     client.write((writer) => writer.settings([{ id: SettingId.initialWindowSize, value: 1_010 }]));
     expect(dataBytes(client)).toBe(10);
@@ -74,7 +74,7 @@ describe("ServerConnection: sending", () => {
   it("§6.9.1: a window above 2^31-1 MUST end the stream or the connection", () => {
     const client = beginAnswer(new RawClient().open());
     client.write((writer) => writer.windowUpdate(1, WINDOW_MAX));
-    expect(client.resetOf(1)).toBe(ErrorCode.flowControlError);
+    expect(client.resetCodeOf(1)).toBe(ErrorCode.flowControlError);
     expect(client.goaway).toBeUndefined();
     client.write((writer) => writer.windowUpdate(0, WINDOW_MAX));
     expect(client.goaway).toBe(ErrorCode.flowControlError);
@@ -103,7 +103,7 @@ describe("ServerConnection: sending", () => {
     expect(client.eventKinds).toEqual(["writable"]);
   });
 
-  it("send() signals backpressure, and the `writable` event ends it", () => {
+  it("send() signals backpressure, and the `writable` event signals that sending can resume", () => {
     const client = beginAnswer(
       new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]),
     );
@@ -122,7 +122,7 @@ describe("ServerConnection: sending", () => {
     client.connection.send(1, new Uint8Array(100));
     client.connection.endWithTrailers(1, OK, { isShared: false });
     client.read().write((writer) => writer.rstStream(1, ErrorCode.cancel));
-    client.forget().write((writer) => writer.windowUpdate(0, 1_000));
+    client.clearReceived().write((writer) => writer.windowUpdate(0, 1_000));
     client.write((writer) => writer.windowUpdate(1, 1_000));
     expect(client.kinds).toEqual([]);
   });
@@ -132,8 +132,8 @@ describe("ServerConnection: receiving", () => {
   it("§6.9: DATA beyond the stream's window is a FLOW_CONTROL_ERROR", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     for (let sent = 0; sent < streamWindow; sent += 16_384) client.data(1, 16_384);
-    expect(client.resetOf(1)).toBeUndefined();
-    expect(client.data(1, 1).resetOf(1)).toBe(ErrorCode.flowControlError);
+    expect(client.resetCodeOf(1)).toBeUndefined();
+    expect(client.data(1, 1).resetCodeOf(1)).toBe(ErrorCode.flowControlError);
   });
 
   it("§6.9: DATA beyond the connection's window is a FLOW_CONTROL_ERROR", () => {
@@ -144,7 +144,7 @@ describe("ServerConnection: receiving", () => {
     expect(client.data(1, 16_384).goaway).toBe(ErrorCode.flowControlError);
   });
 
-  it("§6.9.1: consumed content widens both windows, in large steps", () => {
+  it("§6.9.1: reading content grows the stream and connection windows in large steps", () => {
     const client = new RawClient({ connectionWindow: streamWindow }).open();
     client.request(1, { endStream: false });
     for (let sent = 0; sent < streamWindow; sent += 16_384) client.data(1, 16_384);
@@ -155,7 +155,7 @@ describe("ServerConnection: receiving", () => {
       { kind: "window-update", streamId: 0, increment: streamWindow / 2 },
       { kind: "window-update", streamId: 1, increment: streamWindow / 2 },
     ]);
-    expect(client.data(1, 16_384).resetOf(1)).toBeUndefined();
+    expect(client.data(1, 16_384).resetCodeOf(1)).toBeUndefined();
   });
 
   it("§6.9: returns window credit for padding, ended streams and closed streams", () => {
@@ -170,7 +170,7 @@ describe("ServerConnection: receiving", () => {
     client.request(203, { endStream: false });
     const padded = new Uint8Array(9 + 256);
     padded.set([0, 1, 0, 0, 0x08, 0, 0, 0, 203, 255]);
-    for (let i = 0; i < 1_000; i++) client.raw(padded);
+    for (let i = 0; i < 1_000; i++) client.sendRaw(padded);
     expect(client.goaway).toBeUndefined();
   });
 });
@@ -193,7 +193,7 @@ describe("ServerConnection: a client that does not read", () => {
     const client = new RawClient({ outputBytesMax: 10 });
     client.open();
     client.request(1);
-    client.connection.respond(1, OK, { endStream: false });
+    client.connection.sendResponseHead(1, OK, { endStream: false });
     client.connection.ping(new Uint8Array(8));
     client.connection.endWithTrailers(1, OK, { isShared: true });
     expect(client.connection.openStreams).toBe(1);

@@ -63,14 +63,14 @@ export class InboundFrames {
         return this.#onSettings(frame.settings);
       case "settings-ack":
         this.#state.isSettingsAcked = true;
-        return this.#state.spend("idleFrames", frame.kind);
+        return this.#state.chargeFrame("idleFrames", frame.kind);
       case "ping":
         return this.#onPing(frame.data, frame.isAck);
       case "goaway":
         return this.#state.receiveGoaway(frame.lastStreamId, frame.errorCode);
       case "priority":
       case "unknown":
-        return this.#state.spend("idleFrames", frame.kind);
+        return this.#state.chargeFrame("idleFrames", frame.kind);
       default:
         return unreachable(frame, "frame");
     }
@@ -83,37 +83,38 @@ export class InboundFrames {
     if (!state.window.take(flowBytes)) {
       throw new ConnectionError(ErrorCode.flowControlError, "DATA beyond the connection's window");
     }
-    if (data.length === 0 && !endStream) state.spend("idleFrames", "empty DATA");
-    else state.work();
+    if (data.length === 0 && !endStream) state.chargeFrame("idleFrames", "empty DATA");
+    else state.countUsefulFrame();
     const stream = state.streams.get(streamId);
-    if (stream === undefined) return this.#onDataOfNoStream(frame);
-    if (!state.holdsConnectionWindow) state.widen(flowBytes);
+    if (stream === undefined) return this.#onDataWithoutStream(frame);
+    if (!state.holdsConnectionWindow) state.growWindow(flowBytes);
     stream.unconsumedBytes += flowBytes;
-    if (stream.isRemoteEnded) return state.fault(stream, ErrorCode.streamClosed);
-    if (!stream.hasRemoteHead) return state.fault(stream, ErrorCode.protocolError); // §8.1
+    if (stream.isRemoteEnded) return state.resetOnPeerError(stream, ErrorCode.streamClosed);
+    if (!stream.hasRemoteHead) return state.resetOnPeerError(stream, ErrorCode.protocolError); // §8.1
     if (!stream.receiveWindow.take(flowBytes)) {
-      return state.fault(stream, ErrorCode.flowControlError);
+      return state.resetOnPeerError(stream, ErrorCode.flowControlError);
     }
     if (stream.contentBytesLeft !== undefined) {
       stream.contentBytesLeft -= data.length;
       const isFault = stream.contentBytesLeft < 0 || (endStream && stream.contentBytesLeft > 0);
-      if (isFault) return state.fault(stream, ErrorCode.protocolError); // §8.1.1
+      if (isFault) return state.resetOnPeerError(stream, ErrorCode.protocolError); // §8.1.1
     }
     const padding = flowBytes - data.length;
     if (padding > 0) {
       stream.unconsumedBytes -= padding;
-      state.giveBack(padding, stream);
+      state.releaseWindow(padding, stream);
     }
     if (data.length > 0 || endStream) state.emitShared({ kind: "data", streamId, data, endStream });
     if (endStream) state.endRemote(stream);
   }
 
   /** §5.1: the data counts for flow control, and is then either an error or ignored. */
-  #onDataOfNoStream({ streamId, flowBytes }: DataFrame): void {
-    this.#state.widen(flowBytes);
+  #onDataWithoutStream({ streamId, flowBytes }: DataFrame): void {
+    this.#state.growWindow(flowBytes);
     if (this.#state.isIdle(streamId)) throw idleError("DATA", streamId);
-    if (this.#state.closedStreams.recall(streamId) === "ended") throw closedError("DATA", streamId);
-    this.#state.spend("idleFrames", "DATA of a closed stream");
+    if (this.#state.closedStreams.closeReasonOf(streamId) === "ended")
+      throw closedError("DATA", streamId);
+    this.#state.chargeFrame("idleFrames", "DATA of a closed stream");
   }
 
   /** Handles a complete field block. It is always decoded, so that the HPACK tables stay in sync (§4.3). */
@@ -136,12 +137,12 @@ export class InboundFrames {
   }
 
   #onTrailers(stream: Stream, { fields, isTooLarge }: HeaderList, endStream: boolean): void {
-    if (stream.isRemoteEnded) return this.#state.fault(stream, ErrorCode.streamClosed);
+    if (stream.isRemoteEnded) return this.#state.resetOnPeerError(stream, ErrorCode.streamClosed);
     const isShort = stream.contentBytesLeft !== undefined && stream.contentBytesLeft > 0;
     const { fault } = this.#checkTrailers(fields);
     // §8.1: trailers end the message.
     if (!endStream || isTooLarge || isShort || fault !== undefined) {
-      return this.#state.fault(stream, ErrorCode.protocolError);
+      return this.#state.resetOnPeerError(stream, ErrorCode.protocolError);
     }
     this.#state.emitShared({ kind: "trailers", streamId: stream.id, fields });
     this.#state.endRemote(stream);
@@ -164,13 +165,13 @@ export class InboundFrames {
     const stream = this.#state.streams.get(streamId);
     if (stream !== undefined) return this.#state.receiveReset(stream, errorCode);
     if (this.#state.isIdle(streamId)) throw idleError("RST_STREAM", streamId);
-    this.#state.spend("idleFrames", "RST_STREAM of a closed stream");
+    this.#state.chargeFrame("idleFrames", "RST_STREAM of a closed stream");
   }
 
   /** Handles a SETTINGS frame (RFC 9113 §6.5). */
   #onSettings(settings: readonly Setting[]): void {
     this.#hasSettings = true;
-    this.#state.spend("settings", "SETTINGS");
+    this.#state.chargeFrame("settings", "SETTINGS");
     for (const setting of settings) this.#state.apply(setting);
     this.#state.writer.settingsAck();
     this.#state.settingsApplied();
@@ -183,33 +184,33 @@ export class InboundFrames {
       this.#state.receivePing();
       return this.#state.writer.ping(data, { isAck: true });
     }
-    this.#state.spend("idleFrames", "PING");
+    this.#state.chargeFrame("idleFrames", "PING");
     if (!this.#state.receivePong(data)) this.#state.emitShared({ kind: "pong", data });
   }
 
   /** Handles a WINDOW_UPDATE frame (RFC 9113 §6.9). */
   #onWindowUpdate({ streamId, increment }: WindowUpdateFrame): void {
-    this.#state.spend("idleFrames", "WINDOW_UPDATE");
+    this.#state.chargeFrame("idleFrames", "WINDOW_UPDATE");
     const stream = this.#state.streams.get(streamId);
     if (streamId === 0) {
-      if (!this.#state.sender.widen(increment)) {
+      if (!this.#state.sender.growWindow(increment)) {
         throw new ConnectionError(ErrorCode.flowControlError, "The connection's window overflows");
       }
     } else if (stream === undefined) {
       if (this.#state.isIdle(streamId)) throw idleError("WINDOW_UPDATE", streamId);
       return;
-    } else if (!this.#state.sender.widenStream(stream, increment)) {
-      return this.#state.fault(stream, ErrorCode.flowControlError);
+    } else if (!this.#state.sender.growStreamWindow(stream, increment)) {
+      return this.#state.resetOnPeerError(stream, ErrorCode.flowControlError);
     }
     this.#state.sender.pump();
   }
 
   #onStreamError({ streamId, errorCode, message }: StreamErrorFrame): void {
     const stream = this.#state.streams.get(streamId);
-    if (stream !== undefined) return this.#state.fault(stream, errorCode);
+    if (stream !== undefined) return this.#state.resetOnPeerError(stream, errorCode);
     // §6.4: RST_STREAM is not allowed for an idle stream. §5.4.1 allows a connection error instead.
     if (this.#state.isIdle(streamId)) throw new ConnectionError(errorCode, message);
-    this.#state.spend("idleFrames", "frames of a closed stream");
+    this.#state.chargeFrame("idleFrames", "frames of a closed stream");
   }
 }
 

@@ -5,7 +5,7 @@
  */
 
 /** A token bucket. Every frame of the kind takes a token. A frame without a token ends the connection. */
-export interface AllowanceLimits {
+export interface TokenBucketLimits {
   /** Number of tokens at the start, which is also the maximum. */
   readonly burst: number;
   readonly perSecond: number;
@@ -45,25 +45,25 @@ export interface ConnectionLimits {
    * (rapid reset, CVE-2023-44487), and our resets after client errors (CVE-2025-8671). The limit is
    * high, because calls that miss their deadline are reset too.
    */
-  readonly resets: AllowanceLimits;
+  readonly resets: TokenBucketLimits;
   /** SETTINGS frames. Each one affects every open stream (CVE-2019-9515). */
-  readonly settings: AllowanceLimits;
+  readonly settings: TokenBucketLimits;
   /**
    * Frames without real work: PING (CVE-2019-9512), PRIORITY (CVE-2019-9513), WINDOW_UPDATE
    * (CVE-2019-9511), empty DATA (CVE-2019-9518), and frames of closed streams or unknown types.
    * Normal clients send some for each DATA frame: updates of both windows, and PINGs for
    * measurements.
    */
-  readonly idleFrames: AllowanceLimits;
-  /** A separate limit for PINGs, if the peer must pause between them; see `pauseBetweenPings`. */
-  readonly pings?: AllowanceLimits | undefined;
+  readonly idleFrames: TokenBucketLimits;
+  /** A separate limit for PINGs, if the peer must pause between them; see `pingLimits`. */
+  readonly pings?: TokenBucketLimits | undefined;
 }
 
 /**
  * gRPC's rule for keepalives of clients: two early PINGs are tolerated, and the third ends the
  * connection. Any frame that does real work resets the count.
  */
-export function pauseBetweenPings(pauseMs: number): AllowanceLimits {
+export function pingLimits(pauseMs: number): TokenBucketLimits {
   return { burst: 3, perSecond: 1_000 / pauseMs, perWork: 3 };
 }
 

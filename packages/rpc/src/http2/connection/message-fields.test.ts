@@ -33,7 +33,7 @@ describe("checkRequestFields()", () => {
     expect(faultWith({ a: "a b\tc\x80" })).toBeUndefined();
   });
 
-  it("§8.2.2: connection-specific fields and te other than trailers MUST be malformed", () => {
+  it('§8.2.2: connection-specific fields, and a `te` value other than "trailers", MUST be malformed', () => {
     for (const name of [
       "connection",
       "keep-alive",
@@ -53,7 +53,7 @@ describe("checkRequestFields()", () => {
     expect(checkRequestFields([...GET, { name: ":path", value: "/" }]).fault).toContain("once");
   });
 
-  it("§8.3.1: MUST have exactly one :method, :scheme and :path that is not empty", () => {
+  it("§8.3.1: a request MUST have exactly one :method, one :scheme and one non-empty :path", () => {
     for (const name of [":method", ":scheme", ":path"]) {
       expect(faultWith({ [name]: "" })).toContain(name);
       const { [name]: _, ...rest } = { ...TARGET } as Record<string, string>;
@@ -63,17 +63,17 @@ describe("checkRequestFields()", () => {
     expect(faultWith({ ":path": "*" })).toContain(":path");
   });
 
-  it("§8.3.1: a host other than :authority is malformed", () => {
+  it("§8.3.1: a Host field that differs from :authority is malformed", () => {
     expect(faultWith({ ":authority": "a", host: "b" })).toContain("host");
     expect(faultWith({ ":authority": "a", host: "a" })).toBeUndefined();
   });
 
-  it("§8.5: CONNECT has only :authority", () => {
+  it("§8.5: a CONNECT request has :authority, but no :scheme or :path", () => {
     expect(fault({ ":method": "CONNECT" })).toContain("CONNECT");
     expect(faultWith({ ":method": "CONNECT", ":authority": "a:1" })).toContain("CONNECT");
   });
 
-  it("§8.1.1: content-length is one number", () => {
+  it("§8.1.1: content-length must be a single number", () => {
     for (const value of ["", "-1", "1, 2", "x"]) {
       expect(faultWith({ "content-length": value })).toContain("content-length");
     }

@@ -62,7 +62,7 @@ export function checkRequestFields(fields: readonly HeaderField[]): MessageCheck
   let isRegular = false;
   for (const field of fields) {
     const { name, value } = field;
-    const fault = faultOfField(field);
+    const fault = validateField(field);
     if (fault !== undefined) return { fault };
     if (name.startsWith(":")) {
       if (isRegular) return { fault: `the pseudo-header field ${name} after a regular field` };
@@ -78,7 +78,7 @@ export function checkRequestFields(fields: readonly HeaderField[]): MessageCheck
     if (!DIGITS.test(value) || isKnown) return { fault: `the content-length "${value}"` };
     contentLength = Number(value);
   }
-  const fault = faultOfTarget(pseudo, host);
+  const fault = validateTarget(pseudo, host);
   if (fault !== undefined) return { fault };
   return contentLength === undefined ? {} : { contentLength };
 }
@@ -96,7 +96,7 @@ export function checkResponseFields(fields: readonly HeaderField[]): ResponseChe
   const faultResult = (fault: string): ResponseCheck => ({ fault, status: 0 });
   for (const field of fields) {
     const { name, value } = field;
-    const fault = faultOfField(field);
+    const fault = validateField(field);
     if (fault !== undefined) return faultResult(fault);
     if (name.startsWith(":")) {
       if (isRegular) return faultResult(`the pseudo-header field ${name} after a regular field`);
@@ -120,20 +120,20 @@ export function checkResponseFields(fields: readonly HeaderField[]): ResponseChe
 /** Checks a trailer section: fields as in a header section, but without pseudo-header fields (§8.1). */
 export function checkTrailerFields(fields: readonly HeaderField[]): MessageCheck {
   for (const field of fields) {
-    const fault = faultOfTrailerField(field);
+    const fault = validateTrailerField(field);
     if (fault !== undefined) return { fault };
   }
   return {};
 }
 
 /** Checks a single trailer field. Also used for response headers that a handler sets. */
-export function faultOfTrailerField(field: HeaderField): string | undefined {
-  const fault = faultOfField(field);
+export function validateTrailerField(field: HeaderField): string | undefined {
+  const fault = validateField(field);
   if (fault !== undefined) return fault;
   return field.name.startsWith(":") ? `${field.name} in a trailer section` : undefined;
 }
 
-function faultOfField({ name, value }: HeaderField): string | undefined {
+function validateField({ name, value }: HeaderField): string | undefined {
   if (!FIELD_NAME.test(name)) return `the field name ${JSON.stringify(name)}`;
   if (FORBIDDEN_IN_VALUE.test(value)) return `the value of the field ${name}`;
   if (CONNECTION_SPECIFIC.has(name)) return `the connection-specific field ${name}`;
@@ -142,7 +142,7 @@ function faultOfField({ name, value }: HeaderField): string | undefined {
 }
 
 /** Checks the request's target (§8.3.1, and §8.5 for CONNECT). */
-function faultOfTarget(
+function validateTarget(
   pseudo: ReadonlyMap<string, string>,
   host: string | undefined,
 ): string | undefined {

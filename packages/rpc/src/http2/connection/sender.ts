@@ -103,8 +103,8 @@ export class Sender {
     } else if (data.length > 0) {
       stream.queue.push(data);
       stream.queuedBytes += data.length;
-      if (this.#isLineEmpty() && !this.isOutputFull) this.#writeOne(stream);
-      this.#enter(stream);
+      if (this.#isSendQueueEmpty() && !this.isOutputFull) this.#writeDataFrame(stream);
+      this.#enqueueIfReady(stream);
       this.pump();
     }
     // Stays true until `writable` is emitted, even if the writer continues without waiting.
@@ -124,7 +124,7 @@ export class Sender {
   end(stream: Stream, ending: NonNullable<Stream["ending"]>): void {
     stream.ending = ending;
     if (stream.queue.length === 0 && !this.isOutputFull) return this.#writeEnding(stream);
-    this.#enter(stream);
+    this.#enqueueIfReady(stream);
     this.pump();
   }
 
@@ -147,29 +147,29 @@ export class Sender {
       this.#endings = [];
       for (const stream of ending) {
         stream.isInLine = false;
-        if (this.isOutputFull) this.#enter(stream);
+        if (this.isOutputFull) this.#enqueueIfReady(stream);
         else this.#writeEnding(stream);
       }
     }
     while (this.#window > 0 && !this.isOutputFull) {
       const stream = this.#takeFirst();
       if (stream === undefined) return;
-      this.#writeOne(stream);
-      if (stream.queue.length > 0 || this.isOutputFull) this.#enter(stream);
+      this.#writeDataFrame(stream);
+      if (stream.queue.length > 0 || this.isOutputFull) this.#enqueueIfReady(stream);
       else this.#writeEnding(stream);
     }
   }
 
   /** Enlarges the connection's window. Returns false if it exceeds its maximum (§6.9.1). */
-  widen(increment: number): boolean {
+  growWindow(increment: number): boolean {
     this.#window += increment;
     return this.#window <= WINDOW_MAX;
   }
 
   /** Like `widen`, for a stream's window. */
-  widenStream(stream: Stream, increment: number): boolean {
+  growStreamWindow(stream: Stream, increment: number): boolean {
     stream.sendWindow += increment;
-    this.#enter(stream);
+    this.#enqueueIfReady(stream);
     return stream.sendWindow <= WINDOW_MAX;
   }
 
@@ -178,7 +178,7 @@ export class Sender {
     const difference = initialWindow - this.#initialWindow;
     this.#initialWindow = initialWindow;
     let fits = true;
-    for (const stream of streams) fits = this.widenStream(stream, difference) && fits;
+    for (const stream of streams) fits = this.growStreamWindow(stream, difference) && fits;
     return fits;
   }
 
@@ -186,7 +186,7 @@ export class Sender {
   #fitsNow(stream: Stream, bytes: number): boolean {
     return (
       stream.queue.length === 0 &&
-      this.#isLineEmpty() &&
+      this.#isSendQueueEmpty() &&
       bytes > 0 &&
       bytes <= stream.sendWindow &&
       bytes <= this.#window &&
@@ -203,7 +203,7 @@ export class Sender {
     if (endStream) this.#events.ended(stream);
   }
 
-  #isLineEmpty(): boolean {
+  #isSendQueueEmpty(): boolean {
     return this.#first === this.#line.length;
   }
 
@@ -212,7 +212,7 @@ export class Sender {
     if (stream === undefined) return undefined;
     stream.isInLine = false;
     this.#first++;
-    if (this.#isLineEmpty()) this.#line.length = 0;
+    if (this.#isSendQueueEmpty()) this.#line.length = 0;
     else if (this.#first === GONE_MAX) this.#line = this.#line.slice(GONE_MAX);
     else return stream;
     this.#first = 0;
@@ -220,7 +220,7 @@ export class Sender {
   }
 
   /** Adds the stream to the line if it has something to send and its window is open. */
-  #enter(stream: Stream): void {
+  #enqueueIfReady(stream: Stream): void {
     if (stream.isInLine) return;
     if (stream.queue.length > 0) {
       if (stream.sendWindow <= 0) return;
@@ -233,7 +233,7 @@ export class Sender {
   }
 
   /** Writes one frame of data if both windows are open. */
-  #writeOne(stream: Stream): void {
+  #writeDataFrame(stream: Stream): void {
     const [data] = stream.queue;
     if (data === undefined) return;
     const bytes = Math.min(data.length, this.#frameBytesMax, this.#window, stream.sendWindow);

@@ -15,19 +15,19 @@ describe("ServerConnection: preface and SETTINGS", () => {
 
   it("§3.4: accepts a preface that arrives in pieces", () => {
     const client = new RawClient();
-    for (const byte of encodeUtf8(CLIENT_PREFACE)) client.raw(Uint8Array.of(byte));
-    client.write((writer) => writer.settings([])).forget();
+    for (const byte of encodeUtf8(CLIENT_PREFACE)) client.sendRaw(Uint8Array.of(byte));
+    client.write((writer) => writer.settings([])).clearReceived();
     expect(client.request(1).eventKinds).toEqual(["request"]);
   });
 
   it("§3.4: an invalid preface MUST be a PROTOCOL_ERROR", () => {
-    const client = new RawClient().raw(encodeUtf8("GET / HTTP/1.1\r\n"));
+    const client = new RawClient().sendRaw(encodeUtf8("GET / HTTP/1.1\r\n"));
     expect(client.goaway).toBe(ErrorCode.protocolError);
     expect(client.eventKinds).toEqual(["closed"]);
   });
 
   it("§3.4: the client's preface MUST be followed by SETTINGS", () => {
-    const client = new RawClient().raw(encodeUtf8(CLIENT_PREFACE));
+    const client = new RawClient().sendRaw(encodeUtf8(CLIENT_PREFACE));
     client.write((writer) => writer.ping(PING, { isAck: false }));
     expect(client.goaway).toBe(ErrorCode.protocolError);
   });
@@ -36,25 +36,25 @@ describe("ServerConnection: preface and SETTINGS", () => {
     const client = new RawClient().open();
     client.write((writer) => writer.settings([{ id: 0x99, value: 1 }]));
     expect(client.kinds).toEqual(["settings-ack"]);
-    expect(client.forget().write((writer) => writer.settingsAck()).kinds).toEqual([]);
+    expect(client.clearReceived().write((writer) => writer.settingsAck()).kinds).toEqual([]);
   });
 
-  it("§4.2, §6.10: field blocks keep to the client's SETTINGS_MAX_FRAME_SIZE", () => {
+  it("§4.2, §6.10: field blocks are split to fit the client's SETTINGS_MAX_FRAME_SIZE", () => {
     const client = new RawClient().open().request(1);
     const value = "\u00ff".repeat(DEFAULT_FRAME_BYTES);
-    client.connection.respond(1, [...OK, { name: "big", value }], { endStream: true });
+    client.connection.sendResponseHead(1, [...OK, { name: "big", value }], { endStream: true });
     expect(client.read().kinds).toEqual(["headers", "continuation"]);
     client
-      .forget()
+      .clearReceived()
       .write((writer) => writer.settings([{ id: SettingId.maxFrameSize, value: 32_768 }]));
     client.request(3);
-    client.connection.respond(3, [...OK, { name: "big", value }], { endStream: true });
+    client.connection.sendResponseHead(3, [...OK, { name: "big", value }], { endStream: true });
     expect(client.read().kinds).toEqual(["settings-ack", "headers"]);
   });
 
-  it("RFC 7541 §4.2: the client's SETTINGS_HEADER_TABLE_SIZE is followed and signalled", () => {
+  it("RFC 7541 §4.2: applies the client's SETTINGS_HEADER_TABLE_SIZE, and signals the new size", () => {
     const client = new RawClient().open([{ id: SettingId.headerTableSize, value: 0 }]).request(1);
-    client.connection.respond(1, OK, { endStream: true });
+    client.connection.sendResponseHead(1, OK, { endStream: true });
     const [frame] = client.read().frames;
     expect(frame?.kind === "headers" && frame.fragment[0]).toBe(0x20);
     expect(client.fields(frame)).toEqual([":status: 200"]);
@@ -75,7 +75,7 @@ describe("ServerConnection: requests and responses", () => {
       { kind: "data", streamId: 1, data: new Uint8Array(3), endStream: false },
       { kind: "trailers", streamId: 1, fields: [{ name: "x-sum", value: "1" }] },
     ]);
-    client.connection.respond(1, OK, { endStream: false });
+    client.connection.sendResponseHead(1, OK, { endStream: false });
     expect(client.connection.send(1, Uint8Array.of(7))).toBe(true);
     client.connection.endWithTrailers(1, fieldsOf({ end: "yes" }), { isShared: false });
     const [head, data, end] = client.read().frames;
@@ -88,8 +88,8 @@ describe("ServerConnection: requests and responses", () => {
 
   it("end() sets END_STREAM on the last queued DATA frame, or on an empty one", () => {
     const client = new RawClient().open([{ id: SettingId.initialWindowSize, value: 2 }]);
-    client.request(1).forget();
-    client.connection.respond(1, OK, { endStream: false });
+    client.request(1).clearReceived();
+    client.connection.sendResponseHead(1, OK, { endStream: false });
     client.connection.send(1, new Uint8Array(3));
     client.connection.end(1);
     client.read().write((writer) => writer.windowUpdate(1, 10));
@@ -97,25 +97,25 @@ describe("ServerConnection: requests and responses", () => {
       { kind: "data", flowBytes: 2, endStream: false },
       { kind: "data", flowBytes: 1, endStream: true },
     ]);
-    client.request(3).forget();
-    client.connection.respond(3, OK, { endStream: false });
+    client.request(3).clearReceived();
+    client.connection.sendResponseHead(3, OK, { endStream: false });
     client.connection.end(3);
     expect(client.read().frames[1]).toMatchObject({ kind: "data", flowBytes: 0, endStream: true });
   });
 
-  it("§8.1: a response that ends before the request resets the stream with NO_ERROR", () => {
+  it("§8.1: resets the stream with NO_ERROR if the response ends before the request", () => {
     const client = new RawClient().open().request(1, { endStream: false });
-    client.connection.respond(1, OK, { endStream: true });
+    client.connection.sendResponseHead(1, OK, { endStream: true });
     expect(client.read().kinds).toEqual(["headers", "rst-stream"]);
-    expect(client.resetOf(1)).toBe(ErrorCode.noError);
+    expect(client.resetCodeOf(1)).toBe(ErrorCode.noError);
     // §5.1: frames that were already in flight are ignored.
-    expect(client.forget().data(1, 5, true).kinds).toEqual([]);
+    expect(client.clearReceived().data(1, 5, true).kinds).toEqual([]);
   });
 
   it("§8.1: trailers that do not end the stream MUST be malformed", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.request(1, { fields: fieldsOf({ a: "b" }), endStream: false });
-    expect(client.resetOf(1)).toBe(ErrorCode.protocolError);
+    expect(client.resetCodeOf(1)).toBe(ErrorCode.protocolError);
     expect(client.eventKinds).toEqual(["request", "reset"]);
   });
 
@@ -129,9 +129,9 @@ describe("ServerConnection: requests and responses", () => {
     ]);
   });
 
-  it("§8.1.1: a malformed request MUST be a stream error PROTOCOL_ERROR", () => {
+  it("§8.1.1: a malformed request MUST be a stream error of type PROTOCOL_ERROR", () => {
     const client = new RawClient().open().request(1, { fields: fieldsOf({ ":method": "GET" }) });
-    expect(client.resetOf(1)).toBe(ErrorCode.protocolError);
+    expect(client.resetCodeOf(1)).toBe(ErrorCode.protocolError);
     expect(client.request(3).eventKinds).toEqual(["reset", "request"]);
   });
 
@@ -142,7 +142,7 @@ describe("ServerConnection: requests and responses", () => {
     client.request(3, { fields, endStream: false }).data(3, 4);
     client.request(5, { fields, endStream: false }).data(5, 2, true);
     client.request(7, { fields, endStream: false }).data(7, 2).data(7, 1, true);
-    expect([1, 3, 5, 7].map((id) => client.resetOf(id))).toEqual([1, 1, 1, undefined]);
+    expect([1, 3, 5, 7].map((id) => client.resetCodeOf(id))).toEqual([1, 1, 1, undefined]);
   });
 
   it("§10.5.1: an oversized header list gets 431, and the HPACK tables stay in sync", () => {
@@ -152,7 +152,7 @@ describe("ServerConnection: requests and responses", () => {
     expect(client.fields(client.frames[0])).toEqual([":status: 431"]);
     const known = { name: "a", value: "b", indexing: "incremental" } as const;
     client
-      .forget()
+      .clearReceived()
       .request(3, { fields: [...GET, known] })
       .request(5, { fields: [...GET, known] });
     expect(client.eventKinds).toEqual(["request", "request"]);
@@ -168,13 +168,13 @@ describe("ServerConnection: stream states", () => {
     ];
     expect(faults.map(({ goaway }) => goaway)).toEqual([1, 1, 1]);
     const priority = Uint8Array.of(0, 0, 5, 2, 0, 0, 0, 0, 1, 0, 0, 0, 0, 16);
-    expect(new RawClient().open().raw(priority).kinds).toEqual([]);
+    expect(new RawClient().open().sendRaw(priority).kinds).toEqual([]);
   });
 
   it("§5.1, half-closed (remote): DATA and HEADERS MUST be a stream error STREAM_CLOSED", () => {
     const client = new RawClient().open().request(1).request(3);
     client.data(1, 1).request(3);
-    expect([client.resetOf(1), client.resetOf(3)]).toEqual([5, 5]);
+    expect([client.resetCodeOf(1), client.resetCodeOf(3)]).toEqual([5, 5]);
     expect(client.goaway).toBeUndefined();
   });
 
@@ -186,11 +186,11 @@ describe("ServerConnection: stream states", () => {
     expect(client.kinds).toEqual([]);
   });
 
-  it("§5.1, closed: frames after END_STREAM of both sides are a connection error STREAM_CLOSED", () => {
+  it("§5.1, closed: a frame after both sides sent END_STREAM is a STREAM_CLOSED connection error", () => {
     const clientWithClosedStream = (): RawClient => {
       const client = new RawClient().open().request(1);
-      client.connection.respond(1, OK, { endStream: true });
-      return client.read().forget();
+      client.connection.sendResponseHead(1, OK, { endStream: true });
+      return client.read().clearReceived();
     };
     expect(clientWithClosedStream().data(1, 1).goaway).toBe(ErrorCode.streamClosed);
     expect(clientWithClosedStream().request(1).goaway).toBe(ErrorCode.streamClosed);
@@ -203,7 +203,7 @@ describe("ServerConnection: stream states", () => {
   it("§5.1, closed: frames after our RST_STREAM affect only HPACK and flow control", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.connection.reset(1, ErrorCode.cancel);
-    client.read().forget();
+    client.read().clearReceived();
     const known = { name: "a", value: "b", indexing: "incremental" } as const;
     client.data(1, 10).request(1, { fields: [known] });
     client.write((writer) => writer.rstStream(1, ErrorCode.cancel));
@@ -219,13 +219,13 @@ describe("ServerConnection: stream states", () => {
 
   it("§5.1.2: streams beyond SETTINGS_MAX_CONCURRENT_STREAMS MUST be a stream error", () => {
     const client = new RawClient({ streamsMax: 2 }).open().request(1).request(3).request(5);
-    expect(client.resetOf(5)).toBe(ErrorCode.refusedStream);
-    client.connection.respond(1, OK, { endStream: true });
+    expect(client.resetCodeOf(5)).toBe(ErrorCode.refusedStream);
+    client.connection.sendResponseHead(1, OK, { endStream: true });
     client.read().request(7);
     expect(client.events.map((event) => "streamId" in event && event.streamId)).toEqual([1, 3, 7]);
   });
 
-  it("a request that is reset in the same chunk is already closed when it is reported", () => {
+  it("a stream is already closed at its request event if the same chunk also resets it", () => {
     const client = new RawClient().open();
     const block = client.encoder.encode(GET);
     client.write((writer) => {
@@ -234,14 +234,16 @@ describe("ServerConnection: stream states", () => {
     });
     expect(client.eventKinds).toEqual(["request", "reset"]);
     expect(client.connection.isOpen(1)).toBe(false);
-    client.connection.respond(1, OK, { endStream: true });
+    client.connection.sendResponseHead(1, OK, { endStream: true });
     expect(client.read().kinds).toEqual([]);
   });
 
   it("§6.3: a wrong-sized PRIORITY is a stream error, or a connection error on an idle stream", () => {
     const bad = Uint8Array.of(0, 0, 4, 2, 0, 0, 0, 0, 1, 0, 0, 0, 0);
-    expect(new RawClient().open().raw(bad).goaway).toBe(ErrorCode.frameSizeError);
-    expect(new RawClient().open().request(1).raw(bad).resetOf(1)).toBe(ErrorCode.frameSizeError);
+    expect(new RawClient().open().sendRaw(bad).goaway).toBe(ErrorCode.frameSizeError);
+    expect(new RawClient().open().request(1).sendRaw(bad).resetCodeOf(1)).toBe(
+      ErrorCode.frameSizeError,
+    );
   });
 });
 
@@ -262,7 +264,7 @@ describe("ServerConnection: field blocks", () => {
   it("§6.2, §6.10: any other frame within a field block MUST be a PROTOCOL_ERROR", () => {
     const within = (bytes: Uint8Array): number | undefined => {
       const client = new RawClient().open();
-      return client.raw(Uint8Array.of(0, 0, 1, 1, 0, 0, 0, 0, 1, 0x82)).raw(bytes).goaway;
+      return client.sendRaw(Uint8Array.of(0, 0, 1, 1, 0, 0, 0, 0, 1, 0x82)).sendRaw(bytes).goaway;
     };
     expect(within(Uint8Array.of(0, 0, 0, 4, 1, 0, 0, 0, 0))).toBe(ErrorCode.protocolError);
     expect(within(Uint8Array.of(0, 0, 0, 9, 4, 0, 0, 0, 3))).toBe(ErrorCode.protocolError);
@@ -271,25 +273,25 @@ describe("ServerConnection: field blocks", () => {
   });
 
   it("§6.10: CONTINUATION without a block MUST be a PROTOCOL_ERROR", () => {
-    const client = new RawClient().open().raw(Uint8Array.of(0, 0, 0, 9, 4, 0, 0, 0, 1));
+    const client = new RawClient().open().sendRaw(Uint8Array.of(0, 0, 0, 9, 4, 0, 0, 0, 1));
     expect(client.goaway).toBe(ErrorCode.protocolError);
   });
 
   it("§4.3: a block that cannot be decoded MUST be a COMPRESSION_ERROR", () => {
     const client = new RawClient().open();
-    client.raw(Uint8Array.of(0, 0, 1, 1, 5, 0, 0, 0, 1, 0x80));
+    client.sendRaw(Uint8Array.of(0, 0, 1, 1, 5, 0, 0, 0, 1, 0x80));
     expect(client.goaway).toBe(ErrorCode.compressionError);
   });
 });
 
 describe("ServerConnection: PING, GOAWAY and shutdown", () => {
-  it("§6.7: a PING MUST be answered with its data; a PING ACK is only reported", () => {
+  it("§6.7: a PING MUST be answered with its data; a PING ACK causes an event but no reply", () => {
     const client = new RawClient().open();
     client.write((writer) => writer.ping(PING, { isAck: false }));
     expect(client.frames).toMatchObject([{ kind: "ping", isAck: true, data: PING }]);
     client.connection.ping(PING);
-    expect(client.forget().read().frames).toMatchObject([{ kind: "ping", isAck: false }]);
-    client.forget().write((writer) => writer.ping(PING, { isAck: true }));
+    expect(client.clearReceived().read().frames).toMatchObject([{ kind: "ping", isAck: false }]);
+    client.clearReceived().write((writer) => writer.ping(PING, { isAck: true }));
     expect(client.events).toMatchObject([{ kind: "pong", data: PING }]);
     expect(client.kinds).toEqual([]);
   });
@@ -297,28 +299,28 @@ describe("ServerConnection: PING, GOAWAY and shutdown", () => {
   it("§6.8: shutdown() sends GOAWAY, admits in-flight streams, names the last and closes", () => {
     const client = new RawClient().open().request(1);
     client.connection.shutdown();
-    const [announced, ping] = client.forget().read().frames;
+    const [announced, ping] = client.clearReceived().read().frames;
     expect(announced).toMatchObject({ kind: "goaway", lastStreamId: 2 ** 31 - 1, errorCode: 0 });
-    client.request(3).forget();
+    client.request(3).clearReceived();
     client.write((writer) =>
       writer.ping(ping?.kind === "ping" ? ping.data : PING, { isAck: true }),
     );
     expect(client.frames).toMatchObject([{ kind: "goaway", lastStreamId: 3, errorCode: 0 }]);
     expect(client.request(5).events).toEqual([]);
-    client.connection.respond(1, OK, { endStream: true });
+    client.connection.sendResponseHead(1, OK, { endStream: true });
     expect(client.read().eventKinds).toEqual([]);
-    client.connection.respond(3, OK, { endStream: true });
+    client.connection.sendResponseHead(3, OK, { endStream: true });
     expect(client.read().events).toMatchObject([{ kind: "closed", errorCode: ErrorCode.noError }]);
     expect(client.kinds).toEqual(["goaway", "headers", "headers"]);
   });
 
-  it("§5.4.1: a connection error sends GOAWAY with the last stream, and ignores later input", () => {
-    const client = new RawClient().open().request(1).request(3).forget();
+  it("§5.4.1: a connection error sends GOAWAY with the last stream ID, and later input is ignored", () => {
+    const client = new RawClient().open().request(1).request(3).clearReceived();
     client.request(2);
     expect(client.frames).toMatchObject([{ kind: "goaway", lastStreamId: 3 }]);
     expect(client.eventKinds).toEqual(["closed"]);
-    client.forget().request(5).data(1, 5);
-    client.connection.respond(1, OK, { endStream: true });
+    client.clearReceived().request(5).data(1, 5);
+    client.connection.sendResponseHead(1, OK, { endStream: true });
     expect(client.read().kinds).toEqual([]);
     expect(client.eventKinds).toEqual([]);
   });
@@ -326,7 +328,7 @@ describe("ServerConnection: PING, GOAWAY and shutdown", () => {
   it("§6.8: a client's GOAWAY does not affect its open streams", () => {
     const client = new RawClient().open().request(1);
     client.write((writer) => writer.goaway(0, ErrorCode.noError, new Uint8Array(0)));
-    client.connection.respond(1, OK, { endStream: true });
+    client.connection.sendResponseHead(1, OK, { endStream: true });
     expect(client.read().kinds).toEqual(["headers"]);
   });
 });

@@ -48,7 +48,7 @@ export class ServerConnection extends Connection<ServerState> {
   }
 
   /** Sends the head of a response. Has no effect on a stream that is gone. */
-  respond(streamId: number, fields: readonly HeaderField[], options: HeaderOptions): void {
+  sendResponseHead(streamId: number, fields: readonly HeaderField[], options: HeaderOptions): void {
     const stream = this.state.streams.get(streamId);
     if (stream === undefined) return;
     if (stream.hasLocalHead) throw new AssertionError(`the stream ${streamId} is answered twice`);

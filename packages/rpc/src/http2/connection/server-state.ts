@@ -36,7 +36,7 @@ export class ServerState extends ConnectionState<ServerEvent> {
 
   receiveFirstFields(streamId: number, list: HeaderList, endStream: boolean): void {
     if (streamId > this.#lastPeerStreamId) return this.#open(streamId, list, endStream);
-    const how = this.closedStreams.recall(streamId);
+    const how = this.closedStreams.closeReasonOf(streamId);
     if (how === "ended") {
       throw new ConnectionError(
         ErrorCode.streamClosed,
@@ -46,7 +46,7 @@ export class ServerState extends ConnectionState<ServerEvent> {
     if (how === undefined) {
       throw protocolError(`HEADERS open the stream ${streamId} after ${this.#lastPeerStreamId}`); // §5.1.1
     }
-    this.spend("idleFrames", "HEADERS of a closed stream");
+    this.chargeFrame("idleFrames", "HEADERS of a closed stream");
   }
 
   /** Does nothing: a stream is created together with its request's head. */
@@ -55,12 +55,12 @@ export class ServerState extends ConnectionState<ServerEvent> {
   receiveReset(stream: Stream, errorCode: number): void {
     this.emitShared({ kind: "reset", streamId: stream.id, errorCode });
     this.remove(stream, "ended");
-    this.spend("resets", "RST_STREAM");
+    this.chargeFrame("resets", "RST_STREAM");
   }
 
   /** Only counts the frame: GOAWAY is about streams that a server opens, and this one opens none. */
   receiveGoaway(): void {
-    this.spend("idleFrames", "GOAWAY");
+    this.chargeFrame("idleFrames", "GOAWAY");
   }
 
   settingsApplied(): void {}
@@ -101,9 +101,9 @@ export class ServerState extends ConnectionState<ServerEvent> {
   #open(streamId: number, { fields, isTooLarge }: HeaderList, endStream: boolean): void {
     if (streamId % 2 === 0) throw protocolError(`A client opens the even stream ${streamId}`); // §5.1.1
     this.#lastPeerStreamId = streamId;
-    this.work();
+    this.countUsefulFrame();
     // §6.8: streams after the last one in GOAWAY are ignored.
-    if (this.phase === "draining") return this.closedStreams.remember(streamId, "reset");
+    if (this.phase === "draining") return this.closedStreams.recordClosed(streamId, "reset");
     this.#lastServedStreamId = streamId;
     if (this.streams.size >= this.limits.streamsMax) return this.#refuse(streamId);
     const stream = this.addStream(streamId, { hasRemoteHead: true });
@@ -111,7 +111,8 @@ export class ServerState extends ConnectionState<ServerEvent> {
     if (isTooLarge) return this.sender.headers(stream, TOO_LARGE, { endStream: true });
     const { fault, contentLength } = this.#check(fields);
     const lacksContent = endStream && contentLength !== undefined && contentLength > 0;
-    if (fault !== undefined || lacksContent) return this.fault(stream, ErrorCode.protocolError);
+    if (fault !== undefined || lacksContent)
+      return this.resetOnPeerError(stream, ErrorCode.protocolError);
     stream.contentBytesLeft = contentLength;
     this.emit({ kind: "request", streamId, fields, endStream });
   }
@@ -131,8 +132,8 @@ export class ServerState extends ConnectionState<ServerEvent> {
   /** §5.1.2: refuses a stream above the limit. This is the client's error, unless it could not know the limit yet. */
   #refuse(streamId: number): void {
     this.writer.rstStream(streamId, ErrorCode.refusedStream);
-    this.closedStreams.remember(streamId, "reset");
-    if (this.isSettingsAcked) this.spend("resets", "streams beyond the limit");
+    this.closedStreams.recordClosed(streamId, "reset");
+    if (this.isSettingsAcked) this.chargeFrame("resets", "streams beyond the limit");
   }
 }
 

@@ -5,7 +5,7 @@
  * Stream numbers increase, so the low bits of the number select a slot in an array. If an older
  * stream still uses that slot, the new stream goes into a `Map`.
  */
-import { BusyMap } from "@sagong/base";
+import { HighChurnMap } from "@sagong/base";
 
 const SLOTS_MIN = 32;
 /** Maximum number of slots per connection. When half of them are in use, more and more streams go to the `Map`. */
@@ -14,9 +14,9 @@ const SLOTS_MAX = 4_096;
 export class StreamMap<T> {
   /** The stream number in each slot (0 if the slot is free), and its data. */
   #ids = new Uint32Array(SLOTS_MIN);
-  #values: (T | undefined)[] = slotsOf(SLOTS_MIN);
+  #values: (T | undefined)[] = createEmptySlots(SLOTS_MIN);
   #size = 0;
-  readonly #others = new BusyMap<number, T>();
+  readonly #others = new HighChurnMap<number, T>();
 
   get size(): number {
     return this.#size;
@@ -87,7 +87,7 @@ export class StreamMap<T> {
     const entries = this.#entries();
     const slots = 2 * this.#ids.length;
     this.#ids = new Uint32Array(slots);
-    this.#values = slotsOf(slots);
+    this.#values = createEmptySlots(slots);
     this.#others.clear();
     for (const [streamId, value] of entries) this.#put(streamId, value);
   }
@@ -98,6 +98,6 @@ export class StreamMap<T> {
   }
 }
 
-function slotsOf<T>(slots: number): (T | undefined)[] {
+function createEmptySlots<T>(slots: number): (T | undefined)[] {
   return Array.from({ length: slots }, () => undefined);
 }

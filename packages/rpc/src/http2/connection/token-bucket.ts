@@ -1,19 +1,19 @@
 /** A token bucket that limits how many frames of a kind a peer may send; see limits.ts. */
-import type { AllowanceLimits } from "./limits.js";
+import type { TokenBucketLimits } from "./limits.js";
 
 export class TokenBucket {
-  readonly #limits: AllowanceLimits;
+  readonly #limits: TokenBucketLimits;
   #tokens: number;
   #lastMs: number;
 
-  constructor(limits: AllowanceLimits, nowMs: number) {
+  constructor(limits: TokenBucketLimits, nowMs: number) {
     this.#limits = limits;
     this.#tokens = limits.burst;
     this.#lastMs = nowMs;
   }
 
   /** Takes a token. Returns false if there is none left. */
-  spend(nowMs: number): boolean {
+  tryTakeToken(nowMs: number): boolean {
     this.#addTokens(((nowMs - this.#lastMs) * this.#limits.perSecond) / 1_000);
     this.#lastMs = nowMs;
     if (this.#tokens < 1) return false;
@@ -22,7 +22,7 @@ export class TokenBucket {
   }
 
   /** Returns tokens, because the peer did real work that needs frames of this kind. */
-  work(): void {
+  refillForWork(): void {
     this.#addTokens(this.#limits.perWork);
   }
 

@@ -94,7 +94,7 @@ function joinDataFrames(frames: readonly Frame[], list: readonly { frame: Frame 
 }
 
 /** Splits the bytes at the given places. */
-function cut(whole: Uint8Array, places: readonly number[]): Uint8Array[] {
+function splitAt(whole: Uint8Array, places: readonly number[]): Uint8Array[] {
   const at = [...new Set([0, ...places.map((place) => place % (whole.length + 1)), whole.length])];
   at.sort((a, b) => a - b);
   return at.slice(1).map((end, i) => whole.slice(at[i], end));
@@ -111,7 +111,7 @@ describe("FrameParser.parse()", () => {
         const whole = concatBytes(writer.take());
         expect(whole.length).toBe(pending);
         expect(writer.pendingBytes).toBe(0);
-        expect(joinDataFrames(framesOf(cut(whole, cuts)), list).map(toComparable)).toEqual(
+        expect(joinDataFrames(framesOf(splitAt(whole, cuts)), list).map(toComparable)).toEqual(
           list.map(({ frame }) => toComparable(frame)),
         );
       }),
@@ -158,7 +158,7 @@ describe("FrameParser.parse()", () => {
     expect(frame?.kind === "data" && frame.data.buffer === whole.buffer).toBe(true);
   });
 
-  it("§4.2: a frame above SETTINGS_MAX_FRAME_SIZE MUST be a FRAME_SIZE_ERROR at its header", () => {
+  it("§4.2: a frame above SETTINGS_MAX_FRAME_SIZE MUST be a FRAME_SIZE_ERROR once its header is read", () => {
     const writer = new FrameWriter();
     writer.data(1, new Uint8Array(101), { endStream: false });
     const whole = concatBytes(writer.take());

@@ -33,8 +33,8 @@ export class FrameParser {
    * of `onFrame`; the parser must not be used after that. Payloads are views of `chunk`.
    */
   parse(chunk: Uint8Array, onFrame: (frame: Frame) => void): void {
-    let offset = this.#partialLength > 0 ? this.#complete(chunk, onFrame) : 0;
-    offset = this.#passOn(chunk, offset, onFrame);
+    let offset = this.#partialLength > 0 ? this.#fillPartialFrame(chunk, onFrame) : 0;
+    offset = this.#emitDataPart(chunk, offset, onFrame);
     while (offset + FRAME_HEADER_BYTES <= chunk.length) {
       const end = offset + FRAME_HEADER_BYTES + this.#payloadBytes(chunk, offset);
       if (end > chunk.length) break;
@@ -43,8 +43,9 @@ export class FrameParser {
     }
     if (offset === chunk.length) return;
     const rest = chunk.subarray(offset);
-    if (rest.length < FRAME_HEADER_BYTES || !this.#beginData(rest)) return this.#keep(rest);
-    this.#passOn(rest, FRAME_HEADER_BYTES, onFrame);
+    if (rest.length < FRAME_HEADER_BYTES || !this.#beginData(rest))
+      return this.#bufferPartialFrame(rest);
+    this.#emitDataPart(rest, FRAME_HEADER_BYTES, onFrame);
   }
 
   /** Whether the frame with this header can be passed on in parts. */
@@ -58,7 +59,7 @@ export class FrameParser {
   }
 
   /** Passes on the part of the current DATA frame that starts at `offset` in `chunk`. Returns its end. */
-  #passOn(chunk: Uint8Array, offset: number, onFrame: (frame: Frame) => void): number {
+  #emitDataPart(chunk: Uint8Array, offset: number, onFrame: (frame: Frame) => void): number {
     const header = this.#data;
     if (!header) return offset;
     const end = Math.min(chunk.length, offset + this.#dataLeft);
@@ -72,7 +73,7 @@ export class FrameParser {
   }
 
   /** Fills the partial frame from the start of `chunk`. Returns the number of bytes that were used. */
-  #complete(chunk: Uint8Array, onFrame: (frame: Frame) => void): number {
+  #fillPartialFrame(chunk: Uint8Array, onFrame: (frame: Frame) => void): number {
     let offset = 0;
     while (this.#partialLength > 0) {
       const wanted = this.#partial.length - this.#partialLength;
@@ -106,7 +107,7 @@ export class FrameParser {
     return true;
   }
 
-  #keep(rest: Uint8Array): void {
+  #bufferPartialFrame(rest: Uint8Array): void {
     if (rest.length >= FRAME_HEADER_BYTES) {
       this.#partial = new Uint8Array(FRAME_HEADER_BYTES + this.#payloadBytes(rest, 0));
     }

@@ -36,14 +36,14 @@ export class FrameWriter {
 
   /** Removes and returns everything that was written since the last call, in order. */
   take(): readonly Uint8Array[] {
-    this.#cut();
+    this.#flushSlab();
     const parts = this.#parts;
     this.#parts = [];
     this.#partBytes = 0;
     return parts;
   }
 
-  raw(bytes: Uint8Array): void {
+  writeRaw(bytes: Uint8Array): void {
     this.#payload(bytes);
   }
 
@@ -135,7 +135,7 @@ export class FrameWriter {
 
   #payload(bytes: Uint8Array): void {
     if (bytes.length >= PART_BYTES_MIN) {
-      this.#cut();
+      this.#flushSlab();
       this.#parts.push(bytes);
       this.#partBytes += bytes.length;
       return;
@@ -146,7 +146,7 @@ export class FrameWriter {
   }
 
   /** Turns the bytes in the slab into a part. The rest of the slab stays in use. */
-  #cut(): void {
+  #flushSlab(): void {
     if (this.#length === this.#start) return;
     this.#parts.push(this.#slab.subarray(this.#start, this.#length));
     this.#partBytes += this.#length - this.#start;
@@ -155,7 +155,7 @@ export class FrameWriter {
 
   #reserve(bytes: number): void {
     if (this.#length + bytes <= this.#slab.length) return;
-    this.#cut();
+    this.#flushSlab();
     this.#slab = new Uint8Array(SLAB_BYTES);
     this.#start = 0;
     this.#length = 0;

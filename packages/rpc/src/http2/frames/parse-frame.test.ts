@@ -19,7 +19,7 @@ function parse({ type, flags = 0, streamId = 1, payload = "" }: FrameInput): Fra
 }
 
 /** The code of the connection error that the frame causes. */
-function fault(given: FrameInput): number | undefined {
+function errorCodeOf(given: FrameInput): number | undefined {
   try {
     parse(given);
     return undefined;
@@ -46,15 +46,19 @@ describe("parseFrame()", () => {
   });
 
   it("§6.1: DATA on stream 0 MUST be answered with PROTOCOL_ERROR", () => {
-    expect(fault({ type: "data", streamId: 0 })).toBe(ErrorCode.protocolError);
+    expect(errorCodeOf({ type: "data", streamId: 0 })).toBe(ErrorCode.protocolError);
   });
 
   it("§6.1, §6.2: padding as long as the payload MUST be a PROTOCOL_ERROR", () => {
     for (const type of ["data", "headers"] as const) {
-      expect(fault({ type, flags: Flag.padded, payload: "02 aabb" })).toBe(undefined);
-      expect(fault({ type, flags: Flag.padded, payload: "03 aabb" })).toBe(ErrorCode.protocolError);
-      expect(fault({ type, flags: Flag.padded, payload: "04 aabb" })).toBe(ErrorCode.protocolError);
-      expect(fault({ type, flags: Flag.padded })).toBe(ErrorCode.frameSizeError);
+      expect(errorCodeOf({ type, flags: Flag.padded, payload: "02 aabb" })).toBe(undefined);
+      expect(errorCodeOf({ type, flags: Flag.padded, payload: "03 aabb" })).toBe(
+        ErrorCode.protocolError,
+      );
+      expect(errorCodeOf({ type, flags: Flag.padded, payload: "04 aabb" })).toBe(
+        ErrorCode.protocolError,
+      );
+      expect(errorCodeOf({ type, flags: Flag.padded })).toBe(ErrorCode.frameSizeError);
     }
   });
 
@@ -73,19 +77,21 @@ describe("parseFrame()", () => {
   });
 
   it("§6.2: HEADERS on stream 0 MUST be answered with PROTOCOL_ERROR", () => {
-    expect(fault({ type: "headers", streamId: 0 })).toBe(ErrorCode.protocolError);
+    expect(errorCodeOf({ type: "headers", streamId: 0 })).toBe(ErrorCode.protocolError);
   });
 
-  it("§4.2: HEADERS too small for its priority MUST be a FRAME_SIZE_ERROR", () => {
+  it("§4.2: a HEADERS frame too short for its priority fields MUST be a FRAME_SIZE_ERROR", () => {
     const flags = Flag.priority;
-    expect(fault({ type: "headers", flags, payload: "00000003" })).toBe(ErrorCode.frameSizeError);
-    expect(fault({ type: "headers", flags: flags | Flag.padded, payload: "00 00000003" })).toBe(
+    expect(errorCodeOf({ type: "headers", flags, payload: "00000003" })).toBe(
       ErrorCode.frameSizeError,
     );
+    expect(
+      errorCodeOf({ type: "headers", flags: flags | Flag.padded, payload: "00 00000003" }),
+    ).toBe(ErrorCode.frameSizeError);
   });
 
   it("§6.3: PRIORITY on stream 0 MUST be a PROTOCOL_ERROR; a wrong size is a stream error", () => {
-    expect(fault({ type: "priority", streamId: 0 })).toBe(ErrorCode.protocolError);
+    expect(errorCodeOf({ type: "priority", streamId: 0 })).toBe(ErrorCode.protocolError);
     expect(parse({ type: "priority", payload: "00000000 00" }).kind).toBe("priority");
     expect(parse({ type: "priority", payload: "00000000" })).toMatchObject({
       kind: "stream-error",
@@ -95,28 +101,28 @@ describe("parseFrame()", () => {
   });
 
   it("§6.4: RST_STREAM on stream 0 or with a wrong size MUST be a connection error", () => {
-    expect(fault({ type: "rstStream", streamId: 0, payload: "00000008" })).toBe(
+    expect(errorCodeOf({ type: "rstStream", streamId: 0, payload: "00000008" })).toBe(
       ErrorCode.protocolError,
     );
-    expect(fault({ type: "rstStream", payload: "000008" })).toBe(ErrorCode.frameSizeError);
+    expect(errorCodeOf({ type: "rstStream", payload: "000008" })).toBe(ErrorCode.frameSizeError);
     expect(parse({ type: "rstStream", payload: "fffffff0" })).toMatchObject({
       errorCode: 0xfffffff0,
     });
   });
 
-  it("§6.5: SETTINGS on a stream, of a wrong size, or an ACK with payload MUST be refused", () => {
-    expect(fault({ type: "settings" })).toBe(ErrorCode.protocolError);
-    expect(fault({ type: "settings", streamId: 0, payload: "0001 0000" })).toBe(
+  it("§6.5: SETTINGS MUST be rejected on a stream, with a wrong size, or as an ACK with a payload", () => {
+    expect(errorCodeOf({ type: "settings" })).toBe(ErrorCode.protocolError);
+    expect(errorCodeOf({ type: "settings", streamId: 0, payload: "0001 0000" })).toBe(
       ErrorCode.frameSizeError,
     );
     const ack = { type: "settings", flags: Flag.ack, streamId: 0 } as const;
-    expect(fault({ ...ack, payload: "0001 00000000" })).toBe(ErrorCode.frameSizeError);
+    expect(errorCodeOf({ ...ack, payload: "0001 00000000" })).toBe(ErrorCode.frameSizeError);
     expect(parse(ack)).toEqual({ kind: "settings-ack" });
   });
 
   it("§6.5.2: values out of range MUST be refused, and unknown settings are accepted", () => {
     const value = (payload: string): number | undefined =>
-      fault({ type: "settings", streamId: 0, payload });
+      errorCodeOf({ type: "settings", streamId: 0, payload });
     expect(value("0002 00000002")).toBe(ErrorCode.protocolError);
     expect(value("0004 80000000")).toBe(ErrorCode.flowControlError);
     expect(value("0005 00003fff")).toBe(ErrorCode.protocolError);
@@ -134,19 +140,23 @@ describe("parseFrame()", () => {
   });
 
   it("§8.4: PUSH_PROMISE MUST be a PROTOCOL_ERROR", () => {
-    expect(fault({ type: "pushPromise", payload: "00000002" })).toBe(ErrorCode.protocolError);
+    expect(errorCodeOf({ type: "pushPromise", payload: "00000002" })).toBe(ErrorCode.protocolError);
   });
 
   it("§6.7: PING on a stream or with a size other than 8 MUST be a connection error", () => {
     const payload = "0011223344556677";
-    expect(fault({ type: "ping", payload })).toBe(ErrorCode.protocolError);
-    expect(fault({ type: "ping", streamId: 0, payload: "00" })).toBe(ErrorCode.frameSizeError);
+    expect(errorCodeOf({ type: "ping", payload })).toBe(ErrorCode.protocolError);
+    expect(errorCodeOf({ type: "ping", streamId: 0, payload: "00" })).toBe(
+      ErrorCode.frameSizeError,
+    );
     expect(parse({ type: "ping", streamId: 0, payload })).toMatchObject({ isAck: false });
   });
 
   it("§6.8: GOAWAY MUST be a PROTOCOL_ERROR on a stream, and a FRAME_SIZE_ERROR if too short", () => {
-    expect(fault({ type: "goaway", payload: "00000000 00000000" })).toBe(ErrorCode.protocolError);
-    expect(fault({ type: "goaway", streamId: 0, payload: "00000000" })).toBe(
+    expect(errorCodeOf({ type: "goaway", payload: "00000000 00000000" })).toBe(
+      ErrorCode.protocolError,
+    );
+    expect(errorCodeOf({ type: "goaway", streamId: 0, payload: "00000000" })).toBe(
       ErrorCode.frameSizeError,
     );
     expect(parse({ type: "goaway", streamId: 0, payload: "80000005 00000002 6869" })).toEqual({
@@ -157,7 +167,7 @@ describe("parseFrame()", () => {
   });
 
   it("§6.9: WINDOW_UPDATE with a size other than 4 MUST be a FRAME_SIZE_ERROR", () => {
-    expect(fault({ type: "windowUpdate", payload: "000001" })).toBe(ErrorCode.frameSizeError);
+    expect(errorCodeOf({ type: "windowUpdate", payload: "000001" })).toBe(ErrorCode.frameSizeError);
   });
 
   it("§6.9: an increment of 0 MUST be a stream error or a connection error", () => {
@@ -165,13 +175,13 @@ describe("parseFrame()", () => {
       kind: "stream-error",
       errorCode: ErrorCode.protocolError,
     });
-    expect(fault({ type: "windowUpdate", streamId: 0, payload: "00000000" })).toBe(
+    expect(errorCodeOf({ type: "windowUpdate", streamId: 0, payload: "00000000" })).toBe(
       ErrorCode.protocolError,
     );
   });
 
   it("§6.10: CONTINUATION on stream 0 MUST be a PROTOCOL_ERROR", () => {
-    expect(fault({ type: "continuation", streamId: 0 })).toBe(ErrorCode.protocolError);
+    expect(errorCodeOf({ type: "continuation", streamId: 0 })).toBe(ErrorCode.protocolError);
   });
 
   it("§4.1, §5.5: frames of unknown types MUST be ignored", () => {

@@ -49,7 +49,7 @@ describe("MessageReader.push()", () => {
     expect(one.isWithin).toBe(true);
   });
 
-  it("rejects an oversized message by its length prefix, even if split", () => {
+  it("rejects an oversized message by its length prefix, even if the prefix is split", () => {
     const prefix = Uint8Array.of(0, 0, 0, 3, 0xe9);
     const refusal = expect.objectContaining({ code: StatusCode.resourceExhausted });
     expect(() => reader().push(prefix)).toThrow(refusal);
@@ -69,7 +69,7 @@ describe("onlyMessageOf()", () => {
   const max = 1_000;
   const message = Uint8Array.of(1, 2, 3);
 
-  it("returns the message only if there is exactly one, complete and uncompressed", () => {
+  it("returns the message only if the data is exactly one complete, uncompressed message", () => {
     expect(onlyMessageOf(prefixMessage(message), max)).toEqual(message);
     expect(onlyMessageOf(prefixMessage(new Uint8Array(0)), max)).toEqual(new Uint8Array(0));
   });

@@ -60,7 +60,7 @@ export class MessageReader {
     if (this.#heldBytes === 0) rest = this.#readStream(rest, messages);
     while (rest.length > 0) {
       const part = rest.subarray(0, this.#wanted - this.#heldBytes);
-      this.#hold(part);
+      this.#bufferPart(part);
       rest = rest.subarray(part.length);
       if (this.#heldBytes < this.#wanted) break;
       if (this.#wanted === PREFIX_BYTES) {
@@ -77,7 +77,7 @@ export class MessageReader {
     return messages;
   }
 
-  #hold(part: Uint8Array): void {
+  #bufferPart(part: Uint8Array): void {
     const bytes = this.#heldBytes + part.length;
     if (bytes > this.#held.length) {
       // Do not reserve the whole announced length: memory grows only with the received data. A

@@ -17,7 +17,7 @@ const COMPRESSED_BYTES_MIN = 1_024;
 export type Deflate = (message: Uint8Array) => Uint8Array;
 
 /** The parts to send for one message. */
-export function contentOf<T>(
+export function encodeMessageParts<T>(
   type: MessageType<T>,
   message: T | EncodedMessage,
   deflate?: Deflate,
@@ -42,7 +42,7 @@ export function contentOf<T>(
  * The parts to send for several messages of one stream. Small messages are combined in one part, so
  * that they share frames. Large parts are not copied.
  */
-export function contentOfAll<T>(
+export function encodeBatchParts<T>(
   type: MessageType<T>,
   messages: readonly (T | EncodedMessage)[],
   deflate?: Deflate,
@@ -51,7 +51,7 @@ export function contentOfAll<T>(
     return messages.map((message) => deflatedContentOf(encodeMessage(type, message), deflate));
   }
   const [first] = messages;
-  if (messages.length === 1 && first !== undefined) return contentOf(type, first);
+  if (messages.length === 1 && first !== undefined) return encodeMessageParts(type, first);
   const encoded = messages.map((message) =>
     message instanceof EncodedMessage ? message : new EncodedMessage([type.encode(message)]),
   );

@@ -5,13 +5,13 @@ import { BlockWriter } from "./block-writer.js";
 import { HpackError } from "./hpack-error.js";
 
 const read = (prefixBits: number, ...bytes: number[]): number =>
-  new BlockReader(Uint8Array.from(bytes)).integer(prefixBits);
+  new BlockReader(Uint8Array.from(bytes)).readInteger(prefixBits);
 
 describe("BlockReader.integer()", () => {
-  it("RFC 7541 C.1.1: 10 in a prefix of 5 bits", () => expect(read(5, 0x0a)).toBe(10));
-  it("RFC 7541 C.1.2: 1337 in a prefix of 5 bits", () =>
+  it("RFC 7541 C.1.1: decodes 10 with a 5-bit prefix", () => expect(read(5, 0x0a)).toBe(10));
+  it("RFC 7541 C.1.2: decodes 1337 with a 5-bit prefix", () =>
     expect(read(5, 0x1f, 0x9a, 0x0a)).toBe(1337));
-  it("RFC 7541 C.1.3: 42 at an octet boundary", () => expect(read(8, 0x2a)).toBe(42));
+  it("RFC 7541 C.1.3: decodes 42 at an octet boundary", () => expect(read(8, 0x2a)).toBe(42));
 
   it("§5.1: refuses an overlong integer, even a padded zero", () => {
     expect(() => read(5, 0x1f, 0x80, 0x80, 0x80, 0x80, 0x00)).toThrow(HpackError);
@@ -27,9 +27,9 @@ describe("BlockReader.integer()", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.nat(2 ** 28 - 1), (prefixBits, value) => {
         const writer = new BlockWriter();
-        writer.integer(value, prefixBits, 0);
+        writer.writeInteger(value, prefixBits, 0);
         const reader = new BlockReader(writer.take());
-        expect(reader.integer(prefixBits)).toBe(value);
+        expect(reader.readInteger(prefixBits)).toBe(value);
         expect(reader.isAtEnd).toBe(true);
       }),
     );
@@ -43,14 +43,14 @@ describe("BlockReader.string()", () => {
     fc.assert(
       fc.property(fc.oneof(octets, long), (text) => {
         const writer = new BlockWriter();
-        writer.string(text);
-        expect(new BlockReader(writer.take()).string()).toBe(text);
+        writer.writeString(text);
+        expect(new BlockReader(writer.take()).readString()).toBe(text);
       }),
     );
   });
 
-  it("refuses a length beyond the block", () => {
-    expect(() => new BlockReader(Uint8Array.of(0x05, 0x61)).string()).toThrow(
+  it("rejects a string length that exceeds the block", () => {
+    expect(() => new BlockReader(Uint8Array.of(0x05, 0x61)).readString()).toThrow(
       "Cannot read a string of 5 octets: the block has 1",
     );
   });

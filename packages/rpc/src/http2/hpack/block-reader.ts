@@ -41,7 +41,7 @@ export class BlockReader {
   }
 
   /** Reads an integer. The last `prefixBits` bits of the next octet are its first part (§5.1). */
-  integer(prefixBits: number): number {
+  readInteger(prefixBits: number): number {
     const limit = (1 << prefixBits) - 1;
     const prefix = this.peek() & limit;
     this.#offset++;
@@ -59,9 +59,9 @@ export class BlockReader {
   }
 
   /** Reads a string literal (§5.2), with one character per octet. */
-  string(): string {
+  readString(): string {
     const isHuffman = (this.peek() & HUFFMAN) !== 0;
-    const length = this.integer(7);
+    const length = this.readInteger(7);
     const start = this.#offset;
     const end = start + length;
     if (end > this.#bytes.length) {
@@ -70,10 +70,10 @@ export class BlockReader {
       );
     }
     this.#offset = end;
-    return isHuffman ? huffmanDecode(this.#bytes, start, end) : this.#latin1(start, end);
+    return isHuffman ? huffmanDecode(this.#bytes, start, end) : this.#readLatin1(start, end);
   }
 
-  #latin1(start: number, end: number): string {
+  #readLatin1(start: number, end: number): string {
     let text = "";
     for (let i = start; i < end; i += CHARACTERS_AT_ONCE) {
       text += String.fromCharCode(

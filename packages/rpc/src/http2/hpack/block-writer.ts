@@ -19,7 +19,7 @@ export class BlockWriter {
    * Writes `value`. The value starts in the low `prefixBits` bits of the first octet. The other
    * bits of that octet come from `pattern` (§5.1).
    */
-  integer(value: number, prefixBits: number, pattern: number): void {
+  writeInteger(value: number, prefixBits: number, pattern: number): void {
     const limit = (1 << prefixBits) - 1;
     this.#reserve(8);
     if (value < limit) {
@@ -36,22 +36,22 @@ export class BlockWriter {
   }
 
   /** Writes a string of octets, Huffman-coded if that is shorter. */
-  string(text: string): void {
+  writeString(text: string): void {
     const coded = huffmanBytes(text);
     if (coded < text.length) {
-      this.integer(coded, 7, HUFFMAN);
+      this.writeInteger(coded, 7, HUFFMAN);
       this.#reserve(coded);
       huffmanEncode(text, this.#bytes, this.#length);
       this.#length += coded;
       return;
     }
-    this.integer(text.length, 7, 0);
+    this.writeInteger(text.length, 7, 0);
     this.#reserve(text.length);
     for (let i = 0; i < text.length; i++) this.#bytes[this.#length++] = text.charCodeAt(i);
   }
 
   /** Writes bytes that are already encoded. */
-  raw(bytes: Uint8Array): void {
+  writeRaw(bytes: Uint8Array): void {
     this.#reserve(bytes.length);
     this.#bytes.set(bytes, this.#length);
     this.#length += bytes.length;

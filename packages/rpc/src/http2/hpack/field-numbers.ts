@@ -4,20 +4,20 @@
  */
 import type { HeaderField } from "./header-field.js";
 
-interface NumbersOfName {
+interface NameIndexEntry {
   /** The number of the field that was added last. */
   newest: number;
   readonly values: Map<string, number>;
 }
 
-export class FieldNumbers {
-  readonly #names = new Map<string, NumbersOfName>();
+export class FieldIndex {
+  readonly #names = new Map<string, NameIndexEntry>();
 
   of({ name, value }: HeaderField): number | undefined {
     return this.#names.get(name)?.values.get(value);
   }
 
-  ofName(name: string): number | undefined {
+  findName(name: string): number | undefined {
     return this.#names.get(name)?.newest;
   }
 

@@ -9,7 +9,7 @@ import { HpackError } from "./hpack-error.js";
 const hex = (text: string): Uint8Array => fromHex(text.replaceAll(" ", "")) ?? new Uint8Array();
 
 /** Returns the fields, or undefined if the block cannot be decoded. */
-function fieldsOrFault(decoder: HpackDecoder, block: string): readonly HeaderField[] | undefined {
+function tryDecodeFields(decoder: HpackDecoder, block: string): readonly HeaderField[] | undefined {
   try {
     return decoder.decode(hex(block)).fields;
   } catch (error) {
@@ -39,14 +39,14 @@ describe("HpackDecoder.decode()", () => {
     );
   });
 
-  it("§4.2: demands an update after we have lowered the limit", () => {
+  it("§4.2: requires a table size update after we have lowered the limit", () => {
     const decoder = new HpackDecoder({ listBytesMax: 1000 });
     decoder.limitTable(100);
     expect(() => decoder.decode(hex("82"))).toThrow(HpackError);
     expect(decoder.decode(hex("3f 45 82")).fields).toHaveLength(1);
   });
 
-  it("§4.4: a field larger than the table empties it without an error", () => {
+  it("§4.4: a field larger than the table empties the table without an error", () => {
     const decoder = new HpackDecoder({ listBytesMax: 100_000 });
     decoder.decode(hex("40 01 61 01 62"));
     expect(decoder.table.length).toBe(1);
@@ -58,7 +58,7 @@ describe("HpackDecoder.decode()", () => {
     expect(decoder.table.length).toBe(0);
   });
 
-  it("stops collecting at listBytesMax and keeps the table in sync (CVE-2016-6581)", () => {
+  it("stops collecting fields at listBytesMax, and keeps the table in sync (CVE-2016-6581)", () => {
     const decoder = new HpackDecoder({ listBytesMax: 5_000 });
     const encoder = new HpackEncoder();
     const big = { name: "big", value: "x".repeat(3_000), indexing: "incremental" } as const;
@@ -100,8 +100,8 @@ describe("HpackDecoder.decode()", () => {
           // A unique literal at the end makes the block new to the decoder. Its field is removed
           // from the result.
           const own = `000002${(i + 0x4000).toString(16)}`;
-          const expected = fieldsOrFault(fresh, `${block}${own}`);
-          const actual = fieldsOrFault(decoder, block);
+          const expected = tryDecodeFields(fresh, `${block}${own}`);
+          const actual = tryDecodeFields(decoder, block);
           expect(actual).toEqual(expected?.slice(0, -1));
           if (actual === undefined) return;
         }

@@ -100,7 +100,7 @@ export class HpackDecoder {
   /** §4.2, §6.3: size updates are only allowed at the beginning of a block. */
   #readSizeUpdates(reader: BlockReader): void {
     while (!reader.isAtEnd && (reader.peek() & 0xe0) === 0x20) {
-      const bytes = reader.integer(5);
+      const bytes = reader.readInteger(5);
       if (bytes > this.#tableBytesLimit) {
         throw new HpackError(
           `Cannot resize the dynamic table to ${bytes}: expected at most ${this.#tableBytesLimit}`,
@@ -119,27 +119,27 @@ export class HpackDecoder {
 
   #readField(reader: BlockReader): HeaderField {
     const pattern = reader.peek();
-    if (pattern & 0x80) return this.#lookup(reader.integer(7)); // §6.1
+    if (pattern & 0x80) return this.#lookup(reader.readInteger(7)); // §6.1
     if (pattern & 0x40) return this.#readIncremental(reader); // §6.2.1
     if (pattern & 0x20) {
       throw new HpackError("Cannot decode a header block: a table size update after a field");
     }
     const isNever = (pattern & 0x10) !== 0; // §6.2.3, otherwise §6.2.2
     const name = this.#readName(reader, 4);
-    const value = reader.string();
+    const value = reader.readString();
     return isNever ? { name, value, indexing: "never" } : { name, value };
   }
 
   #readIncremental(reader: BlockReader): HeaderField {
-    const field = { name: this.#readName(reader, 6), value: reader.string() };
+    const field = { name: this.#readName(reader, 6), value: reader.readString() };
     this.#table.add(field);
     this.#generation++;
     return field;
   }
 
   #readName(reader: BlockReader, prefixBits: number): string {
-    const index = reader.integer(prefixBits);
-    return index === 0 ? reader.string() : this.#lookup(index).name;
+    const index = reader.readInteger(prefixBits);
+    return index === 0 ? reader.readString() : this.#lookup(index).name;
   }
 
   /** Finds a field by its index: first the static table, then the dynamic one (§2.3.3). */

@@ -7,7 +7,7 @@
  */
 import { BlockWriter } from "./block-writer.js";
 import { DynamicTable } from "./dynamic-table.js";
-import { FieldNumbers } from "./field-numbers.js";
+import { FieldIndex } from "./field-numbers.js";
 import { fieldBytes, type HeaderField, type HeaderIndexing } from "./header-field.js";
 import { DEFAULT_TABLE_BYTES } from "./hpack-decoder.js";
 import { STATIC_TABLE } from "./static-table.js";
@@ -23,7 +23,7 @@ interface SharedBlock {
   readonly block: Uint8Array;
 }
 
-const STATIC_FIELDS = new FieldNumbers();
+const STATIC_FIELDS = new FieldIndex();
 // Iterate in reverse: the first row for each name must win, and the last `set` call wins.
 for (const [i, field] of [...STATIC_TABLE.entries()].toReversed()) STATIC_FIELDS.set(field, i + 1);
 
@@ -31,7 +31,7 @@ export class HpackEncoder {
   readonly #writer = new BlockWriter();
   readonly #table: DynamicTable;
   /** Finds the number of each entry in the table. */
-  readonly #fields = new FieldNumbers();
+  readonly #fields = new FieldIndex();
   readonly #shared = new WeakMap<readonly HeaderField[], SharedBlock>();
   /** Incremented whenever the table changes. Blocks that refer to the old table are then outdated. */
   #generation = 0;
@@ -87,7 +87,7 @@ export class HpackEncoder {
   #encodeWith(fields: readonly HeaderField[], own: readonly HeaderField[]): Uint8Array {
     for (const field of own) requireOctets(field); // Check before writing, as in encode().
     const block = this.encodeShared(fields);
-    this.#writer.raw(block);
+    this.#writer.writeRaw(block);
     for (const field of own) this.#writeField(field);
     return this.#writer.take();
   }
@@ -97,20 +97,20 @@ export class HpackEncoder {
     if (smallest === undefined) return;
     this.#smallestTableBytes = undefined;
     const { bytesMax } = this.#table;
-    if (smallest < bytesMax) this.#writer.integer(smallest, 5, 0x20);
-    this.#writer.integer(bytesMax, 5, 0x20);
+    if (smallest < bytesMax) this.#writer.writeInteger(smallest, 5, 0x20);
+    this.#writer.writeInteger(bytesMax, 5, 0x20);
   }
 
   #writeField(field: HeaderField): void {
     const indexing = this.#indexingOf(field);
     if (indexing !== "never") {
       const index = this.#indexOfField(field);
-      if (index !== undefined) return this.#writer.integer(index, 7, 0x80); // §6.1
+      if (index !== undefined) return this.#writer.writeInteger(index, 7, 0x80); // §6.1
     }
     switch (indexing) {
       case "incremental":
         this.#writeLiteral(field, 6, 0x40); // §6.2.1
-        return this.#remember(field);
+        return this.#addToTable(field);
       case "without":
         return this.#writeLiteral(field, 4, 0x00); // §6.2.2
       case "never":
@@ -127,12 +127,12 @@ export class HpackEncoder {
 
   #writeLiteral({ name, value }: HeaderField, prefixBits: number, pattern: number): void {
     const index = this.#indexOfName(name) ?? 0;
-    this.#writer.integer(index, prefixBits, pattern);
-    if (index === 0) this.#writer.string(name);
-    this.#writer.string(value);
+    this.#writer.writeInteger(index, prefixBits, pattern);
+    if (index === 0) this.#writer.writeString(name);
+    this.#writer.writeString(value);
   }
 
-  #remember(field: HeaderField): void {
+  #addToTable(field: HeaderField): void {
     this.#generation++;
     const sequence = this.#table.add(field);
     if (sequence === undefined) return;
@@ -144,7 +144,7 @@ export class HpackEncoder {
   }
 
   #indexOfName(name: string): number | undefined {
-    return STATIC_FIELDS.ofName(name) ?? this.#dynamicIndex(this.#fields.ofName(name));
+    return STATIC_FIELDS.findName(name) ?? this.#dynamicIndex(this.#fields.findName(name));
   }
 
   #dynamicIndex(sequence: number | undefined): number | undefined {

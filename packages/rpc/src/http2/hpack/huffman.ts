@@ -37,7 +37,7 @@ const LENGTHS: readonly (readonly [bits: number, symbols: string])[] = [
   [30, "0a 0d 16 100"],
 ];
 
-interface Code {
+interface HuffmanCode {
   readonly symbol: number;
   readonly bits: number;
   readonly code: number;
@@ -117,8 +117,8 @@ function bitsOf(symbol: number): number {
   return bits;
 }
 
-function canonicalCodes(): readonly Code[] {
-  const codes: Code[] = [];
+function canonicalCodes(): readonly HuffmanCode[] {
+  const codes: HuffmanCode[] = [];
   let [next, bitsBefore] = [0, 0];
   for (const [bits, symbols] of LENGTHS) {
     next <<= bits - bitsBefore;

@@ -68,16 +68,16 @@ describe("RFC 7541 Appendix C", () => {
     );
   });
 
-  it.each(vectorsOf("C.2"))("$title: decode()", (vector) => {
+  it.each(vectorsOf("C.2"))("decode() passes the example $title", (vector) => {
     expectDecoded(new HpackDecoder({ listBytesMax: 1000 }), vector);
   });
 
-  it.each(["C.3", "C.4"])("%s requests: decode() on one connection", (section) => {
+  it.each(["C.3", "C.4"])("decode() reads the %s requests on one connection", (section) => {
     const decoder = new HpackDecoder({ listBytesMax: 1000 });
     for (const vector of vectorsOf(section)) expectDecoded(decoder, vector);
   });
 
-  it.each(["C.5", "C.6"])("%s responses: decode() with a table of 256", (section) => {
+  it.each(["C.5", "C.6"])("decode() reads the %s responses with a 256-byte table", (section) => {
     const decoder = new HpackDecoder({ listBytesMax: 1000 });
     // 3f e1 01 sets the table size to 256, as in the RFC's examples.
     decoder.decode(Uint8Array.of(0x3f, 0xe1, 0x01));
@@ -95,7 +95,7 @@ describe("RFC 7541 Appendix C", () => {
     expect(new HpackDecoder({ listBytesMax: 1000 }).decode(again).fields).toEqual(fields);
   });
 
-  it("C.4 requests: encode() gives the same bytes", () => {
+  it("encode() produces the same bytes as the requests in C.4", () => {
     const encoder = new HpackEncoder();
     for (const vector of vectorsOf("C.4")) {
       const block = encoder.encode(vector.fields.map((text) => fieldOf(text)));
@@ -104,7 +104,7 @@ describe("RFC 7541 Appendix C", () => {
     }
   });
 
-  it("C.6 responses: encode() gives the same bytes with a table of 256", () => {
+  it("encode() produces the same bytes as the responses in C.6, with a 256-byte table", () => {
     const encoder = new HpackEncoder();
     encoder.limitTable(256);
     expect(toHex(encoder.encode([]))).toBe("3fe101");

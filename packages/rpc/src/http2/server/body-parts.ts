@@ -22,7 +22,7 @@ export class BodyParts {
     if (tail === undefined || tail.length + bytes.length > SHARED_BYTES) {
       this.#parts.push(new Uint8Array(bytes));
       this.#tail = undefined;
-      if (this.#parts.length > 1) this.#share(bytes);
+      if (this.#parts.length > 1) this.#moveToSharedBuffer(bytes);
       return;
     }
     tail.array.set(bytes, tail.length);
@@ -43,7 +43,7 @@ export class BodyParts {
   }
 
   /** Moves the last part into a shared array, so that later parts can follow it. */
-  #share(bytes: Uint8Array): void {
+  #moveToSharedBuffer(bytes: Uint8Array): void {
     const array: Uint8Array = new Uint8Array(SHARED_BYTES);
     array.set(bytes);
     this.#tail = { array, length: bytes.length };

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { TimeoutWatch, type WatchedConnection } from "./connection-timeouts.js";
+import { TimeoutMonitor, type WatchedConnection } from "./connection-timeouts.js";
 
 const TIMES = { setupMs: 30, silenceMs: 1_000, answerMs: 20, headMs: 10, stallMs: 60 };
 
@@ -13,12 +13,12 @@ function createWatchedConnection() {
     refuseSetup: () => log.push("refuse"),
     cut: () => log.push("cut"),
   };
-  const watch = new TimeoutWatch(connection, { clock, times: TIMES });
+  const watch = new TimeoutMonitor(connection, { clock, times: TIMES });
   watch.start();
   return { clock, log, connection, watch };
 }
 
-describe("TimeoutWatch", () => {
+describe("TimeoutMonitor", () => {
   it("disconnects a client that does not acknowledge our SETTINGS in time", () => {
     const { clock, log, connection } = createWatchedConnection();
     connection.isSetUp = false;
@@ -41,12 +41,12 @@ describe("TimeoutWatch", () => {
   it("treats any received bytes as a sign of life", () => {
     const { clock, log, watch } = createWatchedConnection();
     clock.advance(30 + 500);
-    watch.heard(false);
+    watch.onDataReceived(false);
     clock.advance(500);
     expect(log).toEqual([]);
     clock.advance(1_000);
     expect(log).toEqual(["ping"]);
-    watch.heard(false);
+    watch.onDataReceived(false);
     clock.advance(20 + 999);
     expect(log).toEqual(["ping"]);
     clock.advance(1);
@@ -55,23 +55,23 @@ describe("TimeoutWatch", () => {
 
   it("disconnects a client that never finishes a header section, even if it is active", () => {
     const { clock, log, watch } = createWatchedConnection();
-    watch.heard(true);
+    watch.onDataReceived(true);
     clock.advance(9);
-    watch.heard(true);
+    watch.onDataReceived(true);
     clock.advance(1);
     expect(log).toEqual(["cut"]);
   });
 
   it("accepts a header section that ends in time", () => {
     const { clock, log, watch } = createWatchedConnection();
-    watch.heard(true);
+    watch.onDataReceived(true);
     clock.advance(9);
-    watch.heard(false);
+    watch.onDataReceived(false);
     clock.advance(100);
     expect(log).toEqual([]);
   });
 
-  it("disconnects a client that reads no pending output, but keeps a client that reads a little", () => {
+  it("disconnects a client that stops reading, but keeps a client that reads slowly", () => {
     const { clock, log, watch } = createWatchedConnection();
     watch.onStalled();
     clock.advance(59);
@@ -85,10 +85,10 @@ describe("TimeoutWatch", () => {
 
   it("does nothing after stop()", () => {
     const { clock, log, watch } = createWatchedConnection();
-    watch.heard(true);
+    watch.onDataReceived(true);
     watch.onStalled();
     watch.stop();
-    watch.heard(true);
+    watch.onDataReceived(true);
     watch.onStalled();
     clock.advance(10_000);
     expect(log).toEqual([]);

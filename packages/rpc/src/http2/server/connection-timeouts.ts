@@ -42,7 +42,7 @@ export interface WatchedConnection {
   cut(): void;
 }
 
-export class TimeoutWatch {
+export class TimeoutMonitor {
   readonly #connection: WatchedConnection;
   readonly #clock: Clock;
   readonly #times: ConnectionTimeouts;
@@ -69,10 +69,10 @@ export class TimeoutWatch {
   }
 
   /** Called when data has arrived. `isWithinHead`: a header section has begun and not ended. */
-  heard(isWithinHead: boolean): void {
+  onDataReceived(isWithinHead: boolean): void {
     this.#hasReceived = true;
     if (isWithinHead) {
-      if (!this.#isStopped) this.#head ??= this.#after(this.#times.headMs);
+      if (!this.#isStopped) this.#head ??= this.#scheduleClose(this.#times.headMs);
     } else if (this.#head !== undefined) {
       this.#head.cancel();
       this.#head = undefined;
@@ -81,7 +81,7 @@ export class TimeoutWatch {
 
   /** Called when the client does not accept waiting data. */
   onStalled(): void {
-    if (!this.#isStopped) this.#stall ??= this.#after(this.#times.stallMs);
+    if (!this.#isStopped) this.#stall ??= this.#scheduleClose(this.#times.stallMs);
   }
 
   /** Called when the client has accepted data. */
@@ -120,7 +120,7 @@ export class TimeoutWatch {
     });
   }
 
-  #after(delayMs: number): Timer {
+  #scheduleClose(delayMs: number): Timer {
     return this.#clock.schedule(delayMs, () => this.#connection.cut());
   }
 }

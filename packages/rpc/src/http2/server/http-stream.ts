@@ -9,10 +9,10 @@ import type { HeaderOptions, HttpRequest, HttpResponse } from "../../http/http-e
 import { httpDate } from "../../http/http-date.js";
 import type { RpcError } from "../../status.js";
 import { BodyParts } from "./body-parts.js";
-import { faultOfTrailerField } from "../connection/message-fields.js";
+import { validateTrailerField } from "../connection/message-fields.js";
 import { ErrorCode } from "../frames/error-code.js";
 import type { HeaderField } from "../hpack/header-field.js";
-import type { StreamHost, StreamUser } from "./stream-user.js";
+import type { StreamHost, StreamHandler } from "./stream-user.js";
 
 /** Shared by all requests: a stack trace per request would cost more than its headers. */
 const REQUEST_IS_OVER = new Error("the request is over");
@@ -27,7 +27,7 @@ const REPEATED: ReadonlySet<string> = new Set(["cache-control", "content-type", 
  */
 const newest = new Map<string, HeaderField>();
 
-export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
+export class HttpStream implements StreamHandler, HttpRequest, HttpResponse {
   readonly method: string;
   readonly url: string;
   readonly isSecure: boolean;
@@ -138,8 +138,8 @@ export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
     const isRepeated = options?.isRepeated ?? REPEATED.has(name);
     const fields =
       typeof value === "string"
-        ? checkedField(name, value, isRepeated)
-        : value.map((one) => checkedField(name, one, isRepeated));
+        ? validatedField(name, value, isRepeated)
+        : value.map((one) => validatedField(name, one, isRepeated));
     this.#responseHeaders.set(name, fields);
   }
 
@@ -187,7 +187,7 @@ export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
     }
     if (!this.#responseHeaders.has("date"))
       fields.push(indexedField("date", httpDate(this.#host.clock.wallMs())));
-    this.#host.connection.respond(this.#streamId, fields, { endStream });
+    this.#host.connection.sendResponseHead(this.#streamId, fields, { endStream });
     this.#host.wake();
   }
 
@@ -226,11 +226,11 @@ function indexedField(name: string, value: string): HeaderField {
 }
 
 /** Throws `TypeError` if HTTP does not allow the field. */
-function checkedField(name: string, value: string, isRepeated: boolean): HeaderField {
+function validatedField(name: string, value: string, isRepeated: boolean): HeaderField {
   const known = isRepeated ? newest.get(name) : undefined;
   if (known?.value === value) return known;
   const field = isRepeated ? indexedField(name, value) : { name, value };
-  const fault = faultOfTrailerField(field);
+  const fault = validateTrailerField(field);
   if (fault !== undefined) throw new TypeError(`Cannot set the header "${name}": ${fault}`);
   if (isRepeated) newest.set(name, field);
   return field;

@@ -38,7 +38,7 @@ describe("createHttp2Server()", () => {
     await server.close(10);
   });
 
-  it("only admitted clients may send large requests and keep their connection slot", async () => {
+  it("only clients that a handler has admitted may send large requests and keep their connection", async () => {
     const service = implement(HealthService, {
       check: (request, call) => {
         if (request.service === "a member") call.admit?.();

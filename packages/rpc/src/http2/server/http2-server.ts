@@ -16,7 +16,7 @@ import type {
   Traffic,
 } from "../../server.js";
 import { type ConnectionTimeouts, DEFAULT_TIMES } from "./connection-timeouts.js";
-import { type ConnectionLimits, DEFAULT_LIMITS, pauseBetweenPings } from "../connection/limits.js";
+import { type ConnectionLimits, DEFAULT_LIMITS, pingLimits } from "../connection/limits.js";
 import { DeadlineTimer } from "../deadline-timer.js";
 import { ReceiveBudget } from "./receive-budget.js";
 import type { MethodEntry } from "./request-meanings.js";
@@ -155,6 +155,6 @@ function limitsOf({ streamsMax, keepalive }: RpcServerOptions): ConnectionLimits
   const pauseMs = keepalive?.clientPauseMs ?? 0;
   const usual = DEFAULT_LIMITS.streamsMax;
   if (pauseMs === 0 && (streamsMax ?? usual) === usual) return DEFAULT_LIMITS;
-  const pings = pauseMs > 0 ? pauseBetweenPings(pauseMs) : undefined;
+  const pings = pauseMs > 0 ? pingLimits(pauseMs) : undefined;
   return { ...DEFAULT_LIMITS, streamsMax: streamsMax ?? usual, pings };
 }

@@ -14,7 +14,7 @@ describe("ReceiveBudget.take()", () => {
     budget.take(10);
   });
 
-  it("charges the parent budget too, and charges neither if one refuses", () => {
+  it("also takes the bytes from the parent budget, and takes nothing if either budget is exhausted", () => {
     const all = new ReceiveBudget(10);
     const [one, other] = [new ReceiveBudget(8, all), new ReceiveBudget(8, all)];
     one.take(7);

@@ -3,27 +3,27 @@ import { HealthService } from "../../gen/health.js";
 import { StatusCode } from "../../status.js";
 import { GET } from "../testing/raw-client.js";
 import { fieldsOf } from "../testing/raw-peer.js";
-import { RequestMeanings } from "./request-meanings.js";
+import { RequestRouteCache } from "./request-meanings.js";
 
 const { check } = HealthService.methods;
 const handler = (): unknown => ({ status: 1 });
 const HEAD = { ":method": "POST", ":path": check.path, "content-type": "application/grpc" };
 
-function meanings(): RequestMeanings {
-  return new RequestMeanings(new Map([[check.path, { method: check, handler }]]));
+function createRouteCache(): RequestRouteCache {
+  return new RequestRouteCache(new Map([[check.path, { method: check, handler }]]));
 }
 
-describe("RequestMeanings.of()", () => {
+describe("RequestRouteCache.of()", () => {
   it("finds method and handler of a call", () => {
     const fields = fieldsOf({ ...HEAD, "grpc-timeout": "5S" });
-    expect(meanings().of(fields)).toMatchObject({
+    expect(createRouteCache().of(fields)).toMatchObject({
       kind: "call",
       call: { method: check, handler, head: { timeoutMs: 5_000 } },
     });
   });
 
   it("caches the result for each header list, and evicts old entries", () => {
-    const all = meanings();
+    const all = createRouteCache();
     const lists = Array.from({ length: 100 }, () => fieldsOf(HEAD));
     const [first = [], second = []] = lists;
     const [one, two] = [all.of(first), all.of(second)];
@@ -38,9 +38,11 @@ describe("RequestMeanings.of()", () => {
 
   it("rejects unknown methods and encodings, and passes on non-gRPC requests", () => {
     const unimplemented = { kind: "refused", error: { code: StatusCode.unimplemented } };
-    expect(meanings().of(fieldsOf({ ...HEAD, ":path": "/a.B/C" }))).toMatchObject(unimplemented);
+    expect(createRouteCache().of(fieldsOf({ ...HEAD, ":path": "/a.B/C" }))).toMatchObject(
+      unimplemented,
+    );
     const encoded = fieldsOf({ ...HEAD, "grpc-encoding": "br" });
-    expect(meanings().of(encoded)).toMatchObject(unimplemented);
-    expect(meanings().of(GET)).toMatchObject({ kind: "http", head: { httpStatus: "405" } });
+    expect(createRouteCache().of(encoded)).toMatchObject(unimplemented);
+    expect(createRouteCache().of(GET)).toMatchObject({ kind: "http", head: { httpStatus: "405" } });
   });
 });

@@ -27,7 +27,7 @@ export type RequestRoute =
     }
   | { readonly kind: "refused"; readonly fields: readonly HeaderField[]; readonly error: RpcError };
 
-export class RequestMeanings {
+export class RequestRouteCache {
   readonly #methods: ReadonlyMap<string, MethodEntry>;
   readonly #known: RequestRoute[] = [];
 

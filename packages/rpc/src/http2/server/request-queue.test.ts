@@ -27,7 +27,7 @@ describe("RequestQueue", () => {
     expect(await all).toEqual(["a", "b", "c"]);
   });
 
-  it("stores copies, counts them, and reports when they are consumed", async () => {
+  it("stores copies of requests, counts them, and reports when they are consumed", async () => {
     const onTaken = vi.fn<() => void>();
     const requests = queue(onTaken);
     const chunk = Buffer.from(encodeRequest("abc"));

@@ -12,7 +12,7 @@ import { Fifo } from "../fifo.js";
 /** Overhead per waiting request. Without it, any number of empty requests could wait. */
 const REQUEST_OVERHEAD_BYTES = 128;
 
-interface Reader<T> {
+interface PendingRead<T> {
   readonly resolve: (result: IteratorResult<T>) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -22,7 +22,7 @@ export class RequestQueue<T> implements AsyncIterableIterator<T> {
   readonly #onTaken: () => void;
   readonly #unread = new Fifo<Uint8Array>();
   #unreadBytes = 0;
-  #readers: Reader<T>[] = [];
+  #readers: PendingRead<T>[] = [];
   #ending: { readonly error: unknown } | "ended" | undefined;
   #hasLeft = false;
 
@@ -69,7 +69,7 @@ export class RequestQueue<T> implements AsyncIterableIterator<T> {
       } else if (this.#hasLeft) {
         resolve({ done: true, value: undefined });
       } else if (this.#ending !== undefined) {
-        this.#close(reader);
+        this.#settlePendingRead(reader);
       } else {
         this.#readers.push(reader);
       }
@@ -88,7 +88,7 @@ export class RequestQueue<T> implements AsyncIterableIterator<T> {
     return this;
   }
 
-  #deliver(reader: Reader<T>, message: Uint8Array): void {
+  #deliver(reader: PendingRead<T>, message: Uint8Array): void {
     try {
       reader.resolve({ done: false, value: this.#type.decode(message) });
     } catch (error) {
@@ -102,10 +102,10 @@ export class RequestQueue<T> implements AsyncIterableIterator<T> {
     this.#ending = ending;
     const readers = this.#readers;
     this.#readers = [];
-    for (const reader of readers) this.#close(reader);
+    for (const reader of readers) this.#settlePendingRead(reader);
   }
 
-  #close({ resolve, reject }: Reader<T>): void {
+  #settlePendingRead({ resolve, reject }: PendingRead<T>): void {
     if (this.#ending === undefined || this.#ending === "ended") {
       resolve({ done: true, value: undefined });
     } else {

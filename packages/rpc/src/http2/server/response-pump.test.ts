@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { ResponsePump } from "./response-pump.js";
 
-function sinkOf(takes: number) {
+function createSink(takes: number) {
   const log: unknown[] = [];
   let left = takes;
   return {
@@ -18,7 +18,7 @@ function sinkOf(takes: number) {
   };
 }
 
-async function* count(to: number, onLeft: () => void = () => {}): AsyncGenerator<number> {
+async function* countUpTo(to: number, onLeft: () => void = () => {}): AsyncGenerator<number> {
   try {
     for (let i = 1; i <= to; i++) yield i;
   } finally {
@@ -28,14 +28,14 @@ async function* count(to: number, onLeft: () => void = () => {}): AsyncGenerator
 
 describe("ResponsePump", () => {
   it("sends all responses and then ends the stream", async () => {
-    const sink = sinkOf(Infinity);
-    new ResponsePump(count(3), sink).resume();
+    const sink = createSink(Infinity);
+    new ResponsePump(countUpTo(3), sink).resume();
     await vi.waitFor(() => expect(sink.log).toEqual([1, 2, 3, "end"]));
   });
 
   it("pauses when the sink is full, and continues on resume()", async () => {
-    const sink = sinkOf(2);
-    const pump = new ResponsePump(count(4), sink);
+    const sink = createSink(2);
+    const pump = new ResponsePump(countUpTo(4), sink);
     pump.resume();
     pump.resume(); // A message was already requested.
     await vi.waitFor(() => expect(sink.log).toEqual([1, 2]));
@@ -47,14 +47,14 @@ describe("ResponsePump", () => {
   });
 
   it("fails with the iterator's error, whether synchronous or asynchronous", async () => {
-    const sink = sinkOf(10);
+    const sink = createSink(10);
     const responses = (async function* () {
       yield 1;
       throw new Error("lost");
     })();
     new ResponsePump(responses, sink).resume();
     await vi.waitFor(() => expect(sink.log).toEqual([1, "Error: lost"]));
-    const other = sinkOf(10);
+    const other = createSink(10);
     const next = (): never => {
       throw new Error("at once");
     };
@@ -64,8 +64,8 @@ describe("ResponsePump", () => {
 
   it("stop() notifies the handler and sends nothing more", async () => {
     const onLeft = vi.fn<() => void>();
-    const sink = sinkOf(1);
-    const pump = new ResponsePump(count(10, onLeft), sink);
+    const sink = createSink(1);
+    const pump = new ResponsePump(countUpTo(10, onLeft), sink);
     pump.resume();
     await vi.waitFor(() => expect(sink.log).toEqual([1]));
     pump.stop();

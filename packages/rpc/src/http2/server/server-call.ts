@@ -16,7 +16,7 @@ import { DeadlineHolder, type DeadlineTimer } from "../deadline-timer.js";
 import { inflate } from "../inflate.js";
 import type { StreamEnding } from "../connection/stream.js";
 import { MessageReader } from "../grpc/message-reader.js";
-import { contentOf, contentOfAll, type Deflate } from "../grpc/message-writer.js";
+import { encodeMessageParts, encodeBatchParts, type Deflate } from "../grpc/message-writer.js";
 import { GZIP, metadataOf, type RequestHead } from "./request-head.js";
 import {
   errorTrailers,
@@ -27,7 +27,7 @@ import {
 } from "./response-fields.js";
 import type { HeaderField } from "../hpack/header-field.js";
 import type { ReceiveBudget } from "./receive-budget.js";
-import type { StreamHost, StreamUser } from "./stream-user.js";
+import type { StreamHost, StreamHandler } from "./stream-user.js";
 
 const OK_ENDING: StreamEnding = { kind: "trailers", fields: OK_TRAILERS, isShared: true };
 /** The fastest gzip level, because compression blocks all other work. */
@@ -58,7 +58,7 @@ export interface CallRequest {
   readonly handler: unknown;
 }
 
-export abstract class OpenServerCall extends DeadlineHolder implements ServerCall, StreamUser {
+export abstract class OpenServerCall extends DeadlineHolder implements ServerCall, StreamHandler {
   protected readonly host: CallHost;
   protected readonly streamId: number;
   protected readonly request: CallRequest;
@@ -115,7 +115,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   abstract onWritable(): void;
   abstract onShutdown(): void;
   /** Called when something other than the handler has ended the call. */
-  protected abstract interrupted(error: RpcError): void;
+  protected abstract onInterrupted(error: RpcError): void;
 
   onCancel(error: RpcError): void {
     if (this.#isOver) return;
@@ -123,7 +123,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     this.#interrupt(error);
   }
 
-  expired(): void {
+  onDeadlineExpired(): void {
     this.stop(new RpcError(StatusCode.deadlineExceeded, "Deadline exceeded"));
   }
 
@@ -159,7 +159,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   protected answer(response: unknown): void {
     if (this.#isOver) return;
     // Encode first: if this fails, the client must get an error and not half a response.
-    const content = contentOf(this.request.method.response, response, this.#deflate());
+    const content = encodeMessageParts(this.request.method.response, response, this.#deflate());
     this.#finish();
     this.host.connection.answer(this.streamId, this.#head(), { content, ending: OK_ENDING });
     if (response instanceof EncodedMessage && response.onSent) {
@@ -171,13 +171,13 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   /** Sends a message. Returns false if the handler should wait for `writable`. */
   protected sendMessage(response: unknown): boolean {
     if (this.#isOver) return true;
-    return this.#send(contentOf(this.request.method.response, response, this.#deflate()));
+    return this.#send(encodeMessageParts(this.request.method.response, response, this.#deflate()));
   }
 
   /** Like `sendMessage`, for several messages at once. */
   protected sendMessages(responses: readonly unknown[]): boolean {
     if (this.#isOver) return true;
-    return this.#send(contentOfAll(this.request.method.response, responses, this.#deflate()));
+    return this.#send(encodeBatchParts(this.request.method.response, responses, this.#deflate()));
   }
 
   /** Ends the call with ok. */
@@ -186,7 +186,10 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     this.#finish();
     const { connection } = this.host;
     if (this.#hasHead) connection.endWithTrailers(this.streamId, OK_TRAILERS, { isShared: true });
-    else connection.respond(this.streamId, [...this.#head(), ...OK_TRAILERS], { endStream: true });
+    else
+      connection.sendResponseHead(this.streamId, [...this.#head(), ...OK_TRAILERS], {
+        endStream: true,
+      });
     this.host.wake();
   }
 
@@ -199,13 +202,13 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     if (this.#hasHead) {
       connection.endWithTrailers(this.streamId, errorTrailers(error), { isShared: false });
     } else {
-      connection.respond(this.streamId, trailersOnly(error), { endStream: true });
+      connection.sendResponseHead(this.streamId, trailersOnly(error), { endStream: true });
     }
     this.host.wake();
   }
 
   /** Starts the deadline timer, because the response may come too late. */
-  protected watchDeadline(): void {
+  protected startDeadlineTimer(): void {
     const { timeoutMs } = this.request.head;
     if (timeoutMs !== undefined && !this.#isOver) this.host.deadlines.add(this, timeoutMs);
   }
@@ -226,7 +229,10 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     const { connection } = this.host;
     if (!this.#hasHead) {
       this.#hasHead = true;
-      connection.respond(this.streamId, this.#head(), { endStream: false, isShared: true });
+      connection.sendResponseHead(this.streamId, this.#head(), {
+        endStream: false,
+        isShared: true,
+      });
     }
     let takesMore = true;
     for (const part of parts) takesMore = connection.send(this.streamId, part);
@@ -237,7 +243,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   #interrupt(error: RpcError): void {
     this.#error = error;
     this.#abort?.abort(error);
-    this.interrupted(error);
+    this.onInterrupted(error);
   }
 
   #finish(): void {

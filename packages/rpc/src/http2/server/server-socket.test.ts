@@ -97,11 +97,11 @@ class RawTcpClient {
       this.#parser.parse(new Uint8Array(chunk), (frame) => this.frames.push(frame));
     });
     this.send((writer) => {
-      writer.raw(encodeUtf8(CLIENT_PREFACE));
+      writer.writeRaw(encodeUtf8(CLIENT_PREFACE));
       writer.settings([]);
       if (acknowledges) writer.settingsAck();
     });
-    await this.until((frames) => frames.some(({ kind }) => kind === "settings-ack"));
+    await this.waitUntil((frames) => frames.some(({ kind }) => kind === "settings-ack"));
     return this;
   }
 
@@ -127,7 +127,7 @@ class RawTcpClient {
     });
   }
 
-  until(condition: (frames: readonly Frame[]) => boolean): Promise<void> {
+  waitUntil(condition: (frames: readonly Frame[]) => boolean): Promise<void> {
     const check = (): void => {
       if (!condition(this.frames)) throw new Error("the frames that are waited for did not come");
     };
@@ -138,7 +138,7 @@ class RawTcpClient {
   async readTrailers(streamId: number): Promise<Readonly<Record<string, string>>> {
     const isEnd = (frame: Frame): boolean =>
       frame.kind === "headers" && frame.streamId === streamId && frame.endStream;
-    await this.until((frames) => frames.some(isEnd));
+    await this.waitUntil((frames) => frames.some(isEnd));
     const fields: Record<string, string> = {};
     for (const frame of this.frames) {
       if (frame.kind !== "headers") continue;
@@ -191,7 +191,7 @@ describe("ServerSocket", () => {
   it("pings a client that is silent for two hours, and keeps it if it answers", async () => {
     const client = await new RawTcpClient().open();
     client.clock.advance(30_000 + 7_200_000);
-    await client.until((frames) => frames.some(({ kind }) => kind === "ping"));
+    await client.waitUntil((frames) => frames.some(({ kind }) => kind === "ping"));
     client.send((writer) => writer.ping(new Uint8Array(8), { isAck: true }));
     client.begin(1);
     client.data(1, EMPTY, true);
@@ -199,7 +199,7 @@ describe("ServerSocket", () => {
     client.clock.advance(20_000);
     expect(client.isClosed).toBe(false);
     client.clock.advance(7_200_000);
-    await client.until((frames) => frames.some(({ kind }) => kind === "ping"));
+    await client.waitUntil((frames) => frames.some(({ kind }) => kind === "ping"));
     client.clock.advance(20_000);
     await vi.waitFor(() => expect(client.isClosed).toBe(true));
   });
@@ -207,7 +207,7 @@ describe("ServerSocket", () => {
   it("disconnects a client that never finishes a header section", async () => {
     const client = await new RawTcpClient().open();
     // Sends HEADERS without END_HEADERS, and no CONTINUATION.
-    client.send((writer) => writer.raw(Uint8Array.of(0, 0, 1, 1, 0, 0, 0, 0, 1, 0x82)));
+    client.send((writer) => writer.writeRaw(Uint8Array.of(0, 0, 1, 1, 0, 0, 0, 0, 1, 0x82)));
     await vi.waitFor(() => {
       client.clock.advance(10_000);
       expect(client.isClosed).toBe(true);
@@ -222,7 +222,7 @@ describe("ServerSocket", () => {
       client.send((writer) => {
         for (let i = 0; i < 10; i++) writer.ping(new Uint8Array(8), { isAck: false });
       });
-      await client.until((frames) => frames.filter(({ kind }) => kind === "ping").length >= 10);
+      await client.waitUntil((frames) => frames.filter(({ kind }) => kind === "ping").length >= 10);
       acks += client.frames.filter((frame) => frame.kind === "ping" && frame.isAck).length;
       client.clock.advance(100_000);
     }
@@ -231,7 +231,7 @@ describe("ServerSocket", () => {
     expect(client.isClosed).toBe(false);
   });
 
-  it("answers several calls in one TCP segment: known, unknown, whole and split", async () => {
+  it("answers calls that share one TCP segment, including unknown and partly received calls", async () => {
     const client = await new RawTcpClient().open();
     const block = (): Uint8Array => client.encoder.encode(CALL);
     const end = { endStream: false, frameBytesMax: DEFAULT_FRAME_BYTES };
@@ -243,7 +243,7 @@ describe("ServerSocket", () => {
       writer.data(1, EMPTY.slice(3), { endStream: true });
       writer.data(3, new Uint8Array(0), { endStream: true });
     });
-    await client.until(
+    await client.waitUntil(
       (frames) =>
         frames.filter((frame) => frame.kind === "headers" && frame.endStream).length === 3,
     );

@@ -8,7 +8,7 @@ import { TLSSocket } from "node:tls";
 import { type Clock, EMPTY_BYTES } from "@sagong/base";
 import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
 import type { PeerIdentity } from "../../handler.js";
-import { type PeerCertificateInfo, shownCertificateOf } from "../../listener/peer-identity.js";
+import { type PeerCertificateInfo, presentedCertificateOf } from "../../listener/peer-identity.js";
 import type { HttpHandler } from "../../http/http-exchange.js";
 import type { Http2Socket } from "../../listener/connection-listener.js";
 import { RpcError, StatusCode } from "../../status.js";
@@ -19,7 +19,7 @@ import { ServerConnection } from "../connection/server-connection.js";
 import { StreamMap } from "../connection/stream-map.js";
 import {
   type ConnectionTimeouts,
-  TimeoutWatch,
+  TimeoutMonitor,
   type WatchedConnection,
 } from "./connection-timeouts.js";
 import { ErrorCode } from "../frames/error-code.js";
@@ -28,9 +28,9 @@ import { trailersOnly } from "./response-fields.js";
 import { HttpStream } from "./http-stream.js";
 import type { CallHost } from "./server-call.js";
 import type { ReceiveBudget } from "./receive-budget.js";
-import { type MethodEntry, RequestMeanings } from "./request-meanings.js";
+import { type MethodEntry, RequestRouteCache } from "./request-meanings.js";
 import { StreamCall } from "./stream-call.js";
-import type { StreamUser } from "./stream-user.js";
+import type { StreamHandler } from "./stream-user.js";
 import { UnaryCall } from "./unary-call.js";
 
 /** The content of a keepalive PING has no meaning. */
@@ -69,11 +69,11 @@ export class ServerSocket implements CallHost, WatchedConnection {
   readonly #socket: Socket;
   readonly #writer: SocketWriter;
   readonly #options: ServerSocketOptions;
-  readonly #timeoutWatch: TimeoutWatch;
-  readonly #users = new StreamMap<StreamUser>();
+  readonly #timeoutWatch: TimeoutMonitor;
+  readonly #users = new StreamMap<StreamHandler>();
   /** Callbacks by stream, for responses that are not completely sent yet. */
   readonly #waiting = new Map<number, () => void>();
-  readonly #meanings: RequestMeanings;
+  readonly #meanings: RequestRouteCache;
   #isAwake = false;
   readonly #flush = (): void => {
     this.#isAwake = false;
@@ -98,13 +98,13 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.requestBytesMax = options.requestBytesMax;
     this.compresses = options.compresses;
     this.budget = options.budget;
-    this.#meanings = new RequestMeanings(options.methods);
+    this.#meanings = new RequestRouteCache(options.methods);
     this.connection = new ServerConnection(options.limits, { clock });
-    this.#timeoutWatch = new TimeoutWatch(this, { clock, times: options.times });
+    this.#timeoutWatch = new TimeoutMonitor(this, { clock, times: options.times });
   }
 
   get shownCertificate(): PeerCertificateInfo | undefined {
-    return this.#socket instanceof TLSSocket ? shownCertificateOf(this.#socket) : undefined;
+    return this.#socket instanceof TLSSocket ? presentedCertificateOf(this.#socket) : undefined;
   }
 
   /** Takes over the socket. `first` contains the bytes that were already read. */
@@ -150,7 +150,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.#waiting.set(streamId, then);
   }
 
-  // Interface for `TimeoutWatch`
+  // Interface for `TimeoutMonitor`
 
   get isSetUp(): boolean {
     return this.connection.isSettingsAcked;
@@ -177,7 +177,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.#isAwake = true;
     this.connection.receive(chunk);
     this.#handleEvents();
-    this.#timeoutWatch.heard(this.connection.isWithinFieldBlock);
+    this.#timeoutWatch.onDataReceived(this.connection.isWithinFieldBlock);
     if (isFirst) queueMicrotask(this.#flushSoon);
   }
 
@@ -221,7 +221,9 @@ export class ServerSocket implements CallHost, WatchedConnection {
     const meaning = this.#meanings.of(fields);
     if (meaning.kind === "http") return this.#onPlainRequest(event, meaning.head);
     if (meaning.kind === "refused") {
-      return this.connection.respond(streamId, trailersOnly(meaning.error), { endStream: true });
+      return this.connection.sendResponseHead(streamId, trailersOnly(meaning.error), {
+        endStream: true,
+      });
     }
     if (meaning.call.method.kind === "unary") {
       const call = new UnaryCall(this, streamId, meaning.call);
@@ -239,7 +241,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     const { http } = this.#options;
     if (http === undefined) {
       const status = [{ name: ":status", value: httpStatus }];
-      return this.connection.respond(event.streamId, status, { endStream: true });
+      return this.connection.sendResponseHead(event.streamId, status, { endStream: true });
     }
     const stream = new HttpStream(this, event);
     this.#users.set(event.streamId, stream);
@@ -253,7 +255,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     while (connection.hasOutput && !socket.writableNeedDrain && socket.writable) {
       // Collect the callbacks before more frames are created. At this point, all data of ended
       // streams is in this output or in earlier output.
-      const told = this.#waiting.size > 0 ? this.#takeEnded() : undefined;
+      const told = this.#waiting.size > 0 ? this.#takeEndedCallbacks() : undefined;
       this.#writer.write(connection.takeOutput());
       // The callback runs after all earlier bytes.
       if (told) socket.write(EMPTY_BYTES, (error) => runSentCallbacks(told, error));
@@ -268,7 +270,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
   }
 
   /** Removes and returns the callbacks whose streams have ended. */
-  #takeEnded(): readonly (() => void)[] | undefined {
+  #takeEndedCallbacks(): readonly (() => void)[] | undefined {
     const told: (() => void)[] = [];
     for (const [streamId, then] of this.#waiting) {
       if (this.connection.isOpen(streamId)) continue;

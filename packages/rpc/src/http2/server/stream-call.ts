@@ -35,11 +35,11 @@ export class StreamCall extends OpenServerCall {
 
   /** Starts the call. Must be called once, right after its creation. */
   start(): void {
-    this.watchDeadline();
+    this.startDeadlineTimer();
     // A call with a single request starts when the request arrives.
     if (this.#requests === undefined) return;
-    if (this.request.method.kind === "duplex") this.#respondMany(this.#requests);
-    else this.#respondOnce(this.#requests);
+    if (this.request.method.kind === "duplex") this.#runStreamingHandler(this.#requests);
+    else this.#runUnaryHandler(this.#requests);
   }
 
   onData(bytes: Uint8Array): void {
@@ -68,7 +68,7 @@ export class StreamCall extends OpenServerCall {
     this.stop(new RpcError(StatusCode.unavailable, "the server is shutting down"));
   }
 
-  protected interrupted(error: RpcError): void {
+  protected onInterrupted(error: RpcError): void {
     this.#requests?.fail(error);
     this.#outbox?.close(error);
     this.#pump?.stop();
@@ -77,11 +77,11 @@ export class StreamCall extends OpenServerCall {
   #receive(message: Uint8Array): void {
     if (this.#requests !== undefined) return this.#requests.push(message);
     if (this.#hasStarted) throw tooManyRequestMessagesError(this.request.method.path);
-    this.#respondMany(this.request.method.request.decode(message));
+    this.#runStreamingHandler(this.request.method.request.decode(message));
   }
 
   /** Calls a handler with one response. Never throws. */
-  #respondOnce(requests: unknown): void {
+  #runUnaryHandler(requests: unknown): void {
     // The type follows from `method.kind`; see CallRequest.
     const answered = (async () => (this.request.handler as AnyHandler)(requests, this))();
     answered.then(
@@ -97,7 +97,7 @@ export class StreamCall extends OpenServerCall {
   }
 
   /** Calls a handler with a stream of responses. Never throws. */
-  #respondMany(requests: unknown): void {
+  #runStreamingHandler(requests: unknown): void {
     this.#hasStarted = true;
     try {
       // The type follows from `method.kind`; see CallRequest.

@@ -5,7 +5,7 @@ import type { PeerCertificateInfo } from "../../listener/peer-identity.js";
 import type { RpcError } from "../../status.js";
 import type { ServerConnection } from "../connection/server-connection.js";
 
-export interface StreamUser {
+export interface StreamHandler {
   /**
    * Handles content of the request. `bytes` is a view: copy data that you keep. If `isLast` is
    * true, `onEnd` follows at once.

@@ -40,11 +40,11 @@ export class UnaryCall extends OpenServerCall implements Consumer<unknown> {
       const handler = this.request.handler as (request: unknown, call: ServerCall) => unknown;
       const result = handler(this.request.method.request.decode(this.#message), this);
       if (result instanceof Deferred) {
-        if (!result.isSettled) this.watchDeadline();
+        if (!result.isSettled) this.startDeadlineTimer();
         return result.consume(this);
       }
       if (!isPromise(result)) return this.answer(result);
-      this.watchDeadline();
+      this.startDeadlineTimer();
       void result.then(
         (response) => this.resolved(response),
         (error: unknown) => this.rejected(error),
@@ -58,7 +58,7 @@ export class UnaryCall extends OpenServerCall implements Consumer<unknown> {
 
   onShutdown(): void {}
 
-  protected interrupted(): void {}
+  protected onInterrupted(): void {}
 
   /** Called with the handler's response. */
   resolved(response: unknown): void {

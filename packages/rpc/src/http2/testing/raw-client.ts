@@ -24,7 +24,7 @@ export class RawClient extends RawPeer<ServerEvent> {
 
   /** Sends the client preface, and then exchanges SETTINGS. */
   override open(settings?: readonly Setting[]): this {
-    this.writer.raw(encodeUtf8(CLIENT_PREFACE));
+    this.writer.writeRaw(encodeUtf8(CLIENT_PREFACE));
     return super.open(settings);
   }
 

@@ -44,16 +44,16 @@ export abstract class RawPeer<Event extends { readonly kind: string }> {
       writer.settings(settings);
       writer.settingsAck();
     });
-    return this.forget();
+    return this.clearReceived();
   }
 
   /** Sends frames. Afterwards the answers are in `frames` and `events`. */
   write(write: (writer: FrameWriter) => void): this {
     write(this.writer);
-    return this.raw(concatBytes(this.writer.take()));
+    return this.sendRaw(concatBytes(this.writer.take()));
   }
 
-  raw(bytes: Uint8Array): this {
+  sendRaw(bytes: Uint8Array): this {
     this.connection.receive(bytes);
     return this.read();
   }
@@ -91,7 +91,7 @@ export abstract class RawPeer<Event extends { readonly kind: string }> {
     return this;
   }
 
-  forget(): this {
+  clearReceived(): this {
     this.frames.length = 0;
     this.events.length = 0;
     return this;
@@ -112,7 +112,7 @@ export abstract class RawPeer<Event extends { readonly kind: string }> {
   }
 
   /** The error code of the stream's RST_STREAM, if there was one. */
-  resetOf(streamId: number): number | undefined {
+  resetCodeOf(streamId: number): number | undefined {
     const frame = this.frames.find((one) => one.kind === "rst-stream" && one.streamId === streamId);
     return frame?.kind === "rst-stream" ? frame.errorCode : undefined;
   }

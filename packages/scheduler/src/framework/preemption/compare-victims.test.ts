@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PodInfo } from "../pod-info.js";
 import { podInfo, podOf } from "../../testing/cluster-objects.js";
-import { isLess, type Losses, lossesOf } from "./compare-victims.js";
+import { isLowerCost, type Losses, evictionCostOf } from "./compare-victims.js";
 
 let made = 0;
 /**
@@ -15,10 +15,10 @@ const victim = (priority: number, minute?: number): PodInfo => {
 type Candidate = readonly [nodeName: string, losses: Losses];
 const candidate = (nodeName: string, violations: number, ...pods: PodInfo[]): Candidate => [
   nodeName,
-  lossesOf(pods, violations),
+  evictionCostOf(pods, violations),
 ];
 
-describe("isLess()", () => {
+describe("isLowerCost()", () => {
   it.each<[string, Candidate[], string]>([
     [
       "violates the fewest budgets",
@@ -55,7 +55,7 @@ describe("isLess()", () => {
     ],
     ["comes first among equals", [candidate("a", 0, victim(5)), candidate("b", 0, victim(5))], "a"],
   ])("prefers the node that %s", (_, candidates, expected) => {
-    const least = candidates.reduce((best, one) => (isLess(one[1], best[1]) ? one : best));
+    const least = candidates.reduce((best, one) => (isLowerCost(one[1], best[1]) ? one : best));
     expect(least[0]).toBe(expected);
   });
 });

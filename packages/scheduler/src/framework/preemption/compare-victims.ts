@@ -17,7 +17,7 @@ const PRIORITY_RANGE = 2 ** 31;
  * Returns the cost of evicting these victims. `victims` are sorted by importance. `violations`
  * counts the victims that violate a disruption budget.
  */
-export function lossesOf(victims: readonly PodInfo[], violations: number): Losses {
+export function evictionCostOf(victims: readonly PodInfo[], violations: number): Losses {
   const highest = victims[0] ? priorityOf(victims[0].pod) : 0;
   return [
     violations,
@@ -28,7 +28,7 @@ export function lossesOf(victims: readonly PodInfo[], violations: number): Losse
   ];
 }
 
-export function isLess(losses: Losses, others: Losses): boolean {
+export function isLowerCost(losses: Losses, others: Losses): boolean {
   for (let i = 0; i < losses.length; i++) {
     const loss = losses[i] ?? 0;
     const other = others[i] ?? 0;

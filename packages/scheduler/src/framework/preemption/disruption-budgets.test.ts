@@ -71,13 +71,13 @@ describe("DisruptionBudgets", () => {
     for (const pod of all) known.setPod(pod);
     setBudgetStatus(2, 1);
     const { shares } = known.split([podInfo(second)]);
-    expect([countViolating(), known.holds(shares)]).toEqual([0, true]);
-    known.sendAway(first);
+    expect([countViolating(), known.isSplitStillValid(shares)]).toEqual([0, true]);
+    known.markEvicted(first);
     known.setPod(first); // The status does not show it yet.
-    expect([countViolating(), known.holds(shares)]).toEqual([1, false]);
-    known.takeBack(first);
-    expect([countViolating(), known.holds(shares)]).toEqual([0, true]);
-    known.sendAway(first);
+    expect([countViolating(), known.isSplitStillValid(shares)]).toEqual([1, false]);
+    known.unmarkEvicted(first);
+    expect([countViolating(), known.isSplitStillValid(shares)]).toEqual([0, true]);
+    known.markEvicted(first);
     known.deletePod(first);
     expect(countViolating()).toBe(1);
     const third = podInfo(podOf("web-3", { labels: { app: "web" } })).pod;

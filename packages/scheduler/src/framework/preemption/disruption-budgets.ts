@@ -19,11 +19,11 @@ export interface BudgetSplit {
   /** Pods whose eviction exceeds a budget, given that all previous pods in the list are evicted. */
   readonly violating: readonly PodInfo[];
   readonly allowed: readonly PodInfo[];
-  readonly shares: readonly BudgetShare[];
+  readonly shares: readonly BudgetUsage[];
 }
 
 /** Number of a budget's pods that were considered for eviction, and its allowed disruptions. */
-export interface BudgetShare {
+export interface BudgetUsage {
   readonly budget: Budget;
   readonly asked: number;
   readonly left: number;
@@ -68,7 +68,8 @@ export class DisruptionBudgets {
     if (Object.keys(matchLabels).length + matchExpressions.length === 0) return;
     const budget = { object, selects: selectorMatcher(selector), healthy: 0 };
     this.#budgets.set(key, budget);
-    for (const one of this.#classes.values()) if (covers(budget, one)) addToBudget(budget, one);
+    for (const one of this.#classes.values())
+      if (budgetSelectsPod(budget, one)) addToBudget(budget, one);
   }
 
   delete(object: PodDisruptionBudget): void {
@@ -103,7 +104,7 @@ export class DisruptionBudgets {
   }
 
   /** Counts the pod as evicted. */
-  sendAway(pod: Pod): void {
+  markEvicted(pod: Pod): void {
     const name = keyText(keyOf(pod));
     const key = this.#healthy.get(name);
     if (key !== undefined) this.#removeHealthyPod(name, key);
@@ -111,7 +112,7 @@ export class DisruptionBudgets {
   }
 
   /** Counts the pod again, because its eviction failed. */
-  takeBack(pod: Pod): void {
+  unmarkEvicted(pod: Pod): void {
     this.#evicted.delete(keyText(keyOf(pod)));
     this.setPod(pod);
   }
@@ -128,7 +129,7 @@ export class DisruptionBudgets {
       const { name = "" } = pod.pod.metadata;
       let violates = false;
       for (const budget of this.#budgets.values()) {
-        if (!covers(budget, pod)) continue;
+        if (!budgetSelectsPod(budget, pod)) continue;
         // The budget's status already counts this pod.
         if (budget.object.status?.disruptedPods?.[name] !== undefined) continue;
         const count = (asked.get(budget) ?? 0) + 1;
@@ -144,7 +145,7 @@ export class DisruptionBudgets {
   }
 
   /** Whether the same pods would still be split in the same way. */
-  holds(shares: readonly BudgetShare[]): boolean {
+  isSplitStillValid(shares: readonly BudgetUsage[]): boolean {
     return shares.every(({ budget, asked, left }) => {
       const now = this.#disruptionsAllowed(budget);
       return Math.min(now, asked) === Math.min(left, asked);
@@ -163,7 +164,7 @@ export class DisruptionBudgets {
     const fresh = { ...identity, budgets: new Set<Budget>(), count: 0 };
     this.#classes.set(key, fresh);
     for (const budget of this.#budgets.values())
-      if (covers(budget, fresh)) addToBudget(budget, fresh);
+      if (budgetSelectsPod(budget, fresh)) addToBudget(budget, fresh);
     return fresh;
   }
 
@@ -177,7 +178,7 @@ export class DisruptionBudgets {
   }
 }
 
-function covers(
+function budgetSelectsPod(
   { object, selects }: Budget,
   { namespace, labels }: Pick<PodClass, "labels" | "namespace">,
 ): boolean {

@@ -6,7 +6,7 @@ import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../../testing/clu
 import { chooseNode } from "../choose-node.js";
 import type { ClusterCache } from "../cluster-cache.js";
 import type { CandidateNode } from "../plugin.js";
-import { candidatesEnough, type PreemptionPlan, preemptionText } from "./plan-preemption.js";
+import { numCandidatesToFind, type PreemptionPlan, preemptionText } from "./plan-preemption.js";
 
 const ROOM = { cpu: "1", memory: "1Gi", pods: "10" };
 
@@ -31,7 +31,7 @@ const outcome = (made: PreemptionPlan): unknown =>
     : made.kind;
 
 describe("planPreemption()", () => {
-  it("is not helpful if the node is too small for the pod", () => {
+  it("reports that preemption does not help if the node is too small for the pod", () => {
     expect(text(pod("p", "2"), node("a"), node("b"))).toBe(
       "0/2 nodes are available: 2 Preemption is not helpful for scheduling.",
     );
@@ -50,7 +50,7 @@ describe("planPreemption()", () => {
     );
   });
 
-  it("is not eligible if the pod's preemption policy is Never", () => {
+  it("does not preempt for a pod whose preemption policy is Never", () => {
     const never = pod("p", "500m", { priority: 5, preemptionPolicy: "Never" });
     expect(text(never, node("a", pod("lesser", "1")))).toBe(
       "not eligible due to preemptionPolicy=Never.",
@@ -119,7 +119,7 @@ describe("planPreemption()", () => {
     expect(outcome(plan(incoming.pod, cluster))).toBe("not-eligible");
   });
 
-  it("respects the nomination of an equal-priority pod, but not of a lower-priority one", () => {
+  it("respects the node nomination of a pod with equal priority, but not with lower priority", () => {
     const cluster = clusterOf([node("a", pod("q", "400m")), node("b", pod("r", "1"))]);
     const equal = podInfo(pod("equal", "600m", { priority: 5 }));
     cluster.nominations.set({ pod: equal, nodeName: "a", victims: new Set() });
@@ -143,14 +143,14 @@ describe("planPreemption()", () => {
   });
 });
 
-describe("candidatesEnough()", () => {
+describe("numCandidatesToFind()", () => {
   it.each([
     [5, 5],
     [100, 100],
     [900, 100],
     [5_000, 500],
-  ])("for %d nodes is %d", (count, expected) => {
+  ])("returns the number of candidates to find: %d nodes need %d", (count, expected) => {
     const limits = { minCandidateNodesPercentage: 10, minCandidateNodesAbsolute: 100 };
-    expect(candidatesEnough(count, limits)).toBe(expected);
+    expect(numCandidatesToFind(count, limits)).toBe(expected);
   });
 });

@@ -5,12 +5,12 @@
 import { type Random, randomBelow } from "@sagong/base";
 import type { ClusterView } from "../cluster-view.js";
 import { nodesText } from "../fit-error.js";
-import type { Stage } from "../run-filters.js";
-import { isRefusal, type KnownNodes } from "../equivalence-cache.js";
+import type { PreparedFilter } from "../run-filters.js";
+import { isRefusal, type NodeVerdictCache } from "../equivalence-cache.js";
 import type { CandidateNode, PreemptionLimits, Refusal } from "../plugin.js";
 import { type PodInfo, priorityOf } from "../pod-info.js";
 import type { CountedReasons } from "../refusals.js";
-import { isLess } from "./compare-victims.js";
+import { isLowerCost } from "./compare-victims.js";
 import { findVictims, type Victims } from "./victims.js";
 
 export type PreemptionPlan =
@@ -33,8 +33,8 @@ export type PreemptionPlan =
 export interface PreemptionInput {
   readonly cluster: ClusterView;
   /** Verdicts of the checked nodes, and their victims as far as they are known. */
-  readonly known: KnownNodes;
-  readonly stages: readonly Stage[];
+  readonly known: NodeVerdictCache;
+  readonly stages: readonly PreparedFilter[];
   readonly limits: PreemptionLimits;
   readonly random: Random;
 }
@@ -42,7 +42,7 @@ export interface PreemptionInput {
 const NOT_HELPFUL = "Preemption is not helpful for scheduling";
 
 export function planPreemption(pod: PodInfo, question: PreemptionInput): PreemptionPlan {
-  const reason = ineligibility(pod, question);
+  const reason = ineligibilityReason(pod, question);
   if (reason !== undefined) return { kind: "not-eligible", reason };
   const chosen = findCandidate(pod, question);
   if (!chosen) return { kind: "not-helpful", refused: question.known.hopeless.copy() };
@@ -68,7 +68,7 @@ export function preemptionText(plan: PreemptionPlan, nodeCount: number): string 
   }
 }
 
-function ineligibility(
+function ineligibilityReason(
   { key, pod }: PodInfo,
   { cluster, known }: PreemptionInput,
 ): string | undefined {
@@ -118,16 +118,16 @@ function findCandidate(
   const nodes = cluster.nodes();
   const { budgets, nominations } = cluster;
   known.invalidateStaleVictims(budgets.version);
-  const holds = ({ shares }: Victims): boolean => budgets.holds(shares);
+  const holds = ({ shares }: Victims): boolean => budgets.isSplitStillValid(shares);
   const find = (node: CandidateNode): Victims | Refusal => {
-    const waiting = nominations.higherOrEqual(pod, node.node.metadata.name);
+    const waiting = nominations.othersWithPriorityAtLeast(pod, node.node.metadata.name);
     return findVictims(node, { pod, stages, waiting, budgets });
   };
   const search = { find, holds };
-  const enough = candidatesEnough(crowdedCount, limits);
+  const enough = numCandidatesToFind(crowdedCount, limits);
   let best: Candidate | undefined;
   let found = 0;
-  let slot = known.crowdedSlot(randomBelow(random, crowdedCount));
+  let slot = known.resolvableSlotAt(randomBelow(random, crowdedCount));
   for (let left = crowdedCount; left > 0; slot = slot + 1 === nodes.length ? 0 : slot + 1) {
     // Continues until at least one candidate violates no budget.
     if (found >= enough && best?.victims.violations === 0) break;
@@ -137,12 +137,12 @@ function findCandidate(
     const victims = known.victims(node, slot, search);
     if (isRefusal(victims)) continue;
     found++;
-    if (!best || isLess(victims.losses, best.victims.losses)) best = { node, victims };
+    if (!best || isLowerCost(victims.losses, best.victims.losses)) best = { node, victims };
   }
   return best;
 }
 
-export function candidatesEnough(
+export function numCandidatesToFind(
   nodeCount: number,
   { minCandidateNodesPercentage, minCandidateNodesAbsolute }: PreemptionLimits,
 ): number {

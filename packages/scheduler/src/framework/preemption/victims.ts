@@ -2,11 +2,11 @@
  * Finds the smallest set of pods that must leave a node so that another pod fits
  * (DefaultPreemption's SelectVictimsOnNode). Pure.
  */
-import { runFilters, type Stage } from "../run-filters.js";
+import { runFilters, type PreparedFilter } from "../run-filters.js";
 import type { CandidateNode, Refusal } from "../plugin.js";
 import { type PodInfo, priorityOf } from "../pod-info.js";
-import type { BudgetShare, DisruptionBudgets } from "./disruption-budgets.js";
-import { type Losses, lossesOf, startedMs } from "./compare-victims.js";
+import type { BudgetUsage, DisruptionBudgets } from "./disruption-budgets.js";
+import { type Losses, evictionCostOf, startedMs } from "./compare-victims.js";
 
 export interface Victims {
   /** Victims, most important first. */
@@ -15,12 +15,12 @@ export interface Victims {
   readonly violations: number;
   readonly losses: Losses;
   /** State of the disruption budgets for which the result is valid. */
-  readonly shares: readonly BudgetShare[];
+  readonly shares: readonly BudgetUsage[];
 }
 
 export interface VictimSearchInput {
   readonly pod: PodInfo;
-  readonly stages: readonly Stage[];
+  readonly stages: readonly PreparedFilter[];
   /** Nominated pods for which the pod must leave room on this node. */
   readonly waiting: readonly PodInfo[];
   readonly budgets: DisruptionBudgets;
@@ -44,7 +44,7 @@ export function findVictims(
   const lesser: PodInfo[] = [];
   for (const one of node.pods()) if (priorityOf(one.pod) < priority) lesser.push(one);
   if (lesser.length === 0) return NO_VICTIMS;
-  const trial = node.without(lesser) as CandidateNode; // A copy of an existing node is also an existing node.
+  const trial = node.withoutPods(lesser) as CandidateNode; // A copy of an existing node is also an existing node.
   const gone = new Map(lesser.map((one) => [one.key, one]));
   const judge = (): Refusal | undefined =>
     runFilters(stages, trial, { waiting, gone: [...gone.values()] })?.refusal;
@@ -64,7 +64,7 @@ export function findVictims(
   const violations = violating.filter((one) => !keep(one)).length;
   for (const one of allowed) keep(one);
   const pods = victims.toSorted(byImportance);
-  return { pods, violations, losses: lossesOf(pods, violations), shares };
+  return { pods, violations, losses: evictionCostOf(pods, violations), shares };
 }
 
 /** Sorts pods by higher priority, and then by earlier start. */

@@ -9,7 +9,7 @@ import type {
 import { beforeAll, describe, expect, it } from "vitest";
 import { nodeOf } from "../../testing/cluster-objects.js";
 import { allocateDevices, MAX_STEPS } from "./allocate-devices.js";
-import { sortPools } from "./device-pools.js";
+import { indexPoolsByNode } from "./device-pools.js";
 
 const DRIVER = "gpu.example.com";
 
@@ -54,7 +54,7 @@ function devicesFor(
 ): unknown {
   const condition = { cel: { expression: `device.driver == "${DRIVER}"` } };
   const allocation = allocateDevices(claims, nodeOf("a", { labels: { zone: "z" } }), {
-    poolsOf: sortPools(slices),
+    poolsOf: indexPoolsByNode(slices),
     budget: { steps: MAX_STEPS },
     taken: new Set(taken.map((name) => `${DRIVER}/a/${name}`)),
     classOf: (name) =>

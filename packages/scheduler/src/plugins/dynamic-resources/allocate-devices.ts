@@ -22,10 +22,10 @@ import {
   satisfiesRequest,
   ClaimError,
   type DeviceRequirement,
-  wishesOf,
+  requestAlternativesOf,
 } from "./device-request.js";
 
-export interface DeviceSupply {
+export interface DeviceInventory {
   readonly poolsOf: PoolsOfNode;
   readonly classOf: (name: string) => DeviceClass | undefined;
   /** Keys of the devices that are already allocated. */
@@ -57,14 +57,14 @@ const MAX_DEVICES = 32;
 export function allocateDevices(
   claims: readonly ResourceClaim[],
   node: Stored<Node>,
-  { poolsOf, classOf, taken, budget }: DeviceSupply,
+  { poolsOf, classOf, taken, budget }: DeviceInventory,
 ): Allocation {
   const pools = poolsOf(node);
   const offered = pools
     .filter(({ state }) => state !== "invalid")
     .flatMap(({ devices }) => devices);
   const wanted = claims.flatMap((claim, i) =>
-    wishesOf(claim, classOf).map((wishes) => ({ claim: i, wishes })),
+    requestAlternativesOf(claim, classOf).map((wishes) => ({ claim: i, wishes })),
   );
   const chosen: (readonly ChosenDevice[])[] = [];
   const used = new Set<string>();

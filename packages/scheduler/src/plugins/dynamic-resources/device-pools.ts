@@ -46,7 +46,7 @@ export type PoolsOfNode = (node: Stored<Node>) => readonly DevicePool[];
  * slices are sorted once for all nodes, because a large cluster has thousands of slices and most of
  * them belong to a single node.
  */
-export function sortPools(slices: readonly ResourceSlice[]): PoolsOfNode {
+export function indexPoolsByNode(slices: readonly ResourceSlice[]): PoolsOfNode {
   const pools = new Map<string, ResourceSlice[]>();
   for (const slice of slices) {
     const { driver, pool } = slice.spec;
@@ -85,16 +85,19 @@ function poolOf(name: string, parts: readonly ResourceSlice[], node: Node): Devi
 
 function devicesOf({ spec }: ResourceSlice, node: Node): readonly OfferedDevice[] {
   const { driver, pool, perDeviceNodeSelection: isEachPlaced, devices = [] } = spec;
-  if (!isEachPlaced && !isReached(spec, node)) return [];
+  if (!isEachPlaced && !isAccessibleFrom(spec, node)) return [];
   return devices.flatMap((device) => {
     const place = isEachPlaced ? device : spec;
-    if (isEachPlaced && !isReached(device, node)) return [];
+    if (isEachPlaced && !isAccessibleFrom(device, node)) return [];
     const key = deviceKey({ driver, pool: pool.name, device: device.name });
     return [{ key, driver, pool: pool.name, device, place }];
   });
 }
 
-function isReached({ nodeName, nodeSelector, allNodes }: NodeSelection, node: Node): boolean {
+function isAccessibleFrom(
+  { nodeName, nodeSelector, allNodes }: NodeSelection,
+  node: Node,
+): boolean {
   if (nodeName) return nodeName === node.metadata.name;
   if (allNodes) return true;
   return (nodeSelector?.nodeSelectorTerms ?? []).some((term) => matchesTerm(term, node));

@@ -30,7 +30,7 @@ export interface DeviceRequirement {
 }
 
 /** Returns the alternatives for each of the claim's requests, best first. Throws `ClaimError`. */
-export function wishesOf(
+export function requestAlternativesOf(
   claim: ResourceClaim,
   classOf: (name: string) => DeviceClass | undefined,
 ): readonly (readonly DeviceRequirement[])[] {

@@ -12,11 +12,11 @@ import type { FilterPlugin, Refusal } from "../../framework/plugin.js";
 import {
   allocateDevices,
   type Allocation,
-  type DeviceSupply,
+  type DeviceInventory,
   MAX_STEPS,
 } from "./allocate-devices.js";
-import { sortPools } from "./device-pools.js";
-import { ClaimError, wishesOf } from "./device-request.js";
+import { indexPoolsByNode } from "./device-pools.js";
+import { ClaimError, requestAlternativesOf } from "./device-request.js";
 
 const refusal = (reason: string): Refusal => ({ reasons: [reason], resolvable: false });
 const ELSEWHERE = refusal("resourceclaim not available on the node");
@@ -29,7 +29,7 @@ export const dynamicResources: FilterPlugin = {
     const found = claimsOf(pod, devices);
     if ("problem" in found) return found.problem;
     for (const claim of found.claims) {
-      const why = problemOf(claim, pod, devices);
+      const why = describeClaimProblem(claim, pod, devices);
       if (why !== undefined) return why;
     }
     return undefined;
@@ -39,9 +39,9 @@ export const dynamicResources: FilterPlugin = {
     const found = claimsOf(pod, devices);
     if ("problem" in found) return () => refusal(found.problem);
     const { claims } = found;
-    const supply = supplyOf(devices);
+    const supply = deviceInventoryOf(devices);
     return ({ node }) => {
-      if (!claims.every((claim) => isWithinReach(claim, node))) return ELSEWHERE;
+      if (!claims.every((claim) => isAllocationAccessible(claim, node))) return ELSEWHERE;
       const allocation = allocate(claims, node, supply);
       return allocation.kind === "refused" ? refusal(allocation.reason) : undefined;
     };
@@ -65,7 +65,7 @@ export function allocateClaimsOnNode(
 ): readonly PlacedClaim[] | undefined {
   const found = claimsOf(pod, devices);
   if ("problem" in found) return undefined;
-  const allocation = allocate(found.claims, node, supplyOf(devices));
+  const allocation = allocate(found.claims, node, deviceInventoryOf(devices));
   if (allocation.kind === "refused") return undefined;
   const results = allocation.results.values();
   return found.claims.map((claim) => ({
@@ -78,7 +78,7 @@ export function allocateClaimsOnNode(
  * Finds claims that no other pod uses and whose devices only some nodes can access. Releasing these
  * claims may let the pod fit on another node.
  */
-export function claimsInTheWay(pod: Pod, devices: DeviceView): readonly ResourceClaim[] {
+export function findBlockingClaims(pod: Pod, devices: DeviceView): readonly ResourceClaim[] {
   const found = claimsOf(pod, devices);
   if ("problem" in found) return [];
   return found.claims.filter(
@@ -104,14 +104,18 @@ function isAllocated({ status }: ResourceClaim): boolean {
 }
 
 /** Describes a problem with the claim that rules out all nodes. */
-function problemOf(claim: ResourceClaim, pod: Pod, devices: DeviceView): string | undefined {
+function describeClaimProblem(
+  claim: ResourceClaim,
+  pod: Pod,
+  devices: DeviceView,
+): string | undefined {
   if (isAllocated(claim))
     return canBeReserved(claim) || isReservedFor(claim, pod) ? undefined : "resourceclaim in use";
   const { namespace, name, uid = "" } = claim.metadata;
   if (devices.isBeingAllocated(uid))
     return `resource claim ${namespace}/${name} is in the process of being allocated`;
   try {
-    wishesOf(claim, (one) => devices.deviceClass(one));
+    requestAlternativesOf(claim, (one) => devices.deviceClass(one));
     return undefined;
   } catch (error) {
     if (error instanceof ClaimError) return error.message;
@@ -119,9 +123,9 @@ function problemOf(claim: ResourceClaim, pod: Pod, devices: DeviceView): string 
   }
 }
 
-function supplyOf(devices: DeviceView): DeviceSupply {
+function deviceInventoryOf(devices: DeviceView): DeviceInventory {
   return {
-    poolsOf: sortPools(devices.slices()),
+    poolsOf: indexPoolsByNode(devices.slices()),
     classOf: (name) => devices.deviceClass(name),
     taken: devices.taken(),
     budget: { steps: MAX_STEPS },
@@ -131,7 +135,7 @@ function supplyOf(devices: DeviceView): DeviceSupply {
 function allocate(
   claims: readonly ResourceClaim[],
   node: Stored<Node>,
-  supply: DeviceSupply,
+  supply: DeviceInventory,
 ): Allocation {
   const open = claims.filter((claim) => !isAllocated(claim));
   if (open.length === 0) return { kind: "allocated", results: [] };
@@ -143,7 +147,7 @@ function allocate(
   }
 }
 
-function isWithinReach({ status }: ResourceClaim, node: Node): boolean {
+function isAllocationAccessible({ status }: ResourceClaim, node: Node): boolean {
   const terms = status?.allocation?.nodeSelector?.nodeSelectorTerms;
   return !terms || terms.some((term) => matchesTerm(term, node));
 }

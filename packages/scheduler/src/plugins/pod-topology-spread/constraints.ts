@@ -10,7 +10,7 @@ import type { ClusterView } from "../../framework/cluster-view.js";
 import type { PodClass } from "../../framework/pod-classes.js";
 import { selectorMatcher } from "../../framework/selector-matcher.js";
 import { requiredNodeAffinity } from "../node-affinity.js";
-import { isKeptAway } from "../taint-toleration.js";
+import { hasBlockingTaint } from "../taint-toleration.js";
 
 export const HOSTNAME = "kubernetes.io/hostname";
 
@@ -53,9 +53,9 @@ export function constraintsOf(
     (one) => one.whenUnsatisfiable === whenUnsatisfiable,
   );
   if (chosen.length === 0) return [];
-  if (own.length > 0) return chosen.map((one) => constraint(pod, one));
+  if (own.length > 0) return chosen.map((one) => parseConstraint(pod, one));
   const labelSelector = cluster.siblingSelector(pod);
-  return labelSelector ? chosen.map((one) => constraint(pod, { ...one, labelSelector })) : [];
+  return labelSelector ? chosen.map((one) => parseConstraint(pod, { ...one, labelSelector })) : [];
 }
 
 export function hasOwnConstraints({ spec }: Pod): boolean {
@@ -90,12 +90,12 @@ export function* countedClasses(
   cluster: ClusterView,
 ): Generator<PodClass> {
   if (countsNone) return;
-  for (const one of cluster.podClasses.in(namespace)) {
+  for (const one of cluster.podClasses.inNamespace(namespace)) {
     if (!one.isTerminating && selects(one.labels)) yield one;
   }
 }
 
-function constraint(pod: Pod, given: TopologySpreadConstraint): Constraint {
+function parseConstraint(pod: Pod, given: TopologySpreadConstraint): Constraint {
   const selector = withMatchLabelKeys(pod, given);
   const { matchLabels = {}, matchExpressions = [] } = selector ?? {};
   const isWanted = given.nodeAffinityPolicy === "Ignore" ? undefined : requiredNodeAffinity(pod);
@@ -107,7 +107,7 @@ function constraint(pod: Pod, given: TopologySpreadConstraint): Constraint {
     selects: selectorMatcher(selector),
     countsNone: Object.keys(matchLabels).length + matchExpressions.length === 0,
     includesAll: !isWanted && !minds,
-    includes: (node) => (!isWanted || isWanted(node)) && !(minds && isKeptAway(pod, node)),
+    includes: (node) => (!isWanted || isWanted(node)) && !(minds && hasBlockingTaint(pod, node)),
   };
 }
 

@@ -24,7 +24,7 @@ const NO_DOMAIN: Refusal = {
   resolvable: false,
 };
 
-interface Spread {
+interface SpreadState {
   readonly constraint: Constraint;
   /** 1 if the constraint also counts the new pod itself, otherwise 0. */
   readonly own: number;
@@ -40,17 +40,17 @@ export function spreadFilter(pod: PodInfo, cluster: ClusterView): NodeFilter | u
   const countedNodes = countsAllNodes(constraints, cluster)
     ? undefined
     : cluster.nodes().filter(({ node }) => hasAllDomains(node, constraints));
-  const spreads = constraints.map((constraint): Spread => {
+  const spreads = constraints.map((constraint): SpreadState => {
     const { counts, domains } = countedNodes
-      ? countOn(countedNodes, { pod, constraint, cluster })
-      : countAll({ pod, constraint, cluster });
+      ? countOnNodes(countedNodes, { pod, constraint, cluster })
+      : countOnAllNodes({ pod, constraint, cluster });
     const own = constraint.selects(pod.labels) ? 1 : 0;
-    const least = leastOf(domains.keys(), counts);
+    const least = minDomainOf(domains.keys(), counts);
     return { constraint, own, counts, domainCount: domains.size, least };
   });
   return (node, change) => {
     for (const spread of spreads) {
-      const more = change ? difference(pod, spread, { node, change, constraints }) : 0;
+      const more = change ? podCountDelta(pod, spread, { node, change, constraints }) : 0;
       const refusal = checkSkew(spread, node, more);
       if (refusal) return refusal;
     }
@@ -62,7 +62,7 @@ export function spreadFilter(pod: PodInfo, cluster: ClusterView): NodeFilter | u
  * Whether a change may affect the skew. It may if the constraints count the changed pod, or if the
  * node has all their topology labels.
  */
-export function maySpread(
+export function mayAffectSkew(
   { pod, namespace }: PodInfo,
   { event, node, nodeBefore, pod: now, podBefore }: ClusterChange,
 ): boolean {
@@ -76,7 +76,7 @@ export function maySpread(
 }
 
 function checkSkew(
-  { constraint, own, counts, domainCount, least }: Spread,
+  { constraint, own, counts, domainCount, least }: SpreadState,
   { node }: CandidateNode,
   more: number,
 ): Refusal | undefined {
@@ -102,14 +102,14 @@ interface SpreadCounts {
 }
 
 /** Uses the counts that the cluster cache already has. */
-function countAll({ pod, constraint, cluster }: CountInput): SpreadCounts {
+function countOnAllNodes({ pod, constraint, cluster }: CountInput): SpreadCounts {
   const counts = new LayeredCounts();
   for (const one of countedClasses(pod, constraint, cluster))
     counts.add(one.pods.countsBy(constraint.topologyKey).counts);
   return { counts, domains: cluster.nodeDomains.countsBy(constraint.topologyKey).counts };
 }
 
-function countOn(
+function countOnNodes(
   nodes: readonly CandidateNode[],
   { pod, constraint, cluster }: CountInput,
 ): SpreadCounts {
@@ -132,7 +132,7 @@ function countOn(
   return { counts, domains };
 }
 
-function leastOf(domains: Iterable<string>, counts: LayeredCounts): Spread["least"] {
+function minDomainOf(domains: Iterable<string>, counts: LayeredCounts): SpreadState["least"] {
   let least = { domain: "", count: Number.POSITIVE_INFINITY, next: Number.POSITIVE_INFINITY };
   for (const domain of domains) {
     const count = counts.get(domain);
@@ -143,9 +143,9 @@ function leastOf(domains: Iterable<string>, counts: LayeredCounts): Spread["leas
 }
 
 /** Returns how much `change` alters the pod count in the node's domain. Can be negative. */
-function difference(
+function podCountDelta(
   { namespace }: PodInfo,
-  { constraint }: Spread,
+  { constraint }: SpreadState,
   {
     node,
     change,

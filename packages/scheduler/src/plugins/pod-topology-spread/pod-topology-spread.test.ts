@@ -67,13 +67,13 @@ const fits = (pod: Pod, nodes: readonly CandidateNode[]): string =>
 
 // Based on kube-scheduler's TestSingleConstraint and TestMultipleConstraints.
 describe("PodTopologySpread filter()", () => {
-  it("keeps zones within maxSkew of the emptiest", () => {
+  it("keeps each zone's pod count within maxSkew of the emptiest zone", () => {
     const nodes = [node("a", "1", 1), node("b", "1", 2), node("x", "2", 0), node("y", "2", 2)];
     expect(fits(podWithConstraints([hard(ZONE)]), nodes)).toBe("--xy");
     expect(fits(podWithConstraints([hard(ZONE, { maxSkew: 2 })]), nodes)).toBe("abxy");
   });
 
-  it("requires all constraints at once", () => {
+  it("requires a node to satisfy all constraints", () => {
     const nodes = [node("a", "1", 2), node("b", "1", 1), node("x", "2", 0), node("y", "2", 3)];
     expect(fits(podWithConstraints([hard(ZONE), hard(HOST)]), nodes)).toBe("--x-");
     const more = [...nodes.slice(0, 3), node("y", "2", 4)];
@@ -184,14 +184,14 @@ describe("PodTopologySpread score()", () => {
     expect(scoresBy(podTopologySpread, pod, nodes, cluster)).toEqual({ a: 75, b: 75, x: 100 });
   });
 
-  it("sums zone and host scores, and weights a topology with fewer domains less", () => {
+  it("sums zone and host scores, and gives less weight to a topology with fewer domains", () => {
     const nodes = [node("a", "1", 2), node("x", "2", 2)];
     const cluster = clusterOf([...nodes, node("b", "1", 1), node("y", "2", 4)]);
     const pod = podWithConstraints([soft(ZONE), soft(HOST)]);
     expect(scoresBy(podTopologySpread, pod, nodes, cluster)).toEqual({ a: 100, x: 63 });
   });
 
-  it("lets each constraint count its own pods", () => {
+  it("counts pods separately for each constraint's label selector", () => {
     const nodes = [
       node("a", "1", 1),
       node("b", "1", 0, { others: many(1, { foo: "", bar: "" }) }),

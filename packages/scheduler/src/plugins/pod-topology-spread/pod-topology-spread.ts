@@ -1,5 +1,5 @@
 import type { FilterPlugin, ScorePlugin } from "../../framework/plugin.js";
-import { maySpread, spreadFilter } from "./filter.js";
+import { mayAffectSkew, spreadFilter } from "./filter.js";
 import { spreadScorer } from "./score.js";
 
 /**
@@ -26,7 +26,7 @@ export const podTopologySpread: FilterPlugin & ScorePlugin = {
       spec?.affinity?.nodeAffinity,
       spec?.tolerations,
     ]),
-  helps: maySpread,
+  helps: mayAffectSkew,
   filter: spreadFilter,
   score: spreadScorer,
 };

@@ -8,11 +8,11 @@ import {
   classNameOf,
   findVolume,
   hasProvisioner,
-  isAllowedOn,
-  isWithinReach,
+  classAllowsNode,
+  isAccessibleFromNode,
   LOCAL_PROVISIONER,
   NODES_WITHOUT_ROOM,
-  notForPod,
+  claimOwnerError,
   SELECTED_NODE,
   volumeClaimName,
   volumeClaimNames,
@@ -46,7 +46,7 @@ export const volumeBinding: FilterPlugin = {
         return volume.ephemeral
           ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
           : `persistentvolumeclaim "${name}" not found`;
-      const why = volume.ephemeral && notForPod(claim, pod);
+      const why = volume.ephemeral && claimOwnerError(claim, pod);
       if (why) return why;
       if (claim.status?.phase === "Lost")
         return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec?.volumeName}"`;
@@ -63,8 +63,8 @@ export const volumeBinding: FilterPlugin = {
     return ({ node }) => {
       for (const claim of claims) {
         const why = isBound(claim)
-          ? refusalOfBound(claim, { node, storage: cluster.storage })
-          : refusalOfUnbound(claim, { node, cluster });
+          ? checkBoundClaim(claim, { node, storage: cluster.storage })
+          : checkUnboundClaim(claim, { node, cluster });
         if (why) return why;
       }
       return undefined;
@@ -78,7 +78,7 @@ export function unboundClaims(pod: Pod, storage: StorageView): readonly Persiste
 }
 
 /** Whether the node creates the claim's volume when it starts the pod. */
-export function isMadeByNode(claim: PersistentVolumeClaim, storage: StorageView): boolean {
+export function isProvisionedByNode(claim: PersistentVolumeClaim, storage: StorageView): boolean {
   return storage.storageClass(classNameOf(claim))?.provisioner === LOCAL_PROVISIONER;
 }
 
@@ -91,23 +91,23 @@ function isBound({ spec, status }: PersistentVolumeClaim): boolean {
   return Boolean(spec?.volumeName) && status?.phase === "Bound";
 }
 
-function refusalOfBound(
+function checkBoundClaim(
   { spec }: PersistentVolumeClaim,
   { node, storage }: { readonly node: Node; readonly storage: StorageView },
 ): Refusal | undefined {
   const volume = storage.volume(spec?.volumeName ?? "");
   if (!volume) return VOLUME_GONE;
-  return isWithinReach(volume, node) ? undefined : OUT_OF_REACH;
+  return isAccessibleFromNode(volume, node) ? undefined : OUT_OF_REACH;
 }
 
-function refusalOfUnbound(
+function checkUnboundClaim(
   claim: PersistentVolumeClaim,
   { node, cluster }: { readonly node: Stored<Node>; readonly cluster: ClusterView },
 ): Refusal | undefined {
   const { storage } = cluster;
   if (findVolume(claim, storage.volumes(), node)) return undefined;
   const storageClass = storage.storageClass(classNameOf(claim));
-  if (!hasProvisioner(storageClass) || !isAllowedOn(storageClass, node)) return NOTHING_TO_BIND;
+  if (!hasProvisioner(storageClass) || !classAllowsNode(storageClass, node)) return NOTHING_TO_BIND;
   const full = claim.metadata.annotations?.[NODES_WITHOUT_ROOM] ?? "";
   if (full.split(",").includes(node.metadata.name)) return NO_ROOM;
   // The claim may already be assigned to the node of another pod. The assignment does not count if

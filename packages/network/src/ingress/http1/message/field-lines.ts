@@ -88,17 +88,17 @@ export function scanFields(text: string, from: number, roles: FieldRoles): Scann
   };
   let kept = from;
   for (let at = from; at < text.length;) {
-    const colon = endOf(text, at, NAME);
+    const colon = skipCharacters(text, at, NAME);
     if (colon === at || text.charCodeAt(colon) !== COLON)
       throw new MessageError("a header field has an invalid name, or no colon after it");
-    const end = endOf(text, colon + 1, VALUE);
+    const end = skipCharacters(text, colon + 1, VALUE);
     if (text.charCodeAt(end) !== CR || text.charCodeAt(end + 1) !== LF)
       throw new MessageError("a header field has a control character in its value");
     const role = roles.at(text, at, colon);
     if (role === "date") {
       found.hasDate = true;
     } else if (role !== undefined) {
-      if (role !== "dropped") recordField(found, role, sliceWithoutBlanks(text, colon + 1, end));
+      if (role !== "dropped") recordField(found, role, sliceTrimmed(text, colon + 1, end));
       found.lines += text.slice(kept, at);
       kept = end + 2;
     }
@@ -107,18 +107,18 @@ export function scanFields(text: string, from: number, roles: FieldRoles): Scann
   found.lines += text.slice(kept);
   if (found.isChunked && found.length !== undefined)
     throw new MessageError("the message has both a length and a transfer encoding");
-  if (found.connection !== "") found.lines = withoutListed(found.lines, found.connection);
+  if (found.connection !== "") found.lines = withoutHopByHopFields(found.lines, found.connection);
   return found;
 }
 
-function endOf(text: string, from: number, kind: number): number {
+function skipCharacters(text: string, from: number, kind: number): number {
   let at = from;
   while (((CHARACTERS[text.charCodeAt(at)] ?? 0) & kind) !== 0) at++;
   return at;
 }
 
 /** The value without the spaces and tabs around it. `trim` would also remove other characters. */
-function sliceWithoutBlanks(text: string, from: number, to: number): string {
+function sliceTrimmed(text: string, from: number, to: number): string {
   let [start, end] = [from, to];
   while (start < end && isBlank(text.charCodeAt(start))) start++;
   while (end > start && isBlank(text.charCodeAt(end - 1))) end--;
@@ -163,7 +163,7 @@ function recordField(
 }
 
 /** Removes the fields that a `Connection` header lists, since they are for one connection only. */
-function withoutListed(lines: string, connection: string): string {
+function withoutHopByHopFields(lines: string, connection: string): string {
   if (connection === "keep-alive") return lines; // The most common value.
   const names = connection.split(",").map((name) => name.trim());
   const own = new Set(names.filter((name) => !OPTIONS.has(name)));
@@ -187,7 +187,7 @@ export function* fieldsIn(lines: string): Generator<readonly [name: string, valu
   for (let at = 0; at < lines.length;) {
     const colon = lines.indexOf(":", at);
     const end = lines.indexOf("\r\n", colon);
-    yield [lines.slice(at, colon), sliceWithoutBlanks(lines, colon + 1, end)];
+    yield [lines.slice(at, colon), sliceTrimmed(lines, colon + 1, end)];
     at = end + 2;
   }
 }

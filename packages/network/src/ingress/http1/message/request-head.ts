@@ -31,12 +31,12 @@ export function parseRequestHead(text: string, scanner: FieldScanner): Http1Requ
   // An older server in front of this one might ignore the encoding (RFC 9112 §6.1).
   if (isHttp10 && fields.isChunked)
     throw new MessageError("a request of HTTP/1.0 has a transfer encoding");
-  const isKept = isConnectionKept(fields.connection, isHttp10);
+  const isKept = isKeepAlive(fields.connection, isHttp10);
   return { method, target, isHttp10, fields, allLines: text.slice(from), isKept };
 }
 
 /** Whether a connection stays open after a message (RFC 9112 §9.3). */
-export function isConnectionKept(connection: string, isHttp10: boolean): boolean {
+export function isKeepAlive(connection: string, isHttp10: boolean): boolean {
   if (connection === "") return !isHttp10;
   if (connection === "keep-alive") return true; // The most common value.
   return isHttp10 ? KEEP_ALIVE.test(connection) : !CLOSE.test(connection);

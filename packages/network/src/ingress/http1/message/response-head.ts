@@ -1,7 +1,7 @@
 /** Strict parser for the head of an HTTP/1.1 response from an endpoint (RFC 9112). */
 import type { FieldScanner, ScannedFields } from "./field-lines.js";
 import { MessageError } from "./message-error.js";
-import { isConnectionKept } from "./request-head.js";
+import { isKeepAlive } from "./request-head.js";
 
 /** Length of a body, or what marks its end. */
 export type BodyEnd = number | "last chunk" | "end of connection";
@@ -33,6 +33,6 @@ export function parseResponseHead(
   const isEmpty = method === "HEAD" || status < 200 || status === 204 || status === 304;
   const framed = fields.isChunked ? "last chunk" : (fields.length ?? "end of connection");
   const bodyEnd = isEmpty ? 0 : framed;
-  const isOpen = isConnectionKept(fields.connection, line[1] === "0");
+  const isOpen = isKeepAlive(fields.connection, line[1] === "0");
   return { status, fields, bodyEnd, isKept: isOpen && bodyEnd !== "end of connection" };
 }

@@ -14,23 +14,23 @@
 import { isLoopback } from "@sagong/api/meta";
 import type { Endpoint, ServiceRule } from "../../service-rule.js";
 import {
-  addressWord,
+  formatAddress,
   areLoopback,
   DIALECTS,
-  type Dialect,
-  endpointWords,
-  portWord,
-  protocolWord,
+  type IpFamilySyntax,
+  formatEndpoint,
+  formatPort,
+  formatProtocol,
 } from "./dialect.js";
 import type { Chain } from "./script.js";
-import { type Role, stickyChains } from "./session-affinity.js";
+import { type Role, sessionAffinityChains } from "./session-affinity.js";
 import { NEAR_INDEX } from "./table.js";
 import { widestRanges } from "./widest-ranges.js";
 
 /** Entries of one set or map: key → value. Sets have empty values. */
 export type Elements = ReadonlyMap<string, string>;
 
-export interface Front {
+export interface Frontend {
   /** Unique ID within the address family: the name of the map and the key in it. */
   readonly id: string;
   /** Entries by the name of the set or map. */
@@ -41,7 +41,7 @@ export interface Front {
   readonly hairpins: readonly string[];
 }
 
-export interface FrontOptions {
+export interface FrontendOptions {
   /**
    * Address ranges of all pods. Connections to a cluster IP from other addresses are masqueraded.
    * Empty: unknown.
@@ -50,34 +50,34 @@ export interface FrontOptions {
   readonly masqueradeAll: boolean;
 }
 
-interface FrontAddress {
-  readonly dialect: Dialect;
+interface FrontendAddress {
+  readonly dialect: IpFamilySyntax;
   readonly protocol: string;
   /** Address of the front. Undefined for a node port. */
   readonly address: string | undefined;
   readonly port: string;
 }
 
-export function frontsOf(rule: ServiceRule, options: FrontOptions): readonly Front[] {
+export function frontendsOf(rule: ServiceRule, options: FrontendOptions): readonly Frontend[] {
   const { clusterIp, externalIps, loadBalancerIps, nodePort, port } = rule;
   const dialect = DIALECTS[rule.family];
-  const protocol = protocolWord(rule.protocol);
-  const at = (address: string): FrontAddress => ({
+  const protocol = formatProtocol(rule.protocol);
+  const at = (address: string): FrontendAddress => ({
     dialect,
     protocol,
-    address: addressWord(address),
-    port: portWord(port),
+    address: formatAddress(address),
+    port: formatPort(port),
   });
-  const fronts = [frontOf(rule, at(clusterIp), clusterIpRouting(rule, options))];
+  const fronts = [createFrontend(rule, at(clusterIp), clusterIpRouting(rule, options))];
   const routing = externalRouting(rule);
   // An address can be both a load balancer's address and an external IP.
   for (const address of new Set([...externalIps, ...loadBalancerIps])) {
     const isGuarded = rule.sourceRanges.length > 0 && loadBalancerIps.includes(address);
-    fronts.push(frontOf(rule, at(address), routing, isGuarded ? rule.sourceRanges : []));
+    fronts.push(createFrontend(rule, at(address), routing, isGuarded ? rule.sourceRanges : []));
   }
   if (nodePort !== undefined) {
-    const port = portWord(nodePort);
-    fronts.push(frontOf(rule, { dialect, protocol, address: undefined, port }, routing));
+    const port = formatPort(nodePort);
+    fronts.push(createFrontend(rule, { dialect, protocol, address: undefined, port }, routing));
   }
   return fronts;
 }
@@ -92,7 +92,7 @@ interface Routing {
   readonly clusterRanges?: readonly string[];
 }
 
-function clusterIpRouting({ endpoints, family }: ServiceRule, options: FrontOptions): Routing {
+function clusterIpRouting({ endpoints, family }: ServiceRule, options: FrontendOptions): Routing {
   const routing = { role: "inner", endpoints } as const;
   if (areLoopback(endpoints)) return routing;
   if (options.masqueradeAll) return { ...routing, first: "masquerade" };
@@ -107,12 +107,12 @@ function externalRouting({ external: { endpoints, near, keepsSource } }: Service
   return keepsSource ? { ...routing, near } : { ...routing, first: "masquerade" };
 }
 
-function frontOf(
+function createFrontend(
   rule: ServiceRule,
-  at: FrontAddress,
+  at: FrontendAddress,
   routing: Routing,
   sourceRanges: readonly string[] = [],
-): Front {
+): Frontend {
   const { address, protocol, port, dialect } = at;
   const isNodePort = address === undefined;
   const key = isNodePort ? `${protocol} . ${port}` : `${address} . ${protocol} . ${port}`;
@@ -122,16 +122,22 @@ function frontOf(
     if (endpoints.length === 0) return undefined;
     const made =
       rule.affinitySeconds === undefined
-        ? [pickChain(at, endpoints.length, role === "near" && routing.near !== undefined)]
-        : stickyChains(rule, role, endpoints);
+        ? [
+            endpointSelectionChain(
+              at,
+              endpoints.length,
+              role === "near" && routing.near !== undefined,
+            ),
+          ]
+        : sessionAffinityChains(rule, role, endpoints);
     chains.push(...made);
     return made.at(-1)?.name;
   };
   const target = pick(routing.endpoints, routing.role);
   const near = routing.near && pick(routing.near, "near");
   const before = routing.near
-    ? localChain(dialect, { target, near })
-    : firstChain(dialect, routing, target);
+    ? preferLocalChain(dialect, { target, near })
+    : sourceCheckChain(dialect, routing, target);
   if (before) chains.push(before);
   const goto = before?.name ?? target;
   if (goto !== undefined) {
@@ -141,11 +147,11 @@ function frontOf(
     const own = new Map<string, string>();
     const place = isNodePort ? port : `${address} . ${port}`;
     for (const [i, one] of routing.endpoints.entries())
-      own.set(`${place} . ${i}`, endpointWords(one));
+      own.set(`${place} . ${i}`, formatEndpoint(one));
     for (const [i, one] of (routing.near ?? []).entries()) {
-      own.set(`${place} . ${NEAR_INDEX + i}`, endpointWords(one));
+      own.set(`${place} . ${NEAR_INDEX + i}`, formatEndpoint(one));
     }
-    elements.set(endpointMap(at), own);
+    elements.set(endpointMapName(at), own);
   }
   if (routing.endpoints.length === 0) {
     const verdict = rule.hasEndpoints ? "drop" : "goto refuse";
@@ -161,13 +167,13 @@ function frontOf(
   return { id, elements, chains, hairpins: hairpinsOf(routing) };
 }
 
-function pickChain(at: FrontAddress, count: number, isNear: boolean): Chain {
+function endpointSelectionChain(at: FrontendAddress, count: number, isNear: boolean): Chain {
   const { protocol, address } = at;
   const { ip } = at.dialect;
   const name = `${address === undefined ? "port_" : ""}${isNear ? "near" : "pick"}_${count}`;
   const place = `${address === undefined ? "" : `${ip} daddr . `}${protocol} dport`;
   const index = `numgen random mod ${count}${isNear ? ` offset ${NEAR_INDEX}` : ""}`;
-  const target = `${place} . ${index} map @${endpointMap(at)}`;
+  const target = `${place} . ${index} map @${endpointMapName(at)}`;
   return {
     name: `${protocol}_${name}`,
     rules: [`meta l4proto ${protocol} dnat ${ip} to ${target}`],
@@ -175,7 +181,7 @@ function pickChain(at: FrontAddress, count: number, isNear: boolean): Chain {
   };
 }
 
-function endpointMap({ protocol, address }: FrontAddress): string {
+function endpointMapName({ protocol, address }: FrontendAddress): string {
   return `${protocol}_${address === undefined ? "port_endpoints" : "endpoints"}`;
 }
 
@@ -183,8 +189,8 @@ function endpointMap({ protocol, address }: FrontAddress): string {
  * Chain for services that prefer local endpoints. If this node has none, the map `refused` decides
  * whether connections from outside are rejected or dropped.
  */
-function localChain(
-  { ip }: Dialect,
+function preferLocalChain(
+  { ip }: IpFamilySyntax,
   { target, near }: { readonly target: string | undefined; readonly near: string | undefined },
 ): Chain | undefined {
   if (near === undefined) return undefined; // The cluster has no endpoint.
@@ -202,8 +208,8 @@ function localChain(
   };
 }
 
-function firstChain(
-  { ip }: Dialect,
+function sourceCheckChain(
+  { ip }: IpFamilySyntax,
   { first, clusterRanges = [] }: Routing,
   target: string | undefined,
 ): Chain | undefined {
@@ -231,5 +237,5 @@ function hairpinsOf({ endpoints, near = [] }: Routing): readonly string[] {
   const addresses = new Set([...endpoints, ...near].map(({ address }) => address));
   return [...addresses]
     .filter((address) => !isLoopback(address))
-    .map((address) => `${addressWord(address)} . ${address}`);
+    .map((address) => `${formatAddress(address)} . ${address}`);
 }

@@ -4,7 +4,7 @@
  * and all addresses of the rule share them.
  */
 import type { Endpoint, ServiceRule } from "../../service-rule.js";
-import { addressWord, DIALECTS, portWord, protocolWord } from "./dialect.js";
+import { formatAddress, DIALECTS, formatPort, formatProtocol } from "./dialect.js";
 import type { Chain } from "./script.js";
 
 /** Kind of connection: to a cluster IP, from outside, or from this node. */
@@ -17,16 +17,16 @@ export type Role = "inner" | "outer" | "near";
 const CLIENTS_MAX = 1_000_000;
 
 /** The chains of the rule. The last one is the entry point. */
-export function stickyChains(
+export function sessionAffinityChains(
   rule: ServiceRule,
   role: Role,
   endpoints: readonly Endpoint[],
 ): readonly Chain[] {
   const { ip, addressType } = DIALECTS[rule.family];
-  const protocol = protocolWord(rule.protocol);
-  const id = `${nameWord(rule.clusterIp)}_${protocol}_${portWord(rule.port)}`;
+  const protocol = formatProtocol(rule.protocol);
+  const id = `${addressForName(rule.clusterIp)}_${protocol}_${formatPort(rule.port)}`;
   const places = endpoints.map(({ address, port }) => {
-    const place = `${id}_${nameWord(address)}_${portWord(port)}`;
+    const place = `${id}_${addressForName(address)}_${formatPort(port)}`;
     const clients = `clients_${rule.affinitySeconds}_${place}`;
     const to = rule.family === "IPv4" ? `${address}:${port}` : `[${address}]:${port}`;
     const chain: Chain = {
@@ -54,6 +54,6 @@ export function stickyChains(
 }
 
 /** Formats an address for use in a name. Names cannot contain colons. */
-function nameWord(address: string): string {
-  return addressWord(address).replaceAll(":", "-");
+function addressForName(address: string): string {
+  return formatAddress(address).replaceAll(":", "-");
 }

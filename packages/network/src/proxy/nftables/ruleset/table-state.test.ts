@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { changeTo, exampleRule, removalOf } from "../../testing/rule-examples.js";
+import { changeSettingRules, exampleRule, removalOf } from "../../testing/rule-examples.js";
 import type { Endpoint, ServiceRule } from "../../service-rule.js";
 import { TableState } from "./table-state.js";
 
@@ -8,15 +8,17 @@ const endpoints = (...last: readonly number[]): readonly Endpoint[] =>
   last.map((n) => ({ address: `10.1.0.${n}`, port: 8080, isLocal: false }));
 const scriptOf = (state: TableState, ...rules: readonly ServiceRule[]): readonly string[] =>
   state
-    .change(changeTo(...rules))
+    .applyChange(changeSettingRules(...rules))
     .script.trimEnd()
     .split("\n");
 
 describe("TableState", () => {
-  it("change() writes only the differences", () => {
+  it("applyChange() writes only the differences", () => {
     const state = new TableState(OPTIONS);
-    state.change(changeTo(exampleRule("web", endpoints(1, 2, 3))));
-    expect(state.change(changeTo(exampleRule("web", endpoints(1, 2, 3)))).script).toBe("");
+    state.applyChange(changeSettingRules(exampleRule("web", endpoints(1, 2, 3))));
+    expect(
+      state.applyChange(changeSettingRules(exampleRule("web", endpoints(1, 2, 3)))).script,
+    ).toBe("");
     // The new endpoint gets the index of the removed one.
     expect(scriptOf(state, exampleRule("web", endpoints(1, 3, 4)))).toEqual([
       "delete element ip t hairpins { 10.1.0.2 . 10.1.0.2 }",
@@ -26,7 +28,7 @@ describe("TableState", () => {
     ]);
   });
 
-  it("change() adds hairpin rules for pods of all nodes, which may share the machine", () => {
+  it("applyChange() adds hairpin rules for the pods of all nodes, because nodes may share a machine", () => {
     const [elsewhere] = endpoints(1).map((one) => ({ ...one, isLocal: false }));
     if (!elsewhere) throw new Error("there is one");
     const script = scriptOf(new TableState(OPTIONS), exampleRule("web", [elsewhere]));
@@ -34,21 +36,23 @@ describe("TableState", () => {
     expect(script).toContain(`add element ip t hairpins { ${address} . ${address} }`);
   });
 
-  it("change() keeps chains while they are referenced", () => {
+  it("applyChange() keeps chains while they are referenced", () => {
     const state = new TableState(OPTIONS);
     const [one, two] = ["10.96.0.1", "10.96.0.2"].map((clusterIp) =>
       exampleRule(clusterIp, endpoints(1), { clusterIp }),
     );
     if (!one || !two) throw new Error("there are two");
-    state.change(changeTo(one, two));
-    expect(state.change(removalOf(one)).script).not.toContain("chain");
-    expect(state.sweep().script).toBe("");
-    expect(state.change(removalOf(two)).script).toContain("flush chain ip t tcp_pick_1\n");
-    const { script, done } = state.sweep();
+    state.applyChange(changeSettingRules(one, two));
+    expect(state.applyChange(removalOf(one)).script).not.toContain("chain");
+    expect(state.planCleanup().script).toBe("");
+    expect(state.applyChange(removalOf(two)).script).toContain("flush chain ip t tcp_pick_1\n");
+    const { script, done } = state.planCleanup();
     expect(script).toBe("delete chain ip t tcp_pick_1\n");
     done();
-    expect(state.sweep().script).toBe("");
-    expect(state.change(changeTo(one)).script).toContain("add chain ip t tcp_pick_1\n");
+    expect(state.planCleanup().script).toBe("");
+    expect(state.applyChange(changeSettingRules(one)).script).toContain(
+      "add chain ip t tcp_pick_1\n",
+    );
   });
 
   it.each([
@@ -56,8 +60,10 @@ describe("TableState", () => {
     ["an external IP", { externalIps: ['"'] }],
     ["a source range", { loadBalancerIps: ["192.0.2.1"], sourceRanges: ["0.0.0.0/0 }"] }],
     ["a port", { port: 1.5 }],
-  ])("change() rejects %s that is invalid", (_, fault) => {
+  ])("applyChange() rejects %s if it is invalid", (_, fault) => {
     const rule = exampleRule("web", endpoints(1), fault);
-    expect(() => new TableState(OPTIONS).change(changeTo(rule))).toThrow(/^Cannot write a rule/);
+    expect(() => new TableState(OPTIONS).applyChange(changeSettingRules(rule))).toThrow(
+      /^Cannot write a rule/,
+    );
   });
 });

@@ -10,12 +10,12 @@
 import type { IpFamily } from "@sagong/api/meta";
 import type { NodeNetwork } from "../../service-proxy.js";
 import { type Endpoint, endpointKey, type ServiceRule } from "../../service-rule.js";
-import { addressWord, DIALECTS } from "./dialect.js";
+import { formatAddress, DIALECTS } from "./dialect.js";
 import { type Chain, Script } from "./script.js";
-import { type Front, type FrontOptions, frontsOf } from "./service-fronts.js";
+import { type Frontend, type FrontendOptions, frontendsOf } from "./service-fronts.js";
 import { widestRanges } from "./widest-ranges.js";
 
-export interface TableStateOptions extends FrontOptions {
+export interface TableStateOptions extends FrontendOptions {
   readonly name: string;
   readonly family: IpFamily;
 }
@@ -47,23 +47,23 @@ export class TableState {
    * Applies a change to the state. Returns the script and the rules that did not get all their
    * fronts. Each such rule comes with the owner of the missing front.
    */
-  change({ set, removed }: TableChange): {
+  applyChange({ set, removed }: TableChange): {
     readonly script: string;
     readonly refused: ReadonlyMap<string, string>;
   } {
     const next = new Map<string, ServiceRule>();
-    for (const [key, rule] of set) next.set(key, keepPlaces(rule, this.#rules.get(key)));
-    const before = this.#createFrontReader();
+    for (const [key, rule] of set) next.set(key, keepEndpointIndexes(rule, this.#rules.get(key)));
+    const before = this.#createFrontendReader();
     const touched = new Set<string>();
-    const fresh = new Map<string, readonly Front[]>();
+    const fresh = new Map<string, readonly Frontend[]>();
     for (const key of [...removed, ...next.keys()]) {
       for (const { id } of before(key)) touched.add(id);
       const rule = next.get(key);
-      const fronts = rule ? frontsOf(rule, this.#options) : [];
+      const fronts = rule ? frontendsOf(rule, this.#options) : [];
       fresh.set(key, fronts);
       for (const { id } of fronts) touched.add(id);
     }
-    const was = new Map([...touched].map((id) => [id, this.#ownedFront(id, before)]));
+    const was = new Map([...touched].map((id) => [id, this.#frontendOfOwner(id, before)]));
     for (const [key, fronts] of fresh) {
       for (const { id } of before(key)) this.#release(id, key, fronts);
       for (const { id } of fronts) this.#claim(id, key);
@@ -71,9 +71,10 @@ export class TableState {
       if (rule) this.#rules.set(key, rule);
       else this.#rules.delete(key);
     }
-    const after = this.#createFrontReader(fresh);
+    const after = this.#createFrontendReader(fresh);
     const script = new Script(this.#table);
-    for (const id of touched) this.#replace(script, was.get(id), this.#ownedFront(id, after));
+    for (const id of touched)
+      this.#replaceFrontend(script, was.get(id), this.#frontendOfOwner(id, after));
     const refused = new Map<string, string>();
     for (const [key, fronts] of fresh) {
       for (const { id } of fronts) {
@@ -87,11 +88,11 @@ export class TableState {
   /**
    * Updates the addresses of the node and its pods. Returns an empty script if nothing has changed.
    */
-  moveNode({ addresses, podRanges }: NodeNetwork): string {
+  updateNodeAddresses({ addresses, podRanges }: NodeNetwork): string {
     const { family } = this.#options;
     const isOurs = (text: string): boolean => text.includes(":") === (family === "IPv6");
     const sets = {
-      node_addresses: addresses.filter(isOurs).map(addressWord),
+      node_addresses: addresses.filter(isOurs).map(formatAddress),
       pods: widestRanges(podRanges, family),
     };
     const node = JSON.stringify(sets);
@@ -107,7 +108,7 @@ export class TableState {
   }
 
   /** Names of the sets in which the kernel stores clients. */
-  clientSets(): ReadonlySet<string> {
+  affinitySetNames(): ReadonlySet<string> {
     const names = new Set<string>();
     for (const { now } of this.#chains.values()) for (const { name } of now.sets) names.add(name);
     return names;
@@ -117,7 +118,7 @@ export class TableState {
    * Script that deletes unused chains and sets. Run it some time after the change. Empty if there
    * is nothing to delete.
    */
-  sweep(): { readonly script: string; readonly done: () => void } {
+  planCleanup(): { readonly script: string; readonly done: () => void } {
     const [chains, sets] = [[...this.#unusedChains], [...this.#unusedSets]];
     return {
       script: [
@@ -135,19 +136,22 @@ export class TableState {
    * Returns a function that reads the fronts of a rule. The fronts of each rule are only built
    * once.
    */
-  #createFrontReader(known: ReadonlyMap<string, readonly Front[]> = new Map()) {
+  #createFrontendReader(known: ReadonlyMap<string, readonly Frontend[]> = new Map()) {
     const made = new Map(known);
-    return (key: string): readonly Front[] => {
+    return (key: string): readonly Frontend[] => {
       const there = made.get(key);
       if (there) return there;
       const rule = this.#rules.get(key);
-      const fronts = rule ? frontsOf(rule, this.#options) : [];
+      const fronts = rule ? frontendsOf(rule, this.#options) : [];
       made.set(key, fronts);
       return fronts;
     };
   }
 
-  #ownedFront(id: string, frontsBy: (key: string) => readonly Front[]): Front | undefined {
+  #frontendOfOwner(
+    id: string,
+    frontsBy: (key: string) => readonly Frontend[],
+  ): Frontend | undefined {
     const owner = this.#claims.get(id)?.[0];
     return owner === undefined ? undefined : frontsBy(owner).find((front) => front.id === id);
   }
@@ -157,14 +161,14 @@ export class TableState {
     if (!claims.includes(key)) this.#claims.set(id, [...claims, key]);
   }
 
-  #release(id: string, key: string, fronts: readonly Front[]): void {
+  #release(id: string, key: string, fronts: readonly Frontend[]): void {
     if (fronts.some((front) => front.id === id)) return;
     const others = (this.#claims.get(id) ?? []).filter((other) => other !== key);
     if (others.length > 0) this.#claims.set(id, others);
     else this.#claims.delete(id);
   }
 
-  #replace(script: Script, was: Front | undefined, is: Front | undefined): void {
+  #replaceFrontend(script: Script, was: Frontend | undefined, is: Frontend | undefined): void {
     for (const chain of is?.chains ?? []) this.#useChain(script, chain);
     for (const chain of was?.chains ?? []) this.#dropChain(script, chain.name);
     for (const pair of is?.hairpins ?? []) {
@@ -220,7 +224,7 @@ export class TableState {
  * their index. New endpoints get the free indexes, and the last endpoints move into any gaps that
  * are left.
  */
-function keepPlaces(rule: ServiceRule, before: ServiceRule | undefined): ServiceRule {
+function keepEndpointIndexes(rule: ServiceRule, before: ServiceRule | undefined): ServiceRule {
   if (!before) return rule;
   const { external } = rule;
   return {

@@ -45,7 +45,7 @@ table ${ip} ${name} {
 ${PROTOCOLS.map((protocol) => endpointMaps(ip, protocol)).join("")}  map refused { type ${addressType} . inet_proto . inet_service : verdict; }
   map refused_node_ports { type inet_proto . inet_service : verdict; }
   set guarded { type ${addressType} . inet_proto . inet_service; }
-${PROTOCOLS.map((protocol) => allowedSet(addressType, protocol)).join("")}  set node_addresses { type ${addressType}; }
+${PROTOCOLS.map((protocol) => allowedSourcesSet(addressType, protocol)).join("")}  set node_addresses { type ${addressType}; }
   set pods { type ${addressType}; flags interval; }
   set hairpins { type ${addressType} . ${addressType}; }
 
@@ -79,7 +79,7 @@ ${PROTOCOLS.map((protocol) => allowedSet(addressType, protocol)).join("")}  set 
   chain filter_output { type filter hook output priority -10; ct state new jump check_endpoints; }
 
   chain check_allowed {
-${PROTOCOLS.map((protocol) => allowedRule(ip, protocol)).join("")}    drop
+${PROTOCOLS.map((protocol) => allowedSourcesRule(ip, protocol)).join("")}    drop
   }
   chain check_source { ${front} @guarded jump check_allowed; }
   chain source_prerouting { type filter hook prerouting priority -110; ct state new jump check_source; }
@@ -104,11 +104,11 @@ function endpointMaps(ip: string, protocol: string): string {
  * Creates the set of allowed sources for one protocol. A set of ranges must not contain the protocol:
  * nft 1.0.6 would convert the byte order of this single byte, which Linux 7.3 refuses.
  */
-function allowedSet(addressType: string, protocol: string): string {
+function allowedSourcesSet(addressType: string, protocol: string): string {
   return `  set ${protocol}_allowed { type ${addressType} . inet_service . ${addressType}; flags interval; }\n`;
 }
 
-function allowedRule(ip: string, protocol: string): string {
+function allowedSourcesRule(ip: string, protocol: string): string {
   return `    ${ip} daddr . ${protocol} dport . ${ip} saddr @${protocol}_allowed return\n`;
 }
 

@@ -1,14 +1,14 @@
 /** Runs the userspace proxy in a test's network namespace. The test sends the rules. */
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
-import { isAtLocalhost } from "../../nftables/localhost-ports.js";
+import { needsLocalhostListener } from "../../nftables/localhost-ports.js";
 import { serveProxy } from "../../testing/remote-proxy.js";
 import { UserspaceProxy, type UserspaceProxyOptions } from "../userspace-proxy.js";
 
 const tableName = "sagong-test";
 const options: UserspaceProxyOptions =
   process.argv[2] === "localhost"
-    ? { nodePortAddresses: "all", ownRanges: [], tableName, isOwn: isAtLocalhost }
+    ? { nodePortAddresses: "all", ownRanges: [], tableName, isOwn: needsLocalhostListener }
     : {
         nodePortAddresses: "all",
         ownRanges: ["10.96.0.0/16", "198.51.100.0/24", "fd00:96::/112", "fd00:51::/64"],

@@ -16,8 +16,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, 
 import { buildImage } from "../../../images/archive/build-image.js";
 import { ImageStore } from "../../../images/store/image-store.js";
 import {
-  type GuardedRegistry,
-  startGuardedRegistry,
+  type AuthenticatedRegistry,
+  startAuthenticatedRegistry,
 } from "../../runtime/cri/testing/guarded-registry.js";
 import type { RuntimeImage } from "../../runtime/image-service.js";
 import { OciImages } from "../../runtime/oci/images/oci-images.js";
@@ -29,11 +29,14 @@ import type { ImageVerification } from "./verification-policy.js";
 
 const PASSWORD = "a-password-of-anns";
 const clock = realClock();
-let registry: GuardedRegistry;
+let registry: AuthenticatedRegistry;
 let dir: string;
 
-const startRegistry = (): Promise<GuardedRegistry> =>
-  startGuardedRegistry({ within: (command) => command }, { username: "ann", password: PASSWORD });
+const startRegistry = (): Promise<AuthenticatedRegistry> =>
+  startAuthenticatedRegistry(
+    { within: (command) => command },
+    { username: "ann", password: PASSWORD },
+  );
 
 beforeAll(async () => {
   registry = await startRegistry();
@@ -125,7 +128,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     expect(await node.start({ namespace: "c", password: "changed" })).toMatch(DENIED);
   });
 
-  it("checks other pods against the registry, and denies them if they must not pull", async () => {
+  it("asks the registry to authorize other pods, and denies pods with the pull policy Never", async () => {
     expect(await startNode().start(ann)).toMatch(PULLED);
     for (const node of [startNode(), startNode()]) {
       expect(await node.start({ namespace: "b" })).toMatch(DENIED);
@@ -137,7 +140,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     ).toMatch(PRESENT);
   });
 
-  it("restarts a container while the API server cannot provide its secrets", async () => {
+  it("restarts a container even if the API server cannot provide its pull secrets", async () => {
     const node = startNode();
     const pod = { ...ann, granted: new Set<string>() };
     expect(await node.start(pod)).toMatch(PULLED);
@@ -145,7 +148,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     await expect(node.start({ ...ann, isApiAway: true })).rejects.toThrow("no API server");
   });
 
-  it("pulls once for concurrent pods, and records the secret of each", async () => {
+  it("pulls once for concurrent pods, and records each pod's secret", async () => {
     const node = startNode();
     const pull = vi.spyOn(node.images, "pullImage");
     const namespaces = ["a", "b", "c"];
@@ -172,7 +175,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     const access = new ImageAccess(clock);
     const look = async (): Promise<void> => {
       const images: readonly RuntimeImage[] = await node.images.listImages();
-      access.keepOnly(node.images, images, clock.wallMs() + 1);
+      access.pruneRecords(node.images, images, clock.wallMs() + 1);
     };
     await look();
     expect(listPulledRecords()).toEqual([path]);
@@ -190,7 +193,11 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     const killed = { name: registry.image, process: { pid: process.pid, startTime: "before" } };
     writeFileSync(join(dir, "store/pulls/pulling/1"), JSON.stringify(killed));
     expect(await node.start({ namespace: "b" })).toMatch(DENIED);
-    new ImageAccess(clock).keepOnly(node.images, await node.images.listImages(), clock.wallMs());
+    new ImageAccess(clock).pruneRecords(
+      node.images,
+      await node.images.listImages(),
+      clock.wallMs(),
+    );
     expect([listPullingRecords().length, listPulledRecords().length]).toEqual([0, 1]);
     expect(await node.start({ namespace: "b" })).toMatch(DENIED);
     expect(await node.start(ann)).toMatch(PULLED);

@@ -28,7 +28,7 @@ export interface EnsureImageDependencies {
   readonly granted: Set<string>;
 }
 
-interface WantedImage {
+interface ImageRequest {
   readonly container: Container;
   /** Reads the pull credentials from the API server, at most once. */
   readonly findCredentials: () => Promise<PullCredentials>;
@@ -47,12 +47,12 @@ export async function ensureImage(
     throw reportImageError(container, "InspectFailed", { error, event });
   });
   let found: Promise<PullCredentials> | undefined;
-  const wanted: WantedImage = {
+  const wanted: ImageRequest = {
     container,
     findCredentials: () => (found ??= pullCredentials(pod, image, sources)),
   };
   const isUsed = pullDecision(policy, present !== undefined) === "use";
-  if (present && isUsed && (await isAllowed(present, wanted, dependencies))) {
+  if (present && isUsed && (await mayUseLocalImage(present, wanted, dependencies))) {
     const message = `Container image "${image}" already present on machine and can be accessed by the pod`;
     event({ container, type: "Normal", reason: "Pulled", message });
     granted.add(present.id);
@@ -70,9 +70,9 @@ export async function ensureImage(
   return pulled;
 }
 
-async function isAllowed(
+async function mayUseLocalImage(
   present: RuntimeImage,
-  { container, findCredentials }: WantedImage,
+  { container, findCredentials }: ImageRequest,
   { images, puller, event, granted }: EnsureImageDependencies,
 ): Promise<boolean> {
   if (granted.has(present.id)) return true;
@@ -89,7 +89,7 @@ async function isAllowed(
 }
 
 async function pull(
-  { container, findCredentials }: WantedImage,
+  { container, findCredentials }: ImageRequest,
   { images, puller, event }: EnsureImageDependencies,
 ): Promise<RuntimeImage> {
   const { image = "" } = container;

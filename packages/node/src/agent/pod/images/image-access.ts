@@ -19,7 +19,7 @@ import type {
 } from "../../runtime/image-service.js";
 import { RuntimeError } from "../../runtime/runtime.js";
 import type { SecretCredentials } from "./image-pull-secrets.js";
-import { emptyRecord, isKnownSecret, type PullRight, withRight } from "./pull-record.js";
+import { emptyRecord, isAcceptedSecret, type PullRight, withGrant } from "./pull-record.js";
 import { PullRecords } from "./pull-records.js";
 import { type ImageVerification, mustVerify, VERIFICATION_DEFAULT } from "./verification-policy.js";
 
@@ -34,7 +34,7 @@ export interface AccessRequest {
   readonly credentials: () => Promise<readonly SecretCredentials[]>;
 }
 
-export interface NotedPull {
+export interface PullResult {
   /** Id of the pulled image on this node. */
   readonly imageId: string;
   /** Credentials that the registry accepted. Undefined if it required none. */
@@ -65,8 +65,9 @@ export class ImageAccess {
   ): Promise<boolean> {
     const records = new PullRecords(pullsDir);
     const record = records.find(image.id);
-    const isPulled = record !== undefined || records.isComing([...image.tags, ...image.digests]);
-    const { repository } = placeOf(reference);
+    const isPulled =
+      record !== undefined || records.isBeingPulled([...image.tags, ...image.digests]);
+    const { repository } = parseNameAndRepository(reference);
     if (!mustVerify(this.#verification, { repository, isPulled })) return true;
     const known = record?.rights[repository] ?? [];
     if (known === "node") return true;
@@ -74,7 +75,7 @@ export class ImageAccess {
     const own = (await credentials()).flatMap(({ secret, ...one }) =>
       secret ? [{ ...one, secret }] : [],
     );
-    if (own.some(({ secret }) => isKnownSecret(known, secret))) return true;
+    if (own.some(({ secret }) => isAcceptedSecret(known, secret))) return true;
     for (const one of own) {
       const hash = await hashOf(one, image.id);
       if (!known.some((other) => other.hash === hash)) continue;
@@ -85,12 +86,12 @@ export class ImageAccess {
   }
 
   /** Runs a pull and records who may use the image. */
-  async note<T extends NotedPull>(
+  async runAndRecordPull<T extends PullResult>(
     { pullsDir }: PullsPlace,
     reference: string,
     pull: () => Promise<T>,
   ): Promise<T> {
-    const { name, repository } = placeOf(reference);
+    const { name, repository } = parseNameAndRepository(reference);
     const records = new PullRecords(pullsDir);
     const end = records.begin(name);
     const pulled = await pull().catch((error: unknown) => {
@@ -107,9 +108,13 @@ export class ImageAccess {
   }
 
   /** Removes the records of images that no longer exist. */
-  keepOnly({ pullsDir }: PullsPlace, images: readonly PresentImage[], listedAtMs: number): void {
+  pruneRecords(
+    { pullsDir }: PullsPlace,
+    images: readonly PresentImage[],
+    listedAtMs: number,
+  ): void {
     const listed = images.map(({ id, tags, digests }) => ({ id, names: [...tags, ...digests] }));
-    new PullRecords(pullsDir).keepOnly(listed, listedAtMs);
+    new PullRecords(pullsDir).pruneRecords(listed, listedAtMs);
   }
 
   /**
@@ -126,7 +131,7 @@ export class ImageAccess {
   ): void {
     const nowMs = this.#clock.wallMs();
     const record = records.find(imageId) ?? emptyRecord(imageId, nowMs);
-    records.save(withRight(record, repository, { right, nowMs }));
+    records.save(withGrant(record, repository, { right, nowMs }));
   }
 }
 
@@ -134,7 +139,10 @@ export class ImageAccess {
  * Parses an image reference. `name` has the same form as in image lists, and includes the digest if
  * there is one. Throws `RuntimeError` with the kubelet's message.
  */
-function placeOf(reference: string): { readonly name: string; readonly repository: string } {
+function parseNameAndRepository(reference: string): {
+  readonly name: string;
+  readonly repository: string;
+} {
   try {
     const parsed = parseImageReference(reference);
     const { registry, repository } = parsed;

@@ -6,7 +6,7 @@
 import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { isHostImage } from "@sagong/api/types";
-import type { ImageService, PullObstacle } from "../../runtime/image-service.js";
+import type { ImageService, PullBlocker } from "../../runtime/image-service.js";
 import { RuntimeError } from "../../runtime/runtime.js";
 import type { PodSources } from "../node-context.js";
 import { pullCredentials } from "./image-pull-secrets.js";
@@ -21,23 +21,23 @@ interface ImageSources {
  * Returns a message about the first unavailable image. Returns undefined if the pod must run from
  * its images, either because all are available or because a registry refuses one.
  */
-export async function findImageObstacle(
+export async function explainUnavailableImage(
   pod: Pod,
   sources: ImageSources,
 ): Promise<string | undefined> {
   const byImage = new Map(allContainers(pod).map((one) => [one.image, one]));
-  const all = [...byImage.values()].map((one) => obstacleOf(pod, one, sources));
+  const all = [...byImage.values()].map((one) => findPullBlocker(pod, one, sources));
   const found = (await Promise.all(all)).filter((one) => one !== undefined);
   return found.some(({ isRefusal }) => isRefusal) ? undefined : found[0]?.message;
 }
 
-async function obstacleOf(
+async function findPullBlocker(
   pod: Pod,
   container: Container,
   { images, sources }: ImageSources,
-): Promise<PullObstacle | undefined> {
+): Promise<PullBlocker | undefined> {
   const { image = "" } = container;
-  const unavailableBecause = (why: string, isRefusal = false): PullObstacle => ({
+  const unavailableBecause = (why: string, isRefusal = false): PullBlocker => ({
     message: `image "${image}" is not available: ${why}`,
     isRefusal,
   });

@@ -15,16 +15,16 @@ import {
 import type { RegistryCredentials } from "../../runtime/image-service.js";
 import { RuntimeError } from "../../runtime/runtime.js";
 import type { PodSources } from "../node-context.js";
-import type { SecretPlace } from "./pull-record.js";
+import type { SecretReference } from "./pull-record.js";
 
 /** Credentials and the secret that contains them. */
 export interface SecretCredentials extends RegistryCredentials {
   /** Undefined for the machine's own credentials. */
-  readonly secret: SecretPlace | undefined;
+  readonly secret: SecretReference | undefined;
 }
 
 interface SecretConfig extends DockerConfig {
-  readonly secret: SecretPlace;
+  readonly secret: SecretReference;
 }
 
 interface PullSecrets {
@@ -43,7 +43,7 @@ async function pullSecrets(
   for (const { name = "" } of spec?.imagePullSecrets ?? []) {
     const secret = await sources.secret(name);
     const config = secret && configOf(secret);
-    if (config) configs.push({ ...config, secret: placeOf(secret) });
+    if (config) configs.push({ ...config, secret: secretReferenceOf(secret) });
     else missing.push(name);
   }
   return { configs, missing };
@@ -74,16 +74,16 @@ async function credentialsFor(
 ): Promise<readonly SecretCredentials[]> {
   if (configs.length === 0) return [];
   const credentials: SecretCredentials[] = [];
-  const reference = await orRuntimeError("InvalidImageName", () => parseImageReference(image));
+  const reference = await withRuntimeError("InvalidImageName", () => parseImageReference(image));
   for (const { secret, ...config } of configs) {
-    const found = await orRuntimeError("ErrImagePull", () => allCredentials(config, reference));
+    const found = await withRuntimeError("ErrImagePull", () => allCredentials(config, reference));
     credentials.push(...found.map((one) => ({ ...one, secret })));
   }
   return credentials;
 }
 
 /** Runs the action, and converts an `ImageError` to a `RuntimeError` with this reason. */
-async function orRuntimeError<T>(reason: string, action: () => T | Promise<T>): Promise<T> {
+async function withRuntimeError<T>(reason: string, action: () => T | Promise<T>): Promise<T> {
   try {
     return await action();
   } catch (error) {
@@ -92,7 +92,9 @@ async function orRuntimeError<T>(reason: string, action: () => T | Promise<T>): 
   }
 }
 
-function placeOf({ metadata: { namespace = "", name = "", uid = "" } }: Secret): SecretPlace {
+function secretReferenceOf({
+  metadata: { namespace = "", name = "", uid = "" },
+}: Secret): SecretReference {
   return { namespace, name, uid };
 }
 

@@ -4,13 +4,13 @@ import type { ImageService, PulledImage, RuntimeImage } from "../../runtime/imag
 import type { ImageAccess } from "./image-access.js";
 import type { SecretCredentials } from "./image-pull-secrets.js";
 
-export interface PulledAfter {
+export interface PullOutcome {
   readonly image: RuntimeImage;
   /** Duration of the pull. A container that joined later has waited less. */
   readonly tookMs: number;
 }
 
-type TimedPull = PulledImage & PulledAfter;
+type TimedPull = PulledImage & PullOutcome;
 
 export class ImagePuller {
   /** Decides who may use the images on this node. */
@@ -27,9 +27,13 @@ export class ImagePuller {
     images: ImageService,
     reference: string,
     credentials: readonly SecretCredentials[],
-  ): Promise<PulledAfter> {
-    return this.access.note(images, reference, async () => {
-      const { image, tookMs, acceptedAt } = await this.#share(images, reference, credentials);
+  ): Promise<PullOutcome> {
+    return this.access.runAndRecordPull(images, reference, async () => {
+      const { image, tookMs, acceptedAt } = await this.#joinOrStartPull(
+        images,
+        reference,
+        credentials,
+      );
       const accepted = acceptedAt === undefined ? undefined : credentials[acceptedAt];
       return { image, tookMs, imageId: image.id, accepted };
     });
@@ -39,7 +43,7 @@ export class ImagePuller {
    * Shares a running pull only between callers with equal credentials, so that no caller gains
    * access through another caller's credentials.
    */
-  #share(
+  #joinOrStartPull(
     images: ImageService,
     reference: string,
     secrets: readonly SecretCredentials[],

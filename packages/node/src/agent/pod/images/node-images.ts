@@ -5,7 +5,7 @@ import { diskSpace } from "@sagong/base/real";
 import type { CollectedImages, RuntimeImage } from "../../runtime/image-service.js";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
 import type { ImageAccess } from "./image-access.js";
-import { planImageGc, type SeenImage } from "./plan-image-gc.js";
+import { planImageGc, type TrackedImage } from "./plan-image-gc.js";
 
 export interface NodeImagesDependencies {
   readonly clock: Clock;
@@ -26,7 +26,7 @@ const NAMES_MAX = 5;
 export class NodeImages {
   readonly #dependencies: NodeImagesDependencies;
   readonly #services: readonly CollectedImages[];
-  readonly #seen = new Map<string, SeenImage>();
+  readonly #seen = new Map<string, TrackedImage>();
   #collectAtMs: number;
   #timer: Timer | undefined;
   #refreshing: Promise<void> = Promise.resolve();
@@ -83,7 +83,7 @@ export class NodeImages {
     for (const service of this.#services) {
       const listedAtMs = clock.wallMs();
       const images = await service.listImages();
-      imageAccess.keepOnly(service, images, listedAtMs);
+      imageAccess.pruneRecords(service, images, listedAtMs);
       const nowMs = clock.wallMs();
       for (const image of images) {
         present.add(image.id);
@@ -92,7 +92,7 @@ export class NodeImages {
           nowMs,
         });
       }
-      if (isDue && images.length > 0) await this.#collect(service, images, nowMs);
+      if (isDue && images.length > 0) await this.#collectGarbage(service, images, nowMs);
     }
     for (const id of this.#seen.keys()) if (!present.has(id)) this.#seen.delete(id);
   }
@@ -105,7 +105,7 @@ export class NodeImages {
     this.#seen.set(image.id, { image, firstSeenAtMs, usedAtMs: isUsed ? nowMs : usedAtMs });
   }
 
-  async #collect(
+  async #collectGarbage(
     service: CollectedImages,
     images: readonly RuntimeImage[],
     nowMs: number,

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { planImageGc, type SeenImage } from "./plan-image-gc.js";
+import { planImageGc, type TrackedImage } from "./plan-image-gc.js";
 
 const NOW = 1_000_000;
-const seenImage = (id: string, more: Partial<SeenImage> = {}): SeenImage => ({
+const seenImage = (id: string, more: Partial<TrackedImage> = {}): TrackedImage => ({
   image: { id, tags: [], digests: [`r/${id}@sha256:0`], sizeBytes: 40 },
   firstSeenAtMs: 0,
   usedAtMs: 0,
   ...more,
 });
-const plan = (images: readonly SeenImage[], freeBytes: number): readonly string[] =>
+const plan = (images: readonly TrackedImage[], freeBytes: number): readonly string[] =>
   planImageGc(images, { nowMs: NOW, room: { freeBytes, totalBytes: 1000 } }).map(({ id }) => id);
 
 describe("planImageGc()", () => {
@@ -18,7 +18,7 @@ describe("planImageGc()", () => {
     expect(plan(images, 150)).toEqual(["a", "b"]);
   });
 
-  it("keeps used, new, pinned and local images, and removes the least recently used", () => {
+  it("removes the least recently used images, but keeps in-use, new, pinned and local images", () => {
     const images = [
       seenImage("used", { usedAtMs: NOW }),
       seenImage("new", { firstSeenAtMs: NOW - 1000 }),

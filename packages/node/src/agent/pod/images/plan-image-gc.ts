@@ -5,7 +5,7 @@
 import type { DiskReserve } from "@sagong/base";
 import type { RuntimeImage } from "../../runtime/image-service.js";
 
-export interface SeenImage {
+export interface TrackedImage {
   readonly image: RuntimeImage;
   readonly firstSeenAtMs: number;
   /** Last time when a container used the image. 0: never. */
@@ -25,7 +25,7 @@ const AGE_MS_MIN = 120_000;
  * longest time come first.
  */
 export function planImageGc(
-  images: readonly SeenImage[],
+  images: readonly TrackedImage[],
   {
     nowMs,
     room: { freeBytes, totalBytes },

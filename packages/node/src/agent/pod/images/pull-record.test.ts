@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { emptyRecord, isKnownSecret, type KnownSecret, withRight } from "./pull-record.js";
+import { emptyRecord, isAcceptedSecret, type AcceptedSecret, withGrant } from "./pull-record.js";
 
-const secret = (more: Partial<KnownSecret> = {}): KnownSecret => ({
+const secret = (more: Partial<AcceptedSecret> = {}): AcceptedSecret => ({
   namespace: "a",
   name: "pull",
   uid: "1",
@@ -9,7 +9,7 @@ const secret = (more: Partial<KnownSecret> = {}): KnownSecret => ({
   ...more,
 });
 
-describe("withRight()", () => {
+describe("withGrant()", () => {
   it.each([
     ["a first secret", [secret()], [secret()]],
     ["a second secret", [secret(), secret({ uid: "2" })], [secret({ uid: "2" }), secret()]],
@@ -22,7 +22,7 @@ describe("withRight()", () => {
     ["no secrets for an image that is open to all pods", ["node" as const, secret()], "node"],
   ])("records %s", (_, rights, expected) => {
     const record = rights.reduce(
-      (before, right, nowMs) => withRight(before, "r/a", { right, nowMs }),
+      (before, right, nowMs) => withGrant(before, "r/a", { right, nowMs }),
       emptyRecord("sha256:1", 0),
     );
     expect(record).toEqual({
@@ -33,27 +33,27 @@ describe("withRight()", () => {
   });
 
   it("grants no access to another repository", () => {
-    const own = withRight(emptyRecord("sha256:1", 0), "r/a", { right: secret(), nowMs: 0 });
-    const both = withRight(own, "r/b", { right: "node", nowMs: 0 });
+    const own = withGrant(emptyRecord("sha256:1", 0), "r/a", { right: secret(), nowMs: 0 });
+    const both = withGrant(own, "r/b", { right: "node", nowMs: 0 });
     expect(both.rights).toEqual({ "r/a": [secret()], "r/b": "node" });
   });
 
   it("keeps the newest 100 secrets", () => {
     let record = emptyRecord("sha256:1", 0);
     for (let n = 0; n <= 100; n++) {
-      record = withRight(record, "r/a", { right: secret({ uid: `${n}` }), nowMs: n });
+      record = withGrant(record, "r/a", { right: secret({ uid: `${n}` }), nowMs: n });
     }
-    const known = record.rights["r/a"] as readonly KnownSecret[];
+    const known = record.rights["r/a"] as readonly AcceptedSecret[];
     expect([known.length, known[0]?.uid, known.at(-1)?.uid]).toEqual([100, "100", "1"]);
   });
 });
 
-describe("isKnownSecret()", () => {
+describe("isAcceptedSecret()", () => {
   it.each([
     ["the same secret with changed content", secret({ hash: "h2" }), true],
     ["a recreated secret with the same name", secret({ uid: "2" }), false],
     ["a secret from another namespace", secret({ namespace: "b" }), false],
   ])("checks %s", (_, one, expected) => {
-    expect(isKnownSecret([secret()], one)).toBe(expected);
+    expect(isAcceptedSecret([secret()], one)).toBe(expected);
   });
 });

@@ -3,13 +3,13 @@
  * rules (KEP-2535, pkg/kubelet/images/pullmanager). Pure.
  */
 
-export interface SecretPlace {
+export interface SecretReference {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
 }
 
-export interface KnownSecret extends SecretPlace {
+export interface AcceptedSecret extends SecretReference {
   /** Hash of the accepted credentials. The hash function is slow, to make guessing expensive. */
   readonly hash: string;
 }
@@ -18,7 +18,7 @@ export interface KnownSecret extends SecretPlace {
  * `node`: the registry required no credentials, or accepted the machine's own. All pods of the node
  * may use the image.
  */
-export type PullRight = "node" | KnownSecret;
+export type PullRight = "node" | AcceptedSecret;
 
 export interface PullRecord {
   /** Usually the digest of the image's configuration. */
@@ -28,7 +28,7 @@ export interface PullRecord {
    * Keyed by repository. Access to an image in one repository gives no access to the same image in
    * another repository.
    */
-  readonly rights: Readonly<Record<string, "node" | readonly KnownSecret[]>>;
+  readonly rights: Readonly<Record<string, "node" | readonly AcceptedSecret[]>>;
 }
 
 /**
@@ -43,7 +43,7 @@ export function emptyRecord(imageId: string, nowMs: number): PullRecord {
 }
 
 /** Adds a right. A secret's new credentials replace its previous credentials. */
-export function withRight(
+export function withGrant(
   record: PullRecord,
   repository: string,
   { right, nowMs }: { readonly right: PullRight; readonly nowMs: number },
@@ -60,10 +60,13 @@ export function withRight(
  * Whether the secret has access. Only the secret's identity is compared, because anybody who can
  * change the secret could already use its credentials.
  */
-export function isKnownSecret(known: readonly KnownSecret[], secret: SecretPlace): boolean {
+export function isAcceptedSecret(
+  known: readonly AcceptedSecret[],
+  secret: SecretReference,
+): boolean {
   return known.some((one) => isSameSecret(one, secret));
 }
 
-function isSameSecret(one: SecretPlace, other: SecretPlace): boolean {
+function isSameSecret(one: SecretReference, other: SecretReference): boolean {
   return one.uid === other.uid && one.namespace === other.namespace && one.name === other.name;
 }

@@ -24,7 +24,7 @@ import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/ba
 import { ifExistsSync } from "../../../if-exists.js";
 import { emptyRecord, type PullRecord } from "./pull-record.js";
 
-interface PullUnderWay {
+interface RunningPull {
   /** Full image name. */
   readonly name: string;
   readonly process: ProcessIdentity | undefined;
@@ -51,7 +51,7 @@ export class PullRecords {
   }
 
   save(record: PullRecord): void {
-    writeWhole(this.#pathOf(record.imageId), record);
+    writeDurably(this.#pathOf(record.imageId), record);
   }
 
   /**
@@ -60,18 +60,18 @@ export class PullRecords {
    */
   begin(name: string): () => void {
     const path = join(this.#pulling, randomUUID());
-    writeWhole(path, { name, process: identifyProcess(process.pid) });
+    writeDurably(path, { name, process: identifyProcess(process.pid) });
     return () => rmSync(path, { force: true });
   }
 
-  isComing(names: readonly string[]): boolean {
+  isBeingPulled(names: readonly string[]): boolean {
     return this.#readRunningPulls().some(([, { name }]) => names.includes(name));
   }
 
   /**
    * Removes the records of images that are not in `images`. That list was taken at `listedAtMs`.
    */
-  keepOnly(images: readonly ListedImage[], listedAtMs: number): void {
+  pruneRecords(images: readonly ListedImage[], listedAtMs: number): void {
     for (const [path, pull] of this.#readRunningPulls()) {
       if (pull.process && isSameProcess(pull.process)) continue;
       const image = images.find(({ names }) => names.includes(pull.name));
@@ -90,9 +90,9 @@ export class PullRecords {
     return join(this.#pulled, encodeURIComponent(imageId));
   }
 
-  #readRunningPulls(): readonly (readonly [path: string, pull: PullUnderWay])[] {
+  #readRunningPulls(): readonly (readonly [path: string, pull: RunningPull])[] {
     return filesIn(this.#pulling).flatMap((path) => {
-      const pull = readJson<PullUnderWay>(path, { name: "", process: undefined });
+      const pull = readJson<RunningPull>(path, { name: "", process: undefined });
       return pull ? [[path, pull] as const] : [];
     });
   }
@@ -120,15 +120,15 @@ function readJson<T>(path: string, damaged: T): T | undefined {
  * Replaces a file in a way that survives a power failure. If a record were lost, its image would be
  * available to everybody.
  */
-function writeWhole(path: string, content: unknown): void {
+function writeDurably(path: string, content: unknown): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   const unfinished = `${path}.${process.pid}${UNFINISHED}`;
-  withSynced(unfinished, "w", (file) => writeFileSync(file, JSON.stringify(content)));
+  withFsync(unfinished, "w", (file) => writeFileSync(file, JSON.stringify(content)));
   renameSync(unfinished, path);
-  withSynced(dirname(path), "r", () => {}); // The rename must be on disk too.
+  withFsync(dirname(path), "r", () => {}); // The rename must be on disk too.
 }
 
-function withSynced(path: string, flags: "r" | "w", write: (file: number) => void): void {
+function withFsync(path: string, flags: "r" | "w", write: (file: number) => void): void {
   const file = openSync(path, flags, 0o600);
   try {
     write(file);

@@ -24,7 +24,7 @@ describe("mustVerify()", () => {
     [allowlistVerification("r.example/a/*"), "r.example/ab", true, true],
     [allowlistVerification("r.example/*"), "r.example.org/a", true, true],
   ])(
-    "%j for %s verifies preloaded images: %s, pulled images: %s",
+    "with the policy %j and repository %s, returns %s for a preloaded image and %s for a pulled one",
     (verification, repository, ofPreloaded, ofPulled) => {
       expect(mustVerify(verification, { repository, isPulled: false })).toBe(ofPreloaded);
       expect(mustVerify(verification, { repository, isPulled: true })).toBe(ofPulled);

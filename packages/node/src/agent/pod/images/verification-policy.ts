@@ -46,7 +46,7 @@ export function checkVerification({ policy, allowlist }: ImageVerification): Ima
   return { policy, allowlist };
 }
 
-export interface PresentImage {
+export interface LocalImage {
   /** Repository including its registry. */
   readonly repository: string;
   /** Whether an agent has pulled the image. Otherwise an administrator has put it on the machine. */
@@ -55,7 +55,7 @@ export interface PresentImage {
 
 export function mustVerify(
   { policy, allowlist }: ImageVerification,
-  { repository, isPulled }: PresentImage,
+  { repository, isPulled }: LocalImage,
 ): boolean {
   switch (policy) {
     case "NeverVerify":

@@ -5,7 +5,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { HOST_GATEWAY, parseHostGateway } from "@sagong/api/types";
 
-export interface HostsPlace {
+export interface HostsFileInput {
   readonly hostname: string;
   /** `<subdomain>.<namespace>.svc.<cluster domain>`, if the spec sets a subdomain. */
   readonly domain: string | undefined;
@@ -24,10 +24,10 @@ ff02::1\tip6-allnodes
 ff02::2\tip6-allrouters
 `;
 
-export function hostsFile({ metadata, spec }: Pod, place: HostsPlace): string {
+export function hostsFile({ metadata, spec }: Pod, place: HostsFileInput): string {
   const base = spec?.hostNetwork
     ? `# Kubernetes-managed hosts file (host network).\n${place.machineHosts}`
-    : `# Kubernetes-managed hosts file.\n${LOOPBACK}${ownLines(place)}`;
+    : `# Kubernetes-managed hosts file.\n${LOOPBACK}${podHostLines(place)}`;
   const gateways = parseHostGateway(metadata.annotations?.[HOST_GATEWAY] ?? "");
   const gateway = gateways.length > 0 ? [{ ip: place.hostIp, hostnames: gateways }] : [];
   const aliases = [...(spec?.hostAliases ?? []), ...gateway].map(
@@ -37,7 +37,7 @@ export function hostsFile({ metadata, spec }: Pod, place: HostsPlace): string {
   return `${base.endsWith("\n") ? base : `${base}\n`}\n# Entries added by HostAliases.\n${aliases.join("")}`;
 }
 
-function ownLines({ hostname, domain, podIps }: HostsPlace): string {
+function podHostLines({ hostname, domain, podIps }: HostsFileInput): string {
   const names = domain === undefined ? hostname : `${hostname}.${domain}\t${hostname}`;
   return podIps.map((ip) => `${ip}\t${names}\n`).join("");
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { type ClusterNames, type PodDns, podDns } from "./pod-dns.js";
+import { type ClusterDnsSettings, type PodDns, podDns } from "./pod-dns.js";
 
 const machine = { servers: ["192.0.2.53"], searches: ["office.example"], options: ["timeout:1"] };
 const cluster = { servers: ["10.96.0.10"], domain: "cluster.local" };
-const dns = (spec: object, names: ClusterNames = cluster): PodDns => {
+const dns = (spec: object, names: ClusterDnsSettings = cluster): PodDns => {
   const metadata = { name: "web", namespace: "shop" };
   return podDns({ metadata, spec: { containers: [], ...spec } }, { cluster: names, machine });
 };

@@ -6,7 +6,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { NAMES, PEERS_SUBDOMAIN } from "@sagong/api/types";
 import type { DnsConfig } from "../../runtime/model/pod-sandbox.js";
 
-export interface ClusterNames {
+export interface ClusterDnsSettings {
   /** DNS servers of the cluster. If empty, pods use those of the machine. */
   readonly servers: readonly string[];
   readonly domain: string;
@@ -28,18 +28,22 @@ const MAX_SEARCH_CHARACTERS = 2048;
 
 export function podDns(
   pod: Pod,
-  { cluster, machine }: { readonly cluster: ClusterNames; readonly machine: DnsConfig },
+  { cluster, machine }: { readonly cluster: ClusterDnsSettings; readonly machine: DnsConfig },
 ): PodDns {
-  const base = baseOf(pod, cluster, machine);
+  const base = baseDnsConfig(pod, cluster, machine);
   const { nameservers = [], searches = [], options = [] } = pod.spec?.dnsConfig ?? {};
-  return withinLimits({
+  return applyDnsLimits({
     servers: [...new Set([...base.servers, ...nameservers])],
     searches: [...new Set([...base.searches, ...searches])],
     options: mergeOptions(base.options, options),
   });
 }
 
-function baseOf({ metadata, spec }: Pod, cluster: ClusterNames, machine: DnsConfig): DnsConfig {
+function baseDnsConfig(
+  { metadata, spec }: Pod,
+  cluster: ClusterDnsSettings,
+  machine: DnsConfig,
+): DnsConfig {
   const policy = spec?.dnsPolicy ?? "ClusterFirst";
   if (policy === "None") return { servers: [], searches: [], options: [] };
   const asksCluster =
@@ -77,7 +81,7 @@ function mergeOptions(
   return [...values].map(([name, value]) => (value === "" ? name : `${name}:${value}`));
 }
 
-function withinLimits(config: DnsConfig): PodDns {
+function applyDnsLimits(config: DnsConfig): PodDns {
   const servers = config.servers.slice(0, MAX_SERVERS);
   let searches = config.searches.slice(0, MAX_SEARCHES);
   while (searches.join(" ").length > MAX_SEARCH_CHARACTERS) searches = searches.slice(0, -1);

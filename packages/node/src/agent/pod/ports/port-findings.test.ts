@@ -1,8 +1,8 @@
-import { portHolder } from "@sagong/insight/why";
+import { parsePortHolder } from "@sagong/insight/why";
 import { describe, expect, it } from "vitest";
-import { addressInUse, checkPort, takenText } from "./port-findings.js";
+import { parseAddressInUse, checkPort, portInUseMessage } from "./port-findings.js";
 
-describe("addressInUse()", () => {
+describe("parseAddressInUse()", () => {
   it.each<[string, string, number | undefined]>([
     ["Node", "Error: listen EADDRINUSE: address already in use 0.0.0.0:8080\n    at Server", 8080],
     [
@@ -26,7 +26,7 @@ describe("addressInUse()", () => {
     ["Python", "12:34:56 OSError: [Errno 98] Address already in use", undefined],
     ["Java", "java.net.BindException: Address already in use (Bind failed)", undefined],
   ])("parses the error of %s", (_program, output, port) => {
-    expect(addressInUse(`starting\n${output}\n`)).toMatchObject({ port });
+    expect(parseAddressInUse(`starting\n${output}\n`)).toMatchObject({ port });
   });
 
   it.each([
@@ -37,15 +37,15 @@ describe("addressInUse()", () => {
     ],
     ["Error: listen EADDRINUSE: address already in use :::8080", undefined],
   ])("finds the address in %s", (output, address) => {
-    expect(addressInUse(output)?.address).toBe(address);
+    expect(parseAddressInUse(output)?.address).toBe(address);
   });
 
   it("finds no port in unrelated errors", () => {
-    expect(addressInUse("Error: connect ECONNREFUSED 127.0.0.1:5432\n")).toBeUndefined();
+    expect(parseAddressInUse("Error: connect ECONNREFUSED 127.0.0.1:5432\n")).toBeUndefined();
   });
 });
 
-describe("takenText() and judgePort()", () => {
+describe("portInUseMessage() and judgePort()", () => {
   const holder = (address: string) => ({
     address,
     pod: { uid: "other", namespace: "shop", name: "greedy" },
@@ -55,18 +55,21 @@ describe("takenText() and judgePort()", () => {
     ["0.0.0.0", true],
     ["::", true],
     ["127.64.0.2", false],
-  ])("name a pod that listens on %s, in a form for sagong why", (address, isEverywhere) => {
-    const holders = [holder(address)];
-    const port = { port: 80, protocol: "TCP", container: "main", isHostPort: false } as const;
-    const self = { uid: "self", ip: "127.64.0.3" };
-    for (const message of [
-      takenText("main", { port: 80 }, { holders, ip: self.ip }),
-      checkPort(port, holders, self)?.message ?? "",
-    ]) {
-      const pod = { namespace: "shop", name: "greedy" };
-      expect(portHolder(message)).toEqual({ pod, port: "80", isEverywhere });
-    }
-  });
+  ])(
+    "name a pod that listens on %s, in a message that `sagong why` can parse",
+    (address, isEverywhere) => {
+      const holders = [holder(address)];
+      const port = { port: 80, protocol: "TCP", container: "main", isHostPort: false } as const;
+      const self = { uid: "self", ip: "127.64.0.3" };
+      for (const message of [
+        portInUseMessage("main", { port: 80 }, { holders, ip: self.ip }),
+        checkPort(port, holders, self)?.message ?? "",
+      ]) {
+        const pod = { namespace: "shop", name: "greedy" };
+        expect(parsePortHolder(message)).toEqual({ pod, port: "80", isEverywhere });
+      }
+    },
+  );
 
   it.each([
     [
@@ -80,22 +83,25 @@ describe("takenText() and judgePort()", () => {
       { address: "0.0.0.0", pod: undefined, outsider: { pid: 7, program: "nginx: main, x" } },
       { outsider: "process 7 (nginx: main, x)" },
     ],
-  ])("name an outside process, in a form for sagong why: %j", (one, told) => {
-    const message = takenText("main", { port: 80 }, { holders: [one], ip: "127.64.0.3" });
-    expect(portHolder(message)).toEqual({ ...told, port: "80", isEverywhere: true });
-  });
+  ])(
+    "name a process outside the cluster, in a message that `sagong why` can parse: %j",
+    (one, told) => {
+      const message = portInUseMessage("main", { port: 80 }, { holders: [one], ip: "127.64.0.3" });
+      expect(parsePortHolder(message)).toEqual({ ...told, port: "80", isEverywhere: true });
+    },
+  );
 
   it("name the cluster's proxy, and the flag that frees the port", () => {
     const outsider = { pid: 7, program: "sagong proxy" };
     const holders = [{ address: "127.64.64.1", pod: undefined, outsider }];
-    const message = takenText("main", { port: 80 }, { holders, ip: "127.64.0.3" });
+    const message = portInUseMessage("main", { port: 80 }, { holders, ip: "127.64.0.3" });
     expect(message).toContain("by process 7 (sagong proxy), which listens on 127.64.64.1:80");
     expect(message).toContain("sagong start --network=pods");
-    expect(portHolder(message)).toMatchObject({ outsider: "process 7 (sagong proxy)" });
+    expect(parsePortHolder(message)).toMatchObject({ outsider: "process 7 (sagong proxy)" });
   });
 
   it("blame the pod that listens on all addresses", () => {
-    const told = takenText(
+    const told = portInUseMessage(
       "main",
       { port: 80 },
       { holders: [holder("0.0.0.0")], ip: "127.64.0.3" },
@@ -127,9 +133,9 @@ describe("takenText() and judgePort()", () => {
       /^Container main ended because port 80 is taken$/,
     ],
   ])(
-    "do not blame a pod that listens on its own address, if its port is taken %s",
+    "do not blame a pod that binds its own address if the port is taken %s",
     (_by, found, text) => {
-      expect(takenText("main", { port: 80, address: ip }, found)).toMatch(text);
+      expect(portInUseMessage("main", { port: 80, address: ip }, found)).toMatch(text);
     },
   );
 });

@@ -4,7 +4,7 @@
  * answers for every pod. Pure.
  */
 import { hostAndPort } from "@sagong/base";
-import type { PortHolder } from "../../runtime/model/port-holders.js";
+import type { PortOwner } from "../../runtime/model/port-holders.js";
 import type { WatchedPort } from "./watched-ports.js";
 
 export interface PodAddress {
@@ -13,7 +13,7 @@ export interface PodAddress {
 }
 
 /** A finding for the pod's events. During a conflict, the container is not ready. */
-export interface PortFinding {
+export interface PortProblem {
   readonly kind: "conflict" | "open-to-all";
   readonly reason: "PortConflict" | "PortOnAllAddresses";
   readonly port: number;
@@ -26,9 +26,9 @@ const ANY: readonly string[] = ["0.0.0.0", "::"];
 /** Returns undefined if the pod itself answers on its own address, or if nobody answers. */
 export function checkPort(
   { port, container, isHostPort }: WatchedPort,
-  holders: readonly PortHolder[],
+  holders: readonly PortOwner[],
   { uid, ip }: PodAddress,
-): PortFinding | undefined {
+): PortProblem | undefined {
   const other = holders.find(({ pod }) => pod?.uid !== uid);
   if (other) {
     return {
@@ -36,7 +36,7 @@ export function checkPort(
       reason: "PortConflict",
       port,
       container,
-      message: `Port ${port} of this pod is answered by ${holderText(other, port)}, so the pod is not ready. ${advice(other, ip)}`,
+      message: `Port ${port} of this pod is answered by ${holderText(other, port)}, so the pod is not ready. ${conflictAdvice(other, ip)}`,
     };
   }
   const open = holders.find(({ address }) => ANY.includes(address));
@@ -46,7 +46,7 @@ export function checkPort(
     reason: "PortOnAllAddresses",
     port,
     container,
-    message: `Container ${container} listens on ${placeText(open, port)}. This uses the port on the whole machine: it is open to the network, and no other pod here can use it. Listen on the pod's own address instead, $POD_IP (here ${ip})`,
+    message: `Container ${container} listens on ${formatListenAddress(open, port)}. This uses the port on the whole machine: it is open to the network, and no other pod here can use it. Listen on the pod's own address instead, $POD_IP (here ${ip})`,
   };
 }
 
@@ -63,14 +63,14 @@ export interface PortInUse {
  * Explains that a container exited because its port was taken. `isInPod` is true if another
  * container in the same pod took the port.
  */
-export function takenText(
+export function portInUseMessage(
   container: string,
   { port, address }: PortInUse,
   {
     holders,
     ip,
     isInPod = false,
-  }: { readonly holders: readonly PortHolder[]; readonly ip: string; readonly isInPod?: boolean },
+  }: { readonly holders: readonly PortOwner[]; readonly ip: string; readonly isInPod?: boolean },
 ): string {
   const [holder] = holders;
   const ended = `Container ${container} ended because ${port === undefined ? "its port" : `port ${port}`} is taken`;
@@ -78,18 +78,18 @@ export function takenText(
     return `${ended} by another container of its pod. They share an address: each needs a port of its own`;
   }
   const who = holder && port !== undefined ? ` by ${holderText(holder, port)}` : "";
-  if (address !== ip) return `${ended}${who}. ${advice(holder, ip)}`;
+  if (address !== ip) return `${ended}${who}. ${conflictAdvice(holder, ip)}`;
   return holder ? `${ended}${who}. ${adviceForHolder(holder)}` : ended;
 }
 
 /** Text such as `pod default/a, which listens on 0.0.0.0:8080`. `sagong why` parses it. */
-export function holderText(holder: PortHolder, port: number): string {
-  return `${ownerText(holder)}, which listens on ${placeText(holder, port)}`;
+export function holderText(holder: PortOwner, port: number): string {
+  return `${ownerText(holder)}, which listens on ${formatListenAddress(holder, port)}`;
 }
 
-function ownerText({ pod, outsider }: PortHolder): string {
+function ownerText({ pod, outsider }: PortOwner): string {
   const process = outsider && `process ${outsider.pid} (${outsider.program})`;
-  if (!pod && process && isSagong(outsider)) return process;
+  if (!pod && process && isSagongProcess(outsider)) return process;
   if (!pod) return process ? `${process} outside the cluster` : "a process outside the cluster";
   const name = `pod ${pod.namespace}/${pod.name}`;
   return process ? `${name} of another cluster, ${process} in ${outsider.nodeFolder}` : name;
@@ -99,36 +99,36 @@ function ownerText({ pod, outsider }: PortHolder): string {
  * Whether the port's owner is one of Sagong's own processes. For example, the service proxy takes
  * ports 80 and 443 for the ingress.
  */
-function isSagong(outsider: PortHolder["outsider"]): boolean {
+function isSagongProcess(outsider: PortOwner["outsider"]): boolean {
   return outsider?.program.startsWith("sagong ") === true;
 }
 
-function placeText({ address }: PortHolder, port: number): string {
+function formatListenAddress({ address }: PortOwner, port: number): string {
   return hostAndPort(address, port);
 }
 
 const SHARED = "Pods here share the network of the machine";
 
 /** A pod that listens on all addresses also blocks pods that listen correctly. */
-function advice(holder: PortHolder | undefined, ip: string): string {
+function conflictAdvice(holder: PortOwner | undefined, ip: string): string {
   if (holder?.pod && ANY.includes(holder.address)) {
     return `${SHARED}: that pod must listen on its own address and not on all, as every pod must, on $POD_IP (here ${ip})`;
   }
   const rule = `${SHARED}: each must listen on its own address, $POD_IP (here ${ip}), and not on 0.0.0.0 or ::`;
-  return isSagong(holder?.outsider)
+  return isSagongProcess(holder?.outsider)
     ? `${rule}. In a new cluster of \`sagong start --network=pods\`, each pod has all ports`
     : rule;
 }
 
 /** Advice if the pod itself listens correctly. */
-function adviceForHolder({ pod, outsider }: PortHolder): string {
+function adviceForHolder({ pod, outsider }: PortOwner): string {
   return pod && !outsider
     ? `${SHARED}: that pod must listen on its own address and not on all, as this one does`
     : `${SHARED}: stop that process, or let it use another port`;
 }
 
 /** Detects in a program's output that its port is taken. */
-export function addressInUse(output: string): PortInUse | undefined {
+export function parseAddressInUse(output: string): PortInUse | undefined {
   const lines = output.split("\n").filter((text) => IN_USE.test(text));
   if (lines.length === 0) return undefined;
   // The last line may have no port: Node prints only the error code there.

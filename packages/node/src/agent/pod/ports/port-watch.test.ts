@@ -2,7 +2,7 @@ import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { createLogger, VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { PortWatch } from "./port-watch.js";
@@ -34,7 +34,7 @@ it("PortWatch reports a lasting conflict again before its event expires", async 
   });
   const startMs = clock.monotonicMs();
   watch.wake();
-  await elapse(clock, 65 * MINUTE_MS);
+  await advanceClock(clock, 65 * MINUTE_MS);
   await watch.close();
   expect(toldMs.map((ms) => Math.floor((ms - startMs) / MINUTE_MS))).toEqual([0, 30, 60]);
   expect(changed).toEqual(["web"]);

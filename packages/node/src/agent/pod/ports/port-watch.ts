@@ -9,14 +9,14 @@
 import type { Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
-import type { PortHolder } from "../../runtime/model/port-holders.js";
+import type { PortOwner } from "../../runtime/model/port-holders.js";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
 import {
   checkPort,
   holderText,
-  type PortFinding,
+  type PortProblem,
   type PortInUse,
-  takenText,
+  portInUseMessage,
 } from "./port-findings.js";
 import { type WatchedPort, watchedPorts } from "./watched-ports.js";
 
@@ -36,9 +36,9 @@ export interface PortWatchDependencies {
   readonly services: () => readonly Service[];
   readonly event: (
     pod: Pod,
-    finding: Pick<PortFinding, "reason" | "message" | "container">,
+    finding: Pick<PortProblem, "reason" | "message" | "container">,
   ) => void;
-  /** Called when the result of `withoutPort` for the pod has changed. */
+  /** Called when the result of `findConflictingContainers` for the pod has changed. */
   readonly onChange: (uid: string) => void;
 }
 
@@ -55,7 +55,7 @@ const NONE: ReadonlySet<string> = new Set();
 export class PortWatch {
   readonly #dependencies: PortWatchDependencies;
   /** Findings by pod uid, then by port and protocol. */
-  #findings = new Map<string, ReadonlyMap<string, PortFinding>>();
+  #findings = new Map<string, ReadonlyMap<string, PortProblem>>();
   /** Time of the latest event for each current finding, keyed by pod uid and message. */
   #reportedMs: ReadonlyMap<string, number> = new Map();
   /** Ids of the containers that were running at the last check. */
@@ -87,7 +87,7 @@ export class PortWatch {
    * Returns the names of the pod's containers on whose ports a foreign process answers. Waits until
    * a check has covered all running containers.
    */
-  async withoutPort({ pod, containers }: ServingPod): Promise<ReadonlySet<string>> {
+  async findConflictingContainers({ pod, containers }: ServingPod): Promise<ReadonlySet<string>> {
     if (!this.#dependencies.runtime.findPortHolders) return NONE;
     if (watchedPorts(pod, this.#dependencies.services()).length === 0) return NONE;
     if (!containers.every((id) => this.#seen.has(id))) {
@@ -123,7 +123,7 @@ export class PortWatch {
   }
 
   /** Reports that a container ended because its port was in use. */
-  async reportTaken(
+  async reportPortInUse(
     { pod, sandbox }: ServingPod,
     { container, inUse }: { readonly container: string; readonly inUse: PortInUse },
   ): Promise<void> {
@@ -132,7 +132,7 @@ export class PortWatch {
     const declared = watchedPorts(pod, services()).filter((one) => one.container === container);
     const only = declared.length === 1 ? declared[0]?.port : undefined;
     const port = inUse.port ?? only;
-    let holders: readonly PortHolder[] = [];
+    let holders: readonly PortOwner[] = [];
     if (port !== undefined) {
       const place = { sandboxId: sandbox.id, port, protocol: "TCP" } as const;
       [holders = []] = await runtime.findPortHolders([place]);
@@ -140,7 +140,7 @@ export class PortWatch {
     const others = holders.filter((one) => one.pod?.uid !== pod.metadata.uid);
     const isInPod = holders.length > others.length;
     const found = { holders: others, ip: sandbox.ip, isInPod };
-    const message = takenText(container, { ...inUse, port }, found);
+    const message = portInUseMessage(container, { ...inUse, port }, found);
     event(pod, { reason: "PortConflict", container, message });
   }
 
@@ -161,7 +161,7 @@ export class PortWatch {
     const serving = pods();
     const before = this.#findings;
     try {
-      this.#findings = await this.#findAll(serving);
+      this.#findings = await this.#findPortProblems(serving);
     } catch (error) {
       logger.warn("ports could not be checked", { error: errorText(error) });
     }
@@ -180,9 +180,9 @@ export class PortWatch {
     });
   }
 
-  async #findAll(
+  async #findPortProblems(
     pods: readonly ServingPod[],
-  ): Promise<Map<string, ReadonlyMap<string, PortFinding>>> {
+  ): Promise<Map<string, ReadonlyMap<string, PortProblem>>> {
     const { runtime, services } = this.#dependencies;
     const watched = pods.flatMap((of) =>
       watchedPorts(of.pod, services()).map((port): [ServingPod, WatchedPort] => [of, port]),
@@ -195,12 +195,12 @@ export class PortWatch {
     }));
     if (places.length === 0) return new Map();
     const holders = (await runtime.findPortHolders?.(places)) ?? [];
-    const findings = new Map<string, Map<string, PortFinding>>();
+    const findings = new Map<string, Map<string, PortProblem>>();
     for (const [i, [{ pod, sandbox }, port]] of watched.entries()) {
       const uid = pod.metadata.uid;
       const finding = checkPort(port, holders[i] ?? [], { uid, ip: sandbox.ip });
       if (!finding) continue;
-      const known = findings.get(uid) ?? new Map<string, PortFinding>();
+      const known = findings.get(uid) ?? new Map<string, PortProblem>();
       findings.set(uid, known.set(`${port.port}/${port.protocol}`, finding));
     }
     return findings;
@@ -212,7 +212,7 @@ export class PortWatch {
    */
   #reportChanges(
     pods: readonly ServingPod[],
-    before: ReadonlyMap<string, ReadonlyMap<string, PortFinding>>,
+    before: ReadonlyMap<string, ReadonlyMap<string, PortProblem>>,
   ): void {
     const { clock, event, onChange } = this.#dependencies;
     const nowMs = clock.monotonicMs();

@@ -40,7 +40,7 @@ export function watchedPorts(pod: Pod, services: readonly Service[]): readonly W
   }
   const [first] = containers;
   for (const service of services) {
-    if (!first || !selects(service, pod)) continue;
+    if (!first || !serviceSelectsPod(service, pod)) continue;
     for (const { port = 0, protocol = "TCP" } of portsOf(service, pod) ?? []) {
       add({ port, container: first.name, isHostPort: hostNetwork }, protocol);
     }
@@ -57,7 +57,7 @@ function probedPorts(container: Container): number[] {
   });
 }
 
-function selects({ metadata, spec }: Service, pod: Pod): boolean {
+function serviceSelectsPod({ metadata, spec }: Service, pod: Pod): boolean {
   const selector = Object.entries(spec?.selector ?? {});
   return (
     metadata.namespace === pod.metadata.namespace &&

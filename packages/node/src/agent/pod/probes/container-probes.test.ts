@@ -4,7 +4,7 @@ import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import type { Container, Probe } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import { createHealthService, createServer } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
 import type { ExecResult } from "../../runtime/model/container-streams.js";
@@ -12,7 +12,7 @@ import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { type ProbeDependencies, ContainerProbes } from "./container-probes.js";
 
 /** A fake container whose commands can be made to fail. Records when each command ran. */
-class Commands {
+class FakeCommandRunner {
   readonly asked: string[] = [];
   readonly failing = new Set<string>();
   /** Words of the last command. */
@@ -41,9 +41,9 @@ const exec = (name: string, more: Partial<Probe> = {}): Probe => ({
   ...more,
 });
 
-function open(container: Partial<Container>, startedInMs = 0) {
+function startProbes(container: Partial<Container>, startedInMs = 0) {
   const clock = new VirtualClock();
-  const commands = new Commands(clock);
+  const commands = new FakeCommandRunner(clock);
   const failures: string[] = [];
   let changes = 0;
   const runner = new ContainerProbes(
@@ -64,29 +64,33 @@ function open(container: Partial<Container>, startedInMs = 0) {
 
 describe("ContainerProbes", () => {
   it("a container without probes is started and ready", () => {
-    expect(open({}).runner.results).toEqual({ started: true, ready: true, unhealthy: undefined });
+    expect(startProbes({}).runner.results).toEqual({
+      started: true,
+      ready: true,
+      unhealthy: undefined,
+    });
   });
 
   it("a container without probes is started and ready only after a short delay", async () => {
-    const { clock, runner, changes } = open({}, 250);
+    const { clock, runner, changes } = startProbes({}, 250);
     expect(runner.results).toEqual({ started: false, ready: false, unhealthy: undefined });
-    await elapse(clock, 249);
+    await advanceClock(clock, 249);
     expect(changes()).toBe(0);
-    await elapse(clock, 1);
+    await advanceClock(clock, 1);
     expect(runner.results).toEqual({ started: true, ready: true, unhealthy: undefined });
     expect(changes()).toBe(1);
   });
 
   it("a passing readiness probe skips the start delay", async () => {
-    const { clock, runner } = open({ readinessProbe: exec("ready") }, 1_000);
-    await elapse(clock, 0);
+    const { clock, runner } = startProbes({ readinessProbe: exec("ready") }, 1_000);
+    await advanceClock(clock, 0);
     expect(runner.results).toMatchObject({ started: true, ready: true });
   });
 
   it("readiness: a started container stays unready while its probe fails", async () => {
-    const { clock, commands, runner } = open({ readinessProbe: exec("ready") }, 250);
+    const { clock, commands, runner } = startProbes({ readinessProbe: exec("ready") }, 250);
     commands.failing.add("ready");
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     expect(runner.results).toMatchObject({ started: true, ready: false });
   });
 
@@ -96,8 +100,8 @@ describe("ContainerProbes", () => {
       { name: "B", valueFrom: {} },
     ];
     const command = ["$(A)", "$$(A)", "$(B)", "$(C)"];
-    const { clock, commands } = open({ env, readinessProbe: { exec: { command } } });
-    await elapse(clock, 0);
+    const { clock, commands } = startProbes({ env, readinessProbe: { exec: { command } } });
+    await advanceClock(clock, 0);
     expect(commands.words).toEqual(["yes", "$(A)", "", "$(C)"]);
   });
 
@@ -108,16 +112,16 @@ describe("ContainerProbes", () => {
       successThreshold: 2,
       failureThreshold: 2,
     });
-    const { clock, commands, runner, failures, changes } = open({ readinessProbe });
+    const { clock, commands, runner, failures, changes } = startProbes({ readinessProbe });
     expect(runner.results.ready).toBe(false);
-    await elapse(clock, 7_999);
+    await advanceClock(clock, 7_999);
     expect(runner.results.ready).toBe(false);
-    await elapse(clock, 1);
+    await advanceClock(clock, 1);
     expect(runner.results.ready).toBe(true);
     commands.failing.add("ready");
-    await elapse(clock, 5_000);
+    await advanceClock(clock, 5_000);
     expect(runner.results.ready).toBe(true);
-    await elapse(clock, 5_000);
+    await advanceClock(clock, 5_000);
     expect(runner.results).toMatchObject({ ready: false, unhealthy: undefined });
     expect(commands.asked).toEqual(["ready 3", "ready 8", "ready 13", "ready 18"]);
     expect(failures).toEqual(["Readiness probe failed: why", "Readiness probe failed: why"]);
@@ -126,52 +130,52 @@ describe("ContainerProbes", () => {
 
   it("liveness: reports unhealthy after failureThreshold failures, and stops probing", async () => {
     const livenessProbe = exec("live", { periodSeconds: 1 });
-    const { clock, commands, runner } = open({ livenessProbe });
-    await elapse(clock, 2_000);
+    const { clock, commands, runner } = startProbes({ livenessProbe });
+    await advanceClock(clock, 2_000);
     commands.failing.add("live");
-    await elapse(clock, 2_000);
+    await advanceClock(clock, 2_000);
     // Failures must be consecutive: one success resets the count after two failures.
     commands.failing.clear();
-    await elapse(clock, 1_000);
+    await advanceClock(clock, 1_000);
     commands.failing.add("live");
-    await elapse(clock, 2_000);
+    await advanceClock(clock, 2_000);
     expect(runner.results.unhealthy).toBeUndefined();
-    await elapse(clock, 60_000);
+    await advanceClock(clock, 60_000);
     expect(runner.results.unhealthy).toBe("Container c failed liveness probe, will be restarted");
     expect(commands.asked).toHaveLength(9);
   });
 
   it("startup: delays the other probes until it passes, and then stops", async () => {
-    const { clock, commands, runner } = open({
+    const { clock, commands, runner } = startProbes({
       startupProbe: exec("start", { periodSeconds: 1, failureThreshold: 10 }),
       readinessProbe: exec("ready", { periodSeconds: 1 }),
       livenessProbe: exec("live", { periodSeconds: 1 }),
     });
     commands.failing.add("start");
-    await elapse(clock, 3_000);
+    await advanceClock(clock, 3_000);
     expect(new Set(commands.asked.map((text) => text.split(" ")[0]))).toEqual(new Set(["start"]));
     expect(runner.results).toEqual({ started: false, ready: false, unhealthy: undefined });
     commands.failing.clear();
-    await elapse(clock, 3_000);
+    await advanceClock(clock, 3_000);
     expect(runner.results).toMatchObject({ started: true, ready: true });
     expect(commands.asked.filter((text) => text.startsWith("start"))).toHaveLength(5);
   });
 
   it("startup: a container that never starts is unhealthy", async () => {
-    const { clock, commands, runner } = open({
+    const { clock, commands, runner } = startProbes({
       startupProbe: exec("start", { periodSeconds: 1, failureThreshold: 2 }),
     });
     commands.failing.add("start");
-    await elapse(clock, 5_000);
+    await advanceClock(clock, 5_000);
     expect(runner.results.unhealthy).toBe("Container c failed startup probe, will be restarted");
   });
 
   it("stop() ends probing, and ignores the result of a running probe", async () => {
-    const { clock, commands, runner } = open({ readinessProbe: exec("ready") });
-    await elapse(clock, 10_000);
+    const { clock, commands, runner } = startProbes({ readinessProbe: exec("ready") });
+    await advanceClock(clock, 10_000);
     runner.stop();
     const asked = commands.asked.length;
-    await elapse(clock, 60_000);
+    await advanceClock(clock, 60_000);
     expect(commands.asked).toHaveLength(asked);
   });
 });

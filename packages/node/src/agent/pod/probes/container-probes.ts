@@ -16,7 +16,7 @@ import type { ProbeResults } from "../pod-observation.js";
 import type { ProbeKind } from "./probe-metrics.js";
 import {
   type Outcome,
-  type ProbedPlace,
+  type ProbeAddress,
   probeTargetOf,
   type ProbeTarget,
   runProbe,
@@ -37,7 +37,7 @@ export interface ProbeDependencies {
    * `isFresh`, uses a cached result that may be a few seconds old.
    */
   readonly otherAt: (
-    place: ProbedPlace & { readonly isFresh: boolean },
+    place: ProbeAddress & { readonly isFresh: boolean },
   ) => Promise<string | undefined>;
   readonly onChange: () => void;
   readonly onResult: (kind: ProbeKind, ok: boolean) => void;
@@ -89,8 +89,8 @@ export class ContainerProbes {
 
   start(): void {
     const { startupProbe } = this.#target.container;
-    if (startupProbe && !this.#results.started) return this.#begin("Startup", startupProbe);
-    this.#startGated();
+    if (startupProbe && !this.#results.started) return this.#startProbe("Startup", startupProbe);
+    this.#startReadinessAndLiveness();
     if (this.#results.started) return;
     const { clock } = this.#dependencies;
     this.#started = clock.schedule(this.#target.startedInMs, () => this.#setStarted());
@@ -102,12 +102,12 @@ export class ContainerProbes {
     for (const state of this.#states) state.timer?.cancel();
   }
 
-  #startGated(): void {
-    this.#begin("Readiness", this.#target.container.readinessProbe);
-    this.#begin("Liveness", this.#target.container.livenessProbe);
+  #startReadinessAndLiveness(): void {
+    this.#startProbe("Readiness", this.#target.container.readinessProbe);
+    this.#startProbe("Liveness", this.#target.container.livenessProbe);
   }
 
-  #begin(kind: ProbeKind, probe: Probe | undefined): void {
+  #startProbe(kind: ProbeKind, probe: Probe | undefined): void {
     if (!probe) return;
     const counts = { successes: 0, failures: 0 };
     const state: ProbeState = { kind, probe, ...counts, isOwn: false, timer: undefined };
@@ -127,11 +127,11 @@ export class ContainerProbes {
     const outcome = await this.#runProbe(state);
     if (this.#stopped) return;
     this.#dependencies.onResult(state.kind, outcome.ok);
-    if (!outcome.ok) this.#fail(state, outcome.message);
+    if (!outcome.ok) this.#recordFailure(state, outcome.message);
     else {
       const { warning } = outcome;
       if (warning) this.#dependencies.onWarning(`${state.kind} probe warning: ${warning}`);
-      this.#succeed(state);
+      this.#recordSuccess(state);
     }
     const over = state.kind === "Startup" && this.#results.started;
     if (over || this.#results.unhealthy !== undefined) return;
@@ -153,15 +153,15 @@ export class ContainerProbes {
     return message === undefined ? outcome : { ok: false, message };
   }
 
-  #succeed(state: ProbeState): void {
+  #recordSuccess(state: ProbeState): void {
     state.failures = 0;
     state.successes++;
     if (state.successes < (state.probe.successThreshold ?? DEFAULTS.successThreshold)) return;
     if (state.kind === "Startup") {
       this.#setStarted();
-      this.#startGated();
+      this.#startReadinessAndLiveness();
     } else if (state.kind === "Readiness") {
-      this.#set({ ...this.#results, started: true, ready: true });
+      this.#setResults({ ...this.#results, started: true, ready: true });
     }
   }
 
@@ -169,25 +169,25 @@ export class ContainerProbes {
     const { ready, unhealthy } = this.#results;
     if (unhealthy !== undefined) return;
     const isReady = ready || this.#target.container.readinessProbe === undefined;
-    this.#set({ started: true, ready: isReady, unhealthy });
+    this.#setResults({ started: true, ready: isReady, unhealthy });
   }
 
-  #fail(state: ProbeState, message: string): void {
+  #recordFailure(state: ProbeState, message: string): void {
     state.successes = 0;
     state.isOwn = false;
     state.failures++;
     this.#dependencies.onFailure(`${state.kind} probe failed: ${message}`);
     if (state.failures < (state.probe.failureThreshold ?? DEFAULTS.failureThreshold)) return;
     if (state.kind === "Readiness") {
-      this.#set({ ...this.#results, ready: false });
+      this.#setResults({ ...this.#results, ready: false });
     } else {
       const { name } = this.#target.container;
       const unhealthy = `Container ${name} failed ${state.kind.toLowerCase()} probe, will be restarted`;
-      this.#set({ ...this.#results, ready: false, unhealthy });
+      this.#setResults({ ...this.#results, ready: false, unhealthy });
     }
   }
 
-  #set(results: ProbeResults): void {
+  #setResults(results: ProbeResults): void {
     const before = this.#results;
     this.#results = results;
     const same =

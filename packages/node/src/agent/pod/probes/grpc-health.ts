@@ -1,6 +1,6 @@
 import { createChannel, HealthService, RpcError, ServingStatus, StatusCode } from "@sagong/rpc";
 
-export interface GrpcHealthQuestion {
+export interface GrpcHealthRequest {
   readonly host: string;
   readonly port: number;
   readonly service: string | undefined;
@@ -11,7 +11,7 @@ export interface GrpcHealthQuestion {
  * Checks a server with grpc.health.v1, without TLS as in the kubelet. Resolves with undefined if
  * the server is healthy, and otherwise with a description of the problem.
  */
-export async function checkGrpcHealth(question: GrpcHealthQuestion): Promise<string | undefined> {
+export async function checkGrpcHealth(question: GrpcHealthRequest): Promise<string | undefined> {
   const { host, port, service = "", timeoutMs } = question;
   const patience = { connectMs: timeoutMs, silenceMs: timeoutMs, answerMs: timeoutMs };
   const channel = createChannel({ endpoint: `http://${host}:${port}`, patience });

@@ -46,7 +46,7 @@ export function healthAnnotations(
   const settings = readContainerAnnotation(pod, container, HEALTH_CHECK, parseHealthCheck);
   if (!settings) return {};
   const { healthCheck: { test, ...ofImage } = NO_CHECK, shell = DEFAULT_SHELL } = image ?? {};
-  const [kind, ...words] = container.readinessProbe ? testOfProbe(container) : test;
+  const [kind, ...words] = container.readinessProbe ? toDockerHealthTest(container) : test;
   if ((kind !== "CMD" && kind !== "CMD-SHELL") || words.length === 0) return {};
   const command = kind === "CMD" ? words : [...shell, ...words];
   const check: HealthCheck = {
@@ -100,7 +100,7 @@ const NO_CHECK: ImageHealthCheck = { test: [] };
  * Converts the probe to a Docker health test, so that a shell command runs in the image's SHELL.
  * Empty if the probe has no command.
  */
-function testOfProbe(container: Container): readonly string[] {
+function toDockerHealthTest(container: Container): readonly string[] {
   const words = probeCommand(container.readinessProbe?.exec ?? {}, container);
   const isLine = words.length === 3 && DEFAULT_SHELL.every((word, at) => words[at] === word);
   return isLine ? ["CMD-SHELL", ...words.slice(2)] : ["CMD", ...words];

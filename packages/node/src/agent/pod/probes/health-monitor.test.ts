@@ -1,7 +1,7 @@
 import type { Pod, Probe } from "@sagong/api/gen/core-v1";
 import { type Health, HEALTH_CHECK, HEALTH_DEFAULTS } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import { describe, expect, it } from "vitest";
 import type { ContainerState } from "../../runtime/model/container-state.js";
 import { imageHealthCheck } from "../../runtime/oci/images/image-health-check.js";
@@ -10,7 +10,7 @@ import { healthAnnotations, type HealthCheck, healthCheckOf } from "./health-che
 import { HealthMonitor } from "./health-monitor.js";
 
 /** Runs a check for 40 s, and returns the changes of health with their times in seconds. */
-async function changesOf(
+async function simulateHealthChanges(
   settings: Partial<HealthCheck>,
   passesAt: (seconds: number) => boolean,
   former?: Health,
@@ -36,19 +36,21 @@ async function changesOf(
     },
   );
   monitor.start();
-  await elapse(clock, 40_000);
+  await advanceClock(clock, 40_000);
   monitor.stop();
   return changes;
 }
 
 describe("HealthMonitor", () => {
-  it("notices a quick start before the first interval is over", async () => {
-    expect(await changesOf({}, () => true)).toEqual(["0.25 healthy"]);
-    expect(await changesOf({}, (at) => at > 1)).toEqual(["5.25 healthy"]);
+  it("detects a container that becomes healthy before the first interval ends", async () => {
+    expect(await simulateHealthChanges({}, () => true)).toEqual(["0.25 healthy"]);
+    expect(await simulateHealthChanges({}, (at) => at > 1)).toEqual(["5.25 healthy"]);
   });
 
-  it("counts only the failures that Docker would have seen", async () => {
-    expect(await changesOf({ intervalMs: 12_000 }, () => false)).toEqual(["36 unhealthy"]);
+  it("counts failures only at the intervals at which Docker would check", async () => {
+    expect(await simulateHealthChanges({ intervalMs: 12_000 }, () => false)).toEqual([
+      "36 unhealthy",
+    ]);
   });
 
   it("uses the start interval and ignores failures during the start period", async () => {
@@ -58,15 +60,21 @@ describe("HealthMonitor", () => {
       startIntervalMs: 1_000,
       retries: 2,
     };
-    expect(await changesOf(settings, () => false)).toEqual(["14 unhealthy"]);
+    expect(await simulateHealthChanges(settings, () => false)).toEqual(["14 unhealthy"]);
     // The first success ends the start period.
-    expect(await changesOf(settings, (at) => at === 1)).toEqual(["1 healthy", "9 unhealthy"]);
+    expect(await simulateHealthChanges(settings, (at) => at === 1)).toEqual([
+      "1 healthy",
+      "9 unhealthy",
+    ]);
   });
 
   it("distinguishes a late start from a recovery", async () => {
     const settings = { intervalMs: 1_000, retries: 1 };
-    expect(await changesOf(settings, (at) => at > 1)).toEqual(["1 unhealthy", "2 late"]);
-    expect(await changesOf(settings, (at) => at !== 1.25)).toEqual([
+    expect(await simulateHealthChanges(settings, (at) => at > 1)).toEqual([
+      "1 unhealthy",
+      "2 late",
+    ]);
+    expect(await simulateHealthChanges(settings, (at) => at !== 1.25)).toEqual([
       "0.25 healthy",
       "1.25 unhealthy",
       "2.25 healthy",
@@ -74,11 +82,13 @@ describe("HealthMonitor", () => {
   });
 
   it("waits at least half a second between two checks", async () => {
-    expect(await changesOf({ intervalMs: 1, retries: 4 }, () => false)).toEqual(["2 unhealthy"]);
+    expect(await simulateHealthChanges({ intervalMs: 1, retries: 4 }, () => false)).toEqual([
+      "2 unhealthy",
+    ]);
   });
 
-  it("keeps the result of the previous agent", async () => {
-    expect(await changesOf({}, () => false, { state: "healthy" })).toEqual([]);
+  it("keeps the health status that the previous agent recorded", async () => {
+    expect(await simulateHealthChanges({}, () => false, { state: "healthy" })).toEqual([]);
   });
 });
 
@@ -96,7 +106,7 @@ describe("healthAnnotations()", () => {
     } as ContainerState);
   };
 
-  it("takes each setting from the pod, or else from the image, or else from Docker's defaults", () => {
+  it("takes each setting from the pod first, then from the image, then from Docker's defaults", () => {
     const command = ["/bin/sh", "-c", "of image"];
     const expected = { ...HEALTH_DEFAULTS, command, intervalMs: 2_000, retries: 1 };
     expect(checkOf("retries=1", { Healthcheck })).toEqual(expected);

@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/insight/fork";
+import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import type { ContainerState } from "../../runtime/model/container-state.js";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
@@ -15,7 +15,7 @@ const running = [
   { id: "id", name: "c", createdAtMs: 0, startedAtMs: 0, annotations: {} },
 ] as unknown as readonly ContainerState[];
 
-function open() {
+function createPodProbes() {
   const clock = new VirtualClock();
   let asked = 0;
   const execSync = async () => {
@@ -36,16 +36,16 @@ function open() {
 }
 
 it("probes a running container", async () => {
-  const { clock, probes, asked } = open();
+  const { clock, probes, asked } = createPodProbes();
   probes.keep(pod, running, "127.0.0.1");
-  await elapse(clock, 15_000);
+  await advanceClock(clock, 15_000);
   expect(asked()).toBe(2);
 });
 
 it("counts probe results by kind, until the pod is removed", async () => {
-  const { clock, counts, probes } = open();
+  const { clock, counts, probes } = createPodProbes();
   probes.keep(pod, running, "127.0.0.1");
-  await elapse(clock, 15_000);
+  await advanceClock(clock, 15_000);
   expect(counts.render()).toMatch(
     /^prober_probe_total\{.*probe_type="Readiness",result="successful"\} 2$/m,
   );
@@ -54,9 +54,9 @@ it("counts probe results by kind, until the pod is removed", async () => {
 });
 
 it("does not probe after stop(), even for a container that appears later", async () => {
-  const { clock, probes, asked } = open();
+  const { clock, probes, asked } = createPodProbes();
   probes.stop();
   probes.keep(pod, running, "127.0.0.1");
-  await elapse(clock, 15_000);
+  await advanceClock(clock, 15_000);
   expect(asked()).toBe(0);
 });

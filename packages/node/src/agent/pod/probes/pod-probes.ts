@@ -8,7 +8,7 @@ import { ContainerProbes, type ProbeDependencies } from "./container-probes.js";
 import { healthCheckOf, isHealthy } from "./health-check.js";
 import { HealthMonitor } from "./health-monitor.js";
 import type { ProbeMetrics } from "./probe-metrics.js";
-import { startedInMs } from "./started-delay.js";
+import { msUntilStarted } from "./started-delay.js";
 
 export interface PodProbesDependencies extends Omit<
   ProbeDependencies,
@@ -66,14 +66,14 @@ export class PodProbes {
       const { id, name } = state;
       const container = [...containers, ...initContainers].find((one) => one.name === name);
       if (!container || this.#runners.has(id)) continue;
-      const former = this.#formerResults(pod, id);
+      const former = this.#previousResults(pod, id);
       const isMonitored = this.#startMonitor(pod, container, state);
       const probed = isMonitored ? { ...container, readinessProbe: undefined } : container;
       const target = { container: probed, containerId: id, podIp, former };
       const recordEvent = (reason: string, message: string): void =>
         this.#dependencies.onEvent({ container, type: "Warning", reason, message });
       const runner = new ContainerProbes(
-        { ...target, startedInMs: startedInMs(state, this.#dependencies.clock.wallMs()) },
+        { ...target, startedInMs: msUntilStarted(state, this.#dependencies.clock.wallMs()) },
         {
           ...this.#dependencies,
           onFailure: (message) => recordEvent("Unhealthy", message),
@@ -99,8 +99,8 @@ export class PodProbes {
     if (!check) return false;
     const { clock, counts, onEvent } = this.#dependencies;
     const { id: containerId, createdAtMs, startedAtMs = createdAtMs } = state;
-    const former = this.#formerResults(pod, containerId) && healthOf(pod);
-    const firstInMs = startedInMs(state, clock.wallMs());
+    const former = this.#previousResults(pod, containerId) && healthOf(pod);
+    const firstInMs = msUntilStarted(state, clock.wallMs());
     const monitor = new HealthMonitor(
       { check, containerId, startedAtMs, firstInMs, former },
       {
@@ -123,7 +123,10 @@ export class PodProbes {
    * container. Restarting the node agent therefore does not make pods unready (as in the kubelet
    * since 1.35).
    */
-  #formerResults({ status }: Pod, id: string): Pick<ProbeResults, "started" | "ready"> | undefined {
+  #previousResults(
+    { status }: Pod,
+    id: string,
+  ): Pick<ProbeResults, "started" | "ready"> | undefined {
     const statuses = [
       ...(status?.containerStatuses ?? []),
       ...(status?.initContainerStatuses ?? []),

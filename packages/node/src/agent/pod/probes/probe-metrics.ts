@@ -10,18 +10,18 @@ export interface CountedProbe {
   readonly ok: boolean;
 }
 
-interface Count {
+interface CounterSample {
   readonly labels: Labels;
   value: number;
 }
 
 export class ProbeMetrics {
   /** Keyed by pod uid, then by container, kind and result. Removed together with the pod. */
-  readonly #counts = new Map<string, Map<string, Count>>();
+  readonly #counts = new Map<string, Map<string, CounterSample>>();
 
   add({ metadata }: Pod, { container, kind, ok }: CountedProbe): void {
     const { namespace = "", name = "", uid = "" } = metadata;
-    const ofPod = this.#counts.get(uid) ?? new Map<string, Count>();
+    const ofPod = this.#counts.get(uid) ?? new Map<string, CounterSample>();
     this.#counts.set(uid, ofPod);
     const result = ok ? "successful" : "failed";
     const key = `${container} ${kind} ${result}`;

@@ -20,12 +20,12 @@ export interface ProbeTarget {
 }
 
 /** Address of a probe. Without a host, the pod's own address is used. */
-export interface ProbedPlace {
+export interface ProbeAddress {
   readonly host: string | undefined;
   readonly port: number;
 }
 
-export interface ProbeMeans {
+export interface RunProbeOptions {
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   readonly timeoutMs: number;
@@ -35,7 +35,7 @@ export interface ProbeMeans {
 export function probeTargetOf(
   { httpGet, tcpSocket, grpc }: Probe,
   container: Container,
-): ProbedPlace | undefined {
+): ProbeAddress | undefined {
   const action = httpGet ?? tcpSocket;
   if (action) return { host: action.host || undefined, port: portNumber(action.port, container) };
   return grpc && { host: undefined, port: grpc.port };
@@ -45,7 +45,7 @@ export function probeTargetOf(
 export async function runProbe(
   probe: Probe,
   target: ProbeTarget,
-  { runtime, clock, timeoutMs }: ProbeMeans,
+  { runtime, clock, timeoutMs }: RunProbeOptions,
 ): Promise<Outcome> {
   try {
     if (probe.exec) {
@@ -59,7 +59,7 @@ export async function runProbe(
     if (probe.httpGet) {
       const { container, podIp } = target;
       const options = { container, podIp, userAgent: "kube-probe/1.36", clock, timeoutMs } as const;
-      return await askHttp(probe.httpGet, options);
+      return await runHttpProbe(probe.httpGet, options);
     }
     if (probe.tcpSocket) return await tcpConnect(host, port, timeoutMs);
     const message = await checkGrpcHealth({ host, port, timeoutMs, service: probe.grpc?.service });
@@ -73,7 +73,7 @@ export async function runProbe(
 export async function runCheckCommand(
   command: readonly string[],
   containerId: string,
-  { runtime, timeoutMs }: Omit<ProbeMeans, "clock">,
+  { runtime, timeoutMs }: Omit<RunProbeOptions, "clock">,
 ): Promise<Outcome> {
   try {
     const run = runtime.execSync(containerId, command, timeoutMs);
@@ -105,7 +105,7 @@ function failedOutcome(message: string): Outcome {
 }
 
 /** Judges the response. A redirect to another host is a success, because the kubelet does not follow it. */
-async function askHttp(action: HTTPGetAction, options: HttpGetOptions): Promise<Outcome> {
+async function runHttpProbe(action: HTTPGetAction, options: HttpGetOptions): Promise<Outcome> {
   const { status, body } = await httpGet(action, options);
   if (status < 200 || status >= 400)
     return failedOutcome(`HTTP probe failed with statuscode: ${status}`);

@@ -20,7 +20,7 @@ const DELAY_PER_START_TIME = 2;
  * Returns the time left until the container counts as started. The result is 0 or less if it has
  * started already.
  */
-export function startedInMs(
+export function msUntilStarted(
   { createdAtMs, startedAtMs = createdAtMs }: Pick<ContainerState, "createdAtMs" | "startedAtMs">,
   nowMs: number,
 ): number {

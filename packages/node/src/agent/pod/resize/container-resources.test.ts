@@ -1,6 +1,6 @@
 import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { neededResize, resourceAnnotations } from "./container-resources.js";
+import { requiredResizeAction, resourceAnnotations } from "./container-resources.js";
 import { containerLimits } from "./resource-limits.js";
 
 const podWith = (resources: ResourceRequirements): Pod => ({
@@ -23,16 +23,16 @@ it("a container without limits uses its pod's limits, also after a resize", () =
     memoryBytes: 1024 ** 2,
   });
   const resize = (container: Container) =>
-    neededResize(after, container, { annotations: resourceAnnotations(before, container) });
+    requiredResizeAction(after, container, { annotations: resourceAnnotations(before, container) });
   expect(resize(free)).toBe("update");
   const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
   expect(resize({ ...free, resizePolicy })).toBe("restart");
   expect(resize(bound)).toBeUndefined();
 });
 
-it("a container that an older agent started without recording pod limits is not resized", () => {
+it("a container is not resized if an older agent started it without recording the pod's limits", () => {
   const pod = podWith({ limits: { cpu: "200m" } });
   expect(
-    neededResize(pod, free, { annotations: { "sagong.dev/resources": "{}" } }),
+    requiredResizeAction(pod, free, { annotations: { "sagong.dev/resources": "{}" } }),
   ).toBeUndefined();
 });

@@ -5,7 +5,7 @@
  */
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-v1";
-import { milliOf, unitsOf } from "@sagong/api/meta";
+import { toMilliUnits, toWholeUnits } from "@sagong/api/meta";
 import type { ResourceList } from "@sagong/api/types";
 import type { ContainerState } from "../../runtime/model/container-state.js";
 
@@ -45,7 +45,7 @@ export function enforcedResources(pod: Pod, { resources = {} }: Container): Reso
 }
 
 /** Returns how the container can get its allocated resources. Undefined if it already has them. */
-export function neededResize(
+export function requiredResizeAction(
   pod: Pod,
   container: Container,
   state: Annotated,
@@ -79,8 +79,8 @@ function withPodLimits(
     requests,
     limits: {
       ...limits,
-      ...(cpu !== undefined && milliOf(limits["cpu"]) === 0 ? { cpu } : {}),
-      ...(memory !== undefined && unitsOf(limits["memory"]) === 0 ? { memory } : {}),
+      ...(cpu !== undefined && toMilliUnits(limits["cpu"]) === 0 ? { cpu } : {}),
+      ...(memory !== undefined && toWholeUnits(limits["memory"]) === 0 ? { memory } : {}),
     },
   };
 }

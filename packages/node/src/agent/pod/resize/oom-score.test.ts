@@ -4,7 +4,7 @@ import { oomScoreAdjust } from "./oom-score.js";
 
 const NODE_BYTES = 10 * 1024 ** 3;
 
-function scores(spec: PodSpec): readonly number[] {
+function oomScoresOf(spec: PodSpec): readonly number[] {
   const all = [...(spec.initContainers ?? []), ...spec.containers];
   return all.map((container) => oomScoreAdjust({ metadata: {}, spec }, container, NODE_BYTES));
 }
@@ -14,13 +14,13 @@ const containerRequesting = (name: string, memory?: string): Container => ({
   ...(memory === undefined ? {} : { resources: { requests: { memory } } }),
 });
 
-it("oomScoreAdjust() protects containers by their requests, as the kubelet does", () => {
+it("oomScoreAdjust() derives a container's score from its requests, as the kubelet does", () => {
   const whole = { cpu: "1", memory: "1Gi" };
   const guaranteed = { name: "a", resources: { limits: whole, requests: whole } };
-  expect(scores({ containers: [guaranteed] })).toEqual([-997]);
-  expect(scores({ containers: [containerRequesting("a")] })).toEqual([1_000]);
+  expect(oomScoresOf({ containers: [guaranteed] })).toEqual([-997]);
+  expect(oomScoresOf({ containers: [containerRequesting("a")] })).toEqual([1_000]);
   expect(
-    scores({
+    oomScoresOf({
       containers: [
         containerRequesting("a", "1Gi"),
         containerRequesting("b"),
@@ -32,18 +32,21 @@ it("oomScoreAdjust() protects containers by their requests, as the kubelet does"
     containers: [containerRequesting("a")],
     priorityClassName: "system-node-critical",
   };
-  expect(scores(critical)).toEqual([-997]);
+  expect(oomScoresOf(critical)).toEqual([-997]);
 });
 
 it("oomScoreAdjust() protects a sidecar at least as well as the main container", () => {
   const sidecar = { ...containerRequesting("proxy"), restartPolicy: "Always" };
   const containers = [containerRequesting("a", "1Gi"), containerRequesting("b", "2Gi")];
-  expect(scores({ initContainers: [sidecar], containers })).toEqual([900, 900, 800]);
+  expect(oomScoresOf({ initContainers: [sidecar], containers })).toEqual([900, 900, 800]);
 });
 
 it("oomScoreAdjust() divides pod-level requests among the containers", () => {
   const resources = { requests: { memory: "4Gi" } };
   expect(
-    scores({ resources, containers: [containerRequesting("a", "2Gi"), containerRequesting("b")] }),
+    oomScoresOf({
+      resources,
+      containers: [containerRequesting("a", "2Gi"), containerRequesting("b")],
+    }),
   ).toEqual([700, 900]);
 });

@@ -5,7 +5,7 @@
  */
 import { qosClass } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { unitsOf } from "@sagong/api/meta";
+import { toWholeUnits } from "@sagong/api/meta";
 import { podRequests } from "@sagong/scheduler/framework";
 import { isSidecar } from "../pod-observation.js";
 
@@ -32,7 +32,7 @@ export function oomScoreAdjust(pod: Pod, container: Container, nodeBytes: number
  * container's equal share of the rest.
  */
 function unassignedMemory({ metadata, spec }: Pod): number {
-  const ofPod = unitsOf(spec?.resources?.requests?.["memory"]);
+  const ofPod = toWholeUnits(spec?.resources?.requests?.["memory"]);
   if (ofPod === 0) return 0;
   const { containers = [], initContainers = [] } = spec ?? {};
   const { memory = 0 } = podRequests({ metadata, spec: { containers, initContainers } });
@@ -40,5 +40,5 @@ function unassignedMemory({ metadata, spec }: Pod): number {
 }
 
 function memoryOf({ resources }: Container): number {
-  return unitsOf(resources?.requests?.["memory"]);
+  return toWholeUnits(resources?.requests?.["memory"]);
 }

@@ -68,7 +68,7 @@ export class PodAllocation {
       savePod(podDir, wished);
       this.#allocated = wished;
       this.#isInProgress = true;
-      const message = `Pod resize started: ${summary(wished)}`;
+      const message = `Pod resize started: ${describeResources(wished)}`;
       return event({ type: "Normal", reason: "ResizeStarted", message });
     }
     const { reason, message } = this.#pending;
@@ -76,15 +76,15 @@ export class PodAllocation {
     event({
       type: "Warning",
       reason: `Resize${reason}`,
-      message: `Pod resize ${reason}: ${summary(wished, message)}`,
+      message: `Pod resize ${reason}: ${describeResources(wished, message)}`,
     });
   }
 
   /** Called when all containers have the allocated resources. */
-  finish(): void {
+  completeResize(): void {
     if (!this.#isInProgress) return;
     this.#isInProgress = false;
-    const message = `Pod resize completed: ${summary(this.#allocated)}`;
+    const message = `Pod resize completed: ${describeResources(this.#allocated)}`;
     this.#dependencies.event({ type: "Normal", reason: "ResizeCompleted", message });
   }
 }
@@ -115,7 +115,7 @@ function withResources(pod: Stored<Pod>, given: Stored<Pod>): Stored<Pod> {
 }
 
 /** Describes the resources in the format of the kubelet's events. */
-function summary({ metadata, spec }: Pod, error?: string): string {
+function describeResources({ metadata, spec }: Pod, error?: string): string {
   const sizes = (containers: readonly Container[] | undefined) =>
     containers?.map(({ name, resources = {} }) => ({ name, resources }));
   const { generation = 0 } = metadata;

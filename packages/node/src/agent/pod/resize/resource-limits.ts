@@ -4,7 +4,7 @@
  */
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-v1";
-import { milliOf, unitsOf } from "@sagong/api/meta";
+import { toMilliUnits, toWholeUnits } from "@sagong/api/meta";
 import { podRequests } from "@sagong/scheduler/framework";
 import type { ResourceLimits } from "../../runtime/model/resource-limits.js";
 import type { NodeContext } from "../node-context.js";
@@ -19,20 +19,20 @@ export function containerLimits(
   const resources = enforcedResources(pod, container);
   const { requests, limits } = resources;
   return {
-    cpuShares: sharesOf(milliOf(requests?.["cpu"] ?? limits?.["cpu"])),
-    ...bounds(resources),
-    oomScoreAdjust: oomScoreAdjust(pod, container, unitsOf(allocatable["memory"])),
+    cpuShares: sharesOf(toMilliUnits(requests?.["cpu"] ?? limits?.["cpu"])),
+    ...cpuAndMemoryLimits(resources),
+    oomScoreAdjust: oomScoreAdjust(pod, container, toWholeUnits(allocatable["memory"])),
   };
 }
 
 /** Returns the limits of the pod as a whole (KEP-2837). Its containers have their own limits. */
 export function podLimits(pod: Pod): ResourceLimits {
   const { cpu = 0 } = podRequests({ metadata: pod.metadata, spec: pod.spec });
-  return { cpuShares: sharesOf(cpu), ...bounds(pod.spec?.resources ?? {}) };
+  return { cpuShares: sharesOf(cpu), ...cpuAndMemoryLimits(pod.spec?.resources ?? {}) };
 }
 
 /** Whether the pod-level limits match the pod's allocated resources. */
-export function hasPodLimits(limits: ResourceLimits, pod: Pod): boolean {
+export function podLimitsMatch(limits: ResourceLimits, pod: Pod): boolean {
   return equalTrees(limits, podLimits(pod));
 }
 
@@ -53,8 +53,8 @@ export function limitsDuringResize(before: ResourceLimits, after: ResourceLimits
 }
 
 /** Returns CPU and memory limits. A limit of 0 means no limit. */
-function bounds({ limits }: ResourceRequirements): ResourceLimits {
-  const [cpuMilli, memoryBytes] = [milliOf(limits?.["cpu"]), unitsOf(limits?.["memory"])];
+function cpuAndMemoryLimits({ limits }: ResourceRequirements): ResourceLimits {
+  const [cpuMilli, memoryBytes] = [toMilliUnits(limits?.["cpu"]), toWholeUnits(limits?.["memory"])];
   return { ...(cpuMilli > 0 ? { cpuMilli } : {}), ...(memoryBytes > 0 ? { memoryBytes } : {}) };
 }
 

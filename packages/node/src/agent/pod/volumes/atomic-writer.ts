@@ -22,7 +22,7 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { FileOwner } from "@sagong/api/types";
-import { makeOpenFolder } from "../../folder-access.js";
+import { makePublicFolder } from "../../folder-access.js";
 import { applyFsGroup, groupMode } from "./fs-group.js";
 
 /** Keyed by the path inside the volume. */
@@ -37,14 +37,14 @@ export function writeDataFolder(
   fsGroup: number | undefined,
   owner?: FileOwner,
 ): void {
-  makeOpenFolder(dir);
+  makePublicFolder(dir);
   const current = join(dir, CURRENT);
   const old = existsSync(current) ? join(dir, readlinkSync(current)) : undefined;
-  if (old !== undefined && isAsWanted(old, files, fsGroup, owner)) return;
+  if (old !== undefined && isUpToDate(old, files, fsGroup, owner)) return;
   const next = mkdtempSync(`${dir}/..`);
   chmodSync(next, 0o755); // mkdtemp creates a folder that only its owner can use.
   for (const [path, { data, mode }] of files) {
-    makeOpenFolder(dirname(join(next, path)));
+    makePublicFolder(dirname(join(next, path)));
     writeFileSync(join(next, path), data, { mode: 0o600 });
     if (owner) chownSync(join(next, path), owner.uid, owner.gid);
     chmodSync(join(next, path), mode); // The umask would restrict the mode of a new file.
@@ -57,7 +57,7 @@ export function writeDataFolder(
   if (old !== undefined) rmSync(old, { recursive: true, force: true });
 }
 
-function isAsWanted(
+function isUpToDate(
   folder: string,
   files: DataFiles,
   fsGroup: number | undefined,

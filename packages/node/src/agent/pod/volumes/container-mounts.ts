@@ -3,7 +3,7 @@ import { linkSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
 import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/types";
-import { makeOpenFolder } from "../../folder-access.js";
+import { makePublicFolder } from "../../folder-access.js";
 import { openAnonymousVolume } from "../../runtime/anonymous-volume.js";
 import type { Device, Mount } from "../../runtime/model/container-config.js";
 import { readContainerAnnotation } from "../read-annotation.js";
@@ -26,7 +26,7 @@ export async function containerMounts(
   expand: (text: string) => string,
 ): Promise<readonly Mount[]> {
   const { name, volumeMounts = [] } = container;
-  const filled = filledPaths(container, context);
+  const filled = pathsFilledFromImage(container, context);
   const folder = context.isIsolated ? anonymousVolumesFolder(context.pod, container) : undefined;
   const mounts: Mount[] = [];
   for (const [i, mount] of volumeMounts.entries()) {
@@ -42,7 +42,7 @@ export async function containerMounts(
       hostPath: subPath ? await subPathSource(source, { place, volume, context }) : whole,
       readOnly,
       propagation: PROPAGATIONS[mount.mountPropagation ?? ""],
-      ...(isRecursive(mount, context) ? { isRecursivelyReadOnly: true } : {}),
+      ...(isRecursiveReadOnly(mount, context) ? { isRecursivelyReadOnly: true } : {}),
       ...(filled.has(mount.mountPath)
         ? { copyFromImage: volume.emptyDir && !isKept ? "if-empty" : "once" }
         : {}),
@@ -55,7 +55,7 @@ export async function containerMounts(
  * Returns the mount paths where a new volume is filled with the image's files. Throws
  * `RuntimeError`.
  */
-function filledPaths(container: Container, context: VolumeContext): ReadonlySet<string> {
+function pathsFilledFromImage(container: Container, context: VolumeContext): ReadonlySet<string> {
   const parse = (text: string): readonly string[] => {
     const paths = parseCopyFromImage(text);
     const writable = new Set(
@@ -70,7 +70,7 @@ function filledPaths(container: Container, context: VolumeContext): ReadonlySet<
   return new Set(readContainerAnnotation(context.pod, container, COPY_FROM_IMAGE, parse));
 }
 
-interface SubPathPlace {
+interface SubPathOptions {
   /** Folder for this container's mount of a subPath. */
   readonly place: string;
   readonly volume: Volume;
@@ -84,12 +84,12 @@ interface SubPathPlace {
  */
 async function subPathSource(
   source: MountSource,
-  { place, volume, context }: SubPathPlace,
+  { place, volume, context }: SubPathOptions,
 ): Promise<string> {
   // A volume in memory needs a bind mount, because hard links cannot cross file systems.
   const isMounted = hasSecrets(volume) && isInMemory(source.root);
   if (context.isIsolated || isMounted) return bindSubPath(source, place);
-  return isData(volume) ? linkFiles(source.path, place) : source.path;
+  return isAgentWrittenVolume(volume) ? hardLinkCopy(source.path, place) : source.path;
 }
 
 /** Returns the block devices of volumes with mode Block. Throws `VolumeError`. */
@@ -112,21 +112,21 @@ function volumeOf({ pod }: VolumeContext, name: string): Volume {
 }
 
 /** Whether the agent writes the volume's files and updates them. */
-function isData({ configMap, secret, downwardAPI, projected }: Volume): boolean {
+function isAgentWrittenVolume({ configMap, secret, downwardAPI, projected }: Volume): boolean {
   return [configMap, secret, downwardAPI, projected].some((source) => source !== undefined);
 }
 
 function isReadOnly(volume: Volume): boolean {
   const { image, csi, persistentVolumeClaim } = volume;
   return (
-    isData(volume) ||
+    isAgentWrittenVolume(volume) ||
     image !== undefined ||
     (csi?.readOnly ?? persistentVolumeClaim?.readOnly ?? false)
   );
 }
 
 /** Whether mounts below this one are read-only too (KEP-3857). */
-function isRecursive(
+function isRecursiveReadOnly(
   { name, recursiveReadOnly = "Disabled" }: VolumeMount,
   { supportsRecursiveReadOnly }: VolumeContext,
 ): boolean {
@@ -142,15 +142,16 @@ function isRecursive(
  * keeps its content, owner and mode when the source is replaced. Source and copy must be on the
  * same file system.
  */
-function linkFiles(source: string, place: string): string {
+function hardLinkCopy(source: string, place: string): string {
   rmSync(place, { recursive: true, force: true });
-  makeOpenFolder(dirname(place));
-  linkBelow(realpathSync(source), place);
+  makePublicFolder(dirname(place));
+  hardLinkRecursively(realpathSync(source), place);
   return place;
 }
 
-function linkBelow(source: string, place: string): void {
+function hardLinkRecursively(source: string, place: string): void {
   if (!statSync(source).isDirectory()) return linkSync(source, place);
-  makeOpenFolder(place);
-  for (const name of readdirSync(source)) linkBelow(join(source, name), join(place, name));
+  makePublicFolder(place);
+  for (const name of readdirSync(source))
+    hardLinkRecursively(join(source, name), join(place, name));
 }

@@ -1,7 +1,7 @@
 /** emptyDir volumes: folders of the pod, on disk or in memory. */
 import { chmodSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import type { EmptyDirVolumeSource } from "@sagong/api/gen/core-v1";
-import { unitsOf } from "@sagong/api/meta";
+import { toWholeUnits } from "@sagong/api/meta";
 import { podTotals } from "@sagong/api/types";
 import { isMounted, mayMount, mount } from "../../runtime/mounts.js";
 import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
@@ -40,7 +40,7 @@ function memoryBytes(
   const isLimited = containers.every(({ resources }) => resources?.limits?.["memory"]);
   const ofPod = pod.spec && isLimited ? podTotals(pod.spec, "limits")["memory"] : undefined;
   const limits = [sizeLimit, ofPod, node.allocatable["memory"]].flatMap((text) => {
-    const bytes = text === undefined ? 0 : unitsOf(text);
+    const bytes = text === undefined ? 0 : toWholeUnits(text);
     return bytes > 0 ? [Math.ceil(bytes)] : []; // A limit of 0 means no limit.
   });
   return limits.length === 0 ? undefined : Math.min(...limits);

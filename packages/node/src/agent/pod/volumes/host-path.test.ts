@@ -37,7 +37,7 @@ describe("prepareHostPath()", () => {
     expect(statSync(join(dir, "made/file")).isFile()).toBe(true);
   });
 
-  it("without a type, creates a missing folder and accepts everything else", () => {
+  it("creates a missing folder and accepts any existing path if no type is set", () => {
     prepare("untyped/folder");
     expect(statSync(join(dir, "untyped/folder")).isDirectory()).toBe(true);
     prepare("file");

@@ -7,16 +7,16 @@ import type { HostPathVolumeSource } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode } from "@sagong/base";
 import { VolumeError } from "./volume-context.js";
 
-interface Kind {
+interface HostPathType {
   readonly is: (stats: Stats) => boolean;
   readonly name: string;
   readonly make?: (path: string) => void;
 }
 
-const DIRECTORY: Kind = { is: (stats) => stats.isDirectory(), name: "a directory" };
-const FILE: Kind = { is: (stats) => stats.isFile(), name: "a file" };
+const DIRECTORY: HostPathType = { is: (stats) => stats.isDirectory(), name: "a directory" };
+const FILE: HostPathType = { is: (stats) => stats.isFile(), name: "a file" };
 
-const KINDS: Readonly<Record<string, Kind>> = {
+const KINDS: Readonly<Record<string, HostPathType>> = {
   Directory: DIRECTORY,
   DirectoryOrCreate: { ...DIRECTORY, make: makeFolder },
   File: FILE,
@@ -28,17 +28,17 @@ const KINDS: Readonly<Record<string, Kind>> = {
 
 /** Creates the path if its type requires this. Throws `VolumeError` if the path has another type. */
 export function prepareHostPath({ path, type = "" }: HostPathVolumeSource): void {
-  if (type === "") return makeIfAllowed(path);
+  if (type === "") return makeFolderIfAllowed(path);
   const kind = KINDS[type];
   if (!kind) throw new VolumeError(`${type} is an invalid volume type`);
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (!stats && kind.make) return make(kind.make, path);
+  if (!stats && kind.make) return createOrThrow(kind.make, path);
   if (!stats || !kind.is(stats)) {
     throw new VolumeError(`hostPath type check failed: ${path} is not ${kind.name}`);
   }
 }
 
-function make(create: (path: string) => void, path: string): void {
+function createOrThrow(create: (path: string) => void, path: string): void {
   try {
     create(path);
   } catch (error) {
@@ -50,7 +50,7 @@ function make(create: (path: string) => void, path: string): void {
  * Creates the folder, and ignores permission errors. The pod can still run if it does not use the
  * path.
  */
-function makeIfAllowed(path: string): void {
+function makeFolderIfAllowed(path: string): void {
   if (existsSync(path)) return;
   try {
     makeFolder(path);

@@ -14,7 +14,7 @@ export async function mountNfs(
   { target, options }: Pick<MountRequest, "target" | "options">,
 ): Promise<void> {
   if (isMounted(target)) return;
-  const why = nfsObstacle();
+  const why = whyNfsUnavailable();
   if (why !== undefined) throw new VolumeError(why);
   mkdirSync(target, { recursive: true });
   try {
@@ -34,7 +34,7 @@ export function nfsRequest(
 }
 
 /** Returns why this machine cannot mount NFS, or undefined if it can. */
-export function nfsObstacle(folders: readonly string[] = HELPER_FOLDERS): string | undefined {
+export function whyNfsUnavailable(folders: readonly string[] = HELPER_FOLDERS): string | undefined {
   if (!mayMount()) return "NFS volumes can be mounted by an agent that runs as root on Linux only";
   if (folders.some((folder) => existsSync(join(folder, "mount.nfs")))) return undefined;
   return "there is no mount.nfs on this node: install nfs-common (Debian) or nfs-utils";

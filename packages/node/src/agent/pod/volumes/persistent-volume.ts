@@ -30,7 +30,7 @@ export async function linkPersistentVolume(
   // been expanded.
   if (existsSync(link) && !readlinkSync(link).includes("/kubernetes.io~csi/")) return;
   const volume = await context.sources.volumeOfClaim(claimName);
-  setLink(link, await pathOf(context, volume, claim));
+  setLink(link, await resolveVolumePath(context, volume, claim));
 }
 
 export function setLink(link: string, path: string): void {
@@ -39,7 +39,7 @@ export function setLink(link: string, path: string): void {
   symlinkSync(path, link);
 }
 
-async function pathOf(
+async function resolveVolumePath(
   { pod, podDir, sources }: VolumeContext,
   volume: Stored<PersistentVolume>,
   { link, isReadOnly, group }: ClaimMount,
@@ -59,7 +59,7 @@ async function pathOf(
   }
   if (!spec.local) {
     const known = ["accessModes", "capacity", "claimRef", "nodeAffinity", "mountOptions"];
-    const type = Object.keys(spec).find((key) => !known.includes(key) && isObject(spec, key));
+    const type = Object.keys(spec).find((key) => !known.includes(key) && hasObjectField(spec, key));
     throw new VolumeError(
       `persistentvolume "${name}" has type ${type ?? "none"}: this node has csi, hostPath, local and nfs`,
     );
@@ -76,6 +76,6 @@ async function pathOf(
   return path;
 }
 
-function isObject(spec: object, key: string): boolean {
+function hasObjectField(spec: object, key: string): boolean {
   return typeof Object.entries(spec).find(([name]) => name === key)?.[1] === "object";
 }

@@ -6,7 +6,7 @@ import { chmodSync, chownSync, existsSync, mkdirSync, realpathSync, statSync } f
 import { dirname, join, relative } from "node:path";
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { inlineVolumeOf, volumeClaimName } from "@sagong/api/types";
-import { makeOpenFolder } from "../../folder-access.js";
+import { makePublicFolder } from "../../folder-access.js";
 import { pullCredentials, type SecretCredentials } from "../images/image-pull-secrets.js";
 import { writeDataFolder } from "./atomic-writer.js";
 import { prepareEmptyDir } from "./empty-dir.js";
@@ -15,7 +15,7 @@ import { prepareHostPath } from "./host-path.js";
 import { mountNfs } from "./nfs.js";
 import { linkPersistentVolume, setLink } from "./persistent-volume.js";
 import { dataFiles, normalizeVolumePath } from "./projected-files.js";
-import { hasSecrets, keepInMemory } from "./secret-volume.js";
+import { hasSecrets, mountTmpfs } from "./secret-volume.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
 import { volumeOwner } from "./volume-owner.js";
 
@@ -25,11 +25,11 @@ import { volumeOwner } from "./volume-owner.js";
  */
 export async function prepareVolumes(context: VolumeContext): Promise<readonly VolumeError[]> {
   preparePodDir(context);
-  const devices = await failureOf(() => context.sources.requireDevices(context.pod));
+  const devices = await catchVolumeError(() => context.sources.requireDevices(context.pod));
   if (devices) return [devices];
   const failures: VolumeError[] = [];
   for (const volume of context.pod.spec?.volumes ?? []) {
-    const failure = await failureOf(() => prepare(context, volume));
+    const failure = await catchVolumeError(() => prepare(context, volume));
     if (!failure) continue;
     failures.push(new VolumeError(failure.message, { cause: failure, volume: volume.name }));
   }
@@ -37,7 +37,7 @@ export async function prepareVolumes(context: VolumeContext): Promise<readonly V
 }
 
 /** Runs the task and returns its `VolumeError`, if any. Rejects with any other error. */
-async function failureOf(task: () => Promise<void>): Promise<VolumeError | undefined> {
+async function catchVolumeError(task: () => Promise<void>): Promise<VolumeError | undefined> {
   try {
     await task();
     return undefined;
@@ -61,14 +61,14 @@ export function mountSource(
   subPath: string | undefined,
 ): MountSource {
   const dir = volume.hostPath?.path ?? volumeDir(context, volume);
-  const root = isElsewhere(volume) ? realpathSync(dir) : dir;
+  const root = isLinkedVolume(volume) ? realpathSync(dir) : dir;
   if (!subPath) return { root, path: root };
   const path = join(root, normalizeVolumePath(subPath));
   if (existsSync(path)) {
-    checkWithin(root, path);
+    assertInsideVolume(root, path);
     return { root, path };
   }
-  if (!volume.emptyDir && !volume.hostPath && !isElsewhere(volume)) {
+  if (!volume.emptyDir && !volume.hostPath && !isLinkedVolume(volume)) {
     throw new VolumeError(`subPath "${subPath}" is not in volume "${volume.name}"`);
   }
   makeSubPathFolders(root, path);
@@ -76,7 +76,7 @@ export function mountSource(
 }
 
 /** Whether the pod's folder only contains a link to the volume. If so, the node does not own the files. */
-function isElsewhere({ persistentVolumeClaim, ephemeral, csi, nfs }: Volume): boolean {
+function isLinkedVolume({ persistentVolumeClaim, ephemeral, csi, nfs }: Volume): boolean {
   return [persistentVolumeClaim, ephemeral, csi, nfs].some((source) => source !== undefined);
 }
 
@@ -87,7 +87,7 @@ function isElsewhere({ persistentVolumeClaim, ephemeral, csi, nfs }: Volume): bo
 function makeSubPathFolders(root: string, path: string): void {
   if (existsSync(path)) return;
   makeSubPathFolders(root, dirname(path));
-  checkWithin(root, dirname(path));
+  assertInsideVolume(root, dirname(path));
   mkdirSync(path);
   const { mode, gid } = statSync(root);
   if (gid !== statSync(path).gid) chownSync(path, -1, gid);
@@ -95,7 +95,7 @@ function makeSubPathFolders(root: string, path: string): void {
 }
 
 /** Throws if the path leaves the volume: the pod may have created a link there. */
-function checkWithin(root: string, path: string): void {
+function assertInsideVolume(root: string, path: string): void {
   const there = relative(realpathSync(root), realpathSync(path));
   if (there === ".." || there.startsWith("../"))
     throw new VolumeError(`subPath "${relative(root, path)}" leaves its volume`);
@@ -115,7 +115,7 @@ function preparePodDir({ podDir, podGroup }: VolumeContext): void {
     chownSync(podDir, -1, podGroup);
   }
   chmodSync(podDir, podGroup === undefined ? 0o700 : 0o710);
-  makeOpenFolder(volumes);
+  makePublicFolder(volumes);
 }
 
 async function prepare(context: VolumeContext, volume: Volume): Promise<void> {
@@ -150,7 +150,7 @@ async function prepare(context: VolumeContext, volume: Volume): Promise<void> {
   }
   const files = await dataFiles(context, volume);
   const readers = group?.group ?? (context.hasPodUser ? podGroup : undefined);
-  if (files && hasSecrets(volume)) await keepInMemory(context, dir);
+  if (files && hasSecrets(volume)) await mountTmpfs(context, dir);
   if (files) return writeDataFolder(dir, files, readers, volumeOwner(pod, name));
   const type = Object.keys(volume).find((key) => key !== "name") ?? "none";
   throw new VolumeError(

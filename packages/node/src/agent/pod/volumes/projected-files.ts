@@ -84,7 +84,7 @@ async function configMapFiles(
     ...texts.map(([key, text]) => [key, Buffer.from(text)] as const),
     ...binary.map(([key, text]) => [key, Buffer.from(text, "base64")] as const),
   ]);
-  return select(data, { ...source, kind: "configmap" }, mode);
+  return selectKeys(data, { ...source, kind: "configmap" }, mode);
 }
 
 async function secretFiles(
@@ -97,11 +97,11 @@ async function secretFiles(
   if (!secret && !source.optional) throw new VolumeError(`secret "${name}" not found`);
   const entries = Object.entries(secret?.data ?? {});
   const data = new Map(entries.map(([key, text]) => [key, Buffer.from(text, "base64")]));
-  return select(data, { ...source, kind: "secret" }, mode);
+  return selectKeys(data, { ...source, kind: "secret" }, mode);
 }
 
 /** Returns the keys that the source lists, at their paths. Default: all keys. */
-function select(
+function selectKeys(
   data: ReadonlyMap<string, Buffer>,
   source: NamedSource & { readonly kind: string },
   defaultMode = DEFAULT_MODE,

@@ -19,8 +19,8 @@ export function hasSecrets({ secret, projected }: Volume): boolean {
  * Mounts a tmpfs at `dir`, unless one is already mounted or the machine does not allow it. Rejects
  * with `VolumeError`.
  */
-export async function keepInMemory(context: VolumeContext, dir: string): Promise<void> {
-  if (isInMemory(dir) || !mayMount() || !canMapMemory(context)) return;
+export async function mountTmpfs(context: VolumeContext, dir: string): Promise<void> {
+  if (isInMemory(dir) || !mayMount() || !canUseTmpfs(context)) return;
   // An older agent has put the files on disk. A mount would hide them from running containers.
   if (context.isRunning && existsSync(dir) && readdirSync(dir).length > 0) return;
   rmSync(dir, { recursive: true, force: true });
@@ -53,7 +53,7 @@ export async function removeSecretVolumes({ spec }: Pod, podDir: string): Promis
 /**
  * Pods with their own user namespace need id-mapped mounts, which tmpfs supports since Linux 6.3.
  */
-function canMapMemory({ pod, isIsolated }: VolumeContext): boolean {
+function canUseTmpfs({ pod, isIsolated }: VolumeContext): boolean {
   if (pod.spec?.hostUsers !== false || !isIsolated) return true;
   const [major = 0, minor = 0] = release()
     .split(".", 2)

@@ -32,7 +32,7 @@ export async function bindSubPath({ root, path }: MountSource, place: string): P
   let opened = openSync(top, FLAGS);
   try {
     for (const step of relative(top, realpathSync(path)).split("/").filter(Boolean)) {
-      const next = openBelow(opened, step);
+      const next = openChildPath(opened, step);
       closeSync(opened);
       opened = next;
     }
@@ -50,7 +50,7 @@ export async function bindSubPath({ root, path }: MountSource, place: string): P
   }
 }
 
-function openBelow(folder: number, step: string): number {
+function openChildPath(folder: number, step: string): number {
   const opened = step === ".." ? undefined : openSync(`/proc/self/fd/${folder}/${step}`, FLAGS);
   if (opened !== undefined && !fstatSync(opened).isSymbolicLink()) return opened;
   if (opened !== undefined) closeSync(opened);

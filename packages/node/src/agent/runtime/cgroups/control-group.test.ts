@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { ControlGroup } from "./control-group.js";
 
-it("kill() asks the kernel to kill a group, and reports if the kernel does not support this", () => {
+it("kill() asks the kernel to kill a cgroup, and reports if the kernel does not support this", () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-control-group-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const group = new ControlGroup([folder]);

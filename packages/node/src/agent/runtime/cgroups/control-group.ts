@@ -76,12 +76,12 @@ export class ControlGroup {
    * Allows the group to have subgroups with their own limits. The group itself can then contain no
    * processes.
    */
-  makeParent(): void {
+  allowSubgroups(): void {
     for (const [file, text] of this.#version.parent) this.#write(file, text);
   }
 
   /** Sets the limits of a new group. Only values that differ from the initial ones are written. */
-  limitNew(limits: ResourceLimits): void {
+  setInitialLimits(limits: ResourceLimits): void {
     const { initial } = this.#version;
     for (const [file, text] of this.#version.limits(limits)) {
       if (initial[file] !== text) this.#write(file, text);

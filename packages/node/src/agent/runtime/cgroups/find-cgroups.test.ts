@@ -12,7 +12,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** Creates files that the kernel would create for each group. */
-function put(files: Readonly<Record<string, string>>): void {
+function writeCgroupFiles(files: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
@@ -24,9 +24,9 @@ const mountLine = (folder: string, rest: string): string =>
   `30 23 0:26 / ${join(root, folder).replaceAll(" ", String.raw`\040`)} rw,nosuid shared:9 - ${rest}\n`;
 
 describe("makeTopGroup()", () => {
-  it("creates a cgroup v2 group below the agent's, with v2 file names and units", () => {
+  it("creates a cgroup v2 group below the agent's cgroup, with v2 file names and units", () => {
     const own = "unified/user.slice/agent.scope";
-    put({
+    writeCgroupFiles({
       "unified/cgroup.controllers": "cpuset cpu io memory pids\n",
       [`${own}/cgroup.controllers`]: "cpu memory\n",
       [`${own}/pods/cgroup.controllers`]: "cpu memory\n",
@@ -59,21 +59,22 @@ describe("makeTopGroup()", () => {
     ]);
   });
 
-  it("moves processes out of a container's root cgroup, but leaves the machine's root cgroup alone", () => {
+  it("moves processes out of the root cgroup inside a container, but not on a host", () => {
     const found = (folder: string) =>
       makeTopGroup({ mounts: mountLine(folder, "cgroup2 cgroup2 rw"), own: "0::/\n" }, "pods");
     const files = { "cgroup.controllers": "cpu memory\n", "cgroup.procs": "0\n4194999\n" };
-    for (const [name, text] of Object.entries(files)) put({ [`box/${name}`]: text });
-    put({ "box/cgroup.type": "domain\n" });
+    for (const [name, text] of Object.entries(files)) writeCgroupFiles({ [`box/${name}`]: text });
+    writeCgroupFiles({ "box/cgroup.type": "domain\n" });
     expect(found("box")).toMatchObject({ group: { folders: [join(root, "box/pods")] } });
     expect(read("box/init/cgroup.procs")).toBe("4194999");
-    for (const [name, text] of Object.entries(files)) put({ [`machine/${name}`]: text });
+    for (const [name, text] of Object.entries(files))
+      writeCgroupFiles({ [`machine/${name}`]: text });
     expect(found("machine")).toMatchObject({ group: { folders: [join(root, "machine/pods")] } });
     expect(existsSync(join(root, "machine/init"))).toBe(false);
   });
 
-  it("joins all cgroup v1 hierarchies, below the part that a container sees", () => {
-    put({ "cpu,cpuacct/box/cpu.shares": "1024", "memory/memory.limit_in_bytes": "1" });
+  it("creates its group in every cgroup v1 hierarchy, even if a container sees only a subtree", () => {
+    writeCgroupFiles({ "cpu,cpuacct/box/cpu.shares": "1024", "memory/memory.limit_in_bytes": "1" });
     const facts = {
       mounts:
         mountLine("cpu,cpuacct", "cgroup cgroup rw,cpu,cpuacct") +
@@ -83,9 +84,11 @@ describe("makeTopGroup()", () => {
     };
     const found = makeTopGroup(facts, "pods");
     if ("error" in found) throw new Error(found.error);
-    put({ "memory/pods/memory.oom_control": "oom_kill_disable 0\nunder_oom 0\noom_kill 3\n" });
-    put({ "cpu,cpuacct/box/pods/cpuacct.usage": "2500000000\n" });
-    put({ "memory/pods/memory.usage_in_bytes": "7\n" });
+    writeCgroupFiles({
+      "memory/pods/memory.oom_control": "oom_kill_disable 0\nunder_oom 0\noom_kill 3\n",
+    });
+    writeCgroupFiles({ "cpu,cpuacct/box/pods/cpuacct.usage": "2500000000\n" });
+    writeCgroupFiles({ "memory/pods/memory.usage_in_bytes": "7\n" });
     expect([found.group.oomKills, found.group.usage]).toEqual([
       3,
       { cpuSeconds: 2.5, memoryBytes: 7 },

@@ -35,7 +35,7 @@ export function makeTopGroup(facts: CgroupFacts | undefined, name: string): Foun
   if (!facts) return { error: "this system has no control groups" };
   const mounts = parseMountTable(facts.mounts);
   const unified = mounts.find(({ type, folder }) => type === "cgroup2" && hasCpuAndMemory(folder));
-  if (unified) return makeInUnified(unified, { facts, name });
+  if (unified) return makeV2Group(unified, { facts, name });
   const folders = CONTROLLERS.flatMap((controller) => {
     const mount = mounts.find(
       (one) => one.type === "cgroup" && one.superOptions.includes(controller),
@@ -45,16 +45,16 @@ export function makeTopGroup(facts: CgroupFacts | undefined, name: string): Foun
   if (folders.length < CONTROLLERS.length) {
     return { error: "the control groups for cpu and memory are not mounted" };
   }
-  return tryToMake(new ControlGroup([...new Set(folders)]), { name });
+  return tryMakeGroup(new ControlGroup([...new Set(folders)]), { name });
 }
 
 /** Whether this user may limit pods. Determined by creating a group. */
 export function canMakeGroups(): boolean {
-  return groupsObstacle() === undefined;
+  return whyCgroupsUnavailable() === undefined;
 }
 
 /** Returns why this user may not limit pods, or undefined if the user may. */
-export function groupsObstacle(): string | undefined {
+export function whyCgroupsUnavailable(): string | undefined {
   const found = makeTopGroup(readCgroupFacts(), `sagong-trial-${process.pid}`);
   if ("error" in found) return found.error;
   return found.group.remove() ? undefined : "a control group cannot be removed";
@@ -64,7 +64,7 @@ export function groupsObstacle(): string | undefined {
  * Returns the agent's own group in every hierarchy. This includes hierarchies that do not limit
  * pods, because runc creates groups in all hierarchies.
  */
-export function ownFolders(facts: CgroupFacts | undefined): readonly string[] {
+export function ownCgroupFolders(facts: CgroupFacts | undefined): readonly string[] {
   if (!facts) return [];
   return parseMountTable(facts.mounts).flatMap((mount) => {
     if (mount.type === "cgroup2") return ownFolder(mount, ownPath(facts, ""));
@@ -81,7 +81,7 @@ export function ownFolders(facts: CgroupFacts | undefined): readonly string[] {
  * Whether containers see cgroup v2, where each container has its own view. In version 1, containers
  * see their position among the machine's groups. Container runtimes check the same path.
  */
-export function hasUnifiedGroups(): boolean {
+export function usesCgroupV2(): boolean {
   return existsSync("/sys/fs/cgroup/cgroup.controllers");
 }
 
@@ -122,7 +122,7 @@ function ownFolder({ root, folder }: MountEntry, path: string): string {
  * Creates the group under cgroup v2. In version 2, only the root group may have both processes and
  * subgroups with limits. Uses the nearest parent group that allows subgroups.
  */
-function makeInUnified(
+function makeV2Group(
   mount: MountEntry,
   { facts, name }: { readonly facts: CgroupFacts; readonly name: string },
 ): FoundCgroups {
@@ -130,13 +130,13 @@ function makeInUnified(
   for (;;) {
     const group = new ControlGroup([folder]);
     const isTopmost = folder === mount.folder;
-    const found = tryToMake(group, { name, isTopmost });
+    const found = tryMakeGroup(group, { name, isTopmost });
     if ("group" in found || isTopmost) return found;
     folder = dirname(folder);
   }
 }
 
-function tryToMake(
+function tryMakeGroup(
   place: ControlGroup,
   { name, isTopmost = false }: { readonly name: string; readonly isTopmost?: boolean },
 ): FoundCgroups {
@@ -144,9 +144,9 @@ function tryToMake(
     // Node's recursive mkdir would report a read-only hierarchy as a missing folder.
     for (const folder of place.folders) accessSync(folder, constants.W_OK);
     if (isTopmost) place.moveProcesses(INIT_GROUP);
-    place.makeParent();
+    place.allowSubgroups();
     const group = place.child(name);
-    group.makeParent();
+    group.allowSubgroups();
     return { group };
   } catch (error) {
     const isRefused = hasCode(error, "EACCES") || hasCode(error, "EPERM");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { addContainerGroup, PodCgroups } from "./pod-cgroups.js";
 
-it("sets memory.oom.group only on container groups, even below groups of older agents", () => {
+it("sets memory.oom.group only on container cgroups, even if an older agent created the parents", () => {
   const root = mkdtempSync(join(tmpdir(), "sagong-pod-groups-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const places = ["top", "top/besteffort", "top/besteffort/podu", "top/besteffort/podu/c"];

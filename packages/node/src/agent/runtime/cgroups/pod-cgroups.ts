@@ -17,7 +17,7 @@ import type { Clock } from "@sagong/base";
 import type { PodSandboxConfig } from "../model/pod-sandbox.js";
 import type { ResourceLimits } from "../model/resource-limits.js";
 import { ControlGroup } from "./control-group.js";
-import { type CgroupFacts, makeTopGroup, ownFolders } from "./find-cgroups.js";
+import { type CgroupFacts, makeTopGroup, ownCgroupFolders } from "./find-cgroups.js";
 
 /** File that lists a group's paths, one per line. The container wrapper also reads this file. */
 const GROUPS_FILE = "groups";
@@ -49,7 +49,7 @@ export class PodCgroups {
     const before = readGroup(rootDir); // Pods may still run in the group of a previous agent.
     if (before?.folders.every((folder) => existsSync(folder))) {
       // Agents before 0.2 enabled memory.oom.group for these groups.
-      for (const group of [before, ...groupsAbove(before)]) group.setOomGroup(false);
+      for (const group of [before, ...qosAndPodGroups(before)]) group.setOomGroup(false);
       return new PodCgroups(before);
     }
     const name = `sagong-${createHash("sha256").update(rootDir).digest("hex").slice(0, 12)}`;
@@ -66,9 +66,9 @@ export class PodCgroups {
    */
   addPod(folder: string, { uid, qosClass = "", limits = {} }: PodSandboxConfig): void {
     if (readGroup(folder)?.folders.every((one) => existsSync(one))) return;
-    const group = this.#classGroup(qosClass).child(`pod${uid}`);
-    group.makeParent();
-    group.limitNew(limits);
+    const group = this.#qosClassGroup(qosClass).child(`pod${uid}`);
+    group.allowSubgroups();
+    group.setInitialLimits(limits);
     writeGroup(folder, group);
   }
 
@@ -76,28 +76,28 @@ export class PodCgroups {
    * Sets the Burstable class's CPU weight to the sum of its pods' weights. BestEffort keeps the
    * minimum weight.
    */
-  weigh(pods: readonly PodSandboxConfig[]): void {
+  updateCpuWeights(pods: readonly PodSandboxConfig[]): void {
     const own = pods.filter(({ qosClass }) => qosClass === "Burstable");
     const cpuShares = own.reduce((sum, { limits }) => sum + (limits?.cpuShares ?? 0), 0);
-    if (own.length > 0) this.#classGroup("Burstable").limitNew({ cpuShares });
+    if (own.length > 0) this.#qosClassGroup("Burstable").setInitialLimits({ cpuShares });
   }
 
   /** Returns the group of a QoS class. Guaranteed pods are directly in the top group. */
-  #classGroup(qosClass: string): ControlGroup {
+  #qosClassGroup(qosClass: string): ControlGroup {
     const name = CLASS_FOLDERS[qosClass];
     if (name === undefined) return this.#top;
     const known = this.#classes.get(name);
     if (known) return known;
     const group = this.#top.child(name);
-    group.makeParent();
-    group.limitNew({});
+    group.allowSubgroups();
+    group.setInitialLimits({});
     this.#classes.set(name, group);
     return group;
   }
 
   /** Ends the remaining processes of pods whose records were removed. */
-  async endOthers(uids: ReadonlySet<string>, clock: Clock): Promise<void> {
-    const pods = groupsAbove(this.#top).filter(({ name }) => name.startsWith("pod"));
+  async killOrphanedPods(uids: ReadonlySet<string>, clock: Clock): Promise<void> {
+    const pods = qosAndPodGroups(this.#top).filter(({ name }) => name.startsWith("pod"));
     const others = pods.filter(({ name }) => !uids.has(name.slice(3)));
     await Promise.all(others.map((group) => group.end(clock)));
   }
@@ -113,11 +113,11 @@ export class PodCgroups {
 }
 
 /** Removes groups that runc has created for a pod, or for all pods, in other hierarchies. */
-export function removeOtherGroups(folder: string, facts: CgroupFacts | undefined): void {
+export function removeRuncGroups(folder: string, facts: CgroupFacts | undefined): void {
   const [own] = readGroup(folder)?.folders ?? [];
   if (own === undefined) return;
   const name = own.slice(own.lastIndexOf("/sagong-") + 1);
-  new ControlGroup(ownFolders(facts).map((place) => join(place, name))).prune();
+  new ControlGroup(ownCgroupFolders(facts).map((place) => join(place, name))).prune();
 }
 
 /** Creates the group of a container whose record is in `folder`, if its pod has a group. */
@@ -127,7 +127,7 @@ export function addContainerGroup(
 ): void {
   const group = readGroup(podFolder)?.child(id);
   if (!group) return;
-  group.limitNew(limits);
+  group.setInitialLimits(limits);
   group.setOomGroup(true);
   writeGroup(folder, group);
 }
@@ -136,7 +136,7 @@ export function addContainerGroup(
  * Returns the QoS class groups and pod groups, which lie between the top group and the container
  * groups.
  */
-function groupsAbove(top: ControlGroup): readonly ControlGroup[] {
+function qosAndPodGroups(top: ControlGroup): readonly ControlGroup[] {
   const below = top.children();
   const classes = below.filter(({ name }) => !name.startsWith("pod"));
   return [...below, ...classes.flatMap((group) => group.children())];

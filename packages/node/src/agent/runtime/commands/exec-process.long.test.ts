@@ -6,7 +6,7 @@ import { eventually } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RemoteProcess } from "../model/container-streams.js";
 import { type ExecOptions, startExec } from "./exec-process.js";
-import { hasTerminals } from "./terminal.js";
+import { supportsTerminals } from "./terminal.js";
 
 let folder: string;
 beforeEach(() => {
@@ -67,7 +67,7 @@ describe("startExec()", () => {
     await eventually(() => expect(identifyProcess(pid)).toBeUndefined());
   });
 
-  it.skipIf(!hasTerminals())("provides a terminal of the requested size", async () => {
+  it.skipIf(!supportsTerminals())("provides a terminal of the requested size", async () => {
     const child = await start(
       'until [ "$(stty size)" = "20 70" ]; do sleep 0.02; done; echo "$TERM ${SHELL-none}"; exit 4',
       { tty: true, stdin: true },

@@ -13,8 +13,8 @@ import type { ProcessUser } from "../model/container-state.js";
 import type { RemoteProcess } from "../model/container-streams.js";
 import { childrenOf } from "../proc-files.js";
 import { RuntimeError } from "../runtime.js";
-import { admitLateReaders, openPipes, type PipeName } from "./named-pipes.js";
-import { onTerminal, resizeTerminal, terminalEnvironment } from "./terminal.js";
+import { sendEofToLateReaders, openPipes, type PipeName } from "./named-pipes.js";
+import { wrapInTerminal, resizeTerminal, terminalEnvironment } from "./terminal.js";
 
 export interface ExecOptions {
   readonly cwd: string;
@@ -44,7 +44,7 @@ export async function startExec(
   const pipes = await openPipes(names, options);
   const pipeOf = (name: PipeName) => pipes[names.indexOf(name)];
   const [output, errors, input] = [pipeOf("stdout"), pipeOf("stderr"), pipeOf("stdin")];
-  const [program = "", ...args] = tty ? onTerminal(command, env["SHELL"]) : command;
+  const [program = "", ...args] = tty ? wrapInTerminal(command, env["SHELL"]) : command;
   const child = spawn(program, args, {
     cwd,
     env: tty ? { ...env, ...terminalEnvironment(env) } : env,
@@ -70,7 +70,7 @@ export async function startExec(
     if (input) closeSync(input.fd);
     throw new RuntimeError("ExecError", error?.message ?? "its process did not start");
   }
-  if (input) admitLateReaders(input, { clock, exited });
+  if (input) sendEofToLateReaders(input, { clock, exited });
   options.group?.add(pid);
   return {
     stdin: input?.stream,

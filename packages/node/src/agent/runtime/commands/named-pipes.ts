@@ -52,7 +52,7 @@ const LATE_READER_MS = 100;
  * must be open, and is closed afterwards. Linux only: on other systems, /dev/fd does not reopen the
  * pipe.
  */
-export function admitLateReaders(
+export function sendEofToLateReaders(
   { fd, stream }: ProcessPipe,
   { clock, exited }: { readonly clock: Clock; readonly exited: Promise<unknown> },
 ): void {

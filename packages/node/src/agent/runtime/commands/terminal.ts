@@ -15,14 +15,14 @@ const START_LIMIT_MS = 5_000;
 const POLL_MS = 10;
 
 /** macOS has another program named `script`, which needs a terminal itself. */
-export function hasTerminals(): boolean {
+export function supportsTerminals(): boolean {
   return process.platform === "linux" && existsSync(SCRIPT);
 }
 
 export const NO_TERMINAL: string = `there is no terminal: this node has no ${SCRIPT} of util-linux`;
 
 /** Returns a command that runs `command` on a terminal and ends with its exit code. */
-export function onTerminal(command: readonly string[], shell: string | undefined): string[] {
+export function wrapInTerminal(command: readonly string[], shell: string | undefined): string[] {
   // `script` runs the command with $SHELL, which could be any program. The original value is
   // restored for the command itself.
   const restore = shell === undefined ? "unset SHELL" : `SHELL=${shellQuoted(shell)}; export SHELL`;
@@ -30,7 +30,7 @@ export function onTerminal(command: readonly string[], shell: string | undefined
   return [SCRIPT, "--quiet", "--flush", "--return", "--command", text, "/dev/null"];
 }
 
-/** Returns the variables for the `onTerminal` command, including the default terminal type. */
+/** Returns the variables for the `wrapInTerminal` command, including the default terminal type. */
 export function terminalEnvironment(
   env: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {

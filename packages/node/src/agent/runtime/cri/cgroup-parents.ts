@@ -56,8 +56,8 @@ export class CgroupParents {
     readGroup(this.#folderOf(uid))?.limit(limits);
   }
 
-  weigh(pods: readonly PodSandboxConfig[]): void {
-    this.#groups?.weigh(pods);
+  updateCpuWeights(pods: readonly PodSandboxConfig[]): void {
+    this.#groups?.updateCpuWeights(pods);
   }
 
   /** Removes an empty group. Runtimes leave such groups behind in each version 1 hierarchy. */

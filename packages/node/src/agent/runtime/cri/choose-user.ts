@@ -17,7 +17,7 @@ export async function chooseUser(
   { user, image, imageId = image }: ContainerConfig,
   images: Pick<ImageService, "imageStatus">,
 ): Promise<ChosenUser> {
-  if (user?.names) return { user, userName: checkNames(user.names, user.nonRoot) };
+  if (user?.names) return { user, userName: resolveUserName(user.names, user.nonRoot) };
   const isSettled = !user || user.uid !== undefined || (user.gid === undefined && !user.nonRoot);
   if (isSettled) return { user, userName: undefined };
   const own = (await images.imageStatus(imageId))?.user ?? ROOT;
@@ -28,7 +28,7 @@ export async function chooseUser(
 }
 
 /** Returns the user's name. The CRI accepts no group names, and cannot resolve a name to an id. */
-function checkNames({ user, group, groups }: UserNames, nonRoot: boolean): string | undefined {
+function resolveUserName({ user, group, groups }: UserNames, nonRoot: boolean): string | undefined {
   const named = group ?? groups[0];
   if (named === undefined && !nonRoot) return user;
   throw new RuntimeError(

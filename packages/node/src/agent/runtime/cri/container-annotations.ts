@@ -32,7 +32,7 @@ export class ContainerAnnotations {
   }
 
   /** Removes the annotations of containers that no longer exist. */
-  keepOnly(ids: ReadonlySet<string>): void {
+  prune(ids: ReadonlySet<string>): void {
     for (const id of this.#all.keys()) {
       if (ids.has(id)) continue;
       rmSync(join(this.#folder, id), { force: true });

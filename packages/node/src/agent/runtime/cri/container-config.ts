@@ -11,7 +11,7 @@ import {
   Signal,
   SupplementalGroupsPolicy,
 } from "@sagong/api/gen/grpc/cri";
-import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
+import { usesCgroupV2 } from "../cgroups/find-cgroups.js";
 import { MASKED_PATHS, READ_ONLY_PATHS } from "../masked-paths.js";
 import type {
   ContainerConfig,
@@ -93,7 +93,7 @@ export function criResources(limits: ResourceLimits): LinuxContainerResources {
     oomScoreAdj: oomScoreAdjust,
     // An out-of-memory kill ends the whole container and not only its largest process (the
     // kubelet's singleProcessOOMKill).
-    unified: hasUnifiedGroups() ? keyValues({ "memory.oom.group": "1" }) : [],
+    unified: usesCgroupV2() ? keyValues({ "memory.oom.group": "1" }) : [],
   });
 }
 

@@ -13,7 +13,7 @@ import type { ContainerState } from "../model/container-state.js";
 import { type ContainerFacts, FACTS_ANNOTATION } from "./container-config.js";
 import type { CriConnection } from "./cri-connection.js";
 import { valueOf } from "./key-values.js";
-import { ofAgent, UID_LABEL } from "./pod-labels.js";
+import { agentLabelSelector, UID_LABEL } from "./pod-labels.js";
 
 export interface KnownContainer {
   readonly state: ContainerState;
@@ -40,7 +40,7 @@ export class ContainerStates {
 
   /** Rejects with `RuntimeError`. */
   async list(): Promise<readonly KnownContainer[]> {
-    const filter = { labelSelector: ofAgent(this.#agent) };
+    const filter = { labelSelector: agentLabelSelector(this.#agent) };
     const { listContainers } = RuntimeService.methods;
     const { containers } = await this.#connection.call(listContainers, { filter });
     const found = await Promise.all(containers.map((one) => this.#find(one)));
@@ -79,9 +79,9 @@ function knownContainer(container: Container, status: ContainerStatus): KnownCon
     image,
     imageRef: status.imageRef,
     phase,
-    createdAtMs: milliseconds(status.createdAt) ?? 0,
-    startedAtMs: milliseconds(status.startedAt),
-    finishedAtMs: milliseconds(status.finishedAt),
+    createdAtMs: nanosToMs(status.createdAt) ?? 0,
+    startedAtMs: nanosToMs(status.startedAt),
+    finishedAtMs: nanosToMs(status.finishedAt),
     ...(phase === "exited" ? end : { exitCode: undefined, reason: undefined }),
     message: status.message || undefined,
     user: user && { uid: user.uid, gid: user.gid, groups: user.supplementalGroups },
@@ -97,6 +97,6 @@ const PHASES: ReadonlyMap<number, ContainerState["phase"]> = new Map([
 ]);
 
 /** Converts nanoseconds. 0 means that the event has not happened. */
-function milliseconds(nanoseconds: number): number | undefined {
+function nanosToMs(nanoseconds: number): number | undefined {
   return nanoseconds > 0 ? Math.floor(nanoseconds / 1e6) : undefined;
 }

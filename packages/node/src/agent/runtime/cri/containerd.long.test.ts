@@ -15,7 +15,10 @@ import {
   startContainerd,
   type TestContainerd,
 } from "./testing/containerd.js";
-import { type GuardedRegistry, startGuardedRegistry } from "./testing/guarded-registry.js";
+import {
+  type AuthenticatedRegistry,
+  startAuthenticatedRegistry,
+} from "./testing/guarded-registry.js";
 import { TEST_IMAGE } from "./testing/test-images.js";
 
 const lacks = findMissingContainerdRequirements(process.env);
@@ -97,7 +100,7 @@ describe.skipIf(lacks !== undefined)(
         return state;
       });
 
-    it("has its own network and names, and supports port forwarding", async () => {
+    it("a pod has its own network and names, and supports port forwarding", async () => {
       const script = "cat /etc/hostname /etc/resolv.conf; mkdir /www; exec httpd -f -p 80 -h /etc";
       const dns = { servers: ["10.96.0.10"], searches: ["svc.test"], options: ["ndots:5"] };
       await start(script, { sandbox: { hostname: "web-0", dns } });
@@ -141,7 +144,7 @@ describe.skipIf(lacks !== undefined)(
       expect(await waitForExit(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
     });
 
-    it("updates limits and annotations while it runs, but refuses a limit below the memory in use", async () => {
+    it("updates a running container's limits and annotations, but rejects a limit below its memory usage", async () => {
       const id = await start("exec sleep 1000", { sandbox: { hostNetwork: true } });
       const limits = (memoryBytes: number) => ({
         limits: { memoryBytes },
@@ -164,7 +167,7 @@ describe.skipIf(lacks !== undefined)(
       expect(await terminal.exited).toBe(4);
     });
 
-    it("keeps running while containerd is down, and its exit is reported afterwards", async () => {
+    it("a container keeps running while containerd is down, and its exit is reported afterwards", async () => {
       const mounts = [{ containerPath: "/data", hostPath: folder, readOnly: false }];
       const script = "until [ -e /data/go ]; do sleep 0.02; done; touch /data/gone; exit 6";
       const id = await start(script, { mounts, sandbox: { hostNetwork: true } });
@@ -176,7 +179,7 @@ describe.skipIf(lacks !== undefined)(
     });
 
     it("pulls images with the credentials that the registry accepts, and removes them", async () => {
-      const registry: GuardedRegistry = await startGuardedRegistry(containerd, {
+      const registry: AuthenticatedRegistry = await startAuthenticatedRegistry(containerd, {
         username: "ann",
         password: "secret",
       });

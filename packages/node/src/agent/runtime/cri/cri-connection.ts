@@ -38,7 +38,7 @@ export class CriConnection {
     try {
       return await this.#channel.unary(method, method.request.create(request), { timeoutMs });
     } catch (error) {
-      throw this.#failure(error, reason);
+      throw this.#toRuntimeError(error, reason);
     }
   }
 
@@ -51,7 +51,7 @@ export class CriConnection {
     try {
       return await this.call(method, request, options);
     } catch (error) {
-      if (isStatus(error, StatusCode.notFound)) return undefined;
+      if (hasStatusCode(error, StatusCode.notFound)) return undefined;
       throw error;
     }
   }
@@ -65,7 +65,7 @@ export class CriConnection {
     try {
       yield* this.#channel.serverStream(method, method.request.create(request), { signal });
     } catch (error) {
-      throw this.#failure(error, "RuntimeError");
+      throw this.#toRuntimeError(error, "RuntimeError");
     }
   }
 
@@ -73,7 +73,7 @@ export class CriConnection {
     return this.#channel.close();
   }
 
-  #failure(error: unknown, reason: string): unknown {
+  #toRuntimeError(error: unknown, reason: string): unknown {
     if (!(error instanceof RpcError)) return error;
     const { code, message } = error;
     if (code !== StatusCode.unavailable) return new RuntimeError(reason, message, { cause: error });
@@ -83,7 +83,7 @@ export class CriConnection {
 }
 
 /** Whether the runtime refused the call with this status. */
-export function isStatus(error: unknown, code: StatusCode): boolean {
+export function hasStatusCode(error: unknown, code: StatusCode): boolean {
   const cause = error instanceof RuntimeError ? error.cause : error;
   return cause instanceof RpcError && cause.code === code;
 }

@@ -73,7 +73,7 @@ export class CriImageService implements ImageService {
     const request = { ...specOf(reference), auth };
     const { imageRef } = await this.#connection
       .call(pullImage, request, options)
-      .catch((error: unknown) => Promise.reject(pullFailure(reference, error)));
+      .catch((error: unknown) => Promise.reject(toPullError(reference, error)));
     const image = await this.imageStatus(imageRef);
     if (image) return image;
     const message = `The container runtime has pulled ${reference} as ${imageRef}, but does not have the image`;
@@ -91,7 +91,7 @@ const PULL_FAILURES: Readonly<Record<string, string>> = {
   SignatureValidationFailed: "the signature validation failed",
 };
 
-function pullFailure(reference: string, error: unknown): unknown {
+function toPullError(reference: string, error: unknown): unknown {
   if (!(error instanceof RuntimeError)) return error;
   for (const [reason, words] of Object.entries(PULL_FAILURES)) {
     if (!error.message.startsWith(reason)) continue;

@@ -40,7 +40,7 @@ async function open(endpoint = `unix://${folder}/cri.sock`): Promise<ContainerRu
 }
 
 /** A fake runtime that listens on the test's socket and has one container. */
-class SmallRuntime {
+class FakeCriRuntime {
   state: number = ContainerPhase.CONTAINER_RUNNING;
   readonly logPath: string = join(folder, "0.log");
   readonly #events = new Set<Outbox<ContainerEvent>>();
@@ -124,8 +124,10 @@ class SmallRuntime {
   }
 }
 
-async function startSmallRuntime(options?: { readonly hasEvents: boolean }): Promise<SmallRuntime> {
-  const small = new SmallRuntime();
+async function startFakeCriRuntime(options?: {
+  readonly hasEvents: boolean;
+}): Promise<FakeCriRuntime> {
+  const small = new FakeCriRuntime();
   await small.serve(options);
   closing.push(() => small.close());
   return small;
@@ -149,7 +151,7 @@ describe("openCriRuntime()", () => {
   });
 
   it("reports the runtime's name, handlers and network problems", async () => {
-    await startSmallRuntime();
+    await startFakeCriRuntime();
     const runtime = await open();
     expect(await runtime.version()).toEqual({ name: "small", version: "1.2.3" });
     expect([...(runtime.handlers?.keys() ?? [])]).toEqual(["kata"]);
@@ -159,7 +161,7 @@ describe("openCriRuntime()", () => {
 
 describe("CriRuntime", () => {
   it("detects a container's exit from the runtime's events", async () => {
-    const small = await startSmallRuntime({ hasEvents: true });
+    const small = await startFakeCriRuntime({ hasEvents: true });
     const runtime = await open();
     await eventually(() => expect(small.listeners).toBe(1));
     expect(await runtime.listContainers()).toMatchObject([{ phase: "running" }]);
@@ -171,7 +173,7 @@ describe("CriRuntime", () => {
   });
 
   it("rotates a running container's full log, and tells the runtime to reopen it", async () => {
-    const { logPath } = await startSmallRuntime();
+    const { logPath } = await startFakeCriRuntime();
     writeFileSync(logPath, "");
     truncateSync(logPath, LOG_BYTES_MAX);
     const runtime = await open();
@@ -184,7 +186,7 @@ describe("CriRuntime", () => {
   });
 
   it("reports that the runtime is down, and detects exits when it is back", async () => {
-    const small = await startSmallRuntime();
+    const small = await startFakeCriRuntime();
     const runtime = await open();
     await eventually(async () => expect(await runtime.listContainers()).toHaveLength(1));
     await small.close();

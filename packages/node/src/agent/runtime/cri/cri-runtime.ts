@@ -38,12 +38,12 @@ import { chooseUser } from "./choose-user.js";
 import { ContainerAnnotations } from "./container-annotations.js";
 import { criContainerConfig, criResources } from "./container-config.js";
 import { ContainerStates, type KnownContainer } from "./container-states.js";
-import { CriConnection, isStatus } from "./cri-connection.js";
+import { CriConnection, hasStatusCode } from "./cri-connection.js";
 import { CriImageService } from "./cri-images.js";
 import { CriSandboxes } from "./cri-sandboxes.js";
 import { rotateLogs } from "./log-rotation.js";
-import { ofAgent } from "./pod-labels.js";
-import { obstacleOf, readRuntimeStatus, type RuntimeStatus } from "./runtime-status.js";
+import { agentLabelSelector } from "./pod-labels.js";
+import { findUnmetCondition, readRuntimeStatus, type RuntimeStatus } from "./runtime-status.js";
 import { RuntimeWatch } from "./runtime-watch.js";
 import { openCommand, openPort, type StreamDialler } from "./streaming-client.js";
 
@@ -129,7 +129,7 @@ export async function openCriRuntime(
     });
   } catch (error) {
     await connection.close();
-    if (!isStatus(error, StatusCode.unimplemented)) throw error;
+    if (!hasStatusCode(error, StatusCode.unimplemented)) throw error;
     // Docker installs a containerd whose CRI plug-in is disabled.
     const message = `The program at ${options.endpoint} does not run pods: ${errorText(error)}; expected CRI-O, or containerd without "cri" in disabled_plugins`;
     throw new RuntimeError("RuntimeUnavailable", message, { cause: error });
@@ -141,7 +141,7 @@ async function cgroupDriver(connection: CriConnection): Promise<number | undefin
   try {
     return (await connection.call(methods.runtimeConfig, {})).linux?.cgroupDriver;
   } catch (error) {
-    if (isStatus(error, StatusCode.unimplemented)) return undefined;
+    if (hasStatusCode(error, StatusCode.unimplemented)) return undefined;
     throw error;
   }
 }
@@ -229,7 +229,7 @@ class CriRuntime implements ContainerRuntime {
     // The runtime reads the folder after a delay, and would refuse pods that start earlier.
     const untilMs = clock.monotonicMs() + NETWORK_MS;
     while (clock.monotonicMs() < untilMs && !this.#closing.signal.aborted) {
-      this.#obstacle = obstacleOf(await this.#connection.call(methods.status, {}));
+      this.#obstacle = findUnmetCondition(await this.#connection.call(methods.status, {}));
       if (this.#obstacle === undefined) return;
       await delay(clock, NETWORK_POLL_MS);
     }
@@ -304,7 +304,7 @@ class CriRuntime implements ContainerRuntime {
   }
 
   async listContainerUsage(): Promise<readonly ContainerUsage[]> {
-    const filter = { labelSelector: ofAgent(resolve(this.#options.rootDir)) };
+    const filter = { labelSelector: agentLabelSelector(resolve(this.#options.rootDir)) };
     const [{ stats }, containers] = await Promise.all([
       this.#connection.call(methods.listContainerStats, { filter }),
       this.#containers.list(),
@@ -330,7 +330,7 @@ class CriRuntime implements ContainerRuntime {
       if (exitCode < 0 && output.stderr === CONMON_TIMED_OUT) return TIMED_OUT;
       return { exitCode, ...output, timedOut: false };
     } catch (error) {
-      if (!isOutOfTime(error)) throw error;
+      if (!isTimeoutError(error)) throw error;
       return TIMED_OUT;
     }
   }
@@ -390,7 +390,7 @@ class CriRuntime implements ContainerRuntime {
 
   /** Notifies the listeners about each pod whose containers or container phases have changed. */
   async #relist(): Promise<void> {
-    this.#obstacle = obstacleOf(await this.#connection.call(methods.status, {}));
+    this.#obstacle = findUnmetCondition(await this.#connection.call(methods.status, {}));
     const now = new Map((await this.#containers.list()).map((one) => [one.state.id, one]));
     const before = this.#reported;
     const changed = new Set<string>();
@@ -403,7 +403,7 @@ class CriRuntime implements ContainerRuntime {
       }
     }
     this.#reported = now;
-    this.#annotations.keepOnly(new Set(now.keys()));
+    this.#annotations.prune(new Set(now.keys()));
     for (const id of changed) for (const listener of this.#listeners) listener(id);
   }
 }
@@ -427,10 +427,10 @@ function usageOf(
  * Whether the request timed out. The runtime knows the deadline too and may report the timeout
  * first, with Go's text and any status.
  */
-function isOutOfTime(error: unknown): boolean {
+function isTimeoutError(error: unknown): boolean {
   const isReported =
     error instanceof RuntimeError && error.message.includes("context deadline exceeded");
-  return isReported || isStatus(error, StatusCode.deadlineExceeded);
+  return isReported || hasStatusCode(error, StatusCode.deadlineExceeded);
 }
 
 function textOf(bytes: Uint8Array): string {

@@ -13,7 +13,7 @@ import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
 import { type PodAdmission, RuntimeError } from "../runtime.js";
 import type { CgroupParents } from "./cgroup-parents.js";
 import type { CriConnection } from "./cri-connection.js";
-import { ofAgent } from "./pod-labels.js";
+import { agentLabelSelector } from "./pod-labels.js";
 import { criSandboxConfig, sandboxConfigOf } from "./sandbox-config.js";
 
 export interface CriSandboxesOptions {
@@ -52,14 +52,14 @@ export class CriSandboxes {
     const { uid, runtimeHandler: asked = "" } = config;
     // This handler name selects the runtime itself. The runtime then uses its default handler.
     const runtimeHandler = asked === OWN_HANDLER ? "" : asked;
-    const all = await this.#all();
+    const all = await this.#listAgentSandboxes();
     const newest = all.find(({ metadata }) => metadata?.uid === uid);
     if (newest?.state === PodSandboxState.SANDBOX_READY) return uid;
     // The new sandbox may need the address of the old one.
     if (newest) await this.#stop(newest.id);
     const { parents } = this.#options;
     parents.add(config);
-    parents.weigh([...all.filter((one) => one !== newest).map(sandboxConfigOf), config]);
+    parents.updateCpuWeights([...all.filter((one) => one !== newest).map(sandboxConfigOf), config]);
     const attempt = (newest?.metadata?.attempt ?? -1) + 1;
     const given = this.#criConfig(config, attempt);
     const { runPodSandbox } = RuntimeService.methods;
@@ -79,7 +79,7 @@ export class CriSandboxes {
   }
 
   async list(): Promise<readonly PodSandbox[]> {
-    const all = await this.#all();
+    const all = await this.#listAgentSandboxes();
     const newest = new Map<string, CriSandbox>();
     for (const one of all) {
       const uid = one.metadata?.uid ?? "";
@@ -92,7 +92,7 @@ export class CriSandboxes {
 
   /** Rejects with `RuntimeError` if the pod has no sandbox. */
   async current(uid: string): Promise<CurrentSandbox> {
-    const [newest] = await this.#ofPod(uid);
+    const [newest] = await this.#listSandboxesOfPod(uid);
     if (!newest) throw new RuntimeError("NotFound", `No pod sandbox "${uid}"`);
     const config = sandboxConfigOf(newest);
     const { id, metadata } = newest;
@@ -100,11 +100,11 @@ export class CriSandboxes {
   }
 
   async stop(uid: string): Promise<void> {
-    for (const { id } of await this.#ofPod(uid)) await this.#stop(id);
+    for (const { id } of await this.#listSandboxesOfPod(uid)) await this.#stop(id);
   }
 
   async remove(uid: string): Promise<void> {
-    const all = await this.#ofPod(uid);
+    const all = await this.#listSandboxesOfPod(uid);
     for (const { id } of all) await this.#remove(id);
     const [newest] = all;
     if (newest) this.#options.parents.remove(sandboxConfigOf(newest));
@@ -116,16 +116,16 @@ export class CriSandboxes {
   }
 
   /** Returns all sandboxes of this agent, the latest first. */
-  async #all(): Promise<readonly CriSandbox[]> {
-    const filter = { labelSelector: ofAgent(this.#options.agent) };
+  async #listAgentSandboxes(): Promise<readonly CriSandbox[]> {
+    const filter = { labelSelector: agentLabelSelector(this.#options.agent) };
     const { listPodSandbox } = RuntimeService.methods;
     const { items } = await this.#connection.call(listPodSandbox, { filter });
     const attemptOf = ({ metadata }: CriSandbox): number => metadata?.attempt ?? 0;
     return items.toSorted((a, b) => attemptOf(b) - attemptOf(a));
   }
 
-  async #ofPod(uid: string): Promise<readonly CriSandbox[]> {
-    return (await this.#all()).filter(({ metadata }) => metadata?.uid === uid);
+  async #listSandboxesOfPod(uid: string): Promise<readonly CriSandbox[]> {
+    return (await this.#listAgentSandboxes()).filter(({ metadata }) => metadata?.uid === uid);
   }
 
   async #podSandbox(sandbox: CriSandbox): Promise<PodSandbox> {

@@ -71,7 +71,7 @@ describe("a pod on CRI-O", () => {
     expect(await runtime.listContainers()).toMatchObject([{ exitCode: 0, reason: "Completed" }]);
   });
 
-  it("is tracked without events, which CRI-O disables by default", async () => {
+  it("is tracked without container events, because CRI-O disables them by default", async () => {
     const id = await create();
     const told = vi.fn<(id: string) => void>();
     runtime.onChange(told);
@@ -93,7 +93,7 @@ describe("a pod on CRI-O", () => {
     expect(await runtime.execSync(id, ["sleep", "9"], 60_000)).toMatchObject({ timedOut: true });
   });
 
-  it("may be removed twice", async () => {
+  it("can be removed twice without an error", async () => {
     const id = await create();
     for (const _ of [1, 2]) {
       await runtime.stopContainer(id, 0);

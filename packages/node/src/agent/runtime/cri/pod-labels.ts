@@ -29,6 +29,6 @@ export function podLabels(
 }
 
 /** Selects everything that this agent has created. */
-export function ofAgent(agent: string): readonly KeyValue[] {
+export function agentLabelSelector(agent: string): readonly KeyValue[] {
   return keyValues({ [AGENT_LABEL]: agent });
 }

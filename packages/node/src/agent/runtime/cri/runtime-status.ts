@@ -38,7 +38,7 @@ export function readRuntimeStatus(
       ? Object.values(runtimes).some(({ options }) => options?.SystemdCgroup === true)
       : driver === CgroupDriver.SYSTEMD;
   return {
-    obstacle: obstacleOf(answer),
+    obstacle: findUnmetCondition(answer),
     handlers: reported.length > 0 ? reported : Object.keys(runtimes),
     hasUserNamespaces: answer.runtimeHandlers.some(({ features }) => features?.userNamespaces),
     cgroupDriver: isSystemd ? "systemd" : "cgroupfs",
@@ -50,7 +50,7 @@ export function readRuntimeStatus(
 const NETWORK_DIR = "/etc/cni/net.d";
 
 /** Returns the first unmet condition among the conditions that the kubelet requires. */
-export function obstacleOf({ status }: StatusResponse): string | undefined {
+export function findUnmetCondition({ status }: StatusResponse): string | undefined {
   for (const needed of ["RuntimeReady", "NetworkReady"]) {
     const condition = status?.conditions.find(({ type }) => type === needed);
     if (condition && !condition.status) return condition.message || condition.reason || needed;

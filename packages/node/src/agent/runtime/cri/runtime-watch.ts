@@ -5,7 +5,7 @@
 import { RuntimeService } from "@sagong/api/gen/grpc/cri";
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { StatusCode } from "@sagong/rpc";
-import { type CriConnection, isStatus } from "./cri-connection.js";
+import { type CriConnection, hasStatusCode } from "./cri-connection.js";
 
 export interface RuntimeWatchDependencies {
   readonly connection: CriConnection;
@@ -98,8 +98,8 @@ export class RuntimeWatch {
           this.#tasks.run("look", () => this.#relist());
         }
       } catch (error) {
-        if (isStatus(error, StatusCode.unimplemented)) return;
-        if (!isStatus(error, StatusCode.unavailable) && !signal.aborted) throw error;
+        if (hasStatusCode(error, StatusCode.unimplemented)) return;
+        if (!hasStatusCode(error, StatusCode.unavailable) && !signal.aborted) throw error;
       }
       this.#hasEvents = false;
       await this.#wait(RELIST_MS);

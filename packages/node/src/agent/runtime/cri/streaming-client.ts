@@ -10,7 +10,7 @@ import { text as readText } from "node:stream/consumers";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
 import {
-  answerOf,
+  waitForResponse,
   causeOf,
   COMMAND_HEADERS,
   openForwardedPort,
@@ -55,7 +55,7 @@ export async function openCommand(command: StreamedCommand): Promise<RemoteProce
     stdin: input,
     stdout: output,
     stderr: streams.get("stderr"),
-    resize: (size) => sizes && sendSize(sizes, size),
+    resize: (size) => sizes && sendTerminalSize(sizes, size),
     exited,
     close: () => {
       connection.close();
@@ -102,7 +102,7 @@ async function upgrade(text: string, { headers, dial }: Upgrade): Promise<Duplex
       `Cannot connect to the container runtime's streams at ${url.origin}: ${why}`,
       { cause },
     );
-  const { answer, connection } = await answerOf(asked, new AbortController().signal).catch(
+  const { answer, connection } = await waitForResponse(asked, new AbortController().signal).catch(
     (error: unknown) => Promise.reject(streamError(errorText(error), error)),
   );
   if (connection) return connection;
@@ -110,7 +110,7 @@ async function upgrade(text: string, { headers, dial }: Upgrade): Promise<Duplex
   throw streamError(`HTTP ${answer.statusCode}: ${body}`);
 }
 
-function sendSize(to: Writable, { columns, rows }: TerminalSize): void {
+function sendTerminalSize(to: Writable, { columns, rows }: TerminalSize): void {
   to.write(JSON.stringify({ Width: columns, Height: rows }));
 }
 

@@ -2,7 +2,7 @@
 import type { PodSandboxConfig } from "./pod-sandbox.js";
 
 /** The address and port that a client would connect to. */
-export interface PortPlace {
+export interface PortAddress {
   /** The sandbox of the pod that should answer. */
   readonly sandboxId: string;
   /** If undefined, owners of the port on any address are returned. */
@@ -20,7 +20,7 @@ export interface Listener {
   readonly isPresumed?: true;
 }
 
-export interface PortHolder {
+export interface PortOwner {
   /** Address to which the socket is bound. `0.0.0.0` and `::` mean all addresses of the machine. */
   readonly address: string;
   /** Undefined if the process belongs to no pod, or the pod cannot be determined. */
@@ -31,11 +31,11 @@ export interface PortHolder {
    * Set if the process does not belong to one of this cluster's pods, and the system exposes the
    * process.
    */
-  readonly outsider?: Outsider | undefined;
+  readonly outsider?: ExternalProcess | undefined;
 }
 
 /** A process that was not started by a pod of this cluster. */
-export interface Outsider {
+export interface ExternalProcess {
   readonly pid: number;
   readonly program: string;
   /** Data folder of the node whose pod owns the process. */

@@ -14,7 +14,7 @@ const write = (name: string, content: unknown): void =>
   writeFileSync(join(folder, name), JSON.stringify(content));
 
 describe("readNetworkList()", () => {
-  it("uses the first file by name, whether it holds one plug-in or a list", () => {
+  it("uses the first file in name order, whether it configures one plug-in or a list", () => {
     expect(readNetworkList(folder)).toBeUndefined();
     expect(readNetworkList(join(folder, "none"))).toBeUndefined();
     write("20-b.conflist", { cniVersion: "1.0.0", name: "b", plugins: [{ type: "ptp" }] });

@@ -89,7 +89,7 @@ function checkPlugin(value: unknown, index: number): PluginConfig {
   throw new Error(`plugins[${index}].type: expected the name of a plug-in`);
 }
 
-export interface OwnNetwork {
+export interface DefaultNetworkOptions {
   /** Name of the bridge interface for the node's pods. At most 15 characters. */
   readonly bridge: string;
   /** Folder in which the allocated addresses are recorded. */
@@ -102,7 +102,11 @@ export interface OwnNetwork {
  * gateway. There is no masquerading, because pods on other nodes and network policies must see the
  * real source address.
  */
-export function ownNetworkList({ bridge, addressDir, podCidrs }: OwnNetwork): NetworkList {
+export function defaultNetworkList({
+  bridge,
+  addressDir,
+  podCidrs,
+}: DefaultNetworkOptions): NetworkList {
   return {
     cniVersion: "1.0.0",
     name: "sagong",

@@ -19,7 +19,7 @@ import { RuntimeError } from "../runtime.js";
 import {
   canCheck,
   type NetworkList,
-  ownNetworkList,
+  defaultNetworkList,
   type PluginConfig,
   readNetworkList,
 } from "./cni-config.js";
@@ -31,7 +31,7 @@ import {
   listNamespaces,
   makeNamespace,
   NAMESPACE_FOLDER,
-  openNamespaces,
+  prepareNamespaceFolder,
 } from "./network-namespace.js";
 import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.js";
 import { requirePodNetworks } from "./requirements.js";
@@ -85,7 +85,7 @@ const CLOSING_AT_ONCE = 8;
  */
 export function nodeNetworkList(dataDir: string, podCidrs: readonly string[]): NetworkList {
   const bridge = bridgeOf(agentIdOf(dataDir));
-  return ownNetworkList({ bridge, addressDir: join(dataDir, "addresses"), podCidrs });
+  return defaultNetworkList({ bridge, addressDir: join(dataDir, "addresses"), podCidrs });
 }
 
 function agentIdOf(dataDir: string): string {
@@ -112,7 +112,7 @@ export class CniNetwork implements PodNetwork {
 
   get obstacle(): string | undefined {
     try {
-      return this.#list() ? undefined : NOT_READY;
+      return this.#loadNetworkList() ? undefined : NOT_READY;
     } catch (error) {
       return `Network plugin returns error: ${errorText(error)}`;
     }
@@ -121,7 +121,7 @@ export class CniNetwork implements PodNetwork {
   async open(): Promise<void> {
     requirePodNetworks(this.#options);
     mkdirSync(this.#options.dataDir, { recursive: true, mode: 0o700 });
-    await openNamespaces(this.#namespaceDir);
+    await prepareNamespaceFolder(this.#namespaceDir);
   }
 
   useRanges(podCidrs: readonly string[]): void {
@@ -131,7 +131,7 @@ export class CniNetwork implements PodNetwork {
 
   async attach(pod: SandboxNetworkRequest): Promise<readonly string[]> {
     if (pod.config.hostNetwork) return [];
-    const list = this.#list();
+    const list = this.#loadNetworkList();
     if (!list) throw new RuntimeError("NetworkNotReady", `network is not ready: ${NOT_READY}`);
     // Release networks that a previous agent left unfinished or that were lost in a restart of the
     // machine.
@@ -142,7 +142,7 @@ export class CniNetwork implements PodNetwork {
     try {
       await makeNamespace(attachment.namespace, pod.userNamespace);
       await this.#addDockerDns(pod, attachment);
-      const result = await this.#add(pod, attachment);
+      const result = await this.#runCniAdd(pod, attachment);
       writeRecordFile(join(pod.folder, RECORD), { ...attachment, result });
       const ips = (result?.ips ?? []).map(({ address }) => address.replace(/\/.*$/, ""));
       if (ips.length > 0) return ips;
@@ -176,7 +176,7 @@ export class CniNetwork implements PodNetwork {
     if (!canCheck(list)) return true;
     try {
       for (const plugin of pluginsFor(pod, list)) {
-        await this.#call(attachment, plugin, { command: "CHECK", namespace, pod });
+        await this.#callPlugin(attachment, plugin, { command: "CHECK", namespace, pod });
       }
       return true;
     } catch (error) {
@@ -198,7 +198,7 @@ export class CniNetwork implements PodNetwork {
       const { list, namespace } = attachment;
       const call = { command: "DEL", namespace: isNamespace(namespace) ? namespace : "" } as const;
       for (const plugin of pluginsFor(pod, list).toReversed()) {
-        await this.#call(attachment, plugin, { ...call, pod }).catch(onError);
+        await this.#callPlugin(attachment, plugin, { ...call, pod }).catch(onError);
       }
       await removeNamespace(namespace);
       rmSync(join(pod.folder, RECORD), { force: true });
@@ -263,22 +263,25 @@ export class CniNetwork implements PodNetwork {
     return `sagong-${this.#agentId}-`;
   }
 
-  #list(): NetworkList | undefined {
+  #loadNetworkList(): NetworkList | undefined {
     const { confDir, dataDir } = this.#options;
     return readNetworkList(confDir) ?? readNetworkList(dataDir);
   }
 
-  async #add(pod: SandboxNetworkRequest, attachment: Attachment): Promise<CniResult | undefined> {
+  async #runCniAdd(
+    pod: SandboxNetworkRequest,
+    attachment: Attachment,
+  ): Promise<CniResult | undefined> {
     const { namespace, list } = attachment;
     let result: CniResult | undefined;
     for (const plugin of pluginsFor(pod, list)) {
       const call = { command: "ADD", namespace, pod } as const;
-      result = await this.#call({ ...attachment, result }, plugin, call);
+      result = await this.#callPlugin({ ...attachment, result }, plugin, call);
     }
     return result;
   }
 
-  #call(
+  #callPlugin(
     { list, result }: Attachment,
     plugin: PluginConfig,
     {

@@ -23,7 +23,7 @@ describe("callPlugin()", () => {
     expect(await call(command, "echo all is well")).toBeUndefined();
   });
 
-  it("rejects an ADD result that is not an object, and shows the result rather than any warnings", async () => {
+  it("rejects an ADD result that is not an object, and the error shows the result, not the warnings", async () => {
     await expect(call("ADD", "echo a warning >&2; echo all is well")).rejects.toThrow(
       'plugin type="talker" failed (add): all is well',
     );

@@ -42,7 +42,7 @@ export async function callPlugin(
   const { code, output, errors } = await run(program, { config, call, clock });
   if (code === 0 && call.command !== "ADD") return undefined;
   const what = `plugin type="${config.type}" failed (${call.command.toLowerCase()})`;
-  const result = output.trim() === "" ? undefined : parse(output);
+  const result = output.trim() === "" ? undefined : parseCniResult(output);
   if (code === 0 && (result || output.trim() === "")) return result;
   // The problem is the output itself. Showing a warning from standard error would hide it.
   if (code === 0) throw new Error(`${what}: ${output.trim()}`);
@@ -59,7 +59,7 @@ export function findPlugin(type: string, binDirs: readonly string[]): string {
 }
 
 /** Returns undefined if the text is not a JSON object. */
-function parse(text: string): CniResult | undefined {
+function parseCniResult(text: string): CniResult | undefined {
   try {
     const value: unknown = JSON.parse(text);
     return typeof value === "object" && value !== null ? (value as CniResult) : undefined;
@@ -68,7 +68,7 @@ function parse(text: string): CniResult | undefined {
   }
 }
 
-interface Outcome {
+interface PluginOutput {
   readonly code: number | null;
   readonly output: string;
   readonly errors: string;
@@ -77,7 +77,7 @@ interface Outcome {
 function run(
   program: string,
   { config, call, clock }: { config: PluginConfig; call: PluginCall; clock: Clock },
-): Promise<Outcome> {
+): Promise<PluginOutput> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, {
       stdio: ["pipe", "pipe", "pipe"],

@@ -2,11 +2,16 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { canOwnFiles } from "../process/view/own-files.js";
+import { canOverrideFiles } from "../process/view/own-files.js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isNamespace, keepNamespace, removeNamespace, shareFolder } from "./keep-namespace.js";
+import {
+  isNamespace,
+  createPersistentNamespace,
+  removeNamespace,
+  makeSharedMount,
+} from "./keep-namespace.js";
 
-const isRoot = process.platform === "linux" && process.getuid?.() === 0 && canOwnFiles();
+const isRoot = process.platform === "linux" && process.getuid?.() === 0 && canOverrideFiles();
 
 describe.skipIf(!isRoot)(`namespaces in files${isRoot ? "" : " (skipped: needs root)"}`, () => {
   let folder: string;
@@ -28,7 +33,7 @@ describe.skipIf(!isRoot)(`namespaces in files${isRoot ? "" : " (skipped: needs r
       .filter((line) => line.split(" ")[4] === place).length;
 
   it("removeNamespace() works after the folder was bind-mounted over itself", async () => {
-    await keepNamespace(path, { type: "net" });
+    await createPersistentNamespace(path, { type: "net" });
     execFileSync("mount", ["--rbind", folder, folder]);
     expect(isNamespace(path)).toBe(true);
     await removeNamespace(path);
@@ -36,20 +41,20 @@ describe.skipIf(!isRoot)(`namespaces in files${isRoot ? "" : " (skipped: needs r
     expect(mountsOf(path)).toBe(0);
   });
 
-  it("shareFolder() ignores a mount of the folder if another mount hides it", async () => {
+  it("makeSharedMount() ignores an existing mount of the folder that another mount hides", async () => {
     const below = join(folder, "below");
     mkdirSync(below);
     execFileSync("mount", ["--bind", below, below]);
     execFileSync("mount", ["-t", "tmpfs", "tmpfs", folder]);
     mkdirSync(below);
-    await shareFolder(below);
+    await makeSharedMount(below);
     expect(mountsOf(below)).toBe(2);
   });
 
-  it("shareFolder() mounts a folder once, and keeps the namespaces in it", async () => {
-    await keepNamespace(path, { type: "net" });
-    await shareFolder(folder);
-    await shareFolder(folder);
+  it("makeSharedMount() mounts a folder once, and keeps the namespaces in it", async () => {
+    await createPersistentNamespace(path, { type: "net" });
+    await makeSharedMount(folder);
+    await makeSharedMount(folder);
     expect(mountsOf(folder)).toBe(1);
     expect(isNamespace(path)).toBe(true);
     await removeNamespace(path);

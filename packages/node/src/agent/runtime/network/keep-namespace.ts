@@ -20,7 +20,7 @@ export interface NewNamespace {
 }
 
 /** Rejects if the file already exists. */
-export async function keepNamespace(
+export async function createPersistentNamespace(
   path: string,
   { type, owner, prepare }: NewNamespace,
 ): Promise<void> {
@@ -84,7 +84,7 @@ const REMOVE_COVERED =
  * `ip netns add` then does not mount the folder again, which would hide the namespaces in it.
  * Idempotent.
  */
-export async function shareFolder(folder: string): Promise<void> {
+export async function makeSharedMount(folder: string): Promise<void> {
   const share = (): Promise<string> => runTool("mount", ["--make-rshared", folder]);
   try {
     await share();

@@ -37,7 +37,7 @@ describe("LoopbackAddresses", () => {
     expect(() => new LoopbackAddresses(range)).toThrow(`Cannot use pod CIDR "${range}"`);
   });
 
-  it("stays within a small range", () => {
+  it("allocates only addresses within the range, even if the range is small", () => {
     const addresses = new LoopbackAddresses("127.1.255.252/30");
     expect([addresses.allocate(), addresses.allocate()]).toEqual([
       "127.1.255.253",

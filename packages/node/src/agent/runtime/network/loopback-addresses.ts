@@ -42,7 +42,7 @@ export class LoopbackAddresses {
   constructor(range: string) {
     const [, text = "", prefix = ""] = /^(.+)\/(\d+)$/.exec(range) ?? [];
     const size = 2 ** (32 - Number(prefix));
-    const base = isIPv4(text) ? numberOf(text) : Number.NaN;
+    const base = isIPv4(text) ? ipToNumber(text) : Number.NaN;
     const place = text.split(".", 2).join(".");
     const isOurs = LOOPBACK.test(place) || PRIVATE.test(place);
     const { least, most } = PREFIXES;
@@ -61,7 +61,7 @@ export class LoopbackAddresses {
    * range. The message explains how to correct this.
    */
   async check(): Promise<void> {
-    const server = createServer().listen({ host: textOf(this.#base + 1), port: 0 });
+    const server = createServer().listen({ host: numberToIp(this.#base + 1), port: 0 });
     try {
       await once(server, "listening");
     } catch (error) {
@@ -85,7 +85,7 @@ export class LoopbackAddresses {
   allocate(): string {
     if (this.#haveLocalhostOnly) return LOCALHOST;
     for (let tries = 0; tries < this.#hosts; tries++) {
-      const address = textOf(this.#base + 1 + (this.#next++ % this.#hosts));
+      const address = numberToIp(this.#base + 1 + (this.#next++ % this.#hosts));
       if (this.#used.has(address)) continue;
       this.#used.add(address);
       return address;
@@ -105,10 +105,10 @@ export class LoopbackAddresses {
   }
 }
 
-function numberOf(address: string): number {
+function ipToNumber(address: string): number {
   return address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
 }
 
-function textOf(address: number): string {
+function numberToIp(address: number): string {
   return [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join(".");
 }

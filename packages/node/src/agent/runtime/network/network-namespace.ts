@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runTool } from "@sagong/network/nftables";
-import { keepNamespace, shareFolder } from "./keep-namespace.js";
+import { createPersistentNamespace, makeSharedMount } from "./keep-namespace.js";
 
 /** The folder used when the agent is root on the machine. */
 export const NAMESPACE_FOLDER = "/run/netns";
@@ -17,15 +17,15 @@ export const NAMESPACE_FOLDER = "/run/netns";
 const PREPARE = "ip link set lo up && echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start";
 
 /** Must be called before the first namespace is created. */
-export async function openNamespaces(folder: string): Promise<void> {
+export async function prepareNamespaceFolder(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
-  await shareFolder(folder);
+  await makeSharedMount(folder);
 }
 
 /** Creates a namespace. `owner` is the path of the user namespace that owns it. Default: the machine's. */
 export async function makeNamespace(path: string, owner?: string): Promise<void> {
   if (owner !== undefined) {
-    await keepNamespace(path, { type: "net", owner });
+    await createPersistentNamespace(path, { type: "net", owner });
     await runTool("nsenter", [`--net=${path}`, "/bin/sh", "-c", PREPARE]);
     return;
   }

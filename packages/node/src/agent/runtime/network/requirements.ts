@@ -4,7 +4,7 @@ import { findExecutable, toolFolders } from "@sagong/base/real";
 import { findPlugin } from "./cni-plugin.js";
 import { readNetworkList } from "./cni-config.js";
 
-export interface PodNetworkNeeds {
+export interface PodNetworkRequirements {
   /**
    * Configuration folder. A configuration in this folder may need different plug-ins than the
    * default configuration.
@@ -21,7 +21,7 @@ const TOOLS: readonly (readonly [program: string, from: string])[] = [
 ];
 
 /** Throws an error that names the missing requirement and how to install it. */
-export function requirePodNetworks({ confDir, binDirs }: PodNetworkNeeds): void {
+export function requirePodNetworks({ confDir, binDirs }: PodNetworkRequirements): void {
   const lacks = (what: string): Error =>
     new Error(`Cannot give pods networks of their own (--network=pods): ${what}`);
   if (process.platform !== "linux") throw lacks("expected Linux");

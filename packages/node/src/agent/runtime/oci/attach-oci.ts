@@ -29,7 +29,7 @@ export function attachOci(place: AttachTarget): ContainerStreams {
   const stderr = tty ? undefined : new PassThrough();
   const closed = new AbortController();
   const begin = statSync(logPath, { throwIfNoEntry: false })?.size ?? 0;
-  follow(place, { offset: begin }, { stdout, stderr: stderr ?? stdout, signal: closed.signal })
+  followLog(place, { offset: begin }, { stdout, stderr: stderr ?? stdout, signal: closed.signal })
     .catch((error: Error) => stdout.destroy(error))
     .finally(() => {
       stdout.end();
@@ -55,7 +55,7 @@ interface Output {
   readonly signal: AbortSignal;
 }
 
-async function follow(
+async function followLog(
   { logPath, isRunning, clock }: AttachTarget,
   position: Position,
   { stdout, stderr, signal }: Output,

@@ -15,7 +15,7 @@ import type { ProcessUser } from "../model/container-state.js";
 import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.js";
 import { findDescendants } from "../proc-files.js";
 import { RuntimeError } from "../runtime.js";
-import { plainText, type Runc, TOOL_ENVIRONMENT } from "./runc.js";
+import { extractErrorMessage, type Runc, TOOL_ENVIRONMENT } from "./runc.js";
 import type { ProcessSpec, RuntimeSpec } from "./spec/runtime-spec.js";
 
 export interface ExecTarget {
@@ -34,14 +34,14 @@ export async function execSyncInOci(
   command: readonly string[],
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
 ): Promise<ExecResult> {
-  const { place, pidFile, words } = prepare({ id, folder, runc }, command);
+  const { place, pidFile, words } = prepareExecCommand({ id, folder, runc }, command);
   try {
     const options = { cwd: place, env: TOOL_ENVIRONMENT, timeoutMs, clock, signal };
     const result = await runCommand(words, options);
-    if (result.timedOut) end(pidFile);
+    if (result.timedOut) killCommand(pidFile);
     return result;
   } catch (error) {
-    end(pidFile);
+    killCommand(pidFile);
     throw error;
   } finally {
     rmSync(place, { recursive: true, force: true });
@@ -52,7 +52,7 @@ export async function execInOci(
   { id, folder, runc, user, clock }: ExecTarget,
   { command, stdin, tty }: ExecRequest,
 ): Promise<RemoteProcess> {
-  const { place, pidFile, words } = prepare({ id, folder, runc }, command, tty);
+  const { place, pidFile, words } = prepareExecCommand({ id, folder, runc }, command, tty);
   const child = await startExec(words, {
     stdin,
     tty,
@@ -70,7 +70,7 @@ export async function execInOci(
   if (!existsSync(pidFile)) {
     const said = await readText(tty ? child.stdout : (child.stderr ?? child.stdout));
     rmSync(place, { recursive: true, force: true });
-    throw new RuntimeError("ExecError", plainText(said));
+    throw new RuntimeError("ExecError", extractErrorMessage(said));
   }
   void child.exited.then(() => rmSync(place, { recursive: true, force: true }));
   const pid = readFileSync(pidFile, "utf8");
@@ -82,7 +82,7 @@ export async function execInOci(
       if (tty) void setTerminalSize(`/proc/${pid}/fd/0`, size);
     },
     close: () => {
-      end(pidFile);
+      killCommand(pidFile);
       child.close();
     },
   };
@@ -96,7 +96,7 @@ interface PreparedCommand {
 }
 
 /** The command has the user, rights and variables of the container's own process. */
-function prepare(
+function prepareExecCommand(
   { id, folder, runc }: Pick<ExecTarget, "id" | "folder" | "runc">,
   args: readonly string[],
   terminal = false,
@@ -111,7 +111,7 @@ function prepare(
 }
 
 /** Kills the command and all processes that it has started. */
-function end(pidFile: string): void {
+function killCommand(pidFile: string): void {
   const pid = existsSync(pidFile) ? Number(readFileSync(pidFile, "utf8")) : 0;
   if (pid > 0) for (const one of findDescendants(pid).toReversed()) signalProcess(one, "SIGKILL");
 }

@@ -40,20 +40,20 @@ export function mapMounts(
     if (mount.destination === "/") return [];
     if (mount.type !== "bind") return [mount];
     sources.push(mount.source);
-    return [{ ...mount, source: placeOf(firstSource + sources.length - 1) }];
+    return [{ ...mount, source: mappedMountPath(firstSource + sources.length - 1) }];
   });
   const hasOwnNetwork = spec.linux.namespaces.some(({ type }) => type === "network");
   return {
     spec: {
       ...spec,
       root: { ...spec.root, path: USERS_ROOT },
-      mounts: hasOwnNetwork ? mounts : mounts.map(ofMachinesNetwork),
+      mounts: hasOwnNetwork ? mounts : mounts.map(toHostSysMount),
     },
     mapped: { ...place, sources },
   };
 }
 
-function placeOf(index: number): string {
+function mappedMountPath(index: number): string {
   return join(USERS_MOUNTS, String(index));
 }
 
@@ -61,13 +61,13 @@ function placeOf(index: number): string {
  * Mounts the machine's /sys instead of a new sysfs, because only the owner of a network namespace
  * may mount a sysfs for it.
  */
-function ofMachinesNetwork(mount: MountSpec): MountSpec {
+function toHostSysMount(mount: MountSpec): MountSpec {
   if (mount.type !== "sysfs") return mount;
   return { ...mount, type: "bind", source: "/sys", options: ["rbind", ...mount.options] };
 }
 
 /** Returns a command prefix that creates the id-mapped mounts. */
-export function mappedMountsEntrance(mounts: IdmappedMounts): readonly string[] {
+export function idmapCommandPrefix(mounts: IdmappedMounts): readonly string[] {
   const { userNamespace, rootId, folder, layers, sources } = mounts;
   const numbers = [rootId, layers.length].map(String);
   const words = [userNamespace, USERS_MOUNTS, ...numbers, folder, ...layers, ...sources, "--"];

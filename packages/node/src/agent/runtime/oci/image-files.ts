@@ -16,7 +16,7 @@ export function readUserFiles(layers: readonly string[]): UserFiles {
 /** Returns an empty text if the file does not exist. Links cannot leave the layer. */
 function readImageFile(layers: readonly string[], name: string): string {
   for (const layer of layers) {
-    const path = placeIn(layer, name);
+    const path = findInLayer(layer, name);
     const found = path === undefined ? undefined : lstatSync(path, { throwIfNoEntry: false });
     if (path === undefined || !found) continue;
     // An entry that is not a regular file is a whiteout or has no text.
@@ -25,7 +25,7 @@ function readImageFile(layers: readonly string[], name: string): string {
   return "";
 }
 
-function placeIn(layer: string, name: string): string | undefined {
+function findInLayer(layer: string, name: string): string | undefined {
   try {
     return new RootFolder(layer).find(name);
   } catch (error) {

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
-import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
+import { usesCgroupV2 } from "../cgroups/find-cgroups.js";
 import { readGroup } from "../cgroups/pod-cgroups.js";
 import type { ContainerConfig } from "../model/container-config.js";
 import type { PodSandbox } from "../model/pod-sandbox.js";
@@ -11,7 +11,7 @@ import { RuntimeError } from "../runtime.js";
 import { hostnameFileOf } from "../sandboxes/hostname-file.js";
 import { resolvConfOf } from "../sandboxes/resolv-file.js";
 import { readAppArmor } from "./app-armor.js";
-import { mapMounts, mappedMountsEntrance } from "./idmapped-mounts.js";
+import { mapMounts, idmapCommandPrefix } from "./idmapped-mounts.js";
 import { readUserFiles } from "./image-files.js";
 import type { PreparedImage } from "./images/oci-images.js";
 import { openKeptFiles } from "./kept-files.js";
@@ -74,7 +74,7 @@ export function makeBundle(config: ContainerConfig, place: BundleContext): Bundl
       capabilities: readOwnCapabilities("CapBnd"),
       oomScoreAdjust: Number(readFileSync("/proc/self/oom_score_adj", "utf8")),
       appArmor: readAppArmor(),
-      hasUnifiedGroups: hasUnifiedGroups(),
+      hasUnifiedGroups: usesCgroupV2(),
     },
     resolvConfPath: resolvConfOf(podFolder),
     hostnamePath: hostnameFileOf(podFolder),
@@ -97,7 +97,7 @@ export function makeBundle(config: ContainerConfig, place: BundleContext): Bundl
   const rootId = sandbox.config.userNamespace?.hostId ?? 0;
   const { layers } = image;
   const mapped = mapMounts(spec, { userNamespace, rootId, folder: place.folder, layers });
-  return { record, spec: mapped.spec, entrance: mappedMountsEntrance(mapped.mapped) };
+  return { record, spec: mapped.spec, entrance: idmapCommandPrefix(mapped.mapped) };
 }
 
 /**

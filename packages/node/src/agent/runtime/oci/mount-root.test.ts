@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import type { Bundle } from "./oci-container.js";
-import { mountRootFirst } from "./mount-root.js";
+import { withRootMountPrefix } from "./mount-root.js";
 import type { MountSpec } from "./spec/runtime-spec.js";
 
 const proc: MountSpec = { destination: "/proc", type: "proc", source: "proc", options: [] };
@@ -15,23 +15,23 @@ const root: MountSpec = {
 const bundle = (...mounts: readonly MountSpec[]): Bundle =>
   ({ record: {}, spec: { mounts, linux: {} } }) as unknown as Bundle;
 
-describe("mountRootFirst()", () => {
-  it("moves the root mount from the spec to a prefix of the runtime's command", () => {
-    const { spec, entrance = [] } = mountRootFirst(bundle(root, proc), "/containers/one");
+describe("withRootMountPrefix()", () => {
+  it("removes the root mount from the spec, and mounts it before the runtime's command runs", () => {
+    const { spec, entrance = [] } = withRootMountPrefix(bundle(root, proc), "/containers/one");
     expect(spec.mounts).toEqual([proc]);
     expect(entrance.slice(-2)).toEqual(["/containers/one/rootfs", root.options.join(",")]);
   });
 
   it("runs the command only if the mount succeeds", () => {
-    const { entrance = [] } = mountRootFirst(bundle(root), "/no/such/folder");
+    const { entrance = [] } = withRootMountPrefix(bundle(root), "/no/such/folder");
     const [shell = "", ...words] = entrance.slice(entrance.indexOf("/bin/sh"));
     expect(() => execFileSync(shell, [...words, "echo", "ran"], { stdio: "pipe" })).toThrow(
       "/no/such/folder/rootfs",
     );
   });
 
-  it("does not change a container whose entrance command creates all its mounts", () => {
+  it("does not change a container whose wrapper command already creates all its mounts", () => {
     const given = { ...bundle(proc), entrance: ["perl"] };
-    expect(mountRootFirst(given, "/containers/one")).toBe(given);
+    expect(withRootMountPrefix(given, "/containers/one")).toBe(given);
   });
 });

@@ -9,7 +9,7 @@ import type { Bundle } from "./oci-container.js";
  * Returns the container with a command prefix (`entrance`) that mounts its root. Containers of pods
  * with a user namespace already have such a prefix and are returned unchanged.
  */
-export function mountRootFirst(bundle: Bundle, folder: string): Bundle {
+export function withRootMountPrefix(bundle: Bundle, folder: string): Bundle {
   const { spec } = bundle;
   const root = spec.mounts.find(({ destination }) => destination === "/");
   if (!root) return bundle;

@@ -252,20 +252,20 @@ export class OciContainer extends LocalContainer<OciRecord> {
   }
 
   protected async checkExitOnce(): Promise<void> {
-    if (existsSync(this.#exitPath)) return this.#finishWith(this.#exitPath);
+    if (existsSync(this.#exitPath)) return this.#finishFromExitFile(this.#exitPath);
     const monitor = await this.#monitor.watch(this.#startedContainer);
     if (monitor) {
       if (monitor.startTime !== this.record.monitor?.startTime) this.save({ monitor });
       return;
     }
     // The monitor may have written the exit code between the two checks.
-    if (existsSync(this.#exitPath)) return this.#finishWith(this.#exitPath);
+    if (existsSync(this.#exitPath)) return this.#finishFromExitFile(this.#exitPath);
     // Without a monitor, nobody would notice when the container exits. The container must not keep
     // running.
     await this.#finish({ exitCode: 137, reason: "Error", message: "its monitor was ended" });
   }
 
-  async #finishWith(exitPath: string): Promise<void> {
+  async #finishFromExitFile(exitPath: string): Promise<void> {
     const text = readFileSync(exitPath, "utf8");
     if (text === UNKNOWN_EXIT) {
       const message = "The exit code is unknown, because the process that waited for it was killed";

@@ -19,12 +19,12 @@ import { dirname, join, resolve } from "node:path";
 import { errorText, Mutex } from "@sagong/base";
 import { readIdMaps } from "@sagong/base/real";
 import type { RegistrySettings } from "../../../images/registry-client/registry-settings.js";
-import { hasUnifiedGroups, readCgroupFacts } from "../cgroups/find-cgroups.js";
+import { usesCgroupV2, readCgroupFacts } from "../cgroups/find-cgroups.js";
 import {
   addContainerGroup,
   PodCgroups,
   readGroup,
-  removeOtherGroups,
+  removeRuncGroups,
 } from "../cgroups/pod-cgroups.js";
 import { newRuntimeId } from "../container-table.js";
 import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
@@ -43,13 +43,13 @@ import { makeBundle } from "./make-bundle.js";
 import { Conmon } from "./monitor/conmon.js";
 import type { ContainerMonitor } from "./monitor/container-monitor.js";
 import { NodeMonitor } from "./monitor/node-monitor.js";
-import { mountRootFirst } from "./mount-root.js";
+import { withRootMountPrefix } from "./mount-root.js";
 import { OciContainer, type OciContainerDependencies } from "./oci-container.js";
 import { supportsRecursiveReadOnly, supportsUserNamespaces } from "./requirements.js";
-import { fitToOwnNamespace } from "./rootless/own-namespace.js";
+import { adaptToAgentNamespace } from "./rootless/own-namespace.js";
 import { Runc } from "./runc.js";
-import { endSharedProcesses, shareProcesses } from "./shared-processes.js";
-import { NewVolumes } from "./volumes/new-volumes.js";
+import { killSharedInitProcess, createSharedNamespaces } from "./shared-processes.js";
+import { VolumePopulator } from "./volumes/new-volumes.js";
 
 export interface OciRuntimeOptions {
   readonly rootDir: string;
@@ -107,7 +107,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   readonly #dependencies: LocalRuntimeDependencies;
   #opening: Promise<void> | undefined;
   readonly #runc: Runc;
-  readonly #newVolumes: NewVolumes;
+  readonly #newVolumes: VolumePopulator;
   readonly #conmon: ContainerMonitor;
   readonly #monitor: ContainerMonitor;
   /** Serializes starting and stopping the init process of pods with a shared PID namespace. */
@@ -131,10 +131,10 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     );
     const mark = createHash("sha256").update(rootDir).digest("hex").slice(0, 12);
     const lifetime = { clock: dependencies.clock, signal: this.closing.signal };
-    this.#newVolumes = new NewVolumes(join(rootDir, "new-volumes"), lifetime);
+    this.#newVolumes = new VolumePopulator(join(rootDir, "new-volumes"), lifetime);
     const isMachineRoot = readIdMaps() === undefined; // Other users cannot write to /run.
     // Groups of version 2 may be delegated to a user, as systemd does.
-    if (!isMachineRoot && !hasUnifiedGroups()) {
+    if (!isMachineRoot && !usesCgroupV2()) {
       this.groups = "this node's user may not make control groups";
     }
     const stateDir =
@@ -199,8 +199,8 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   }
 
   protected override releasePod(folder: string): void {
-    endSharedProcesses(folder);
-    removeOtherGroups(folder, readCgroupFacts());
+    killSharedInitProcess(folder);
+    removeRuncGroups(folder, readCgroupFacts());
   }
 
   protected override async check(container: OciContainer): Promise<void> {
@@ -226,7 +226,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   override async stopPodSandbox(sandboxId: string): Promise<void> {
     await super.stopPodSandbox(sandboxId);
     await this.#sharedPidMutex.run(async () =>
-      endSharedProcesses(this.sandboxes.folder(sandboxId)),
+      killSharedInitProcess(this.sandboxes.folder(sandboxId)),
     );
   }
 
@@ -245,7 +245,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
         : await this.images.prepare(config.imageId ?? config.image);
     const mounts = await this.#newVolumes.prepare(config, image, podFolder, signal);
     const userNamespace = await this.sandboxes.userNamespace(sandbox);
-    if (sandbox.config.sharedPid) await this.#shareProcesses(podFolder, userNamespace);
+    if (sandbox.config.sharedPid) await this.#ensureSharedNamespaces(podFolder, userNamespace);
     const complete = { ...config, mounts };
     const bundle = makeBundle(complete, {
       id,
@@ -257,10 +257,10 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       userNamespace,
       createdAtMs: this.#dependencies.clock.wallMs(),
     });
-    const spec = await this.#runc.fitSpec(fitToOwnNamespace(bundle.spec));
+    const spec = await this.#runc.adaptSpec(adaptToAgentNamespace(bundle.spec));
     // After the close, nothing would remove the container's groups.
     this.closing.signal.throwIfAborted();
-    const mounted = mountRootFirst({ ...bundle, spec }, folder);
+    const mounted = withRootMountPrefix({ ...bundle, spec }, folder);
     const container = OciContainer.create(folder, mounted, this.#containerDependencies());
     addContainerGroup(folder, { podFolder, id, limits: config.limits });
     this.containers.set(id, container);
@@ -286,14 +286,14 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     command: readonly string[],
     timeoutMs: number,
   ): Promise<ExecResult> {
-    return execSyncInOci(this.#execPlace(containerId), command, {
+    return execSyncInOci(this.#execTargetOf(containerId), command, {
       timeoutMs,
       signal: this.closing.signal,
     });
   }
 
   async exec(containerId: string, request: ExecRequest): Promise<RemoteProcess> {
-    const process = await execInOci(this.#execPlace(containerId), request);
+    const process = await execInOci(this.#execTargetOf(containerId), request);
     this.containers.addCommand(containerId, process);
     return process;
   }
@@ -309,24 +309,24 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     const inUse = new Set(running.map(({ state }) => state.sandboxId));
     await this.#sharedPidMutex.waitUntilIdle();
     for (const { id } of this.sandboxes.list()) {
-      if (!inUse.has(id)) endSharedProcesses(this.sandboxes.folder(id));
+      if (!inUse.has(id)) killSharedInitProcess(this.sandboxes.folder(id));
     }
     await this.sandboxes.close(inUse);
     this.podGroups?.close();
-    removeOtherGroups(this.#options.rootDir, readCgroupFacts());
+    removeRuncGroups(this.#options.rootDir, readCgroupFacts());
     await this.#monitor.close();
     this.#runc.close();
   }
 
   /** Runs for each container, because the pod's first process ends when the node or machine stops. */
-  #shareProcesses(podFolder: string, userNamespace: string | undefined): Promise<void> {
+  #ensureSharedNamespaces(podFolder: string, userNamespace: string | undefined): Promise<void> {
     return this.#sharedPidMutex.run(async () => {
       this.closing.signal.throwIfAborted(); // After the close, nothing would end the process.
-      await shareProcesses(podFolder, { clock: this.#dependencies.clock, userNamespace });
+      await createSharedNamespaces(podFolder, { clock: this.#dependencies.clock, userNamespace });
     });
   }
 
-  #execPlace(containerId: string): ExecTarget {
+  #execTargetOf(containerId: string): ExecTarget {
     const { state, folder, config } = this.containers.get(containerId);
     if (state.phase !== "running") {
       throw new RuntimeError("NotRunning", `container ${config.name} is not running`);

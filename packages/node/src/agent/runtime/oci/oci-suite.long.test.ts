@@ -7,7 +7,7 @@ import { type RuntimeFixture, runtimeSuite } from "@sagong/fixtures/runtime-suit
 import { afterAll } from "vitest";
 import { buildImage } from "../../../images/archive/build-image.js";
 import { ImageStore } from "../../../images/store/image-store.js";
-import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
+import { usesCgroupV2 } from "../cgroups/find-cgroups.js";
 import { LoopbackNetwork } from "../network/loopback-network.js";
 import type { ContainerRuntime } from "../runtime.js";
 import { type OciRuntimeOptions, openOciRuntime } from "./oci-runtime.js";
@@ -47,7 +47,7 @@ runtimeSuite("OciRuntime with users of the pod's own", {
 
 const crun = findTool("crun");
 const lacksCrun = crun === undefined ? "needs crun" : undefined;
-const lacksGroups = hasUnifiedGroups() ? undefined : "needs control groups of version 2";
+const lacksGroups = usesCgroupV2() ? undefined : "needs control groups of version 2";
 runtimeSuite("OciRuntime with crun", {
   ...fixture,
   lacks: fixture.lacks ?? lacksCrun ?? lacksGroups,

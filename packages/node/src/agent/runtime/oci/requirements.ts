@@ -3,18 +3,18 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { release } from "node:os";
 import { readIdMaps } from "@sagong/base/real";
-import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
-import { canOwnFiles } from "../process/view/own-files.js";
+import { usesCgroupV2 } from "../cgroups/find-cgroups.js";
+import { canOverrideFiles } from "../process/view/own-files.js";
 import { NodeMonitor } from "./monitor/node-monitor.js";
 import { findRunc, findTool, TOOL_ENVIRONMENT } from "./runc.js";
 
 /** Returns the missing requirement and how to meet it. Undefined if nothing is missing. */
-export function ociObstacle(): string | undefined {
+export function whyOciUnavailable(): string | undefined {
   if (process.platform !== "linux") return "it needs Linux";
-  if (process.getuid?.() !== 0 || !canOwnFiles()) {
+  if (process.getuid?.() !== 0 || !canOverrideFiles()) {
     return "it needs root, with the right to mount; other users need `sagong start` without --single";
   }
-  return hasOverlay() ? machineObstacle() : NO_OVERLAY;
+  return hasOverlay() ? findMissingHostRequirement() : NO_OVERLAY;
 }
 
 const NO_OVERLAY = "it needs overlayfs, which this kernel does not have (modprobe overlay)";
@@ -23,7 +23,7 @@ const NO_OVERLAY = "it needs overlayfs, which this kernel does not have (modprob
  * Mounts a trial overlay. Run the command in its own mount namespace, so that the mount disappears
  * afterwards.
  */
-export function overlayTrial(...options: readonly string[]): readonly string[] {
+export function overlayProbeCommand(...options: readonly string[]): readonly string[] {
   // Use new folders as layers. In a user namespace, the kernel refuses a folder that has mounts
   // below it.
   const layers = "mount -t tmpfs trial /tmp && mkdir /tmp/a /tmp/b";
@@ -41,17 +41,17 @@ export function hasOverlay(
 ): boolean {
   if (/\boverlay$/m.test(fileSystems)) return true;
   const options = { env: TOOL_ENVIRONMENT, stdio: "ignore" } as const;
-  return spawnSync("unshare", ["--mount", ...overlayTrial()], options).status === 0;
+  return spawnSync("unshare", ["--mount", ...overlayProbeCommand()], options).status === 0;
 }
 
-/** Like `ociObstacle`, but without the checks that depend on the user's permissions. */
-export function machineObstacle(): string | undefined {
+/** Like `whyOciUnavailable`, but without the checks that depend on the user's permissions. */
+export function findMissingHostRequirement(): string | undefined {
   if (!/ - cgroup2? /.test(readFileSync("/proc/self/mountinfo", "utf8"))) {
     return "it needs control groups, which are not mounted here (/sys/fs/cgroup)";
   }
   const hasMonitor = NodeMonitor.isSupported || findTool("conmon") !== undefined;
   if (findRunc() === undefined) {
-    const or = hasUnifiedGroups() ? "runc or crun" : "runc";
+    const or = usesCgroupV2() ? "runc or crun" : "runc";
     return `it needs ${or} (Debian: apt-get install runc${hasMonitor ? "" : " perl"})`;
   }
   return hasMonitor ? undefined : "it needs perl (Debian: apt-get install perl)";

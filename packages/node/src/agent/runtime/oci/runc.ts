@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { errorText } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
+import { usesCgroupV2 } from "../cgroups/find-cgroups.js";
 import { RuntimeError } from "../runtime.js";
 import type { RuntimeSpec } from "./spec/runtime-spec.js";
 
@@ -28,7 +28,7 @@ export function findTool(name: string): string | undefined {
  * of version 1, crun cannot use groups below the agent's own, so containers would have no limits.
  */
 export function findRunc(): string | undefined {
-  return findTool("runc") ?? (hasUnifiedGroups() ? findTool("crun") : undefined);
+  return findTool("runc") ?? (usesCgroupV2() ? findTool("crun") : undefined);
 }
 
 export interface NewContainer {
@@ -75,11 +75,11 @@ export class Runc {
   /** Returns the program's name and version, as in `runc://1.1.5`. */
   async version(): Promise<RuncVersion> {
     const name = basename(this.#program);
-    return { name, version: versionIn(await runTool(this.#program, ["--version"])) };
+    return { name, version: parseVersion(await runTool(this.#program, ["--version"])) };
   }
 
   /** Returns the configuration in the form that this program and version expects. */
-  async fitSpec(spec: RuntimeSpec): Promise<RuntimeSpec> {
+  async adaptSpec(spec: RuntimeSpec): Promise<RuntimeSpec> {
     const { uidMappings, gidMappings: _gidMappings, ...linux } = spec.linux;
     if (uidMappings === undefined) return spec;
     return readsIdMappings(await this.version()) ? { ...spec, linux } : spec;
@@ -123,7 +123,7 @@ export class Runc {
 }
 
 /** The version in the output of `runc --version` or `crun --version`. */
-export function versionIn(output: string): string {
+export function parseVersion(output: string): string {
   return /^\S+ version v?(\S+)/.exec(output)?.[1] ?? "unknown";
 }
 
@@ -139,14 +139,17 @@ export function readsIdMappings({ name, version }: RuncVersion): boolean {
 
 /** The error of a container that cannot be started. `said` is the runtime's output. */
 export function startError(said: string): RuntimeError {
-  return new RuntimeError("RunContainerError", `Cannot start container: ${plainText(said)}`);
+  return new RuntimeError(
+    "RunContainerError",
+    `Cannot start container: ${extractErrorMessage(said)}`,
+  );
 }
 
 /**
  * Extracts runc's message from a log line, without the nested error prefixes. If the program is
  * missing, returns runc's text even under crun, because people search for that text.
  */
-export function plainText(said: string): string {
+export function extractErrorMessage(said: string): string {
   // Warnings may come before the error.
   const from = Math.max(0, said.indexOf("level=error"));
   const [, quoted] = /msg="((?:[^"\\]|\\.)*)"/.exec(said.slice(from)) ?? [];

@@ -27,7 +27,7 @@ const POLL_MS = 5;
  * Creates the namespaces of the sandbox with this folder. Idempotent while their first process is
  * running.
  */
-export async function shareProcesses(
+export async function createSharedNamespaces(
   folder: string,
   { clock, userNamespace }: { readonly clock: Clock; readonly userNamespace: string | undefined },
 ): Promise<void> {
@@ -44,7 +44,7 @@ export async function shareProcesses(
   });
   const failed = new Promise<Error>((resolve) => void parent.once("error", resolve));
   parent.unref();
-  const first = await Promise.race([firstOf(parent.pid, clock), failed]);
+  const first = await Promise.race([waitForInitProcess(parent.pid, clock), failed]);
   if (first instanceof Error || first === undefined) {
     const why = first?.message ?? "its first process did not start";
     throw new RuntimeError("SandboxError", `failed to share process ids in the pod: ${why}`);
@@ -56,18 +56,18 @@ export async function shareProcesses(
 export function sharedNamespaces(
   folder: string,
 ): Readonly<Partial<Record<NamespaceSpec["type"], string>>> {
-  const first = readFirst(folder);
+  const first = readInitProcess(folder);
   if (!first || !isSameProcess(first)) return {};
   return { pid: `/proc/${first.pid}/ns/pid`, ipc: `/proc/${first.pid}/ns/ipc` };
 }
 
 /** Kills the first process, which ends all processes in the namespace. */
-export function endSharedProcesses(folder: string): void {
-  const first = readFirst(folder);
+export function killSharedInitProcess(folder: string): void {
+  const first = readInitProcess(folder);
   if (first && isSameProcess(first)) signalProcess(first.pid, "SIGKILL");
 }
 
-async function firstOf(
+async function waitForInitProcess(
   parent: number | undefined,
   clock: Clock,
 ): Promise<ProcessIdentity | undefined> {
@@ -81,6 +81,6 @@ async function firstOf(
   return undefined;
 }
 
-function readFirst(folder: string): ProcessIdentity | undefined {
+function readInitProcess(folder: string): ProcessIdentity | undefined {
   return readRecordFile(join(folder, RECORD));
 }

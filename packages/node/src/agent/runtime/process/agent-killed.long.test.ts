@@ -49,7 +49,7 @@ describe("the process runtime after its agent was killed", () => {
   ];
 
   it.each(moments)(
-    "at '%s' and %i ms: the container runs once and is tracked, or never runs",
+    "a container runs once and is tracked, or never runs (agent killed at '%s' after %i ms)",
     async (step, afterMs) => {
       const rootDir = mkdtempSync(join(dir, "root-"));
       const script = `echo $$ >> ${rootDir}/note; exec sleep 1000`;

@@ -3,7 +3,7 @@ import { closeSync, constants, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { type Clock, hasCode } from "@sagong/base";
 import { isSameProcess, type ProcessIdentity, signalProcess } from "@sagong/base/real";
-import { hasTerminals, resizeTerminal } from "../commands/terminal.js";
+import { supportsTerminals, resizeTerminal } from "../commands/terminal.js";
 import type { ContainerConfig } from "../model/container-config.js";
 import type { ContainerStreams } from "../model/container-streams.js";
 import { RuntimeError } from "../runtime.js";
@@ -20,7 +20,7 @@ export interface AttachedContainer {
 
 export function attachContainer(tap: OutputTap, container: AttachedContainer): ContainerStreams {
   const { config, child, clock } = container;
-  const isOnTerminal = config.tty === true && hasTerminals();
+  const isOnTerminal = config.tty === true && supportsTerminals();
   const stdin = config.stdin && openInput(container);
   return {
     stdin,

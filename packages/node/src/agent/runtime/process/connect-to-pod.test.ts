@@ -32,7 +32,7 @@ afterEach(async () => {
  * Starts a server that belongs to no pod. Returns its port, and a mock that is called for each
  * connection.
  */
-async function serve(host: string): Promise<{ port: number; asked: () => void }> {
+async function startForeignServer(host: string): Promise<{ port: number; asked: () => void }> {
   const asked = vi.fn<() => void>();
   const server = createServer((socket) => {
     asked();
@@ -51,7 +51,7 @@ describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
   it.each(["0.0.0.0", "127.0.0.1"])(
     "does not connect to a host server that listens on %s",
     async (host) => {
-      const { port, asked } = await serve(host);
+      const { port, asked } = await startForeignServer(host);
       const id = await startSandbox();
       await expect(runtime.portForward(id, port)).rejects.toThrow(
         /^dial tcp 127\.98\.0\.\d+:\d+: connect: connection refused$/,
@@ -61,7 +61,7 @@ describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
   );
 
   it.each(["0.0.0.0", "127.0.0.1"])(
-    "connects to a pod's own server on %s, and not to another pod's",
+    "connects to a pod's own server on %s, and not to another pod's server",
     async (host) => {
       const port = await freePort();
       const [own, other] = [await startSandbox("own"), await startSandbox("other")];
@@ -88,8 +88,8 @@ describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
     },
   );
 
-  it("does not mistake a hidden process on the host's loopback address for the pod's", async () => {
-    const { port, asked } = await serve("127.0.0.1");
+  it("does not connect to a loopback server on the host whose owner it cannot see", async () => {
+    const { port, asked } = await startForeignServer("127.0.0.1");
     const id = await startSandbox();
     // Simulate an agent without root: it sees the sockets of other users' processes, but not their
     // owners.

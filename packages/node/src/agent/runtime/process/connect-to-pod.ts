@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { connectError } from "../dial-error.js";
 import type { PodSandbox } from "../model/pod-sandbox.js";
-import type { PortHolder } from "../model/port-holders.js";
+import type { PortOwner } from "../model/port-holders.js";
 import type { ContainerRuntime } from "../runtime.js";
 
 export interface PodPort {
@@ -42,7 +42,7 @@ async function isOnlyListener(
 ): Promise<boolean | undefined> {
   const places = [{ sandboxId: sandbox.id, address, port, protocol: "TCP" }] as const;
   const [holders] = (await findPortHolders?.(places)) ?? [];
-  const isPods = ({ pod, isPresumed }: PortHolder): boolean =>
+  const isPods = ({ pod, isPresumed }: PortOwner): boolean =>
     // Trust a presumed owner only on the pod's own address, which no other process knows.
     pod?.uid === sandbox.config.uid && !(isPresumed && address !== sandbox.ip);
   return holders && holders.length > 0 && holders.every(isPods);

@@ -30,7 +30,10 @@ export interface SocketProcess {
 }
 
 /** Searches the sockets of a wrapper's descendants. Fast, and usually sufficient. */
-export function findInDescendants(wrapper: number, inodes: ReadonlySet<string>): readonly string[] {
+export function findDescendantSockets(
+  wrapper: number,
+  inodes: ReadonlySet<string>,
+): readonly string[] {
   const sockets = findDescendants(wrapper).flatMap(socketsOf);
   return [...new Set(sockets.filter((inode) => inodes.has(inode)))];
 }
@@ -51,7 +54,7 @@ export function findWrappers(
  * Searches the sockets of all processes that this user may see. Returns a map from inode to
  * process.
  */
-export function findAnywhere(inodes: ReadonlySet<string>): ReadonlyMap<string, SocketProcess> {
+export function findSocketOwners(inodes: ReadonlySet<string>): ReadonlyMap<string, SocketProcess> {
   const homes = new Map<string, SocketProcess>();
   const processes = readProcesses();
   const wrappers = findWrappers(processes);
@@ -72,12 +75,12 @@ export function findAnywhere(inodes: ReadonlySet<string>): ReadonlyMap<string, S
   return homes;
 }
 
-interface Machine {
+interface ProcessTable {
   readonly processes: ReadonlyMap<number, Process>;
   readonly wrappers: ReadonlyMap<number, string>;
 }
 
-function wrapperOf(of: Process, { processes, wrappers }: Machine): number | undefined {
+function wrapperOf(of: Process, { processes, wrappers }: ProcessTable): number | undefined {
   for (let one: Process | undefined = of; one; one = processes.get(one.parent)) {
     if (wrappers.has(one.session)) return one.session;
     if (one.parent === one.pid) return undefined;

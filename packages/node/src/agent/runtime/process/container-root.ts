@@ -5,16 +5,16 @@
  */
 import { existsSync, lstatSync, readlinkSync, realpathSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { makeOpenFolder } from "../../folder-access.js";
+import { makePublicFolder } from "../../folder-access.js";
 import type { ContainerConfig, Mount } from "../model/container-config.js";
 import { RuntimeError } from "../runtime.js";
 
 /** Creates the root folder and its links. Throws `RuntimeError` if another file is at the path of a mount. */
 export function linkMounts(root: string, mounts: readonly Mount[]): void {
-  makeOpenFolder(root);
+  makePublicFolder(root);
   // Outer mounts are linked first: the link of an inner mount is created inside the outer volume.
   const ordered = mounts.toSorted((a, b) => a.containerPath.length - b.containerPath.length);
-  for (const mount of ordered) placeLink(join(root, mount.containerPath), mount);
+  for (const mount of ordered) createRelativeLink(join(root, mount.containerPath), mount);
 }
 
 /**
@@ -36,8 +36,8 @@ export function workingDirOf(root: string, { workingDir }: ContainerConfig): str
  * Creates a relative link. A process in the root folder can follow the link even without access to
  * one of the agent's parent folders.
  */
-function placeLink(link: string, { containerPath, hostPath }: Mount): void {
-  makeOpenFolder(dirname(link));
+function createRelativeLink(link: string, { containerPath, hostPath }: Mount): void {
+  makePublicFolder(dirname(link));
   const target = relative(realpathSync(dirname(link)), hostPath);
   const there = lstatSync(link, { throwIfNoEntry: false });
   if (!there) return symlinkSync(target, link);

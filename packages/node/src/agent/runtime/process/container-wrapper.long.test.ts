@@ -37,7 +37,9 @@ describe("CONTAINER_WRAPPER", () => {
       const codes: string[] = [];
       while (codes.length < PROCESSES) {
         codes.push(
-          ...(await Promise.all(Array.from({ length: AT_ONCE }, () => run(script, signal)))),
+          ...(await Promise.all(
+            Array.from({ length: AT_ONCE }, () => runAndSignal(script, signal)),
+          )),
         );
       }
       expect([...new Set(codes)]).toEqual([code]);
@@ -47,7 +49,7 @@ describe("CONTAINER_WRAPPER", () => {
   it("loses no signal that arrives before the program starts", async () => {
     for (let count = 0; count < PROCESSES; count += AT_ONCE) {
       const codes = await Promise.all(
-        Array.from({ length: AT_ONCE }, () => run("read a", "SIGTERM", "child")),
+        Array.from({ length: AT_ONCE }, () => runAndSignal("read a", "SIGTERM", "child")),
       );
       expect([...new Set(codes)]).toEqual(["143"]);
     }
@@ -58,7 +60,11 @@ describe("CONTAINER_WRAPPER", () => {
  * Runs a container and sends it a signal. With `to: "child"`, the signal goes to the process as
  * soon as its id is known. By default it goes to the wrapper. SIGTERM goes to both by default.
  */
-async function run(script: string, signal: "SIGUSR1" | "SIGTERM", to?: "child"): Promise<string> {
+async function runAndSignal(
+  script: string,
+  signal: "SIGUSR1" | "SIGTERM",
+  to?: "child",
+): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "sagong-wrapper-"));
   try {
     execFileSync("mkfifo", ["stdout", "stderr", "stdin"], { cwd: folder });

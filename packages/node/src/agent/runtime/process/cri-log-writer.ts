@@ -63,10 +63,10 @@ export class CriLogWriter {
     for (;;) {
       const newline = rest.indexOf(NEWLINE);
       if (newline >= 0 && newline <= MAX_LINE_BYTES) {
-        records.push(this.#record(stream, "F", rest.subarray(0, newline)));
+        records.push(this.#formatRecord(stream, "F", rest.subarray(0, newline)));
         rest = rest.subarray(newline + 1);
       } else if (rest.length > MAX_LINE_BYTES) {
-        records.push(this.#record(stream, "P", rest.subarray(0, MAX_LINE_BYTES)));
+        records.push(this.#formatRecord(stream, "P", rest.subarray(0, MAX_LINE_BYTES)));
         rest = rest.subarray(MAX_LINE_BYTES);
       } else {
         break;
@@ -83,7 +83,7 @@ export class CriLogWriter {
   /** Writes what is left of unfinished lines and closes the file. */
   close(): Promise<void> {
     for (const [stream, rest] of this.#pending) {
-      if (rest.length > 0) this.#append(this.#record(stream, "P", rest));
+      if (rest.length > 0) this.#append(this.#formatRecord(stream, "P", rest));
     }
     this.#pending.clear();
     if (this.#brokenAtMs !== undefined) return Promise.resolve();
@@ -93,7 +93,7 @@ export class CriLogWriter {
     });
   }
 
-  #record(stream: LogStreamName, tag: "F" | "P", line: Buffer): Buffer {
+  #formatRecord(stream: LogStreamName, tag: "F" | "P", line: Buffer): Buffer {
     const time = new Date(this.#options.clock.wallMs()).toISOString().replace("Z", "000000Z");
     return Buffer.concat([Buffer.from(`${time} ${stream} ${tag} `), line, Buffer.from("\n")]);
   }

@@ -11,9 +11,9 @@ import type { ContainerRuntime } from "../runtime.js";
 import { POD_USER } from "./pod-user.js";
 import { openProcessRuntime } from "./process-runtime.js";
 import { hostSecrets } from "./view/host-secrets.js";
-import { canOwnFiles } from "./view/own-files.js";
+import { canOverrideFiles } from "./view/own-files.js";
 
-const isAble = process.getuid?.() === 0 && canOwnFiles();
+const isAble = process.getuid?.() === 0 && canOverrideFiles();
 const title = `containers without a requested user${isAble ? "" : " (skipped: needs root)"}`;
 
 describe.skipIf(!isAble)(title, { timeout: PROCESS_TEST_TIMEOUT_MS }, () => {
@@ -66,23 +66,23 @@ describe.skipIf(!isAble)(title, { timeout: PROCESS_TEST_TIMEOUT_MS }, () => {
     return `${stdout}${stderr}`.trimEnd();
   }
 
-  it("have their own user and home folder, and cannot see the host user's files", async () => {
+  it("containers have their own user and home folder, and cannot see the host user's files", async () => {
     const look = `id -u; id -un; [ "$HOME" = "$SAGONG_ROOT" ] && echo >"$HOME/new" && ls ${home}`;
     expect(await outputOf(look)).toBe(`${POD_USER}\npod\nnode-1`);
   });
 
-  it("can listen on ports below 1024", async () => {
+  it("containers can listen on ports below 1024", async () => {
     const serve = `require("net").createServer().listen(81, "127.98.0.1", () => process.exit(7))`;
     expect(await outputOf(`'${process.execPath}' -e '${serve}'; echo $?`)).toBe("7");
   });
 
-  it("own the files that root containers left in their volumes", async () => {
+  it("containers own the files that earlier root containers left in their volumes", async () => {
     const hostPath = join(home, "node-1/volumes/data");
     const mounts = [{ containerPath: "/data", hostPath, readOnly: false }];
     expect(await outputOf("cat data/old && echo new >>data/old", { mounts })).toBe("kept");
   });
 
-  it("run as root if they request it, or need root to access a folder that they name", async () => {
+  it("containers run as root if they request it, or if a folder that they reference needs root", async () => {
     const root = { uid: 0, gid: undefined, nonRoot: false };
     expect(await outputOf("id -u", { user: root })).toBe("0");
     const project = join(home, "project");
@@ -91,7 +91,7 @@ describe.skipIf(!isAble)(title, { timeout: PROCESS_TEST_TIMEOUT_MS }, () => {
     expect(await outputOf(`id -u; ls ${home}`, { command })).toBe(`${POD_USER}\nnode-1\nproject`);
   });
 
-  it("never run as root with runAsNonRoot, even if they name a folder that root owns", async () => {
+  it("containers with runAsNonRoot never run as root, even if they reference a root-owned folder", async () => {
     const user = { uid: undefined, gid: undefined, nonRoot: true };
     const workingDir = join(home, "project");
     const look = "id -u; touch new 2>/dev/null || echo refused";

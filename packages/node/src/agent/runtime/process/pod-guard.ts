@@ -12,7 +12,7 @@ import {
   POD_USER,
   podUser,
   type PodUserContext,
-  takeOverVolumes,
+  chownVolumes,
   writePasswd,
 } from "./pod-user.js";
 import { type HostSecrets, visibleInHome } from "./view/host-secrets.js";
@@ -44,13 +44,13 @@ export class PodGuard {
     const place: PodUserContext = { agentDir, home: this.#hiddenFiles(config).home?.path };
     if (!canChangeUser || config.user?.uid !== undefined) return undefined;
     if (config.user?.nonRoot !== true && needsRoot(config, place)) return undefined;
-    takeOverVolumes(config.mounts, place);
+    chownVolumes(config.mounts, place);
     const groups = [...(podGroup === undefined ? [] : [podGroup]), ...(config.user?.groups ?? [])];
     return podUser(groups, config.user?.gid);
   }
 
   /** Returns what a container sees in place of the machine's files. */
-  view(config: ContainerConfig, user: ProcessUser | undefined): HiddenFiles {
+  hiddenFilesFor(config: ContainerConfig, user: ProcessUser | undefined): HiddenFiles {
     const hidden = this.#hiddenFiles(config);
     if (user?.uid !== POD_USER) return hidden;
     const passwd = writePasswd(join(this.#options.agentDir, "runtime", "passwd"));

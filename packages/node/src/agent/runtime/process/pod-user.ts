@@ -33,9 +33,9 @@ export function needsRoot(
   const folder = workingDir === undefined ? [] : [{ hostPath: workingDir, readOnly: false }];
   const named = [...command, ...args].filter((word) => word.startsWith("/") && isOutside(word));
   return (
-    isClosed(place.agentDir, place.home) ||
-    [...outer, ...folder].some((one) => !isUsable(one, place.home)) ||
-    named.some((word) => isClosed(dirname(word), place.home))
+    isClosedToOthers(place.agentDir, place.home) ||
+    [...outer, ...folder].some((one) => !isAccessibleToOthers(one, place.home)) ||
+    named.some((word) => isClosedToOthers(dirname(word), place.home))
   );
 }
 
@@ -43,18 +43,18 @@ export function needsRoot(
  * Gives the user ownership of files that root containers left in the pod's volumes. The volume's
  * top folder is changed last, so that this happens only once.
  */
-export function takeOverVolumes(mounts: readonly Mount[], { agentDir }: PodUserContext): void {
+export function chownVolumes(mounts: readonly Mount[], { agentDir }: PodUserContext): void {
   const { dev } = statSync(agentDir);
   for (const { hostPath, readOnly } of mounts) {
     const isOwn = hostPath.startsWith(`${agentDir}/`) && lstatSync(hostPath).dev === dev;
-    if (isOwn && !readOnly) takeOver(hostPath);
+    if (isOwn && !readOnly) chownRootFiles(hostPath);
   }
 }
 
-function takeOver(path: string): void {
+function chownRootFiles(path: string): void {
   const stats = lstatSync(path);
   if (stats.uid !== 0) return;
-  if (stats.isDirectory()) for (const name of readdirSync(path)) takeOver(join(path, name));
+  if (stats.isDirectory()) for (const name of readdirSync(path)) chownRootFiles(join(path, name));
   lchownSync(path, POD_USER, stats.gid === 0 ? POD_USER : stats.gid);
 }
 
@@ -75,20 +75,22 @@ export function podUser(groups: readonly number[], gid: number = POD_USER): Proc
 }
 
 /** Whether other users may read the file or folder, and also write if it is not read-only. */
-function isUsable(
+function isAccessibleToOthers(
   { hostPath, readOnly }: Pick<Mount, "hostPath" | "readOnly">,
   home: string | undefined,
 ): boolean {
   const stats = statSync(hostPath, { throwIfNoEntry: false });
   if (!stats) return true; // A folder of the container, or an error that the start reports.
-  if (isClosed(dirname(hostPath), home)) return false;
+  if (isClosedToOthers(dirname(hostPath), home)) return false;
   const wanted = 0o4 | (readOnly ? 0 : 0o2) | (stats.isDirectory() ? 0o1 : 0);
   return (stats.mode & wanted) === wanted;
 }
 
 /** Whether other users cannot enter the folder or one of its parents. */
-function isClosed(folder: string, home: string | undefined): boolean {
+function isClosedToOthers(folder: string, home: string | undefined): boolean {
   if (folder === home || folder === dirname(folder)) return false;
   const stats = statSync(folder, { throwIfNoEntry: false });
-  return (stats !== undefined && (stats.mode & 0o001) === 0) || isClosed(dirname(folder), home);
+  return (
+    (stats !== undefined && (stats.mode & 0o001) === 0) || isClosedToOthers(dirname(folder), home)
+  );
 }

@@ -222,7 +222,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
   async stop(graceMs: number): Promise<void> {
     await this.awaitStart();
     if (this.phase === "created") {
-      this.#files.claim();
+      this.#files.tryClaimStart();
       return this.#finish(STOPPED_BEFORE_START);
     }
     const { clock } = this.#dependencies;
@@ -273,7 +273,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
   }
 
   async #finish(given: ContainerEnd): Promise<void> {
-    const hadMemory = this.isDetached || (await this.#endGroup());
+    const hadMemory = this.isDetached || (await this.#killRemainingProcesses());
     const end = hadMemory ? given : { ...given, reason: "OOMKilled" };
     await this.#pump?.finish();
     this.#pump = undefined;
@@ -294,7 +294,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
   }
 
   /** Kills the remaining processes. Returns false if the container ever ran out of memory. */
-  async #endGroup(): Promise<boolean> {
+  async #killRemainingProcesses(): Promise<boolean> {
     const group = readGroup(this.folder);
     if (!group) return true;
     const { clock, logger } = this.#dependencies;

@@ -114,7 +114,7 @@ describe("ProcessRuntime", () => {
     });
   });
 
-  it("runs arguments that name a program, as `kubectl run tmp --image=busybox -- echo hello` sends them", async () => {
+  it("runs args without a command as the program, as in `kubectl run tmp --image=busybox -- echo hello`", async () => {
     const words = config([], { args: ["echo", "hello"] });
     const id = await run(await startSandbox(), words);
     expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
@@ -133,7 +133,7 @@ describe("ProcessRuntime", () => {
     expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
   });
 
-  it("tells the container where its root is, in its environment", async () => {
+  it("passes the container's root path in an environment variable", async () => {
     const id = await run(
       await startSandbox(),
       config(["sh", "-c", 'test "$(pwd)" = "$SAGONG_ROOT"']),
@@ -150,7 +150,7 @@ describe("ProcessRuntime", () => {
     expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
   });
 
-  it("passes variables whose names are invalid in a shell or used by the wrapper", async () => {
+  it("passes variables even if a shell rejects their names or the wrapper uses the same names", async () => {
     // The wrapper has variables with the last two names.
     const given = { "discovery.type": "single-node", dir: "/data", input: "none" };
     const env = [
@@ -200,7 +200,7 @@ describe("ProcessRuntime", () => {
     },
   );
 
-  it("startContainer() rejects a user that is forbidden or that it cannot switch to", async () => {
+  it("startContainer() rejects a forbidden user, and a user that the agent cannot switch to", async () => {
     const isRoot = process.getuid?.() === 0;
     const user = isRoot
       ? { uid: undefined, gid: undefined, nonRoot: true }
@@ -268,7 +268,7 @@ describe("ProcessRuntime", () => {
     expect(await state(id)).toMatchObject({ phase: "exited", exitCode: 137 });
   });
 
-  it("close() does not wait for a stop, or for a command", async () => {
+  it("close() does not wait for a stopping container or a running command", async () => {
     const id = await run(
       await startSandbox(),
       config(["sh", "-c", "trap '' TERM; echo ready; while :; do sleep 0.02; done"]),

@@ -16,15 +16,15 @@ import { chownSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
 import { errorText } from "@sagong/base";
-import { letOthersPass } from "../../folder-access.js";
+import { makeTraversable } from "../../folder-access.js";
 import { readCgroupFacts } from "../cgroups/find-cgroups.js";
 import { addContainerGroup, PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import { startExec } from "../commands/exec-process.js";
 import { runCommand } from "../commands/run-command.js";
 import {
-  hasTerminals,
+  supportsTerminals,
   NO_TERMINAL,
-  onTerminal,
+  wrapInTerminal,
   terminalEnvironment,
 } from "../commands/terminal.js";
 import { newRuntimeId } from "../container-table.js";
@@ -46,16 +46,16 @@ import { POD_USER } from "./pod-user.js";
 import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.js";
 import { hasProcessUsage, usageOf } from "./process-usage.js";
 import {
-  commandAs,
+  wrapAsUser,
   findSetpriv,
   processUser,
   refuseUserNames,
-  readIdentityPlace,
+  readUserContext,
   withoutNewPrivileges,
 } from "./process-user.js";
-import { afterShells } from "./shell-variables.js";
+import { withRestoredVariables } from "./shell-variables.js";
 import type { HostSecrets } from "./view/host-secrets.js";
-import { canOwnFiles, withOwnFiles } from "./view/own-files.js";
+import { canOverrideFiles, withFileOverrides } from "./view/own-files.js";
 
 export interface ProcessRuntimeOptions {
   readonly rootDir: string;
@@ -133,7 +133,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
         ...(findSetpriv() === undefined ? [] : ["allowPrivilegeEscalation"]),
         ...(this.#canChangeUser ? GROUP_FIELDS : []),
       ],
-      hasOwnNames: canOwnFiles(),
+      hasOwnNames: canOverrideFiles(),
       unlimited: typeof groups === "string" ? groups : undefined,
       hasPodUser: this.#canChangeUser && options.secrets !== undefined,
     };
@@ -143,7 +143,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
         secrets: options.secrets,
         agentDir: dirname(this.#options.rootDir),
         canChangeUser: this.#canChangeUser,
-        canMount: canOwnFiles(),
+        canMount: canOverrideFiles(),
       });
   }
 
@@ -152,7 +152,8 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     mkdirSync(this.containersDir, { recursive: true });
     if (this.#canChangeUser) {
       // Containers that run as other users must be able to reach their root folders.
-      for (const folder of [".", "containers"]) letOthersPass(join(this.#options.rootDir, folder));
+      for (const folder of [".", "containers"])
+        makeTraversable(join(this.#options.rootDir, folder));
     }
     await this.recoverContainers();
     if (!this.#options.isNew) {
@@ -251,15 +252,15 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     const { config, root, command, environment } = container;
     const workingDir = workingDirOf(root, config);
     requireProgram(command[0] ?? "", { config, workingDir }, "Cannot start container: ");
-    const isOnTerminal = config.tty === true && hasTerminals();
-    const program = afterShells(environment, command);
+    const isOnTerminal = config.tty === true && supportsTerminals();
+    const program = withRestoredVariables(environment, command);
     const { SHELL: shell } = environment;
-    const words = this.#commandAs(
+    const words = this.#wrapAsUser(
       config,
       user,
-      isOnTerminal ? onTerminal(program, shell) : program,
+      isOnTerminal ? wrapInTerminal(program, shell) : program,
     );
-    await container.start(this.#inPod(container, words, user), {
+    await container.start(this.#wrapForPod(container, words, user), {
       workingDir,
       user,
       reportedUser: this.#options.hostUser,
@@ -283,9 +284,9 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
   ): Promise<ExecResult> {
     const container = this.containers.get(containerId);
     const { config } = container;
-    const program = afterShells(container.environment, command);
-    const words = this.#commandAs(config, this.#userOf(container), program);
-    return runCommand(this.#inPod(container, words), {
+    const program = withRestoredVariables(container.environment, command);
+    const words = this.#wrapAsUser(config, this.#userOf(container), program);
+    return runCommand(this.#wrapForPod(container, words), {
       cwd: workingDirOf(container.root, config),
       env: container.shellEnvironment,
       timeoutMs,
@@ -300,14 +301,14 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     const { config, root, environment, shellEnvironment: env, folder } = container;
     const workingDir = workingDirOf(root, config);
     requireProgram(command[0] ?? "", { config, workingDir });
-    if (tty && !hasTerminals()) throw new RuntimeError("NoTerminal", NO_TERMINAL);
+    if (tty && !supportsTerminals()) throw new RuntimeError("NoTerminal", NO_TERMINAL);
     const user = this.#userOf(container);
     const { clock } = this.#dependencies;
     const group = readGroup(folder);
     const options = { cwd: workingDir, env, stdin, tty, folder, user, clock, group };
-    const words = this.#inPod(
+    const words = this.#wrapForPod(
       container,
-      this.#commandAs(config, user, afterShells(environment, command)),
+      this.#wrapAsUser(config, user, withRestoredVariables(environment, command)),
     );
     const process = await startExec(words, options);
     this.containers.addCommand(containerId, process);
@@ -318,14 +319,14 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
    * Returns a command that runs `command` in the pod's network and with the pod's host name and
    * name files.
    */
-  #inPod(
+  #wrapForPod(
     { state, config }: ProcessContainer,
     command: readonly string[],
     user = state.user,
   ): readonly string[] {
     const { sandboxId } = state;
     if (!this.features.hasOwnNames) return this.sandboxes.wrapCommand(sandboxId, command);
-    const hidden = this.#guard?.view(config, user) ?? { files: [] };
+    const hidden = this.#guard?.hiddenFilesFor(config, user) ?? { files: [] };
     const names = {
       hostname: this.sandboxes.get(sandboxId)?.config.hostname,
       hosts: config.hostsPath,
@@ -333,7 +334,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
       account: config.mounts.find(({ containerPath }) => containerPath === ACCOUNT_FOLDER)
         ?.hostPath,
     };
-    return this.sandboxes.wrapCommand(sandboxId, withOwnFiles(names, hidden, command));
+    return this.sandboxes.wrapCommand(sandboxId, withFileOverrides(names, hidden, command));
   }
 
   async close(): Promise<void> {
@@ -358,15 +359,15 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
   #userOf({ config, state }: ProcessContainer): ProcessUser | undefined {
     if (state.user?.uid === POD_USER) return state.user;
     const group = this.sandboxes.get(state.sandboxId)?.group;
-    return processUser(config.user, readIdentityPlace(group, this.#options.hostUser));
+    return processUser(config.user, readUserContext(group, this.#options.hostUser));
   }
 
-  #commandAs(
+  #wrapAsUser(
     { security }: ContainerConfig,
     user: ProcessUser | undefined,
     command: readonly string[],
   ): readonly string[] {
-    return commandAs(user, withoutNewPrivileges(command, security, user), this.#options.hostUser);
+    return wrapAsUser(user, withoutNewPrivileges(command, security, user), this.#options.hostUser);
   }
 
   /** Whether the agent can change the user of a process. */

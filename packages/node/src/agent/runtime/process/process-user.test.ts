@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ContainerUser } from "../model/container-config.js";
-import { commandAs, processUser } from "./process-user.js";
+import { wrapAsUser, processUser } from "./process-user.js";
 
 const PASSWD = "root:x:0:0:root:/root:/bin/sh\nwww-data:x:33:34:www:/var/www:/bin/false\n";
 const asRoot = { ownUid: 0, ownGid: 0, podGroup: 7, passwd: PASSWD };
@@ -21,7 +21,7 @@ describe("processUser()", () => {
     ["a user with another group", user(33, 5), { uid: 33, gid: 5, groups: [7] }],
     ["a group without a user", user(undefined, 5), { uid: 0, gid: 5, groups: [7] }],
     ["a user when root is forbidden", user(33, undefined, true), { uid: 33, gid: 34, groups: [7] }],
-  ])("with a root agent, resolves %s", (_what, wanted, expected) => {
+  ])("resolves %s if the agent runs as root", (_what, wanted, expected) => {
     expect(processUser(wanted, asRoot)).toEqual(expected);
   });
 
@@ -38,8 +38,8 @@ describe("processUser()", () => {
   });
 });
 
-describe("commandAs()", () => {
+describe("wrapAsUser()", () => {
   it("does not change a command if the user stays the same", () => {
-    expect(commandAs(undefined, ["a", "b"])).toEqual(["a", "b"]);
+    expect(wrapAsUser(undefined, ["a", "b"])).toEqual(["a", "b"]);
   });
 });

@@ -57,7 +57,7 @@ export function refuseUserNames({ names }: Pick<ContainerUser, "names"> = {}): v
 }
 
 /** `hostUser` is the user who started an agent that is in a user namespace (host-user.ts). */
-export function readIdentityPlace(
+export function readUserContext(
   podGroup: number | undefined,
   hostUser: ProcessUser | undefined,
 ): ProcessUserContext {
@@ -74,7 +74,7 @@ export function readIdentityPlace(
  * because the shell that watches the process must keep the agent's user. Throws `RuntimeError` if
  * setpriv is missing.
  */
-export function commandAs(
+export function wrapAsUser(
   user: ProcessUser | undefined,
   command: readonly string[],
   hostUser?: ProcessUser,

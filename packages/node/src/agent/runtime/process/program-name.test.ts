@@ -10,6 +10,9 @@ it.each([
   ["MainThread", "/opt/node --use-openssl-ca /app/bin/sagong.mjs proxy --v=2", "sagong proxy"],
   ["node", "node /usr/local/bin/sagong start --single", "sagong start"],
   ["less", "less sagong notes", "less"],
-])("programName() of the process %s with the command line `%s` is %s", (name, line, expected) => {
-  expect(programName(name, line.split(" "))).toBe(expected);
-});
+])(
+  "programName() for the process %s with the command line `%s` returns %s",
+  (name, line, expected) => {
+    expect(programName(name, line.split(" "))).toBe(expected);
+  },
+);

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { afterShells, toShellVariables } from "./shell-variables.js";
+import { withRestoredVariables, toShellVariables } from "./shell-variables.js";
 
 it("variables with any name pass through two shells, and no helper variable leaks", () => {
   const variables = {
@@ -9,7 +9,7 @@ it("variables with any name pass through two shells, and no helper variable leak
     "-x-y": "'1'",
     dir: "/data",
   };
-  const command = afterShells(variables, ["env", "-0"]);
+  const command = withRestoredVariables(variables, ["env", "-0"]);
   const shells = ["-c", 'dir=/other; exec /bin/sh -c \'exec "$@"\' sh "$@"', "sh", ...command];
   const output = execFileSync("/bin/sh", shells, {
     env: toShellVariables(variables),
@@ -23,5 +23,5 @@ it("variables with any name pass through two shells, and no helper variable leak
 it("a command is unchanged if shells can pass all its variables", () => {
   const variables = { PATH: "/bin", _a1: "" };
   expect(toShellVariables(variables)).toBe(variables);
-  expect(afterShells(variables, ["true"])).toEqual(["true"]);
+  expect(withRestoredVariables(variables, ["true"])).toEqual(["true"]);
 });

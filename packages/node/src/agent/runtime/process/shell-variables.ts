@@ -12,9 +12,9 @@ const ENV = "/usr/bin/env";
 
 type Variables = Readonly<Record<string, string>>;
 
-/** Returns the environment for a shell that runs a command of `afterShells`. */
+/** Returns the environment for a shell that runs a command of `withRestoredVariables`. */
 export function toShellVariables(variables: Variables): Variables {
-  const names = lostNames(variables);
+  const names = namesDroppedByShell(variables);
   if (names.length === 0) return variables;
   const kept = Object.entries(variables).filter(([name]) => !names.includes(name));
   const carried = names.map((name, i) => [`${CARRIER}${i}`, `${name}=${variables[name]}`]);
@@ -22,14 +22,17 @@ export function toShellVariables(variables: Variables): Variables {
 }
 
 /** Returns a command that runs `command` with all of `variables`. */
-export function afterShells(variables: Variables, command: readonly string[]): readonly string[] {
-  const carriers = lostNames(variables).map((_name, i) => `${CARRIER}${i}`);
+export function withRestoredVariables(
+  variables: Variables,
+  command: readonly string[],
+): readonly string[] {
+  const carriers = namesDroppedByShell(variables).map((_name, i) => `${CARRIER}${i}`);
   if (carriers.length === 0) return command;
   const unset = carriers.map((name) => `-u ${name}`).join(" ");
   const set = carriers.map((name) => `"$${name}"`).join(" ");
   return ["/bin/sh", "-c", `exec ${ENV} ${unset} -- ${set} "$@"`, "sagong-env", ...command];
 }
 
-function lostNames(variables: Variables): readonly string[] {
+function namesDroppedByShell(variables: Variables): readonly string[] {
   return Object.keys(variables).filter((name) => !PASSED.test(name));
 }

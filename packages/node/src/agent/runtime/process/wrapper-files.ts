@@ -40,7 +40,7 @@ export class WrapperFiles {
    * Claims the start. Returns true if nobody had claimed it before. In that case, the wrapper exits
    * by itself.
    */
-  claim(): boolean {
+  tryClaimStart(): boolean {
     try {
       mkdirSync(join(this.#folder, "claim"));
       return true;
@@ -61,7 +61,7 @@ export class WrapperFiles {
 
   /** Finds out whether a wrapper has claimed the start, and prevents the start if not. */
   async recoverStart(): Promise<WrapperProcesses | undefined> {
-    return this.claim() ? undefined : this.#awaitProcesses();
+    return this.tryClaimStart() ? undefined : this.#awaitProcesses();
   }
 
   async #awaitProcesses(): Promise<WrapperProcesses | undefined> {

@@ -23,7 +23,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Writes a full log that begins with the text. */
-function fill(text: string): void {
+function writeFullLog(text: string): void {
   writeFileSync(path, text);
   truncateSync(path, LOG_BYTES_MAX);
 }
@@ -38,7 +38,7 @@ const beginOf = (name: string): string => {
 describe("rotateLog()", () => {
   it("keeps five files, the newest first", async () => {
     for (const text of ["a", "b", "c", "d", "e", "f"]) {
-      fill(text);
+      writeFullLog(text);
       await rotateLog(path, reopen);
     }
     const names = ["0.log.1", "0.log.2", "0.log.3", "0.log.4"];
@@ -53,9 +53,9 @@ describe("rotateLog()", () => {
   });
 
   it("loses no file while the log cannot be reopened", async () => {
-    fill("a");
+    writeFullLog("a");
     await rotateLog(path, reopen);
-    fill("b");
+    writeFullLog("b");
     const fail = (): Promise<void> => Promise.reject(new Error("the runtime is away"));
     for (let tries = 0; tries < 6; tries++) {
       await expect(rotateLog(path, fail)).rejects.toThrow("the runtime is away");

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { userNamespaceEntrance, userNamespaceObstacle } from "./entrance.js";
+import { userNamespacePrefix, whyUserNamespaceUnavailable } from "./entrance.js";
 
-const obstacle = userNamespaceObstacle();
-const title = `userNamespaceEntrance()${obstacle === undefined ? "" : ` (skipped: ${obstacle})`}`;
+const obstacle = whyUserNamespaceUnavailable();
+const title = `userNamespacePrefix()${obstacle === undefined ? "" : ` (skipped: ${obstacle})`}`;
 
 describe.skipIf(obstacle !== undefined)(title, () => {
   let folder: string;
@@ -22,7 +22,7 @@ describe.skipIf(obstacle !== undefined)(title, () => {
   });
 
   const run = (...command: string[]): string => {
-    const [program = "", ...words] = [...userNamespaceEntrance(folder), ...command];
+    const [program = "", ...words] = [...userNamespacePrefix(folder), ...command];
     return execFileSync(program, words, { encoding: "utf8" }).trim();
   };
 
@@ -34,7 +34,7 @@ describe.skipIf(obstacle !== undefined)(title, () => {
   });
 
   it("joins the user namespace in which a previous agent's containers run", async () => {
-    const [program = "", ...words] = userNamespaceEntrance(folder);
+    const [program = "", ...words] = userNamespacePrefix(folder);
     const script = "readlink /proc/self/ns/user; read -r line";
     const command = ["sh", "-c", script, join(folder, "containers/one")];
     left = spawn(program, [...words, ...command], { stdio: ["pipe", "pipe", "inherit"] });

@@ -11,9 +11,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { hasId, parseIdMap } from "@sagong/base/real";
-import { canMakeGroups, hasUnifiedGroups } from "../cgroups/find-cgroups.js";
+import { canMakeGroups, usesCgroupV2 } from "../cgroups/find-cgroups.js";
 import { HOST_USER } from "../host-user.js";
-import { machineObstacle, overlayTrial } from "../oci/requirements.js";
+import { findMissingHostRequirement, overlayProbeCommand } from "../oci/requirements.js";
 import { listPids, readProc, readProcLink } from "../proc-files.js";
 
 const UNSHARE = "/usr/bin/unshare";
@@ -21,7 +21,7 @@ const NSENTER = "/usr/bin/nsenter";
 /** Creates the namespaces. Their mounts are separate and disappear with them. */
 const NEW = [UNSHARE, "--mount", "--user", "--map-root-user"] as const;
 /** Tests whether the user may mount an overlay, which containers need. */
-const TRIAL = overlayTrial("userxattr");
+const TRIAL = overlayProbeCommand("userxattr");
 /** Maps all ids that /etc/subuid and /etc/subgid assign to the user, with newuidmap(1) and newgidmap(1). */
 const ALL_IDS = "--map-auto";
 
@@ -31,17 +31,17 @@ const NO_NAMESPACES =
 const NO_USER_OVERLAY = `${NO_NAMESPACES}, and overlayfs (modprobe overlay)`;
 
 /** Returns why this user cannot run images in a user namespace, or undefined if the user can. */
-export function userNamespaceObstacle(): string | undefined {
+export function whyUserNamespaceUnavailable(): string | undefined {
   if (process.platform !== "linux") return "it needs Linux";
   const missing = [UNSHARE, NSENTER].find((path) => !existsSync(path));
   if (missing !== undefined) return `it needs root, or ${missing} (Debian: util-linux)`;
-  const obstacle = machineObstacle();
+  const obstacle = findMissingHostRequirement();
   if (obstacle !== undefined || commandSucceeds([...NEW, ...TRIAL])) return obstacle;
   return commandSucceeds([...NEW, "true"]) ? NO_USER_OVERLAY : NO_NAMESPACES;
 }
 
 /** Whether containers in the user namespace can run as users other than root. */
-export function hasManyIds(): boolean {
+export function hasSubordinateIds(): boolean {
   // If the kernel refuses the namespace, unshare's helper process for mapping these ids waits
   // forever.
   return commandSucceeds([...NEW, "true"]) && commandSucceeds([...NEW, ALL_IDS, "true"]);
@@ -51,19 +51,19 @@ export function hasManyIds(): boolean {
  * Whether limits can be enforced in the user namespace. This works if systemd delegates cgroup v2
  * groups to users.
  */
-export function hasGroupsWithoutRoot(): boolean {
-  return hasUnifiedGroups() && canMakeGroups();
+export function hasRootlessCgroups(): boolean {
+  return usesCgroupV2() && canMakeGroups();
 }
 
 /** Returns the command prefix that runs the agent of this data folder in a user namespace. */
-export function userNamespaceEntrance(dataDir: string): readonly string[] {
+export function userNamespacePrefix(dataDir: string): readonly string[] {
   const user = hostUserPrefix();
   const [left] = findInOtherNamespace(`${dataDir}/`);
   if (left !== undefined) {
     const namespaces = ["--user", "--mount", "--preserve-credentials"];
     return [NSENTER, `--target=${left}`, ...namespaces, "--", ...user];
   }
-  return [...newUserNamespace(), "--", ...user];
+  return [...unshareCommand(), "--", ...user];
 }
 
 /**
@@ -71,19 +71,19 @@ export function userNamespaceEntrance(dataDir: string): readonly string[] {
  * namespace. If containers of the previous start still run, the prefix instead enters the network
  * namespace that has `address`.
  */
-export function clusterNamespaceEntrance(dataDir: string, address: string): readonly string[] {
+export function clusterNamespacePrefix(dataDir: string, address: string): readonly string[] {
   const left = findInOtherNamespace(`${dataDir}/`).find((pid) =>
     readProc(`${pid}/net/fib_trie`).includes(` ${address}\n`),
   );
-  if (left !== undefined) return entranceOfProcess(left, { hasMounts: true });
-  return [...newUserNamespace(), "--net", "--"];
+  if (left !== undefined) return nsenterPrefix(left, { hasMounts: true });
+  return [...unshareCommand(), "--net", "--"];
 }
 
 /**
  * Returns the command prefix that enters the user and network namespaces of a process, and
  * optionally its mount namespace.
  */
-export function entranceOfProcess(
+export function nsenterPrefix(
   pid: number,
   { hasMounts }: { readonly hasMounts: boolean },
 ): readonly string[] {
@@ -96,12 +96,12 @@ export function entranceOfProcess(
  * Returns the `unshare` command line that creates a user namespace. Root in that namespace may
  * change files that belong to any of this user's ids.
  */
-export function newUserNamespace(): readonly [string, ...string[]] {
-  return [...NEW, ...(hasManyIds() ? [ALL_IDS] : [])];
+export function unshareCommand(): readonly [string, ...string[]] {
+  return [...NEW, ...(hasSubordinateIds() ? [ALL_IDS] : [])];
 }
 
 /** Whether components of the cluster in `dataDir` run in a namespace, for example after their supervisor was killed. */
-export function hasComponentsLeft(dataDir: string): boolean {
+export function hasRunningComponents(dataDir: string): boolean {
   return findInOtherNamespace(`\0--kubeconfig=${dataDir}/pki/`).length > 0;
 }
 
@@ -109,7 +109,7 @@ export function hasComponentsLeft(dataDir: string): boolean {
  * Returns all processes in the user namespaces that hold this node's containers after their agent
  * has exited.
  */
-export function findLeftContainers(nodeDir: string): readonly number[] {
+export function findLeftoverContainers(nodeDir: string): readonly number[] {
   const monitors = findInOtherNamespace(join(nodeDir, "runtime/oci")).filter((pid) =>
     /container-monitor\.pl\0|conmon\0/.test(commandOf(pid)),
   );
@@ -136,7 +136,7 @@ function findInOtherNamespace(folder: string): readonly number[] {
   return listPids().filter((pid) => {
     const namespace = namespaceOf(pid);
     const isOther = namespace !== undefined && namespace !== own;
-    return isOther && commandOf(pid).includes(folder) && hasRoot(pid);
+    return isOther && commandOf(pid).includes(folder) && mapsRootUser(pid);
   });
 }
 
@@ -144,7 +144,7 @@ function namespaceOf(pid: number | "self"): string | undefined {
   return readProcLink(`${pid}/ns/user`);
 }
 
-function hasRoot(pid: number): boolean {
+function mapsRootUser(pid: number): boolean {
   return hasId(parseIdMap(readProc(`${pid}/uid_map`)), 0);
 }
 

@@ -4,11 +4,11 @@
  */
 import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
-import { findExecutable, installCommand, toolFolders, withToolPath } from "@sagong/base/real";
+import { findExecutable, installCommand, toolFolders, envWithToolPath } from "@sagong/base/real";
 import { CNI_BIN_DIRS } from "../network/cni-network.js";
-import { hasManyIds } from "./entrance.js";
+import { hasSubordinateIds } from "./entrance.js";
 
-export interface RootlessObstacle {
+export interface RootlessProblem {
   /**
    * The missing feature. `networks`: pods cannot have their own networks. `outside`: pods cannot
    * reach other machines. `users`: containers can only run as root of their namespace.
@@ -68,26 +68,26 @@ const TUN = "/dev/net/tun";
 const TRIAL_TIMEOUT_MS = 2_000;
 
 /** Returns all obstacles for the user of this process, the worst first. Only for Linux. */
-export function rootlessObstacles(
+export function findRootlessProblems(
   machine: RootlessMachine = examineMachine(),
-): readonly RootlessObstacle[] {
+): readonly RootlessProblem[] {
   const found = [
     ["networks", missingPrograms(machine)],
-    ["networks", refusal(machine)],
-    ["outside", missingUplink(machine)],
+    ["networks", findNamespaceRestriction(machine)],
+    ["outside", missingNetworkHelper(machine)],
     ["outside", missingTun(machine)],
-    ["users", missingIds(machine)],
+    ["users", missingSubordinateIds(machine)],
   ] as const;
   return found.flatMap(([blocks, obstacle]) => (obstacle ? [{ blocks, ...obstacle }] : []));
 }
 
 /** Joins the obstacles into one line, with a single command that fixes all of them. */
-export function obstaclesText(obstacles: readonly RootlessObstacle[]): string {
+export function formatProblems(obstacles: readonly RootlessProblem[]): string {
   const causes = obstacles.map(({ cause }) => cause).join(", and ");
   return `${causes}. To fix it: ${obstacles.map(({ fix }) => fix).join(" && ")}`;
 }
 
-type Finding = Omit<RootlessObstacle, "blocks"> | undefined;
+type Finding = Omit<RootlessProblem, "blocks"> | undefined;
 
 function missingPrograms({ has, install }: RootlessMachine): Finding {
   const missing = Object.entries(PACKAGES).filter(([program]) => !has(program));
@@ -100,7 +100,7 @@ function missingPrograms({ has, install }: RootlessMachine): Finding {
   };
 }
 
-function refusal({ refuses, setting, has }: RootlessMachine): Finding {
+function findNamespaceRestriction({ refuses, setting, has }: RootlessMachine): Finding {
   if (refuses === undefined || !has("unshare") || !has("ip")) return undefined;
   if (refuses === "bridge") {
     const fix = "sudo modprobe -a bridge veth br_netfilter nf_tables";
@@ -114,7 +114,7 @@ function refusal({ refuses, setting, has }: RootlessMachine): Finding {
   };
 }
 
-function missingUplink({ has, isPastaConfined, install }: RootlessMachine): Finding {
+function missingNetworkHelper({ has, isPastaConfined, install }: RootlessMachine): Finding {
   if (has("slirp4netns")) return undefined;
   const fix = install("slirp4netns");
   if (!has("pasta")) return { cause: "neither pasta nor slirp4netns is installed", fix };
@@ -129,7 +129,7 @@ function missingTun({ tun }: RootlessMachine): Finding {
     : { cause: `this user may not open ${TUN}`, fix: `sudo chmod 666 ${TUN}` };
 }
 
-function missingIds(machine: RootlessMachine): Finding {
+function missingSubordinateIds(machine: RootlessMachine): Finding {
   // If namespaces cannot be created, the id ranges cannot be tested.
   if (machine.hasManyIds || machine.refuses === "namespace") return undefined;
   if (!machine.has("newuidmap"))
@@ -143,7 +143,7 @@ function missingIds(machine: RootlessMachine): Finding {
 function examineMachine(): RootlessMachine {
   const works = (...command: string[]): boolean => {
     const words = ["--user", "--map-root-user", "--mount", "--net", "ip", "link", ...command];
-    return spawnSync("unshare", words, { env: withToolPath(), stdio: "ignore" }).status === 0;
+    return spawnSync("unshare", words, { env: envWithToolPath(), stdio: "ignore" }).status === 0;
   };
   const findRefusal = (): RootlessMachine["refuses"] => {
     if (works("add", "trial", "type", "bridge")) return undefined;
@@ -159,7 +159,7 @@ function examineMachine(): RootlessMachine {
     refuses: findRefusal(),
     isPastaConfined: tryPasta,
     tun: examineTun(),
-    hasManyIds: hasManyIds(),
+    hasManyIds: hasSubordinateIds(),
     install: (packages) => installCommand(packages) ?? `sudo apt-get install ${packages}`,
   };
 }
@@ -170,7 +170,7 @@ function examineMachine(): RootlessMachine {
  */
 function tryPasta(): boolean {
   const words = `--foreground --quiet -t none -u none -T none -U none ${process.pid}`.split(" ");
-  const options = { env: withToolPath(), encoding: "utf8", timeout: TRIAL_TIMEOUT_MS } as const;
+  const options = { env: envWithToolPath(), encoding: "utf8", timeout: TRIAL_TIMEOUT_MS } as const;
   return /open \w+ namespace .*Permission denied/.test(spawnSync("pasta", words, options).stderr);
 }
 

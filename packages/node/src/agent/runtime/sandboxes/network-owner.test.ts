@@ -17,7 +17,7 @@ function sandbox(config: Partial<PodSandboxConfig>, more: Partial<PodSandbox> = 
 const client = sandbox({ joinsNetwork: "vpn" });
 const offer = { offersNetwork: "vpn" };
 
-it("networkOwner() chooses the newest pod that offers the network", () => {
+it("networkOwner() chooses the newest pod that offers to share its network", () => {
   const newest = sandbox(offer, { createdAtMs: 2 });
   expect(networkOwner(client, [sandbox(offer), newest, client])).toBe(newest);
   expect(networkOwner(newest, [client])).toBe(newest);

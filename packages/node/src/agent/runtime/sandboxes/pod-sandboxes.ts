@@ -78,7 +78,14 @@ export class PodSandboxes {
       writeHostnameFile(folder, config.hostname);
       const ips = await this.#attach({ id, folder, config });
       const createdAtMs = known?.createdAtMs ?? clock.wallMs();
-      this.#save({ id, config, createdAtMs, ip: ips[0] ?? "", ips, ...this.#state(true) });
+      this.#save({
+        id,
+        config,
+        createdAtMs,
+        ip: ips[0] ?? "",
+        ips,
+        ...this.#readinessFields(true),
+      });
     } catch (error) {
       await removeUserNamespace(id);
       if (!known) rmSync(folder, { recursive: true, force: true });
@@ -116,13 +123,13 @@ export class PodSandboxes {
   wrapCommand(id: string, command: readonly string[]): readonly string[] {
     const sandbox = this.#all.get(id);
     if (!sandbox) return command;
-    return this.#dependencies.network.wrapCommand(this.#networkPlace(sandbox), command);
+    return this.#dependencies.network.wrapCommand(this.#ownerNetworkRequest(sandbox), command);
   }
 
   /** Path of the pod's network namespace. Undefined if it uses the machine's network. */
   networkNamespace(id: string): string | undefined {
     const sandbox = this.#all.get(id);
-    return sandbox && this.#dependencies.network.namespace(this.#networkPlace(sandbox));
+    return sandbox && this.#dependencies.network.namespace(this.#ownerNetworkRequest(sandbox));
   }
 
   /** Path of the pod's user namespace. Undefined if it uses the machine's users. */
@@ -173,14 +180,18 @@ export class PodSandboxes {
     const isReady = await network.resume(this.#place(sandbox), addressesOf(sandbox));
     // Do not take the group from the file. An older agent did not store it, and the previous agent
     // may have run as a different user.
-    this.#all.set(id, { ...sandbox, ...this.#state(isReady), group: this.#groupOf(sandbox) });
+    this.#all.set(id, {
+      ...sandbox,
+      ...this.#readinessFields(isReady),
+      group: this.#groupOf(sandbox),
+    });
   }
 
   #save(given: PodSandbox): void {
     const sandbox = { ...given, group: this.#groupOf(given) };
     writeRecordFile(`${this.folder(sandbox.id)}/sandbox.json`, sandbox);
     this.#all.set(sandbox.id, sandbox);
-    this.#dependencies.groups()?.weigh(this.list().map(({ config }) => config));
+    this.#dependencies.groups()?.updateCpuWeights(this.list().map(({ config }) => config));
   }
 
   #place({ id, config }: PodSandbox): SandboxNetworkRequest {
@@ -188,11 +199,11 @@ export class PodSandboxes {
   }
 
   /** Returns the pod whose network the containers use. */
-  #networkPlace(sandbox: PodSandbox): SandboxNetworkRequest {
+  #ownerNetworkRequest(sandbox: PodSandbox): SandboxNetworkRequest {
     return this.#place(networkOwner(sandbox, this.#all.values()));
   }
 
-  #state(isReady: boolean): Pick<PodSandbox, "isReady"> {
+  #readinessFields(isReady: boolean): Pick<PodSandbox, "isReady"> {
     return this.#dependencies.network.isForRunning ? { isReady } : {};
   }
 

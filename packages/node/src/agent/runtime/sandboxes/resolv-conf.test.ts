@@ -11,7 +11,7 @@ it("parses common resolv.conf files, with any line endings", () => {
   });
 });
 
-it("writes a file that parses back the same, without empty lines", () => {
+it("writes a file that parses back to the same values and has no empty lines", () => {
   const config = { servers: ["10.96.0.10"], searches: ["svc.cluster.local"], options: ["ndots:5"] };
   expect(resolvConfText(config)).toBe(
     "search svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n",

@@ -5,7 +5,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { IdRange } from "../model/pod-sandbox.js";
-import { isNamespace, keepNamespace, removeNamespace } from "../network/keep-namespace.js";
+import {
+  isNamespace,
+  createPersistentNamespace,
+  removeNamespace,
+} from "../network/keep-namespace.js";
 
 /** Accessible to everybody, because a pod's own users must pass through it to reach their mounts. */
 const FOLDER = "/run/sagong-users";
@@ -33,7 +37,7 @@ export async function openUserNamespace(
   if (isNamespace(path)) return path;
   await removeNamespace(path); // The file may be left from another mount namespace.
   mkdirSync(USERS_ROOT, { recursive: true, mode: 0o755 });
-  await keepNamespace(path, {
+  await createPersistentNamespace(path, {
     type: "user",
     prepare: (pid) => {
       for (const map of ["uid_map", "gid_map"]) {

@@ -36,7 +36,7 @@ const LAST_INPUT_MS = 10_000;
 /** Maximum length of unread size messages. One message has about thirty characters. */
 const RESIZE_CHARACTERS_MAX = 4_096;
 
-export interface ServedCommand {
+export interface ServeCommandOptions {
   readonly start: () => Promise<RemoteProcess>;
   readonly clock: Clock;
   /** Whether the process may still use its input after the client has disconnected. */
@@ -46,7 +46,7 @@ export interface ServedCommand {
 /** Resolves when the process has ended, or no longer has a client. Never rejects. */
 export async function serveCommand(
   streams: CommandStreams,
-  { start, clock, finishesInput }: ServedCommand,
+  { start, clock, finishesInput }: ServeCommandOptions,
 ): Promise<void> {
   let status: Status;
   try {
@@ -61,7 +61,7 @@ export async function serveCommand(
     };
     streams.gone.addEventListener("abort", leave);
     if (streams.gone.aborted) leave();
-    status = exitStatus(await follow(process, streams, clock));
+    status = exitStatus(await pipeUntilExit(process, streams, clock));
     process.close();
   } catch (error) {
     const text = error instanceof RuntimeError ? error.message : errorText(error);
@@ -76,28 +76,28 @@ export async function serveCommand(
 }
 
 /** Forwards all data until the process has ended and its output is sent. */
-async function follow(
+async function pipeUntilExit(
   process: RemoteProcess,
   streams: CommandStreams,
   clock: Clock,
 ): Promise<number> {
   const { stdin, stdout, stderr, resize } = streams;
-  if (stdin && process.stdin) passInput(stdin, process.stdin);
-  if (resize) readSizes(resize, (size) => process.resize(size));
+  if (stdin && process.stdin) pipeInput(stdin, process.stdin);
+  if (resize) readResizeMessages(resize, (size) => process.resize(size));
   const outputs = [
-    passOutput(process.stdout, stdout),
-    ...(process.stderr ? [passOutput(process.stderr, stderr)] : []),
+    pipeOutput(process.stdout, stdout),
+    ...(process.stderr ? [pipeOutput(process.stderr, stderr)] : []),
   ];
   const exitCode = await process.exited;
   await Promise.all([
     ...outputs,
-    endWhenQuiet(process.stdout, clock),
-    ...(process.stderr ? [endWhenQuiet(process.stderr, clock)] : []),
+    closeWhenIdle(process.stdout, clock),
+    ...(process.stderr ? [closeWhenIdle(process.stderr, clock)] : []),
   ]);
   return exitCode;
 }
 
-function passInput(from: Readable, to: Writable): void {
+function pipeInput(from: Readable, to: Writable): void {
   from.pipe(to);
   // The process no longer reads its input. The remaining input is dropped, so that it does not
   // block the connection.
@@ -114,7 +114,7 @@ function endWhenSourceCloses(from: Readable, to: Writable): void {
 }
 
 /** Resolves when all output has been sent to the client. */
-async function passOutput(from: Readable, to: Writable | undefined): Promise<void> {
+async function pipeOutput(from: Readable, to: Writable | undefined): Promise<void> {
   if (!to) {
     from.resume();
     return;
@@ -135,7 +135,7 @@ async function passOutput(from: Readable, to: Writable | undefined): Promise<voi
  * Resolves when the stream ends. Closes it after a quiet period, because background processes may
  * hold it open forever.
  */
-function endWhenQuiet(stream: Readable, clock: Clock): Promise<void> {
+function closeWhenIdle(stream: Readable, clock: Clock): Promise<void> {
   return new Promise((resolve) => {
     if (stream.destroyed) return resolve();
     let isQuiet = false;
@@ -157,7 +157,7 @@ function endWhenQuiet(stream: Readable, clock: Clock): Promise<void> {
 }
 
 /** Parses a sequence of messages of the form {"Width":80,"Height":24} (client-go, tools/remotecommand). */
-function readSizes(from: Readable, resize: (size: TerminalSize) => void): void {
+function readResizeMessages(from: Readable, resize: (size: TerminalSize) => void): void {
   let text = "";
   from.setEncoding("utf8").on("data", (part: string) => {
     text = (text + part).slice(-RESIZE_CHARACTERS_MAX);

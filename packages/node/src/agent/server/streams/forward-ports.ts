@@ -9,7 +9,7 @@ import type { Duplex } from "node:stream";
 import { type Clock, errorText } from "@sagong/base";
 import {
   openChannels,
-  SessionWatch,
+  SessionKeepalive,
   SpdyConnection,
   type SpdyStream,
   TUNNEL_PROTOCOL,
@@ -21,7 +21,7 @@ import {
   acceptWebSocket,
   chooseProtocol,
   isWebSocket,
-  UpgradeRefusal,
+  UpgradeError,
   type UpgradeRequest,
 } from "./upgrade.js";
 
@@ -40,7 +40,7 @@ const PAIR_LIMIT_MS = 30_000;
 /** Maximum number of ports. A channel's number is one byte, and 255 has a special meaning. */
 const CHANNEL_PORTS_MAX = 127;
 
-/** Resolves when the client has disconnected. Rejects with `UpgradeRefusal`. */
+/** Resolves when the client has disconnected. Rejects with `UpgradeError`. */
 export async function forwardPorts(
   upgrade: UpgradeRequest,
   ports: readonly string[],
@@ -49,7 +49,7 @@ export async function forwardPorts(
   if (!isWebSocket(upgrade.request)) {
     const ours = { ours: [SPDY_PROTOCOL], whenNone: SPDY_PROTOCOL } as const;
     const protocol = chooseProtocol(upgrade.request, ours);
-    return overSpdy(acceptSpdy(upgrade, protocol), dependencies);
+    return forwardOverSpdy(acceptSpdy(upgrade, protocol), dependencies);
   }
   const protocol = chooseProtocol(upgrade.request, {
     ours: [TUNNEL_PROTOCOL, ...CHANNEL_PROTOCOLS],
@@ -57,21 +57,24 @@ export async function forwardPorts(
   });
   if (protocol === TUNNEL_PROTOCOL) {
     const socket = await acceptWebSocket(upgrade, protocol);
-    return overSpdy(await tunnelThrough(socket), dependencies);
+    return forwardOverSpdy(await tunnelThrough(socket), dependencies);
   }
-  return overChannels(upgrade, { protocol, ports: ports.map(requirePort) }, dependencies);
+  return forwardOverWebSocket(upgrade, { protocol, ports: ports.map(requirePort) }, dependencies);
 }
 
 /** The two streams of one connection to a port: its data, and its error message. */
-interface Pair {
+interface StreamPair {
   data?: SpdyStream;
   error?: SpdyStream;
 }
 
-async function overSpdy(carrier: Duplex, dependencies: PortForwardDependencies): Promise<void> {
+async function forwardOverSpdy(
+  carrier: Duplex,
+  dependencies: PortForwardDependencies,
+): Promise<void> {
   const { clock } = dependencies;
-  const watch = new SessionWatch(clock);
-  const pairs = new Map<string, Pair>();
+  const watch = new SessionKeepalive(clock);
+  const pairs = new Map<string, StreamPair>();
   const connection = new SpdyConnection(carrier, {
     role: "server",
     onActivity: watch.touch,
@@ -118,20 +121,20 @@ function requestId({ headers, id }: SpdyStream): string {
   return headers.get("requestid") ?? String(headers.get("streamtype") === "data" ? id - 2 : id);
 }
 
-async function overChannels(
+async function forwardOverWebSocket(
   upgrade: UpgradeRequest,
   asked: { readonly protocol: string; readonly ports: readonly number[] },
   dependencies: PortForwardDependencies,
 ): Promise<void> {
   const { protocol, ports } = asked;
   if (ports.length === 0 || ports.length > CHANNEL_PORTS_MAX) {
-    throw new UpgradeRefusal(
+    throw new UpgradeError(
       400,
       `query parameter "port" is required: ${ports.length} ports, expected 1 to ${CHANNEL_PORTS_MAX}`,
     );
   }
   const socket = await acceptWebSocket(upgrade, protocol);
-  const watch = new SessionWatch(dependencies.clock);
+  const watch = new SessionKeepalive(dependencies.clock);
   watch.start({ ping: () => socket.ping(), close: () => socket.close() });
   const disconnected = new Promise<void>((resolve) => void socket.once("close", () => resolve()));
   // These clients cannot half-close. Close both directions when the pod closes.
@@ -156,11 +159,11 @@ async function overChannels(
   watch.stop();
 }
 
-/** Throws `UpgradeRefusal`. */
+/** Throws `UpgradeError`. */
 function requirePort(text: string): number {
   const port = parsePort(text);
   if (port !== undefined) return port;
-  throw new UpgradeRefusal(400, `unable to parse "${text}" as a port: expected 1 to 65535`);
+  throw new UpgradeError(400, `unable to parse "${text}" as a port: expected 1 to 65535`);
 }
 
 interface ForwardedStreams {

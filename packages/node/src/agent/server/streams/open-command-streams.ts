@@ -9,7 +9,7 @@ import {
   COMMAND_STREAMS,
   isWanted,
   openChannels,
-  SessionWatch,
+  SessionKeepalive,
   SpdyConnection,
   type RequestedStreams,
 } from "@sagong/client/streaming";
@@ -44,18 +44,18 @@ const SPDY_PROTOCOLS = [
 /** Maximum time for a client to open all requested streams, as in the kubelet. */
 const OPEN_LIMIT_MS = 30_000;
 
-/** Rejects with `UpgradeRefusal`, or with another error if the client does not open its streams. */
+/** Rejects with `UpgradeError`, or with another error if the client does not open its streams. */
 export function openCommandStreams(
   upgrade: UpgradeRequest,
   wanted: RequestedStreams,
   clock: Clock,
 ): Promise<OpenCommandStreams> {
   return isWebSocket(upgrade.request)
-    ? overWebSocket(upgrade, wanted, clock)
-    : overSpdy(upgrade, wanted, clock);
+    ? openOverWebSocket(upgrade, wanted, clock)
+    : openOverSpdy(upgrade, wanted, clock);
 }
 
-async function overWebSocket(
+async function openOverWebSocket(
   upgrade: UpgradeRequest,
   wanted: RequestedStreams,
   clock: Clock,
@@ -64,7 +64,7 @@ async function overWebSocket(
   const protocol = chooseProtocol(upgrade.request, ours);
   const socket = await acceptWebSocket(upgrade, protocol);
   const gone = new AbortController();
-  const watch = new SessionWatch(clock);
+  const watch = new SessionKeepalive(clock);
   watch.start({ ping: () => socket.ping(), close: () => socket.close() });
   socket.once("close", () => {
     watch.stop();
@@ -97,7 +97,7 @@ async function overWebSocket(
   };
 }
 
-async function overSpdy(
+async function openOverSpdy(
   upgrade: UpgradeRequest,
   wanted: RequestedStreams,
   clock: Clock,
@@ -110,7 +110,7 @@ async function overSpdy(
   );
   const carrier = acceptSpdy(upgrade, protocol);
   const gone = new AbortController();
-  const watch = new SessionWatch(clock);
+  const watch = new SessionKeepalive(clock);
   const streams = new Map<string, Duplex>();
   let complete = (): void => {};
   const opened = new Promise<void>((resolve) => {

@@ -59,7 +59,10 @@ afterEach(async () => {
 });
 
 /** Resolves with the connection, or with the response if the upgrade is refused. */
-async function ask(path: string, protocol = "portforward.k8s.io"): Promise<Duplex | string> {
+async function requestUpgrade(
+  path: string,
+  protocol = "portforward.k8s.io",
+): Promise<Duplex | string> {
   const headers = protocol.startsWith("SPDY")
     ? {
         connection: "Upgrade",
@@ -95,7 +98,7 @@ async function ask(path: string, protocol = "portforward.k8s.io"): Promise<Duple
  * Sends `text` to port 80 over WebSocket channels. Returns the messages that arrive until the
  * server closes, except the initial messages with the port number.
  */
-async function exchange(text: string): Promise<readonly string[]> {
+async function sendOverPortForward(text: string): Promise<readonly string[]> {
   const url = `ws://127.0.0.1:${port}/portForward/a/p?port=80`;
   const socket = new WebSocket(url, "v4.channel.k8s.io");
   const messages: string[] = [];
@@ -111,20 +114,26 @@ const PROTOCOLS = ["portforward.k8s.io", "SPDY/3.1+portforward.k8s.io"];
 
 describe("StreamServer", () => {
   it("reports a missing target, and lists the supported protocols", async () => {
-    expect(await ask("/portForward/a/other")).toMatch(/^404 pod does not exist: "other"/);
-    expect(await ask("/exec/a/p/none?command=x&output=1")).toBe('500 container not found ("none")');
-    expect(await ask("/exec/a/p/main?command=x")).toMatch(/^400 .*at least 1 of stdin/);
-    expect(await ask("/exec/a/p/main?output=1")).toMatch(/^400 you must specify a command/);
-    expect(await ask("/portForward/a/p", "v9")).toMatch(
+    expect(await requestUpgrade("/portForward/a/other")).toMatch(
+      /^404 pod does not exist: "other"/,
+    );
+    expect(await requestUpgrade("/exec/a/p/none?command=x&output=1")).toBe(
+      '500 container not found ("none")',
+    );
+    expect(await requestUpgrade("/exec/a/p/main?command=x")).toMatch(/^400 .*at least 1 of stdin/);
+    expect(await requestUpgrade("/exec/a/p/main?output=1")).toMatch(
+      /^400 you must specify a command/,
+    );
+    expect(await requestUpgrade("/portForward/a/p", "v9")).toMatch(
       /^403 .*client supports \[v9\], server accepts \[portforward\.k8s\.io\]/,
     );
-    expect(await ask("/run/a/p")).toMatch(/^404 /);
+    expect(await requestUpgrade("/run/a/p")).toMatch(/^404 /);
   });
 
   it.each(PROTOCOLS)(
-    "limits the sessions per pod, and accepts new ones when others end: %s",
+    "limits the sessions per pod, and accepts new sessions when old sessions end: %s",
     async (protocol) => {
-      const askOne = (): Promise<Duplex | string> => ask("/portForward/a/p", protocol);
+      const askOne = (): Promise<Duplex | string> => requestUpgrade("/portForward/a/p", protocol);
       const open = await Promise.all(Array.from({ length: 200 }, askOne));
       expect(await askOne()).toMatch(/^429 too many streams are open: 200 of this pod/);
       const [first] = open;
@@ -140,7 +149,7 @@ describe("StreamServer", () => {
     await once(pod, "listening");
     const { port: podPort } = pod.address() as AddressInfo; // The server listens on a port.
     connectToPod = async () => connect({ port: podPort, host: "127.0.0.1", allowHalfOpen: true });
-    expect(await exchange("question")).toEqual(["\u0000answer"]);
+    expect(await sendOverPortForward("question")).toEqual(["\u0000answer"]);
     pod.close();
   });
 
@@ -148,7 +157,7 @@ describe("StreamServer", () => {
     connectToPod = async () => {
       throw new Error("connection refused");
     };
-    expect(await exchange("question")).toEqual([
+    expect(await sendOverPortForward("question")).toEqual([
       "\u0001error forwarding port 80 to pod p, uid : connection refused",
     ]);
   });
@@ -178,7 +187,7 @@ describe("StreamServer", () => {
   });
 
   it.each(PROTOCOLS)("close() ends all sessions without leaks: %s", async (protocol) => {
-    const session = await ask("/portForward/a/p", protocol);
+    const session = await requestUpgrade("/portForward/a/p", protocol);
     if (typeof session === "string") throw new Error(session);
     session.resume();
     streams.close();

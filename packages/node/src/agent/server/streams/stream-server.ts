@@ -19,7 +19,7 @@ import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { serveCommand } from "./command-streams.js";
 import { forwardPorts } from "./forward-ports.js";
 import { openCommandStreams } from "./open-command-streams.js";
-import { refuse, UpgradeRefusal, type UpgradeRequest } from "./upgrade.js";
+import { refuse, UpgradeError, type UpgradeRequest } from "./upgrade.js";
 
 export interface StreamServerDependencies extends PodLookup {
   readonly clock: Clock;
@@ -65,7 +65,7 @@ export class StreamServer {
     try {
       await this.#route(upgrade);
     } catch (error) {
-      if (error instanceof UpgradeRefusal) return refuse(socket, error.code, error.message);
+      if (error instanceof UpgradeError) return refuse(socket, error.code, error.message);
       const text = errorText(error);
       this.#dependencies.logger.warn("streams failed", { path: request.url, error: text });
       socket.destroy();
@@ -80,7 +80,7 @@ export class StreamServer {
     if (verb === "exec" || verb === "attach") {
       const [container, uid] = rest.toReversed();
       const target = { namespace, pod, uid, container };
-      return this.#command(upgrade, target, {
+      return this.#serveExecOrAttach(upgrade, target, {
         query: url.searchParams,
         isAttach: verb === "attach",
       });
@@ -88,13 +88,13 @@ export class StreamServer {
     if (verb === "portForward") {
       return this.#portForward(upgrade, { namespace, pod, uid: rest[0] }, url.searchParams);
     }
-    throw new UpgradeRefusal(
+    throw new UpgradeError(
       404,
       "404 page not found: this agent gives streams at /attach, /exec and /portForward",
     );
   }
 
-  async #command(
+  async #serveExecOrAttach(
     upgrade: UpgradeRequest,
     target: Target,
     { query, isAttach }: { readonly query: URLSearchParams; readonly isAttach: boolean },
@@ -103,7 +103,7 @@ export class StreamServer {
     const wanted = wantedStreams(query);
     const command = query.getAll("command");
     if (command.length === 0 && !isAttach)
-      throw new UpgradeRefusal(400, "you must specify a command");
+      throw new UpgradeError(400, "you must specify a command");
     const { id, sandboxId } = await this.#findContainer(target);
     await this.#runSession(sandboxId, async () => {
       const streams = await openCommandStreams(upgrade, wanted, clock);
@@ -141,7 +141,7 @@ export class StreamServer {
     const ofPod = this.#sessions.get(sandboxId) ?? 0;
     const all = [...this.#sessions.values()].reduce((sum, one) => sum + one, 0);
     if (ofPod >= SESSIONS_OF_POD_MAX || all >= SESSIONS_MAX) {
-      throw new UpgradeRefusal(
+      throw new UpgradeError(
         429,
         `too many streams are open: ${ofPod} of this pod, expected fewer than ${SESSIONS_OF_POD_MAX}, and ${all} of this node, expected fewer than ${SESSIONS_MAX}`,
       );
@@ -159,10 +159,7 @@ export class StreamServer {
   async #findSandbox(target: Target): Promise<PodSandbox> {
     const sandbox = (await findPod(target, this.#dependencies))?.sandbox;
     if (sandbox) return sandbox;
-    throw new UpgradeRefusal(
-      404,
-      `pod does not exist: "${target.pod}" is not running on this node`,
-    );
+    throw new UpgradeError(404, `pod does not exist: "${target.pod}" is not running on this node`);
   }
 
   async #findContainer(target: Target): Promise<ContainerState> {
@@ -172,7 +169,7 @@ export class StreamServer {
         sandboxId === sandbox.id && name === target.container && phase === "running",
     );
     if (found) return found;
-    throw new UpgradeRefusal(500, `container not found ("${target.container}")`);
+    throw new UpgradeError(500, `container not found ("${target.container}")`);
   }
 }
 
@@ -191,7 +188,7 @@ async function attachAsProcess(
   return { ...streams, exited };
 }
 
-/** Throws `UpgradeRefusal`. */
+/** Throws `UpgradeError`. */
 function wantedStreams(query: URLSearchParams): RequestedStreams {
   const isAsked = (name: string): boolean => query.get(name) === "1";
   const tty = isAsked("tty");
@@ -203,5 +200,5 @@ function wantedStreams(query: URLSearchParams): RequestedStreams {
     tty,
   };
   if (wanted.stdin || wanted.stdout || wanted.stderr) return wanted;
-  throw new UpgradeRefusal(400, "you must specify at least 1 of stdin, stdout, stderr");
+  throw new UpgradeError(400, "you must specify at least 1 of stdin, stdout, stderr");
 }

@@ -13,8 +13,8 @@ export interface UpgradeRequest {
 }
 
 /** An error that is sent as the HTTP response instead of opening streams. */
-export class UpgradeRefusal extends Error {
-  override readonly name: string = "UpgradeRefusal";
+export class UpgradeError extends Error {
+  override readonly name: string = "UpgradeError";
   readonly code: number;
 
   constructor(code: number, message: string) {
@@ -29,7 +29,7 @@ export function isWebSocket({ headers }: Pick<IncomingMessage, "headers">): bool
 
 /**
  * Returns the first of the client's protocols that is supported, or `whenNone` if the client names
- * none. Throws `UpgradeRefusal`.
+ * none. Throws `UpgradeError`.
  */
 export function chooseProtocol<P extends string>(
   { headers }: IncomingMessage,
@@ -47,7 +47,7 @@ export function chooseProtocol<P extends string>(
     const found = ours.find((known) => known === one);
     if (found !== undefined) return found;
   }
-  throw new UpgradeRefusal(
+  throw new UpgradeError(
     403,
     `unable to upgrade: unable to negotiate protocol: client supports [${theirs.join(" ")}], server accepts [${ours.join(" ")}]`,
   );

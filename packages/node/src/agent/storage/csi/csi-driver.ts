@@ -25,7 +25,7 @@ export class CsiDriver {
   }
 
   /** Whether the driver has a capability (`NodeCapability`). The driver is asked only once. */
-  async can(capability: number): Promise<boolean> {
+  async hasCapability(capability: number): Promise<boolean> {
     this.#capabilities ??= this.#readCapabilities();
     try {
       return (await this.#capabilities).has(capability);

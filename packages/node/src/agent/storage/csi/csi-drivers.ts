@@ -62,7 +62,9 @@ export class CsiDrivers {
     this.#all.delete(name);
     const { logger } = this.#dependencies;
     void this.#mutex
-      .run("node", () => this.#write((drivers) => drivers.filter((one) => one.name !== name)))
+      .run("node", () =>
+        this.#updateCsiNode((drivers) => drivers.filter((one) => one.name !== name)),
+      )
       .catch((error: unknown) =>
         logger.warn("the removal of a storage driver was not reported to the cluster", {
           name,
@@ -101,11 +103,13 @@ export class CsiDrivers {
       annotations: { [NODE_ID]: JSON.stringify(ids) },
     };
     await client.patch(NODES, { name: nodeName }, { metadata }, { type: "merge", signal });
-    await this.#write((drivers) => [...drivers.filter((one) => one.name !== name), driver]);
+    await this.#updateCsiNode((drivers) => [...drivers.filter((one) => one.name !== name), driver]);
   }
 
   /** Updates the drivers in the CSINode object, which is created if it does not exist. */
-  async #write(change: (drivers: readonly CSINodeDriver[]) => CSINodeDriver[]): Promise<void> {
+  async #updateCsiNode(
+    change: (drivers: readonly CSINodeDriver[]) => CSINodeDriver[],
+  ): Promise<void> {
     const { client, nodeName: name, signal } = this.#dependencies;
     for (let tries = 1; ; tries++) {
       const known = await ifFound(client.get(CSI_NODES, { name }, { signal }));
@@ -115,7 +119,7 @@ export class CsiDrivers {
           const { uid, resourceVersion } = known.metadata;
           const patch = { metadata: { uid, resourceVersion }, spec: { drivers } };
           await client.patch(CSI_NODES, { name }, patch, { type: "merge", signal });
-        } else await client.create(CSI_NODES, await this.#newNode(drivers), { signal });
+        } else await client.create(CSI_NODES, await this.#newCsiNode(drivers), { signal });
         return;
       } catch (error) {
         if (!isApiError(error, "Conflict", "AlreadyExists") || tries === MAX_TRIES) throw error;
@@ -124,7 +128,7 @@ export class CsiDrivers {
   }
 
   /** Owned by the Node, so that both are deleted together. */
-  async #newNode(drivers: CSINodeDriver[]): Promise<CSINode> {
+  async #newCsiNode(drivers: CSINodeDriver[]): Promise<CSINode> {
     const { client, nodeName: name, signal } = this.#dependencies;
     const { metadata } = await client.get(NODES, { name }, { signal });
     const owner = { apiVersion: "v1", kind: "Node", name, uid: metadata.uid };

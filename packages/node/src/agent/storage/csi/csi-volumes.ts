@@ -16,7 +16,13 @@ import { CSI_DRIVERS, ifFound, isApiError, NODES, SECRETS, VOLUME_ATTACHMENTS } 
 import type { Pod, SecretReference } from "@sagong/api/gen/core-v1";
 import { type Entry, NodeCapability, NodeService, UsageUnit } from "@sagong/api/gen/grpc/csi";
 import type { CSIDriver, VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { capabilityOf, contextOf, type CsiVolume, entriesOf, isForGroup } from "@sagong/api/types";
+import {
+  capabilityOf,
+  volumeContextOf,
+  type CsiVolume,
+  entriesOf,
+  needsGroupChange,
+} from "@sagong/api/types";
 import { type Clock, delay, KeyMutex } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import {
@@ -109,7 +115,7 @@ export class CsiVolumes {
     if (!found) return undefined;
     const [, { driver: name, handle: volumeId, stagingPath = "" }] = found;
     const driver = this.#dependencies.drivers.get(name);
-    if (!(await driver.can(NodeCapability.GET_VOLUME_STATS))) return undefined;
+    if (!(await driver.hasCapability(NodeCapability.GET_VOLUME_STATS))) return undefined;
     const { usage } = await driver.call(NodeService.methods.nodeGetVolumeStats, {
       volumeId,
       volumePath: target,
@@ -134,13 +140,13 @@ export class CsiVolumes {
    */
   async expand(volume: CsiVolume, target: string, requiredBytes: number): Promise<boolean> {
     const driver = this.#dependencies.drivers.get(volume.driver);
-    if (!(await driver.can(NodeCapability.EXPAND_VOLUME))) return false;
+    if (!(await driver.hasCapability(NodeCapability.EXPAND_VOLUME))) return false;
     await driver.call(NodeService.methods.nodeExpandVolume, {
       volumeId: volume.handle,
       volumePath: target,
       stagingTargetPath: this.#records.get(recordKey(volume))?.stagingPath ?? "",
       capacityRange: { requiredBytes, limitBytes: 0 },
-      volumeCapability: capabilityOf(volume, { isExact: await this.#isExact(driver) }),
+      volumeCapability: capabilityOf(volume, { isExact: await this.#supportsMultiWriter(driver) }),
       secrets: await this.#secretsOf(volume.secrets.expand),
     });
     return true;
@@ -157,11 +163,12 @@ export class CsiVolumes {
     const { uid } = pod.metadata;
     const isAttached = !volume.isInline && isAttachable(described);
     const publishContext = isAttached ? entriesOf(await this.#awaitAttachment(volume)) : [];
-    const isStaged = !volume.isInline && (await driver.can(NodeCapability.STAGE_UNSTAGE_VOLUME));
+    const isStaged =
+      !volume.isInline && (await driver.hasCapability(NodeCapability.STAGE_UNSTAGE_VOLUME));
     const stagingPath = isStaged ? this.#stagingPath(volume) : undefined;
-    const takesGroup = await driver.can(NodeCapability.VOLUME_MOUNT_GROUP);
+    const takesGroup = await driver.hasCapability(NodeCapability.VOLUME_MOUNT_GROUP);
     const volumeCapability = capabilityOf(volume, {
-      isExact: await this.#isExact(driver),
+      isExact: await this.#supportsMultiWriter(driver),
       group: takesGroup ? group?.group : undefined,
     });
     const key = recordKey(volume);
@@ -187,10 +194,10 @@ export class CsiVolumes {
       ...common,
       targetPath: target,
       readonly: isReadOnly || volume.isReadOnly,
-      volumeContext: entriesOf(contextOf(volume, pod, described)),
+      volumeContext: entriesOf(volumeContextOf(volume, pod, described)),
       secrets: await this.#secretsOf(volume.secrets.publish),
     });
-    if (group && !takesGroup && !isReadOnly && isForGroup(volume, described))
+    if (group && !takesGroup && !isReadOnly && needsGroupChange(volume, described))
       applyFsGroup(target, { ...group, isReadOnly: false });
   }
 
@@ -203,14 +210,14 @@ export class CsiVolumes {
     for (const targetPath of record.targets[podUid] ?? []) {
       this.#published.delete(targetPath);
       await driver.call(nodeUnpublishVolume, { volumeId, targetPath });
-      removeEmpty(targetPath);
+      removeEmptyMountPoint(targetPath);
     }
     const others = Object.entries(record.targets).filter(([uid]) => uid !== podUid);
     if (others.length > 0)
       return this.#records.set(key, { ...record, targets: Object.fromEntries(others) });
     if (stagingPath !== undefined) {
       await driver.call(nodeUnstageVolume, { volumeId, stagingTargetPath: stagingPath });
-      removeEmpty(stagingPath);
+      removeEmptyMountPoint(stagingPath);
     }
     this.#records.delete(key);
     await this.#reportVolumesInUse();
@@ -267,8 +274,8 @@ export class CsiVolumes {
     }));
   }
 
-  #isExact(driver: CsiDriver): Promise<boolean> {
-    return driver.can(NodeCapability.SINGLE_NODE_MULTI_WRITER);
+  #supportsMultiWriter(driver: CsiDriver): Promise<boolean> {
+    return driver.hasCapability(NodeCapability.SINGLE_NODE_MULTI_WRITER);
   }
 
   #stagingPath({ driver, handle }: CsiVolume): string {
@@ -284,7 +291,7 @@ function volumeId({ driver, handle }: CsiVolume): Pick<CsiRecord, "driver" | "ha
 }
 
 /** Removes a mount point that the driver has left behind. Never removes any content. */
-function removeEmpty(path: string): void {
+function removeEmptyMountPoint(path: string): void {
   if (isMounted(path)) throw new VolumeError(`${path} is still mounted`);
   const stats = lstatSync(path, { throwIfNoEntry: false });
   if (stats?.isDirectory()) rmdirSync(path);

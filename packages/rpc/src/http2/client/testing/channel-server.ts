@@ -68,7 +68,7 @@ export function open(
   return channel;
 }
 
-export function succeed(
+export function respondOk(
   stream: ServerHttp2Stream,
   content: Uint8Array = prefixMessage(MESSAGE),
 ): void {

@@ -47,14 +47,14 @@ const PROGRAMS: Readonly<Record<string, string>> = {
  * where nothing may be missing.
  */
 export function findMissingContainerdRequirements(env: NodeJS.ProcessEnv): string | undefined {
-  const missing = missingForContainerd();
+  const missing = findMissingRequirement();
   if (missing === undefined) return undefined;
   if (env["CI"] === "true")
     throw new Error(`Cannot run all tests: needs ${missing}: run node scripts/install-tools.mjs`);
   return `needs ${missing}`;
 }
 
-function missingForContainerd(): string | undefined {
+function findMissingRequirement(): string | undefined {
   if (process.platform !== "linux") return "Linux";
   if (process.getuid?.() !== 0) return "root";
   for (const [program, source] of Object.entries(PROGRAMS)) {
@@ -68,7 +68,7 @@ export async function startContainerd(): Promise<TestContainerd> {
   const folder = mkdtempSync(join(tmpdir(), "sagong-containerd-"));
   const socket = join(folder, "containerd.sock");
   mkdirSync(join(folder, "net.d"));
-  writeFileSync(join(folder, "config.toml"), configuration(folder));
+  writeFileSync(join(folder, "config.toml"), containerdConfigText(folder));
   writeFileSync(join(folder, "net.d/10-test.conflist"), JSON.stringify(NETWORK));
   const machine = spawn("bash", ["-ec", MACHINE, folder.replaceAll("/", "")], {
     cwd: folder,
@@ -150,7 +150,7 @@ const PLUGINS = "/usr/lib/cni";
  * Returns containerd's configuration. Its data is in memory, because an overlay cannot be stored on
  * another overlay.
  */
-function configuration(folder: string): string {
+function containerdConfigText(folder: string): string {
   return `
 version = 2
 root = "/run/containerd/root"

@@ -13,7 +13,7 @@ import { type RunningRegistry, startRegistry } from "../../../../images/registry
 import { ImageStore } from "../../../../images/store/image-store.js";
 import type { TestContainerd } from "./containerd.js";
 
-export interface GuardedRegistry {
+export interface AuthenticatedRegistry {
   /** Image name for a pod's spec. */
   readonly image: string;
   close(): Promise<void>;
@@ -29,10 +29,10 @@ const server = createServer((near) => {
 });
 server.listen(0, "127.0.0.1", () => console.log(server.address().port));`;
 
-export async function startGuardedRegistry(
+export async function startAuthenticatedRegistry(
   { within }: Pick<TestContainerd, "within">,
   { username, password }: { readonly username: string; readonly password: string },
-): Promise<GuardedRegistry> {
+): Promise<AuthenticatedRegistry> {
   const folder = mkdtempSync(join(tmpdir(), "sagong-guarded-"));
   const surroundings = { clock: realClock(), logger: silentLogger };
   const place = { dir: join(folder, "registry"), host: "127.0.0.1", port: 0 };

@@ -8,7 +8,7 @@ export function imageHealthCheck({
   config,
 }: ImageConfig): Pick<RuntimeImage, "healthCheck" | "shell"> {
   const { Healthcheck: check, Shell: shell } = config ?? {};
-  const ofShell = isWords(shell) ? { shell } : {};
+  const ofShell = isNonEmptyStringArray(shell) ? { shell } : {};
   if (!check) return ofShell;
   const settings = {
     intervalMs: Number(check.Interval) / NS_PER_MS,
@@ -19,9 +19,12 @@ export function imageHealthCheck({
   };
   // Zero stands for the default. Docker refuses times below a millisecond.
   const given = Object.fromEntries(Object.entries(settings).filter(([, value]) => value >= 1));
-  return { ...ofShell, healthCheck: { ...given, test: isWords(check.Test) ? check.Test : [] } };
+  return {
+    ...ofShell,
+    healthCheck: { ...given, test: isNonEmptyStringArray(check.Test) ? check.Test : [] },
+  };
 }
 
-function isWords(value: unknown): value is readonly string[] {
+function isNonEmptyStringArray(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === "string");
 }

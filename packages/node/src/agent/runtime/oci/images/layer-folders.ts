@@ -26,7 +26,7 @@ export class LayerFolders {
 
   /** Returns the folders of the image's layers, the topmost first. Missing layers are unpacked. */
   async prepare(image: OpenedImage): Promise<readonly string[]> {
-    const names = namesOf(image);
+    const names = chainIdsOf(image);
     const folders = names.map((name) => join(this.#dir, name));
     // Layers are unpacked one after the other, because unpacking is limited by CPU and disk.
     for (const [at, name] of names.entries()) {
@@ -45,8 +45,8 @@ export class LayerFolders {
   }
 
   /** Removes all layers except those of `images` and those that containers use. */
-  async keepOnly(images: readonly OpenedImage[], inUse: ReadonlySet<string>): Promise<void> {
-    const kept = new Set(images.flatMap(namesOf));
+  async pruneLayers(images: readonly OpenedImage[], inUse: ReadonlySet<string>): Promise<void> {
+    const kept = new Set(images.flatMap(chainIdsOf));
     for (const name of readdirSync(this.#dir)) {
       const folder = join(this.#dir, name);
       const isComing = [...this.#unpacking.keys()].some((one) => name.startsWith(one));
@@ -61,7 +61,7 @@ export class LayerFolders {
  * specification). The chain id also depends on the layers below, because a folder can inherit its
  * owner and mode from them.
  */
-function namesOf({ config }: OpenedImage): readonly string[] {
+function chainIdsOf({ config }: OpenedImage): readonly string[] {
   let chain = "";
   return config.rootfs.diff_ids.map((digest) => {
     chain = chain === "" ? digest : digestOf(Buffer.from(`${chain} ${digest}`));

@@ -20,7 +20,7 @@ import type {
   ImageUsage,
   PulledImage,
   PullImageOptions,
-  PullObstacle,
+  PullBlocker,
   RuntimeImage,
 } from "../../image-service.js";
 import { RuntimeError } from "../../runtime.js";
@@ -122,7 +122,7 @@ export class OciImages implements ImageService {
   async findPullObstacle(
     reference: string,
     { credentials }: Pick<PullImageOptions, "credentials">,
-  ): Promise<PullObstacle | undefined> {
+  ): Promise<PullBlocker | undefined> {
     const { registries: settings } = this.#options;
     const { signal } = this.#closing;
     try {
@@ -145,11 +145,11 @@ export class OciImages implements ImageService {
     const image = images.get(id);
     if (!image) return;
     const { store, layers } = await this.#open();
-    await store.forget(image.names.map(({ name }) => name));
-    await store.collect();
+    await store.removeNames(image.names.map(({ name }) => name));
+    await store.collectGarbage();
     images.delete(id);
     const left = [...images.values()].map(({ opened }) => opened);
-    await layers.keepOnly(left, this.#options.layersInUse());
+    await layers.pruneLayers(left, this.#options.layersInUse());
   }
 
   async usage(): Promise<ImageUsage> {

@@ -15,7 +15,7 @@ export interface PullWithCredentialsOptions extends Omit<PullOptions, "credentia
   readonly credentials: readonly RegistryCredentials[];
 }
 
-export interface AcceptedPull {
+export interface PullResult {
   readonly pulled: PulledImage;
   /** Index of the credentials that the registry accepted. Undefined if none were used. */
   readonly acceptedAt: number | undefined;
@@ -27,7 +27,7 @@ export async function pullWithCredentials(
   reference: string,
   { credentials, ...options }: PullWithCredentialsOptions,
   surroundings: { readonly clock: Clock; readonly random: Random },
-): Promise<AcceptedPull> {
+): Promise<PullResult> {
   const { result: pulled, acceptedAt } = await tryCredentials(reference, credentials, (shown) =>
     pullImage(store, reference, { ...options, credentials: shown }, surroundings),
   );

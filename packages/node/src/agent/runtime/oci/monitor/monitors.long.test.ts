@@ -140,7 +140,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)("container monitors
     expect(lines()).toEqual(numbers);
   });
 
-  it("leave a container running when they are killed, and lose only its exit code", async () => {
+  it("do not stop the container when they are killed, and only its exit code is lost", async () => {
     await open();
     await start(COUNT);
     await waitForLine("999");

@@ -56,7 +56,7 @@ export class NodeMonitor implements ContainerMonitor {
     const answer = await this.#sendCommand("start", id, logPath, stdin, tty ? "1" : "", ...command);
     if (answer.error !== undefined) throw startError(answer.error);
     this.#watched.add(id);
-    return { child: identifyProcess(Number(answer.text)), monitor: this.#identify() };
+    return { child: identifyProcess(Number(answer.text)), monitor: this.#readMonitorIdentity() };
   }
 
   async awaitStart({ id }: Pick<StartedContainer, "id">): Promise<void> {
@@ -65,7 +65,7 @@ export class NodeMonitor implements ContainerMonitor {
 
   async watch({ id, logPath, child }: StartedContainer): Promise<ProcessIdentity> {
     await this.#open();
-    if (this.#watched.has(id)) return this.#identify();
+    if (this.#watched.has(id)) return this.#readMonitorIdentity();
     await this.#request(
       "adopt",
       id,
@@ -73,14 +73,14 @@ export class NodeMonitor implements ContainerMonitor {
       String(child && isSameProcess(child) ? child.pid : 0),
     );
     this.#watched.add(id);
-    return this.#identify();
+    return this.#readMonitorIdentity();
   }
 
   openInput({ id }: StartedContainer): Writable {
     const socket = this.#dial();
     socket.on("error", () => undefined); // The container has ended, which its output shows.
     socket.resume(); // Nothing comes back. Its end closes the socket.
-    socket.write(lineOf(["input", id]));
+    socket.write(encodeCommandLine(["input", id]));
     return socket;
   }
 
@@ -100,7 +100,7 @@ export class NodeMonitor implements ContainerMonitor {
     await once(connection, "close");
   }
 
-  #identify(): ProcessIdentity {
+  #readMonitorIdentity(): ProcessIdentity {
     const monitor = identifyProcess(
       Number(readFileSync(join(this.#folder, "monitor.pid"), "utf8")),
     );
@@ -114,10 +114,10 @@ export class NodeMonitor implements ContainerMonitor {
     throw new RuntimeError("MonitorError", `The container monitor cannot ${words[0]}: ${error}`);
   }
 
-  async #sendCommand(...words: readonly string[]): Promise<Answer> {
+  async #sendCommand(...words: readonly string[]): Promise<MonitorResponse> {
     await this.#open();
     const socket = this.#dial();
-    socket.write(lineOf(words));
+    socket.write(encodeCommandLine(words));
     const answer = await text(socket);
     if (answer.startsWith(OK)) return { text: answer.slice(OK.length) };
     return { text: "", error: answer.replace(/^error /, "") || "its process has ended" };
@@ -171,14 +171,14 @@ export class NodeMonitor implements ContainerMonitor {
   }
 }
 
-interface Answer {
+interface MonitorResponse {
   readonly text: string;
   readonly error?: string;
 }
 
 const OK = "ok ";
 
-function lineOf(words: readonly string[]): string {
+function encodeCommandLine(words: readonly string[]): string {
   return `${words.map(encodeURIComponent).join(" ")}\n`;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { MountSpec, NamespaceSpec, RuntimeSpec } from "../spec/runtime-spec.js";
-import { fitToUserNamespace, type UserNamespace } from "./fit-spec.js";
+import { adaptToUserNamespace, type UserNamespace } from "./fit-spec.js";
 
 const namespace = (count: number): UserNamespace => {
   const ids = [{ first: 0, count }];
@@ -55,9 +55,9 @@ function specOf(uid: number, namespaces: readonly NamespaceSpec["type"][]): Runt
 const textsOf = ({ mounts }: RuntimeSpec): readonly string[] =>
   mounts.map(({ destination, type, options }) => `${destination} ${type} ${options.join(",")}`);
 
-describe("fitToUserNamespace()", () => {
-  it("uses host mounts for shared namespaces, and hides the host's cgroups", () => {
-    const shared = fitToUserNamespace(specOf(0, ["mount"]), ONE);
+describe("adaptToUserNamespace()", () => {
+  it("bind-mounts the host's /proc and /sys if namespaces are shared, and hides the host's cgroups", () => {
+    const shared = adaptToUserNamespace(specOf(0, ["mount"]), ONE);
     expect(textsOf(shared)).toEqual([
       "/ overlay lowerdir=../layers/0,userxattr",
       "/proc bind rbind,nosuid",
@@ -68,9 +68,9 @@ describe("fitToUserNamespace()", () => {
     ]);
   });
 
-  it("keeps the mounts for which the container has its own namespaces", () => {
+  it("does not change the mounts if the container has its own namespaces for them", () => {
     const spec = specOf(101, ["mount", "pid", "ipc", "network"]);
-    const own = textsOf(fitToUserNamespace(spec, MANY));
+    const own = textsOf(adaptToUserNamespace(spec, MANY));
     for (const text of [
       "/proc proc nosuid",
       "/dev/pts devpts newinstance,gid=5",
@@ -85,7 +85,7 @@ describe("fitToUserNamespace()", () => {
     const cgroupOf = (cgroupsPath: string | undefined): string | undefined => {
       const { linux, ...spec } = specOf(0, ["mount", "cgroup"]);
       const own = { ...linux, ...(cgroupsPath === undefined ? {} : { cgroupsPath }) };
-      const texts = textsOf(fitToUserNamespace({ ...spec, linux: own }, ONE));
+      const texts = textsOf(adaptToUserNamespace({ ...spec, linux: own }, ONE));
       return texts.find((text) => text.startsWith("/sys/fs/cgroup "));
     };
     expect(cgroupOf("/pods/c")).toBe("/sys/fs/cgroup cgroup ro");
@@ -93,7 +93,7 @@ describe("fitToUserNamespace()", () => {
   });
 
   it("rejects a user that is not mapped in the namespace, and suggests a fix", () => {
-    expect(() => fitToUserNamespace(specOf(101, []), ONE)).toThrow(
+    expect(() => adaptToUserNamespace(specOf(101, []), ONE)).toThrow(
       /^the container's user is 101, which this node's user namespace does not have: .*uidmap/,
     );
   });

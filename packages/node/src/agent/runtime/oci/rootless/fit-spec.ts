@@ -21,14 +21,15 @@ export interface UserNamespace {
 }
 
 /** Throws `RuntimeError` if the container's user does not exist in the namespace. */
-export function fitToUserNamespace(spec: RuntimeSpec, namespace: UserNamespace): RuntimeSpec {
+export function adaptToUserNamespace(spec: RuntimeSpec, namespace: UserNamespace): RuntimeSpec {
   const { ids } = namespace;
   const { uid, gid } = spec.process.user;
   for (const [what, id, map] of [
     ["user", uid, ids.users],
     ["group", gid, ids.groups],
   ] as const) {
-    if (!hasId(map, id)) throw new RuntimeError("CreateContainerError", unknownId(what, id));
+    if (!hasId(map, id))
+      throw new RuntimeError("CreateContainerError", unmappedIdMessage(what, id));
   }
   const own = new Set(spec.linux.namespaces.map(({ type }) => type));
   // Without its own control group, the container would see the agent's.
@@ -37,15 +38,15 @@ export function fitToUserNamespace(spec: RuntimeSpec, namespace: UserNamespace):
     // Without its own IPC namespace, a container would need the machine's mqueue mount, which some
     // machines lack.
     .filter(({ type }) => type !== "mqueue" || own.has("ipc"))
-    .map((mount) => fitMount(mount, { ...namespace, own }));
+    .map((mount) => adaptMount(mount, { ...namespace, own }));
   return { ...spec, mounts };
 }
 
-function unknownId(what: string, id: number): string {
+function unmappedIdMessage(what: string, id: number): string {
   return `the container's ${what} is ${id}, which this node's user namespace does not have: install newuidmap (Debian: uidmap) and give the node's user ids in /etc/subuid and /etc/subgid, or set runAsUser and runAsGroup to 0, which is the node's user itself`;
 }
 
-function fitMount(
+function adaptMount(
   mount: MountSpec,
   { ids, lockedOptions, own }: UserNamespace & { readonly own: ReadonlySet<NamespaceSpec["type"]> },
 ): MountSpec {

@@ -2,16 +2,16 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { readIdMaps } from "@sagong/base/real";
 import type { RuntimeSpec } from "../spec/runtime-spec.js";
-import { fitToUserNamespace } from "./fit-spec.js";
+import { adaptToUserNamespace } from "./fit-spec.js";
 import { lockedOptions } from "./locked-options.js";
 
 /** Returns the configuration unchanged if the agent is root of the machine. Throws `RuntimeError`. */
-export function fitToOwnNamespace(spec: RuntimeSpec): RuntimeSpec {
+export function adaptToAgentNamespace(spec: RuntimeSpec): RuntimeSpec {
   const ids = readIdMaps();
   if (!ids) return spec;
   const mountInfo = readFileSync("/proc/self/mountinfo", "utf8");
   const resolveLinks = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
-  return fitToUserNamespace(spec, {
+  return adaptToUserNamespace(spec, {
     ids,
     lockedOptions: (path) => lockedOptions(resolveLinks(path), mountInfo),
   });

@@ -24,7 +24,7 @@ describe("appArmorProfile()", () => {
     );
   });
 
-  it("without a default profile, fails only containers that request it", () => {
+  it("fails only the containers that request the default profile if that profile is missing", () => {
     const none = { profiles: new Set<string>() };
     expect(appArmorProfile({}, none)).toBeUndefined();
     expect(() => appArmorProfile({ appArmor: { type: "RuntimeDefault" } }, none)).toThrow(

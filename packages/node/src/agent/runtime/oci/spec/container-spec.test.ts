@@ -48,9 +48,12 @@ describe("containerSpec()", () => {
     [[], ["one"], ["/run", "one"]],
     [["/own"], [], ["/own"]],
     [["/own"], ["one"], ["/own", "one"]],
-  ])("command %j and args %j override the image's to give %j", (command, args, words) => {
-    expect(containerSpec(config({ command, args }), place()).process.args).toEqual(words);
-  });
+  ])(
+    "the command %j and args %j override the image's defaults, resulting in %j",
+    (command, args, words) => {
+      expect(containerSpec(config({ command, args }), place()).process.args).toEqual(words);
+    },
+  );
 
   it("joins the pod's user namespace, with its ID mappings", () => {
     const own = { hostId: 65_536, length: 65_536 };
@@ -63,7 +66,7 @@ describe("containerSpec()", () => {
     expect(linux).toMatchObject({ uidMappings: ids, gidMappings: ids });
   });
 
-  it("overrides the image's variables with the pod's", () => {
+  it("lets the pod's variables override the image's variables", () => {
     const env = [{ name: "A", value: "2=3" }];
     const { process } = containerSpec(config({ env }), place());
     expect(process.env).toEqual(["PATH=/bin", "A=2=3", "HOME=/root"]);

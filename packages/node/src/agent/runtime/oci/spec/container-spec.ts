@@ -175,7 +175,7 @@ function mountsOf(config: ContainerConfig, place: SpecContext): readonly MountSp
   ].flatMap(([containerPath = "", hostPath]) =>
     hostPath === undefined || own.has(containerPath)
       ? []
-      : bind({ containerPath, hostPath, readOnly: false }),
+      : bindMountSpec({ containerPath, hostPath, readOnly: false }),
   );
   const access = privileged ? "rw" : "ro";
   return [
@@ -189,7 +189,7 @@ function mountsOf(config: ContainerConfig, place: SpecContext): readonly MountSp
     system("/dev", "tmpfs", "nosuid,strictatime,mode=755,size=65536k"),
     system("/dev/pts", "devpts", "nosuid,noexec,newinstance,ptmxmode=0666,mode=0620,gid=5"),
     sandbox.hostIpc
-      ? bind({ containerPath: "/dev/shm", hostPath: "/dev/shm", readOnly: false })
+      ? bindMountSpec({ containerPath: "/dev/shm", hostPath: "/dev/shm", readOnly: false })
       : system("/dev/shm", "tmpfs", "nosuid,noexec,nodev,mode=1777,size=65536k"),
     system("/dev/mqueue", "mqueue", "nosuid,noexec,nodev"),
     system("/sys", "sysfs", `nosuid,noexec,nodev,${access}`),
@@ -200,7 +200,7 @@ function mountsOf(config: ContainerConfig, place: SpecContext): readonly MountSp
     // everything below it.
     ...config.mounts
       .toSorted((one, other) => depthOf(one) - depthOf(other))
-      .map((mount) => bind(mount)),
+      .map((mount) => bindMountSpec(mount)),
   ];
 }
 
@@ -222,7 +222,7 @@ function depthOf({ containerPath }: Mount): number {
 
 const PROPAGATIONS = { "host-to-container": "rslave", bidirectional: "rshared" } as const;
 
-function bind(mount: Mount): MountSpec {
+function bindMountSpec(mount: Mount): MountSpec {
   const { containerPath, hostPath, readOnly, propagation, isRecursivelyReadOnly } = mount;
   const readOnlyOption = isRecursivelyReadOnly ? "rro" : "ro";
   const options = ["rbind", propagation ? PROPAGATIONS[propagation] : "rprivate"];

@@ -2,7 +2,7 @@
 import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { ociObstacle } from "../requirements.js";
+import { whyOciUnavailable } from "../requirements.js";
 import { findTool } from "../runc.js";
 
 /**
@@ -13,8 +13,8 @@ export function missingForImages(
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
   const found =
-    staticShell() === undefined ? "a static busybox (Debian: busybox-static)" : undefined;
-  const missing = ociObstacle() ?? found;
+    findStaticBusybox() === undefined ? "a static busybox (Debian: busybox-static)" : undefined;
+  const missing = whyOciUnavailable() ?? found;
   if (missing !== undefined && env["CI"] === "true") {
     throw new Error(`Cannot run all tests: ${missing}: run node scripts/install-tools.mjs`);
   }
@@ -22,13 +22,13 @@ export function missingForImages(
 }
 
 /** Returns undefined if there is no statically linked busybox. */
-function staticShell(): string | undefined {
+function findStaticBusybox(): string | undefined {
   return ["/bin/busybox", findTool("busybox")].find((path) => path !== undefined && isStatic(path));
 }
 
 /** Writes the files of the image's root to `folder`. */
 export function writeShellRoot(folder: string): void {
-  const busybox = staticShell();
+  const busybox = findStaticBusybox();
   if (busybox === undefined) throw new Error("There is no static busybox (Debian: busybox-static)");
   for (const name of ["bin", "etc", "tmp", "home/web"]) {
     mkdirSync(join(folder, name), { recursive: true });

@@ -38,7 +38,7 @@ const SETUID_AND_SETGID = 0o6000;
  */
 const PART_BYTES = 1024 * 1024;
 
-interface Copy extends CopyOptions {
+interface CopyState extends CopyOptions {
   /** The opened folder that gets the copy. */
   readonly top: number;
   /** Copied files that have several hard links. Maps device and inode to the path below `top`. */
@@ -53,7 +53,7 @@ export function copyTree(source: string, folder: number, options: CopyOptions): 
 async function copyFolder(
   source: string,
   { folder, path }: { readonly folder: number; readonly path: readonly string[] },
-  copy: Copy,
+  copy: CopyState,
 ): Promise<void> {
   for (const name of listNames(source)) {
     copy.signal.throwIfAborted();
@@ -65,14 +65,15 @@ async function copyFolder(
       mkdirSync(to, 0o700);
       await withFolder(to, async (inner) => {
         await copyFolder(from, { folder: inner, path: [...path, name] }, copy);
-        copyAccess(stats, inner);
+        copyMetadata(stats, inner);
       });
     } else if (stats.isSymbolicLink()) {
       symlinkSync(readlinkSync(diskPath(from), { encoding: "buffer" }), to);
       lchownSync(to, stats.uid, stats.gid);
       lutimesSync(to, stats.atime, stats.mtime);
     } else if (stats.isFile()) {
-      const first = stats.nlink > 1 ? await findFirstName(from, [...path, name], copy) : undefined;
+      const first =
+        stats.nlink > 1 ? await findEarlierCopy(from, [...path, name], copy) : undefined;
       await (first ? linkFile(copy.top, first, to) : copyOneFile(from, to, { ...copy, stats }));
     }
   }
@@ -82,10 +83,10 @@ async function copyFolder(
  * Returns the path of an earlier copy of the file. If there is no earlier copy, records `path` as
  * the first one.
  */
-async function findFirstName(
+async function findEarlierCopy(
   from: string,
   path: readonly string[],
-  { linked }: Copy,
+  { linked }: CopyState,
 ): Promise<readonly string[] | undefined> {
   // An overlay's inode numbers may be too large for a `number`.
   const { dev, ino } = await lstat(diskPath(from), { bigint: true });
@@ -114,20 +115,20 @@ async function copyOneFile(
   const file = openSync(to, "wx", 0o600);
   try {
     if (stats.size <= PART_BYTES) {
-      await copyFile(diskPath(from), pathOf(file));
+      await copyFile(diskPath(from), fdPathOf(file));
     } else {
       const parts = createReadStream(diskPath(from), { highWaterMark: PART_BYTES, signal });
       for await (const part of parts as AsyncIterable<Buffer>)
         await promisify(writeFile)(file, part);
     }
-    copyAccess(stats, file, dropsSetuid ? SETUID_AND_SETGID : 0);
+    copyMetadata(stats, file, dropsSetuid ? SETUID_AND_SETGID : 0);
   } finally {
     closeSync(file);
   }
 }
 
 /** Gives an opened file or folder the owner, mode and times in `stats`. */
-export function copyAccess(stats: Stats, opened: number, droppedBits = 0): void {
+export function copyMetadata(stats: Stats, opened: number, droppedBits = 0): void {
   fchownSync(opened, stats.uid, stats.gid);
   fchmodSync(opened, stats.mode & 0o7777 & ~droppedBits);
   futimesSync(opened, stats.atime, stats.mtime);
@@ -147,12 +148,12 @@ export async function withFolder<T>(
 }
 
 /** Returns a path to an opened file or folder, which child processes can use too. */
-export function pathOf(opened: number): string {
+export function fdPathOf(opened: number): string {
   return `/proc/${process.pid}/fd/${opened}`;
 }
 
 export function pathIn(folder: number, name: string): string | Buffer {
-  return diskPath(`${pathOf(folder)}/${name}`);
+  return diskPath(`${fdPathOf(folder)}/${name}`);
 }
 
 /** Lists a folder. The names need not be UTF-8. */

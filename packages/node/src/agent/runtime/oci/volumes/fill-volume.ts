@@ -21,12 +21,12 @@ import { setImmediate } from "node:timers/promises";
 import { runTool } from "@sagong/network/nftables";
 import { diskPath } from "../../../../images/tar/file-name.js";
 import {
-  copyAccess,
+  copyMetadata,
   type CopyOptions,
   copyTree,
   listNames,
   pathIn,
-  pathOf,
+  fdPathOf,
   withFolder,
 } from "./copy-tree.js";
 
@@ -66,22 +66,22 @@ export async function fillVolume(
 ): Promise<boolean> {
   const own = COPYING + options.nodeMark;
   const needsCopy = (): boolean =>
-    options.isNew ? !hasEntry(volume, COPIED) : !hasData(pathOf(volume));
+    options.isNew ? !hasEntry(volume, COPIED) : !hasData(fdPathOf(volume));
   await removeEntry(volume, own);
   if (source !== undefined && needsCopy()) {
     const stats = statSync(diskPath(source));
     if (listNames(source).length === 0) {
       // A plain root-owned folder in the image must not undo permissions that a container has
       // granted with chmod.
-      if (!options.isDurable || !isPlainFolder(stats)) copyTopAccess(stats, volume);
+      if (!options.isDurable || !hasDefaultOwnerAndMode(stats)) copyRootMetadata(stats, volume);
       return false;
     }
     mkdirSync(pathIn(volume, own), 0o700);
     try {
       await withFolder(pathIn(volume, own), async (copy) => {
         await copyTree(source, copy, options);
-        copyAccess(stats, copy);
-        if (options.isDurable) await runTool("sync", ["-f", pathOf(copy)], "", TOOL_TIMEOUT_MS);
+        copyMetadata(stats, copy);
+        if (options.isDurable) await runTool("sync", ["-f", fdPathOf(copy)], "", TOOL_TIMEOUT_MS);
       });
       if (needsCopy()) renameSync(pathIn(volume, own), pathIn(volume, COPIED));
     } finally {
@@ -89,32 +89,32 @@ export async function fillVolume(
     }
   }
   if (!hasEntry(volume, COPIED)) return false;
-  await moveCopyUp(volume);
+  await moveCopyIntoVolume(volume);
   return true;
 }
 
-async function moveCopyUp(volume: number): Promise<void> {
+async function moveCopyIntoVolume(volume: number): Promise<void> {
   await withFolder(pathIn(volume, COPIED), async (copy) => {
     const stats = fstatSync(copy);
-    for (const name of listNames(pathOf(copy))) {
+    for (const name of listNames(fdPathOf(copy))) {
       await setImmediate(); // The folder may have any number of entries.
       // Keep any file that a container has written in the meantime.
       if (!hasEntry(volume, name)) renameSync(pathIn(copy, name), pathIn(volume, name));
       else await removeEntry(copy, name);
     }
-    copyTopAccess(stats, volume);
+    copyRootMetadata(stats, volume);
   });
   rmdirSync(pathIn(volume, COPIED));
   fsyncSync(volume);
 }
 
 /** Keeps an owner that a container or `fsGroup` has given to the volume. */
-function copyTopAccess(stats: Stats, volume: number): void {
+function copyRootMetadata(stats: Stats, volume: number): void {
   const { uid, gid } = fstatSync(volume);
-  if (uid === 0 && gid === 0) copyAccess(stats, volume);
+  if (uid === 0 && gid === 0) copyMetadata(stats, volume);
 }
 
-function isPlainFolder({ uid, gid, mode }: Stats): boolean {
+function hasDefaultOwnerAndMode({ uid, gid, mode }: Stats): boolean {
   return uid === 0 && gid === 0 && (mode & 0o7777) === 0o755;
 }
 
@@ -144,5 +144,5 @@ function hasEntry(folder: number, name: string): boolean {
  */
 async function removeEntry(folder: number, name: string): Promise<void> {
   if (!hasEntry(folder, name)) return;
-  await runTool("rm", ["-rf", "--", `${pathOf(folder)}/${name}`], "", TOOL_TIMEOUT_MS);
+  await runTool("rm", ["-rf", "--", `${fdPathOf(folder)}/${name}`], "", TOOL_TIMEOUT_MS);
 }

@@ -24,15 +24,15 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { ContainerConfig, Mount } from "../../model/container-config.js";
 import { copyTree, withFolder } from "./copy-tree.js";
 import { fillVolume } from "./fill-volume.js";
-import { NewVolumes } from "./new-volumes.js";
+import { VolumePopulator } from "./new-volumes.js";
 
 const canRun = process.getuid?.() === 0 || process.env["CI"] === "true";
 const FILES = ["index", "link", "sub"];
 const VOLUMES = ["/www/sub/", "/www/sub", "/www/missing"];
 
-describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, () => {
+describe.skipIf(!canRun)(`VolumePopulator${canRun ? "" : " (skipped: needs root)"}`, () => {
   let dir: string;
-  let volumes: NewVolumes;
+  let volumes: VolumePopulator;
   const fillSpy = vi.fn<typeof fillVolume>(fillVolume);
 
   const write = (path: string, text = ""): void => {
@@ -66,7 +66,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
   beforeAll(() => {
     dir = mkdtempSync(join(tmpdir(), "sagong-new-volumes-"));
     const lifetime = { clock: realClock(), signal: new AbortController().signal };
-    volumes = new NewVolumes(join(dir, "node"), lifetime, fillSpy);
+    volumes = new VolumePopulator(join(dir, "node"), lifetime, fillSpy);
     for (const name of ["index", "gone", "sub/program"]) write(join(dir, "base/www", name), "old");
     chmodSync(join(dir, "base/www/sub/program"), 0o4755);
     write(join(dir, "top/www/index"), "new");
@@ -83,7 +83,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
   });
   afterAll(() => rmSync(dir, { recursive: true }));
 
-  it("copies the merged layers with owners and modes, for two containers at once", async () => {
+  it("copies the image's files with their owners and modes when two containers start at once", async () => {
     const volume = newVolume();
     const seen = await Promise.all([0, 1].map(() => fill(volume).then(() => list(volume))));
     expect(seen).toEqual([FILES, FILES]);
@@ -102,7 +102,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     expect([list(emptied), list(used)]).toEqual([[], ["data"]]);
   });
 
-  it("fills a volume that an earlier pod of the same deployment has written to", async () => {
+  it("fills a volume even if an earlier pod of the same deployment has written to it", async () => {
     const volume = newVolume();
     await fill(volume, "/missing");
     write(join(volume, "index"), "mine");
@@ -145,7 +145,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     expect(accessOf(join(volume, "sub/program"))).toBe("0:0 755");
   });
 
-  it("keeps hard links as links", async () => {
+  it("preserves hard links", async () => {
     const text = "0123456789".repeat(300_000);
     const names = ["a/b/first", "c/second", "third"];
     write(join(dir, "base/linked/file"), text);

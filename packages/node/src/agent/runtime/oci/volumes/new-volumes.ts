@@ -25,7 +25,7 @@ const DEPLOYMENT_MS = 10_000;
 /** Maximum number of volumes that an image may declare. Each one may need a copy. */
 const IMAGE_VOLUMES_MAX = 64;
 
-export class NewVolumes {
+export class VolumePopulator {
   readonly #dir: string;
   readonly #nodeMark: string;
   readonly #records: VolumeRecords;
@@ -66,9 +66,9 @@ export class NewVolumes {
     try {
       const { hidden, unmounted } = findImageVolumes(image, config);
       mounts.push(...unmounted.map((path) => makeVolume(config, podFolder, path)));
-      if (hidden.length === 0 && !mounts.some((mount) => this.#needsFiles(mount, config)))
+      if (hidden.length === 0 && !mounts.some((mount) => this.#needsImageFiles(mount, config)))
         return mounts;
-      await this.#withView(image, async (findFolder) => {
+      await this.#withImageView(image, async (findFolder) => {
         for (const path of hidden) {
           const source = findFolder(path);
           // An empty folder is meant for data, and data is safer in the enclosing mount.
@@ -76,9 +76,9 @@ export class NewVolumes {
             mounts.push(makeVolume(config, podFolder, path));
         }
         for (const mount of mounts) {
-          if (!this.#needsFiles(mount, config)) continue;
+          if (!this.#needsImageFiles(mount, config)) continue;
           await this.#withLock(mount.hostPath, signal, async () => {
-            if (this.#needsFiles(mount, config))
+            if (this.#needsImageFiles(mount, config))
               await this.#fill(mount, findFolder(mount.containerPath), { config, signal });
           });
         }
@@ -91,7 +91,10 @@ export class NewVolumes {
     }
   }
 
-  async #withView(image: Image, work: (find: FindImageFolder) => Promise<void>): Promise<void> {
+  async #withImageView(
+    image: Image,
+    work: (find: FindImageFolder) => Promise<void>,
+  ): Promise<void> {
     let number = 0;
     while (this.#views.has(number)) number++;
     this.#views.add(number);
@@ -118,13 +121,13 @@ export class NewVolumes {
     });
   }
 
-  #needsFiles({ hostPath, copyFromImage }: Mount, config: ContainerConfig): boolean {
+  #needsImageFiles({ hostPath, copyFromImage }: Mount, config: ContainerConfig): boolean {
     if (copyFromImage === undefined || !statSync(hostPath).isDirectory()) return false;
     const state = readVolumeState(hostPath, this.#nodeMark);
     if (state === "interrupted") return true;
     if (copyFromImage === "if-empty") return state === "empty" && config.attempt === 0;
     const record = this.#records.read(hostPath);
-    return record !== "filled" && (state === "empty" || isNewFor(record, config));
+    return record !== "filled" && (state === "empty" || isNewForPod(record, config));
   }
 
   async #fill(
@@ -142,7 +145,7 @@ export class NewVolumes {
       nodeMark: this.#nodeMark,
       signal,
       isDurable,
-      isNew: record !== "filled" && isNewFor(record, config),
+      isNew: record !== "filled" && isNewForPod(record, config),
       dropsSetuid: config.security?.noNewPrivileges === true,
     };
     const isFilled = await withFolder(realpathSync(hostPath), (volume) =>
@@ -157,7 +160,10 @@ export class NewVolumes {
  * therefore counts as new for all pods in the same deployment, even if one pod has already written
  * to it.
  */
-function isNewFor(record: EmptyVolume | undefined, { podCreatedAtMs }: ContainerConfig): boolean {
+function isNewForPod(
+  record: EmptyVolume | undefined,
+  { podCreatedAtMs }: ContainerConfig,
+): boolean {
   if (record === undefined || podCreatedAtMs === undefined) return false;
   return podCreatedAtMs <= record.emptyAtMs + DEPLOYMENT_MS;
 }

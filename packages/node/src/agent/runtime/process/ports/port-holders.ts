@@ -12,14 +12,18 @@ import { dirname, join } from "node:path";
 import { findAcceptingSockets, readSockets, type ListeningSocket } from "@sagong/network/proxy";
 import { readRecordFile } from "../../../record-file.js";
 import type { PodSandbox, PodSandboxConfig } from "../../model/pod-sandbox.js";
-import type { Listener, PortHolder, PortPlace } from "../../model/port-holders.js";
+import type { Listener, PortOwner, PortAddress } from "../../model/port-holders.js";
 import type { PodNetwork } from "../../network/pod-network.js";
 import { findDescendants, hasOwnNetwork } from "../../proc-files.js";
 import { readRecord } from "../../records/container-record.js";
 import type { ContainerRuntime } from "../../runtime.js";
-import { findAnywhere, findInDescendants, type SocketProcess } from "../container-processes.js";
+import {
+  findSocketOwners,
+  findDescendantSockets,
+  type SocketProcess,
+} from "../container-processes.js";
 
-type Protocol = PortPlace["protocol"];
+type Protocol = PortAddress["protocol"];
 
 export interface SandboxProcesses {
   readonly pod: PodSandboxConfig;
@@ -55,12 +59,12 @@ class PortHolders {
     this.#sandbox = sandbox;
   }
 
-  async find(places: readonly PortPlace[]): Promise<readonly (readonly PortHolder[])[]> {
+  async find(places: readonly PortAddress[]): Promise<readonly (readonly PortOwner[])[]> {
     const tables = new Map<Protocol, readonly ListeningSocket[]>();
     for (const protocol of new Set(places.map((place) => place.protocol))) {
       tables.set(protocol, await readSockets(protocol));
     }
-    this.#forgetClosed(new Set([...tables.values()].flat().map(({ inode }) => inode)));
+    this.#pruneClosedSockets(new Set([...tables.values()].flat().map(({ inode }) => inode)));
     const found = places.map((place) =>
       findAcceptingSockets(tables.get(place.protocol) ?? [], place),
     );
@@ -104,17 +108,20 @@ class PortHolders {
    * users except root. In that case, a process that listens on the pod's own address is assumed to
    * belong to the pod, because nobody else knows this address.
    */
-  #presumedOwner({ sandboxId, ...place }: PortPlace, bound: string): PodSandboxConfig | undefined {
+  #presumedOwner(
+    { sandboxId, ...place }: PortAddress,
+    bound: string,
+  ): PodSandboxConfig | undefined {
     const isRoot = process.getuid?.() === 0;
     return isRoot || bound !== place.address ? undefined : this.#sandbox(sandboxId)?.pod;
   }
 
-  #forgetClosed(present: ReadonlySet<string>): void {
+  #pruneClosedSockets(present: ReadonlySet<string>): void {
     this.#owners = new Map([...this.#owners].filter(([inode]) => present.has(inode)));
   }
 
   #resolveOwners(
-    places: readonly PortPlace[],
+    places: readonly PortAddress[],
     found: readonly (readonly ListeningSocket[])[],
   ): void {
     const unknown = new Set(
@@ -127,14 +134,14 @@ class PortHolders {
       if (unknown.size === 0) return;
       const sandbox = this.#sandbox(sandboxId);
       for (const wrapper of sandbox?.wrappers ?? []) {
-        for (const inode of findInDescendants(wrapper, unknown)) {
+        for (const inode of findDescendantSockets(wrapper, unknown)) {
           if (sandbox) this.#owners.set(inode, { pod: sandbox.pod });
           unknown.delete(inode);
         }
       }
     }
     if (unknown.size === 0) return;
-    for (const [inode, home] of findAnywhere(unknown)) {
+    for (const [inode, home] of findSocketOwners(unknown)) {
       this.#owners.set(inode, this.#ownerOf(home));
     }
   }
@@ -148,7 +155,7 @@ class PortHolders {
   }
 }
 
-type SocketOwner = Pick<PortHolder, "pod" | "outsider">;
+type SocketOwner = Pick<PortOwner, "pod" | "outsider">;
 
 /**
  * Returns the cluster's folder. A runtime's folder is inside its node's folder, and all node

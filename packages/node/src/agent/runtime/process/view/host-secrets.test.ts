@@ -6,18 +6,18 @@ const AGENT = "/home/ada/work/.sagong/node-1";
 const CONFIG = { command: ["node"], args: [], env: [], mounts: [], workingDir: undefined };
 
 describe("visibleInHome()", () => {
-  it("shows only the agent's folder to a container that references no path", () => {
+  it("exposes only the agent's folder to a container that references no path", () => {
     expect(visibleInHome(HOME, CONFIG, AGENT)).toEqual(["work/.sagong/node-1"]);
     expect(visibleInHome(HOME, CONFIG, "/srv/node-1")).toEqual([]);
   });
 
-  it("shows programs on the PATH, with the libraries beside them", () => {
+  it("exposes programs on the PATH, and the libraries next to them", () => {
     const value = "/usr/bin:/home/ada/.nvm/versions/node/v20/bin:/home/ada/bin";
     const config = { ...CONFIG, env: [{ name: "PATH", value }] };
     expect(visibleInHome(HOME, config, "/srv/node-1")).toEqual([".nvm/versions/node/v20", "bin"]);
   });
 
-  it("shows volumes, and the projects that a command names, but no hidden files", () => {
+  it("exposes volumes and the project folders that a command references, but no dotfiles", () => {
     const config = {
       ...CONFIG,
       command: ["sh", "-c", "cd /home/ada/app/server && node 'x.js' <\"/home/ada/.apprc\""],

@@ -36,10 +36,10 @@ export function visibleInHome(
     agentDir,
     ...mounts.map(({ hostPath }) => hostPath),
     ...(workingDir === undefined ? [] : [workingDir]),
-    ...folders.map((folder) => installationOf(folder, home)),
+    ...folders.map((folder) => installRootOf(folder, home)),
   ].filter((path) => path === home || path.startsWith(`${home}/`));
   if (exact.includes(home)) return undefined;
-  const named = [...command, ...args].flatMap((text) => projectsIn(text, home));
+  const named = [...command, ...args].flatMap((text) => homeFoldersMentionedIn(text, home));
   const all = [...exact.map((path) => relative(home, path)), ...named];
   const isBelow = (path: string): boolean => all.some((other) => path.startsWith(`${other}/`));
   return [...new Set(all)].filter((path) => !isBelow(path)).toSorted();
@@ -49,7 +49,7 @@ export function visibleInHome(
  * Returns the installation folder of a PATH entry, because programs need the libraries next to it:
  * `versions/20/lib` for `versions/20/bin`.
  */
-function installationOf(folder: string, home: string): string {
+function installRootOf(folder: string, home: string): string {
   const above = dirname(folder);
   return basename(folder) === "bin" && above !== home ? above : folder;
 }
@@ -58,7 +58,7 @@ function installationOf(folder: string, home: string): string {
  * Returns the folders directly below the home folder that a command or script names. Hidden folders
  * are omitted, because they contain settings and credentials.
  */
-function projectsIn(text: string, home: string): readonly string[] {
+function homeFoldersMentionedIn(text: string, home: string): readonly string[] {
   return text
     .split(`${home}/`)
     .slice(1)

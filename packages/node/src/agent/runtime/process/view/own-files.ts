@@ -10,7 +10,7 @@ import { ACCOUNT_FOLDER } from "@sagong/api";
 import { hasCode } from "@sagong/base";
 import { mayMount } from "../../mounts.js";
 
-export interface OwnNames {
+export interface PodNameFiles {
   /** The host name. Default: the machine's name. */
   readonly hostname: string | undefined;
   /** Path of the file. Undefined: the machine's file. The same applies to `resolvConf`. */
@@ -68,13 +68,13 @@ shift
 exec "$@"
 `;
 
-export function canOwnFiles(): boolean {
+export function canOverrideFiles(): boolean {
   return existsSync(UNSHARE) && mayMount();
 }
 
 /** Returns a command that runs `command` with these files in place of the machine's. */
-export function withOwnFiles(
-  { hostname, hosts, resolvConf, account }: OwnNames,
+export function withFileOverrides(
+  { hostname, hosts, resolvConf, account }: PodNameFiles,
   { files: hidden, home, passwd }: HiddenFiles,
   command: readonly string[],
 ): readonly string[] {
@@ -83,7 +83,7 @@ export function withOwnFiles(
     [passwd, "/etc/passwd"],
     [hosts, "/etc/hosts"],
     [resolvConf, "/etc/resolv.conf"],
-    [account, account && accountPlace()],
+    [account, account && serviceAccountMountPoint()],
   ].flatMap(([own, machines]) => (own && machines && existsSync(machines) ? [own, machines] : []));
   if (hostname === undefined && files.length === 0 && !home) return command;
   const namespaces = ["--mount", ...(hostname === undefined ? [] : ["--uts"])];
@@ -100,7 +100,7 @@ export function withOwnFiles(
  * missing, and is empty outside of pods. Returns undefined if the folder cannot be created.
  * Programs then find the account only through $KUBECONFIG.
  */
-function accountPlace(): string | undefined {
+function serviceAccountMountPoint(): string | undefined {
   try {
     mkdirSync(ACCOUNT_FOLDER, { recursive: true });
     return ACCOUNT_FOLDER;
