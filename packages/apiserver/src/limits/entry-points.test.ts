@@ -17,7 +17,7 @@ function filesWith(pattern: RegExp): readonly string[] {
 
 it("routes read bodies only through readRequestBody(), and the object service through jsonOf()", () => {
   const readsBody =
-    /(?<!objectOf\()\brequest\.body\b|\bbody\b[^}]*\}(?:: HttpRequest| = request)\b/;
+    /(?<!parseObjectField\()\brequest\.body\b|\bbody\b[^}]*\}(?:: HttpRequest| = request)\b/;
   expect(filesWith(readsBody)).toEqual(["server/read-body.ts"]);
   expect(filesWith(/\bfromJsonBytes\(/)).toEqual(["object-service/read-request.ts"]);
 });

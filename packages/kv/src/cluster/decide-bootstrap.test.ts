@@ -37,7 +37,7 @@ describe("decideBootstrap()", () => {
     });
   });
 
-  it("waits for all other members if the cluster already has data", () => {
+  it("waits for every other member if the cluster has data", () => {
     const waits = { kind: "wait", for: "m3 (refused)" };
     expect(decide([begunAnswer(7), silent], { hasWaited: true })).toEqual(waits);
     expect(

@@ -33,7 +33,7 @@ describe("ElectionTimer", () => {
     }
   });
 
-  it("restart() picks a timeout between n and 2n ticks (§5.2)", () => {
+  it("restart() waits from n to 2n ticks (§5.2)", () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const timer = timerOf(10n, seed);

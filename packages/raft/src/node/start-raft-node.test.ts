@@ -177,7 +177,7 @@ describe("startRaftNode() over sockets", () => {
     for (const other of others) expect(other).toEqual(first);
   });
 
-  it("readIndex() on a follower returns at least the leader's commit index", async () => {
+  it("readIndex() on a follower is not below what the leader has committed", async () => {
     const first = await waitForLeader();
     propose(first, "x");
     await waitUntilAppliedEverywhere("x");

@@ -54,7 +54,7 @@ describe("RFC 7541 as a decoder: MUST be decoding errors", () => {
 });
 
 describe("RFC 7541 as a decoder: MUST be accepted", () => {
-  it("§2.1: returns the fields in the same order as in the block", () => {
+  it("§2.1: the list has the order of the block", () => {
     expect(decode("82 40 01 61 01 62 86 be 84 be")).toEqual([
       ":method: GET",
       "a: b",
@@ -123,7 +123,7 @@ describe("RFC 7541 as a decoder: MUST be accepted", () => {
     expect([one.table.length, one.table.bytes]).toEqual([0, 0]);
   });
 
-  it("§4.4: a new entry may reuse the name of an entry that it evicts", () => {
+  it("§4.4: a new entry may take its name from one that it evicts", () => {
     const one = decoder();
     decode("3f 0b 40 02 6b 6b 05 31 32 33 34 35", one); // 42 bytes of room, 39 taken.
     expect(decode("7e 05 35 34 33 32 31", one)).toEqual(["kk: 54321"]);

@@ -59,7 +59,7 @@ describe("RFC 9113 §3.4 connection preface, as a client", () => {
 });
 
 describe("RFC 9113 §5.1 streams, as a client", () => {
-  it("§5.1.1: MUST use odd, increasing stream IDs", () => {
+  it("§5.1.1: MUST use odd numbers, each higher than the one before", () => {
     const server = new RawServer().open();
     expect([server.request(), server.request(), server.request()]).toEqual([1, 3, 5]);
   });
@@ -111,7 +111,7 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
 });
 
 describe("RFC 9113 §6.8, §8.7 unprocessed streams, as a client", () => {
-  it("§6.8: MUST NOT open streams after GOAWAY, but streams up to its last stream ID continue", () => {
+  it("§6.8: after GOAWAY MUST NOT open streams; streams up to the last ID continue", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
     server.clearReceived().send(goaway(a));

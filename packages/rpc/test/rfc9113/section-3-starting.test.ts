@@ -29,7 +29,7 @@ describe("RFC 9113 §3.4 connection preface, as a server", () => {
     }
   });
 
-  it("§3.4: the server MUST acknowledge the client's SETTINGS after sending its own SETTINGS", () => {
+  it("§3.4: the client's SETTINGS MUST be acknowledged after our own were sent", () => {
     const client = new RawClient().sendRaw(concatBytes([PREFACE, settings()]));
     expect(client.kinds).toEqual(["settings", "window-update", "settings-ack"]);
   });
@@ -50,7 +50,7 @@ describe("RFC 9113 §3.4 connection preface, as a server", () => {
     }
   });
 
-  it("§3.4: the preface MUST be followed by SETTINGS, and any other frame is a PROTOCOL_ERROR", () => {
+  it("§3.4: MUST be followed by SETTINGS: any other frame is a PROTOCOL_ERROR", () => {
     const others = [
       SETTINGS_ACK,
       ping(),

@@ -204,7 +204,7 @@ describeRules("RFC 9113 §4.3 field blocks", [
 ]);
 
 describe.each([...SUBJECTS])("RFC 9113 §4.3 one compression context, as a %s", (subject) => {
-  it("§4.3, §5.1: field blocks on a stream that we reset MUST still update the HPACK table", () => {
+  it("§4.3, §5.1: blocks of a stream that we reset MUST still change the table", () => {
     const talk = subject.connect();
     const gone = talk.stream("closed by our RST_STREAM");
     const next = talk.stream(talk.receiving);

@@ -203,7 +203,7 @@ describe("RFC 9113 §5.1.2 concurrency, as a server", () => {
 });
 
 describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
-  it("§5.4: reports at most one connection error, and no event after that error", () => {
+  it("§5.4: at most one connection error is reported, and nothing after it", () => {
     const talk = subject.connect();
     talk.send(ping(0, [1]), data(0), ping(), windowUpdate(0, 0));
     talk.send(ping(0, [1]), ping());
@@ -219,7 +219,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
     expect(talk.eventKinds).toEqual(["reset"]);
   });
 
-  it("§5.4.2: MUST NOT answer RST_STREAM with RST_STREAM, in any state", () => {
+  it("§5.4.2: MUST NOT send RST_STREAM for RST_STREAM, in any state", () => {
     for (const state of subject.states) {
       const talk = subject.connect();
       const id = talk.stream(state);
@@ -237,7 +237,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
     expect(talk.isClosed).toBe(false);
   });
 
-  it("§5.4.1: a connection error SHOULD send GOAWAY and MUST close; `closed` is the last event", () => {
+  it("§5.4.1: SHOULD first send GOAWAY; MUST then close: `closed` is the last event", () => {
     const talk = subject.connect();
     talk.stream(talk.receiving);
     talk.send(data(0));
@@ -260,7 +260,7 @@ describe("RFC 9113 §5.4.1, as a server", () => {
     expect(client.frames).toMatchObject([{ kind: "goaway", lastStreamId: 7 }]);
   });
 
-  it("§6.8: a later GOAWAY MUST NOT have a higher last stream ID", () => {
+  it("§6.8: MUST NOT raise the last stream from one GOAWAY to the next", () => {
     const client = new RawClient().open().request(1);
     client.connection.shutdown();
     client.read();

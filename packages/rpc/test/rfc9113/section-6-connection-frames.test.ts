@@ -175,7 +175,7 @@ describe.each([...SUBJECTS])("RFC 9113 §6.7 PING, as a %s", (subject) => {
     );
   });
 
-  it("§6.7: MUST NOT reply to a PING that has the ACK flag, even if it is unsolicited", () => {
+  it("§6.7: MUST NOT answer a PING with ACK, even an unsolicited one", () => {
     const talk = subject.connect();
     talk.send(ping(ACK), ping(ACK));
     expect(talk.frames).toEqual([]);
@@ -295,7 +295,7 @@ describeRules("RFC 9113 §6.9 WINDOW_UPDATE", [
 ]);
 
 describe("RFC 9113 §6.9 windows, as a server", () => {
-  it("§6.9: DATA that causes an error MUST count against the connection's window, and is credited back", () => {
+  it("§6.9: DATA in error MUST count for the connection's window, and is credited back", () => {
     const client = new RawClient({ connectionWindow: 65_536, streamWindow: 65_536 }).open();
     const bytes = 16_000;
     for (let id = 1; id < 100; id += 8) {

@@ -12,7 +12,7 @@ function session({ now, changes = [] }: { now?: KubeObject; changes?: readonly o
   const calls = {
     get: () => (now ? Promise.resolve(now) : rejectNotFound()),
     json: () => Promise.resolve({ changes }),
-    below: () => ({ get: rejectNotFound, json: () => Promise.resolve({}) }),
+    withPathPrefix: () => ({ get: rejectNotFound, json: () => Promise.resolve({}) }),
   };
   return { calls } as never;
 }

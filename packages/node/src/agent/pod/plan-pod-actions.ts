@@ -104,7 +104,7 @@ export function activeDeadlineMs(pod: Pod): number | undefined {
 }
 
 /** Whether the pod's phase is final: every main container has ended and none will restart. */
-export function hasFinalPhase(observation: PodObservation): boolean {
+function hasFinalPhase(observation: PodObservation): boolean {
   const { pod } = observation;
   if (hasEnded(pod)) return true;
   if (findFailedInitContainer(observation)) return true;

@@ -59,7 +59,7 @@ describe("ServerConnection: sending", () => {
     expect(client.read().frames).toMatchObject([{ kind: "data", flowBytes: 0, endStream: true }]);
   });
 
-  it("§6.9.2: SETTINGS MUST adjust the windows of open streams, even to below zero", () => {
+  it("§6.9.2: SETTINGS MUST move the windows of open streams, even below zero", () => {
     const client = beginAnswer(new RawClient().open());
     client.connection.send(1, new Uint8Array(70_000));
     expect(dataBytes(client.read())).toBe(65_535);

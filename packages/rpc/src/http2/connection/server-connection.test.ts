@@ -39,7 +39,7 @@ describe("ServerConnection: preface and SETTINGS", () => {
     expect(client.clearReceived().write((writer) => writer.settingsAck()).kinds).toEqual([]);
   });
 
-  it("§4.2, §6.10: field blocks are split to fit the client's SETTINGS_MAX_FRAME_SIZE", () => {
+  it("§4.2, §6.10: field blocks keep to the client's SETTINGS_MAX_FRAME_SIZE", () => {
     const client = new RawClient().open().request(1);
     const value = "\u00ff".repeat(DEFAULT_FRAME_BYTES);
     client.connection.sendResponseHead(1, [...OK, { name: "big", value }], { endStream: true });
@@ -52,7 +52,7 @@ describe("ServerConnection: preface and SETTINGS", () => {
     expect(client.read().kinds).toEqual(["settings-ack", "headers"]);
   });
 
-  it("RFC 7541 §4.2: applies the client's SETTINGS_HEADER_TABLE_SIZE, and signals the new size", () => {
+  it("RFC 7541 §4.2: the client's SETTINGS_HEADER_TABLE_SIZE is followed and signalled", () => {
     const client = new RawClient().open([{ id: SettingId.headerTableSize, value: 0 }]).request(1);
     client.connection.sendResponseHead(1, OK, { endStream: true });
     const [frame] = client.read().frames;
