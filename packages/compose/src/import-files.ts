@@ -1,7 +1,7 @@
 /** Converts compose files or Marathon apps to manifests. The content of the first file determines the format. */
 import type { Variables } from "./compose/interpolate.js";
 import { withAddresses } from "./addresses.js";
-import type { LiveSettings } from "./compose/compose-context.js";
+import type { LiveSettings, ProductionSettings } from "./compose/compose-context.js";
 import { readCompose } from "./compose/compose-to-workloads.js";
 import { chooseFiles } from "./compose/choose-files.js";
 import { type ComposeProject, loadProject } from "./compose/load-project.js";
@@ -32,6 +32,8 @@ export interface ImportOptions {
    * and folders, and `develop` is read.
    */
   readonly live?: LiveSettings;
+  /** Set if the project runs on servers, where a release must not interrupt it. */
+  readonly production?: ProductionSettings | undefined;
 }
 
 export interface ImportedProject {

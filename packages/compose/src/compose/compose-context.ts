@@ -21,6 +21,12 @@ export interface LiveSettings {
   readonly architecture?: string | undefined;
 }
 
+/** Settings for a project that runs on servers. */
+export interface ProductionSettings {
+  /** The number of nodes that can run pods. */
+  readonly servers: number;
+}
+
 /** Data that the conversions of all services share. */
 export interface ComposeContext {
   readonly project: ComposeProject;
