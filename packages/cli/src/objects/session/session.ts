@@ -142,7 +142,7 @@ function addConnectionFlags<F>(program: Program, command: ObjectCommand<F>): Pro
 /**
  * Applies the impersonation flags. They completely replace the kubeconfig's impersonation settings.
  */
-function withImpersonation(config: Kubeconfig, flags: ConnectionFlags): Kubeconfig {
+export function withImpersonation(config: Kubeconfig, flags: Partial<ConnectionFlags>): Kubeconfig {
   const { as: name, asUid: uid, asGroup: groups = [] } = flags;
   if (name !== undefined)
     return { ...config, impersonated: { name, groups, ...(uid === undefined ? {} : { uid }) } };
