@@ -3,8 +3,8 @@
  * complete. Unfinished files are in `incoming/`, and their names contain the writer's process id.
  */
 import { randomUUID } from "node:crypto";
-import { createReadStream, type ReadStream } from "node:fs";
-import { mkdir, readdir, readFile, rename, rm, stat, utimes } from "node:fs/promises";
+import { createReadStream, readFileSync, statSync, type ReadStream } from "node:fs";
+import { mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, hasCode } from "@sagong/base";
 import { identifyProcess, makeFolders } from "@sagong/base/real";
@@ -58,9 +58,12 @@ export class BlobFolder {
     return (await ifExists(utimes(this.path(digest), now, now).then(() => true))) ?? false;
   }
 
-  /** Reads a manifest or configuration. The digest is checked at each read. */
+  /**
+   * Reads a manifest or configuration. The digest is checked at each read. The calls are
+   * synchronous: the file is small, and a busy process would wait for five turns of its event loop.
+   */
   async read(digest: Digest): Promise<Uint8Array> {
-    const found = await this.find(digest);
+    const found = statSync(this.path(digest), { throwIfNoEntry: false });
     if (!found) throw new ImageError("not-found", `${digest} is not in the store`);
     if (found.size > MANIFEST_BYTES_MAX) {
       throw new ImageError(
@@ -68,7 +71,7 @@ export class BlobFolder {
         `${digest} has ${found.size} bytes, expected a document of at most ${MANIFEST_BYTES_MAX}`,
       );
     }
-    const bytes = await readFile(this.path(digest));
+    const bytes = readFileSync(this.path(digest));
     if (digestOf(bytes, digest) === digest) return bytes;
     throw new ImageError(
       "damaged",

@@ -2,10 +2,9 @@
  * `index.json` of an OCI image layout: maps names to images. Each change writes a new file. The
  * writer must hold the folder's lock.
  */
-import { readFile } from "node:fs/promises";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFileDurably } from "@sagong/base/real";
-import { ifExists } from "../../if-exists.js";
 import { type Descriptor, OCI_INDEX, parseManifest } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
 
@@ -22,8 +21,8 @@ const NAMES = ["org.opencontainers.image.ref.name", "io.containerd.image.name"] 
 
 export async function readIndex(dir: string): Promise<readonly NamedImage[]> {
   const path = join(dir, "index.json");
-  const bytes = await ifExists(readFile(path));
-  return bytes ? namedImages(bytes, path) : [];
+  // Synchronous for the same reason as `BlobFolder.read()`. The file is replaced, but never removed.
+  return statSync(path, { throwIfNoEntry: false }) ? namedImages(readFileSync(path), path) : [];
 }
 
 /** Returns the images in an index. Entries without a name can only be found by their digest. */

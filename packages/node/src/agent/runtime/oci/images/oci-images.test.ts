@@ -1,10 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import http, { type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, VirtualClock } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { buildImage } from "../../../../images/archive/build-image.js";
+import { BlobFolder } from "../../../../images/store/blob-folder.js";
+import { ImageStore } from "../../../../images/store/image-store.js";
 import { OciImages } from "./oci-images.js";
 
 it.each([
@@ -39,4 +43,30 @@ it.each([
   });
   images.close();
   expect(await ended).toEqual(new Error("closed"));
+});
+
+it("imageStatus() reads only the wanted image again, and notices new names and damage", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "sagong-oci-images-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const [clock, storeDir, folder] = [realClock(), join(dir, "store"), join(dir, "root")];
+  mkdirSync(folder);
+  const store = await ImageStore.open(storeDir, clock);
+  const build = (name: string) => buildImage(store, name, { folder, config: { Cmd: [name] } });
+  const web = await build("web:1");
+  await build("db:1");
+  const images = new OciImages(
+    { storeDir, layersDir: join(dir, "layers"), layersInUse: () => new Set() },
+    { clock, random: seededRandom(1) },
+  );
+  const id = (await images.imageStatus("web:1"))?.id ?? "";
+
+  await store.name(["localhost/web:2"], web.target);
+  const read = vi.spyOn(BlobFolder.prototype, "read");
+  onTestFinished(() => read.mockRestore());
+  expect((await images.imageStatus(id))?.tags).toEqual([web.name, "localhost/web:2"]);
+  expect(new Set(read.mock.calls.flat())).toEqual(new Set([web.target.digest, id]));
+
+  writeFileSync(store.blobs.path(web.target.digest), "{}");
+  expect(await images.imageStatus("web:1")).toBeUndefined();
+  expect(await images.imageStatus("db:1")).toBeDefined();
 });

@@ -5,7 +5,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, errorText, type Random } from "@sagong/base";
+import { type Clock, delay, errorText, type Random } from "@sagong/base";
 import { parseImageReference, storedName } from "../../../../images/format/image-reference.js";
 import { hostPlatform } from "../../../../images/format/platform.js";
 import { ImageError, RegistryRefusalError } from "../../../../images/image-error.js";
@@ -59,12 +59,17 @@ interface KnownImage {
   readonly names: readonly NamedImage[];
 }
 
+/** Reading an image blocks the process, so other work gets a turn after this many. */
+const READS_IN_A_ROW = 16;
+
 export class OciImages implements ImageService {
   readonly pullsDir: string;
   readonly #options: OciImagesOptions;
   readonly #dependencies: OciImagesDependencies;
   readonly #lookup: RegistryLookup;
   readonly #closing = new AbortController();
+  /** Image ids by the digest that a name points to. A digest's content never changes. */
+  readonly #ids = new Map<string, string>();
   #opening: Promise<OpenedStore> | undefined;
 
   constructor(options: OciImagesOptions, dependencies: OciImagesDependencies) {
@@ -137,16 +142,17 @@ export class OciImages implements ImageService {
   }
 
   async listImages(): Promise<readonly RuntimeImage[]> {
-    return [...(await this.#readImagesById()).values()].map(runtimeImage);
+    return [...(await this.#readImagesById(await this.#list())).values()].map(runtimeImage);
   }
 
   async removeImage(id: string): Promise<void> {
-    const images = await this.#readImagesById();
+    const images = await this.#readImagesById(await this.#list());
     const image = images.get(id);
     if (!image) return;
     const { store, layers } = await this.#open();
     await store.removeNames(image.names.map(({ name }) => name));
     await store.collectGarbage();
+    for (const { target } of image.names) this.#ids.delete(target.digest);
     images.delete(id);
     const left = [...images.values()].map(({ opened }) => opened);
     await layers.pruneLayers(left, this.#options.layersInUse());
@@ -178,28 +184,39 @@ export class OciImages implements ImageService {
     return { ...opened, layers, ref: digests[0] ?? id };
   }
 
+  /** Reads and checks only the wanted image, so that other images do not slow a pod's start. */
   async #find(reference: string): Promise<KnownImage | undefined> {
-    if (/^[\w+.-]+:[\da-f]{64}$/.test(reference))
-      return (await this.#readImagesById()).get(reference);
-    const name = parseName(reference);
-    const { store } = await this.#open();
-    const found = await store.find(name);
-    const opened = found && (await this.#read(found));
-    return opened && (await this.#readImagesById()).get(opened.manifest.config.digest);
+    const isId = /^[\w+.-]+:[\da-f]{64}$/.test(reference);
+    const name = isId ? undefined : parseName(reference);
+    const all = await this.#list();
+    const unknown = all.filter(({ target }) => !this.#ids.has(target.digest));
+    await this.#readImagesById(unknown);
+    const idOf = ({ target }: NamedImage): string | undefined => this.#ids.get(target.digest);
+    const named = all.find((one) => one.name === name);
+    const id = isId ? reference : named && idOf(named);
+    if (id === undefined) return undefined;
+    const known = (await this.#readImagesById(all.filter((one) => idOf(one) === id))).get(id);
+    // The name's own manifest may be damaged while another name of the image is intact.
+    return named && !known?.names.includes(named) ? undefined : known;
+  }
+
+  async #list(): Promise<readonly NamedImage[]> {
+    if (!existsSync(this.#options.storeDir)) return [];
+    return (await this.#open()).store.list();
   }
 
   /**
    * Returns the images, keyed by id. Omits images for other platforms. Also omits damaged images,
    * so that they are pulled again.
    */
-  async #readImagesById(): Promise<Map<string, KnownImage>> {
+  async #readImagesById(all: readonly NamedImage[]): Promise<Map<string, KnownImage>> {
     const images = new Map<string, KnownImage>();
-    if (!existsSync(this.#options.storeDir)) return images;
-    const { store } = await this.#open();
-    for (const named of await store.list()) {
+    for (const [at, named] of all.entries()) {
+      if (at > 0 && at % READS_IN_A_ROW === 0) await delay(this.#dependencies.clock, 0);
       const opened = await this.#read(named);
       if (!opened) continue;
       const id = opened.manifest.config.digest;
+      this.#ids.set(named.target.digest, id);
       images.set(id, { opened, names: [...(images.get(id)?.names ?? []), named] });
     }
     return images;
