@@ -36,6 +36,20 @@ it("CodeCache keeps compiled code until the program or Node.js changes", () => {
   expect(run(new CodeCache(file, "20.12.2"), "(() => 1 + 1)()")).toEqual([2, false]);
 });
 
+it("CodeCache keeps the scripts of other runs, as long as their files exist", () => {
+  const folder = newFolder();
+  const wasCached = (name: string): boolean => {
+    const cache = new CodeCache(join(folder, "cache"), BUILD);
+    cache.compile(join(folder, name), `"${name}"`);
+    cache.close();
+    return cache.isComplete;
+  };
+  for (const name of ["up", "down"]) writeFileSync(join(folder, name), "");
+  expect(["up", "down", "up", "down"].map(wasCached)).toEqual([false, false, true, true]);
+  rmSync(join(folder, "up"));
+  expect(["logs", "down", "up"].map(wasCached)).toEqual([false, true, false]);
+});
+
 it.each([
   ["incomplete", (data: Buffer) => data.subarray(0, -1)],
   ["empty", () => Buffer.alloc(0)],

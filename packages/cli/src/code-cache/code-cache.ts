@@ -7,7 +7,7 @@
  * replace the program can write the file, because it is in the same folder.
  */
 import { createHash } from "node:crypto";
-import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { cachedDataVersionTag, deserialize, serialize } from "node:v8";
 import { Script } from "node:vm";
 
@@ -89,7 +89,7 @@ export class CodeCache {
     const file = openSync(this.#file, "wx", MODE);
     try {
       const data = [...this.#scripts].map(([key, script]) => [key, script.createCachedData()]);
-      const content = serialize(data);
+      const content = serialize([...this.#otherEntries(), ...data]);
       writeFileSync(file, this.#checksumOf(content));
       writeFileSync(file, content);
     } catch (error) {
@@ -98,6 +98,15 @@ export class CodeCache {
     } finally {
       closeSync(file);
     }
+  }
+
+  /**
+   * Entries of scripts that this process has not loaded. A command loads other scripts with other
+   * arguments, so `sagong dev down` must not remove the code of `sagong dev`.
+   */
+  #otherEntries(): readonly (readonly [string, Buffer])[] {
+    const loaded = new Set([...this.#scripts.keys()].map(pathOf));
+    return [...this.#found].filter(([key]) => !loaded.has(pathOf(key)) && existsSync(pathOf(key)));
   }
 
   #read(): Map<string, Buffer> {
@@ -114,6 +123,10 @@ export class CodeCache {
   #checksumOf(content: Buffer): Buffer {
     return createHash("sha256").update(this.#runtime).update(content).digest();
   }
+}
+
+function pathOf(key: string): string {
+  return key.slice(0, key.lastIndexOf(" "));
 }
 
 function v8FlagsHash(): Buffer {
