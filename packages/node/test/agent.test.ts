@@ -234,6 +234,31 @@ describe("the node agent", () => {
     }
   });
 
+  it("reports a container with Docker's restart policy as running before it is ready", async () => {
+    const annotations = { "sagong.dev/restart-policy": "no" };
+    const containers = [{ ...shellContainer("main", FOREVER), image: "none" }];
+    // On a busy machine, one update may hold both changes. Another pod then shows the first one.
+    await eventually(async () => {
+      const { metadata } = await cluster.client.create(PODS, {
+        metadata: { namespace: "default", generateName: "early-", annotations },
+        spec: { nodeName: "node-1", containers },
+      });
+      const { name, resourceVersion } = metadata;
+      const options = {
+        namespace: "default",
+        fieldSelector: `metadata.name=${name}`,
+        resourceVersion,
+      };
+      const seen: unknown[] = [];
+      for await (const { object } of cluster.client.watch(PODS, options)) {
+        const { ready, state } = object.status?.containerStatuses?.[0] ?? {};
+        if (state?.running) seen.push(ready);
+        if (ready) break;
+      }
+      expect(seen[0]).toBe(false);
+    });
+  });
+
   it("never marks a container ready if it exits at once, even after a restart", async () => {
     const { metadata } = await cluster.run("brief", [{ name: "main", command: ["false"] }]);
     const { resourceVersion = "" } = metadata;

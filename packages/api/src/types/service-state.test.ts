@@ -76,6 +76,14 @@ describe("serviceState()", () => {
     expect(textOf(waitingPod("web", awaited), dependency)).toBe(text);
   });
 
+  it("lets dependents start before the node trusts a new container", () => {
+    const { status, ...rest } = dbPod(RUNNING);
+    const containerStatuses = status?.containerStatuses?.map((one) => ({ ...one, started: false }));
+    const fresh = { ...rest, status: { ...status, containerStatuses } };
+    expect(textOf(fresh)).toBe("starting");
+    expect(textOf(waitingPod("web", "db=started"), fresh)).toBe("starting");
+  });
+
   it("lets a pod start if it was created after its dependency recovered", () => {
     expect(textOf(waitingPod("web", "db", "2026-01-01T00:02:00Z"), dbPod(RUNNING, "late"))).toBe(
       "starting",

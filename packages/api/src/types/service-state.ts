@@ -106,7 +106,10 @@ function mainContainerState(pod: Pod): ServiceState {
   if (!running) return { kind: "starting", isRunning: false };
   const health = healthOf(pod);
   if (health?.state === "unhealthy") return { kind: "unhealthy", output: health.output ?? "" };
-  if (!health && !container?.readinessProbe) return { kind: "running" };
+  if (!health && !container?.readinessProbe) {
+    // The node sets `started` when the container has not failed at once.
+    return status?.started === false ? { kind: "starting", isRunning: false } : { kind: "running" };
+  }
   return status?.ready ? { kind: "healthy" } : { kind: "starting", isRunning: true };
 }
 

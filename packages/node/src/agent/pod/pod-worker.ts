@@ -9,7 +9,7 @@
 import { rmSync } from "node:fs";
 import { allContainers, type Stored } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { hasEnded } from "@sagong/api/types";
+import { hasEnded, restartPolicyOf } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import type { ContainerState } from "../runtime/model/container-state.js";
@@ -242,8 +242,9 @@ export class PodWorker {
     observation = { ...observation, probes: this.#probes.results };
     const { actions, wakeAtMs } = planPod(observation);
     // A container without probes is reported as running and ready in a single step, as in the
-    // kubelet.
-    if (!this.#probes.isStarting) this.#reportStatus(observation);
+    // kubelet. Docker reports a start at once, and the services that depend on it start then.
+    const isLikeDocker = restartPolicyOf(this.#pod) !== undefined;
+    if (isLikeDocker || !this.#probes.isStarting) this.#reportStatus(observation);
     for (const action of actions) this.#applyAction(action);
     const isDeferred = this.#allocation.pending?.reason === "Deferred";
     const resizeAtMs = isDeferred ? observation.nowMs + RESIZE_RETRY_MS : undefined;
