@@ -15,11 +15,12 @@ import {
 } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import type { Pod } from "@sagong/api/gen/core-v1";
+import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { loadSchema } from "@sagong/api/load-schema";
 import { configNames, isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/api/types";
 import {
   applyManifest,
+  type ApplyOptions,
   discover,
   followObject,
   keyIn,
@@ -83,7 +84,9 @@ export async function deploy(
   const targets = rest.map((manifest) => manifestTarget(manifest, current));
   const apps: App[] = [];
   const others: KubeObject[] = [];
-  for (const target of targets) {
+  // A container does not need the Service for its published ports, so it starts meanwhile.
+  const last = targets.filter((target) => publishesPorts(target, options));
+  for (const target of [...targets.filter((one) => !last.includes(one)), ...last]) {
     const service = templateOf(target.object) && options.services.get(target.name);
     if (service !== undefined) {
       apps.push(
@@ -100,6 +103,16 @@ export async function deploy(
   }
   if (options.hasLeftovers) await pruneProjectObjects(current, options.project, targets);
   return apps;
+}
+
+/** Whether the object is the Service for the published ports of a compose service. */
+function publishesPorts(
+  { resource, object }: ManifestTarget,
+  { services }: DeployOptions,
+): boolean {
+  if (qualifiedResource(resource) !== "services") return false;
+  const { type, selector } = (object as Service).spec ?? {}; // The resource determines the type.
+  return type === "LoadBalancer" && services.has(selector?.["app"] ?? "");
 }
 
 /** Creates the session's namespace if it is missing. */
@@ -208,7 +221,7 @@ async function applyProjectObject(
   };
   if (existing && isOwn && isReplaced?.(existing)) return recreate(session, marked);
   try {
-    return await apply(session, marked);
+    return await apply(session, marked, existing);
   } catch (error) {
     // Some fields cannot be changed, such as the template of a Job.
     if (!existing || !isOwn || isData || !isApiError(error, "Invalid")) throw error;
@@ -219,16 +232,21 @@ async function applyProjectObject(
 /** Deletes an object, and creates it again. */
 export async function recreate(session: Session, target: ManifestTarget): Promise<KubeObject> {
   await remove(session, target);
-  return apply(session, target);
+  return apply(session, target, undefined);
 }
 
-async function apply(session: Session, target: ManifestTarget): Promise<KubeObject> {
-  const { object } = await applyManifest(session, target, {
+async function apply(
+  session: Session,
+  target: ManifestTarget,
+  existing: KubeObject | undefined,
+): Promise<KubeObject> {
+  const options: ApplyOptions = {
     schema: loadSchema(),
     dryRun: "none",
     fieldManager: "sagong-dev",
     fieldValidation: "Strict",
-  });
+  };
+  const { object } = await applyManifest(session, target, options, { existing });
   return object;
 }
 

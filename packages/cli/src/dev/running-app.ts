@@ -40,7 +40,7 @@ export interface AppWaitOptions {
   readonly endsAtFailure: boolean;
 }
 
-const POLL_MS = 50;
+const POLL_MS = 20;
 
 export class RunningApp {
   readonly #session: Session;

@@ -1,6 +1,6 @@
 /** Connections to the HTTPS servers of node agents, with the rules for their certificates. */
 import { once } from "node:events";
-import { connect, type TLSSocket } from "node:tls";
+import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { nodeUserName } from "@sagong/api/access";
 import { CertificateAuthorities } from "../pki/certificate-authorities.js";
 import type { KeyPair } from "../pki/pki.js";
@@ -17,6 +17,17 @@ export interface NodeClient extends KeyPair {
   readonly kubelets?: { readonly ca: string | undefined } | undefined;
 }
 
+type Certificates = Omit<NodeClient, "kubelets">;
+
+/** The context of the last connection. Parsing its certificates takes longer than a handshake. */
+let last: (Certificates & { readonly context: SecureContext }) | undefined;
+
+function secureContextOf({ ca, cert, key }: Certificates): SecureContext {
+  if (last?.ca !== ca || last.cert !== cert || last.key !== key)
+    last = { ca, cert, key, context: createSecureContext({ ca, cert, key }) };
+  return last.context;
+}
+
 /**
  * Connects to the agent. A certificate from the cluster's CA must belong to this node, even if
  * certificates from other CAs are accepted. The reason is that the address comes from the node's
@@ -31,7 +42,8 @@ export async function connectToAgent(
 ): Promise<TLSSocket> {
   const trusted = isKubelet && kubelets ? kubelets.ca : ca;
   const rejectUnauthorized = trusted !== undefined;
-  const socket = connect({ host, port, ca: trusted ?? ca, cert, key, rejectUnauthorized });
+  const secureContext = secureContextOf({ ca: trusted ?? ca, cert, key });
+  const socket = connect({ host, port, secureContext, rejectUnauthorized });
   try {
     await once(socket, "secureConnect", { signal });
     const { raw, subject } = socket.getPeerCertificate();

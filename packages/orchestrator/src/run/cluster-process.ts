@@ -8,7 +8,7 @@ import { type ClusterProcess, clusterProcess } from "../layout/data-dir-lock.js"
 import { ClusterError } from "../layout/options.js";
 import type { WaitDependencies } from "../step-dependencies.js";
 
-const POLL_MS = 50;
+const POLL_MS = 20;
 /** Maximum time of an orderly stop. Each component has 15 seconds before it is killed. */
 const STOP_LIMIT_MS = 120_000;
 

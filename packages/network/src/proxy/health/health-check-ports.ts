@@ -49,7 +49,8 @@ export class HealthCheckPorts {
    */
   async set(service: string, check: HealthCheck | undefined): Promise<void> {
     const known = this.#ports.get(service);
-    const hosts = this.#options.hosts();
+    // Few services have a port, and listing the machine's addresses is slow if it has many pods.
+    const hosts = check ? this.#options.hosts() : [];
     if (known && known.port === check?.port && known.hosts.join() === hosts.join()) {
       known.localEndpoints = check.localEndpoints;
       return;

@@ -141,8 +141,8 @@ export class CniNetwork implements PodNetwork {
     this.#attached.add(pod.id);
     try {
       await makeNamespace(attachment.namespace, pod.userNamespace);
-      await this.#addDockerDns(pod, attachment);
-      const result = await this.#runCniAdd(pod, attachment);
+      const dns = this.#addDockerDns(pod, attachment);
+      const result = await this.#runCniAdd(pod, attachment).finally(() => dns);
       writeRecordFile(join(pod.folder, RECORD), { ...attachment, result });
       const ips = (result?.ips ?? []).map(({ address }) => address.replace(/\/.*$/, ""));
       if (ips.length > 0) return ips;
