@@ -60,6 +60,8 @@ export class RunningApp {
   #apps: readonly App[] = [];
   #wishes: PortWishes = new Map();
   #pods: readonly Pod[] = [];
+  /** The time at which each pod appeared, by uid. */
+  #appearedAtMs: ReadonlyMap<string, number> = new Map();
 
   constructor(session: Session, options: RunningAppOptions) {
     this.#session = session;
@@ -80,9 +82,13 @@ export class RunningApp {
 
   /** Follows pods and logs until the session's signal is aborted. */
   async followPodsAndLogs(): Promise<void> {
-    const { signal } = this.#session;
+    const { signal, clock } = this.#session;
     for await (const found of followObjects(this.#session, PODS, { signal })) {
       this.#pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
+      const [known, nowMs] = [this.#appearedAtMs, clock.monotonicMs()];
+      this.#appearedAtMs = new Map(
+        this.#pods.map(({ metadata: { uid = "" } }) => [uid, known.get(uid) ?? nowMs]),
+      );
       this.#updateAll();
     }
   }
@@ -134,7 +140,8 @@ export class RunningApp {
   async #waitForServices(wait: AppWaitOptions): Promise<number> {
     const { services, timeoutMs, signal, isStrict, endsAtFailure } = wait;
     const { clock } = this.#session;
-    const [sinceMs, hasSettled] = [clock.monotonicMs(), createStabilityCheck(clock)];
+    const sinceMs = clock.monotonicMs();
+    const hasSettled = createStabilityCheck(clock, (uid) => this.#appearedAtMs.get(uid));
     for (;;) {
       const waitedMs = clock.monotonicMs() - sinceMs;
       const all = this.#apps.flatMap((app) => this.#currentPods(app));

@@ -1,7 +1,13 @@
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/types";
+import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { type ServiceObservation, type WaitPolicy, serviceVerdict } from "./service-verdict.js";
+import {
+  createStabilityCheck,
+  type ServiceObservation,
+  type WaitPolicy,
+  serviceVerdict,
+} from "./service-verdict.js";
 
 function podOf(app: string, status: Partial<ContainerStatus>, isUnhealthy = false): Pod {
   const health = {
@@ -85,4 +91,15 @@ it("waits for a restarting service, but fails at once for a missing image", () =
   expect(verdictText(crashing, { waitedMs: 30_000, isStrict: true })).toBeUndefined();
   const withoutImage = podOf("db", { state: { waiting: { reason: "ImagePullBackOff" } } });
   expect(verdictText(withoutImage)).toBe("FAILS: cannot start without its image app:1");
+});
+
+it("createStabilityCheck() requires a quarter of the time since the pod appeared", () => {
+  const clock = new VirtualClock();
+  const hasSettled = createStabilityCheck(clock, () => clock.monotonicMs() - 2_000);
+  const running: Pod = { metadata: { uid: "a" } };
+  expect(hasSettled(running)).toBe(false);
+  clock.advance(499);
+  expect(hasSettled(running)).toBe(false);
+  clock.advance(1);
+  expect(hasSettled(running)).toBe(true);
 });

@@ -64,15 +64,20 @@ export function serviceVerdict(
 
 /**
  * Returns a predicate that tells whether a pod has stayed up long enough. On a slow machine, a
- * broken program also takes longer to fail, so the required time grows with the wait so far.
+ * broken program also takes longer to fail, so the required time grows with the wait so far. The
+ * wait includes the time since the pod appeared, which `appearedAtMs` returns for a uid.
  */
-export function createStabilityCheck(clock: Clock): ServiceObservation["hasSettled"] {
-  const sinceMs = clock.monotonicMs();
+export function createStabilityCheck(
+  clock: Clock,
+  appearedAtMs: (uid: string) => number | undefined,
+): ServiceObservation["hasSettled"] {
+  const beganAtMs = clock.monotonicMs();
   const settledAtMs = new Map<string, number>();
   return ({ metadata, status }) => {
     const { restartCount, state } = status?.containerStatuses?.[0] ?? {};
     if (clock.wallMs() - Date.parse(state?.running?.startedAt ?? "") >= SETTLED_MS) return true;
     const [run, nowMs] = [`${metadata.uid} ${restartCount}`, clock.monotonicMs()];
+    const sinceMs = Math.min(beganAtMs, appearedAtMs(metadata.uid ?? "") ?? beganAtMs);
     const momentMs = Math.min(
       Math.max((nowMs - sinceMs) * MOMENT_SHARE, MOMENT_MIN_MS),
       MOMENT_MAX_MS,
