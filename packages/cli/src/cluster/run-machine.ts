@@ -2,6 +2,7 @@
 import { hostname } from "node:os";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {
+  applyPublicPorts,
   type ClusterDependencies,
   ClusterError,
   type ClusterLayout,
@@ -18,13 +19,14 @@ import { parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
 import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.js";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
+import type { PublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { runtimeToFlags } from "../daemon/runtime-texts.js";
 import type { Io } from "../terminal.js";
 import { runCluster, type RunContext } from "./run-cluster.js";
 
 /** Flags that `sagong init` and `sagong join --control-plane` share. */
-export interface MachineFlags extends RuntimeFlags, BackupFlags, EndpointFlags {
+export interface MachineFlags extends RuntimeFlags, BackupFlags, EndpointFlags, PublicPortsFlags {
   readonly nodeName?: string;
   readonly single: boolean;
   readonly forceNewCluster: boolean;
@@ -54,9 +56,12 @@ export async function runMachine(
   context: RunContext,
 ): Promise<void> {
   const containerRuntime = runtimeChoice(given);
-  const layout = { ...opened.layout, containerRuntime };
-  const machine = { ...opened, layout };
   try {
+    const layout = await applyPublicPorts(
+      { ...opened.layout, containerRuntime },
+      given.publicPorts,
+    );
+    const machine = { ...opened, layout };
     const { clock, io } = context;
     const summary = async (seconds: number): Promise<string> =>
       summaryOf(layout, seconds, await joinCommands(layout, { clock, signal: io.signal }));
@@ -72,7 +77,7 @@ export async function runMachine(
     const flags = runtimeToFlags(containerRuntime);
     await runCluster({ layout, apiServer, start, flags, summary }, context);
   } finally {
-    machine.release();
+    opened.release();
   }
 }
 

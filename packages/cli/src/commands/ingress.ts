@@ -27,6 +27,7 @@ import type { Io } from "../terminal.js";
 interface Flags {
   readonly kubeconfig: string;
   readonly listen: readonly string[];
+  readonly publicListen?: readonly string[];
   readonly httpPort: number;
   readonly httpsPort: number;
   readonly nodeName?: string;
@@ -56,6 +57,11 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
     )
     .option("--http-port <port>", "port for HTTP", parsePort, httpPort)
     .option("--https-port <port>", "port for HTTPS", parsePort, httpsPort)
+    .option(
+      "--public-listen <addresses>",
+      "addresses at which ports 80 and 443 are opened as well, comma-separated",
+      parseAddresses,
+    )
     .option(
       "--node-name <name>",
       "node of this machine, if several machines run the ingress controller; the service uses only those with a ready node",
@@ -89,7 +95,7 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
       start: (surroundings) => {
         const { logger } = surroundings;
         if (ingressEngine === "haproxy" && worker === undefined) logger.warn(HAPROXY_NOTE);
-        const options = { ...rest, hosts: listen };
+        const options = { ...rest, hosts: listen, publicHosts: rest.publicListen };
         const workers = workerProgram(args, io, maxProcesses);
         return withApiClient(kubeconfig, surroundings, (dependencies) =>
           worker !== undefined && io.parent

@@ -20,6 +20,7 @@ import {
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
 import { runDaemon } from "../daemon/run-daemon.js";
+import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { addRuntimeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
 import { installService, isMachineFolder, serviceOption } from "../service/install-service.js";
 import { EXIT_FAILURE, EXIT_USAGE, type Io } from "../terminal.js";
@@ -56,7 +57,7 @@ export async function joinCommand(args: readonly string[], io: Io): Promise<numb
   );
   if (flag !== undefined) {
     io.err(
-      `sagong join: --${flag}: expected --control-plane as well, because a node has no API server\n`,
+      `sagong join: --${flag}: expected --control-plane as well, because a node has no ${flag === "public-ports" ? "ingress" : "API server"}\n`,
     );
     return EXIT_USAGE;
   }
@@ -80,7 +81,8 @@ export async function joinCommand(args: readonly string[], io: Io): Promise<numb
 }
 
 function declareFlags(io: Io): Program {
-  return addBackupFlags(addEndpointFlags(addRuntimeFlags(createProgram("sagong join", io))))
+  const program = addPublicPortsFlags(addRuntimeFlags(createProgram("sagong join", io)));
+  return addBackupFlags(addEndpointFlags(program))
     .description("Add this machine to a cluster that runs on other machines (Linux, root).")
     .argument(
       "[host:port]",
@@ -140,6 +142,7 @@ const CONTROL_PLANE_FLAGS = [
   "apiserver-cert-extra-sans",
   "control-plane-endpoint",
   "force-new-cluster",
+  "public-ports",
   "backup-dir",
   "backup-command",
   "backup-every",

@@ -35,7 +35,7 @@ The cluster is ready after ${seconds.toFixed(1)} s.
   store        ${endpoints}
   API server   ${layout.apiUrl}
   DNS          ${addressOnMachine(layout)}:${layout.dnsPort}
-  ingress      http://${HOST}:${layout.ingressPorts.http}, https://${HOST}:${layout.ingressPorts.https}
+  ingress      http://${HOST}:${layout.ingressPorts.http}, https://${HOST}:${layout.ingressPorts.https}${layout.publicHosts ? "; public at ports 80 and 443" : ""}
   services     ${servicesText(layout)}
   containers   ${containersText(layout, isSingle)}${joinHint(layout)}
   KUBECONFIG   ${layout.kubeconfig}

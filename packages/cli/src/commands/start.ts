@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { loadBridgeFilterWithoutRoot } from "@sagong/node";
 import {
+  applyPublicPorts,
   checkClusterOptions,
   claimAddresses,
   claimDataDir,
@@ -51,6 +52,7 @@ import {
   checkPodNetworks,
   needsUserNamespace,
 } from "../daemon/pod-networks.js";
+import { addPublicPortsFlags, type PublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import {
   addContainerFlags,
@@ -68,6 +70,7 @@ interface Flags
       "dataDir" | "members" | "nodes" | "portOffset" | "transport" | "network" | "containerRuntime"
     >,
     ContainerFlags,
+    PublicPortsFlags,
     RuntimeFlags {
   readonly network?: NetworkKind;
   readonly history?: number;
@@ -193,11 +196,11 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       // Without br_netfilter, the NAT of a pod's reply is reversed only if the reply goes to the
       // node.
       const masqueradesAll = isInNamespace && !(await loadBridgeFilterWithoutRoot());
-      const runAt = (
+      const runAt = async (
         advertiseAddress: string | undefined,
         { awaitRestart, sinceMs }: RunTiming,
       ): Promise<boolean> => {
-        const layout = clusterLayout({
+        const planned = clusterLayout({
           ...options,
           nodes: remembered ?? nodes,
           network: recordedNetwork(options.dataDir),
@@ -206,6 +209,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           masqueradesAll,
           hasRun: hasRun(options.dataDir),
         });
+        const layout = await applyPublicPorts(planned, rest.publicPorts);
         const summary = async (seconds: number): Promise<string> => {
           console ??= await offerConsole(layout, portOffset, context);
           const address = console?.address;
@@ -230,7 +234,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
 }
 
 function declareFlags(io: Io): Program {
-  return addContainerFlags(addRuntimeFlags(createProgram("sagong start", io)))
+  return addContainerFlags(addPublicPortsFlags(addRuntimeFlags(createProgram("sagong start", io))))
     .description("Run a whole cluster on this machine, in the foreground, until Ctrl-C.")
     .option("--data-dir <folder>", "folder for all data of the cluster", CLUSTER_FOLDER)
     .option("-d, --detach", "return when the cluster is ready; `sagong stop` stops it", false)

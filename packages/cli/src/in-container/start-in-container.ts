@@ -67,7 +67,10 @@ export async function stopInContainer(dataDir: string, io: Io): Promise<void> {
 export function requirePodNetwork(flags: {
   readonly network?: string | undefined;
   readonly advertiseAddress?: string | undefined;
+  readonly publicPorts?: boolean | undefined;
 }): void {
+  if (flags.publicPorts)
+    throw new ClusterError("--public-ports: a cluster in a container has no ports of this machine");
   if (flags.network === "host")
     throw new ClusterError("--network host: in a container, pods have networks of their own");
   if (flags.advertiseAddress !== undefined)

@@ -21,7 +21,7 @@ import { RouteInformers } from "./route-informers.js";
 
 export interface OpenIngressOptions extends Pick<
   IngressServerOptions,
-  "hosts" | "ports" | "onListening"
+  "hosts" | "publicHosts" | "ports" | "onListening"
 > {
   readonly nodeName?: string | undefined;
   /** The certificate for hosts that have no certificate of their own. */
@@ -42,7 +42,15 @@ export interface OpenIngress {
 }
 
 export function openIngress(
-  { hosts, ports, nodeName, defaultPair, writesStatus, onListening }: OpenIngressOptions,
+  {
+    hosts,
+    publicHosts,
+    ports,
+    nodeName,
+    defaultPair,
+    writesStatus,
+    onListening,
+  }: OpenIngressOptions,
   dependencies: ComponentDependencies,
 ): OpenIngress {
   const { clock, logger } = dependencies;
@@ -76,6 +84,7 @@ export function openIngress(
   const server = new IngressServer(
     {
       hosts,
+      publicHosts,
       ports,
       tls: { ...defaultPair, contextOf: (name) => certificates.contextOf(name) },
       handle: (exchange) => handler.handle(exchange),

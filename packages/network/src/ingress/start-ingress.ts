@@ -28,6 +28,8 @@ export interface IngressOptions {
   /** Port for HTTP. 0: any free port. */
   readonly httpPort?: number | undefined;
   readonly httpsPort?: number | undefined;
+  /** IP addresses at which ports 80 and 443 are opened as well. Default: none. */
+  readonly publicHosts?: readonly string[] | undefined;
   /** Time that running requests have to finish after `close`. */
   readonly graceMs?: number | undefined;
   /**
@@ -51,6 +53,7 @@ export async function startIngress(
     httpPort = INGRESS_DEFAULTS.httpPort,
     httpsPort = INGRESS_DEFAULTS.httpsPort,
     graceMs = INGRESS_DEFAULTS.graceMs,
+    publicHosts,
     nodeName,
     workers: program,
   }: IngressOptions,
@@ -62,6 +65,7 @@ export async function startIngress(
   const parts = openIngress(
     {
       hosts,
+      publicHosts,
       ports: { http: httpPort, https: httpsPort },
       nodeName,
       defaultPair,

@@ -60,8 +60,11 @@ export async function freePortOffset(dataDir: string): Promise<number> {
 /** One warning for each ingress port that another program uses. The ingress retries until the port is free. */
 export async function ingressPortWarnings({
   ingressPorts,
+  publicHosts,
 }: ClusterLayout): Promise<readonly string[]> {
-  const ports = Object.entries(ingressPorts).filter(([, port]) => port !== 0);
+  const ports = [ingressPorts, ...(publicHosts ? [{ http: 80, https: 443 }] : [])]
+    .flatMap((pair) => Object.entries(pair))
+    .filter(([, port]) => port !== 0);
   const free = await Promise.all(ports.map(([, port]) => isPortFree(port, HOST)));
   return ports.flatMap(([entry, port], i) =>
     free[i]

@@ -18,6 +18,8 @@ export interface ClusterRecord {
   readonly network?: NetworkRecord | undefined;
   /** Undefined if the whole control plane is on this machine. */
   readonly machine?: MachineRecord | undefined;
+  /** Whether the ingress answers at ports 80 and 443 of the machine. */
+  readonly publicPorts?: true | undefined;
 }
 
 const RECORD = "cluster.json";
@@ -63,7 +65,8 @@ export function parseRecord(text: string): ClusterRecord | undefined {
   if ("network" in value && network === undefined) return undefined;
   const machine = "machine" in value ? readMachine(value["machine"]) : undefined;
   if ("machine" in value && machine === undefined) return undefined;
-  return { format, members, nodes, hasRun, network, machine };
+  const publicPorts = value["publicPorts"] === true || undefined;
+  return { format, members, nodes, hasRun, network, machine, publicPorts };
 }
 
 /** Records a successful start. Call it only when all members serve, so that a refused start changes nothing. */

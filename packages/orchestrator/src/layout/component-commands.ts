@@ -138,6 +138,7 @@ export function componentsOf(layout: ClusterLayout): readonly ComponentProcess[]
       `--listen=${[...new Set([HOST, layout.address])].join(",")}`,
       `--http-port=${layout.ingressPorts.http}`,
       `--https-port=${layout.ingressPorts.https}`,
+      ...(layout.publicHosts ? [`--public-listen=${layout.publicHosts.join(",")}`] : []),
       ...machineArgs,
     ]),
     ...(layout.proxyMode === "none" ? [] : [part("proxy", ["proxy", ...proxyArgs(layout)])]),

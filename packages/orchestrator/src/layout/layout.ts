@@ -92,6 +92,8 @@ export interface ClusterLayout {
   readonly podDns: string | undefined;
   /** HTTP and HTTPS for ingresses and gateways. The cluster also starts if one of these ports is in use. */
   readonly ingressPorts: { readonly http: number; readonly https: number };
+  /** Addresses at which the ingress also answers on ports 80 and 443. Default: none. */
+  readonly publicHosts?: readonly string[] | undefined;
   /** Metrics of the service proxy. */
   readonly proxyPort: number;
   readonly apiUrl: string;

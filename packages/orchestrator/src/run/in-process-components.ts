@@ -271,14 +271,14 @@ export async function runIngress({
   parts,
   ...around
 }: InProcessCluster): Promise<void> {
-  const { address, ingressPorts, machine: nodeName } = layout;
+  const { address, ingressPorts, publicHosts, machine: nodeName } = layout;
   const { http: httpPort, https: httpsPort } = ingressPorts;
   const { startIngress } = await import("@sagong/network/ingress"); // Loaded on demand, see above.
   const client = api.inProcessClient(componentUser("system:kube-ingress"));
   const logger = around.logger.with({ part: "ingress" });
   parts.push(
     await startIngress(
-      { hosts: [...new Set([HOST, address])], httpPort, httpsPort, nodeName },
+      { hosts: [...new Set([HOST, address])], httpPort, httpsPort, publicHosts, nodeName },
       { ...around, logger, client },
     ),
   );

@@ -20,6 +20,8 @@ import { respondWithText } from "./write-response.js";
 export interface IngressServerOptions {
   readonly hosts: readonly string[];
   readonly ports: Readonly<Record<Entry, number>>;
+  /** Addresses at which ports 80 and 443 are opened as well. */
+  readonly publicHosts?: readonly string[] | undefined;
   readonly tls: ServerTls;
   readonly handle: (exchange: Exchange) => void;
   /** Called with all open ports when a port is open at the last host. */
@@ -30,9 +32,15 @@ export interface IngressServerOptions {
 export interface OpenPort {
   readonly entry: Entry;
   readonly host: string;
+  /** Whether this is port 80 or 443 of a public address. The service does not lead to these. */
+  readonly isPublic?: boolean | undefined;
   readonly server: Server;
 }
 
+type WantedPort = Omit<OpenPort, "server"> & { readonly port: number };
+
+const PUBLIC_PORTS = { http: 80, https: 443 } as const;
+const ENTRIES = ["http", "https"] as const;
 const RETRY_MS = 5_000;
 const STREAMS_MAX = 256;
 
@@ -110,9 +118,14 @@ export class IngressServer {
   }
 
   async listen(): Promise<void> {
-    const { hosts } = this.#options;
+    const { hosts, ports, publicHosts = [] } = this.#options;
     await Promise.all(
-      hosts.flatMap((host) => [this.#listen("http", host), this.#listen("https", host)]),
+      ENTRIES.flatMap((entry) => [
+        ...hosts.map((host) => this.#listen({ entry, host, port: ports[entry] })),
+        ...publicHosts.map((host) =>
+          this.#listen({ entry, host, port: PUBLIC_PORTS[entry], isPublic: true }),
+        ),
+      ]),
     );
   }
 
@@ -133,10 +146,10 @@ export class IngressServer {
 
   /** Accepts connections from a port, which may belong to another process. */
   acceptFromPort(port: OpenPort): void {
-    const { entry, host, server } = port;
+    const { entry, host, isPublic, server } = port;
     this.#listener.adopt(server, entry === "https" ? "tls" : "plain");
     this.#openPorts.add(port);
-    if (host !== this.#options.hosts.at(-1)) return;
+    if (isPublic || host !== this.#options.hosts.at(-1)) return;
     this.#open[entry] = portOf(server);
     this.#options.onListening({ ...this.#open });
   }
@@ -170,15 +183,15 @@ export class IngressServer {
     await this.#tasks.settled();
   }
 
-  async #listen(entry: Entry, host: string): Promise<void> {
-    const { ports } = this.#options;
-    const port = ports[entry];
+  async #listen(wanted: WantedPort): Promise<void> {
+    const { entry, host, port, isPublic } = wanted;
     try {
       const server = createServer();
-      server.listen({ host, port });
+      // IPv4 has a public port of its own, so that its clients keep their usual addresses.
+      server.listen({ host, port, ipv6Only: isPublic && host === "::" });
       await once(server, "listening");
       if (this.#isClosing) return void server.close();
-      this.acceptFromPort({ entry, host, server });
+      this.acceptFromPort({ entry, host, isPublic, server });
       this.#logger.info("listening for requests", { entry, host, port: portOf(server) });
     } catch (error) {
       this.#logger.warn("cannot listen on the port: retrying every 5 s", {
@@ -190,7 +203,7 @@ export class IngressServer {
       if (this.#isClosing) return;
       const retry = this.#clock.schedule(RETRY_MS, () => {
         this.#retries.delete(retry);
-        this.#tasks.run("listen", () => this.#listen(entry, host));
+        this.#tasks.run("listen", () => this.#listen(wanted));
       });
       this.#retries.add(retry);
     }

@@ -93,9 +93,10 @@ function handleParentMessage(
 ): void {
   switch (message.type) {
     case "accept": {
-      const { entry, host } = message;
+      const { entry, host, isPublic } = message;
       // The socket is undefined if the parent closed it before it was sent.
-      if (socket instanceof Server) server.acceptFromPort({ entry, host, server: socket });
+      if (socket instanceof Server)
+        server.acceptFromPort({ entry, host, isPublic, server: socket });
       return;
     }
     case "move":

@@ -7,7 +7,12 @@ export type MessageToWorker =
   /** The first message. `defaultPair` is the certificate for hosts without their own. */
   | { readonly type: "begin"; readonly defaultPair: KeyPair }
   /** Accept connections from the server that comes with the message. */
-  | { readonly type: "accept"; readonly entry: Entry; readonly host: string }
+  | {
+      readonly type: "accept";
+      readonly entry: Entry;
+      readonly host: string;
+      readonly isPublic?: boolean | undefined;
+    }
   /** Ask this share of the clients to connect again. */
   | { readonly type: "move"; readonly share: number }
   /** Accept no more connections, and close the open ones as soon as no request would fail. */

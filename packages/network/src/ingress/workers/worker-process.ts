@@ -96,7 +96,8 @@ export class WorkerProcess {
     for (const port of ports) {
       if (this.#ports.has(port)) continue;
       this.#ports.add(port);
-      this.#send({ type: "accept", entry: port.entry, host: port.host }, port);
+      const { entry, host, isPublic } = port;
+      this.#send({ type: "accept", entry, host, isPublic }, port);
     }
   }
 
