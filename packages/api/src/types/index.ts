@@ -7,12 +7,12 @@ export { CONFIGURATION_DIGEST } from "./configuration-digest.js";
 export { defaultPullPolicy, mayRestartAll } from "./container.js";
 export {
   capabilityOf,
-  volumeContextOf,
   type CsiVolume,
   csiVolumeOf,
   entriesOf,
   inlineVolumeOf,
   needsGroupChange,
+  volumeContextOf,
 } from "./csi-volume.js";
 export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.js";
 export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
@@ -66,9 +66,9 @@ export {
   claimNameOf,
   claimsOfPod,
   consumerOf,
-  noLongerNeedsClaims,
   isClaimOwnedBy,
   isReservedFor,
+  noLongerNeedsClaims,
 } from "./pod-resource-claims.js";
 export {
   type AvailabilityOptions,
@@ -105,6 +105,21 @@ export {
   SERVICE_IN_USE,
   USE_REPORT_MS,
 } from "./scale-to-zero.js";
+export {
+  type FetchResult,
+  IMAGE_ACTIONS,
+  type ImageAction,
+  imageActionOf,
+  imageActionPath,
+  isKeptImage,
+  isSentImage,
+  KEPT_IMAGES_PREFIX,
+  type MissingBlob,
+  parseSentImage,
+  SENT_IMAGES_HOST,
+  type SentBlob,
+  sentImageReference,
+} from "./sent-images.js";
 export { portsOf } from "./service-ports.js";
 export { SERVICE_REVISION } from "./service-revision.js";
 export {
@@ -148,12 +163,12 @@ export {
   BIND_COMPLETED,
   bindingPatch,
   CLAIM_PROTECTION,
+  classAllowsNode,
   findVolume,
   hasProvisioner,
-  classAllowsNode,
+  isAccessibleFromNode,
   isBoundTo,
   isVolumeReservedFor,
-  isAccessibleFromNode,
   LOCAL_PROVISIONER,
   nodeOfVolume,
   NODES_WITHOUT_ROOM,

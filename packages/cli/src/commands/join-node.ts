@@ -183,10 +183,11 @@ async function startNode(
 }
 
 async function startAgent(
-  { nodeName, address, settings, config }: JoinedNode,
+  node: JoinedNode,
   flags: NodeFlags & { readonly dataDir: string },
   { around, io, client }: NodeDependencies & { readonly client: RestObjectClient },
 ): Promise<NodeAgent> {
+  const { nodeName, address, settings, config } = node;
   const { caData: ca = "", certData: cert = "", keyData: key = "" } = config;
   const { dataDir, port, cniBinDir: binDirs } = flags;
   const containerRuntime = runtimeChoice(flags);
@@ -210,6 +211,7 @@ async function startAgent(
       address,
       port,
       tls: { ca, ...pair },
+      readClientCertificate: createNodeTlsReader(dataDir, node),
       network: { hasRoutes: !readNetworkList(confDir) },
       clusterDns: settings.clusterDns,
       clusterDomain: settings.dnsDomain,

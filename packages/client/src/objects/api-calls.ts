@@ -231,7 +231,7 @@ export class ApiCalls {
 
   /** The body of a GET as a stream, for logs. */
   stream(path: string, signal?: AbortSignal): Promise<IncomingMessage> {
-    return this.#send({ method: "GET", path, accept: "application/json, */*", signal });
+    return this.send({ method: "GET", path, accept: "application/json, */*", signal });
   }
 
   /** Opens streams to a pod. */
@@ -256,7 +256,7 @@ export class ApiCalls {
   async json(request: RestRequest): Promise<unknown> {
     if (this.#take && request.method !== "GET") return this.#take(request);
     const body = await readStream(
-      await this.#send(request),
+      await this.send(request),
       MAX_ANSWER_BYTES,
       () =>
         new ConnectionError(
@@ -273,6 +273,16 @@ export class ApiCalls {
     }
   }
 
+  /** Sends any request, and resolves with the body of a successful response as a stream. */
+  send(request: RestRequest): Promise<IncomingMessage> {
+    return this.#connection.stream({
+      ...request,
+      path: `${this.#root}${request.path}`,
+      signal: request.signal ?? this.#signal,
+      onWarning: this.#onWarning,
+    });
+  }
+
   async *#watch<T>(
     resource: Resource,
     call: WatchCall,
@@ -284,7 +294,7 @@ export class ApiCalls {
       allowWatchBookmarks: true,
       resourceVersion,
     });
-    const body = await this.#send({ method: "GET", path, signal, ...(accept ? { accept } : {}) });
+    const body = await this.send({ method: "GET", path, signal, ...(accept ? { accept } : {}) });
     try {
       for await (const line of splitLines(body)) {
         if (line === "") continue;
@@ -299,15 +309,6 @@ export class ApiCalls {
 
   async #requestObject(request: RestRequest): Promise<Stored> {
     return (await this.json(request)) as Stored; // The response to an object's path is this object.
-  }
-
-  #send(request: RestRequest): Promise<IncomingMessage> {
-    return this.#connection.stream({
-      ...request,
-      path: `${this.#root}${request.path}`,
-      signal: request.signal ?? this.#signal,
-      onWarning: this.#onWarning,
-    });
   }
 }
 

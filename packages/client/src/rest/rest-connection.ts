@@ -11,7 +11,7 @@ import {
   request as httpRequest,
 } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
-import type { Duplex } from "node:stream";
+import { type Duplex, pipeline, type Readable } from "node:stream";
 import { ApiError } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
@@ -30,6 +30,8 @@ export interface RestRequest {
   /** The path, including the query. */
   readonly path: string;
   readonly body?: unknown;
+  /** Bytes of any length, instead of `body`. Such a request is never repeated. */
+  readonly bodyStream?: Readable | undefined;
   readonly contentType?: string;
   readonly accept?: string;
   readonly signal?: AbortSignal | undefined;
@@ -239,15 +241,17 @@ export class RestConnection {
     const body = request.body === undefined ? undefined : writeJson(request.body);
     const call = this.#startRequest(request, this.#headers(request, body));
     const isUnsent = watchHandshake(call);
+    // If the pipeline fails, it destroys `call` with the same error.
+    if (request.bodyStream) pipeline(request.bodyStream, call, () => {});
     // With a string, Node.js would send the headers in UTF-8 too, and so encode a user's name twice.
-    call.end(body === undefined ? undefined : Buffer.from(body));
+    else call.end(body === undefined ? undefined : Buffer.from(body));
     try {
       // node:http emits "response" with an IncomingMessage.
       const [response] = (await once(call, "response")) as [IncomingMessage];
       return response;
     } catch (error) {
       if (request.signal?.aborted) throw request.signal.reason;
-      if (!hasCode(error, "ECONNRESET")) throw this.#unreachableError(error);
+      if (request.bodyStream || !hasCode(error, "ECONNRESET")) throw this.#unreachableError(error);
       // The server closed the idle connection just as it was reused. Requests without side effects
       // are retried.
       if (request.method === "GET" && call.reusedSocket) return this.#send(request, isRepeated);

@@ -2,6 +2,7 @@
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { FlagTexts } from "@sagong/client/controller";
+import type { KeyPair } from "@sagong/client/pki";
 import type { DockerConfig } from "../images/registry-client/credentials.js";
 import type { RegistrySettings } from "../images/registry-client/registry-settings.js";
 import type { NodeNetworkOptions } from "./network/node-network.js";
@@ -22,6 +23,11 @@ export interface NodeAgentOptions {
   /** Port of the agent's server. 0 selects a free port. */
   readonly port: number;
   readonly tls: AgentServerOptions["tls"];
+  /**
+   * Returns the node's current certificate for requests to other nodes. Default: the certificate of
+   * the agent's server, which must then be valid for clients too.
+   */
+  readonly readClientCertificate?: (() => KeyPair) | undefined;
   /** Address range for pods. If undefined, the cluster assigns the ranges that `network` needs. */
   readonly podCidr?: string;
   /** Set if pods have their own networks. If undefined, they share the machine's network. */

@@ -72,6 +72,7 @@ class Agent implements NodeAgent {
   readonly #podCheck: PodCheck;
   readonly #tasks: TaskGroup;
   readonly #closing = new AbortController();
+  #tls: AgentServerOptions["tls"];
   #pods: NodePods | undefined;
   #heartbeat: Heartbeat | undefined;
   #server: AgentServer | undefined;
@@ -84,10 +85,16 @@ class Agent implements NodeAgent {
   ) {
     this.#options = options;
     this.#dependencies = dependencies;
+    this.#tls = options.tls;
     prepareDataDir(options.dataDir);
     this.#parts = openParts(options, {
       ...dependencies,
       pods: () => this.#pods,
+      readNodeClient: () => ({
+        ...this.#tls,
+        ...options.readClientCertificate?.(),
+        ca: this.#tls.ca,
+      }),
       onNodeChange: () => this.#heartbeat?.wake(),
     });
     this.#parts.metrics.trackCertificateExpiry(options.tls.cert);
@@ -147,6 +154,7 @@ class Agent implements NodeAgent {
   }
 
   renewCertificate(tls: AgentServerOptions["tls"]): void {
+    this.#tls = tls;
     this.#server?.renewCertificate(tls);
     this.#parts.metrics.trackCertificateExpiry(tls.cert);
   }
@@ -156,6 +164,7 @@ class Agent implements NodeAgent {
     const { shutdownGraceMs = 0, shutdownGraceCriticalMs: criticalMs, dataDir } = this.#options;
     const parts = this.#parts;
     this.#closing.abort(new Error("closed"));
+    parts.sentImages.close();
     parts.stats.stop();
     // After this call, pods start nothing new. Running operations end when the runtime closes
     // below.

@@ -2,6 +2,7 @@
 import { NODES, PODS, SERVICES } from "@sagong/api";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { MetricsRegistry } from "@sagong/base";
+import type { NodeClient } from "@sagong/client/agent";
 import { EventRecorder } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
@@ -16,6 +17,7 @@ import { StatusManager } from "./pods/status-manager.js";
 import { TokenManager } from "./pods/token-manager.js";
 import { EVICTION_DEFAULTS, EvictionManager } from "./pressure/eviction-manager.js";
 import { readSignals } from "./pressure/node-pressure.js";
+import { SentImages } from "./sent-images/sent-images.js";
 import { AgentMetrics } from "./stats/agent-metrics.js";
 import { NodeStats } from "./stats/node-stats.js";
 import { NodeStorage } from "./storage/node-storage.js";
@@ -31,6 +33,7 @@ export interface AgentParts {
   readonly tokens: TokenManager;
   readonly imageAccess: ImageAccess;
   readonly images: NodeImages;
+  readonly sentImages: SentImages;
   readonly storage: NodeStorage;
   readonly devices: NodeDevices;
   readonly evictions: EvictionManager;
@@ -45,6 +48,8 @@ export interface PartsDependencies extends NodeAgentDependencies {
   readonly metrics: MetricsRegistry;
   /** Returns undefined until the agent's server listens. */
   readonly pods: () => NodePods | undefined;
+  /** Returns the certificate for requests to other nodes. */
+  readonly readNodeClient: () => NodeClient;
   /** Called when the status of the node has changed. */
   readonly onNodeChange: () => void;
 }
@@ -58,6 +63,8 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
   const metrics = new AgentMetrics(nodeName, dependencies);
   const imageAccess = new ImageAccess(clock, options.imageVerification);
   const storage = new NodeStorage(options, { ...dependencies, events, imageAccess });
+  const sentImages = new SentImages(nodeName, dependencies);
+  const isKept = (name: string): Promise<boolean> => sentImages.isKept(name);
   const ofNode = { resource: PODS, fieldSelector: `spec.nodeName=${nodeName}` };
   const self = { resource: NODES, fieldSelector: `metadata.name=${nodeName}` };
   return {
@@ -69,7 +76,8 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
     statuses: new StatusManager(dependencies),
     tokens: new TokenManager(dependencies),
     imageAccess,
-    images: new NodeImages({ ...dependencies, imageAccess, volumeImages: storage.images }),
+    images: new NodeImages({ ...dependencies, imageAccess, volumeImages: storage.images, isKept }),
+    sentImages,
     storage,
     devices: new NodeDevices(options, {
       ...dependencies,

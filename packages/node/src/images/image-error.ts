@@ -34,6 +34,13 @@ export class RegistryRefusalError extends ImageError {
   }
 }
 
+/** The disk has no room for the image. */
+export class DiskFullError extends ImageError {
+  constructor(message: string) {
+    super("refused", message);
+  }
+}
+
 /**
  * No connection was possible: the host is unknown or nothing listens. A wrong name is more likely
  * than a temporary failure.

@@ -8,11 +8,13 @@ export {
   familiarName,
   parseImageReference,
   referenceText,
+  storedName,
 } from "./format/image-reference.js";
 export { hostPlatform, parsePlatform, type Platform, platformText } from "./format/platform.js";
 export { ImageError } from "./image-error.js";
 export type { PullEvent, PullProgress } from "./pull/pull-event.js";
 export { pullImage } from "./pull/pull-image.js";
+export { retry } from "./pull/retry.js";
 export { pushImage } from "./push/push-image.js";
 export {
   type DockerConfig,

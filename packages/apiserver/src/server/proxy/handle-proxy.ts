@@ -9,6 +9,7 @@ import { type IncomingMessage, request as httpRequest } from "node:http";
 import { pipeline, Readable } from "node:stream";
 import { createGunzip, createGzip } from "node:zlib";
 import { badRequest, methodNotAllowed, type ServedDefinition } from "@sagong/api";
+import { imageActionOf } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { type UpgradeResponse, waitForResponse } from "@sagong/client/streaming";
@@ -18,7 +19,12 @@ import { pipeConnections } from "../pipe-connections.js";
 import type { ResourceCall } from "../resource-request.js";
 import { connectToTarget, type TargetConnection } from "./connect-to-target.js";
 import { responseHeaders, requestHeaders } from "./proxied-headers.js";
-import { proxyTarget, type ProxyTarget, unreachableServiceError } from "./proxy-target.js";
+import {
+  type NodeTarget,
+  proxyTarget,
+  type ProxyTarget,
+  unreachableServiceError,
+} from "./proxy-target.js";
 import { rewriteHtml } from "./rewrite-html.js";
 import { type LinkContext, rewriteLink } from "./rewrite-links.js";
 import { sendBody } from "./send-body.js";
@@ -30,7 +36,7 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
   const { info, request, response, server, signal, url } = call;
   const { namespace = "", name: id = "", proxied = "", resource } = info;
   const target = await proxyTarget({ resource, namespace, id }, server);
-  if (target.kind === "node") requireReadMethod(request);
+  if (target.kind === "node" && !isImageAction(call, target)) requireReadMethod(request);
   const isUpgrade = request.takeConnection !== undefined;
   // Redirects to the path with a slash at its end, so that relative links of pages work.
   if (proxied === "" && !isUpgrade && (request.method === "GET" || request.method === "HEAD")) {
@@ -53,6 +59,18 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
     serverHost,
   };
   await forwardResponse(answer, { response, place });
+}
+
+/**
+ * Whether the request is one of those with which `sagong deploy` sends images. They need the right
+ * `create nodes/proxy`. The path must match exactly, so that it cannot lead to another route.
+ */
+function isImageAction(
+  { info: { proxied = "" }, request }: ProxyCall,
+  { agent }: NodeTarget,
+): boolean {
+  const isPlainPost = request.method === "POST" && !request.takeConnection;
+  return isPlainPost && !agent.isKubelet && imageActionOf(proxied) !== undefined;
 }
 
 /**

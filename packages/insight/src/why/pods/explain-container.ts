@@ -10,6 +10,7 @@ import type {
 import { ageOf } from "@sagong/api/meta";
 import {
   HOST_PROCESS_FORBIDDEN,
+  isSentImage,
   isStopRequested,
   restartPolicyOf,
   RUN_REQUEST,
@@ -27,6 +28,7 @@ import {
 import { explainHealth } from "./explain-health.js";
 import { hostProcessHelp, explainRefusedFallback } from "./host-process-help.js";
 import { imageHelp, isRegistryUnreachable } from "./image-help.js";
+import { explainSentImage } from "./explain-sent-image.js";
 import { templateHelp } from "./pod-template.js";
 import { canKillContainer, portHelp } from "./port-help.js";
 import { probeResponseText, probeHelp, probeText } from "./probe-text.js";
@@ -184,6 +186,11 @@ function explainImageFailure(facts: Facts, placed: LocatedContainer, message = "
   const isNever = container.imagePullPolicy === "Never";
   const image = container.image ?? "";
   const evidence = [...(message ? [message] : []), ...explainRefusedFallback(facts, pod)];
+  if (isSentImage(image)) {
+    const { reason, help } = explainSentImage(message);
+    const text = `cannot start ${containerDisplayName(placed)}: ${reason} ${image}`;
+    return problemAnswer(nameOf("pod", pod), text, { field: `${place}.image`, evidence, help });
+  }
   const why = isRegistryUnreachable(message) ? ": its registry cannot be reached" : "";
   return problemAnswer(
     nameOf("pod", pod),

@@ -48,6 +48,11 @@ export interface PodSources {
   secret(name: string): Promise<Secret | undefined>;
   /** Returns the machine's own credentials for an image. Default: none. */
   machineCredentials?(image: string): Promise<readonly RegistryCredentials[]>;
+  /**
+   * Makes an image that `sagong deploy` has sent ready for containers, with the help of other nodes.
+   * Rejects with `RuntimeError`. Default: such images are not available.
+   */
+  fetchSentImage?(name: string): Promise<void>;
   /** Returns a token of the pod's service account, renewed before it expires. Rejects with `ApiError`. */
   accountToken(pod: Pod, projection: ServiceAccountTokenProjection): Promise<string>;
   /**

@@ -17,6 +17,9 @@ import type { DockerConfig } from "../../images/registry-client/credentials.js";
 import type { NodeDevices } from "../devices/node-devices.js";
 import { machineCredentials } from "../pod/images/machine-credentials.js";
 import type { PodSources } from "../pod/node-context.js";
+import { RuntimeError } from "../runtime/runtime.js";
+import { failureText } from "../sent-images/failure-text.js";
+import type { SentImages } from "../sent-images/sent-images.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import type { HostProcessGate } from "./host-process-gate.js";
 import type { TokenManager } from "./token-manager.js";
@@ -30,6 +33,7 @@ export interface PodReferencesParts {
   readonly tokens: TokenManager;
   readonly hostProcesses: HostProcessGate;
   readonly storage: NodeStorage;
+  readonly sentImages: SentImages;
   readonly devices: NodeDevices;
   readonly services: Informer<Service>;
   /** If undefined, the local user is assumed to have no registry logins. */
@@ -66,6 +70,11 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
       const read = readDockerConfig;
       return read ? machineCredentials(image, read, logger) : [];
     },
+    fetchSentImage: (name) =>
+      parts.sentImages.fetch(name).catch((error: unknown) => {
+        signal.throwIfAborted();
+        throw new RuntimeError("ErrImagePull", failureText(error), { cause: error });
+      }),
     secret: (name): Promise<Secret | undefined> =>
       ifFound(client.get(SECRETS, { namespace, name }, { signal })),
     runtimeHandler: async (name) =>

@@ -3,10 +3,13 @@
  * with which credentials. The runtime stores the images and creates containers from them.
  */
 import type { HealthSettings } from "@sagong/api/types";
+import type { ImageStore } from "../../images/store/image-store.js";
 
 export interface ImageService {
   /** Folder with the pull records, shared by all nodes that have these images. */
   readonly pullsDir: string;
+  /** Undefined if another program stores the images, such as containerd. */
+  readonly local?: LocalImages;
   /** Finds an image by name, digest or id. Undefined if it is not on the node. */
   imageStatus(reference: string): Promise<RuntimeImage | undefined>;
   /**
@@ -28,6 +31,13 @@ export interface ImageService {
   removeImage(id: string): Promise<void>;
   /** Disk usage of all images. */
   usage(): Promise<ImageUsage>;
+}
+
+/** Direct access to a runtime's images, for those that come without a registry. */
+export interface LocalImages {
+  openStore(): Promise<ImageStore>;
+  /** Unpacks an image of the store, so that containers can start from it at once. */
+  unpack(reference: string): Promise<void>;
 }
 
 export interface PullBlocker {

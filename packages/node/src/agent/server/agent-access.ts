@@ -1,10 +1,13 @@
 /**
  * Decides who may use the agent's server. Admins may, and the API server counts as an admin. Users
  * that the API server authorizes also may, for example metrics scrapers (k8s.io/kubernetes
- * pkg/kubelet/server/auth.go).
+ * pkg/kubelet/server/auth.go). Other nodes may only read the images that `sagong deploy` has sent.
  */
 import type { IncomingMessage } from "node:http";
-import { isAdmin } from "@sagong/api/access";
+import { ifFound, NODES } from "@sagong/api";
+import { isAdmin, nodeNameOf } from "@sagong/api/access";
+import { imageActionOf } from "@sagong/api/types";
+import type { ObjectClient } from "@sagong/client";
 import { DelegatedAccess, type DelegatedAccessDependencies } from "@sagong/client/controller";
 
 /** Maps the first path segment to node subresources. Access to any one of them is enough. */
@@ -22,10 +25,12 @@ const VERBS: Readonly<Record<string, string>> = { GET: "get", HEAD: "get" };
 
 export class AgentAccess {
   readonly #nodeName: string;
+  readonly #client: ObjectClient;
   readonly #delegated: DelegatedAccess;
 
   constructor(nodeName: string, dependencies: DelegatedAccessDependencies) {
     this.#nodeName = nodeName;
+    this.#client = dependencies.client;
     this.#delegated = new DelegatedAccess(dependencies);
   }
 
@@ -37,9 +42,12 @@ export class AgentAccess {
     const user = await this.#delegated.userOf(request);
     if (!user) return { code: 401, message: "Unauthorized" };
     if (isAdmin(user)) return undefined;
+    const { pathname } = new URL(request.url ?? "/", "https://agent");
+    const isImageRead = !isStream && imageActionOf(pathname) === "read";
+    if (isImageRead && (await this.#isRegistered(nodeNameOf(user)))) return undefined;
     // A stream can change the container, so it needs the verb `create` whatever its HTTP method is.
     const verb = isStream ? "create" : (VERBS[request.method ?? ""] ?? "create");
-    const [, first = ""] = new URL(request.url ?? "/", "https://agent").pathname.split("/");
+    const [, first = ""] = pathname.split("/");
     const parts = PARTS[first] ?? ["proxy"];
     const node = { version: "v1", resource: "nodes", name: this.#nodeName };
     for (const subresource of parts) {
@@ -48,6 +56,11 @@ export class AgentAccess {
     }
     const message = `Forbidden (user=${user.name}, verb=${verb}, resource=nodes, subresource(s)=[${parts.join(" ")}])`;
     return { code: 403, message };
+  }
+
+  /** A node that was removed from the cluster still has its certificate. */
+  async #isRegistered(name: string | undefined): Promise<boolean> {
+    return Boolean(name && (await ifFound(this.#client.get(NODES, { name }))));
   }
 }
 

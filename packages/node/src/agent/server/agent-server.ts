@@ -42,6 +42,7 @@ export interface AgentServerDependencies {
   readonly streams: StreamServer;
   readonly access: Pick<AgentAccess, "refusalOf">;
   readonly drivers: Pick<DriverRelay, "handle">;
+  readonly serveImages?: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   /** Returns the pods that are on this node now. */
   readonly pods: () => readonly Pod[];
   readonly podCheck?: Pick<PodCheck, "result">;
@@ -67,6 +68,7 @@ export const AGENT_ROUTES: readonly string[] = [
   "/csi/DRIVER/METHOD",
   "/flagz",
   "/healthz",
+  "/images/ACTION",
   "/metrics",
   "/metrics/cadvisor",
   "/metrics/probes",
@@ -163,7 +165,8 @@ export class AgentServer {
       response.writeHead(200, { "content-type": page.type, ...page.headers }).end(page.body);
       return;
     }
-    const { podCheck } = this.#dependencies;
+    const { podCheck, serveImages } = this.#dependencies;
+    if (verb === "images" && serveImages) return serveImages(request, response);
     if (verb === POD_CHECK_PATH && podCheck) {
       const isFresh = url.searchParams.get("fresh") === "true";
       return sendJson(response, await podCheck.result({ isFresh }));

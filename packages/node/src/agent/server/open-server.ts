@@ -3,6 +3,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
 import type { AgentParts } from "../open-parts.js";
 import type { PodCheck } from "../pod-check/pod-check.js";
+import { serveImages } from "../sent-images/serve-images.js";
 import { findPodListeners } from "../stats/pod-listeners.js";
 import { DriverRelay } from "../storage/csi/driver-relay.js";
 import { AgentAccess } from "./agent-access.js";
@@ -30,6 +31,8 @@ export function openServer(
       logger,
       access: new AgentAccess(nodeName, dependencies),
       drivers: new DriverRelay(storage.drivers),
+      serveImages: (request, response) =>
+        serveImages(request, response, { images: parts.sentImages, clock }),
       pods,
       podCheck,
       stats: () => stats.summary(),

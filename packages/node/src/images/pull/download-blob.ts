@@ -5,13 +5,13 @@
 import { errorText } from "@sagong/base";
 import type { Descriptor } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
-import type { RegistryClient } from "../registry-client/registry-client.js";
 import type { IncomingBlob } from "../store/incoming-blob.js";
 import type { ImageStore } from "../store/image-store.js";
+import type { ImageSource } from "./image-source.js";
 import { retry, type RetryOptions } from "./retry.js";
 
 export interface DownloadOptions extends RetryOptions {
-  readonly client: RegistryClient;
+  readonly client: ImageSource;
   readonly repository: string;
   readonly onProgress: (receivedBytes: number) => void;
 }

@@ -3,9 +3,8 @@
  * manifest for the platform, and downloads the missing blobs, several at a time. The name is stored
  * last, so that a name always leads to a complete image.
  */
+import { SENT_IMAGES_HOST } from "@sagong/api/types";
 import type { Clock, Random } from "@sagong/base";
-import { bytesNeededToResume } from "@sagong/base";
-import { diskSpace } from "@sagong/base/real";
 import { type Digest, digestOf } from "../format/digest.js";
 import {
   type ImageReference,
@@ -27,7 +26,9 @@ import { HttpClient } from "../registry-client/http-client.js";
 import { RegistryClient } from "../registry-client/registry-client.js";
 import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.js";
 import type { ContentHold, ImageStore } from "../store/image-store.js";
+import { requireSpace } from "../store/require-space.js";
 import { downloadBlob } from "./download-blob.js";
+import type { ImageSource } from "./image-source.js";
 import type { PullEvent } from "./pull-event.js";
 import { retry, type RetryOptions } from "./retry.js";
 
@@ -72,6 +73,12 @@ export async function pullImage(
   surroundings: PullDependencies,
 ): Promise<PulledImage> {
   const reference = parseImageReference(name);
+  if (reference.registry === SENT_IMAGES_HOST) {
+    throw new ImageError(
+      "not-found",
+      `No registry has ${name}: \`sagong deploy\` sends such images to nodes, for containers only`,
+    );
+  }
   const { settings = {}, credentials: configs = [], signal, onEvent = () => undefined } = options;
   const http = new HttpClient();
   const hold = await store.createHold();
@@ -100,11 +107,35 @@ export async function pullImage(
   }
 }
 
-/** One pull from one registry. */
+/** Pulls an image for this machine's platform from the given source, instead of from its registry. */
+export async function pullFromSource(
+  store: ImageStore,
+  name: string,
+  { source, signal }: { readonly source: ImageSource; readonly signal: AbortSignal },
+  { clock, random }: PullDependencies,
+): Promise<PulledImage> {
+  const reference = parseImageReference(name);
+  const hold = await store.createHold();
+  try {
+    return await pullFrom({
+      store,
+      hold,
+      client: source,
+      reference,
+      platform: hostPlatform(),
+      onEvent: () => undefined,
+      retrying: { clock, random, signal, onRetry: () => undefined },
+    });
+  } finally {
+    await hold.release();
+  }
+}
+
+/** One pull from one source. */
 interface PullContext {
   readonly store: ImageStore;
   readonly hold: ContentHold;
-  readonly client: RegistryClient;
+  readonly client: ImageSource;
   readonly reference: ImageReference;
   readonly platform: Platform;
   readonly onEvent: (event: PullEvent) => void;
@@ -211,7 +242,8 @@ async function downloadAll(
   const blobs = [...new Map(all.map((blob) => [blob.digest, blob])).values()];
   const stored = await hold.claim(blobs.map(({ digest }) => digest));
   const missing = blobs.filter(({ digest }) => !stored.has(digest));
-  await requireSpace(store, image.name, missing);
+  const missingBytes = missing.reduce((sum, { size }) => sum + size, 0);
+  await requireSpace(store.dir, image.name, missingBytes);
   const progress = blobs.map(({ digest, size }) => ({
     digest,
     size,
@@ -242,19 +274,4 @@ async function downloadAll(
   const outcomes = await Promise.allSettled(workers);
   const failure = outcomes.find((outcome) => outcome.status === "rejected");
   if (failure) throw failure.reason;
-}
-
-async function requireSpace(
-  { dir }: ImageStore,
-  name: string,
-  missing: readonly Descriptor[],
-): Promise<void> {
-  const bytes = missing.reduce((sum, { size }) => sum + size, 0);
-  const room = await diskSpace(dir);
-  const free = Math.max(0, room.freeBytes - bytesNeededToResume(room));
-  if (bytes <= free) return;
-  throw new ImageError(
-    "refused",
-    `${name} needs ${bytes} bytes, and the disk of ${dir} has ${free} to give`,
-  );
 }

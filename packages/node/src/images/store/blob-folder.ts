@@ -120,6 +120,14 @@ export class BlobFolder {
     return IncomingBlob.open(own, this.#clock, digest);
   }
 
+  /** Size of the unfinished file that `openIncoming()` would resume. 0 if there is none. */
+  async resumableBytes(digest: Digest): Promise<number> {
+    const found = (await this.#listIncoming()).find(
+      ({ path, of, pid }) => of === digest.replace(":", "-") && !hasLiveWriter(path, pid),
+    );
+    return (found && (await ifExists(stat(found.path)))?.size) ?? 0;
+  }
+
   async list(): Promise<readonly StoredBlob[]> {
     const found: StoredBlob[] = [];
     for (const algorithm of await readdir(join(this.#dir, "blobs"))) {

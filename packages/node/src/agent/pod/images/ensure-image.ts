@@ -15,11 +15,12 @@ import {
   type SecretCredentials,
 } from "./image-pull-secrets.js";
 import { pullDecision, pullPolicy } from "./pull-policy.js";
+import { isOnlySent, sentImageRefusal, sentNameOf } from "./sent-image-rules.js";
 
 export interface EnsureImageDependencies {
   readonly images: ImageService;
   readonly puller: ImagePuller;
-  readonly sources: Pick<PodSources, "secret" | "machineCredentials">;
+  readonly sources: Pick<PodSources, "secret" | "machineCredentials" | "fetchSentImage">;
   readonly event: PodEventSink;
   /**
    * Ids of images that the pod has already used. Its containers can restart from these images even
@@ -42,6 +43,9 @@ export async function ensureImage(
 ): Promise<RuntimeImage> {
   const { images, sources, event, granted } = dependencies;
   const { image = "" } = container;
+  const sentName = sentNameOf(image);
+  if (sentName !== undefined)
+    return ensureSentImage({ pod, container, name: sentName }, dependencies);
   const policy = pullPolicy(container);
   const present = await images.imageStatus(image).catch((error: unknown) => {
     throw reportImageError(container, "InspectFailed", { error, event });
@@ -70,11 +74,44 @@ export async function ensureImage(
   return pulled;
 }
 
+/**
+ * The pull policy does not apply to an image that `sagong deploy` has sent. Its digest never
+ * changes, no registry is asked, and its namespace decides who may use it.
+ */
+async function ensureSentImage(
+  {
+    pod,
+    container,
+    name,
+  }: { readonly pod: Pod; readonly container: Container; readonly name: string },
+  { images, sources, event }: EnsureImageDependencies,
+): Promise<RuntimeImage> {
+  const report = (reason: string, message: string): void =>
+    event({ container, type: "Normal", reason, message });
+  try {
+    const refusal = sentImageRefusal(name, pod.metadata.namespace ?? "");
+    if (refusal !== undefined) throw new RuntimeError("ErrImagePull", refusal);
+    const isPresent = (await images.imageStatus(name)) !== undefined;
+    if (!isPresent) report("Pulling", `Pulling image "${name}" from other nodes`);
+    await sources.fetchSentImage?.(name);
+    const image = await images.imageStatus(name);
+    if (!image) throw new RuntimeError("ErrImagePull", "The pod's runtime does not have the image");
+    const message = isPresent
+      ? `Container image "${name}" already present on machine and can be accessed by the pod`
+      : `Successfully pulled image "${name}". Image size: ${image.sizeBytes} bytes.`;
+    report("Pulled", message);
+    return image;
+  } catch (error) {
+    throw reportImageError(container, "Failed", { error, event });
+  }
+}
+
 async function mayUseLocalImage(
   present: RuntimeImage,
   { container, findCredentials }: ImageRequest,
   { images, puller, event, granted }: EnsureImageDependencies,
 ): Promise<boolean> {
+  if (isOnlySent(present)) return false;
   if (granted.has(present.id)) return true;
   const request = {
     reference: container.image ?? "",

@@ -11,6 +11,7 @@ import { RuntimeError } from "../../runtime/runtime.js";
 import type { PodSources } from "../node-context.js";
 import { pullCredentials } from "./image-pull-secrets.js";
 import { pullDecision, pullPolicy } from "./pull-policy.js";
+import { sentNameOf } from "./sent-image-rules.js";
 
 interface ImageSources {
   readonly images: ImageService;
@@ -41,6 +42,8 @@ async function findPullBlocker(
     message: `image "${image}" is not available: ${why}`,
     isRefusal,
   });
+  // The pod waits for an image of `sagong deploy`, as it does for one that a registry refuses.
+  if (sentNameOf(image) !== undefined) return unavailableBecause("no registry has it", true);
   try {
     const isPresent = (await images.imageStatus(image)) !== undefined;
     // With the policy Always, the pod then waits for the registry, as in Kubernetes.

@@ -1,5 +1,6 @@
 /** The images of a node: lists them for its status, and removes unused ones when the disk is full. */
 import type { ContainerImage } from "@sagong/api/gen/core-v1";
+import { isSentImage } from "@sagong/api/types";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
 import type { CollectedImages, RuntimeImage } from "../../runtime/image-service.js";
@@ -14,6 +15,8 @@ export interface NodeImagesDependencies {
   readonly imageAccess: ImageAccess;
   /** Images that are used as volumes. */
   readonly volumeImages: CollectedImages;
+  /** Whether a kept release needs the image with this name. */
+  readonly isKept: (name: string) => Promise<boolean>;
 }
 
 /** The kubelet's intervals for updating the image list and for checking the disk. */
@@ -105,13 +108,26 @@ export class NodeImages {
     this.#seen.set(image.id, { image, firstSeenAtMs, usedAtMs: isUsed ? nowMs : usedAtMs });
   }
 
+  /** Whether a sent image must stay. No registry could give it back. */
+  async #isNeeded({ tags, digests }: RuntimeImage): Promise<boolean> {
+    const sent = digests.filter(isSentImage);
+    // With a tag, the image was also built on this machine.
+    if (sent.length === digests.length && tags.length > 0) return true;
+    for (const name of sent) if (await this.#dependencies.isKept(name)) return true;
+    return false;
+  }
+
   async #collectGarbage(
     service: CollectedImages,
     images: readonly RuntimeImage[],
     nowMs: number,
   ): Promise<void> {
     const { logger } = this.#dependencies;
-    const seen = images.flatMap(({ id }) => this.#seen.get(id) ?? []);
+    const seen: TrackedImage[] = [];
+    for (const image of images) {
+      const tracked = this.#seen.get(image.id);
+      if (tracked && !(await this.#isNeeded(image))) seen.push(tracked);
+    }
     const room = await diskSpace((await service.usage()).path);
     for (const { id, digests } of planImageGc(seen, { nowMs, room })) {
       logger.info("removing an image, since the disk fills", { image: digests[0] ?? id });

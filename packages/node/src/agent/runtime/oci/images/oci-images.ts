@@ -18,6 +18,7 @@ import { folderUsage } from "../../folder-usage.js";
 import type {
   ImageService,
   ImageUsage,
+  LocalImages,
   PulledImage,
   PullImageOptions,
   PullBlocker,
@@ -64,6 +65,10 @@ const READS_IN_A_ROW = 16;
 
 export class OciImages implements ImageService {
   readonly pullsDir: string;
+  readonly local: LocalImages = {
+    openStore: async () => (await this.#open()).store,
+    unpack: async (reference) => void (await this.prepare(reference)),
+  };
   readonly #options: OciImagesOptions;
   readonly #dependencies: OciImagesDependencies;
   readonly #lookup: RegistryLookup;

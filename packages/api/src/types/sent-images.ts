@@ -1,0 +1,83 @@
+/**
+ * Images that `sagong deploy` sends to the nodes, without a registry: their names, the requests to
+ * node agents, and the annotation that protects them from garbage collection. Pure.
+ */
+import type { Namespace } from "../gen/core-v1.js";
+
+/** The first part of a sent image's name. Names below `.alt` never exist in DNS (RFC 9476). */
+export const SENT_IMAGES_HOST = "sagong.alt";
+
+export interface SentImage {
+  /** Only pods of this namespace may use the image. */
+  readonly namespace: string;
+  readonly name: string;
+  /** Digest of the image's manifest. */
+  readonly digest: string;
+}
+
+export function sentImageReference({ namespace, name, digest }: SentImage): string {
+  return `${SENT_IMAGES_HOST}/${namespace}/${name}@${digest}`;
+}
+
+export function isSentImage(reference: string): boolean {
+  return reference.startsWith(`${SENT_IMAGES_HOST}/`);
+}
+
+/** Undefined unless the text has the form of `sentImageReference()`. */
+export function parseSentImage(reference: string): SentImage | undefined {
+  const [, namespace, name, digest] = isSentImage(reference) ? (FORM.exec(reference) ?? []) : [];
+  return namespace && name && digest ? { namespace, name, digest } : undefined;
+}
+
+const FORM = /^[^/]+\/([a-z\d-]+)\/([a-z\d._-]+)@(sha256:[a-f\d]{64})$/;
+
+/**
+ * An agent serves `POST /images/ACTION?image=REFERENCE`. Reads use POST too, so that the right
+ * `get nodes/proxy`, which monitoring tools have, gives no access to images.
+ *
+ * - `missing` takes a list of `SentBlob`, and answers with a list of `MissingBlob`.
+ * - `write` takes the content of the blob `digest` with `size` bytes, from the byte `offset` on.
+ * - `commit` gives the image its name, after all of its blobs were written.
+ * - `fetch` gets the image from other nodes if necessary, unpacks it, and answers with `FetchResult`.
+ * - `read` answers with the image's blob `digest`, from the byte `offset` on. Nodes may call it.
+ */
+export const IMAGE_ACTIONS = ["missing", "write", "commit", "fetch", "read"] as const;
+export type ImageAction = (typeof IMAGE_ACTIONS)[number];
+
+export function imageActionPath(action: ImageAction): string {
+  return `/images/${action}`;
+}
+
+/** Undefined unless the path is exactly that of an action. */
+export function imageActionOf(path: string): ImageAction | undefined {
+  return IMAGE_ACTIONS.find((action) => imageActionPath(action) === path);
+}
+
+export interface SentBlob {
+  readonly digest: string;
+  readonly size: number;
+}
+
+export interface MissingBlob extends SentBlob {
+  /** Number of bytes that an interrupted upload has left on the node. */
+  readonly offset: number;
+}
+
+/** The agent sends white space before this document, to show that it is still working. */
+export interface FetchResult {
+  readonly failure?: string;
+}
+
+/**
+ * Prefix of annotations on a Namespace, followed by the name of a project. The value lists the
+ * digests of the project's images that nodes must keep, separated by commas.
+ */
+export const KEPT_IMAGES_PREFIX = "kept-images.sagong.dev/";
+
+/** Whether nodes must keep the image. A namespace without any list keeps all of its images. */
+export function isKeptImage(digest: string, { metadata }: Namespace): boolean {
+  const lists = Object.entries(metadata.annotations ?? {}).filter(([key]) =>
+    key.startsWith(KEPT_IMAGES_PREFIX),
+  );
+  return lists.length === 0 || lists.some(([, list]) => list.split(",").includes(digest));
+}

@@ -1,0 +1,29 @@
+/** Keeps the images that `sagong deploy` has sent inside their namespace. Pure. */
+import { isSentImage, parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/types";
+import { parseImageReference, storedName } from "../../../images/format/image-reference.js";
+import { ImageError } from "../../../images/image-error.js";
+import type { RuntimeImage } from "../../runtime/image-service.js";
+
+/** The name in the store, if the reference is that of a sent image in any spelling. */
+export function sentNameOf(reference: string): string | undefined {
+  try {
+    const name = storedName(parseImageReference(reference));
+    return isSentImage(name) ? name : undefined;
+  } catch (error) {
+    if (error instanceof ImageError) return undefined; // The runtime reports an invalid name.
+    throw error;
+  }
+}
+
+/** Returns why a pod of this namespace may not use the sent image, or undefined if it may. */
+export function sentImageRefusal(name: string, namespace: string): string | undefined {
+  const sent = parseSentImage(name);
+  if (!sent) return `The name is incomplete, expected ${SENT_IMAGES_HOST}/NAMESPACE/NAME@sha256:…`;
+  if (sent.namespace === namespace) return undefined;
+  return `Only pods of the namespace ${sent.namespace} may use this image, and the pod is in ${namespace}`;
+}
+
+/** Whether the image is on the node only because it was sent. Pods cannot use it by its id. */
+export function isOnlySent({ tags, digests }: RuntimeImage): boolean {
+  return tags.length === 0 && digests.length > 0 && digests.every(isSentImage);
+}

@@ -1,0 +1,13 @@
+import { errorText, hasCode } from "@sagong/base";
+import { DiskFullError } from "../../images/image-error.js";
+
+/** The message of an error. A full disk is named first, whichever step has met it. */
+export function failureText(error: unknown): string {
+  return isDiskFull(error) ? `The node's disk is full: ${errorText(error)}` : errorText(error);
+}
+
+export function isDiskFull(error: unknown): boolean {
+  if (error instanceof DiskFullError || hasCode(error, "ENOSPC") || hasCode(error, "EDQUOT"))
+    return true;
+  return error instanceof Error && isDiskFull(error.cause);
+}

@@ -1,0 +1,157 @@
+/**
+ * The images that `sagong deploy` sends to this node, or that the node fetches from other nodes.
+ * They are in the machine's image store, under names of the form sagong.alt/NAMESPACE/NAME@DIGEST.
+ *
+ * I1. Only `commit`, which needs an administrator, creates a name. `fetch` only copies a name that
+ *     another node has. So a pod cannot get another namespace's image by its digest.
+ * I2. `read` gives only the blobs of a sent image, and none of the machine's other images.
+ */
+import type { Readable } from "node:stream";
+import { ifFound, NAMESPACES } from "@sagong/api";
+import { isKeptImage, type MissingBlob, parseSentImage, type SentBlob } from "@sagong/api/types";
+import type { Clock, Random } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client";
+import type { NodeClient } from "@sagong/client/agent";
+import { hostPlatform, platformText } from "../../images/format/platform.js";
+import { ImageError } from "../../images/image-error.js";
+import type { ImageSource } from "../../images/pull/image-source.js";
+import { pullFromSource } from "../../images/pull/pull-image.js";
+import type { ImageStore } from "../../images/store/image-store.js";
+import { requireSpace } from "../../images/store/require-space.js";
+import type { LocalImages } from "../runtime/image-service.js";
+import type { ContainerRuntime } from "../runtime/runtime.js";
+import { failureText } from "./failure-text.js";
+import { findHolders } from "./find-holders.js";
+import { type BlobUpload, receiveBlob } from "./receive-blob.js";
+
+export interface SentImagesDependencies {
+  readonly client: ObjectClient;
+  readonly runtime: Pick<ContainerRuntime, "images" | "handlers">;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Returns this node's current client certificate, for requests to other nodes. */
+  readonly readNodeClient: () => NodeClient;
+}
+
+const NO_STORE =
+  "This node cannot take images without a registry, because it runs containers with containerd or CRI-O, or as host processes. Push the image to a registry, and use that name";
+
+export class SentImages {
+  readonly #nodeName: string;
+  readonly #dependencies: SentImagesDependencies;
+  readonly #closing = new AbortController();
+
+  constructor(nodeName: string, dependencies: SentImagesDependencies) {
+    this.#nodeName = nodeName;
+    this.#dependencies = dependencies;
+  }
+
+  /** Returns the blobs that the node lacks. Rejects if the disk has no room for them. */
+  async findMissing(image: string, blobs: readonly SentBlob[]): Promise<readonly MissingBlob[]> {
+    const store = await this.#local.openStore();
+    const missing: MissingBlob[] = [];
+    for (const { digest, size } of blobs) {
+      if (await store.blobs.touch(digest)) continue;
+      const left = await store.blobs.resumableBytes(digest);
+      missing.push({ digest, size, offset: left > size ? 0 : left });
+    }
+    // Each layer is stored twice: as it was sent, and unpacked.
+    const bytes = missing.reduce((sum, { size, offset }) => sum + 2 * size - offset, 0);
+    await requireSpace(store.dir, image, bytes);
+    return missing;
+  }
+
+  async write(upload: BlobUpload): Promise<void> {
+    await receiveBlob(await this.#local.openStore(), upload, this.#dependencies.clock);
+  }
+
+  /** Names an image whose blobs were written. Rejects with `not-found` if one is missing. */
+  async commit(image: string): Promise<void> {
+    const store = await this.#local.openStore();
+    await this.#pull(store, image, {
+      host: `Node ${this.#nodeName}`,
+      fetchManifest: async (_repository, digest) => Buffer.from(await store.blobs.read(digest)),
+      fetchManifestDigest: () => Promise.resolve(undefined),
+      fetchBlob: (_repository, digest) =>
+        Promise.reject(new ImageError("not-found", `${digest} was not sent`)),
+    });
+  }
+
+  /** Makes the image ready for containers. Asks the other nodes if this node does not have it. */
+  async fetch(image: string): Promise<void> {
+    const local = this.#local;
+    const store = await local.openStore();
+    if (!(await store.find(image))) await this.#pullFromNodes(store, image);
+    await requireOwnPlatform(store, image);
+    await local.unpack(image);
+  }
+
+  /** Rejects with `not-found` unless the node has the image and the blob is a part of it. */
+  async read(image: string, digest: string, offset: number): Promise<Readable> {
+    const store = await this.#local.openStore();
+    const { target } = (await store.find(image)) ?? {};
+    const isPart = target !== undefined && (await store.contentOf(target)).has(digest);
+    if (isPart && (await store.blobs.find(digest)))
+      return store.blobs.stream(digest, { start: offset });
+    throw new ImageError("not-found", `This node has no ${digest} of ${image}`);
+  }
+
+  /** Whether a kept release needs the image. False for other images, and if the namespace is gone. */
+  async isKept(image: string): Promise<boolean> {
+    const sent = parseSentImage(image);
+    if (!sent) return false;
+    const { client } = this.#dependencies;
+    const { signal } = this.#closing;
+    const namespace = await ifFound(client.get(NAMESPACES, { name: sent.namespace }, { signal }));
+    return namespace !== undefined && isKeptImage(sent.digest, namespace);
+  }
+
+  /** Stops all downloads. The next agent resumes them. */
+  close(): void {
+    this.#closing.abort(new Error("closed"));
+  }
+
+  get #local(): LocalImages {
+    const { runtime } = this.#dependencies;
+    const handlers = [runtime, ...(runtime.handlers?.values() ?? [])];
+    const [local] = handlers.flatMap(({ images }) => images?.local ?? []);
+    if (local) return local;
+    throw new ImageError("unsupported", NO_STORE);
+  }
+
+  async #pullFromNodes(store: ImageStore, image: string): Promise<void> {
+    const failures: string[] = [];
+    const search = { ...this.#dependencies, self: this.#nodeName, signal: this.#closing.signal };
+    for await (const answer of findHolders(image, search)) {
+      try {
+        if ("error" in answer) throw answer.error;
+        return await this.#pull(store, image, answer.source);
+      } catch (error) {
+        // Another node does not help if the trouble is on this one.
+        if (!(error instanceof ImageError) || error.reason === "refused") throw error;
+        failures.push(failureText(error));
+      }
+    }
+    const reasons =
+      failures.length === 0 ? "there is no other node" : failures.toSorted().join("; ");
+    throw new ImageError("not-found", `No node can provide the image: ${reasons}`);
+  }
+
+  async #pull(store: ImageStore, image: string, source: ImageSource): Promise<void> {
+    const { signal } = this.#closing;
+    await pullFromSource(store, image, { source, signal }, this.#dependencies);
+  }
+}
+
+async function requireOwnPlatform(store: ImageStore, image: string): Promise<void> {
+  const own = hostPlatform();
+  const found = await store.find(image);
+  if (!found) throw new ImageError("not-found", `${image} was removed while it was fetched`);
+  const { config } = await store.openImage(found.target, own, image);
+  const { os = own.os, architecture = own.architecture } = config;
+  if (os === own.os && architecture === own.architecture) return;
+  throw new ImageError(
+    "refused",
+    `The image is made for ${os}/${architecture}, but this node has ${platformText(own)}`,
+  );
+}
