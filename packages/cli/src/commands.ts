@@ -29,6 +29,9 @@ export const DAEMONS: Commands = toCommandMap({
 
 export const COMMANDS: Commands = toCommandMap({
   ...Object.fromEntries(DAEMONS),
+  deploy: async () => (await import("./deploy/release/deploy-command.js")).deployCommand,
+  releases: async () => (await import("./deploy/release/releases-command.js")).releasesCommand,
+  rollback: async () => (await import("./deploy/release/rollback-command.js")).rollbackCommand,
   stop: async () => (await import("./commands/stop.js")).stopCommand,
   doctor: async () => (await import("./doctor/doctor-command.js")).doctorCommand,
   token: async () => (await import("./objects/token.js")).tokenCommand,

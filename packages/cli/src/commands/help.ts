@@ -6,6 +6,9 @@ Usage: sagong <command> [flags]
 
 Run an app:
   dev                 run the app of this folder while you work on it
+  deploy              release the app of this folder on your servers
+  releases            list the releases of the app
+  rollback            restore an earlier release
 
 Run a cluster:
   start               run a whole cluster on this machine

@@ -10,6 +10,7 @@ import {
   dnsLabel,
   COMPOSE_NAMES,
   importFiles,
+  type ImportOptions,
   NoComposeFileError,
   type LiveSettings,
   type Workload,
@@ -49,6 +50,8 @@ export interface ProjectSelection {
   readonly projectName?: string | undefined;
   readonly envFiles?: readonly string[] | undefined;
   readonly volumeName?: LiveSettings["volumeName"];
+  /** Set if the project runs on servers, and not on this machine. */
+  readonly production?: ImportOptions["production"];
 }
 
 /** Subfolder of the cluster's data folder. It holds the named volumes of compose projects. */
@@ -121,9 +124,10 @@ function hasManifest(path: string): boolean {
 
 function loadComposeProject(
   paths: readonly string[],
-  { profiles, dataDir, projectName, envFiles, volumeName }: ProjectSelection,
+  choice: ProjectSelection,
   io: Io,
 ): DevProject {
+  const { profiles, projectName, envFiles, production } = choice;
   const disk = diskFiles(undefined);
   const sources = new Set<string>();
   const recordSource = (path: string): string => {
@@ -144,17 +148,7 @@ function loadComposeProject(
     profiles,
     projectName,
     envFiles,
-    live: {
-      volumesFolder: join(dataDir, VOLUMES),
-      volumeName,
-      findVolume: (name) =>
-        // A folder with exactly this name may hold data from the time before projects had separate
-        // volumes.
-        existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
-          ? undefined
-          : findProjectVolume(name, listProjects(dataDir)),
-      architecture: architectureName(process.arch),
-    },
+    ...(production ? { production } : { live: liveSettings(choice) }),
   });
   const [source = ""] = project.files;
   const parsed = files.flatMap(({ objects }) =>
@@ -168,6 +162,20 @@ function loadComposeProject(
     warnings: remarks.filter(({ isLoss }) => isLoss).map(remarkLine),
     sources: [...sources],
   };
+}
+
+function liveSettings({ dataDir, volumeName }: ProjectSelection): LiveSettings {
+  return {
+      volumesFolder: join(dataDir, VOLUMES),
+      volumeName,
+      findVolume: (name) =>
+        // A folder with exactly this name may hold data from the time before projects had separate
+        // volumes.
+        existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
+          ? undefined
+          : findProjectVolume(name, listProjects(dataDir)),
+      architecture: architectureName(process.arch),
+    };
 }
 
 async function loadManifestProject(files: readonly string[], io: Io): Promise<ProjectContent> {

@@ -6,6 +6,7 @@ import { isApiError, type KubeObject } from "@sagong/api";
 import type { Answer } from "@sagong/insight/why";
 import type { ChosenObject } from "../choose-objects.js";
 import type { Session } from "../session/session.js";
+import { explainFailedReleases } from "./failed-releases.js";
 
 const TYPES = [
   "nodes",
@@ -22,7 +23,7 @@ const TYPES = [
 const OWNERS: ReadonlySet<string> = new Set(["ReplicaSet", "StatefulSet", "DaemonSet", "Job"]);
 
 export interface Overview {
-  /** Answers about parts of the control plane. */
+  /** Answers about parts of the control plane, and about failed releases. */
   readonly parts: readonly Answer[];
   readonly chosen: readonly ChosenObject[];
   /** Types that the user may not read. */
@@ -39,7 +40,10 @@ export async function overviewObjects(
 ): Promise<Overview> {
   const { calls, resources } = session;
   const isWhole = namespace === undefined && selector === undefined;
-  const parts = isWhole ? await unhealthyComponents(session) : [];
+  const parts = [
+    ...(isWhole ? await unhealthyComponents(session) : []),
+    ...(selector === undefined ? await explainFailedReleases(session, namespace) : []),
+  ];
   const chosen: ChosenObject[] = [];
   const unseen: string[] = [];
   for (const resource of TYPES.flatMap((type) => resources.findAll(type))) {

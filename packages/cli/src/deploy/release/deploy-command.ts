@@ -1,0 +1,128 @@
+/** `sagong deploy`: builds the project of this folder, shows the plan, asks, and releases. */
+import { isApiError, NODES } from "@sagong/api";
+import type { CommandContext } from "../../command-context.js";
+import { createProgram } from "../../command-line.js";
+import type { DevProject } from "../../dev/load-project.js";
+import { EXIT_INTERRUPTED, parseAndRun, TIMEOUT_MS } from "../../dev/verbs/project-flags.js";
+import { fullName } from "../../images/run-builder.js";
+import { CommandError } from "../../objects/session/errors.js";
+import type { Session } from "../../objects/session/session.js";
+import { type Command, EXIT_FAILURE, EXIT_OK } from "../../terminal.js";
+import { sendImages } from "../images/send-images.js";
+import type { Target } from "../servers/open-target.js";
+import { addReleaseFlags, loadDeployedProject, namespaceOf, type ReleaseFlags, selectProject, withTarget } from "./deployed-project.js";
+import { findAuthor } from "./find-author.js";
+import { offerRelease } from "./offer-release.js";
+import { currentRelease, nextNumber, type Release } from "./release.js";
+import { configVersions, normalizeObjects } from "./release-content.js";
+import { listReleases } from "./release-store.js";
+import { buildImages, resolveImages } from "./resolve-images.js";
+import { withSignal } from "./with-signal.js";
+
+interface DeployFlags extends ReleaseFlags {
+  readonly pull?: boolean;
+  readonly archive?: string;
+}
+
+interface Deployment {
+  readonly project: DevProject;
+  /** Names of the images that the project has built. */
+  readonly built: readonly string[];
+  readonly flags: DeployFlags;
+}
+
+const EXAMPLES = `
+Examples:
+  sagong deploy root@a root@b root@c
+  sagong deploy
+  sagong deploy --yes -f compose.yaml -f compose.production.yaml`;
+
+export const deployCommand: Command = (args, io) => {
+  const program = addReleaseFlags(createProgram("sagong deploy", io))
+    .description(
+      "Release the Compose project, manifests or chart of this folder: build the images, show the plan, ask, run the migrations, and replace the pods. A release that fails is taken back.",
+    )
+    .argument("[server...]", "servers to install or add over ssh, such as root@example.com; they are remembered")
+    .option("--pull", "ask the registries again for the digests of tags")
+    .option("--archive <file>", "release archive for new servers (default: this program)")
+    .addHelpText("after", EXAMPLES);
+  return parseAndRun({ program, args, io }, async (context) => {
+    const [flags, servers] = [program.opts<DeployFlags>(), program.args];
+    const path = servers.find((word) => /^[./]|\.(?:ya?ml|json)$/.test(word));
+    if (path !== undefined)
+      throw new CommandError(`${path} is no server: expected user@host, or -f ${path}`);
+    // A mistake in the project shows before a server is touched.
+    const first = await loadDeployedProject(flags, 1, io);
+    const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
+    const { yes = false, archive } = flags;
+    const namespace = namespaceOf(flags, first.name);
+    const choice = { folder: first.folder, servers, flags, namespace, yes, mayInstall: true, archive };
+    return withTarget(choice, io, async (target) => {
+      const count = await countServers(target);
+      const isSame = count === 1 || first.workloads.length === 0;
+      const project = isSame ? first : await loadDeployedProject(flags, count, io);
+      return deploy(target.session, { project, built, flags }, context);
+    });
+  });
+};
+
+async function countServers({ servers, session }: Target): Promise<number> {
+  if (servers.length > 0) return servers.length;
+  try {
+    return Math.max(1, (await session.calls.list(NODES)).items.length);
+  } catch (error) {
+    if (isApiError(error, "Forbidden")) return 1; // A member of a team may not list nodes.
+    throw error;
+  }
+}
+
+async function deploy(session: Session, { project, built, flags }: Deployment, context: CommandContext): Promise<number> {
+  const { io, clock, progress } = context;
+  const [releases, origin] = await Promise.all([
+    listReleases(withSignal(session, io.signal)),
+    findAuthor(project.folder, io),
+  ]);
+  const [current, number] = [currentRelease(releases), nextNumber(releases)];
+  const owner = (current ?? releases.at(-1))?.project ?? project.name;
+  if (owner !== project.name)
+    throw new CommandError(
+      `namespace ${session.namespace} holds the project ${owner}, not ${project.name}: choose another namespace with -n, or add --project-name ${owner}`,
+    );
+  const objects = normalizeObjects(project.manifests.map(({ object }) => object), session.namespace);
+  const { pull = false, yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
+  const before = current?.content.images ?? {};
+  const { images, remarks } = await resolveImages({ objects, built, before, pull }, context);
+  const services = Object.fromEntries(project.workloads.map(({ name, sourceName }) => [name, sourceName]));
+  const release: Release = {
+    number,
+    project: project.name,
+    state: "pending",
+    ...origin,
+    startedAt: new Date(clock.wallMs()).toISOString(),
+    previous: current?.number,
+    content: { objects, images, versions: configVersions(objects, number, current?.content), services },
+  };
+  const outcome = await offerRelease(session, {
+    release,
+    releases,
+    remarks: [...project.warnings, ...remarks.map((text) => `warning: ${text}`)],
+    yes,
+    timeoutMs,
+    say: progress.say,
+    interrupt: io.signal,
+    prepare: (leased) => withSentImages(leased, release),
+  });
+  if (outcome === "failed" || outcome === "declined")
+    return io.signal.aborted ? EXIT_INTERRUPTED : EXIT_FAILURE;
+  return EXIT_OK;
+}
+
+/** Sends the local images, and gives the release the names under which the nodes have them. */
+async function withSentImages(session: Session, release: Release): Promise<Release> {
+  const { content } = release;
+  const local = Object.entries(content.images).filter(([, { sentDigest }]) => sentDigest !== undefined);
+  if (local.length === 0) return release;
+  const sent = await sendImages(session, local.map(([name]) => fullName(name)), session.io);
+  const entries = local.map(([name, image]) => [name, { ...image, reference: sent.get(fullName(name)) ?? image.reference }]);
+  return { ...release, content: { ...content, images: { ...content.images, ...Object.fromEntries(entries) } } };
+}

@@ -1,0 +1,134 @@
+/** Describes how the content of a release differs from the current one. Shows no secret value. Pure. */
+import type { KubeObject } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
+import type { StatefulSet } from "@sagong/api/gen/apps-v1";
+import type { Secret } from "@sagong/api/gen/core-v1";
+import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
+import { formatCount } from "@sagong/base";
+import {
+  groupKind,
+  holdsData,
+  imageNames,
+  isWorkload,
+  objectId,
+  podTemplateOf,
+} from "./object-kinds.js";
+import type { ReleaseContent } from "./release.js";
+import { usedConfigIds } from "./release-content.js";
+import { titleOf } from "./render-release.js";
+
+export interface Change {
+  readonly sign: "+" | "~" | "-";
+  readonly title: string;
+  readonly details: readonly string[];
+}
+
+export const NO_CONTENT: ReleaseContent = { objects: [], images: {}, versions: {}, services: {} };
+
+/** Maximum number of lines about one object. */
+const DETAILS_MAX = 12;
+/** Shorter secret values also occur in other settings by chance. */
+const SECRET_LENGTH_MIN = 4;
+
+export function describeChanges(before: ReleaseContent, after: ReleaseContent): readonly Change[] {
+  const old = new Map(before.objects.map((object) => [objectId(object), object]));
+  const ids = new Set(after.objects.map(objectId));
+  const secrets = secretValues([...before.objects, ...after.objects]);
+  const changed = after.objects.flatMap((object): readonly Change[] => {
+    const [title, was] = [titleOf(object, after), old.get(objectId(object))];
+    const images = imageLines(object, was ? before : NO_CONTENT, after);
+    if (!was) return [{ sign: "+", title, details: images }];
+    const fields = changedFields(was, object).map((change) => fieldLine(change, secrets));
+    const more = fields.length - DETAILS_MAX;
+    const details = [
+      ...images,
+      ...fields.slice(0, DETAILS_MAX),
+      ...(more > 0 ? [`and ${formatCount(more, "more field")}`] : []),
+      ...restartLines(object, before, after),
+    ];
+    return details.length > 0 ? [{ sign: "~", title, details }] : [];
+  });
+  const removed = before.objects
+    .filter((object) => !ids.has(objectId(object)) && !holdsData(object))
+    .map((object): Change => ({ sign: "-", title: titleOf(object, before), details: [] }));
+  const isService = ({ title }: Change): number => Number(!title.includes("/"));
+  const all = [...changed, ...removed].toSorted((a, b) => isService(b) - isService(a));
+  return [...all, ...volumeChanges(before, after)];
+}
+
+function imageLines(
+  object: KubeObject,
+  before: ReleaseContent,
+  after: ReleaseContent,
+): readonly string[] {
+  return imageNames([object]).flatMap((name) => {
+    const [was, is] = [before, after].map(({ images }) => images[name]);
+    if (was?.reference === is?.reference) return [];
+    const digests = [was, is].flatMap((one) =>
+      one ? (/sha256:(\w{12})/.exec(one.sentDigest ?? one.reference)?.[1] ?? "no digest") : [],
+    );
+    return [`image ${name}: ${digests.join(" → ")}`];
+  });
+}
+
+function restartLines(
+  object: KubeObject,
+  before: ReleaseContent,
+  after: ReleaseContent,
+): readonly string[] {
+  const changed = new Set(
+    usedConfigIds(object).filter(
+      (id) => id in before.versions && before.versions[id] !== after.versions[id],
+    ),
+  );
+  return after.objects
+    .filter((one) => changed.has(objectId(one)))
+    .map((one) => `gets new pods, because ${titleOf(one, after)} changes`);
+}
+
+/** Hides a setting that contains a secret's value, such as a password in a command. */
+function fieldLine(change: FieldChange, secrets: readonly string[]): string {
+  const text = writeJson([change.before, change.after]);
+  const hasSecret = secrets.some((secret) => text.includes(secret));
+  const field = change.field.replace(/^spec\.template\.spec\.(?:containers\[[^\]]*\]\.)?/, "");
+  return fieldChangeText({ ...change, field, ...(hasSecret ? { isHidden: true } : {}) });
+}
+
+/** The values as they occur in JSON. */
+function secretValues(objects: readonly KubeObject[]): readonly string[] {
+  return objects
+    .filter((object) => groupKind(object) === "Secret")
+    .flatMap((secret) => Object.values((secret as Secret).data ?? {})) // The kind determines the type.
+    .map((value) => Buffer.from(String(value), "base64").toString("utf8").trim())
+    .filter((value) => value.length >= SECRET_LENGTH_MIN)
+    .map((value) => JSON.stringify(value).slice(1, -1));
+}
+
+function volumeChanges(before: ReleaseContent, after: ReleaseContent): readonly Change[] {
+  const [was, is] = [claimNames(before), claimNames(after)];
+  const created = new Set(after.objects.map(({ metadata }) => metadata.name));
+  return [
+    ...[...is]
+      .filter((name) => !was.has(name) && !created.has(name))
+      .map((name): Change => ({ sign: "+", title: `volume ${name}`, details: [] })),
+    ...[...was]
+      .filter((name) => !is.has(name))
+      .map((name): Change => {
+        const details = ["is no longer used, but stays with its data"];
+        return { sign: "-", title: `volume ${name}`, details };
+      }),
+  ];
+}
+
+/** The claims that pods mount. */
+function claimNames({ objects }: ReleaseContent): ReadonlySet<string> {
+  const names = objects.filter(isWorkload).flatMap((object) => {
+    const { volumeClaimTemplates = [], replicas = 1 } = (object as StatefulSet).spec ?? {}; // Other kinds have no templates.
+    const own = volumeClaimTemplates.flatMap(({ metadata }) =>
+      Array.from({ length: replicas }, (_unused, at) => `${metadata.name}-${object.metadata.name}-${at}`),
+    );
+    const { volumes = [] } = podTemplateOf(object)?.spec ?? {};
+    return [...own, ...volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? [])];
+  });
+  return new Set(names);
+}

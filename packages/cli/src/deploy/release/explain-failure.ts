@@ -1,0 +1,58 @@
+/** Finds the reason of a failed release, before taking it back removes the evidence. */
+import { PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { ReleaseFailure } from "@sagong/api/types";
+import { errorText } from "@sagong/base";
+import { Inquiry } from "@sagong/insight/inquiry";
+import { withoutHelp } from "@sagong/insight/why";
+import { useComposeFieldNames } from "../../dev/compose-fields.js";
+import { CommandError, errorLine } from "../../objects/session/errors.js";
+import { withSchedulerSettings } from "../../objects/session/scheduler-settings.js";
+import type { Session } from "../../objects/session/session.js";
+import { explanationText } from "../../objects/why/explanation-text.js";
+import { keyOfTarget, targetOf } from "./cluster-objects.js";
+import { objectName, podTemplateOf } from "./object-kinds.js";
+import type { RenderedObject } from "./render-release.js";
+
+/** Limits of the stored explanation. */
+const LINES_MAX = 40;
+const LINE_LENGTH_MAX = 400;
+
+/** A workload did not become ready. */
+export class RolloutError extends CommandError {
+  override readonly name: string = "RolloutError";
+  readonly workload: RenderedObject;
+  /** The pod that shows the problem. */
+  readonly pod: Pod | undefined;
+
+  constructor(workload: RenderedObject, text: string, pod: Pod | undefined) {
+    super(`${workload.title} ${text}`);
+    this.workload = workload;
+    this.pod = pod;
+  }
+}
+
+export async function explainFailure(session: Session, error: unknown): Promise<ReleaseFailure> {
+  const lines = errorLine(error).replace(/^error: /, "").split("\n");
+  if (error instanceof RolloutError) {
+    const text = await explainRollout(session, error).catch(
+      (cause: unknown) => `Cannot find the cause: ${errorText(cause)}`,
+    );
+    lines.push(...text.split("\n").filter((line) => line !== ""));
+  }
+  const [reason = "", ...details] = lines.slice(0, LINES_MAX).map((line) => line.slice(0, LINE_LENGTH_MAX));
+  return { reason, details };
+}
+
+async function explainRollout(session: Session, { workload, pod }: RolloutError): Promise<string> {
+  const { object, title } = workload;
+  const target = targetOf(session, pod ? { ...pod, apiVersion: "v1", kind: PODS.kind } : object);
+  const inquiry = new Inquiry(withSchedulerSettings(session, {}));
+  const { answer } = await inquiry.why(target.resource, keyOfTarget(target));
+  if (answer.isWell) return "";
+  // The advice is about pods that will be gone in a moment.
+  const text = explanationText(withoutHelp(answer), { nodes: false });
+  if (title === objectName(object)) return text;
+  const hasEntrypoint = podTemplateOf(object)?.spec?.containers[0]?.command !== undefined;
+  return useComposeFieldNames(text, { name: title, hasEntrypoint });
+}

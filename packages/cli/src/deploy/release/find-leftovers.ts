@@ -1,0 +1,49 @@
+/** Finds the objects that releases have created, but that the project no longer needs. */
+import { type KubeObject, qualifiedResource } from "@sagong/api";
+import type { Job } from "@sagong/api/gen/batch-v1";
+import { RELEASED_BY } from "@sagong/api/types";
+import type { ManifestTarget } from "@sagong/client/objects";
+import type { Session } from "../../objects/session/session.js";
+import { isServed, targetOf } from "./cluster-objects.js";
+import { holdsData, isMigration } from "./object-kinds.js";
+import { currentRelease, keptReleases, type Release } from "./release.js";
+import { renderRelease } from "./render-release.js";
+
+/**
+ * Searches by label, so it also finds what a dead command has left. Volumes and running migrations
+ * stay. The numbered copies of kept releases stay, too, because pods may still use them.
+ */
+export async function findLeftovers(
+  session: Session,
+  releases: readonly Release[],
+): Promise<readonly ManifestTarget[]> {
+  const { calls, namespace: project } = session;
+  const [current, kept] = [currentRelease(releases), keptReleases(releases)];
+  const wanted = new Set<string>();
+  const places = new Map<string, ManifestTarget>();
+  for (const release of releases) {
+    for (const { object, isCopy } of renderRelease(release, project)) {
+      if (holdsData(object) || !isServed(session, object)) continue;
+      const target = targetOf(session, object);
+      places.set(placeOf(target), target);
+      if (release === current || (isCopy && kept.includes(release))) wanted.add(idOf(target));
+    }
+  }
+  const lists = [...places.values()].map(async ({ resource, namespace }) => {
+    const labelSelector = `${RELEASED_BY}=${project}`;
+    const { items } = await calls.list(resource, { namespace, labelSelector });
+    return items.filter(mayBeDeleted).map((object) => targetOf(session, object));
+  });
+  return (await Promise.all(lists)).flat().filter((target) => !wanted.has(idOf(target)));
+}
+
+const placeOf = ({ resource, namespace = "" }: ManifestTarget): string =>
+  `${qualifiedResource(resource)}/${namespace}`;
+const idOf = (target: ManifestTarget): string => `${placeOf(target)}/${target.name}`;
+
+function mayBeDeleted(object: KubeObject): boolean {
+  const { ownerReferences = [], deletionTimestamp } = object.metadata;
+  const { spec, status } = object as Job; // Only read for a Job.
+  const isRunning = isMigration(object) && !spec?.suspend && (status?.active ?? 0) > 0;
+  return ownerReferences.length === 0 && deletionTimestamp === undefined && !isRunning;
+}

@@ -1,0 +1,89 @@
+/** The course that `deploy` and `rollback` share: show the plan, ask, take the Lease, and release. */
+import { randomUUID } from "node:crypto";
+import { isApiError } from "@sagong/api";
+import { escapeLine } from "@sagong/base";
+import { askYesOrNo, canAsk } from "../../ask-yes-or-no.js";
+import { ensureNamespace } from "../../dev/deploy.js";
+import { CommandError } from "../../objects/session/errors.js";
+import type { Session } from "../../objects/session/session.js";
+import { DeployLease } from "./deploy-lease.js";
+import { planRelease } from "./plan-release.js";
+import type { Release } from "./release.js";
+import { listReleases, type StoredRelease } from "./release-store.js";
+import { type ReleaseContext, runRelease, takeBack } from "./run-release.js";
+import { withSignal } from "./with-signal.js";
+
+export interface ReleaseOffer {
+  readonly release: Release;
+  /** The releases on which the plan is based. */
+  readonly releases: readonly StoredRelease[];
+  /** Lines below the plan. */
+  readonly remarks: readonly string[];
+  readonly yes: boolean;
+  readonly timeoutMs: number;
+  readonly say: (sentence: string) => void;
+  /** Aborted by Ctrl-C. The session must outlive it. */
+  readonly interrupt: AbortSignal;
+  /** Runs under the Lease, before the first change. Resolves with the final release. */
+  readonly prepare?: ((session: Session) => Promise<Release>) | undefined;
+  /** Duration of the Lease. Only tests shorten it. */
+  readonly leaseSeconds?: number | undefined;
+}
+
+export type OfferOutcome = "released" | "unchanged" | "declined" | "failed";
+
+export async function offerRelease(session: Session, offer: ReleaseOffer): Promise<OfferOutcome> {
+  const { release, releases, remarks, say, interrupt } = offer;
+  const interruptible = withSignal(session, interrupt);
+  const plan = await planRelease(interruptible, release, releases);
+  session.io.out(plan.text);
+  if (plan.kind === "nothing") return "unchanged";
+  for (const remark of remarks) session.io.out(`${escapeLine(remark)}\n`);
+  if (!offer.yes && !(await confirm(interruptible, say))) return "declined";
+  const startMs = session.clock.monotonicMs();
+  await ensureNamespace(interruptible).catch((error: unknown) => {
+    // A member of a team may not read the team's namespace object.
+    if (!isApiError(error, "AlreadyExists", "Forbidden")) throw error;
+  });
+  return withLease(session, offer, async (context) => {
+    const stored = await listReleases(context.session);
+    if (versionOf(stored) !== versionOf(releases))
+      throw new CommandError("another deployment has changed the project, so the plan is outdated: run the command again");
+    if (plan.kind === "repair") {
+      await takeBack(stored, context);
+      return "unchanged";
+    }
+    const final = (await offer.prepare?.(withSignal(context.session, interrupt))) ?? release;
+    if (!(await runRelease(final, stored, context))) return "failed";
+    const seconds = ((session.clock.monotonicMs() - startMs) / 1_000).toFixed(1);
+    session.io.out(`Release ${release.number} is live after ${seconds} s.\n`);
+    return "released";
+  });
+}
+
+async function confirm({ io }: Session, say: ReleaseOffer["say"]): Promise<boolean> {
+  const isAgreed = canAsk(io) && (await askYesOrNo("Continue?", io));
+  if (!isAgreed) say(`Nothing was changed${canAsk(io) ? "." : ": there is no terminal for the question. To go ahead, add --yes"}`);
+  return isAgreed;
+}
+
+async function withLease<T>(
+  session: Session,
+  { release, say, interrupt, timeoutMs, leaseSeconds: seconds }: ReleaseOffer,
+  work: (context: ReleaseContext) => Promise<T>,
+): Promise<T> {
+  const holder = `${release.author} (${randomUUID().slice(0, 8)})`;
+  const lease = await DeployLease.acquire(session, { holder, say, signal: interrupt, seconds });
+  const checkLease = (): void => lease.check();
+  try {
+    return await work({ session: withSignal(session, lease.signal), say, interrupt, timeoutMs, checkLease });
+  } catch (error) {
+    throw lease.signal.aborted ? lease.signal.reason : error;
+  } finally {
+    await lease.release();
+  }
+}
+
+function versionOf(releases: readonly StoredRelease[]): string {
+  return releases.map(({ resourceVersion }) => resourceVersion).join();
+}

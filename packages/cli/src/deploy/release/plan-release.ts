@@ -1,0 +1,78 @@
+/** Finds out what a release would change, and describes it. Changes nothing. */
+import { escapeLine } from "@sagong/base";
+import type { Session } from "../../objects/session/session.js";
+import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js";
+import { findLeftovers } from "./find-leftovers.js";
+import { isMigration, objectName } from "./object-kinds.js";
+import { type PlannedObject, planStages } from "./plan-stages.js";
+import { currentRelease, isUnfinished, type Release } from "./release.js";
+import { compressContent } from "./release-store.js";
+import { modeOf, planObjects } from "./run-release.js";
+
+export interface ReleasePlan {
+  /**
+   * `repair` needs no new release: the content is that of the current release, but the cluster
+   * differs from it.
+   */
+  readonly kind: "release" | "repair" | "nothing";
+  readonly text: string;
+}
+
+/** Rejects if the server refuses an object. */
+export async function planRelease(
+  session: Session,
+  release: Release,
+  releases: readonly Release[],
+): Promise<ReleasePlan> {
+  const current = currentRelease(releases);
+  const changes = describeChanges(current?.content ?? NO_CONTENT, release.content);
+  const notes = releases
+    .filter(isUnfinished)
+    .map(({ number, author }) => `Release ${number} of ${author} is not finished. Unless it still runs, it is given up.`);
+  if (current && changes.length === 0) {
+    const planned = await planObjects(session, current, "restore", releases);
+    const leftovers = await findLeftovers(session, releases);
+    const repairs = [
+      ...planned.filter(({ object }) => !isMigration(object)).flatMap(repairOf),
+      ...leftovers.map(({ object }): Change => ({ sign: "-", title: objectName(object), details: [] })),
+    ];
+    if (repairs.length + notes.length === 0)
+      return { kind: "nothing", text: `Nothing has changed. Release ${current.number} keeps serving.\n` };
+    const heading = `The cluster returns to release ${current.number}:`;
+    return { kind: "repair", text: planText(heading, repairs, notes) };
+  }
+  compressContent(release.content);
+  const mode = modeOf(release, releases);
+  const planned = await planObjects(session, release, mode, releases);
+  const migrations = planStages(planned, mode).flatMap(({ applied }) =>
+    applied.filter(({ object }) => isMigration(object)).map(({ title }) => title),
+  );
+  const others = planned.filter(({ object }) => !isMigration(object));
+  const isListed = ({ title }: PlannedObject): boolean => changes.some((one) => one.title === title);
+  const replaced = others.filter(({ action }) => action === "replace");
+  const repairs = others.filter((one) => !isListed(one)).flatMap(repairOf);
+  const { number, project, restores } = release;
+  const heading = `Release ${number} of ${project}${restores === undefined ? "" : ` restores release ${restores}`}, in namespace ${session.namespace}:`;
+  const text = planText(heading, [...changes, ...repairs], [
+    ...replaced.map(({ title }) => `${title} is deleted and created again, because it cannot be changed.`),
+    ...(migrations.length > 0 ? [`Migrations, each run once: ${migrations.join(", ")}`] : []),
+    ...(mode === "restore" ? ["No migration runs. Changes to data are not taken back."] : []),
+    ...notes,
+  ]);
+  return { kind: "release", text };
+}
+
+function repairOf({ action, title }: PlannedObject): readonly Change[] {
+  if (action === "keep") return [];
+  return action === "create"
+    ? [{ sign: "+", title, details: ["is missing in the cluster"] }]
+    : [{ sign: "~", title, details: ["differs in the cluster"] }];
+}
+
+function planText(heading: string, changes: readonly Change[], notes: readonly string[]): string {
+  const lines = changes.flatMap(({ sign, title, details }) => [
+    `  ${sign} ${title}`,
+    ...details.map((line) => `      ${line}`),
+  ]);
+  return [heading, ...lines, ...notes].map((line) => `${escapeLine(line)}\n`).join("");
+}
