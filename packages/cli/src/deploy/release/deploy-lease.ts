@@ -18,21 +18,18 @@ export interface LeaseRequest {
   readonly say: (sentence: string) => void;
   /** Ends the wait for the Lease. */
   readonly signal: AbortSignal;
-  /** Default: `LEASE_SECONDS`. */
-  readonly seconds?: number | undefined;
 }
 
 export const LEASE_NAME = "sagong-deploy";
 /** Long enough for the election of a new leader in the store. */
 const LEASE_SECONDS = 20;
-/** Shares of the duration. */
-const RENEWAL_SHARE = 0.1;
-const VALID_SHARE = 0.75;
+const RENEWAL_MS = 2_000;
+/** The holder stops after this time without a renewal. */
+const VALID_MS = 15_000;
 const POLL_MS = 250;
 
 export class DeployLease {
   readonly #session: ObjectSession;
-  readonly #durationMs: number;
   readonly #lost = new AbortController();
   readonly #ending = new AbortController();
   readonly #renewing: Promise<void>;
@@ -45,7 +42,6 @@ export class DeployLease {
   private constructor(session: ObjectSession, lease: Lease, writtenMs: number) {
     this.#session = session;
     this.#lease = lease;
-    this.#durationMs = (lease.spec?.leaseDurationSeconds ?? LEASE_SECONDS) * 1_000;
     this.#extend(writtenMs);
     this.#renewing = this.#keepRenewing();
   }
@@ -53,7 +49,7 @@ export class DeployLease {
   /** Waits for the Lease of a dead command. Rejects with `CommandError` if its holder is alive. */
   static async acquire(session: ObjectSession, request: LeaseRequest): Promise<DeployLease> {
     const { calls, clock, namespace } = session;
-    const { holder, say, signal, seconds = LEASE_SECONDS } = request;
+    const { holder, say, signal } = request;
     const key = { namespace, name: LEASE_NAME };
     const observed = new ObservedLease();
     for (let first: Lease | undefined; ; await delay(clock, POLL_MS, signal)) {
@@ -68,7 +64,7 @@ export class DeployLease {
         continue;
       }
       const writtenMs = clock.wallMs();
-      const spec = { holderIdentity: holder, leaseDurationSeconds: seconds, renewTime: microTime(writtenMs) };
+      const spec = { holderIdentity: holder, leaseDurationSeconds: LEASE_SECONDS, renewTime: microTime(writtenMs) };
       const metadata = found?.metadata ?? key;
       const object: Lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec };
       try {
@@ -113,7 +109,7 @@ export class DeployLease {
     const signal = AbortSignal.any([this.signal, this.#ending.signal]);
     while (!signal.aborted) {
       try {
-        await delay(clock, this.#durationMs * RENEWAL_SHARE, signal);
+        await delay(clock, RENEWAL_MS, signal);
         await this.#renew();
       } catch (error) {
         this.#lastError = `: ${errorText(error)}`;
@@ -143,7 +139,7 @@ export class DeployLease {
 
   #extend(writtenMs: number): void {
     const { clock } = this.#session;
-    this.#validUntilMs = writtenMs + this.#durationMs * VALID_SHARE;
+    this.#validUntilMs = writtenMs + VALID_MS;
     this.#lastError = "";
     this.#expiry?.cancel();
     this.#expiry = clock.schedule(this.#validUntilMs - clock.wallMs(), () => this.#expire());

@@ -26,8 +26,6 @@ export interface ReleaseOffer {
   readonly interrupt: AbortSignal;
   /** Runs under the Lease, before the first change. Resolves with the final release. */
   readonly prepare?: ((session: Session) => Promise<Release>) | undefined;
-  /** Duration of the Lease. Only tests shorten it. */
-  readonly leaseSeconds?: number | undefined;
 }
 
 export type OfferOutcome = "released" | "unchanged" | "declined" | "failed";
@@ -69,11 +67,11 @@ async function confirm({ io }: Session, say: ReleaseOffer["say"]): Promise<boole
 
 async function withLease<T>(
   session: Session,
-  { release, say, interrupt, timeoutMs, leaseSeconds: seconds }: ReleaseOffer,
+  { release, say, interrupt, timeoutMs }: ReleaseOffer,
   work: (context: ReleaseContext) => Promise<T>,
 ): Promise<T> {
   const holder = `${release.author} (${randomUUID().slice(0, 8)})`;
-  const lease = await DeployLease.acquire(session, { holder, say, signal: interrupt, seconds });
+  const lease = await DeployLease.acquire(session, { holder, say, signal: interrupt });
   const checkLease = (): void => lease.check();
   try {
     return await work({ session: withSignal(session, lease.signal), say, interrupt, timeoutMs, checkLease });
