@@ -82,6 +82,14 @@ export {
 } from "./pod-state.js";
 export { podTotals, type ResourceList } from "./pod-totals.js";
 export { RECREATE, RECREATED_KINDS } from "./recreate-annotation.js";
+export {
+  RELEASE,
+  RELEASED_BY,
+  type ReleaseFailure,
+  type ReleaseSummary,
+  releaseSummaryOf,
+  TEMPLATE_DIGEST,
+} from "./release-summary.js";
 export { isExtendedResource } from "./resource-name.js";
 export { amountOf } from "./resource-requirements.js";
 export {

@@ -166,16 +166,16 @@ function loadComposeProject(
 
 function liveSettings({ dataDir, volumeName }: ProjectSelection): LiveSettings {
   return {
-      volumesFolder: join(dataDir, VOLUMES),
-      volumeName,
-      findVolume: (name) =>
-        // A folder with exactly this name may hold data from the time before projects had separate
-        // volumes.
-        existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
-          ? undefined
-          : findProjectVolume(name, listProjects(dataDir)),
-      architecture: architectureName(process.arch),
-    };
+    volumesFolder: join(dataDir, VOLUMES),
+    volumeName,
+    findVolume: (name) =>
+      // A folder with exactly this name may hold data from the time before projects had separate
+      // volumes.
+      existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
+        ? undefined
+        : findProjectVolume(name, listProjects(dataDir)),
+    architecture: architectureName(process.arch),
+  };
 }
 
 async function loadManifestProject(files: readonly string[], io: Io): Promise<ProjectContent> {

@@ -15,7 +15,13 @@ import { ControllerContext, EventRecorder } from "@sagong/client/controller";
 import { ApiCalls, discover } from "@sagong/client/objects";
 import { openPki } from "@sagong/client/pki";
 import { RestConnection, type RestRequest } from "@sagong/client/rest";
-import { DeploymentController, GarbageCollector, JobController, ReplicaSetController, StatefulSetController } from "@sagong/controllers";
+import {
+  DeploymentController,
+  GarbageCollector,
+  JobController,
+  ReplicaSetController,
+  StatefulSetController,
+} from "@sagong/controllers";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import type { Session } from "../objects/session/session.js";
 
@@ -46,18 +52,38 @@ export async function openReleaseCluster(): Promise<ReleaseCluster> {
   const around = { client, clock, random: seededRandom(1), logger: silentLogger };
   const dir = mkdtempSync(join(tmpdir(), "sagong-release-"));
   const pki = await openPki(dir, { clock });
-  const pair = await pki.clientCertificate("admin", { commonName: "admin", organization: "system:masters" });
+  const pair = await pki.clientCertificate("admin", {
+    commonName: "admin",
+    organization: "system:masters",
+  });
   rmSync(dir, { recursive: true });
   const api = await ApiServer.listen(
     { host: "127.0.0.1", port: 0, tls: { ...pki.apiServer, ca: pki.ca }, version: "test" },
-    { ...around, registry, schema, isStoreReady: () => Promise.resolve(true), nodeClient: { ...pair, ca: pki.ca } },
+    {
+      ...around,
+      registry,
+      schema,
+      isStoreReady: () => Promise.resolve(true),
+      nodeClient: { ...pair, ca: pki.ca },
+    },
   );
   const server = `https://127.0.0.1:${api.port}`;
   const access = { caData: pki.ca, certData: pair.cert, keyData: pair.key, token: undefined };
-  const connection = new RestConnection({ server, objectServer: undefined, namespace: "default", skipTlsVerify: false, ...access });
-  const [context, recorder] = [new ControllerContext(around), new EventRecorder({ component: "test" }, around)];
+  const connection = new RestConnection({
+    server,
+    objectServer: undefined,
+    namespace: "default",
+    skipTlsVerify: false,
+    ...access,
+  });
+  const [context, recorder] = [
+    new ControllerContext(around),
+    new EventRecorder({ component: "test" }, around),
+  ];
   const controllers = [
-    ...[DeploymentController, ReplicaSetController, StatefulSetController, JobController].map((Controller) => new Controller(context, recorder)),
+    ...[DeploymentController, ReplicaSetController, StatefulSetController, JobController].map(
+      (Controller) => new Controller(context, recorder),
+    ),
     new GarbageCollector(context, recorder, await client.resources()),
   ];
   const started: string[] = [];
@@ -68,17 +94,24 @@ export async function openReleaseCluster(): Promise<ReleaseCluster> {
     const { name = "", image = "" } = pod.spec?.containers[0] ?? {};
     started.push(`${pod.metadata.namespace}/${image}`);
     const patch = { status: statusOf(name, image) };
-    void client.patch(PODS, keyOf(pod), patch, { type: "merge", subresource: "status" }).catch((error: unknown) => {
-      if (!isApiError(error, "NotFound")) throw error;
-    });
+    void client
+      .patch(PODS, keyOf(pod), patch, { type: "merge", subresource: "status" })
+      .catch((error: unknown) => {
+        if (!isApiError(error, "NotFound")) throw error;
+      });
   });
   for (const controller of controllers) controller.start();
   const never = new AbortController().signal;
-  const resources = await discover(new ApiCalls(connection, { onWarning: () => {}, signal: never }));
+  const resources = await discover(
+    new ApiCalls(connection, { onWarning: () => {}, signal: never }),
+  );
   return {
     client,
     started,
-    session: (namespace, { print = () => {}, onWrite, signal = never, clock: own = withShortPolls(clock) } = {}) => {
+    session: (
+      namespace,
+      { print = () => {}, onWrite, signal = never, clock: own = withShortPolls(clock) } = {},
+    ) => {
       const stream = (request: RestRequest) => {
         if (request.method !== "GET" && !request.path.includes("dryRun")) onWrite?.();
         request.signal?.throwIfAborted();
@@ -86,8 +119,26 @@ export async function openReleaseCluster(): Promise<ReleaseCluster> {
       };
       const calls = new ApiCalls({ stream } as RestConnection, { onWarning: print, signal }); // Releases open no channels.
       const stdin = (async function* () {})();
-      const io = { program: [""] as const, out: print, err: print, env: {}, stdin, isTerminal: false, columns: undefined, signal };
-      return { calls, resources, namespace, isNamespaceGiven: true, clock: own, io, server, signal };
+      const io = {
+        program: [""] as const,
+        out: print,
+        err: print,
+        env: {},
+        stdin,
+        isTerminal: false,
+        columns: undefined,
+        signal,
+      };
+      return {
+        calls,
+        resources,
+        namespace,
+        isNamespaceGiven: true,
+        clock: own,
+        io,
+        server,
+        signal,
+      };
     },
     close: async () => {
       connection.close();
@@ -113,6 +164,7 @@ function statusOf(name: string, image: string): Pod["status"] {
   if (image.startsWith("done")) return status("Succeeded", { terminated: { exitCode: 0 } });
   if (image.startsWith("fails")) return status("Failed", { terminated: { exitCode: 3 } });
   if (image.startsWith("crashes")) return status("Running", { terminated: { exitCode: 1 } });
-  if (image.startsWith("missing")) return status("Pending", { waiting: { reason: "ErrImagePull" } });
+  if (image.startsWith("missing"))
+    return status("Pending", { waiting: { reason: "ErrImagePull" } });
   return status("Running", { running: { startedAt: LONG_AGO } }, !image.startsWith("hangs"));
 }

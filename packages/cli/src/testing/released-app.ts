@@ -20,7 +20,10 @@ export function testWorkload(
   const labels = { app: name };
   const envFrom = secret === undefined ? {} : { envFrom: [{ secretRef: { name: secret } }] };
   const template: PodTemplateSpec = {
-    metadata: { labels, ...(waitsFor === undefined ? {} : { annotations: { [WAIT_FOR]: waitsFor } }) },
+    metadata: {
+      labels,
+      ...(waitsFor === undefined ? {} : { annotations: { [WAIT_FOR]: waitsFor } }),
+    },
     spec: {
       restartPolicy: kind === "Job" ? "Never" : "Always",
       containers: [{ name, image, ...envFrom, ...(args && { args }) }],
@@ -30,7 +33,12 @@ export function testWorkload(
   const object =
     kind === "Job"
       ? { apiVersion: "batch/v1", kind, metadata, spec: { backoffLimit: 0, template } }
-      : { apiVersion: "apps/v1", kind, metadata, spec: { selector: { matchLabels: labels }, template } };
+      : {
+          apiVersion: "apps/v1",
+          kind,
+          metadata,
+          spec: { selector: { matchLabels: labels }, template },
+        };
   return object;
 }
 

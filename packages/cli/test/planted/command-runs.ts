@@ -123,6 +123,8 @@ export const NOT_RUN: Readonly<Record<string, string>> = {
     "start, init, join, store, apiserver, controller-manager, scheduler, dns, ingress, proxy, node, registry, container-node",
   "It starts a cluster of its own. The tests of AppLog and of ps plant escape sequences in its output":
     "dev up, dev ps, dev logs, dev stop, dev start, dev restart, dev down",
+  "It needs a project with releases. Its own tests plant secrets and escape sequences":
+    "deploy, releases, rollback",
   "It prints the streams of a container through the code of exec": "dev exec, dev run",
   "It works on the machine or on a data folder, and reads no objects or keys":
     "stop, doctor, backup, upgrade, certs, uninstall, image, operator, kv snapshot, kv backup",

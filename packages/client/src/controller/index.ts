@@ -34,6 +34,7 @@ export {
   referenceTo,
   templateHash,
 } from "./owner-reference.js";
+export { ObservedLease } from "./observed-lease.js";
 export { patchIfUnchanged } from "./patch-if-unchanged.js";
 export { PendingWrites } from "./pending-writes.js";
 export { PodControl, type PodOwnerKind, type DesiredPod } from "./pod-control.js";

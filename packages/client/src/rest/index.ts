@@ -9,7 +9,7 @@ export {
 } from "./header-values.js";
 export { apiServerUrl } from "./in-cluster-config.js";
 export { type Kubeconfig, KubeconfigError, loadKubeconfig } from "./kubeconfig.js";
-export { RestConnection } from "./rest-connection.js";
+export { RestConnection, type RestRequest } from "./rest-connection.js";
 export { RestObjectClient } from "./rest-object-client.js";
 export { queryText, type ResourcePath, resourcePath } from "./rest-path.js";
 export { userHeaders } from "./user-headers.js";

@@ -56,7 +56,10 @@ export async function writeObject(session: Session, one: PlannedObject): Promise
   await apply(session, target, "none");
 }
 
-export function isServed({ resources }: Session, { apiVersion = "", kind = "" }: KubeObject): boolean {
+export function isServed(
+  { resources }: Session,
+  { apiVersion = "", kind = "" }: KubeObject,
+): boolean {
   return resources.byKind(apiVersion, kind) !== undefined;
 }
 
@@ -107,7 +110,9 @@ function checkOwner(live: KubeObject, project: string): void {
   if (owner === project || isFoundation(live)) return;
   const name = `${objectName(live)}${namespace === undefined ? "" : ` -n ${namespace}`}`;
   if (owner !== undefined)
-    throw new CommandError(`${name} belongs to the project in namespace ${owner}: use another name`);
+    throw new CommandError(
+      `${name} belongs to the project in namespace ${owner}: use another name`,
+    );
   if (labels[OWN_LABEL] !== undefined)
     throw new CommandError(`${name} belongs to sagong dev: choose another namespace with -n`);
   if (holdsData(live)) return;
@@ -116,7 +121,11 @@ function checkOwner(live: KubeObject, project: string): void {
   );
 }
 
-async function apply(session: Session, target: ManifestTarget, dryRun: DryRun): Promise<KubeObject> {
+async function apply(
+  session: Session,
+  target: ManifestTarget,
+  dryRun: DryRun,
+): Promise<KubeObject> {
   const options = { schema: loadSchema(), dryRun, fieldManager: "sagong-deploy" };
   return (await applyManifest(session, target, { ...options, fieldValidation: "Strict" })).object;
 }

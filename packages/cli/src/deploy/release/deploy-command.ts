@@ -10,7 +10,14 @@ import type { Session } from "../../objects/session/session.js";
 import { type Command, EXIT_FAILURE, EXIT_OK } from "../../terminal.js";
 import { sendImages } from "../images/send-images.js";
 import type { Target } from "../servers/open-target.js";
-import { addReleaseFlags, loadDeployedProject, namespaceOf, type ReleaseFlags, selectProject, withTarget } from "./deployed-project.js";
+import {
+  addReleaseFlags,
+  loadDeployedProject,
+  namespaceOf,
+  type ReleaseFlags,
+  selectProject,
+  withTarget,
+} from "./deployed-project.js";
 import { findAuthor } from "./find-author.js";
 import { offerRelease } from "./offer-release.js";
 import { currentRelease, nextNumber, type Release } from "./release.js";
@@ -42,7 +49,10 @@ export const deployCommand: Command = (args, io) => {
     .description(
       "Release the Compose project, manifests or chart of this folder: build the images, show the plan, ask, run the migrations, and replace the pods. A release that fails is taken back.",
     )
-    .argument("[server...]", "servers to install or add over ssh, such as root@example.com; they are remembered")
+    .argument(
+      "[server...]",
+      "servers to install or add over ssh, such as root@example.com; they are remembered",
+    )
     .option("--pull", "ask the registries again for the digests of tags")
     .option("--archive <file>", "release archive for new servers (default: this program)")
     .addHelpText("after", EXAMPLES);
@@ -56,7 +66,15 @@ export const deployCommand: Command = (args, io) => {
     const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
     const { yes = false, archive } = flags;
     const namespace = namespaceOf(flags, first.name);
-    const choice = { folder: first.folder, servers, flags, namespace, yes, mayInstall: true, archive };
+    const choice = {
+      folder: first.folder,
+      servers,
+      flags,
+      namespace,
+      yes,
+      mayInstall: true,
+      archive,
+    };
     return withTarget(choice, io, async (target) => {
       const count = await countServers(target);
       const isSame = count === 1 || first.workloads.length === 0;
@@ -76,7 +94,11 @@ async function countServers({ servers, session }: Target): Promise<number> {
   }
 }
 
-async function deploy(session: Session, { project, built, flags }: Deployment, context: CommandContext): Promise<number> {
+async function deploy(
+  session: Session,
+  { project, built, flags }: Deployment,
+  context: CommandContext,
+): Promise<number> {
   const { io, clock, progress } = context;
   const [releases, origin] = await Promise.all([
     listReleases(withSignal(session, io.signal)),
@@ -88,11 +110,16 @@ async function deploy(session: Session, { project, built, flags }: Deployment, c
     throw new CommandError(
       `namespace ${session.namespace} holds the project ${owner}, not ${project.name}: choose another namespace with -n, or add --project-name ${owner}`,
     );
-  const objects = normalizeObjects(project.manifests.map(({ object }) => object), session.namespace);
+  const objects = normalizeObjects(
+    project.manifests.map(({ object }) => object),
+    session.namespace,
+  );
   const { pull = false, yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
   const before = current?.content.images ?? {};
   const { images, remarks } = await resolveImages({ objects, built, before, pull }, context);
-  const services = Object.fromEntries(project.workloads.map(({ name, sourceName }) => [name, sourceName]));
+  const services = Object.fromEntries(
+    project.workloads.map(({ name, sourceName }) => [name, sourceName]),
+  );
   const release: Release = {
     number,
     project: project.name,
@@ -100,7 +127,12 @@ async function deploy(session: Session, { project, built, flags }: Deployment, c
     ...origin,
     startedAt: new Date(clock.wallMs()).toISOString(),
     previous: current?.number,
-    content: { objects, images, versions: configVersions(objects, number, current?.content), services },
+    content: {
+      objects,
+      images,
+      versions: configVersions(objects, number, current?.content),
+      services,
+    },
   };
   const outcome = await offerRelease(session, {
     release,
@@ -120,9 +152,21 @@ async function deploy(session: Session, { project, built, flags }: Deployment, c
 /** Sends the local images, and gives the release the names under which the nodes have them. */
 async function withSentImages(session: Session, release: Release): Promise<Release> {
   const { content } = release;
-  const local = Object.entries(content.images).filter(([, { sentDigest }]) => sentDigest !== undefined);
+  const local = Object.entries(content.images).filter(
+    ([, { sentDigest }]) => sentDigest !== undefined,
+  );
   if (local.length === 0) return release;
-  const sent = await sendImages(session, local.map(([name]) => fullName(name)), session.io);
-  const entries = local.map(([name, image]) => [name, { ...image, reference: sent.get(fullName(name)) ?? image.reference }]);
-  return { ...release, content: { ...content, images: { ...content.images, ...Object.fromEntries(entries) } } };
+  const sent = await sendImages(
+    session,
+    local.map(([name]) => fullName(name)),
+    session.io,
+  );
+  const entries = local.map(([name, image]) => [
+    name,
+    { ...image, reference: sent.get(fullName(name)) ?? image.reference },
+  ]);
+  return {
+    ...release,
+    content: { ...content, images: { ...content.images, ...Object.fromEntries(entries) } },
+  };
 }

@@ -64,11 +64,17 @@ export class DeployLease {
         continue;
       }
       const writtenMs = clock.wallMs();
-      const spec = { holderIdentity: holder, leaseDurationSeconds: LEASE_SECONDS, renewTime: microTime(writtenMs) };
+      const spec = {
+        holderIdentity: holder,
+        leaseDurationSeconds: LEASE_SECONDS,
+        renewTime: microTime(writtenMs),
+      };
       const metadata = found?.metadata ?? key;
       const object: Lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec };
       try {
-        const lease = await (found ? calls.update(LEASES, key, { object }) : calls.create(LEASES, object));
+        const lease = await (found
+          ? calls.update(LEASES, key, { object })
+          : calls.create(LEASES, object));
         return new DeployLease(session, lease, writtenMs);
       } catch (error) {
         if (!isApiError(error, "Conflict", "AlreadyExists", "NotFound")) throw error;
@@ -98,7 +104,9 @@ export class DeployLease {
       const options = { preconditions: { uid, resourceVersion } };
       await calls.withSignal(this.signal).delete(LEASES, { namespace, name: LEASE_NAME }, options);
     } catch (error) {
-      calls.warn(`cannot free lease/${LEASE_NAME}, so the next deployment waits for it: ${errorText(error)}`);
+      calls.warn(
+        `cannot free lease/${LEASE_NAME}, so the next deployment waits for it: ${errorText(error)}`,
+      );
     } finally {
       this.#expiry?.cancel();
     }

@@ -4,7 +4,12 @@ import { errorText } from "@sagong/base";
 import { dnsLabel } from "@sagong/compose";
 import type { Command as Program } from "commander";
 import { parseDurationFlag } from "../../command-line.js";
-import { type DevProject, loadProject, projectFolder, type ProjectSelection } from "../../dev/load-project.js";
+import {
+  type DevProject,
+  loadProject,
+  projectFolder,
+  type ProjectSelection,
+} from "../../dev/load-project.js";
 import { defaultDataDir } from "../../dev/verbs/find-app.js";
 import { TIMEOUT_MS } from "../../dev/verbs/project-flags.js";
 import { CommandError } from "../../objects/session/errors.js";
@@ -29,12 +34,27 @@ export interface ReleaseFlags extends DeployedProjectFlags {
 
 export function addDeployedProjectFlags(program: Program): Program {
   return program
-    .option("-f, --file <path>", "Compose file, manifest or folder; may be repeated (default: this folder)", collectUnsplit)
+    .option(
+      "-f, --file <path>",
+      "Compose file, manifest or folder; may be repeated (default: this folder)",
+      collectUnsplit,
+    )
     .option("-p, --project-name <name>", "name of the project (default: as in Compose)")
-    .option("--env-file <file>", "file with variables in place of .env; may be repeated", collectUnsplit)
-    .option("--profile <name>", "include the services of this profile; may be repeated", collectUnsplit)
+    .option(
+      "--env-file <file>",
+      "file with variables in place of .env; may be repeated",
+      collectUnsplit,
+    )
+    .option(
+      "--profile <name>",
+      "include the services of this profile; may be repeated",
+      collectUnsplit,
+    )
     .option("-n, --namespace <name>", "namespace (default: the name of the project)")
-    .option("--kubeconfig <file>", "kubeconfig file (default: the project's servers, or else as for sagong get)")
+    .option(
+      "--kubeconfig <file>",
+      "kubeconfig file (default: the project's servers, or else as for sagong get)",
+    )
     .option("--context <name>", "context of the kubeconfig (default: its current context)");
 }
 
@@ -50,11 +70,22 @@ export function addReleaseFlags(program: Program): Program {
 
 export function selectProject(flags: DeployedProjectFlags, servers: number): ProjectSelection {
   const { file: paths = [], projectName, envFile: envFiles, profile: profiles = [] } = flags;
-  return { paths, projectName, envFiles, profiles, dataDir: defaultDataDir("."), production: { servers } };
+  return {
+    paths,
+    projectName,
+    envFiles,
+    profiles,
+    dataDir: defaultDataDir("."),
+    production: { servers },
+  };
 }
 
 /** Loads the project with the settings for this number of servers. */
-export function loadDeployedProject(flags: DeployedProjectFlags, servers: number, io: Io): Promise<DevProject> {
+export function loadDeployedProject(
+  flags: DeployedProjectFlags,
+  servers: number,
+  io: Io,
+): Promise<DevProject> {
   const choice = selectProject(flags, servers);
   // A chart has the name of its folder, and its templates may use the namespace.
   const namespace = namespaceOf(flags, flags.projectName ?? basename(projectFolder(choice)));
@@ -99,7 +130,9 @@ export async function knownTarget(flags: DeployedProjectFlags, io: Io): Promise<
   const project =
     name === undefined
       ? await loadDeployedProject(flags, 1, io).catch((error: unknown) => {
-          throw new CommandError(`${errorText(error)}\nTo go on without the project's files, add --project-name NAME`);
+          throw new CommandError(
+            `${errorText(error)}\nTo go on without the project's files, add --project-name NAME`,
+          );
         })
       : { name, folder: projectFolder(selectProject(flags, 1)) };
   const namespace = namespaceOf(flags, project.name);

@@ -125,7 +125,10 @@ function claimNames({ objects }: ReleaseContent): ReadonlySet<string> {
   const names = objects.filter(isWorkload).flatMap((object) => {
     const { volumeClaimTemplates = [], replicas = 1 } = (object as StatefulSet).spec ?? {}; // Other kinds have no templates.
     const own = volumeClaimTemplates.flatMap(({ metadata }) =>
-      Array.from({ length: replicas }, (_unused, at) => `${metadata.name}-${object.metadata.name}-${at}`),
+      Array.from(
+        { length: replicas },
+        (_unused, at) => `${metadata.name}-${object.metadata.name}-${at}`,
+      ),
     );
     const { volumes = [] } = podTemplateOf(object)?.spec ?? {};
     return [...own, ...volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? [])];

@@ -16,7 +16,10 @@ import { readWorkload, type StageContext } from "./run-stage.js";
 
 const POLL_MS = 250;
 
-export async function waitForEarlierMigrations(releases: readonly Release[], context: StageContext): Promise<void> {
+export async function waitForEarlierMigrations(
+  releases: readonly Release[],
+  context: StageContext,
+): Promise<void> {
   const { session, say, timeoutMs } = context;
   const { clock, signal } = session;
   const untilMs = clock.monotonicMs() + timeoutMs;
@@ -25,7 +28,9 @@ export async function waitForEarlierMigrations(releases: readonly Release[], con
     if (!job) return;
     const name = `${objectName(job)} -n ${job.metadata.namespace}`;
     if (clock.monotonicMs() >= untilMs)
-      throw new CommandError(`a migration of an earlier release still runs. To stop it: sagong delete ${name}`);
+      throw new CommandError(
+        `a migration of an earlier release still runs. To stop it: sagong delete ${name}`,
+      );
     if (isFirst) say(`Waiting for ${name} of an earlier release`);
     await delay(clock, POLL_MS, signal);
   }
@@ -52,7 +57,9 @@ export async function stopIdleMigrations(
     else {
       checkLease();
       const patch = { spec: { suspend: true } };
-      await ifFound(session.calls.patch(JOBS, keyOfTarget(targetOf(session, job)), { type: "merge", patch }));
+      await ifFound(
+        session.calls.patch(JOBS, keyOfTarget(targetOf(session, job)), { type: "merge", patch }),
+      );
     }
   }
   return running;

@@ -33,14 +33,18 @@ export class RolloutError extends CommandError {
 }
 
 export async function explainFailure(session: Session, error: unknown): Promise<ReleaseFailure> {
-  const lines = errorLine(error).replace(/^error: /, "").split("\n");
+  const lines = errorLine(error)
+    .replace(/^error: /, "")
+    .split("\n");
   if (error instanceof RolloutError) {
     const text = await explainRollout(session, error).catch(
       (cause: unknown) => `Cannot find the cause: ${errorText(cause)}`,
     );
     lines.push(...text.split("\n").filter((line) => line !== ""));
   }
-  const [reason = "", ...details] = lines.slice(0, LINES_MAX).map((line) => line.slice(0, LINE_LENGTH_MAX));
+  const [reason = "", ...details] = lines
+    .slice(0, LINES_MAX)
+    .map((line) => line.slice(0, LINE_LENGTH_MAX));
   return { reason, details };
 }
 

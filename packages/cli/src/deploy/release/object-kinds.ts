@@ -53,7 +53,8 @@ export function podTemplateOf(object: KubeObject): PodTemplateSpec | undefined {
 
 export function withPodTemplate(object: KubeObject, template: PodTemplateSpec): KubeObject {
   const { spec } = object as CronJob; // Only a CronJob's own fields are read.
-  if (groupKind(object) === "Pod") return { ...object, ...template };
+  if (groupKind(object) === "Pod")
+    return { ...object, ...template, metadata: template.metadata ?? {} };
   const jobTemplate = { ...spec?.jobTemplate, spec: { ...spec?.jobTemplate?.spec, template } };
   const part = groupKind(object) === "CronJob.batch" ? { jobTemplate } : { template };
   return { ...object, spec: { ...spec, ...part } } as KubeObject; // The kind is unchanged.

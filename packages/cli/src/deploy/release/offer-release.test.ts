@@ -1,11 +1,26 @@
-import { DEPLOYMENTS, ifFound, JOBS, type KubeObject, LEASES, NAMESPACES, PERSISTENT_VOLUME_CLAIMS, PODS, SECRETS, SERVICES } from "@sagong/api";
+import {
+  DEPLOYMENTS,
+  ifFound,
+  JOBS,
+  type KubeObject,
+  LEASES,
+  NAMESPACES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PODS,
+  SECRETS,
+  SERVICES,
+} from "@sagong/api";
 import { RELEASED_BY, WAIT_FOR } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { ensureNamespace } from "../../dev/deploy.js";
 import { errorLine } from "../../objects/session/errors.js";
 import { explainFailedReleases } from "../../objects/why/failed-releases.js";
-import { openReleaseCluster, type ReleaseCluster, type SessionOptions } from "../../testing/release-cluster.js";
+import {
+  openReleaseCluster,
+  type ReleaseCluster,
+  type SessionOptions,
+} from "../../testing/release-cluster.js";
 import { testObject, testWorkload } from "../../testing/released-app.js";
 import { DeployLease, LEASE_NAME } from "./deploy-lease.js";
 import { offerRelease, type ReleaseOffer } from "./offer-release.js";
@@ -23,9 +38,18 @@ const CLAIM = testObject("PersistentVolumeClaim", "data", {
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
 });
 
-function shop({ api = "api:1", migrate = "done:1", db = "db:1", password = "hunter-1" } = {}): KubeObject[] {
+function shop({
+  api = "api:1",
+  migrate = "done:1",
+  db = "db:1",
+  password = "hunter-1",
+} = {}): KubeObject[] {
   return [
-    testWorkload("Deployment", "api", { image: api, waitsFor: "migrate=complete", secret: "login" }),
+    testWorkload("Deployment", "api", {
+      image: api,
+      waitsFor: "migrate=complete",
+      secret: "login",
+    }),
     testWorkload("Job", "migrate", { image: migrate, waitsFor: "db=ready" }),
     testWorkload("StatefulSet", "db", { image: db }),
     testObject("Secret", "login", { stringData: { password } }),
@@ -36,7 +60,10 @@ function shop({ api = "api:1", migrate = "done:1", db = "db:1", password = "hunt
 function newProject() {
   const namespace = `shop-${++count}`;
   /** Releases the objects, or rolls back. Resolves with the outcome and the output. */
-  const run = async (wish: readonly KubeObject[] | "rollback", more: Partial<ReleaseOffer> & SessionOptions = {}) => {
+  const run = async (
+    wish: readonly KubeObject[] | "rollback",
+    more: Partial<ReleaseOffer> & SessionOptions = {},
+  ) => {
     let text = "";
     const print = (part: string): void => void (text += part);
     const session = cluster.session(namespace, { ...more, print });
@@ -52,7 +79,14 @@ function newProject() {
       restores: target?.number,
       content: target?.content ?? { objects, images: {}, versions, services: {} },
     };
-    const offer = { release, releases, remarks: [], yes: true, timeoutMs: 60_000, interrupt: NEVER };
+    const offer = {
+      release,
+      releases,
+      remarks: [],
+      yes: true,
+      timeoutMs: 60_000,
+      interrupt: NEVER,
+    };
     const say = (line: string): void => print(`${line}\n`);
     const outcome = await offerRelease(session, { ...offer, say, ...more }).catch(errorLine);
     return { outcome, text };
@@ -66,10 +100,19 @@ function newProject() {
     started: () => cluster.started.flatMap((one) => one.split(`${namespace}/`)[1] ?? []),
     /** Waits until exactly these images have ready pods. */
     expectServing: (...images: readonly string[]) =>
-      vi.waitFor(async () => {
-        const ready = (await pods()).filter(({ status }) => status?.containerStatuses?.[0]?.ready);
-        expect(ready.map(({ spec }) => spec?.containers[0]?.image).toSorted((a = "", b = "") => a.localeCompare(b))).toEqual(images);
-      }, { interval: 5, timeout: 20_000 }),
+      vi.waitFor(
+        async () => {
+          const ready = (await pods()).filter(
+            ({ status }) => status?.containerStatuses?.[0]?.ready,
+          );
+          expect(
+            ready
+              .map(({ spec }) => spec?.containers[0]?.image)
+              .toSorted((a = "", b = "") => a.localeCompare(b)),
+          ).toEqual(images);
+        },
+        { interval: 5, timeout: 20_000 },
+      ),
   };
 }
 
@@ -84,6 +127,15 @@ describe("offerRelease()", () => {
     expect(JSON.stringify(await pods())).not.toContain(WAIT_FOR);
   });
 
+  it("keeps planted text on its line of the plan", async () => {
+    const settings = (text: string) => [testObject("ConfigMap", "settings", { data: { text } })];
+    const { run } = newProject();
+    await run(settings("plain"));
+    const { text } = await run(settings("\u001b[2J\nFORGED"));
+    expect(text).toMatch(/data\.text: plain → .*FORGED/);
+    expect(text).not.toContain("\u001b");
+  });
+
   it("changes nothing without a terminal and without --yes", async () => {
     const onWrite = vi.fn<() => void>();
     const { outcome, text } = await newProject().run(shop(), { yes: false, onWrite });
@@ -96,7 +148,9 @@ describe("offerRelease()", () => {
     const { run, namespace, states, expectServing } = newProject();
     await run(shop());
     const onWrite = vi.fn<() => void>();
-    expect((await run(shop(), { onWrite })).text).toBe("Nothing has changed. Release 1 keeps serving.\n");
+    expect((await run(shop(), { onWrite })).text).toBe(
+      "Nothing has changed. Release 1 keeps serving.\n",
+    );
     expect(onWrite).not.toHaveBeenCalled();
     await cluster.client.delete(DEPLOYMENTS, { namespace, name: "api" });
     expect((await run(shop())).text).toContain("+ deployment/api\n      is missing in the cluster");
@@ -137,9 +191,13 @@ describe("offerRelease()", () => {
 
   it("removes a failed first release, but keeps its volume", async () => {
     const { run, namespace, expectServing } = newProject();
-    expect((await run([CLAIM, ...shop({ api: "crashes:1" })])).text).toContain("no earlier release");
+    expect((await run([CLAIM, ...shop({ api: "crashes:1" })])).text).toContain(
+      "no earlier release",
+    );
     await expectServing();
-    expect((await cluster.client.list(PERSISTENT_VOLUME_CLAIMS, { namespace })).items).toHaveLength(1);
+    expect((await cluster.client.list(PERSISTENT_VOLUME_CLAIMS, { namespace })).items).toHaveLength(
+      1,
+    );
     expect(await run([CLAIM, ...shop()])).toMatchObject({ outcome: "released" });
   });
 
@@ -149,14 +207,18 @@ describe("offerRelease()", () => {
     await run([CLAIM, web, testWorkload("Deployment", "old", { image: "old:1" })]);
     expect((await run([web])).text).toContain("  - deployment/old\n");
     await expectServing("web:1");
-    expect((await cluster.client.list(PERSISTENT_VOLUME_CLAIMS, { namespace })).items).toHaveLength(1);
+    expect((await cluster.client.list(PERSISTENT_VOLUME_CLAIMS, { namespace })).items).toHaveLength(
+      1,
+    );
   });
 
   it("goes further back with each rollback, and runs no migration", async () => {
     const { run, started } = newProject();
     for (const api of ["api:1", "api:2", "api:3"]) await run(shop({ api }));
     const before = started().length;
-    expect((await run("rollback")).text).toContain("No migration runs. Changes to data are not taken back.");
+    expect((await run("rollback")).text).toContain(
+      "No migration runs. Changes to data are not taken back.",
+    );
     await run("rollback");
     expect(started().slice(before)).toEqual(["api:2", "api:1"]);
   });
@@ -164,8 +226,12 @@ describe("offerRelease()", () => {
   it("lets a running migration finish before the next one starts", async () => {
     const { run, namespace, started } = newProject();
     await run(shop());
-    expect((await run(shop({ migrate: "hangs:2" }), { timeoutMs: 2_000 })).text).toContain("A migration still runs");
-    expect((await run(shop({ migrate: "done:3" }), { timeoutMs: 1 })).outcome).toContain("earlier release still runs");
+    expect((await run(shop({ migrate: "hangs:2" }), { timeoutMs: 2_000 })).text).toContain(
+      "A migration still runs",
+    );
+    expect((await run(shop({ migrate: "done:3" }), { timeoutMs: 1 })).outcome).toContain(
+      "earlier release still runs",
+    );
     expect(started()).not.toContain("done:3");
     await cluster.client.delete(JOBS, { namespace, name: "migrate" });
     expect(await run(shop({ migrate: "done:3" }))).toMatchObject({ outcome: "released" });
@@ -173,12 +239,18 @@ describe("offerRelease()", () => {
 
   it("replaces an object with an immutable field, and refuses an invalid one before any change", async () => {
     const { run, namespace, states } = newProject();
-    const service = (port: number, more = {}) => [testObject("Service", "web", { spec: { ports: [{ port }], ...more } })];
+    const service = (port: number, more = {}) => [
+      testObject("Service", "web", { spec: { ports: [{ port }], ...more } }),
+    ];
     await run(service(80));
     expect((await run(service(-1))).outcome).toContain("spec.ports[0].port");
     expect(await states()).toEqual(["succeeded"]);
-    expect((await run(service(80, { clusterIP: "None" }))).text).toContain("is deleted and created again");
-    expect((await cluster.client.get(SERVICES, { namespace, name: "web" })).spec?.clusterIP).toBe("None");
+    expect((await run(service(80, { clusterIP: "None" }))).text).toContain(
+      "is deleted and created again",
+    );
+    expect((await cluster.client.get(SERVICES, { namespace, name: "web" })).spec?.clusterIP).toBe(
+      "None",
+    );
   });
 
   it.each([
@@ -198,32 +270,44 @@ describe("offerRelease()", () => {
     expect((await run(shop(), { releases: [] })).outcome).toContain("the plan is outdated");
   });
 
-  it.each(["Ctrl-C", "kill"])("lets the next command clean up after %s at any write", async (end) => {
-    const { run, namespace, states, expectServing } = newProject();
-    const app = (image: string) => [
-      testWorkload("Deployment", "api", { image, secret: "login" }),
-      testObject("Secret", "login", { stringData: { image } }),
-    ];
-    await run(app("api:1"));
-    const broken = [...app("crashes:2"), testWorkload("Deployment", "extra", { image: "extra:2" })];
-    for (let last = 1, isEnded = true; isEnded; last++) {
-      const [stop, writes] = [new AbortController(), { count: 0 }];
-      const onWrite = (): void => (++writes.count === last ? stop.abort() : undefined);
-      await run(broken, { onWrite, [end === "kill" ? "signal" : "interrupt"]: stop.signal });
-      isEnded = stop.signal.aborted;
-      if (end === "kill") {
-        await ifFound(cluster.client.delete(LEASES, { namespace, name: LEASE_NAME }));
-        expect(await run(app("api:1"))).toMatchObject({ outcome: "unchanged" });
+  it.each(["Ctrl-C", "kill"])(
+    "lets the next command clean up after %s at any write",
+    async (end) => {
+      const { run, namespace, states, expectServing } = newProject();
+      const app = (image: string) => [
+        testWorkload("Deployment", "api", { image, secret: "login" }),
+        testObject("Secret", "login", { stringData: { image } }),
+      ];
+      await run(app("api:1"));
+      const broken = [
+        ...app("crashes:2"),
+        testWorkload("Deployment", "extra", { image: "extra:2" }),
+      ];
+      for (let last = 1, isEnded = true; isEnded; last++) {
+        const [stop, writes] = [new AbortController(), { count: 0 }];
+        const onWrite = (): void => (++writes.count === last ? stop.abort() : undefined);
+        await run(broken, { onWrite, [end === "kill" ? "signal" : "interrupt"]: stop.signal });
+        isEnded = stop.signal.aborted;
+        if (end === "kill") {
+          await ifFound(cluster.client.delete(LEASES, { namespace, name: LEASE_NAME }));
+          expect(await run(app("api:1"))).toMatchObject({ outcome: "unchanged" });
+        }
+        expect((await run(app("api:1"))).text).toContain(
+          "Nothing has changed. Release 1 keeps serving.",
+        );
+        await expectServing("api:1");
       }
-      expect((await run(app("api:1"))).text).toContain("Nothing has changed. Release 1 keeps serving.");
-      await expectServing("api:1");
-    }
-    expect(new Set(await states())).toEqual(new Set(["succeeded", "failed"]));
-  });
+      expect(new Set(await states())).toEqual(new Set(["succeeded", "failed"]));
+    },
+  );
 });
 
 describe("DeployLease", () => {
-  async function acquire(namespace: string, holder: string, clock: VirtualClock): Promise<DeployLease> {
+  async function acquire(
+    namespace: string,
+    holder: string,
+    clock: VirtualClock,
+  ): Promise<DeployLease> {
     const session = cluster.session(namespace, { clock });
     await ensureNamespace(session);
     return DeployLease.acquire(session, { holder, say: () => {}, signal: NEVER });
@@ -239,7 +323,11 @@ describe("DeployLease", () => {
     const [own, other] = [new VirtualClock(), new VirtualClock()];
     const first = await acquire("busy", "first", own);
     const say = vi.fn<() => void>();
-    const second = DeployLease.acquire(cluster.session("busy", { clock: other }), { holder: "second", say, signal: NEVER });
+    const second = DeployLease.acquire(cluster.session("busy", { clock: other }), {
+      holder: "second",
+      say,
+      signal: NEVER,
+    });
     await vi.waitFor(() => expect(say).toHaveBeenCalled());
     own.advance(2_000);
     await vi.waitFor(async () => {

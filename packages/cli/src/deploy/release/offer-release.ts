@@ -46,7 +46,9 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
   return withLease(session, offer, async (context) => {
     const stored = await listReleases(context.session);
     if (versionOf(stored) !== versionOf(releases))
-      throw new CommandError("another deployment has changed the project, so the plan is outdated: run the command again");
+      throw new CommandError(
+        "another deployment has changed the project, so the plan is outdated: run the command again",
+      );
     if (plan.kind === "repair") {
       await takeBack(stored, context);
       return "unchanged";
@@ -61,7 +63,10 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
 
 async function confirm({ io }: Session, say: ReleaseOffer["say"]): Promise<boolean> {
   const isAgreed = canAsk(io) && (await askYesOrNo("Continue?", io));
-  if (!isAgreed) say(`Nothing was changed${canAsk(io) ? "." : ": there is no terminal for the question. To go ahead, add --yes"}`);
+  if (!isAgreed)
+    say(
+      `Nothing was changed${canAsk(io) ? "." : ": there is no terminal for the question. To go ahead, add --yes"}`,
+    );
   return isAgreed;
 }
 
@@ -74,7 +79,13 @@ async function withLease<T>(
   const lease = await DeployLease.acquire(session, { holder, say, signal: interrupt });
   const checkLease = (): void => lease.check();
   try {
-    return await work({ session: withSignal(session, lease.signal), say, interrupt, timeoutMs, checkLease });
+    return await work({
+      session: withSignal(session, lease.signal),
+      say,
+      interrupt,
+      timeoutMs,
+      checkLease,
+    });
   } catch (error) {
     throw lease.signal.aborted ? lease.signal.reason : error;
   } finally {

@@ -28,16 +28,26 @@ export async function planRelease(
   const changes = describeChanges(current?.content ?? NO_CONTENT, release.content);
   const notes = releases
     .filter(isUnfinished)
-    .map(({ number, author }) => `Release ${number} of ${author} is not finished. Unless it still runs, it is given up.`);
+    .map(
+      ({ number, author }) =>
+        `Release ${number} of ${author} is not finished. Unless it still runs, it is given up.`,
+    );
   if (current && changes.length === 0) {
     const planned = await planObjects(session, current, "restore", releases);
     const leftovers = await findLeftovers(session, releases);
     const repairs = [
       ...planned.filter(({ object }) => !isMigration(object)).flatMap(repairOf),
-      ...leftovers.map(({ object }): Change => ({ sign: "-", title: objectName(object), details: [] })),
+      ...leftovers.map(({ object }): Change => ({
+        sign: "-",
+        title: objectName(object),
+        details: [],
+      })),
     ];
     if (repairs.length + notes.length === 0)
-      return { kind: "nothing", text: `Nothing has changed. Release ${current.number} keeps serving.\n` };
+      return {
+        kind: "nothing",
+        text: `Nothing has changed. Release ${current.number} keeps serving.\n`,
+      };
     const heading = `The cluster returns to release ${current.number}:`;
     return { kind: "repair", text: planText(heading, repairs, notes) };
   }
@@ -48,17 +58,24 @@ export async function planRelease(
     applied.filter(({ object }) => isMigration(object)).map(({ title }) => title),
   );
   const others = planned.filter(({ object }) => !isMigration(object));
-  const isListed = ({ title }: PlannedObject): boolean => changes.some((one) => one.title === title);
+  const isListed = ({ title }: PlannedObject): boolean =>
+    changes.some((one) => one.title === title);
   const replaced = others.filter(({ action }) => action === "replace");
   const repairs = others.filter((one) => !isListed(one)).flatMap(repairOf);
   const { number, project, restores } = release;
   const heading = `Release ${number} of ${project}${restores === undefined ? "" : ` restores release ${restores}`}, in namespace ${session.namespace}:`;
-  const text = planText(heading, [...changes, ...repairs], [
-    ...replaced.map(({ title }) => `${title} is deleted and created again, because it cannot be changed.`),
-    ...(migrations.length > 0 ? [`Migrations, each run once: ${migrations.join(", ")}`] : []),
-    ...(mode === "restore" ? ["No migration runs. Changes to data are not taken back."] : []),
-    ...notes,
-  ]);
+  const text = planText(
+    heading,
+    [...changes, ...repairs],
+    [
+      ...replaced.map(
+        ({ title }) => `${title} is deleted and created again, because it cannot be changed.`,
+      ),
+      ...(migrations.length > 0 ? [`Migrations, each run once: ${migrations.join(", ")}`] : []),
+      ...(mode === "restore" ? ["No migration runs. Changes to data are not taken back."] : []),
+      ...notes,
+    ],
+  );
   return { kind: "release", text };
 }
 

@@ -10,13 +10,20 @@ import { renderRelease } from "./render-release.js";
 function stagesOf(objects: readonly KubeObject[], mode: ReleaseMode): readonly string[] {
   const content = { ...NO_CONTENT, objects: normalizeObjects(objects, "shop") };
   const action = mode === "install" ? "create" : "update";
-  const planned = renderRelease({ number: 1, content }, "shop").map((one) => ({ ...one, action }) as const);
-  return planStages(planned, mode).map(({ applied }) => applied.map(({ object }) => object.metadata.name).join(" "));
+  const planned = renderRelease({ number: 1, content }, "shop").map(
+    (one) => ({ ...one, action }) as const,
+  );
+  return planStages(planned, mode).map(({ applied }) =>
+    applied.map(({ object }) => object.metadata.name).join(" "),
+  );
 }
 
 const web = testWorkload("Deployment", "web", { image: "a" });
 const hook = (name: string, when: string, weight = "0"): KubeObject =>
-  testWorkload("Job", name, { image: "a", annotations: { "helm.sh/hook": when, "helm.sh/hook-weight": weight } });
+  testWorkload("Job", name, {
+    image: "a",
+    annotations: { "helm.sh/hook": when, "helm.sh/hook-weight": weight },
+  });
 
 it("planStages() changes a running workload after a migration, even if it does not wait for it", () => {
   const objects = [web, testWorkload("Job", "migrate", { image: "a" })];
@@ -53,5 +60,7 @@ it("planStages() refuses workloads that wait for each other", () => {
     testWorkload("Deployment", "a", { image: "a", waitsFor: "b" }),
     testWorkload("Deployment", "b", { image: "a", waitsFor: "a" }),
   ];
-  expect(() => stagesOf(objects, "install")).toThrow("deployment/a, deployment/b wait for each other");
+  expect(() => stagesOf(objects, "install")).toThrow(
+    "deployment/a, deployment/b wait for each other",
+  );
 });

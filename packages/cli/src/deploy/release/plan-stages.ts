@@ -28,7 +28,8 @@ export type ReleaseMode = "install" | "upgrade" | "restore";
 
 type Needs = ReadonlyMap<string, readonly string[]>;
 
-const LAST = /^(?:Ingress\.networking\.k8s\.io|\w+Route\.gateway\.networking\.k8s\.io|CronJob\.batch)$/;
+const LAST =
+  /^(?:Ingress\.networking\.k8s\.io|\w+Route\.gateway\.networking\.k8s\.io|CronJob\.batch)$/;
 const HOOK_WEIGHT = "helm.sh/hook-weight";
 
 /** Throws `CommandError` if workloads wait for each other. */
@@ -41,7 +42,8 @@ export function planStages(all: readonly PlannedObject[], mode: ReleaseMode): re
   const levelOf = ({ id, object, action }: PlannedObject): number => {
     if (isFoundation(object)) return -1;
     if (LAST.test(groupKind(object))) return last;
-    const served = action === "create" ? [] : workloads.filter((one) => selects(object, one.object));
+    const served =
+      action === "create" ? [] : workloads.filter((one) => selects(object, one.object));
     return levels.get(id) ?? Math.max(0, ...served.map((one) => levels.get(one.id) ?? 0));
   };
   const changed = objects.filter(({ action }) => action !== "keep");
@@ -91,7 +93,10 @@ function weightOf({ object }: PlannedObject): number {
   return Number(object.metadata.annotations?.[HOOK_WEIGHT] ?? 0);
 }
 
-function findLevels(workloads: readonly PlannedObject[], needs: Needs): ReadonlyMap<string, number> {
+function findLevels(
+  workloads: readonly PlannedObject[],
+  needs: Needs,
+): ReadonlyMap<string, number> {
   const levels = new Map<string, number>();
   for (let level = 0, open = workloads; open.length > 0; level++) {
     const isFree = ({ id }: PlannedObject): boolean =>

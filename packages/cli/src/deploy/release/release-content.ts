@@ -22,7 +22,8 @@ export function normalizeObjects(
   return objects.filter(isReleased).map((given) => {
     const { namespace: own, ...metadata } = given.metadata;
     const object = withoutStringData(own && own !== namespace ? given : { ...given, metadata });
-    if (!metadata.name) throw new CommandError(`a ${given.kind} has no metadata.name: expected one`);
+    if (!metadata.name)
+      throw new CommandError(`a ${given.kind} has no metadata.name: expected one`);
     if (seen.has(objectId(object)))
       throw new CommandError(`the project describes ${objectName(object)} twice: expected once`);
     seen.add(objectId(object));
@@ -79,7 +80,9 @@ function withoutStringData(object: KubeObject): KubeObject {
   if (groupKind(object) !== "Secret" || !stringData) return object;
   const encoded = Object.entries(stringData).map(([key, text]: [string, unknown]) => {
     if (typeof text === "string") return [key, encodeBase64(encodeUtf8(text))];
-    throw new CommandError(`${objectName(object)}: stringData.${key} is no string: expected quotes`);
+    throw new CommandError(
+      `${objectName(object)}: stringData.${key} is no string: expected quotes`,
+    );
   });
   return { ...secret, data: { ...secret.data, ...Object.fromEntries(encoded) } } as KubeObject; // A Secret.
 }

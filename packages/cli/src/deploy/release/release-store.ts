@@ -43,7 +43,11 @@ export async function createRelease(
     data: { summary: encodeSummary(release), content: compressContent(content) },
   };
   const { metadata } = await calls.create(SECRETS, secret);
-  return { ...release, resourceVersion: metadata.resourceVersion, createdAt: metadata.creationTimestamp };
+  return {
+    ...release,
+    resourceVersion: metadata.resourceVersion,
+    createdAt: metadata.creationTimestamp,
+  };
 }
 
 export async function updateRelease(

@@ -14,8 +14,15 @@ function history(...states: readonly ReleaseSummary["state"][]): readonly Releas
 }
 
 it("keptReleases() keeps ten releases, and the current one with its predecessor", () => {
-  const all = history("succeeded", "succeeded", "succeeded", ...Array.from({ length: 11 }, () => "failed" as const));
-  expect(keptReleases(all).map(({ number }) => number)).toEqual([2, 3, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14]);
+  const all = history(
+    "succeeded",
+    "succeeded",
+    "succeeded",
+    ...Array.from({ length: 11 }, () => "failed" as const),
+  );
+  expect(keptReleases(all).map(({ number }) => number)).toEqual([
+    2, 3, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14,
+  ]);
 });
 
 it("rollbackTarget() skips failed releases, and returns to the current one after an interruption", () => {
@@ -31,8 +38,12 @@ it("rollbackTarget() names the possible releases", () => {
 });
 
 it("compressContent() refuses a release that does not fit into a Secret", () => {
-  const objects = [testObject("ConfigMap", "big", { data: { a: randomBytes(1_000_000).toString("base64") } })];
-  expect(() => compressContent({ ...NO_CONTENT, objects })).toThrow("Put large files into an image");
+  const objects = [
+    testObject("ConfigMap", "big", { data: { a: randomBytes(1_000_000).toString("base64") } }),
+  ];
+  expect(() => compressContent({ ...NO_CONTENT, objects })).toThrow(
+    "Put large files into an image",
+  );
 });
 
 it("describeChanges() hides a setting that contains the value of a secret", () => {

@@ -5,20 +5,29 @@ import { parseAndRun } from "../../dev/verbs/project-flags.js";
 import { formatTable } from "../../objects/output/align-tabs.js";
 import { CommandError } from "../../objects/session/errors.js";
 import { type Command, EXIT_OK } from "../../terminal.js";
-import { addDeployedProjectFlags, type DeployedProjectFlags, knownTarget, withTarget } from "./deployed-project.js";
+import {
+  addDeployedProjectFlags,
+  type DeployedProjectFlags,
+  knownTarget,
+  withTarget,
+} from "./deployed-project.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
 import { listReleases } from "./release-store.js";
 import { withSignal } from "./with-signal.js";
 
 export const releasesCommand: Command = (args, io) => {
   const program = addDeployedProjectFlags(createProgram("sagong releases", io))
-    .description("List the releases of this folder's project. With a number, show the images of that release, and why it failed.")
+    .description(
+      "List the releases of this folder's project. With a number, show the images of that release, and why it failed.",
+    )
     .argument("[number]", "number of a release", parseWholeNumber)
     .addHelpText("after", "\nExamples:\n  sagong releases\n  sagong releases 12");
   return parseAndRun({ program, args, io }, async () => {
     const number = program.processedArgs[0] as number | undefined; // The argument's parser returns it.
     const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);
-    const releases = await withTarget(choice, io, ({ session }) => listReleases(withSignal(session, io.signal)));
+    const releases = await withTarget(choice, io, ({ session }) =>
+      listReleases(withSignal(session, io.signal)),
+    );
     if (number !== undefined) io.out(releaseText(releases, number));
     else if (releases.length > 0) io.out(releaseTable(releases, currentRelease(releases)));
     else io.err(`Namespace ${choice.namespace} has no releases. To make one: sagong deploy\n`);

@@ -73,13 +73,18 @@ export async function resolveImages(
     const isFresh = pull || isAlwaysPulled(name, objects);
     const send = ({ target: { digest } }: NamedImage): ReleasedImage =>
       known?.sentDigest === digest ? known : { reference: `${name}@${digest}`, sentDigest: digest };
-    if (local && (built.includes(name) || (!isFresh && !wasPulled(local, stored)))) return send(local);
+    if (local && (built.includes(name) || (!isFresh && !wasPulled(local, stored))))
+      return send(local);
     if (known && !isFresh) return known;
     try {
       return { reference: `${name}@${await askRegistry(name, context)}` };
     } catch (error) {
       context.io.signal.throwIfAborted();
-      const instead = known ? "it stays as it is" : local ? "the copy on this machine is sent" : "each node pulls the tag";
+      const instead = known
+        ? "it stays as it is"
+        : local
+          ? "the copy on this machine is sent"
+          : "each node pulls the tag";
       remarks.push(`cannot find the digest of ${name}, so ${instead}: ${errorText(error)}`);
       return known ?? (local ? send(local) : { reference: name });
     }

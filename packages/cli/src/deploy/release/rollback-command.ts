@@ -14,7 +14,11 @@ export const rollbackCommand: Command = (args, io) => {
     .description(
       "Restore the images, settings and secrets of an earlier release. No migration runs, and changes to data are not taken back.",
     )
-    .argument("[number]", "number of sagong releases (default: one release further back)", parseWholeNumber)
+    .argument(
+      "[number]",
+      "number of sagong releases (default: one release further back)",
+      parseWholeNumber,
+    )
     .addHelpText("after", "\nExamples:\n  sagong rollback\n  sagong rollback 12 --yes");
   return parseAndRun({ program, args, io }, async ({ clock, progress }) => {
     const flags = program.opts<ReleaseFlags>();
@@ -23,7 +27,13 @@ export const rollbackCommand: Command = (args, io) => {
     const { author } = await findAuthor(choice.folder, io);
     const outcome = await withTarget(choice, io, async ({ session }) => {
       const releases = await listReleases(withSignal(session, io.signal));
-      const { project, commit, previous, content, number: restores } = rollbackTarget(releases, number);
+      const {
+        project,
+        commit,
+        previous,
+        content,
+        number: restores,
+      } = rollbackTarget(releases, number);
       const release: Release = {
         number: nextNumber(releases),
         project,

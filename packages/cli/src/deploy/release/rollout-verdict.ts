@@ -58,7 +58,10 @@ export function rolloutVerdict(seen: RolloutObservation): RolloutVerdict {
   const { conditions = [] } = (object as Deployment).status ?? {}; // All kinds have such conditions.
   if (conditions.some(({ type, status }) => type === "ReplicaFailure" && status === "True"))
     return { state: "trouble", text: "cannot create pods", patienceMs: SETUP_MS };
-  return { state: "waiting", text: readiness.state === "ready" ? "it has just started" : readiness.why };
+  return {
+    state: "waiting",
+    text: readiness.state === "ready" ? "it has just started" : readiness.why,
+  };
 }
 
 /** The number of container runs that have ended, although they should go on or succeed. */
@@ -97,7 +100,8 @@ function podTrouble(pod: Pod): RolloutVerdict | undefined {
   if (problem === undefined || problem.endsWith(" ended") || problem === "Failed") return undefined;
   const trouble = { state: "trouble", pod } as const;
   if (problem === "unhealthy") return { ...trouble, text: "is unhealthy", patienceMs: 0 };
-  if (problem.endsWith(" image")) return { ...trouble, text: "cannot get its image", patienceMs: 0 };
+  if (problem.endsWith(" image"))
+    return { ...trouble, text: "cannot get its image", patienceMs: 0 };
   if (problem === "Unschedulable")
     return { ...trouble, text: "fits on no node", patienceMs: PLACEMENT_MS };
   return { ...trouble, text: `cannot start: ${problem}`, patienceMs: SETUP_MS };

@@ -18,7 +18,13 @@ import { findLeftovers } from "./find-leftovers.js";
 import { isFoundation, isWorkload } from "./object-kinds.js";
 import { type PlannedObject, planStages, type ReleaseMode } from "./plan-stages.js";
 import { currentRelease, isUnfinished, keptReleases, type Release } from "./release.js";
-import { createRelease, deleteRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.js";
+import {
+  createRelease,
+  deleteRelease,
+  listReleases,
+  type StoredRelease,
+  updateRelease,
+} from "./release-store.js";
 import { renderRelease } from "./render-release.js";
 import { runStage, type StageContext } from "./run-stage.js";
 import { withSignal } from "./with-signal.js";
@@ -29,9 +35,15 @@ export interface ReleaseContext extends StageContext {
 }
 
 const INTERRUPTED: ReleaseFailure = { reason: "the command was interrupted", details: [] };
-const DIED: ReleaseFailure = { reason: "the command ended before the release was done", details: [] };
+const DIED: ReleaseFailure = {
+  reason: "the command ended before the release was done",
+  details: [],
+};
 
-export function modeOf({ restores }: Pick<Release, "restores">, releases: readonly Release[]): ReleaseMode {
+export function modeOf(
+  { restores }: Pick<Release, "restores">,
+  releases: readonly Release[],
+): ReleaseMode {
   if (restores !== undefined) return "restore";
   return currentRelease(releases) ? "upgrade" : "install";
 }
@@ -62,7 +74,14 @@ export async function runRelease(
   } catch (error) {
     checkLease();
     const failure = interrupt.aborted ? INTERRUPTED : await explainFailure(session, error);
-    say([`Release ${release.number} failed: ${failure.reason}`, ...failure.details.map((line) => `  ${line}`)].map(escapeLine).join("\n"));
+    say(
+      [
+        `Release ${release.number} failed: ${failure.reason}`,
+        ...failure.details.map((line) => `  ${line}`),
+      ]
+        .map(escapeLine)
+        .join("\n"),
+    );
     await updateRelease(session, record, { state: "reverting", failure });
     await takeBack(await listReleases(session), context);
     return false;
@@ -76,7 +95,10 @@ export async function runRelease(
 }
 
 /** Restores the current release after an unfinished one. All objects change at once. */
-export async function takeBack(releases: readonly StoredRelease[], context: ReleaseContext): Promise<void> {
+export async function takeBack(
+  releases: readonly StoredRelease[],
+  context: ReleaseContext,
+): Promise<void> {
   const { session, say } = context;
   const current = currentRelease(releases);
   const isMigrating = (await stopIdleMigrations(releases, context)).length > 0;
@@ -92,8 +114,11 @@ export async function takeBack(releases: readonly StoredRelease[], context: Rele
   await runStage({ applied, awaited: [] }, context);
   try {
     const awaited = applied.filter(({ object }) => isWorkload(object));
-    if (!context.interrupt.aborted) await runStage({ applied: [], awaited }, withInterrupt(context));
-    say(`Release ${current.number} ${context.interrupt.aborted ? "is restored" : "keeps serving"}. Changes to data are not taken back.`);
+    if (!context.interrupt.aborted)
+      await runStage({ applied: [], awaited }, withInterrupt(context));
+    say(
+      `Release ${current.number} ${context.interrupt.aborted ? "is restored" : "keeps serving"}. Changes to data are not taken back.`,
+    );
   } catch (error) {
     if (!(error instanceof RolloutError) && !context.interrupt.aborted) throw error;
     const why = error instanceof RolloutError ? error.message : "its pods may still be starting";
@@ -110,14 +135,16 @@ export async function cleanUp({ session: given, checkLease }: ReleaseContext): P
   const session = hasKinds ? { ...given, resources: await discover(given.calls) } : given;
   const found = await findLeftovers(session, releases);
   // Workloads that were handed over ran before the first release. They have no release to return to.
-  const keepsAll = !currentRelease(releases) && found.some(({ object }) => isOlder(object, releases));
+  const keepsAll =
+    !currentRelease(releases) && found.some(({ object }) => isOlder(object, releases));
   for (const target of keepsAll ? [] : found) {
     checkLease();
     const options = { propagationPolicy: "Background" };
     await ifFound(session.calls.delete(target.resource, keyOfTarget(target), options));
   }
   const kept = keptReleases(releases);
-  for (const release of releases) if (!kept.includes(release)) await deleteRelease(session, release);
+  for (const release of releases)
+    if (!kept.includes(release)) await deleteRelease(session, release);
 }
 
 /** Also waits for the workloads that a dead command has changed, although they need no write. */
@@ -146,10 +173,15 @@ function withInterrupt(context: ReleaseContext): StageContext {
   return { ...context, session: withSignal(context.session, context.interrupt) };
 }
 
-async function closeUnfinished(releases: readonly StoredRelease[], context: StageContext): Promise<void> {
+async function closeUnfinished(
+  releases: readonly StoredRelease[],
+  context: StageContext,
+): Promise<void> {
   for (const release of releases.filter(isUnfinished)) {
     context.checkLease();
-    await updateRelease(context.session, release, { state: "failed", failure: release.failure ?? DIED });
+    await updateRelease(context.session, release, {
+      state: "failed",
+      failure: release.failure ?? DIED,
+    });
   }
 }
-

@@ -47,7 +47,11 @@ export async function runStage(stage: Stage, context: StageContext): Promise<voi
   }
   const { clock, signal } = session;
   const startMs = clock.monotonicMs();
-  for (let open = watches; open.length > 0; await delay(clock, open.length > 0 ? POLL_MS : 0, signal)) {
+  for (
+    let open = watches;
+    open.length > 0;
+    await delay(clock, open.length > 0 ? POLL_MS : 0, signal)
+  ) {
     await Promise.all(open.map((watch) => watch.look()));
     const waitedMs = clock.monotonicMs() - startMs;
     // A program often crashes until its database answers, even without `depends_on`.
@@ -69,10 +73,13 @@ export async function readWorkload(
   if (!object) return undefined;
   if (!isWorkload(object)) return { object, pods: [], oldPods: [] };
   const selection = () => ({ namespace: target.namespace, labelSelector: podSelector(object) });
-  const all = object.kind === "Pod" ? [object] : (await session.calls.list(PODS, selection())).items;
+  const all =
+    object.kind === "Pod" ? [object] : (await session.calls.list(PODS, selection())).items;
   // A node has given up a pod that has a reason, and a controller replaces it.
-  const alive = (all as readonly Pod[]).filter( // The resource determines the type.
-    ({ metadata, status }) => !metadata.deletionTimestamp && !(status?.phase === "Failed" && status.reason),
+  const alive = (all as readonly Pod[]).filter(
+    // The resource determines the type.
+    ({ metadata, status }) =>
+      !metadata.deletionTimestamp && !(status?.phase === "Failed" && status.reason),
   );
   const digest = templateDigestOf(podTemplateOf(wanted)?.metadata);
   const isNew = ({ metadata }: Pod): boolean => templateDigestOf(metadata) === digest;
@@ -138,7 +145,11 @@ class WorkloadWatch {
     } else this.#troubleSinceMs = undefined;
     if (waitedMs >= timeoutMs) {
       const text = `is not ${isMigration(object) ? "done" : "ready"} after ${timeoutMs / 1_000} s`;
-      throw new RolloutError(this.#planned, text, this.#state?.pods.find((pod) => !isReady(pod)));
+      throw new RolloutError(
+        this.#planned,
+        text,
+        this.#state?.pods.find((pod) => !isReady(pod)),
+      );
     }
     if (waitedMs >= SLOW_MS && !this.#isNamedAsSlow) {
       say(`Waiting for ${title}${isMigration(object) ? "" : `: ${verdict.text}`}`);
@@ -152,7 +163,10 @@ class WorkloadWatch {
     const { object, pods } = this.#state;
     // The present run of each pod began too early as well.
     const runs = pods.map((pod) => 1 + (pod.status?.containerStatuses?.[0]?.restartCount ?? 0));
-    const total = Math.max(countCrashes(pods), runs.reduce((sum, count) => sum + count, 0));
+    const total = Math.max(
+      countCrashes(pods),
+      runs.reduce((sum, count) => sum + count, 0),
+    );
     if (isExcused) this.#excusedCrashes = Math.max(this.#excusedCrashes, total);
     const { resource } = targetOf(this.#context.session, this.#planned.object);
     const [excusedCrashes, hasSettled] = [this.#excusedCrashes, this.#hasSettled];

@@ -12,10 +12,12 @@ export async function explainFailedReleases(
   { calls, clock }: Session,
   namespace: string | undefined,
 ): Promise<readonly Answer[]> {
-  const { items } = await calls.list(SECRETS, { namespace, labelSelector: RELEASE }).catch((error: unknown) => {
-    if (isApiError(error)) return { items: [] }; // Most users may not read Secrets.
-    throw error;
-  });
+  const { items } = await calls
+    .list(SECRETS, { namespace, labelSelector: RELEASE })
+    .catch((error: unknown) => {
+      if (isApiError(error)) return { items: [] }; // Most users may not read Secrets.
+      throw error;
+    });
   const newest = new Map<string, ReleaseSummary>();
   for (const secret of items) {
     const [place = "", summary] = [secret.metadata.namespace, releaseSummaryOf(secret)];
