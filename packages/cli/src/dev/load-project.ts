@@ -33,7 +33,7 @@ interface ProjectContent {
   readonly manifests: readonly Manifest[];
   /** Services of a compose project, with their images, ports and watch rules. */
   readonly workloads: readonly Workload[];
-  /** Settings that the app runs without. */
+  /** Settings that the app runs without. On servers, also the notes on its limits. */
   readonly warnings: readonly string[];
   /** Files and folders that describe the app. */
   readonly sources: readonly string[];
@@ -159,7 +159,7 @@ function loadComposeProject(
     folder: resolve(project.folder),
     manifests: manifestsOrThrow(parsed),
     workloads,
-    warnings: remarks.filter(({ isLoss }) => isLoss).map(remarkLine),
+    warnings: remarks.filter(({ isLoss }) => isLoss || production).map(remarkLine),
     sources: [...sources],
   };
 }

@@ -8,6 +8,7 @@ import { fullName } from "../../images/run-builder.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Session } from "../../objects/session/session.js";
 import { type Command, EXIT_FAILURE, EXIT_OK } from "../../terminal.js";
+import { keepImages } from "../images/keep-images.js";
 import { sendImages } from "../images/send-images.js";
 import type { Target } from "../servers/open-target.js";
 import {
@@ -137,12 +138,17 @@ async function deploy(
   const outcome = await offerRelease(session, {
     release,
     releases,
-    remarks: [...project.warnings, ...remarks.map((text) => `warning: ${text}`)],
+    remarks: [...project.warnings, ...remarks.map((text) => `Warning: ${text}`)],
     yes,
     timeoutMs,
     say: progress.say,
     interrupt: io.signal,
-    prepare: (leased) => withSentImages(leased, release),
+    prepare: async (leased) => {
+      const final = await withSentImages(leased, release);
+      const kept = [...releases, final].flatMap(({ content }) => Object.values(content.images));
+      await keepImages(leased, kept.map(({ reference }) => reference));
+      return final;
+    },
   });
   if (outcome === "failed" || outcome === "declined")
     return io.signal.aborted ? EXIT_INTERRUPTED : EXIT_FAILURE;
