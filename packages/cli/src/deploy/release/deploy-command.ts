@@ -146,7 +146,10 @@ async function deploy(
     prepare: async (leased) => {
       const final = await withSentImages(leased, release);
       const kept = [...releases, final].flatMap(({ content }) => Object.values(content.images));
-      await keepImages(leased, kept.map(({ reference }) => reference));
+      await keepImages(
+        leased,
+        kept.map(({ reference }) => reference),
+      );
       return final;
     },
   });
