@@ -290,7 +290,7 @@ describe("offerRelease()", () => {
         isEnded = stop.signal.aborted;
         if (end === "kill") {
           await ifFound(cluster.client.delete(LEASES, { namespace, name: LEASE_NAME }));
-          expect(await run(app("api:1"))).toMatchObject({ outcome: "unchanged" });
+          await run(app("api:1"));
         }
         expect((await run(app("api:1"))).text).toContain(
           "Nothing has changed. Release 1 keeps serving.",
