@@ -121,7 +121,7 @@ export {
   imageActionPath,
   isKeptImage,
   isSentImage,
-  KEPT_IMAGES_PREFIX,
+  KEPT_IMAGES,
   type MissingBlob,
   parseSentImage,
   SENT_IMAGES_HOST,

@@ -68,16 +68,10 @@ export interface FetchResult {
   readonly failure?: string;
 }
 
-/**
- * Prefix of annotations on a Namespace, followed by the name of a project. The value lists the
- * digests of the project's images that nodes must keep, separated by commas.
- */
-export const KEPT_IMAGES_PREFIX = "kept-images.sagong.dev/";
+/** Annotation of a Namespace: the digests of the sent images that nodes must keep, with commas. */
+export const KEPT_IMAGES = "sagong.dev/kept-images";
 
-/** Whether nodes must keep the image. A namespace without any list keeps all of its images. */
+/** Whether nodes must keep the image. A namespace without the annotation keeps all of its images. */
 export function isKeptImage(digest: string, { metadata }: Namespace): boolean {
-  const lists = Object.entries(metadata.annotations ?? {}).filter(([key]) =>
-    key.startsWith(KEPT_IMAGES_PREFIX),
-  );
-  return lists.length === 0 || lists.some(([, list]) => list.split(",").includes(digest));
+  return metadata.annotations?.[KEPT_IMAGES]?.split(",").includes(digest) ?? true;
 }

@@ -12,8 +12,9 @@ import {
   imageActionPath,
   type MissingBlob,
 } from "@sagong/api/types";
-import { errorText, type Timer } from "@sagong/base";
+import { errorText, hasCode, type Timer } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
+import { ConnectionError } from "@sagong/client/rest";
 import { ImageError, type ImageStore } from "@sagong/node/images";
 import { CommandError } from "../../objects/session/errors.js";
 import type { OutgoingImage } from "./outgoing-image.js";
@@ -135,6 +136,12 @@ export function forbiddenError(error: unknown): CommandError {
 }
 
 function classify(error: unknown, action: ImageAction): Error {
+  // Nothing listens any more, for example at the end of an ssh tunnel. No other node would help.
+  if (error instanceof ConnectionError && hasCode(error.cause, "ECONNREFUSED")) {
+    return new CommandError(
+      `The connection to the cluster was lost while images were sent (${error.message}). Repeat the command: it sends only the rest`,
+    );
+  }
   if (!isApiError(error)) return new ImageError("unreachable", errorText(error));
   const { code, message } = error;
   if (code === 401) return error;

@@ -11,12 +11,9 @@ import type { Io } from "../../terminal.js";
 import { forbiddenError, ImageCalls } from "./image-calls.js";
 import { readOutgoingImage } from "./outgoing-image.js";
 import { planForPlatform, planReceivers } from "./plan-receivers.js";
-import { spreadImage, type SpreadOutcome } from "./spread-image.js";
+import { COPIES_MIN, spreadImage, type SpreadOutcome } from "./spread-image.js";
 
 export type ImageSession = Pick<Session, "calls" | "clock" | "namespace" | "signal">;
-
-/** An image on two nodes survives the loss of one. */
-const COPIES_MIN = 2;
 
 /**
  * Takes names in this machine's image store, and returns for each the reference by digest that pods
@@ -26,12 +23,13 @@ export async function sendImages(
   session: ImageSession,
   names: readonly string[],
   io: Pick<Io, "env" | "err">,
+  storeFolder: string = defaultStoreFolder(io.env),
 ): Promise<ReadonlyMap<string, string>> {
   const references = new Map<string, string>();
   if (names.length === 0) return references;
   const { calls, clock, namespace, signal } = session;
   const warn = (text: string): void => io.err(`Warning: ${text}\n`);
-  const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
+  const store = await ImageStore.open(storeFolder, clock);
   const { receivers, warnings } = planReceivers(await listNodes(session));
   warnings.forEach(warn);
   const unusable = new Set<string>();

@@ -26,10 +26,12 @@ interface Offer {
   readonly missing: readonly MissingBlob[];
 }
 
+/** An image on two nodes survives the loss of one. */
+export const COPIES_MIN = 2;
 /** Number of nodes that get an image at once. All others fetch it when a pod needs it. */
 const COPIES = 3;
 const ASKED_MAX = 10;
-/** How long the other nodes may take after the first answer. A dead node delays a release by this. */
+/** How long the other nodes may take after enough have answered. A dead node delays a release by this. */
 const STRAGGLER_MS = 2_000;
 const UPLOADS_AT_ONCE = 3;
 
@@ -74,10 +76,11 @@ async function collectOffers(
 ): Promise<readonly Offer[]> {
   const late = new AbortController();
   let timer: Timer | undefined;
+  let answers = 0;
   const ask = async (calls: ImageCalls): Promise<readonly Offer[]> => {
     const answer = await attempt(calls, () => calls.findMissing(late.signal));
     if (!answer) return [];
-    timer ??= clock.schedule(STRAGGLER_MS, () => late.abort(new Error("it does not answer")));
+    if (++answers === COPIES_MIN) timer = clock.schedule(STRAGGLER_MS, () => late.abort(new Error("it does not answer")));
     return [{ calls, missing: answer.value }];
   };
   const offers = await Promise.all(nodes.map(ask)).finally(() => timer?.cancel());

@@ -261,6 +261,23 @@ describe("explainPod()", () => {
   });
 
   it.each([
+    ["No node can provide the image: node b does not have it", "no node has", "sagong deploy"],
+    [
+      "No node can provide the image: node b does not answer (connect ECONNREFUSED)",
+      "no node that answers has",
+      "start the nodes",
+    ],
+    ["The node's disk is full: ENOSPC", "the disk of its node is too full for", "free space"],
+  ])("explains an image of sagong deploy when the node says: %s", (message, reason, advice) => {
+    const image = `sagong.alt/default/web@sha256:${"a".repeat(64)}`;
+    const waiting = { reason: "ErrImagePull", message };
+    const answer = explainGivenPod([scheduledPod({ image }, { state: { waiting } }), NODE]);
+    expect(answer.text).toBe(`cannot start its container: ${reason} the image ${image}`);
+    expect(answer.evidence).toEqual([message]);
+    expect(answer.help?.[0]).toContain(advice);
+  });
+
+  it.each([
     [
       "shop:2",
       "Cannot reach https://registry-1.docker.io: getaddrinfo EAI_AGAIN registry-1.docker.io",

@@ -17,8 +17,8 @@ export interface BlobUpload extends MissingBlob {
   readonly isCompressed: boolean;
 }
 
-/** An upload without data for this long counts as cut. Only then can another one resume it. */
-const SILENCE_MS_MAX = 20_000;
+/** An upload without data for this long counts as cut. */
+const SILENCE_MS_MAX = 60_000;
 const CHUNK_BYTES = 256 * 1024;
 
 /** Rejects with `unreachable` if the sender should ask for the offset again and repeat the upload. */

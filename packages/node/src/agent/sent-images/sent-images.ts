@@ -33,12 +33,19 @@ export interface SentImagesDependencies {
   readonly readNodeClient: () => NodeClient;
 }
 
+interface RunningUpload {
+  readonly image: string;
+  readonly body: Readable;
+  readonly ended: Promise<void>;
+}
+
 const NO_STORE =
   "This node cannot take images without a registry, because it runs containers with containerd or CRI-O, or as host processes. Push the image to a registry, and use that name";
 
 export class SentImages {
   readonly #nodeName: string;
   readonly #dependencies: SentImagesDependencies;
+  readonly #uploads = new Set<RunningUpload>();
   readonly #closing = new AbortController();
 
   constructor(nodeName: string, dependencies: SentImagesDependencies) {
@@ -49,6 +56,7 @@ export class SentImages {
   /** Returns the blobs that the node lacks. Rejects if the disk has no room for them. */
   async findMissing(image: string, blobs: readonly SentBlob[]): Promise<readonly MissingBlob[]> {
     const store = await this.#local.openStore();
+    await this.#endUploads(image);
     const missing: MissingBlob[] = [];
     for (const { digest, size } of blobs) {
       if (await store.blobs.touch(digest)) continue;
@@ -61,8 +69,11 @@ export class SentImages {
     return missing;
   }
 
-  async write(upload: BlobUpload): Promise<void> {
-    await receiveBlob(await this.#local.openStore(), upload, this.#dependencies.clock);
+  async write(image: string, upload: BlobUpload): Promise<void> {
+    const ended = receiveBlob(await this.#local.openStore(), upload, this.#dependencies.clock);
+    const running = { image, body: upload.body, ended };
+    this.#uploads.add(running);
+    await ended.finally(() => this.#uploads.delete(running));
   }
 
   /** Names an image whose blobs were written. Rejects with `not-found` if one is missing. */
@@ -117,6 +128,16 @@ export class SentImages {
     const [local] = handlers.flatMap(({ images }) => images?.local ?? []);
     if (local) return local;
     throw new ImageError("unsupported", NO_STORE);
+  }
+
+  /**
+   * A sender that asks again has given up its uploads, although their connections may still look
+   * open from here. Ending them lets the next upload resume their files.
+   */
+  async #endUploads(image: string): Promise<void> {
+    const stale = [...this.#uploads].filter((one) => one.image === image);
+    for (const { body } of stale) body.destroy(new Error("a new upload replaces it"));
+    await Promise.allSettled(stale.map(({ ended }) => ended)); // `write` reports their errors.
   }
 
   async #pullFromNodes(store: ImageStore, image: string): Promise<void> {

@@ -78,8 +78,8 @@ const ACTIONS: Readonly<Record<ImageAction, (call: ImageCall) => Promise<void>>>
     const blobs = parseBlobs((await readStream(request, LIST_BYTES_MAX, tooLong)).toString("utf8"));
     sendJson(response, await images.findMissing(image, blobs));
   },
-  write: async ({ images, query, request, response }) => {
-    await images.write({
+  write: async ({ images, image, query, request, response }) => {
+    await images.write(image, {
       digest: checkDigest(query.get("digest"), "digest"),
       size: byteCount(query, "size"),
       offset: byteCount(query, "offset"),

@@ -1,12 +1,12 @@
 /** The images of a node: lists them for its status, and removes unused ones when the disk is full. */
 import type { ContainerImage } from "@sagong/api/gen/core-v1";
-import { isSentImage } from "@sagong/api/types";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
 import type { CollectedImages, RuntimeImage } from "../../runtime/image-service.js";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
 import type { ImageAccess } from "./image-access.js";
 import { planImageGc, type TrackedImage } from "./plan-image-gc.js";
+import { mustKeepSentImage } from "./sent-image-rules.js";
 
 export interface NodeImagesDependencies {
   readonly clock: Clock;
@@ -108,25 +108,16 @@ export class NodeImages {
     this.#seen.set(image.id, { image, firstSeenAtMs, usedAtMs: isUsed ? nowMs : usedAtMs });
   }
 
-  /** Whether a sent image must stay. No registry could give it back. */
-  async #isNeeded({ tags, digests }: RuntimeImage): Promise<boolean> {
-    const sent = digests.filter(isSentImage);
-    // With a tag, the image was also built on this machine.
-    if (sent.length === digests.length && tags.length > 0) return true;
-    for (const name of sent) if (await this.#dependencies.isKept(name)) return true;
-    return false;
-  }
-
   async #collectGarbage(
     service: CollectedImages,
     images: readonly RuntimeImage[],
     nowMs: number,
   ): Promise<void> {
-    const { logger } = this.#dependencies;
+    const { logger, isKept } = this.#dependencies;
     const seen: TrackedImage[] = [];
     for (const image of images) {
       const tracked = this.#seen.get(image.id);
-      if (tracked && !(await this.#isNeeded(image))) seen.push(tracked);
+      if (tracked && !(await mustKeepSentImage(image, isKept))) seen.push(tracked);
     }
     const room = await diskSpace((await service.usage()).path);
     for (const { id, digests } of planImageGc(seen, { nowMs, room })) {

@@ -1,4 +1,4 @@
-/** Keeps the images that `sagong deploy` has sent inside their namespace. Pure. */
+/** Rules for the images that `sagong deploy` has sent: who may use them, and how long they stay. */
 import { isSentImage, parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/types";
 import { parseImageReference, storedName } from "../../../images/format/image-reference.js";
 import { ImageError } from "../../../images/image-error.js";
@@ -26,4 +26,16 @@ export function sentImageRefusal(name: string, namespace: string): string | unde
 /** Whether the image is on the node only because it was sent. Pods cannot use it by its id. */
 export function isOnlySent({ tags, digests }: RuntimeImage): boolean {
   return tags.length === 0 && digests.length > 0 && digests.every(isSentImage);
+}
+
+/** Whether garbage collection must spare the image, because no registry could give it back. */
+export async function mustKeepSentImage(
+  { tags, digests }: RuntimeImage,
+  isKept: (name: string) => Promise<boolean>,
+): Promise<boolean> {
+  const sent = digests.filter(isSentImage);
+  // With a tag and no name of a registry, the image was also built on this machine.
+  if (tags.length > 0 && sent.length === digests.length) return true;
+  for (const name of sent) if (await isKept(name)) return true;
+  return false;
 }

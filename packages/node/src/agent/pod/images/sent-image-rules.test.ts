@@ -1,0 +1,42 @@
+import { isKeptImage, KEPT_IMAGES, parseSentImage } from "@sagong/api/types";
+import { describe, expect, it } from "vitest";
+import { mustKeepSentImage, sentImageRefusal, sentNameOf } from "./sent-image-rules.js";
+
+const [NEW, OLD] = [`sha256:${"a".repeat(64)}`, `sha256:${"b".repeat(64)}`];
+const sent = (digest: string): string => `sagong.alt/shop/web@${digest}`;
+
+describe("sentNameOf()", () => {
+  it.each([sent(NEW), ` docker://${sent(NEW)}`, `sagong.alt/shop/web:1@${NEW}`])(
+    "recognizes the spelling %j",
+    (reference) => expect(sentNameOf(reference)).toBe(sent(NEW)),
+  );
+
+  it.each(["nginx", "example.com/sagong.alt/web", "No Name"])("ignores %j", (reference) =>
+    expect(sentNameOf(reference)).toBeUndefined(),
+  );
+});
+
+describe("sentImageRefusal()", () => {
+  it("allows only the image's namespace, and only a name with a digest", () => {
+    expect(sentImageRefusal(sent(NEW), "shop")).toBeUndefined();
+    expect(sentImageRefusal(sent(NEW), "shop-2")).toContain("Only pods of the namespace shop ");
+    expect(sentImageRefusal("sagong.alt/shop/web:latest", "shop")).toContain("incomplete");
+  });
+});
+
+describe("mustKeepSentImage()", () => {
+  const listed = { [KEPT_IMAGES]: NEW };
+
+  it.each([
+    ["keeps an image of a kept release", [], [sent(NEW)], listed, true],
+    ["gives up an image of a dropped release", [], [sent(OLD)], listed, false],
+    ["keeps all images of a namespace without a list", [], [sent(OLD)], {}, true],
+    ["keeps an image that was also built here", ["web:1"], [sent(OLD)], listed, true],
+    ["gives up an image of a registry", ["nginx:1"], [`nginx@${NEW}`], listed, false],
+  ])("%s", async (_, tags, digests, annotations, expected) => {
+    const isKept = async (name: string): Promise<boolean> =>
+      isKeptImage(parseSentImage(name)?.digest ?? "", { metadata: { annotations } });
+    const image = { id: "id", tags, digests, sizeBytes: 1 };
+    expect(await mustKeepSentImage(image, isKept)).toBe(expected);
+  });
+});
