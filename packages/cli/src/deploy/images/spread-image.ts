@@ -80,7 +80,8 @@ async function collectOffers(
   const ask = async (calls: ImageCalls): Promise<readonly Offer[]> => {
     const answer = await attempt(calls, () => calls.findMissing(late.signal));
     if (!answer) return [];
-    if (++answers === COPIES_MIN) timer = clock.schedule(STRAGGLER_MS, () => late.abort(new Error("it does not answer")));
+    if (++answers === COPIES_MIN)
+      timer = clock.schedule(STRAGGLER_MS, () => late.abort(new Error("it does not answer")));
     return [{ calls, missing: answer.value }];
   };
   const offers = await Promise.all(nodes.map(ask)).finally(() => timer?.cancel());
