@@ -27,6 +27,7 @@ export {
   type HealthSettings,
   parseHealthCheck,
 } from "./health-check-annotation.js";
+export { heartbeatTimeoutError, heartbeatTimeoutMs } from "./heartbeat-timeout.js";
 export { isHostImage } from "./host-image.js";
 export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
 export { MIRROR_ANNOTATION } from "./mirror-pod.js";
@@ -138,6 +139,7 @@ export {
   serviceState,
   serviceStateText,
 } from "./service-state.js";
+export { ALL_PORTS, allPortsError, NAMES_SERVICE } from "./stable-address.js";
 export { classNameOf } from "./storage-class-name.js";
 export { SAFE_SYSCTLS } from "./sysctl.js";
 export { checkSpread } from "./topology-spread.js";
@@ -209,3 +211,11 @@ export {
   type WaitCondition,
   waitForText,
 } from "./wait-for-annotation.js";
+export {
+  AWAITED_PORTS_MAX,
+  type AwaitedPorts,
+  OPTIONAL_PORT_WAIT_MS,
+  parseWaitForPort,
+  WAIT_FOR_PORT,
+  waitForPortText,
+} from "./wait-for-port-annotation.js";

@@ -9,7 +9,7 @@ import { ENDPOINT_SLICES, SERVICES } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { TRIGGER_TIME } from "@sagong/api/types";
+import { allPortsError, TRIGGER_TIME } from "@sagong/api/types";
 import { Backoff, type BackoffPolicy, errorText, TaskGroup, type Timer } from "@sagong/base";
 import {
   BY_SERVICE,
@@ -132,6 +132,8 @@ export class ProxyLoop {
     this.#services.onChange((now, before) => {
       metrics.serviceChanges.increment();
       const { namespace = "", name = "" } = (now ?? before)?.metadata ?? {};
+      const error = now && allPortsError(now);
+      if (error !== undefined) this.warn(`${namespace}/${name}`, "FailedToProxy", error);
       this.#requestSync(`${namespace}/${name}`);
     });
     this.#slices.onChange((now, before) => {

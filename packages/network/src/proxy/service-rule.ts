@@ -58,6 +58,11 @@ export interface ServiceRule {
    * endpoint, and the proxy reports the service's use.
    */
   readonly isOnDemand: boolean;
+  /**
+   * Set on one rule of a service and family, if the ports of the cluster IP that have no rule lead
+   * to the same port of this rule's endpoints.
+   */
+  readonly coversAllPorts?: true;
 }
 
 export interface Endpoint {

@@ -10,6 +10,8 @@
  *
  * PN1 Only a pod with the annotation gets such answers, and only about pods of its own namespace.
  * PN2 A name in the cluster's zone is never answered as a plain NAME.
+ * PN3 A pod's names lead to its Service only for other pods. A program can reach itself by name
+ *     before it is ready.
  */
 import { PEERS_SUBDOMAIN, REPLICA_SUFFIX } from "@sagong/api/types";
 import type { Directory } from "./directory.js";
@@ -72,12 +74,25 @@ export class PeerNames {
       const short = stripSuffix(name, `.${network}`);
       for (const one of short === undefined ? [name] : [name, short]) {
         const peers = this.#peersInNetwork(asker.namespace, network, one);
-        const addresses = addressesOfRunning(peers);
+        const addresses = this.#stableAddress(asker, peers, one) ?? addressesOfRunning(peers);
         if (addresses.length > 0) return addresses;
         isKnown ||= peers.length > 0;
       }
     }
     return isKnown ? [] : undefined;
+  }
+
+  /** Undefined if the name leads to the pods themselves, as numbered names and pod names do. */
+  #stableAddress(asker: Peer, peers: readonly Peer[], name: string): readonly string[] | undefined {
+    const hasName = (peer: Peer): boolean =>
+      peer.name !== name && [...peer.networks.values()].some((own) => own.includes(name));
+    const served = peers.filter((peer) => peer.service !== undefined && hasName(peer));
+    if (served.some(({ uid }) => uid === asker.uid)) return [asker.address];
+    const addresses = [...new Set(served.map(({ service = "" }) => service))].flatMap((service) => {
+      const { clusterIP = "" } = this.#services.service(asker.namespace, service)?.spec ?? {};
+      return clusterIP === "" || clusterIP === "None" ? [] : [clusterIP];
+    });
+    return addresses.length > 0 ? addresses.slice(0, ADDRESSES_MAX) : undefined;
   }
 
   #peersInNetwork(namespace: string, network: string, name: string): readonly Peer[] {

@@ -5,6 +5,7 @@ import {
   hasEnded,
   LINKS,
   NAMES,
+  NAMES_SERVICE,
   namesAnnotationError,
   type NetworkNames,
   parseLinks,
@@ -22,6 +23,10 @@ export interface Peer {
   readonly links: ReadonlyMap<string, string>;
   /** IPv4 if the pod has it: Docker's networks have no IPv6 by default, and programs rely on that. */
   readonly address: string;
+  /** The pod's own name. It never leads to a Service. */
+  readonly name: string;
+  /** Name of the Service to whose address the other names lead. */
+  readonly service: string | undefined;
   readonly state: "running" | "stopping" | "ended";
 }
 
@@ -51,6 +56,8 @@ export function peerOf(pod: Pod): Peer | undefined {
     ),
     links: parseLinks(links),
     address: status.podIPs?.find(({ ip }) => !ip.includes(":"))?.ip ?? status.podIP,
+    name,
+    service: metadata.annotations?.[NAMES_SERVICE],
     state: stateOf(pod),
   };
 }

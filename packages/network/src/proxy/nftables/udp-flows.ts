@@ -16,7 +16,10 @@ const execute = promisify(execFile);
  */
 const LIST_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Allowed endpoints by destination, for example `10.96.0.10 53`, or `* 30053` for a node port. */
+/**
+ * Allowed endpoints by destination, for example `10.96.0.10 53`, `* 30053` for a node port, or
+ * `10.96.0.10 *` for all ports.
+ */
 export type LiveTargets = ReadonlyMap<string, ReadonlySet<string>>;
 
 export interface StaleFlows {
@@ -43,17 +46,18 @@ export function liveTargetsOf(
       const live = targets.get(front);
       if (!live) continue;
       for (const { address, port } of [...endpoints, ...external.endpoints, ...external.near])
-        live.add(`${address} ${port}`);
+        live.add(front.endsWith("*") ? address : `${address} ${port}`);
     }
   }
   return targets;
 }
 
 function udpDestinationsOf(rule: ServiceRule): readonly string[] {
-  if (rule.protocol !== "UDP") return [];
+  const others = rule.coversAllPorts ? [`${rule.clusterIp} *`] : [];
+  if (rule.protocol !== "UDP") return others;
   const { clusterIp, externalIps, loadBalancerIps, port, nodePort } = rule;
   const fronts = [clusterIp, ...externalIps, ...loadBalancerIps].map((ip) => `${ip} ${port}`);
-  return nodePort === undefined ? fronts : [...fronts, `* ${nodePort}`];
+  return [...fronts, ...others, ...(nodePort === undefined ? [] : [`* ${nodePort}`])];
 }
 
 const FLOW =
@@ -67,7 +71,9 @@ export function findStaleFlows(list: string, live: LiveTargets): readonly StaleF
   for (const line of list.split("\n")) {
     const { dst = "", port = "", endpoint = "", endpointPort = "" } = FLOW.exec(line)?.groups ?? {};
     const targets = live.get(`${dst} ${port}`) ?? live.get(`* ${port}`);
-    if (!targets || targets.has(`${endpoint} ${endpointPort}`)) continue;
+    const isLive =
+      targets?.has(`${endpoint} ${endpointPort}`) ?? live.get(`${dst} *`)?.has(endpoint);
+    if (isLive !== false) continue;
     stale.set(`${dst} ${port} ${endpoint}`, { dst, port, endpoint });
   }
   return [...stale.values()];
@@ -105,7 +111,7 @@ export class UdpFlows {
    */
   scheduleCleanup(changed: readonly ServiceRule[]): void {
     if (!this.#canDeleteFlows) return;
-    this.#changed.push(...changed.filter(({ protocol }) => protocol === "UDP"));
+    this.#changed.push(...changed.filter((rule) => udpDestinationsOf(rule).length > 0));
     if (this.#isBusy || this.#changed.length === 0) return;
     this.#isBusy = true;
     this.#tasks.run("forget", () => this.#deleteAllStaleFlows());

@@ -14,7 +14,7 @@ import {
   rangeHolds,
   rangeText,
 } from "@sagong/api/meta";
-import { ON_DEMAND } from "@sagong/api/types";
+import { ALL_PORTS, ON_DEMAND } from "@sagong/api/types";
 import type { Protocol, ServiceRule } from "../service-rule.js";
 import { candidatesOf, canonicalIp } from "./candidate.js";
 import { endpointsByPolicy, type NodeTopology } from "./traffic-policy.js";
@@ -45,6 +45,9 @@ export function planService(
   const { namespace = "", name = "" } = metadata;
   const clusterIps = spec.clusterIPs ?? [spec.clusterIP ?? ""];
   const ours = slices.filter((slice) => isHandledByProxy(slice.metadata.labels));
+  const isOnDemand = metadata.annotations?.[ON_DEMAND] !== undefined;
+  // The endpoint of an on-demand service is a port of the node, whose other ports must stay closed.
+  const hasAllPorts = metadata.annotations?.[ALL_PORTS] === "true" && !isOnDemand;
   const rules: ServiceRule[] = [];
   const local = new Map<IpFamily, Set<string>>();
   // Headless services have no cluster IP and therefore no family here.
@@ -56,7 +59,7 @@ export function planService(
     const addresses = addressesOf({ spec, status }, { family, node });
     const ready = new Set<string>();
     local.set(family, ready);
-    for (const port of spec.ports ?? []) {
+    for (const [index, port] of (spec.ports ?? []).entries()) {
       const protocol = protocolOf(port);
       if (protocol === undefined) continue;
       const identity = { name: port.name ?? "", protocol, family };
@@ -73,7 +76,8 @@ export function planService(
         ...addresses,
         nodePort: port.nodePort === 0 ? undefined : port.nodePort,
         affinitySeconds: affinityOf(spec),
-        isOnDemand: metadata.annotations?.[ON_DEMAND] !== undefined,
+        isOnDemand,
+        ...(hasAllPorts && index === 0 ? { coversAllPorts: true } : {}),
         ...endpointsByPolicy(spec, all, node),
       });
     }

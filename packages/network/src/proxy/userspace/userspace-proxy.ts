@@ -301,6 +301,8 @@ export class UserspaceProxy implements ServiceProxy {
     const faults = new Map<string, string>();
     for (const [key, { rule, places }] of this.#rules) {
       if (rule.protocol === "SCTP") faults.set(key, "Cannot forward SCTP without nftables");
+      if (rule.coversAllPorts && !this.#options.isOwn)
+        faults.set(key, "Cannot forward all ports without nftables: only the listed ports answer");
       for (const place of places) {
         const listener = this.#listeners.get(listenAddressKey(place));
         const fault =

@@ -7,6 +7,7 @@
  * therefore share it:
  *   tcp_pick_3, tcp_near_3      one of the 3 endpoints of the front's address
  *   tcp_port_pick_3, …          the same for a node port
+ *   all_ports_pick_3            the same for the other ports of a cluster IP, which keep their number
  *   sticky_inner_<rule>         for session affinity: prefers the client's last endpoint
  *   inner-X, outer-X            masquerades before X
  *   own-X, local-X-Y            checks the source address before X or Y
@@ -69,6 +70,7 @@ export function frontendsOf(rule: ServiceRule, options: FrontendOptions): readon
     port: formatPort(port),
   });
   const fronts = [createFrontend(rule, at(clusterIp), clusterIpRouting(rule, options))];
+  if (rule.coversAllPorts) fronts.push(allPortsFrontend(rule, clusterIpRouting(rule, options)));
   const routing = externalRouting(rule);
   // An address can be both a load balancer's address and an external IP.
   for (const address of new Set([...externalIps, ...loadBalancerIps])) {
@@ -165,6 +167,33 @@ function createFrontend(
   }
   const id = `${isNodePort ? "node port" : "address"} ${key}`;
   return { id, elements, chains, hairpins: hairpinsOf(routing) };
+}
+
+/** The front for all ports of a cluster IP that have no front of their own. */
+function allPortsFrontend(rule: ServiceRule, routing: Routing): Frontend {
+  const dialect = DIALECTS[rule.family];
+  const { ip } = dialect;
+  const address = formatAddress(rule.clusterIp);
+  const id = `address ${address}`;
+  const count = routing.endpoints.length;
+  if (count === 0) {
+    const refused = new Map([[address, rule.hasEndpoints ? "drop" : "goto refuse"]]);
+    return { id, elements: new Map([["refused_all_ports", refused]]), chains: [], hairpins: [] };
+  }
+  const pick: Chain = {
+    name: `all_ports_pick_${count}`,
+    rules: [`dnat ${ip} to ${ip} daddr . numgen random mod ${count} map @all_ports_endpoints`],
+    sets: [],
+  };
+  const before = sourceCheckChain(dialect, routing, pick.name);
+  const endpoints = routing.endpoints.map(
+    (one, i) => [`${address} . ${i}`, formatAddress(one.address)] as const,
+  );
+  const elements = new Map([
+    ["all_ports", new Map([[address, `goto ${(before ?? pick).name}`]])],
+    ["all_ports_endpoints", new Map(endpoints)],
+  ]);
+  return { id, elements, chains: before ? [pick, before] : [pick], hairpins: hairpinsOf(routing) };
 }
 
 function endpointSelectionChain(at: FrontendAddress, count: number, isNear: boolean): Chain {

@@ -44,6 +44,9 @@ table ${ip} ${name} {
   map node_ports { type inet_proto . inet_service : verdict; }
 ${PROTOCOLS.map((protocol) => endpointMaps(ip, protocol)).join("")}  map refused { type ${addressType} . inet_proto . inet_service : verdict; }
   map refused_node_ports { type inet_proto . inet_service : verdict; }
+  map all_ports { type ${addressType} : verdict; }
+  map all_ports_endpoints { typeof ${ip} daddr . numgen random mod 2 : ${ip} daddr; }
+  map refused_all_ports { type ${addressType} : verdict; }
   set guarded { type ${addressType} . inet_proto . inet_service; }
 ${PROTOCOLS.map((protocol) => allowedSourcesSet(addressType, protocol)).join("")}  set node_addresses { type ${addressType}; }
   set pods { type ${addressType}; flags interval; }
@@ -51,6 +54,7 @@ ${PROTOCOLS.map((protocol) => allowedSourcesSet(addressType, protocol)).join("")
 
   chain find {
     ${front} vmap @services
+    ${ip} daddr vmap @all_ports
     ${where(`meta l4proto . th dport vmap @node_ports`)}
   }
   chain prerouting { type nat hook prerouting priority -100; jump find; }
@@ -72,6 +76,7 @@ ${PROTOCOLS.map((protocol) => allowedSourcesSet(addressType, protocol)).join("")
   }
   chain check_endpoints {
     ${front} vmap @refused
+    ${ip} daddr vmap @refused_all_ports
     ${where(`meta l4proto . th dport vmap @refused_node_ports`)}
   }
   chain filter_input { type filter hook input priority -10; ct state new jump check_endpoints; }
