@@ -5,6 +5,7 @@
  */
 import { LEASES, NODES, PODS, type Stored } from "@sagong/api";
 import type { Node, ObjectReference } from "@sagong/api/gen/core-v1";
+import { heartbeatTimeoutMs } from "@sagong/api/types";
 import type { Timer } from "@sagong/base";
 import {
   BY_NODE,
@@ -23,6 +24,7 @@ import {
 import { NodeHeartbeats } from "./node-heartbeats.js";
 import { NodePods } from "./node-pods.js";
 import { isReadyNode, type NodePlan, planNode } from "./plan.js";
+import { ShortTimeouts, type TimedNode } from "./short-timeouts.js";
 import { type ObservedNode, registerZoneMetrics } from "./zone-metrics.js";
 
 export interface NodeLifecycleOptions {
@@ -39,6 +41,8 @@ export const NODE_LIFECYCLE_DEFAULTS: Required<NodeLifecycleOptions> = {
   evictionRates: EVICTION_RATE_DEFAULTS,
 };
 
+/** Time between two checks of the nodes that have `sagong.dev/heartbeat-timeout`. */
+const SHORT_MONITOR_MS = 1_000;
 const LEASE_NAMESPACE = "kube-node-lease";
 const EXCLUDED_LABEL = "node.kubernetes.io/exclude-disruption";
 
@@ -55,6 +59,8 @@ export class NodeLifecycleController implements Controller {
   readonly #pace: EvictionRateLimiter;
   readonly #nodePods: NodePods;
   #timer: Timer | undefined;
+  readonly #shortTimeouts = new ShortTimeouts();
+  #shortTimer: Timer | undefined;
   #closed = false;
 
   constructor(
@@ -94,6 +100,7 @@ export class NodeLifecycleController implements Controller {
   async close(): Promise<void> {
     this.#closed = true;
     this.#timer?.cancel();
+    this.#shortTimer?.cancel();
     await this.#queue.close();
   }
 
@@ -123,6 +130,25 @@ export class NodeLifecycleController implements Controller {
     for (const { metadata } of nodes) this.#queue.add(metadata.name);
     if (this.#closed) return;
     this.#timer = this.#context.clock.schedule(monitorMs, () => this.#monitor());
+    if (!this.#shortTimer) this.#monitorShortTimeouts();
+  }
+
+  /** Repeats itself as long as a node has a short timeout. */
+  #monitorShortTimeouts(): void {
+    const { clock } = this.#context;
+    const nowMs = clock.monotonicMs();
+    const timed = new Map<string, TimedNode>();
+    for (const node of this.#nodes.list()) {
+      const timeoutMs = heartbeatTimeoutMs(node);
+      if (timeoutMs === undefined) continue;
+      timed.set(node.metadata.name, { timeoutMs, silentMs: this.#silenceOf(node).silentMs });
+    }
+    this.#shortTimer = undefined;
+    if (timed.size === 0) return;
+    this.#shortTimeouts.observe([...timed.values()], nowMs);
+    for (const [name, one] of timed)
+      if (this.#shortTimeouts.isExceeded(one, nowMs)) this.#queue.add(name);
+    this.#shortTimer = clock.schedule(SHORT_MONITOR_MS, () => this.#monitorShortTimeouts());
   }
 
   #logDisruption(wasNoneReady: boolean, nowMs: number): void {
@@ -150,8 +176,12 @@ export class NodeLifecycleController implements Controller {
 
   #silenceOf(node: Stored<Node>): { node: Node; silentMs: number; graceMs: number } {
     const lease = this.#leases.get(`${LEASE_NAMESPACE}/${node.metadata.name}`);
-    const silentMs = this.#heartbeats.silentMs(node, lease, this.#context.clock.monotonicMs());
-    return { node, silentMs, graceMs: this.#options.graceMs };
+    const nowMs = this.#context.clock.monotonicMs();
+    const silentMs = this.#heartbeats.silentMs(node, lease, nowMs);
+    const timeoutMs = heartbeatTimeoutMs(node);
+    const isLate =
+      timeoutMs !== undefined && this.#shortTimeouts.isExceeded({ silentMs, timeoutMs }, nowMs);
+    return { node, silentMs, graceMs: isLate ? timeoutMs : this.#options.graceMs };
   }
 
   async #check(name: string): Promise<void> {

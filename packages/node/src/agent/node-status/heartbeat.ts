@@ -2,13 +2,14 @@
  * Reports that this node is alive: registers the Node, renews its Lease every 10 s, and posts the
  * node's status when it changes or every 5 min (KEP-589; the kubelet's defaults). The Node is
  * registered only once per start: if somebody deletes it while the agent runs, it stays deleted
- * until the agent starts again.
+ * until the agent starts again. A Node with `sagong.dev/heartbeat-timeout` gets more heartbeats.
  */
 import { isApiError, LEASES, NODES, type Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { ContainerImage, Node } from "@sagong/api/gen/core-v1";
 import { microTimeText } from "@sagong/api/meta";
+import { heartbeatTimeoutError, heartbeatTimeoutMs } from "@sagong/api/types";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import {
@@ -44,6 +45,8 @@ export interface HeartbeatDependencies {
 export const LEASE_NAMESPACE = "kube-node-lease";
 const LEASE_DURATION_SECONDS = 40;
 const RENEW_MS = 10_000;
+/** Heartbeats within the timeout of the Node's annotation. Several of them may be lost. */
+const HEARTBEATS_PER_TIMEOUT = 5;
 /** Delay after a failure. Short enough for several retries before the lease expires. */
 const RETRY_MS = 1_000;
 const STATUS_REPORT_MS = 300_000;
@@ -61,6 +64,9 @@ export class Heartbeat {
   #closed = false;
   #isShuttingDown = false;
   #isWoken = false;
+  /** Interval that the Node's annotation asks for. */
+  #shortIntervalMs: number | undefined;
+  #annotationError: string | undefined;
 
   constructor(facts: NodeFacts, dependencies: HeartbeatDependencies) {
     this.#facts = facts;
@@ -97,7 +103,7 @@ export class Heartbeat {
     signal.addEventListener("abort", () => this.#requests.abort(signal.reason), { once: true });
     // A running heartbeat could otherwise report the node as ready afterwards.
     await this.close();
-    await this.#syncNode();
+    await this.#syncNode(this.#requests.signal);
   }
 
   async close(): Promise<void> {
@@ -109,10 +115,10 @@ export class Heartbeat {
 
   async #runLoop(): Promise<void> {
     const { clock, logger } = this.#dependencies;
-    let delayMs = RENEW_MS;
+    let delayMs: number;
     try {
-      const node = await this.#syncNode();
-      if (node) await this.#renewLease(node);
+      await this.#sendHeartbeat();
+      delayMs = this.#shortIntervalMs ?? RENEW_MS;
       if (this.#failing) logger.info("heartbeat works again");
       this.#failing = false;
     } catch (error) {
@@ -129,11 +135,39 @@ export class Heartbeat {
     });
   }
 
+  /**
+   * With a short timeout, a slow heartbeat is given up and sent again. A write can hang for seconds
+   * when the store loses its leader, and this node would count as lost, too.
+   */
+  async #sendHeartbeat(): Promise<void> {
+    const { clock, logger } = this.#dependencies;
+    // After a failure the limit is off, so that a slow server still gets heartbeats.
+    const limitMs = this.#failing ? undefined : this.#shortIntervalMs;
+    const late = new AbortController();
+    const giveUp = (): void => late.abort(new Error(`no answer within ${limitMs} ms`));
+    const timer = limitMs === undefined ? undefined : clock.schedule(limitMs, giveUp);
+    const signal = timer
+      ? AbortSignal.any([this.#requests.signal, late.signal])
+      : this.#requests.signal;
+    try {
+      const node = await this.#syncNode(signal);
+      if (!node) return;
+      const timeoutMs = heartbeatTimeoutMs(node);
+      this.#shortIntervalMs = timeoutMs && timeoutMs / HEARTBEATS_PER_TIMEOUT;
+      const error = heartbeatTimeoutError(node);
+      if (error !== undefined && error !== this.#annotationError) logger.warn(error);
+      this.#annotationError = error;
+      await this.#renewLease(node, signal);
+    } finally {
+      timer?.cancel();
+    }
+  }
+
   /** Registers the node on the first call. Later, posts its status if it has changed or a report is due. */
-  async #syncNode(): Promise<Stored<Node> | undefined> {
+  async #syncNode(signal: AbortSignal): Promise<Stored<Node> | undefined> {
     const { client, clock, readPressure, readNetworkNotReadyReason, onCondition } =
       this.#dependencies;
-    const node = await this.#getOrCreate();
+    const node = await this.#getOrCreate(signal);
     if (!node) return undefined;
     const before = node.status?.conditions ?? [];
     const pressure = readPressure?.() ?? NO_PRESSURE;
@@ -162,7 +196,6 @@ export class Heartbeat {
     const { name } = this.#facts;
     const amounts = (what: "capacity" | "allocatable"): object =>
       Object.fromEntries(Object.entries(changed).map(([resource, one]) => [resource, one[what]]));
-    const { signal } = this.#requests;
     const options = { type: "merge", subresource: "status", signal } as const;
     const saved = await client.patch(
       NODES,
@@ -188,10 +221,9 @@ export class Heartbeat {
   }
 
   /** Returns undefined if the Node was deleted after its registration. */
-  async #getOrCreate(): Promise<Stored<Node> | undefined> {
+  async #getOrCreate(signal: AbortSignal): Promise<Stored<Node> | undefined> {
     const { client, logger } = this.#dependencies;
     const { name } = this.#facts;
-    const { signal } = this.#requests;
     try {
       const node = await client.get(NODES, { name }, { signal });
       this.#state = "registered";
@@ -212,7 +244,7 @@ export class Heartbeat {
     return undefined;
   }
 
-  async #renewLease(node: Stored<Node>): Promise<void> {
+  async #renewLease(node: Stored<Node>, signal: AbortSignal): Promise<void> {
     const { client, clock } = this.#dependencies;
     const { name } = this.#facts;
     const renewTime = microTimeText(clock.wallMs());
@@ -227,7 +259,6 @@ export class Heartbeat {
       spec: { holderIdentity: name, leaseDurationSeconds: LEASE_DURATION_SECONDS, renewTime },
     };
     const key = { name, namespace: LEASE_NAMESPACE };
-    const { signal } = this.#requests;
     try {
       await client.patch(LEASES, key, { spec: lease.spec }, { type: "merge", signal });
     } catch (error) {

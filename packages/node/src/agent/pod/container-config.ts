@@ -16,6 +16,7 @@ import { expandVariables } from "./expand-variables.js";
 import { hostsFile } from "./names/hosts-file.js";
 import { podDomain, podHostname } from "./pod-hostname.js";
 import { healthAnnotations } from "./probes/health-check.js";
+import { portWaitAnnotations } from "./probes/port-wait.js";
 import { readContainerAnnotation } from "./read-annotation.js";
 import { resourceAnnotations } from "./resize/container-resources.js";
 import { containerLimits } from "./resize/resource-limits.js";
@@ -97,6 +98,7 @@ export async function containerConfig(
         place,
       ),
       ...healthAnnotations(place.pod, container, image),
+      ...portWaitAnnotations(place.pod, container),
     },
   };
 }

@@ -1,13 +1,15 @@
 /** The probes of one pod, with one runner per running container, and their results. */
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { healthOf } from "@sagong/api/types";
+import { healthOf, parseWaitForPort, WAIT_FOR_PORT } from "@sagong/api/types";
 import type { ContainerState } from "../../runtime/model/container-state.js";
 import type { PodEvent } from "../pod-event.js";
 import type { PodObservation, ProbeResults } from "../pod-observation.js";
 import { ContainerProbes, type ProbeDependencies } from "./container-probes.js";
 import { healthCheckOf, isHealthy } from "./health-check.js";
 import { HealthMonitor } from "./health-monitor.js";
+import { PortWait } from "./port-wait.js";
 import type { ProbeMetrics } from "./probe-metrics.js";
+import { tcpConnect } from "./run-probe.js";
 import { msUntilStarted } from "./started-delay.js";
 
 export interface PodProbesDependencies extends Omit<
@@ -20,11 +22,14 @@ export interface PodProbesDependencies extends Omit<
   readonly scheme: () => string;
 }
 
+const CONNECT_TIMEOUT_MS = 1_000;
+
 export class PodProbes {
   readonly #dependencies: PodProbesDependencies;
   readonly #runners = new Map<string, ContainerProbes>();
   /** Docker-style health checks, keyed by container id. */
   readonly #monitors = new Map<string, HealthMonitor>();
+  readonly #portWaits = new Map<string, PortWait>();
   #isStopped = false;
 
   constructor(dependencies: PodProbesDependencies) {
@@ -34,8 +39,9 @@ export class PodProbes {
   get results(): PodObservation["probes"] {
     const entries = [...this.#runners].map(([id, { results }]): [string, ProbeResults] => {
       const health = this.#monitors.get(id)?.health;
-      if (!health) return [id, results];
-      return [id, { ...results, ready: results.ready && isHealthy(health), health }];
+      const ready = results.ready && (this.#portWaits.get(id)?.isOver ?? true);
+      if (!health) return [id, { ...results, ready }];
+      return [id, { ...results, ready: ready && isHealthy(health), health }];
     });
     return new Map(entries);
   }
@@ -56,7 +62,9 @@ export class PodProbes {
       if (isRunning && !isEnding) continue;
       runner.stop();
       this.#monitors.get(id)?.stop();
+      this.#portWaits.get(id)?.stop();
       if (isRunning) continue;
+      this.#portWaits.delete(id);
       this.#runners.delete(id);
       this.#monitors.delete(id);
     }
@@ -72,6 +80,8 @@ export class PodProbes {
       const target = { container: probed, containerId: id, podIp, former };
       const recordEvent = (reason: string, message: string): void =>
         this.#dependencies.onEvent({ container, type: "Warning", reason, message });
+      if (!former?.ready)
+        this.#startPortWait(state, podIp, (message) => recordEvent("NotListening", message));
       const runner = new ContainerProbes(
         { ...target, startedInMs: msUntilStarted(state, this.#dependencies.clock.wallMs()) },
         {
@@ -91,6 +101,22 @@ export class PodProbes {
     this.#isStopped = true;
     for (const runner of this.#runners.values()) runner.stop();
     for (const monitor of this.#monitors.values()) monitor.stop();
+    for (const wait of this.#portWaits.values()) wait.stop();
+  }
+
+  #startPortWait(state: ContainerState, podIp: string, onLate: (message: string) => void): void {
+    const text = state.annotations[WAIT_FOR_PORT];
+    if (text === undefined) return;
+    const { clock, runtime, onChange } = this.#dependencies;
+    const wait = new PortWait(parseWaitForPort(text), {
+      clock,
+      accepts: async (port) => (await tcpConnect(podIp, port, CONNECT_TIMEOUT_MS)).ok,
+      findListeners: async () => (await runtime.findListeners?.(state.sandboxId)) ?? [],
+      onOver: onChange,
+      onLate,
+    });
+    this.#portWaits.set(state.id, wait);
+    wait.start();
   }
 
   /** Returns whether the container has a Docker-style health check. */

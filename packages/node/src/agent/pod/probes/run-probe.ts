@@ -113,7 +113,8 @@ async function runHttpProbe(action: HTTPGetAction, options: HttpGetOptions): Pro
   return { ok: true, warning: `Probe terminated redirects, Response body: ${body}` };
 }
 
-function tcpConnect(host: string, port: number, timeoutMs: number): Promise<Outcome> {
+/** Never rejects: every error is a result. */
+export function tcpConnect(host: string, port: number, timeoutMs: number): Promise<Outcome> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });
     const finish = (outcome: Outcome): void => {
