@@ -44,11 +44,16 @@ export function withAddresses(workloads: readonly Workload[]): readonly Workload
     const { name, network, routes } = workload;
     const routed = routes.map(({ port }) => port);
     if (network) return withPorts(workload, routed);
-    const image = /([^/:@]+)(?:[:@].*)?$/.exec(workload.container.image ?? "")?.[1] ?? "";
-    const usual = Object.hasOwn(IMAGE_PORTS, image) ? IMAGE_PORTS[image] : undefined;
+    const usual = usualPortOf(workload);
     const guessed = [...(asked.get(name) ?? []), ...(usual === undefined ? [] : [usual])];
     return { ...withPorts(workload, [...routed, ...guessed]), isAddressed: asked.has(name) };
   });
+}
+
+/** The port of the workload's image, if that is a well-known one. */
+export function usualPortOf({ container }: Workload): number | undefined {
+  const image = /([^/:@]+)(?:[:@].*)?$/.exec(container.image ?? "")?.[1] ?? "";
+  return Object.hasOwn(IMAGE_PORTS, image) ? IMAGE_PORTS[image] : undefined;
 }
 
 function withPorts(workload: Workload, numbers: readonly number[]): Workload {
@@ -78,7 +83,13 @@ function referencedPorts(workloads: readonly Workload[]): ReadonlyMap<string, Re
   return found;
 }
 
-function textsOf({ container, variables, variableSets, mounts }: Workload): readonly string[] {
+/** The arguments, variables and mounted files of a workload. */
+export function textsOf({
+  container,
+  variables,
+  variableSets,
+  mounts,
+}: Workload): readonly string[] {
   const sets = [
     ...variableSets,
     ...mounts.flatMap(({ storage }) => (storage.kind === "data" ? [storage.set] : [])),

@@ -9,6 +9,7 @@ import { folderProjectName } from "./compose/project-name.js";
 import { readMarathon } from "./marathon/read-marathon.js";
 import { dropInvalidSettings } from "./manifests/fit-workload.js";
 import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.js";
+import { productionWorkloads } from "./production/production-workloads.js";
 import { ImportError } from "./source/import-error.js";
 import { type Remark, Remarks } from "./source/remarks.js";
 import type { SourceFiles } from "./source/source-files.js";
@@ -57,7 +58,8 @@ export interface ImportResult {
 /** Converts the files. Throws `ImportError`. */
 export function importFiles(choice: ImportOptions): ImportResult {
   const { files } = choice;
-  const remarks = new Remarks();
+  const { production } = choice;
+  const remarks = new Remarks({ isPortable: production === undefined });
   const chosen = chooseFiles({ ...choice, remarks });
   const { paths, folder } = chosen;
   const [first = ""] = paths;
@@ -81,7 +83,11 @@ export function importFiles(choice: ImportOptions): ImportResult {
     const [why] = remarks.all.filter(({ text }) => text.startsWith("not converted"));
     throw new ImportError(`${first} has no services${why ? `: ${why.path} is ${why.text}` : ""}`);
   }
-  const workloads = withAddresses(read).map((workload) => dropInvalidSettings(workload, remarks));
+  const complete =
+    production && loaded
+      ? productionWorkloads(read, production, { files, remarks })
+      : withAddresses(read);
+  const workloads = complete.map((workload) => dropInvalidSettings(workload, remarks));
   return {
     project,
     model: loaded,

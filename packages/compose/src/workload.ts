@@ -44,6 +44,21 @@ export interface Workload {
   readonly build?: Build | undefined;
   /** Reactions to changed files. Only read for `sagong dev`. */
   readonly watch?: readonly WatchRule[] | undefined;
+  /** Set if the workload runs on servers. */
+  readonly production?: ProductionWishes | undefined;
+  /** Whether a second pod must never run, even while the first one ends. */
+  readonly isExclusive?: boolean;
+}
+
+/** The settings of a Compose service that only matter on servers. */
+export interface ProductionWishes {
+  readonly domains: readonly Route[];
+  /** The published ports that the internet may reach. */
+  readonly publicPorts: readonly number[];
+  readonly order: "start-first" | "stop-first" | undefined;
+  readonly hasRestartPolicy: boolean;
+  /** Whether its names lead to the pods, and not to one address. */
+  readonly wantsPodAddresses: boolean;
 }
 
 export const WATCH_ACTIONS = ["rebuild", "restart", "sync", "sync+restart", "sync+exec"] as const;
@@ -89,6 +104,17 @@ export interface WorkloadNetwork {
   readonly reach: "everything" | "namespace" | "nothing";
   /** Workloads that share no network with this one. */
   readonly separatedFrom: readonly string[];
+  /** Set if the names lead to one address that outlasts the pods. */
+  readonly stableAddress?: StableAddress | undefined;
+}
+
+export interface StableAddress {
+  /** Ports that other services seem to use. The Service lists them for proxies that need a list. */
+  readonly calledPorts: readonly number[];
+  /** Whether clients use a pod of their own server, so that the loss of another one spares them. */
+  readonly prefersSameNode: boolean;
+  /** Set if no other pod could take over. A late heartbeat then does not cut off the only one. */
+  readonly includesUnready: boolean;
 }
 
 export interface WorkloadPort {
@@ -102,6 +128,8 @@ export interface WorkloadPort {
   readonly isPublic: boolean;
   /** The host port on which Compose would publish this port. */
   readonly published?: PublishedPort | undefined;
+  /** The port of the pod's node that leads to this port. */
+  readonly hostPort?: number | undefined;
 }
 
 export interface PublishedPort {
@@ -122,14 +150,18 @@ export interface Route {
   readonly isExact?: boolean | undefined;
   /** Traefik's middlewares that may restrict access to the route. */
   readonly guards?: readonly string[] | undefined;
+  /** Whether the cluster orders a certificate for the host. */
+  readonly hasCertificate?: boolean | undefined;
   /** Must be in `ports`. */
   readonly port: number;
 }
 
-/** Corresponds to `rollingUpdate` of a Deployment. */
+/** Corresponds to the strategy of a Deployment. */
 export interface Rollout {
   /** Path in the source, for a warning if the workload is not a Deployment. */
   readonly path?: string | undefined;
+  /** Whether all old pods end before a new one starts. */
+  readonly isRecreate?: boolean;
   readonly maxSurge?: number | string | undefined;
   readonly maxUnavailable?: number | string | undefined;
   readonly minReadySeconds?: number | undefined;

@@ -33,6 +33,7 @@ export interface ComposeContext {
   readonly files: SourceFiles;
   readonly remarks: Remarks;
   readonly live?: LiveSettings | undefined;
+  readonly production?: ProductionSettings | undefined;
   readonly configMaps: ObjectNames;
   readonly secrets: ObjectNames;
   readonly claims: ObjectNames;

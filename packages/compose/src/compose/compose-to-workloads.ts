@@ -4,7 +4,12 @@ import type { Workload } from "../workload.js";
 import { checkReferences } from "./check-references.js";
 import { checkValues } from "./check-values.js";
 import { chooseServices } from "./choose-services.js";
-import type { ComposeContext, LiveSettings, NamedService } from "./compose-context.js";
+import type {
+  ComposeContext,
+  LiveSettings,
+  NamedService,
+  ProductionSettings,
+} from "./compose-context.js";
 import { awaitedWorkloads, needsOf } from "./depends-on.js";
 import { watchRulesOf } from "./develop.js";
 import { healthOf } from "./healthcheck.js";
@@ -16,6 +21,7 @@ import { runPolicyOf } from "./service-life.js";
 import { mountAnnotations, mountsOf } from "./service-mounts.js";
 import { workloadNetworks } from "./service-names.js";
 import { portsOf } from "./service-ports.js";
+import { productionWishesOf } from "./service-production.js";
 import { routesOf } from "./service-routes.js";
 import { containerSettings, podSettings, optionalField } from "./service-settings.js";
 import { userAnnotations } from "./service-user.js";
@@ -24,15 +30,17 @@ import { reportUnsupportedFields } from "./unsupported-fields.js";
 
 export interface ComposeOptions extends ComposeInput {
   readonly live?: LiveSettings | undefined;
+  readonly production?: ProductionSettings | undefined;
 }
 
 export function readCompose(project: ComposeProject, choice: ComposeOptions): readonly Workload[] {
-  const { files, remarks, live } = choice;
+  const { files, remarks, live, production } = choice;
   const context: ComposeContext = {
     project,
     files,
     remarks,
     live,
+    production,
     configMaps: new ObjectNames(),
     secrets: new ObjectNames(),
     claims: new ObjectNames(),
@@ -65,11 +73,14 @@ function readService(named: NamedService, context: ComposeContext): Workload {
   const { image, build } = imageOf(named, context);
   const mounts = mountsOf(named, context);
   const { labels, annotations } = labelsOf(service);
+  const production = context.production && productionWishesOf(service, ports);
+  const isServer =
+    ports.length > 0 || readinessProbe !== undefined || Boolean(production?.domains.length);
   const workload: Workload = {
     name: label,
     sourceName: named.name,
     path: service.path,
-    ...runPolicyOf(named, ports.length > 0 || readinessProbe !== undefined),
+    ...runPolicyOf(named, isServer),
     replicas: deploy.integer("replicas") ?? service.integer("scale"),
     container: {
       image,
@@ -88,12 +99,13 @@ function readService(named: NamedService, context: ComposeContext): Workload {
       ...userAnnotations(service),
       ...mountAnnotations(mounts, context),
     },
-    rollout: rolloutOf(deploy),
+    rollout: rolloutOf(deploy, context),
     routes: routesOf(service, { variables, ports }, context),
     health,
     waitsFor: awaitedWorkloads(service, named.labels),
     build,
     ...(context.live ? { watch: watchRulesOf(service) } : {}),
+    ...(production ? { production } : {}),
   };
   reportUnsupportedFields(service, context);
   return workload;

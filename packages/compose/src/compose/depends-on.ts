@@ -56,6 +56,6 @@ export function awaitedWorkloads(
     return label === undefined || !condition ? [] : [{ name: label, condition, isOptional }];
   });
   if (awaited.length > 0)
-    service.remarks.addNote("services", "other clusters start them in any order");
+    service.remarks.addPortabilityNote("services", "other clusters start them in any order");
   return awaited;
 }

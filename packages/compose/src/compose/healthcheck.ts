@@ -40,7 +40,7 @@ export function healthOf({ name, service, needs }: NamedService): ServiceHealth 
   if (test.length > 0)
     return { health, readinessProbe: probeOf(commandOf(test, check.at("test")), health) };
   if (isAwaited || check.keys.length > 0)
-    check.remarks.addNote(
+    check.remarks.addPortabilityNote(
       check.path,
       "uses the test of the image, which other clusters do not run",
     );

@@ -6,7 +6,7 @@ import { NodeRules } from "../source/node-rules.js";
 import { cpuQuantity, sizeQuantity } from "../source/quantities.js";
 import { isLabelValue } from "../source/split-labels.js";
 import type { PodSettings, Rollout } from "../workload.js";
-import type { LiveSettings } from "./compose-context.js";
+import type { ComposeContext, LiveSettings } from "./compose-context.js";
 import { durationSeconds } from "./healthcheck.js";
 import { platformLabels } from "./service-platform.js";
 
@@ -112,22 +112,14 @@ function gpuCount(device: Fields): number {
   return isAll ? Math.max(1, ids) : (device.integer("count") ?? 0);
 }
 
-export function rolloutOf(deploy: Fields): Rollout | undefined {
+export function rolloutOf(deploy: Fields, { production }: ComposeContext): Rollout | undefined {
   const update = deploy.fields("update_config");
   if (update.keys.length === 0) return undefined;
   const parallel = update.integer("parallelism") ?? 1;
   const many = parallel === 0 ? "100%" : parallel;
   const delay = update.text("delay");
   const isStartFirst = update.text("order") === "start-first";
-  const failure = update.text("failure_action") ?? "pause"; // Same as in Kubernetes.
-  if (failure !== "pause") {
-    deploy.remarks.addWarning(
-      update.at("failure_action"),
-      "is not automatic: use kubectl rollout undo",
-    );
-  }
-  const manual = "has no equivalent: a failed update is not undone automatically";
-  update.reportUnreadFields({ monitor: manual, max_failure_ratio: manual });
+  reportFailureSettings(update, production !== undefined);
   const minReadySeconds =
     delay === undefined || /^0\w*$/.test(delay)
       ? undefined
@@ -139,6 +131,22 @@ export function rolloutOf(deploy: Fields): Rollout | undefined {
       : { maxSurge: 0, maxUnavailable: many }),
     minReadySeconds,
   };
+}
+
+/** Kubernetes pauses a failed update. `sagong deploy` takes it back. */
+function reportFailureSettings(update: Fields, isRelease: boolean): void {
+  const action = isRelease ? "rollback" : "pause";
+  const automatic = "is ignored: a release that does not become ready is taken back";
+  if ((update.text("failure_action") ?? action) !== action) {
+    update.remarks.addWarning(
+      update.at("failure_action"),
+      isRelease ? automatic : "is not automatic: use kubectl rollout undo",
+    );
+  }
+  const why = isRelease
+    ? automatic
+    : "has no equivalent: a failed update is not undone automatically";
+  update.reportUnreadFields({ monitor: why, max_failure_ratio: why });
 }
 
 const NODE_FIELDS: Readonly<Record<string, string>> = {

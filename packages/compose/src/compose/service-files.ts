@@ -49,7 +49,7 @@ function fileMount(reference: Fields, part: Part, context: ComposeContext): Moun
   reference.reportUnreadFields();
   if (access.owner) {
     const { uid, gid } = access.owner;
-    remarks.addNote(
+    remarks.addPortabilityNote(
       reference.path,
       `belongs to ${uid}:${gid} on Sagong, and to root on other clusters`,
     );

@@ -34,14 +34,14 @@ export function runPolicyOf(
     (given?.when === "no" && !isServer && conditions.size === 0);
   if (!isOnce) {
     if (restart.when !== "always")
-      remarks.addNote(
+      remarks.addPortabilityNote(
         "services",
         "other clusters restart each one that ends, whatever its restart policy",
       );
     return { runs: mode === "global" ? "on-every-node" : "always", restart };
   }
   if (restart.when !== "no")
-    remarks.addNote(
+    remarks.addPortabilityNote(
       service.at("restart"),
       "other clusters do not try this Job again after a failure",
     );

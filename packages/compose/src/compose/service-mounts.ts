@@ -8,6 +8,7 @@ import type { Volume } from "@sagong/api/gen/core-v1";
 import { IMAGE_VOLUMES } from "@sagong/api/types";
 import { dataKey, dataSetOf, readDataFiles } from "../source/data-files.js";
 import { type Fields, unexpectedValueError } from "../source/fields.js";
+import { ImportError } from "../source/import-error.js";
 import { dnsLabel } from "../source/object-names.js";
 import { sizeQuantity } from "../source/quantities.js";
 import type { Mount, Storage } from "../workload.js";
@@ -27,7 +28,7 @@ export function mountsOf(named: Service, context: ComposeContext): readonly Moun
     ...sharedMemoryMount(service),
   ];
   if (mounts.some(({ copiesImage }) => copiesImage)) {
-    context.remarks.addNote(
+    context.remarks.addPortabilityNote(
       "volumes",
       "new volumes begin with the image's files on Sagong, and are empty on other clusters",
     );
@@ -197,7 +198,7 @@ function storageForBind(
   source: string,
   { at, isReadOnly, isOfProject, built, ...context }: BindOptions,
 ): Pick<Mount, "storage" | "subPath"> | undefined {
-  const { files, remarks, configMaps, claims, live } = context;
+  const { files, remarks, configMaps, claims, live, production } = context;
   const kind = files.kindOf(source);
   const host = (type?: string): Storage => ({
     kind: "direct",
@@ -210,9 +211,16 @@ function storageForBind(
   if (!isOfProject) return { storage: host() };
   if (kind === undefined || (kind === "folder" && files.namesIn(source).length === 0)) {
     if (isReadOnly || /\.\w+$/.test(source)) {
+      if (production) throw new ImportError(`${at} is ${source}, expected a path that has files`);
       remarks.addWarning(at, `${source} does not exist here: it must exist on each node`);
       return { storage: host() };
     }
+    // A file in the folder would later turn the volume into a read-only copy.
+    if (production)
+      remarks.addWarning(
+        at,
+        `${source} is a volume only while it is empty here: use a named volume`,
+      );
     const name = claims.take(dnsLabel(dataKey(source), "data"), source);
     return { storage: { kind: "claim", name, size: CLAIM_SIZE, isExternal: false } };
   }
@@ -224,6 +232,11 @@ function storageForBind(
     return undefined;
   }
   const found = readDataFiles(source, files);
+  if (!found && production) {
+    throw new ImportError(
+      `${at} is ${source}, expected at most 260 kB in 200 files, which are copied to the servers: use a named volume for data, or put the files into the image`,
+    );
+  }
   if (!found) {
     remarks.addWarning(
       at,
@@ -232,10 +245,14 @@ function storageForBind(
     return { storage: host() };
   }
   const set = dataSetOf(source, found, { names: configMaps, isSecret: false });
-  remarks.addNote(
-    at,
-    `${source} is copied into the ConfigMap ${set.name}, which pods cannot change: import again after an edit`,
-  );
+  if (!production) {
+    remarks.addNote(
+      at,
+      `${source} is copied into the ConfigMap ${set.name}, which pods cannot change: import again after an edit`,
+    );
+  } else if (kind === "folder" && !isReadOnly) {
+    remarks.addWarning(at, `${source} becomes a read-only copy: add :ro, or use a named volume`);
+  } else remarks.addNote(at, `${source} is copied to the servers with each release`);
   const subPath = kind === "file" ? { subPath: dataKey(source) } : {};
   // The file begins with "#!", so it is a program.
   const isProgram = Object.values(found.entries).some(

@@ -104,7 +104,7 @@ function joinedNetworkAnnotations(
   if (!networks) return {};
   const { remarks } = service;
   const apart = `other clusters give it a network of its own, without the localhost and routes of ${owner.name}`;
-  remarks.addNote(service.at("network_mode"), apart);
+  remarks.addPortabilityNote(service.at("network_mode"), apart);
   for (const key of ["ports", "hostname", "links"].filter((one) => service.tree(one) !== undefined))
     remarks.addWarning(
       service.at(key),
@@ -156,7 +156,10 @@ function annotationsOf(
     ...new Set([...own, ...linksOf(service).keys(), ...gateways.map((one) => one.name)]),
   ].filter((one) => one.toLowerCase() !== label);
   if (lost.length > 0)
-    remarks.addNote(service.path, `other clusters resolve only ${label}, not ${lost.join(", ")}`);
+    remarks.addPortabilityNote(
+      service.path,
+      `other clusters resolve only ${label}, not ${lost.join(", ")}`,
+    );
   // An empty list of networks is kept: it means that the pod has no peers.
   const entries = Object.entries(texts).filter(
     ([key, text]) => text || (key === NAMES && networks),

@@ -15,7 +15,10 @@ export function stopSignalOf(service: Fields): string | undefined {
   const name = text.toUpperCase().replace(/^SIG/, "");
   const known = SIGNALS.find((one, index) => one === name || String(index + 1) === name);
   if (known !== undefined) {
-    service.remarks.addNote(at, "other clusters need the feature gate ContainerStopSignals for it");
+    service.remarks.addPortabilityNote(
+      at,
+      "other clusters need the feature gate ContainerStopSignals for it",
+    );
     return `SIG${known}`;
   }
   if (!/^(?:RTM(?:IN|AX)(?:[-+]\d+)?|\d+)$/.test(name))

@@ -3,15 +3,20 @@ import type { Fields } from "../source/fields.js";
 import type { ComposeContext } from "./compose-context.js";
 
 /** Must be called after all readers. */
-export function reportUnsupportedFields(service: Fields, { live, remarks }: ComposeContext): void {
+export function reportUnsupportedFields(service: Fields, context: ComposeContext): void {
+  const { live, production, remarks } = context;
   const deploy = service.fields("deploy");
   // A Compose service becomes a headless Service, which behaves like `dnsrr`.
-  if (deploy.text("endpoint_mode") === "vip")
+  if (deploy.text("endpoint_mode") === "vip" && !production)
     remarks.addWarning(
       deploy.at("endpoint_mode"),
       "is ignored: the name leads directly to the pods",
     );
-  deploy.reportUnreadFields({ rollback_config: "has no equivalent: use kubectl rollout undo" });
+  deploy.reportUnreadFields({
+    rollback_config: production
+      ? "is ignored: a rollback follows update_config"
+      : "has no equivalent: use kubectl rollout undo",
+  });
   // Nodes keep logs in files, like these two drivers.
   const logging = service.fields("logging");
   if (!/^(?:|json-file|local)$/.test(logging.text("driver") ?? ""))
@@ -23,6 +28,7 @@ export function reportUnsupportedFields(service: Fields, { live, remarks }: Comp
     remarks.addWarning(service.at("attach"), "is ignored: the log shows all services");
   // The profiles have already chosen the services.
   service.markRead("profiles");
+  if (production) service.markRead("develop");
   service.reportUnreadFields(UNSUPPORTED_FIELDS);
 }
 

@@ -4,8 +4,9 @@
  */
 import type { KubeObject } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
+import { ALL_PORTS } from "@sagong/api/types";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
-import type { Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
+import type { StableAddress, Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
 
 type ServicePorts = NonNullable<NonNullable<Service["spec"]>["ports"]>;
 
@@ -24,7 +25,7 @@ export function servicesOf(workload: Workload, isStateful: boolean): readonly Ku
 /** Names and published ports reach the containers even if they are unhealthy, as in Docker. */
 function composeServices(
   { name, ports, routes }: Workload,
-  { publicName, reach, isJoined }: WorkloadNetwork,
+  { publicName, reach, isJoined, stableAddress }: WorkloadNetwork,
 ): readonly Service[] {
   if (reach === "nothing" || isJoined) return [];
   const isRouted = ({ number }: WorkloadPort): boolean =>
@@ -32,6 +33,7 @@ function composeServices(
   const inner = ports
     .filter(({ servicePort }) => servicePort === undefined)
     .filter((port, at) => at < LISTED_PORTS_MAX || isRouted(port));
+  if (stableAddress) return [stableService(name, inner, stableAddress)];
   const outer = ports
     .filter(({ isPublic, published }) => isPublic && published)
     .map((port) => ({ ...port, servicePort: port.published?.number }));
@@ -48,6 +50,28 @@ function composeServices(
     ports: servicePorts(outer),
   });
   return [headless, published];
+}
+
+/** The API requires a port of a Service that has an address. Nothing listens on the discard port. */
+const PLACEHOLDER: WorkloadPort = { number: 9, protocol: "TCP", name: "none", isPublic: false };
+
+function stableService(
+  name: string,
+  listed: readonly WorkloadPort[],
+  { calledPorts, prefersSameNode, includesUnready }: StableAddress,
+): Service {
+  const called = calledPorts.map((number): WorkloadPort => ({
+    number,
+    protocol: "TCP",
+    isPublic: false,
+  }));
+  const ports = [...called, ...listed];
+  const service = serviceOf(name, name, {
+    ...(prefersSameNode ? { trafficDistribution: "PreferSameNode" } : {}),
+    ...(includesUnready ? { publishNotReadyAddresses: true } : {}),
+    ports: servicePorts(ports.length > 0 ? ports : [PLACEHOLDER]),
+  });
+  return { ...service, metadata: { name, annotations: { [ALL_PORTS]: "true" } } };
 }
 
 function marathonServices(workload: Workload, isStateful: boolean): readonly Service[] {

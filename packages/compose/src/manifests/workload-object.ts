@@ -32,7 +32,7 @@ export function workloadObject(
   needs: WorkloadDependencies,
 ): Deployment | StatefulSet | DaemonSet | Job {
   const { name, runs, replicas = 1, rollout = {} } = workload;
-  const { minReadySeconds, path: _path, ...steps } = rollout;
+  const { minReadySeconds, path: _path, isRecreate, ...steps } = rollout;
   const metadata = { name };
   const template = templateOf(workload, needs);
   if (runs === "once") {
@@ -63,7 +63,8 @@ export function workloadObject(
     };
   }
   const count = replicas === 1 ? {} : { replicas };
-  if (needs.ownClaims.length > 0) {
+  if (needs.ownClaims.length > 0 || workload.isExclusive) {
+    const templates = needs.ownClaims.map((claim) => claimTemplate(claim, false));
     return {
       apiVersion: "apps/v1",
       kind: "StatefulSet",
@@ -71,14 +72,17 @@ export function workloadObject(
       spec: {
         serviceName: name,
         ...count,
+        // In order, a pod that never becomes ready would not be replaced by the next change.
+        ...(workload.isExclusive ? { podManagementPolicy: "Parallel" } : {}),
         selector,
         ...ready,
         template,
-        volumeClaimTemplates: needs.ownClaims.map((claim) => claimTemplate(claim, false)),
+        ...(templates.length > 0 ? { volumeClaimTemplates: templates } : {}),
       },
     };
   }
-  const strategy = Object.keys(steps).length > 0 ? { strategy: { rollingUpdate: steps } } : {};
+  const rolling = Object.keys(steps).length > 0 ? { strategy: { rollingUpdate: steps } } : {};
+  const strategy = isRecreate ? { strategy: { type: "Recreate" } } : rolling;
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -194,7 +198,9 @@ function containerOf(workload: Workload, { secretName }: WorkloadDependencies): 
     }
     return value === undefined ? variable : { name: variable.name, value: literal(value) };
   });
-  const numbers = new Map(ports.map((port) => [`${port.number}${port.protocol}`, port]));
+  const numbers = new Map(
+    ports.map((port) => [`${port.number}${port.protocol}${port.hostPort}`, port]),
+  );
   return {
     name,
     ...(image === undefined ? {} : { image }),
@@ -204,8 +210,9 @@ function containerOf(workload: Workload, { secretName }: WorkloadDependencies): 
     ...(workingDir === undefined ? {} : { workingDir }),
     ...(numbers.size > 0
       ? {
-          ports: [...numbers.values()].map(({ number, protocol }) => ({
+          ports: [...numbers.values()].map(({ number, protocol, hostPort }) => ({
             containerPort: number,
+            ...(hostPort === undefined ? {} : { hostPort }),
             ...(protocol === "TCP" ? {} : { protocol }),
           })),
         }

@@ -53,10 +53,13 @@ export function writeManifests(
         dataObject({ name: secretName, isSecret: true, entries }),
       );
     }
-    // A workload with its own claims becomes a StatefulSet, which creates them.
+    // A workload with its own claims becomes a StatefulSet, which creates them. On servers a claim
+    // is a separate object, so that it keeps its name and mode when its users change.
+    const isOnServers = workload.production !== undefined;
     const isAlone = (workload.replicas ?? 1) <= 1;
     const ownClaims = claimsOf(workload).filter(
       (claim) =>
+        !isOnServers &&
         workload.runs === "always" &&
         !claim.isExternal &&
         (claim.isPerPod || (isAlone && !isShared(claimId(claim)))),
@@ -64,7 +67,7 @@ export function writeManifests(
     for (const claim of claimsOf(workload)) {
       if (claim.isExternal || ownClaims.includes(claim)) continue;
       const isWide = isShared(claimId(claim)) || !isAlone || workload.runs === "on-every-node";
-      keep(claimId(claim), claimObject(claim, isWide));
+      keep(claimId(claim), claimObject(claim, isWide && !isOnServers));
     }
     const object = workloadObject(workload, { secretName, ownClaims });
     reportUnusedScaling(workload, object, remarks);

@@ -11,6 +11,12 @@ export interface Remark {
 
 export class Remarks {
   readonly #all = new Map<string, Remark>();
+  readonly #isPortable: boolean;
+
+  /** `isPortable`: the manifests may also run on clusters other than Sagong. */
+  constructor({ isPortable = true }: { readonly isPortable?: boolean } = {}) {
+    this.#isPortable = isPortable;
+  }
 
   get all(): readonly Remark[] {
     return [...this.#all.values()];
@@ -22,6 +28,11 @@ export class Remarks {
 
   addNote(path: string, text: string, more: Pick<Remark, "isBuild"> = {}): void {
     this.#add({ path, text, isLoss: false, ...more });
+  }
+
+  /** Adds a note about what other clusters do differently. */
+  addPortabilityNote(path: string, text: string): void {
+    if (this.#isPortable) this.addNote(path, text);
   }
 
   /** Adds a remark once, even if its file is read several times. */
