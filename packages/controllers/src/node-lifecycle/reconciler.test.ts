@@ -95,6 +95,19 @@ const TAINTED = [
 ];
 
 describe("NodeLifecycleController", () => {
+  it("a node with a heartbeat timeout loses its traffic after that time", async () => {
+    const metadata = { annotations: { "sagong.dev/heartbeat-timeout": "10s" } };
+    for (const name of ["node-1", "node-2"])
+      await cluster.client.patch(NODES, { name }, { metadata }, { type: "merge" });
+    const lost = await runPod("lost", "node-1");
+    for (let i = 0; i < 5; i++) await advanceTime(2_000, "node-1", "node-2");
+    for (let i = 0; i < 4; i++) await advanceTime(2_000, "node-2");
+    expect(isReady(await getPod(lost))).toBe(true);
+    for (let i = 0; i < 2; i++) await advanceTime(2_000, "node-2");
+    expect(isReady(await getPod(lost))).toBe(false);
+    expect(await getReadyStatus("node-2")).toBe("True");
+  });
+
   it("missed heartbeats make a node Unknown and tainted, and its pods not ready", async () => {
     const lost = await runPod("lost", "node-1", unreachableFor(300));
     const kept = await runPod("kept", "node-2", unreachableFor(300));

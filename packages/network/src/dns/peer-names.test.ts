@@ -166,3 +166,17 @@ describe("DNS for pods with the annotation sagong.dev/names", () => {
     await expect(createPod("bad", `front=${many}`)).rejects.toThrow("expected at most 256");
   });
 });
+
+it("leads the names of a pod with sagong.dev/names-service to that Service", async () => {
+  const { spec } = await cluster.client.create(SERVICES, {
+    metadata: { namespace: "default", name: "my-app" },
+    spec: { clusterIP: "10.96.0.77", ports: [{ port: 80 }] },
+  });
+  const annotations = { "sagong.dev/names-service": "my-app" };
+  await createRunningPod("app-x", "10.1.77.1", "front=my_app,shop-app-#", { annotations });
+  await expect.poll(() => resolveName("my_app", WEB)).toEqual([spec?.clusterIP]);
+  for (const name of ["shop-app-1", "app-x"])
+    expect(await resolveName(name, WEB)).toEqual(["10.1.77.1"]);
+  expect(await resolveName("my_app", "10.1.77.1")).toEqual(["10.1.77.1"]);
+  expect(await resolveName("my_app", DB)).toBe(FORWARDED);
+});

@@ -5,7 +5,7 @@ import type { Container, Event } from "@sagong/api/gen/core-v1";
  * Reasons of events whose message contains a cause. Other events only report that something
  * happened.
  */
-const REASONS = ["PortConflict", "FailedPostStartHook"];
+const REASONS = ["PortConflict", "FailedPostStartHook", "NotListening"];
 
 /** Events about the container, and events that name no container. */
 export function eventsAbout(

@@ -1,5 +1,6 @@
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
+import { ALL_PORTS, ON_DEMAND } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import { planService, type ProxyNode } from "./plan-service.js";
 
@@ -206,3 +207,13 @@ function zoneHint(name: string): NonNullable<Endpoint["hints"]> {
 function nodeHint(name: string): NonNullable<Endpoint["hints"]> {
   return { forNodes: [{ name }] };
 }
+
+it("lets one rule cover all ports, except for a service that scales to zero", () => {
+  const coverage = (annotations: Readonly<Record<string, string>>): readonly unknown[] => {
+    const ports = [80, 81].map((port) => ({ name: `p${port}`, port }));
+    const { rules } = planService(service({ ports }, { metadata: { annotations } }), [], NODE);
+    return rules.map(({ coversAllPorts }) => coversAllPorts);
+  };
+  expect(coverage({ [ALL_PORTS]: "true" })).toEqual([true, undefined]);
+  expect(coverage({ [ALL_PORTS]: "true", [ON_DEMAND]: "web" })).toEqual([undefined, undefined]);
+});

@@ -15,7 +15,7 @@ import { OUTSIDE, type Pod, type PodKind, ServiceNetwork } from "./service-netwo
 export interface ServiceProxyFixture {
   /** Opens a proxy in this network. Each call returns a new proxy, as after a restart. */
   readonly open: (node: NetworkNamespace) => Promise<ServiceProxy>;
-  readonly lacks?: readonly ("client addresses" | "connections that outlive it")[];
+  readonly lacks?: readonly ("client addresses" | "connections that outlive it" | "all ports")[];
 }
 
 /**
@@ -110,15 +110,36 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(serversOf(await client.probeExpectingTimeout(at(CLUSTER_IP.IPv4)))).toBe("NO_ANSWER");
     });
 
-    it.sequential("forwards UDP, and moves a client to another endpoint when its endpoint is removed", async () => {
+    it.sequential("forwards UDP, and moves a client to another endpoint when its endpoint is removed", async (test) => {
       const proxy = await start();
       const dns = { protocol: "UDP", port: 53 } as const;
       await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("a"), dns)));
       const target = at(CLUSTER_IP.IPv4, 53, "UDP");
       expect(await client.openConnection("two", target)).toMatchObject({ server: "a" });
       await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("b"), dns)));
-      await expect.poll(() => client.sendOnConnection("two")).toMatchObject({ server: "b" });
+      await test.expect.poll(() => client.sendOnConnection("two")).toMatchObject({ server: "b" });
       expect(await ask(target, pods[0].peer)).toBe("b");
+    });
+
+    it.sequential("forwards the unlisted ports of a cluster IP, or says that it cannot", async (test) => {
+      const proxy = await start();
+      const setEndpoints = (names: string): ReturnType<ServiceProxy["apply"]> =>
+        proxy.apply(
+          changeSettingRules(exampleRule("web", endpointsOf(names), { coversAllPorts: true })),
+        );
+      const faults = [...(await setEndpoints("a")).values()];
+      if (lacks.includes("all ports")) return expect(faults.join()).toContain("only the listed");
+      const [tcp, udp] = [at(CLUSTER_IP.IPv4, 8080), at(CLUSTER_IP.IPv4, 8080, "UDP")];
+      expect(await client.openConnection("all", udp)).toMatchObject({ server: "a" });
+      await setEndpoints("ab");
+      expect([await ask(tcp, pods[0].peer), await ask(at(CLUSTER_IP.IPv4))]).toEqual([
+        "a b",
+        "a b",
+      ]);
+      await setEndpoints("b");
+      await test.expect.poll(() => client.sendOnConnection("all")).toMatchObject({ server: "b" });
+      await setEndpoints("");
+      expect(await ask(tcp)).toBe("ECONNREFUSED");
     });
 
     it.sequential("keeps session affinity across changes", async () => {

@@ -5,5 +5,5 @@ const start = userspaceProcess("all places");
 
 serviceProxySuite("UserspaceProxy", {
   open: (node) => Promise.resolve(start(node)),
-  lacks: ["client addresses", "connections that outlive it"],
+  lacks: ["client addresses", "connections that outlive it", "all ports"],
 });

@@ -183,3 +183,17 @@ describe("Heartbeat", () => {
     expect((await lease()).spec?.renewTime).not.toBe(before);
   });
 });
+
+it("renews the lease five times within the timeout of the Node's annotation", async () => {
+  const { client } = cluster;
+  const { name } = FACTS;
+  const metadata = { annotations: { "sagong.dev/heartbeat-timeout": "10s" } };
+  await client.patch(NODES, { name }, { metadata }, { type: "merge" });
+  await advanceClock(clock, 10_000);
+  const times = new Set<string | undefined>();
+  for (let second = 0; second < 10; second++) {
+    times.add((await client.get(LEASES, { namespace: LEASE_NAMESPACE, name })).spec?.renewTime);
+    await advanceClock(clock, 1_000);
+  }
+  expect(times.size).toBe(5);
+});
