@@ -1,0 +1,61 @@
+#!/bin/sh
+# Boots a test server in new namespaces: mounts its root, and starts sshd and the stand-in for systemd.
+# Variables: NAME, BASE (the root to begin with), FOLDER (for the server's disk), GROUP (its control group).
+set -eu
+
+mount_root() {
+  disk=$FOLDER/disk root=$FOLDER/disk/root
+  [ ! -e "$FOLDER/disk.img" ] || mount -o loop "$FOLDER/disk.img" "$disk"
+  mkdir -p "$root" && mount --bind "$root" "$root" && cd "$root"
+  # The rest is no overlay, because the overlays of containers need a real file system.
+  for part in usr etc; do
+    mkdir -p "$part" "$disk/$part" "$disk/$part-work"
+    mount -t overlay overlay -o "lowerdir=$BASE/$part,upperdir=$disk/$part,workdir=$disk/$part-work" "$part"
+  done
+  if [ ! -e var ]; then
+    mkdir -p dev proc sys run tmp old root home local
+    chmod 1777 tmp
+    for link in "$BASE"/bin "$BASE"/sbin "$BASE"/lib*; do cp -P "$link" .; done
+    if [ "$BASE" = / ]; then mkdir -p var/lib var/log var/tmp && ln -s /run var/run; else cp -a "$BASE/var" .; fi
+    cp -r "$FOLDER/files/." .
+  fi
+  mount --bind local usr/local
+  mount -t proc proc proc
+  mount -t sysfs sys sys
+  mount -t tmpfs -o mode=755 run run
+  mount --rbind /dev dev
+}
+
+# All servers use the same paths, and so the same names for the control groups of pods.
+enter_group() {
+  mount -t tmpfs groups sys/fs/cgroup
+  find /sys/fs/cgroup -maxdepth 1 -type l -exec cp -P {} sys/fs/cgroup \;
+  for tree in $(findmnt -rn -t cgroup,cgroup2 -o TARGET); do
+    mkdir -p "$tree/$GROUP" ".$tree"
+    if [ -e "$tree/cgroup.clone_children" ] && [ -e "$tree/cpuset.cpus" ]; then
+      for file in cpus mems; do cat "$tree/cpuset.$file" >"$tree/$GROUP/cpuset.$file"; done
+    fi
+    echo $$ >"$tree/$GROUP/cgroup.procs"
+    mount --bind "$tree/$GROUP" ".$tree"
+  done
+}
+
+start_services() {
+  # With version 2, a group that has processes cannot give controllers to its children.
+  if [ -e /sys/fs/cgroup/cgroup.procs ]; then
+    mkdir /sys/fs/cgroup/init && echo $$ >/sys/fs/cgroup/init/cgroup.procs
+  fi
+  hostname "$NAME"
+  mkdir -p /run/sshd
+  /usr/sbin/sshd -f /etc/ssh/test_config -E /run/sshd.log
+  systemctl boot
+}
+
+if [ "${1:-}" = services ]; then start_services; exit; fi
+mount_root
+enter_group
+cp "$0" run/boot.sh
+pivot_root . old
+umount --lazy /old
+mount --make-rshared /
+exec unshare --uts --cgroup env -i PATH=/usr/sbin:/usr/bin NAME="$NAME" sh /run/boot.sh services

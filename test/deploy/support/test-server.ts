@@ -1,0 +1,161 @@
+/**
+ * A server for tests of `sagong deploy`: namespaces with a root, a host name, control groups and sshd
+ * of their own. Its disk outlives a power failure. `root` and `deploy`, who has sudo, may log in.
+ */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { Machine } from "../../support/machines.js";
+import { repositoryRoot } from "../../support/repository-root.js";
+import { type Outcome, run } from "../../support/tools.js";
+import { retryUntil } from "../../support/until.js";
+
+export interface ServerSettings {
+  readonly name: string;
+  /** Last number of its address. */
+  readonly number: number;
+  /** The root with which it begins. */
+  readonly base: string;
+  /** Folder of the site, with the keys `host-key` and `user-key`. */
+  readonly siteFolder: string;
+  readonly router: Machine;
+  /** Size of a disk of its own. Default: it shares the disk of the temporary folder. */
+  readonly diskBytes?: number | undefined;
+}
+
+export const SUBNET = "10.53.0";
+export const LAPTOP_ADDRESS: string = `${SUBNET}.100`;
+export const ROUTER_ADDRESS: string = `${SUBNET}.254`;
+
+const SCRIPTS = `${repositoryRoot()}/test/deploy/support`;
+const PATH = "/usr/local/bin:/usr/sbin:/usr/bin";
+const POWER_OFF_MS = 60_000;
+const SSHD_CONFIG = `Port 22
+Port 2222
+HostKey /etc/ssh/test_key
+AuthorizedKeysFile /etc/ssh/test_users
+PasswordAuthentication no
+KbdInteractiveAuthentication no
+Subsystem sftp internal-sftp
+LogLevel VERBOSE
+`;
+
+export class TestServer {
+  readonly name: string;
+  readonly address: string;
+  readonly #settings: ServerSettings;
+  readonly #folder: string;
+  readonly #group: string;
+  #machine: Machine | undefined;
+
+  constructor(settings: ServerSettings) {
+    this.name = settings.name;
+    this.address = `${SUBNET}.${settings.number}`;
+    this.#settings = settings;
+    this.#folder = join(settings.siteFolder, settings.name);
+    this.#group = `${basename(settings.siteFolder)}-${settings.name}`;
+  }
+
+  /** Runs a command line as root, without ssh. Does not throw for a non-zero exit code. */
+  run(line: string): Promise<Outcome> {
+    return this.#running().run(["sh", "-c", `PATH=${PATH}; ${line}`]);
+  }
+
+  runOrThrow(line: string): Promise<string> {
+    return this.#running().runOrThrow(`PATH=${PATH}; ${line}`);
+  }
+
+  /** Boots the server. After `destroy()`, it has a new disk. */
+  async switchOn(): Promise<void> {
+    const { name, number, base, router } = this.#settings;
+    const isNew = mkdirSync(`${this.#folder}/disk`, { recursive: true }) !== undefined;
+    if (isNew) await this.#prepareDisk();
+    const machine = await Machine.open(name, { hasOwnProcesses: true });
+    this.#machine = machine;
+    await router.connectTo(machine, [`to-${name}`, "eth0"]);
+    await router.runOrThrow(`ip link set to-${name} master br0`);
+    await machine.runOrThrow(
+      `ip link set eth0 address 02:53:00:00:00:${number} && ip address add ${this.address}/24 dev eth0 && ip route add default via ${ROUTER_ADDRESS}`,
+    );
+    const env = { NAME: name, BASE: base, FOLDER: this.#folder, GROUP: this.#group };
+    await machine.runOrThrow(`sh ${SCRIPTS}/boot.sh`, { env });
+  }
+
+  /** Cuts the power: the server stops answering, and all its processes end at once. */
+  async switchOff(): Promise<void> {
+    const machine = this.#machine;
+    if (!machine) return;
+    this.#machine = undefined;
+    await this.#settings.router.run(["ip", "link", "delete", `to-${this.name}`]);
+    await machine.close();
+    const remove = `for tree in $(findmnt -rn -t cgroup,cgroup2 -o TARGET); do
+      [ ! -d $tree/${this.#group} ] || find $tree/${this.#group} -depth -type d -delete || exit; done`;
+    await retryUntil(`the processes of ${this.name} end`, POWER_OFF_MS, () => runOnHost(remove));
+  }
+
+  /** Switches the server off, and deletes its disk. */
+  async destroy(): Promise<void> {
+    await this.switchOff();
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  /** Pulls the network cable, or plugs it in again. Packets are lost without an error. */
+  async setCable(state: "down" | "up"): Promise<void> {
+    await this.#settings.router.runOrThrow(`ip link set to-${this.name} ${state}`);
+  }
+
+  /** Ends all ssh connections. New ones are accepted. */
+  async cutSsh(): Promise<void> {
+    await this.runOrThrow(
+      "pid=$(cat /run/sshd.pid) && kill -KILL $(cat /proc/$pid/task/$pid/children)",
+    );
+  }
+
+  /** Needs `diskBytes`. Resolves with the function that frees the space. */
+  async fillDisk(leftBytes = 0): Promise<() => Promise<void>> {
+    if (this.#settings.diskBytes === undefined) throw new Error("fillDisk: expected diskBytes");
+    const free = Number(await this.runOrThrow("sync -f /; df -B1 --output=avail / | tail -1"));
+    await this.runOrThrow(`fallocate -l ${free - leftBytes} /filler`);
+    return async () => void (await this.runOrThrow("rm /filler"));
+  }
+
+  #running(): Machine {
+    if (!this.#machine) throw new Error(`${this.name} is switched off`);
+    return this.#machine;
+  }
+
+  /** Writes the files that the first boot copies over the base. */
+  async #prepareDisk(): Promise<void> {
+    const { name, base, siteFolder, diskBytes } = this.#settings;
+    const write = (path: string, text: string, mode = 0o644): void => {
+      const file = join(this.#folder, "files", path);
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, text, { mode });
+    };
+    const read = (path: string): string => readFileSync(path, "utf8");
+    const systemctl = read(`${SCRIPTS}/systemctl.sh`);
+    for (const program of ["systemctl", "journalctl"])
+      write(`usr/bin/${program}`, systemctl, 0o755);
+    write("etc/ssh/test_config", SSHD_CONFIG);
+    write("etc/ssh/test_key", read(`${siteFolder}/host-key`), 0o600);
+    write("etc/ssh/test_users", read(`${siteFolder}/user-key.pub`));
+    write("etc/hosts", `127.0.0.1 localhost ${name}\n`);
+    write("etc/resolv.conf", `nameserver ${LAPTOP_ADDRESS}\n`);
+    write("etc/passwd", `deploy:x:1953:100::/tmp:/bin/sh\n${read(`${base}/etc/passwd`)}`);
+    write("etc/shadow", "root:*:20000::::::\ndeploy:*:20000::::::\n", 0o600);
+    write(
+      "etc/sudoers.d/deploy",
+      "deploy ALL=(ALL) NOPASSWD: ALL\nDefaults logfile=/run/sudo.log\n",
+      0o440,
+    );
+    if (diskBytes === undefined) return;
+    const image = `${this.#folder}/disk.img`;
+    await runOnHost(
+      `truncate -s ${diskBytes} ${image} && /usr/sbin/mke2fs -q -t ext4 -m 0 ${image}`,
+    );
+  }
+}
+
+export async function runOnHost(line: string): Promise<void> {
+  const { code, stderr } = await run("sh", ["-c", line]);
+  if (code !== 0) throw new Error(`${line}: exit code ${code}: ${stderr}`);
+}
