@@ -5,7 +5,6 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { build, install, root } from "../lib/prepare.mjs";
-import { inspectNode } from "./release/inspect-node.mjs";
 
 const HELP = `Makes sagong-VERSION-linux-ARCH.tar.gz with Node inside, SHA256SUMS and install.sh.
 
@@ -24,10 +23,12 @@ const { flags } = readCommandLine(HELP, {
 });
 
 try {
-  const node = inspectNode(flags.node, flags["node-licence"]);
   if (!flags["no-build"]) bundle();
-  const { writeRelease } = await import("./release/write-release.mjs"); // Imports built code.
-  const archive = writeRelease({ node, folder: resolve(flags.out) });
+  const { inspectNode } = await import("../../packages/cli/dist/archive/inspect-node.js");
+  const { writeArchive } = await import("../../packages/cli/dist/archive/write-archive.js");
+  const node = inspectNode(flags.node, flags["node-licence"]);
+  const program = { packageDir: root, codeDir: `${root}dist`, entry: "program.js" };
+  const archive = await writeArchive({ node, program, folder: resolve(flags.out) });
   const megabytes = (statSync(archive).size / 1e6).toFixed(1);
   console.log(`${archive}: ${megabytes} MB, with Node ${node.version}`);
   console.log("To install it, copy it with SHA256SUMS and install.sh, and run: sh install.sh");

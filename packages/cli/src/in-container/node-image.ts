@@ -4,14 +4,13 @@
  * new version gets a new image.
  */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { SAGONG_VERSION } from "@sagong/base";
 import type { Progress } from "@sagong/orchestrator/parts";
+import { copyFiles, findOwnProgram, programFiles } from "../archive/program-files.js";
 import type { Engine } from "./engine.js";
-import { copyFiles, programFiles } from "./program-files.js";
 import { DATA_VOLUME, LABEL, PROGRAM_FOLDER } from "./run-arguments.js";
 
 /**
@@ -98,19 +97,14 @@ export async function ensureNodeImage(
 }
 
 function buildContext(baseImage: string) {
-  // This module is in `dist/chunks` of a bundle, or in `dist/in-container` of a clone's build.
-  const codeDir = dirname(dirname(fileURLToPath(import.meta.url)));
-  const main = existsSync(join(codeDir, "chunks")) ? "program" : "main";
-  let packageDir = codeDir;
-  while (!existsSync(join(packageDir, "package.json")) && dirname(packageDir) !== packageDir)
-    packageDir = dirname(packageDir);
+  const program = findOwnProgram();
   const texts = {
     Containerfile: containerfile(baseImage),
     "install-tools.sh": INSTALL_TOOLS,
     "sagong/entry.sh": ENTRY,
-    "sagong/sagong.mjs": `import "./dist/${main}.js";\n`,
+    "sagong/sagong.mjs": `import "./dist/${program.entry}";\n`,
   };
-  return { files: programFiles({ packageDir, codeDir }), texts };
+  return { files: programFiles(program), texts };
 }
 
 /** Sagong is the last layer, so that the images of all versions share the other layers. */

@@ -1,23 +1,18 @@
-// @ts-check
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { inspectNode } from "./inspect-node.mjs";
+import { inspectNode } from "./inspect-node.js";
 
 const OTHER = process.arch === "x64" ? { arch: "arm64", code: 183 } : { arch: "x64", code: 62 };
 const [HEADERS, DYNAMIC, NAMES, ADDRESS] = [64, 256, 512, 0x40_00_00];
 
-/**
- * Writes a fake Node binary for another processor. The file contains only headers.
- * @param {string[]} libraries
- */
-function writeNode(libraries, major = 24) {
+/** Writes a fake Node binary for another processor. The file contains only headers. */
+function writeNode(libraries: readonly string[], major = 24): string {
   const dir = mkdtempSync(join(tmpdir(), "sagong-node-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const file = Buffer.alloc(1_024);
-  /** @param {number} at @param {number[]} words */
-  const put = (at, words) =>
+  const put = (at: number, words: readonly number[]): void =>
     words.forEach((word, i) => file.writeBigUInt64LE(BigInt(word), at + 8 * i));
   file.write("\u007FELF\u0002\u0001");
   file.writeUInt16LE(OTHER.code, 18);
@@ -53,6 +48,6 @@ describe("inspectNode()", () => {
     const node = writeNode([]);
     expect(() => inspectNode(join(node, "../../LICENSE"))).toThrow("no program for Linux");
     rmSync(join(node, "../../LICENSE"));
-    expect(() => inspectNode(node)).toThrow("name it with --node-licence");
+    expect(() => inspectNode(node)).toThrow("--node-licence");
   });
 });

@@ -1,4 +1,3 @@
-// @ts-check
 /**
  * Reads the processor and the libraries of a Linux program (elf(5)). Unlike `ldd`, it also reads
  * programs for other processors.
@@ -15,16 +14,14 @@ const [PT_LOAD, PT_DYNAMIC] = [1, 2];
 const [DT_NEEDED, DT_STRTAB] = [1, 5];
 const DYNAMIC_ENTRY_BYTES = 16;
 
-/**
- * Returns undefined if the file is not a Linux program for x64 or arm64.
- * @param {Buffer} file
- * @returns {{ arch: string, libraries: string[] } | undefined}
- */
-export function readElf(file) {
+/** Returns undefined if the file is not a Linux program for x64 or arm64. */
+export function readElf(
+  file: Buffer,
+): { readonly arch: string; readonly libraries: readonly string[] } | undefined {
   if (!file.subarray(0, MAGIC.length).equals(MAGIC)) return undefined;
   const arch = PROCESSORS.get(file.readUInt16LE(18));
   if (arch === undefined) return undefined;
-  const word = (/** @type {number} */ at) => Number(file.readBigUInt64LE(at));
+  const word = (at: number): number => Number(file.readBigUInt64LE(at));
   const segments = Array.from({ length: file.readUInt16LE(56) }, (_, index) => {
     const at = word(32) + index * file.readUInt16LE(54);
     const type = file.readUInt32LE(at);

@@ -22,7 +22,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 
-const INSTALLER = fileURLToPath(new URL("install.sh", import.meta.url));
+const INSTALLER = fileURLToPath(new URL("../../packages/cli/programs/install.sh", import.meta.url));
 let [dir, prefix] = ["", ""];
 
 beforeEach(() => {

@@ -1,4 +1,3 @@
-// @ts-check
 /**
  * Checks that a Node binary runs on a machine with nothing else installed, and finds the binary's
  * licence.
@@ -6,8 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { NODE_MAJOR_MIN } from "../../lib/prepare.mjs";
-import { readElf } from "./read-elf.mjs";
+import { readElf } from "./read-elf.js";
 
 /** glibc and GCC's runtime. Even a minimal Debian installation has these libraries. */
 const BARE_LIBRARY = /^(?:lib(?:c|m|dl|pthread|rt|gcc_s|stdc\+\+)|ld-linux[-\w]*)\.so\.\d+$/;
@@ -15,18 +13,23 @@ const BARE_LIBRARY = /^(?:lib(?:c|m|dl|pthread|rt|gcc_s|stdc\+\+)|ld-linux[-\w]*
  * Paths of the licence below Node's prefix, in builds from nodejs.org and in distribution packages.
  */
 const LICENCES = ["LICENSE", "share/doc/nodejs/LICENSE", "share/doc/node/LICENSE"];
-const ADVICE = "set --node to bin/node of a Linux archive from nodejs.org";
+const ADVICE = "expected bin/node of a Linux archive from nodejs.org";
+const NODE_MAJOR_MIN = 20;
 
-/** @typedef {{ path: string, arch: string, version: string, licence: string }} ReleaseNode */
+export interface ArchiveNode {
+  readonly path: string;
+  readonly arch: string;
+  readonly version: string;
+  /** Path of its licence. */
+  readonly licence: string;
+}
 
 /**
- * Throws an error with a message for the user if the Node binary is unsuitable.
- * @param {string} given Path of the program.
- * @param {string} [licence] Path of its licence. Default: the one that is installed with it.
- * @returns {ReleaseNode}
+ * Throws an error with a message for the user if the Node binary at `given` is unsuitable. The
+ * default of `licence` is the file that is installed with it.
  */
-export function inspectNode(given, licence) {
-  const refusal = (/** @type {string} */ why) => new Error(`Cannot use ${given} as Node: ${why}`);
+export function inspectNode(given: string, licence?: string): ArchiveNode {
+  const refusal = (why: string): Error => new Error(`Cannot use ${given} as Node: ${why}`);
   if (!existsSync(given)) throw refusal("it does not exist");
   const path = realpathSync(given);
   const program = readElf(readFileSync(path));
@@ -49,17 +52,17 @@ export function inspectNode(given, licence) {
     (place) => existsSync(place) && readFileSync(place, "utf8").includes("Node.js"),
   );
   if (found === undefined)
-    throw refusal(`its licence is not in ${places.join(" or ")}; name it with --node-licence`);
+    throw refusal(
+      `its licence is not in ${places.join(" or ")}; \`npm run release\` takes its path as --node-licence`,
+    );
   return { path, arch, version, licence: found };
 }
 
-/** @param {string} path */
-function readVersion(path) {
+function readVersion(path: string): string | undefined {
   return /^v(\d+\.\d+\.\d+)/.exec(execFileSync(path, ["--version"], { encoding: "utf8" }))?.[1];
 }
 
-/** @param {string} prefix */
-function versionInHeader(prefix) {
+function versionInHeader(prefix: string): string | undefined {
   const header = join(prefix, "include/node/node_version.h");
   if (!existsSync(header)) return undefined;
   const parts = readFileSync(header, "utf8").matchAll(

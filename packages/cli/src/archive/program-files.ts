@@ -13,6 +13,7 @@ import {
   realpathSync,
 } from "node:fs";
 import { dirname, join, posix } from "node:path";
+import { fileURLToPath } from "node:url";
 
 /** Absolute paths on this machine, by their relative path in the copy. */
 export type ProgramFiles = ReadonlyMap<string, string>;
@@ -37,6 +38,17 @@ interface Manifest {
 /** Types, source maps and caches, and the output of node-gyp. */
 const UNUSED =
   /\.(?:[cm]?ts|tsx|map|tsbuildinfo|code-cache)$|(?:^|\/)node_modules$|^build\/(?:Release|Debug)$/;
+
+/** Finds the running program. `entry` is the module in `codeDir` that starts it. */
+export function findOwnProgram(): ProgramLocation & { readonly entry: string } {
+  // This module is in `dist/chunks` of a bundle, or in `dist/archive` of a clone's build.
+  const codeDir = dirname(dirname(fileURLToPath(import.meta.url)));
+  const entry = existsSync(join(codeDir, "chunks")) ? "program.js" : "main.js";
+  const packageDir = ancestors(codeDir, dirname).find((one) =>
+    existsSync(join(one, "package.json")),
+  );
+  return { packageDir: packageDir ?? codeDir, codeDir, entry };
+}
 
 /** Throws if a dependency is not installed. */
 export function programFiles({ packageDir, codeDir, arch }: ProgramLocation): ProgramFiles {
