@@ -30,6 +30,7 @@ export interface MachineFlags extends RuntimeFlags, BackupFlags, EndpointFlags, 
   readonly nodeName?: string;
   readonly single: boolean;
   readonly forceNewCluster: boolean;
+  readonly skipTokenPrint: boolean;
   readonly apiserverArg?: readonly string[];
 }
 
@@ -64,7 +65,13 @@ export async function runMachine(
     const machine = { ...opened, layout };
     const { clock, io } = context;
     const summary = async (seconds: number): Promise<string> =>
-      summaryOf(layout, seconds, await joinCommands(layout, { clock, signal: io.signal }));
+      summaryOf(
+        layout,
+        seconds,
+        given.skipTokenPrint
+          ? ""
+          : formatJoinAdvice(await joinCommands(layout, { clock, signal: io.signal })),
+      );
     const start = (_: ClusterLayout, around: ClusterDependencies): Promise<RunningCluster> =>
       startMachine(machine, { ...around, isSingle: given.single });
     // Stored flags may have become invalid, for example because a file was deleted.
@@ -112,6 +119,12 @@ export function forceNewClusterOption(): Option {
     .conflicts("service"); // A service would repeat it at every start.
 }
 
+/** The flag has the same name as in kubeadm. */
+export function skipTokenPrintOption(): Option {
+  const about = "do not create and print tokens for other machines, so that no log contains one";
+  return new Option("--skip-token-print", about).default(false);
+}
+
 /** Parses a node name, which is also the name of the store member. */
 export function parseMachineName(text: string): string {
   if (/^(?!.{64})[a-z\d]([-a-z\d]*[a-z\d])?(\.[a-z\d]([-a-z\d]*[a-z\d])?)*$/.test(text))
@@ -124,7 +137,7 @@ export function parseMachineName(text: string): string {
 function summaryOf(
   { machine, address, apiUrl, kubeconfig, logDir, containerRuntime }: ClusterLayout,
   seconds: number,
-  join: { readonly controlPlane: string; readonly node: string },
+  joinAdvice: string,
 ): string {
   return `
 Machine ${machine} (${address}) is ready after ${seconds.toFixed(1)} s.
@@ -133,7 +146,12 @@ Machine ${machine} (${address}) is ready after ${seconds.toFixed(1)} s.
   KUBECONFIG   ${kubeconfig}
   logs         ${logDir}
 
-To add a machine to the control plane, run this on it within two hours (three machines tolerate the loss of one):
+${joinAdvice}${hostProcessesAdvice(containerRuntime)}Ctrl-C stops this machine with its pods; the same command starts it again.
+`;
+}
+
+function formatJoinAdvice(join: { readonly controlPlane: string; readonly node: string }): string {
+  return `To add a machine to the control plane, run this on it within two hours (three machines tolerate the loss of one):
 
   ${join.controlPlane}
 
@@ -141,6 +159,5 @@ To add a machine that only runs pods, run this on it within a day:
 
   ${join.node}
 
-${hostProcessesAdvice(containerRuntime)}Ctrl-C stops this machine with its pods; the same command starts it again.
 `;
 }

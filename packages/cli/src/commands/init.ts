@@ -15,6 +15,7 @@ import {
   machineOptions,
   runMachine,
   saveChangedApiServerFlags,
+  skipTokenPrintOption,
 } from "../cluster/run-machine.js";
 import { commandContext } from "../command-context.js";
 import { createProgram, parseIpAddress, parseArguments } from "../command-line.js";
@@ -68,6 +69,7 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
     )
     .addOption(forceNewClusterOption())
     .addOption(apiServerArgOption())
+    .addOption(skipTokenPrintOption())
     .addOption(serviceOption())
     .addHelpText("after", EXAMPLES);
   const exit = parseArguments(program, args);

@@ -1,14 +1,18 @@
 /** `sagong join`: adds this machine to a cluster on other machines, until Ctrl-C. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { LogLevel } from "@sagong/base";
+import { errorText, hasCode, type LogLevel } from "@sagong/base";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
-import { type Command as Program, InvalidArgumentError } from "commander";
+import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { apiServerArgOption } from "../apiserver/api-server-args.js";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { exitCodeOf, runForegroundCommand, printFindings } from "../cluster/run-cluster.js";
-import { forceNewClusterOption, parseMachineName } from "../cluster/run-machine.js";
+import {
+  forceNewClusterOption,
+  parseMachineName,
+  skipTokenPrintOption,
+} from "../cluster/run-machine.js";
 import {
   createProgram,
   parseIpAddress,
@@ -31,6 +35,7 @@ interface Flags extends NodeFlags, ControlPlaneFlags {
   readonly discoveryTokenUnsafeSkipCaVerification: boolean;
   readonly controlPlane: boolean;
   readonly service: boolean;
+  readonly tokenFile?: string;
   readonly logLevel: LogLevel;
 }
 
@@ -40,7 +45,8 @@ export async function joinCommand(args: readonly string[], io: Io): Promise<numb
   const program = declareFlags(io);
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
-  const flags = program.opts<Flags>();
+  const flags = withTokenFromFile(program.opts<Flags>(), io);
+  if (!flags) return EXIT_USAGE;
   const { token, discoveryTokenCaCertHash: known } = flags;
   if (token !== undefined && !known && !flags.discoveryTokenUnsafeSkipCaVerification) {
     io.err(
@@ -93,6 +99,12 @@ function declareFlags(io: Io): Program {
       "--token <token>",
       "bootstrap token, such as abcdef.0123456789abcdef; required only for the first time",
     )
+    .addOption(
+      new Option(
+        "--token-file <file>",
+        "file with the token, which other users then cannot see; you may delete it after the join",
+      ).conflicts("token"),
+    )
     .option(
       "--discovery-token-ca-cert-hash <hashes>",
       "sha256:… hashes of the cluster's CA, comma-separated, to verify the API server",
@@ -128,12 +140,26 @@ function declareFlags(io: Io): Program {
       parseCommaList,
       CNI_BIN_DIRS,
     )
+    .addOption(skipTokenPrintOption())
     .addOption(serviceOption())
     .addOption(logLevelOption())
     .addHelpText(
       "after",
       "\nExamples:\n  sagong token create --print-join-command       on a machine of the cluster: prints the join command\n  sagong token create --control-plane --print-join-command\n  sagong join 10.0.0.1:6443 --token abcdef.0123456789abcdef --discovery-token-ca-cert-hash sha256:…\n  sagong join                                    start it again after it has joined",
     );
+}
+
+/** Prints an error and returns undefined if the file cannot be read, and the machine still needs it. */
+function withTokenFromFile(flags: Flags, io: Io): Flags | undefined {
+  if (flags.tokenFile === undefined) return flags;
+  try {
+    return { ...flags, token: readFileSync(flags.tokenFile, "utf8").trim() };
+  } catch (error) {
+    const folder = flags.dataDir ?? (flags.controlPlane ? CLUSTER_FOLDER : NODE_FOLDER);
+    if (hasCode(error, "ENOENT") && isMachineFolder(resolve(folder))) return flags;
+    io.err(`sagong join: --token-file: expected a file with a token: ${errorText(error)}\n`);
+    return undefined;
+  }
 }
 
 /** Flags that only apply to a machine of the control plane. */
