@@ -1,13 +1,12 @@
 /** Parts of a cluster, for the command line. Not a public API. */
-export { applyPublicPorts } from "./layout/public-ports.js";
 export { replaceMemberData } from "./backup/replace-member-data.js";
 export { saveBackup } from "./backup/save-backup.js";
 export type { BackupSchedule } from "./layout/backup-schedule.js";
 export {
   findTakenPorts,
   freePortOffset,
-  isPortFree,
   ingressPortWarnings,
+  isPortFree,
 } from "./layout/check-ports.js";
 export { claimAddresses } from "./layout/claim-addresses.js";
 export { claimDataDir } from "./layout/claim-data-dir.js";
@@ -62,16 +61,18 @@ export {
 export {
   claimDevFolder,
   emptyDevFolder,
-  recordUserFiles,
   listOwnEntries,
   listUnexpectedEntries,
+  recordUserFiles,
   removeOwnFiles,
 } from "./layout/own-files.js";
 export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
+export { applyPublicPorts } from "./layout/public-ports.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { removeFolder } from "./layout/remove-folder.js";
 export { type ControlPlaneAdmin, openControlPlaneAdmin } from "./machine/control-plane-admin.js";
 export { joinCommands } from "./machine/join-commands.js";
+export { CONTROL_PLANE_LABEL } from "./machine/machine-messages.js";
 export { MachineRemovedError, MachineTasks } from "./machine/machine-tasks.js";
 export {
   type FirstMachineOptions,
@@ -85,7 +86,7 @@ export { restoreMachine } from "./machine/restore-machine.js";
 export { runMachine } from "./machine/run-machine.js";
 export { upgradeMachines } from "./machine/upgrade-machines.js";
 export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.js";
-export { waitForClusterReady, stopCluster } from "./run/cluster-process.js";
+export { stopCluster, waitForClusterReady } from "./run/cluster-process.js";
 export { DiskWatch } from "./run/disk-watch.js";
 export { hasSpaceAlarm } from "./run/has-space-alarm.js";
 export { missingForImages, requireImages } from "./run/node-namespaces.js";

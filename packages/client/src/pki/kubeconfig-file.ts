@@ -15,6 +15,8 @@ export interface KubeconfigFile {
   /** URL of the gRPC object service, for Sagong's components. */
   readonly objectServer?: string;
   readonly ca: string;
+  /** Name in the server's certificate, if the certificate lacks the host of `server`. */
+  readonly tlsServerName?: string;
   readonly user: string;
   readonly pair: KeyPair;
   /** Namespace of the context. */
@@ -120,7 +122,8 @@ function entriesIn(document: Document, list: string): readonly YAMLMap[] {
   });
 }
 
-function entriesOf({ server, objectServer, ca, user, pair, namespace }: KubeconfigFile) {
+function entriesOf(file: KubeconfigFile) {
+  const { server, objectServer, ca, tlsServerName, user, pair, namespace } = file;
   const base64 = (text: string): string => Buffer.from(text).toString("base64");
   const extension = { name: OBJECTS_EXTENSION, extension: { server: objectServer } };
   return {
@@ -129,6 +132,7 @@ function entriesOf({ server, objectServer, ca, user, pair, namespace }: Kubeconf
       cluster: {
         server,
         "certificate-authority-data": base64(ca),
+        ...(tlsServerName === undefined ? {} : { "tls-server-name": tlsServerName }),
         ...(objectServer === undefined ? {} : { extensions: [extension] }),
       },
     },

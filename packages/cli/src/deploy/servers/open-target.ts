@@ -1,5 +1,14 @@
-/** Opens the cluster to which a project is deployed. */
-import { findKubeconfig, RestConnection } from "@sagong/client/rest";
+/**
+ * Opens the cluster to which a project is deployed: that of its servers, through an ssh tunnel, or
+ * without servers that of the current kubeconfig.
+ */
+import {
+  findKubeconfig,
+  type Kubeconfig,
+  RestConnection,
+  ConnectionError,
+} from "@sagong/client/rest";
+import { commandContext } from "../../command-context.js";
 import { CommandError } from "../../objects/session/errors.js";
 import {
   type ConnectionFlags,
@@ -8,43 +17,98 @@ import {
   withImpersonation,
 } from "../../objects/session/session.js";
 import type { Io } from "../../terminal.js";
+import { type NamedServer, parseNamedServer } from "./named-server.js";
+import { listWarnings, rememberCluster } from "./remember-cluster.js";
+import { readServerList, type ServerList } from "./server-list.js";
+import { ServerPool } from "./server-pool.js";
+import { type SetUpChoice, setUpServers } from "./set-up-servers.js";
+import { surveyServers } from "./survey-servers.js";
 
-export interface TargetChoice {
-  /** Absolute path of the project's folder. */
-  readonly folder: string;
-  /** Servers from the command line: `user@host`, an alias of ssh, or `ssh://user@host:port`. */
+export interface TargetChoice extends SetUpChoice {
+  /** Servers from the command line. See `parseNamedServer()`. */
   readonly servers: readonly string[];
+  /** `kubeconfig` and `context` choose another cluster than that of the remembered servers. */
   readonly flags: Partial<ConnectionFlags>;
   /** Namespace of the session. `flags.namespace` overrides it. Default: that of the kubeconfig. */
   readonly namespace?: string | undefined;
-  /** Whether to install without a question. */
-  readonly yes: boolean;
   /** Whether servers may be installed and joined. */
   readonly mayInstall: boolean;
-  /** `--archive`: the archive for new servers. Default: this program with its Node. */
-  readonly archive?: string | undefined;
 }
 
 export interface Target {
+  /** Its signal is also aborted when the ssh connection is cut. */
   readonly session: Session;
   /** Node names of the project's servers. Empty for the cluster of a kubeconfig. */
   readonly servers: readonly string[];
-  /** Replaces a connection error by its cause, if ssh has lost the connection. Returns other errors unchanged. */
+  /** Replaces an error by its cause, if ssh has lost the connection. Returns other errors unchanged. */
   explain(error: unknown): Promise<unknown>;
   close(): Promise<void>;
 }
 
 /** Rejects with `CommandError`, or with an error of the API client. */
 export async function openTarget(choice: TargetChoice, io: Io): Promise<Target> {
-  const { flags, servers } = choice;
-  if (servers.length > 0)
-    throw new CommandError("servers over ssh are not supported yet: expected a kubeconfig");
-  const { kubeconfig, context, namespace = choice.namespace } = flags;
-  const config = withImpersonation(findKubeconfig({ kubeconfig, context, env: io.env }), flags);
+  const named = choice.servers.map(parseNamedServer);
+  const { kubeconfig, context } = choice.flags;
+  const hasKubeconfig = kubeconfig !== undefined || context !== undefined;
+  if (hasKubeconfig && named.length > 0)
+    throw new CommandError("expected either servers, or --kubeconfig and --context");
+  const known = hasKubeconfig ? { servers: [] } : readServerList(choice.folder);
+  if (named.length > 0 || known.servers.length > 0)
+    return openServers(choice, { known, named }, io);
+  if (choice.upgradeServers)
+    throw new CommandError("--upgrade-servers: expected servers, found none");
+  return connect(findKubeconfig({ kubeconfig, context, env: io.env }), choice, io);
+}
+
+async function openServers(
+  choice: TargetChoice,
+  { known, named }: { readonly known: ServerList; readonly named: readonly NamedServer[] },
+  io: Io,
+): Promise<Target> {
+  const { folder, mayInstall, flags } = choice;
+  const pool = new ServerPool(io);
+  const context = { ...commandContext(io), pool };
+  try {
+    let survey = await surveyServers(known, { named, resumes: mayInstall }, context);
+    if (mayInstall && (survey.added.length > 0 || choice.upgradeServers))
+      survey = await setUpServers(survey, choice, context);
+    const { cluster, list } = survey;
+    if (!cluster)
+      throw new CommandError("the servers have no cluster yet: run `sagong deploy` first");
+    const { ssh, access, nodes } = cluster;
+    await pool.close(ssh);
+    for (const warning of listWarnings(cluster, list)) io.err(`Warning: ${warning}\n`);
+    const namespace = flags.namespace ?? choice.namespace ?? access.namespace;
+    const path = await rememberCluster(cluster, list, { folder, namespace });
+    const signal = AbortSignal.any([io.signal, ssh.lost]);
+    const target = await connect({ ...access, path }, choice, io, signal);
+    return {
+      session: target.session,
+      servers: nodes.map(({ name }) => name),
+      explain: async (error) => {
+        if (error instanceof ConnectionError) await ssh.waitForCut();
+        return ssh.lost.aborted ? (ssh.lost.reason as unknown) : error;
+      },
+      close: () => target.close().finally(() => ssh.close()),
+    };
+  } catch (error) {
+    await pool.close();
+    throw error;
+  }
+}
+
+async function connect(
+  found: Kubeconfig,
+  choice: TargetChoice,
+  io: Io,
+  signal: AbortSignal = io.signal,
+): Promise<Target> {
+  const config = withImpersonation(found, choice.flags);
+  const { namespace = choice.namespace } = choice.flags;
   const connection = new RestConnection(config);
   try {
     return {
-      session: await openSession(connection, config, { io, signal: io.signal, namespace }),
+      session: await openSession(connection, config, { io, signal, namespace }),
       servers: [],
       explain: (error) => Promise.resolve(error),
       close: () => Promise.resolve(connection.close()),

@@ -1,0 +1,69 @@
+/** Saves the access to a project's cluster, and says what its owner should know about the servers. */
+import { join } from "node:path";
+import { hostAndPort, SAGONG_VERSION } from "@sagong/base";
+import { writeKubeconfig } from "@sagong/client/pki";
+import { compareVersions, removalCommand } from "./plan-servers.js";
+import { API_PORT, API_SERVER_NAME, type ReachedCluster } from "./reach-cluster.js";
+import { makeDeployFolder, type ServerList, writeServerList } from "./server-list.js";
+
+/** Resolves with the path of the kubeconfig. Each call renews its certificate. */
+export async function rememberCluster(
+  { destination, nodes, caHash, access, address, ssh }: ReachedCluster,
+  list: ServerList,
+  { folder, namespace }: { readonly folder: string; readonly namespace: string },
+): Promise<string> {
+  const servers = list.servers
+    .filter(({ name }) => name === undefined || nodes.some((node) => node.name === name))
+    .toSorted(
+      (a, b) => Number(b.destination === destination) - Number(a.destination === destination),
+    );
+  await writeServerList(folder, { caHash, servers });
+  const path = join(makeDeployFolder(folder), "kubeconfig");
+  // The address in the cluster may belong to a network that this computer does not reach.
+  const host = (await ssh.resolveHost()) ?? address;
+  const { caData: ca = "", certData: cert = "", keyData: key = "" } = access;
+  writeKubeconfig(path, {
+    server: `https://${hostAndPort(host, API_PORT)}`,
+    tlsServerName: API_SERVER_NAME,
+    ca,
+    user: "kubernetes-admin",
+    pair: { cert, key },
+    namespace,
+  });
+  return path;
+}
+
+export function listWarnings(
+  { destination, nodes, facts }: Pick<ReachedCluster, "destination" | "nodes" | "facts">,
+  { servers }: ServerList,
+): readonly string[] {
+  const { version = SAGONG_VERSION, serviceFlags = "" } = facts;
+  const order = compareVersions(version, SAGONG_VERSION);
+  const lacking = ["--public-ports", "--host-processes=never"].filter(
+    (flag) => !serviceFlags.replaceAll("=", "").includes(flag.replace("=", "")),
+  );
+  const advice =
+    order < 0
+      ? "To upgrade the servers, add --upgrade-servers to `sagong deploy`"
+      : `Install ${version} here`;
+  return [
+    ...nodes
+      .filter(({ isReady }) => !isReady)
+      .map(
+        ({ name }) =>
+          `the server ${name} is not ready. If it is lost for good, type on ${destination}, as root: ${removalCommand(name)}`,
+      ),
+    ...servers
+      .filter(({ name }) => name !== undefined && !nodes.some((node) => node.name === name))
+      .map(
+        (server) =>
+          `${server.destination} was removed from the cluster, and leaves the list. To add it again, run \`sagong uninstall\` on it, and name it`,
+      ),
+    ...(order === 0
+      ? []
+      : [`${destination} has Sagong ${version}, and this is ${SAGONG_VERSION}. ${advice}`]),
+    ...(lacking.length === 0
+      ? []
+      : [`the service on ${destination} lacks ${lacking.join(" and ")}`]),
+  ];
+}
