@@ -11,6 +11,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { type Clock, hostAndPort, type Logger, sleep } from "@sagong/base";
 import { startDeadline } from "@sagong/client/objects";
+import { firstAnsweringServer } from "./first-answering-server.js";
 import { isServerReady } from "./server-health.js";
 
 export interface ApiBalancerOptions {
@@ -113,36 +114,32 @@ export class ApiBalancer {
 
   async #serve(client: Socket): Promise<void> {
     client.on("error", () => client.destroy()); // The event `close` informs the other side.
-    client.pause();
     // Failed servers are tried last. They may work again, and there may be no others.
     const order = this.#backends.toSorted((a, b) => Number(isDown(a)) - Number(isDown(b)));
-    for (const backend of order) {
-      const socket = await this.#connect(backend);
-      if (!socket) continue;
-      if (client.destroyed || this.#closing.signal.aborted) return void socket.destroy();
-      backend.sockets.add(socket);
-      socket.once("close", () => {
-        backend.sockets.delete(socket);
-        client.destroy();
-      });
-      client.once("close", () => socket.destroy());
-      socket.pipe(client);
-      client.pipe(socket);
-      return;
+    const servers = order.map((backend) => () => this.#connect(backend));
+    const socket = await firstAnsweringServer(client, servers, this.#dependencies.clock);
+    if (!socket || socket.destroyed || client.destroyed) {
+      socket?.destroy();
+      return void client.destroy();
     }
-    client.destroy();
+    socket.once("close", () => client.destroy());
+    client.once("close", () => socket.destroy());
+    socket.pipe(client);
+    client.pipe(socket);
   }
 
-  async #connect({ url }: Backend): Promise<Socket | undefined> {
+  async #connect({ url, sockets }: Backend): Promise<Socket | undefined> {
     const { hostname, port } = new URL(url);
     const { signal } = this.#closing;
+    if (signal.aborted) return undefined;
     const limit = startDeadline(this.#dependencies.clock, { ms: CONNECT_MS, signal });
     const host = hostname.replace(/^\[|\]$/g, "");
     const socket = connect({ host, port: Number(port || 443), allowHalfOpen: true, noDelay: true });
     try {
       await once(socket, "connect", { signal: limit.signal });
       socket.on("error", () => socket.destroy());
-      return socket;
+      sockets.add(socket);
+      return socket.once("close", () => sockets.delete(socket));
     } catch {
       socket.on("error", () => {});
       socket.destroy();
