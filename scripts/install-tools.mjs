@@ -66,6 +66,7 @@ const DEBIAN = {
   patroni: "patroni python3-etcd",
   podman: "podman",
   prometheus: "prometheus",
+  restic: "restic",
   runc: "runc",
   setfattr: "attr",
   skopeo: "skopeo",

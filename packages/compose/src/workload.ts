@@ -21,6 +21,8 @@ export interface Workload {
   readonly variables: readonly Variable[];
   /** Sets of variables. Later ones have priority. */
   readonly variableSets: readonly DataSet[];
+  /** The Secret with the settings for backups of the claims. */
+  readonly backup?: DataSet | undefined;
   readonly ports: readonly WorkloadPort[];
   /** Whether other Marathon apps refer to this workload, even though no port is known. */
   readonly isAddressed?: boolean;

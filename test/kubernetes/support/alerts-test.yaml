@@ -36,6 +36,8 @@ tests:
         }
       - { series: 'node_collector_unhealthy_nodes_in_zone{zone=""}', values: 0x90 }
       - { series: 'sagong_backup_failures{instance="a"}', values: 0x90 }
+      - { series: 'sagong_volume_backup_failures{instance="a"}', values: 0x90 }
+      - { series: 'sagong_volume_backup_due_timestamp_seconds{instance="a"}', values: 3600x90 }
       - { series: 'container_fs_usage_bytes{instance="a", id="/"}', values: 50x90 }
       - { series: 'container_fs_limit_bytes{instance="a", id="/"}', values: 100x90 }
       # A container that was restarted long ago.
@@ -90,6 +92,8 @@ tests:
         }
       - { series: 'node_collector_unhealthy_nodes_in_zone{zone=""}', values: 1x90 }
       - { series: 'sagong_backup_failures{instance="a"}', values: 3x90 }
+      - { series: 'sagong_volume_backup_failures{instance="a"}', values: 3x90 }
+      - { series: 'sagong_volume_backup_due_timestamp_seconds{instance="a"}', values: -7200x90 }
       - { series: 'container_fs_usage_bytes{instance="a", id="/"}', values: 90x90 }
       - { series: 'container_fs_limit_bytes{instance="a", id="/"}', values: 100x90 }
       # With the longest back-off, a container restarts every five minutes.
@@ -115,3 +119,5 @@ tests:
           - { labels: '{alertname="SagongStoreHeapNearlyFull"}', value: 1 }
           - { labels: '{alertname="SagongStoreMemberLost"}', value: 1 }
           - { labels: '{alertname="SagongStoreNearlyFull"}', value: 1 }
+          - { labels: '{alertname="SagongVolumeBackupFails"}', value: 1 }
+          - { labels: '{alertname="SagongVolumeBackupOverdue"}', value: 1 }

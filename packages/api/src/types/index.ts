@@ -1,5 +1,29 @@
 /** Rules for the types that several kinds share. */
 export { checkNodeAffinity } from "./affinity.js";
+export {
+  allowedBackupFolders,
+  BACKUP,
+  BACKUP_DUMP,
+  BACKUP_FOLDERS,
+  BACKUP_RESTORE,
+  parseBackupHook,
+  type SavedClaim,
+  savedClaimsOf,
+} from "./backup-annotations.js";
+export {
+  BACKUP_CONDITION,
+  BACKUP_GRACE_MS,
+  backupCondition,
+  type BackupState,
+  backupStateOf,
+} from "./backup-condition.js";
+export {
+  BACKUP_CREDENTIALS,
+  backupEntriesOf,
+  BackupSettingError,
+  type BackupSettings,
+  parseBackupSettings,
+} from "./backup-settings.js";
 export { applyTypeDefaults } from "./built-in-types.js";
 export { aggregateRules } from "./cluster-role-aggregation.js";
 export { configNames } from "./config-names.js";
@@ -30,6 +54,7 @@ export {
 export { heartbeatTimeoutError, heartbeatTimeoutMs } from "./heartbeat-timeout.js";
 export { isHostImage } from "./host-image.js";
 export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
+export { localVolume } from "./local-volume.js";
 export { MIRROR_ANNOTATION } from "./mirror-pod.js";
 export { normalizeZeroValues } from "./normalize-zero-values.js";
 export {

@@ -10,7 +10,7 @@ import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
-import { MIRROR_ANNOTATION } from "@sagong/api/types";
+import { BACKUP, MIRROR_ANNOTATION } from "@sagong/api/types";
 import { podReferences } from "../authorization/node/pod-references.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
@@ -109,6 +109,9 @@ function podError(
   if (!isOwn) return `${who} can only update pod status for pods with spec.nodeName set to itself`;
   if (!equalTrees(pod.metadata.labels ?? {}, stored.metadata.labels ?? {}))
     return `${who} cannot update labels through pod status`;
+  // The annotation lets the node read a Secret.
+  if (pod.metadata.annotations?.[BACKUP] !== stored.metadata.annotations?.[BACKUP])
+    return `${who} cannot update the annotation ${BACKUP} through pod status`;
   const [now, then] = [pod.status, stored.status];
   if (!equalTrees(now?.resourceClaimStatuses, then?.resourceClaimStatuses))
     return `${who} cannot update resource claim statues`;

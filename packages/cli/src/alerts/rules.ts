@@ -3,6 +3,8 @@
  * Sagong's own components serve, so they need no exporter. Job names matter only for
  * `SagongComponentDown`, which expects kube-prometheus' job names.
  */
+import { BACKUP_GRACE_MS } from "@sagong/api/types";
+
 export interface RuleGroup {
   readonly name: string;
   readonly rules: readonly (RecordingRule | AlertingRule)[];
@@ -148,6 +150,22 @@ const NODES: RuleGroup = {
       summary: "A node's disk is nearly full.",
       description:
         "The disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full. The node evicts pods when less than 10% is free.",
+    }),
+    alert("SagongVolumeBackupFails", {
+      expr: "sagong_volume_backup_failures > 0",
+      for: "15m",
+      severity: "warning",
+      summary: "The backups of a volume fail.",
+      description:
+        "`sagong why pvc/{{ $labels.persistentvolumeclaim }} -n {{ $labels.namespace }}` gives the reason.",
+    }),
+    alert("SagongVolumeBackupOverdue", {
+      expr: `time() - sagong_volume_backup_due_timestamp_seconds > ${BACKUP_GRACE_MS / 1_000}`,
+      for: "5m",
+      severity: "warning",
+      summary: "The backup of a volume is overdue.",
+      description:
+        "The backup of {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} was due {{ $value | humanizeDuration }} ago.",
     }),
     alert("SagongPodCrashes", {
       expr: "increase(sagong_container_restarts_total[15m]) > 2",

@@ -1,4 +1,4 @@
-/** `sagong backup save`: saves the cluster that runs on this machine. */
+/** `sagong backup save` saves the cluster that runs on this machine. The other actions are for volumes. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
@@ -17,13 +17,22 @@ Examples:
   sagong start --restore-from cluster.backup     restore a cluster of sagong start
   sagong init --restore-from cluster.backup      restore a cluster of sagong init, on a new machine`;
 
+const VOLUME_COMMANDS = [
+  { name: "now", about: "back up the volumes of a deployed app", run: "backupNowCommand" },
+  { name: "list", about: "list the backups of its volumes", run: "backupListCommand" },
+  { name: "restore", about: "restore its volumes", run: "backupRestoreCommand" },
+] as const;
+
 export async function backupCommand(args: readonly string[], io: Io): Promise<number> {
+  const { run } = VOLUME_COMMANDS.find(({ name }) => name === args[0]) ?? {};
+  if (run) return (await import("../deploy/backups/backup-commands.js"))[run](args.slice(1), io);
+  const commands = VOLUME_COMMANDS.map(({ name, about }) => `  ${name.padEnd(9)}${about}\n`);
   const program = createProgram("sagong backup", io)
-    .description("Back up the cluster that runs on this machine.")
+    .description("Back up the cluster that runs on this machine, or the volumes of an app.")
     .addArgument(new Argument("<action>", "what to do").choices(["save"]))
     .argument("<file>", "the new file, such as cluster.backup")
     .option("--data-dir <folder>", "data folder of the cluster", "./.sagong")
-    .addHelpText("after", ABOUT);
+    .addHelpText("after", `\nCommands:\n${commands.join("")}${ABOUT}`);
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
   const dataDir = resolve(program.opts<{ readonly dataDir: string }>().dataDir);

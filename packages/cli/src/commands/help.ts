@@ -18,7 +18,7 @@ Run a cluster:
   join                add this machine to a cluster, as a node or to the control plane
   token               manage the tokens with which other machines join
   node remove         remove a machine from the cluster
-  backup              save a cluster in one file
+  backup              save a cluster in one file; back up and restore volumes
   certs               show when certificates expire, and renew the authorities
   upgrade             restart the control plane's machines with a new version, one by one
   uninstall           remove the service, pods, network rules and data of this machine

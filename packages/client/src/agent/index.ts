@@ -1,5 +1,12 @@
 /** Requests to a node's agent. */
 export { type AgentAddress, agentAddress } from "./agent-address.js";
+export {
+  type BackupReply,
+  type BackupRequest,
+  type BackupResults,
+  BACKUPS_PATH,
+  type BackupSnapshot,
+} from "./backup-requests.js";
 export { connectToAgent, type NodeClient } from "./connect-to-agent.js";
 export type { KubeletConfiguration } from "./kubelet-configuration.js";
 export { requestAgent } from "./request-agent.js";

@@ -43,6 +43,7 @@ export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap
   });
   const parts = PARTS.map((part) => [part, section(part, (entry) => withPaths(entry, place))]);
   const include = fields.list("include").map((one) => (isSourceMap(one) ? one : { path: one }));
+  const backup = fields.tree("x-backup");
   fields.text("name");
   const hasNoVolumes = fields.text("version") === "1" || isFirstVersion;
   fields.reportUnreadFields(UNSUPPORTED_PARTS);
@@ -50,6 +51,7 @@ export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap
     services,
     ...Object.fromEntries(parts),
     ...(hasNoVolumes ? { volumes: usedVolumes(services) } : {}),
+    ...(backup === undefined ? {} : { "x-backup": backup }),
     include,
   };
 }

@@ -14,6 +14,7 @@ import { awaitedWorkloads, needsOf } from "./depends-on.js";
 import { watchRulesOf } from "./develop.js";
 import { healthOf } from "./healthcheck.js";
 import type { ComposeInput, ComposeProject } from "./load-project.js";
+import { backupSecretOf, withBackup } from "./service-backup.js";
 import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
 import { labelsOf } from "./service-labels.js";
@@ -58,10 +59,12 @@ export function readCompose(project: ComposeProject, choice: ComposeOptions): re
   const labels = new Map(named.map(({ name, label }) => [name, label]));
   const needs = needsOf(named.map(({ service }) => service));
   const networks = workloadNetworks(named, context);
-  return named.map(({ name, service, label }) => ({
-    ...readService({ name, service, label, needs, labels }, context),
-    network: networks.get(name),
-  }));
+  const backup = choice.production && backupSecretOf(context);
+  return named.map(({ name, service, label }) => {
+    const own = readService({ name, service, label, needs, labels }, context);
+    const workload = { ...own, network: networks.get(name) };
+    return choice.production ? withBackup(workload, service, backup) : workload;
+  });
 }
 
 function readService(named: NamedService, context: ComposeContext): Workload {

@@ -34,6 +34,8 @@ export interface ComposeProject {
   readonly networks: SourceMap;
   readonly configs: SourceMap;
   readonly secrets: SourceMap;
+  /** The top-level `x-backup`. */
+  readonly backup?: SourceMap[string] | undefined;
 }
 
 /** Throws `ImportError`. */
@@ -63,6 +65,7 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
     networks: asMap(tree["networks"]),
     configs: asMap(tree["configs"]),
     secrets: asMap(tree["secrets"]),
+    backup: tree["x-backup"],
   };
   checkConsistency(project, remarks);
   return project;

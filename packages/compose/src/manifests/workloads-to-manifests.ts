@@ -127,9 +127,10 @@ function usersOf(workloads: readonly Workload[]): ReadonlyMap<string, ReadonlySe
   return users;
 }
 
-function dataSetsOf({ variableSets, mounts }: Workload): readonly DataSet[] {
+function dataSetsOf({ variableSets, mounts, backup }: Workload): readonly DataSet[] {
   return [
     ...variableSets,
+    ...(backup ? [backup] : []),
     ...mounts.flatMap(({ storage }) => (storage.kind === "data" ? [storage.set] : [])),
   ];
 }

@@ -22,6 +22,7 @@ import {
   problemAnswer,
   healthyAnswer,
 } from "./answer.js";
+import { withBackupState } from "./explain-backups.js";
 import { explainDataSource } from "./explain-data-source.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
@@ -41,7 +42,7 @@ export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>)
     });
   }
   if (status?.phase === "Bound")
-    return healthyAnswer(about, `is bound to volume ${spec?.volumeName ?? ""}`);
+    return withBackupState(facts, claim, `is bound to volume ${spec?.volumeName ?? ""}`);
   if (status?.phase === "Lost") {
     return explainMissingVolume(claim, "has lost its volume");
   }

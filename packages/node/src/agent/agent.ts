@@ -3,7 +3,7 @@
  * This file starts the parts of this folder and closes them again; open-parts.ts connects them.
  *
  *   Informer ▶ pods (all of the node) ▶ pod (a worker for each) ▶ runtime (containers)
- *                   ▲                       ├▶ storage, devices, network
+ *                   ▲                       ├▶ storage, backups, devices, network
  *   pressure ───────┘                       └▶ status manager ▶ API
  *
  *   node-status ▶ API         API ▶ server ▶ logs, streams, stats
@@ -98,6 +98,7 @@ class Agent implements NodeAgent {
       onNodeChange: () => this.#heartbeat?.wake(),
     });
     this.#parts.metrics.trackCertificateExpiry(options.tls.cert);
+    this.#parts.backups.removeLeftovers();
     this.#driverResources = new DriverResources({ ...dependencies, ...this.#parts });
     this.#podCheck = new PodCheck(options, {
       ...dependencies,
@@ -174,6 +175,7 @@ class Agent implements NodeAgent {
     if (shutdownGraceMs > 0) await this.#announceShutdown(shutdownGraceMs);
     const informers = [parts.assignedPods, parts.services, parts.nodes];
     await Promise.all(informers.map((one) => one.close()));
+    await parts.backups.close();
     await parts.storage.close();
     await parts.images.close();
     await parts.evictions.close();
@@ -228,6 +230,7 @@ class Agent implements NodeAgent {
     if (signal.aborted || !pods) return;
     nodeEvents.reportStart(this.#dependencies.runtime.features);
     assignedPods.onChange((now, _before, latest) => pods.onPodChange(latest.metadata.uid, now));
+    assignedPods.onChange((_now, _before, latest) => this.#parts.backups.onPodChange(latest));
     assignedPods.start();
     await Promise.race([assignedPods.synced(), closed]);
     if (signal.aborted) return;

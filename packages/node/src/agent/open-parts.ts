@@ -6,6 +6,7 @@ import type { NodeClient } from "@sagong/client/agent";
 import { EventRecorder } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
+import { VolumeBackups } from "./backups/volume-backups.js";
 import { NodeDevices } from "./devices/node-devices.js";
 import { NodeNetwork } from "./network/node-network.js";
 import { NodeEvents } from "./node-status/node-events.js";
@@ -35,6 +36,7 @@ export interface AgentParts {
   readonly images: NodeImages;
   readonly sentImages: SentImages;
   readonly storage: NodeStorage;
+  readonly backups: VolumeBackups;
   readonly devices: NodeDevices;
   readonly evictions: EvictionManager;
   /** Undefined if pods share the machine's network. */
@@ -67,18 +69,27 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
   const isKept = (name: string): Promise<boolean> => sentImages.isKept(name);
   const ofNode = { resource: PODS, fieldSelector: `spec.nodeName=${nodeName}` };
   const self = { resource: NODES, fieldSelector: `metadata.name=${nodeName}` };
+  const assignedPods = new Informer(ofNode, dependencies);
+  const nodes = new Informer(self, dependencies);
   return {
     events,
     nodeEvents,
-    assignedPods: new Informer(ofNode, dependencies),
+    assignedPods,
     services: new Informer({ resource: SERVICES }, dependencies),
-    nodes: new Informer(self, dependencies),
+    nodes,
     statuses: new StatusManager(dependencies),
     tokens: new TokenManager(dependencies),
     imageAccess,
     images: new NodeImages({ ...dependencies, imageAccess, volumeImages: storage.images, isKept }),
     sentImages,
     storage,
+    backups: new VolumeBackups(options, {
+      ...dependencies,
+      events,
+      node: () => nodes.get(nodeName),
+      assignedPods: () => assignedPods.list(),
+      onDumpLoaded: ({ metadata }) => pods()?.wake(metadata.uid ?? ""),
+    }),
     devices: new NodeDevices(options, {
       ...dependencies,
       onChange: onNodeChange,

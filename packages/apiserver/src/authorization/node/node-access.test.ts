@@ -105,3 +105,12 @@ describe("a node", () => {
     });
   });
 });
+
+it("a node can read the Secret for backups while its pod names it", async () => {
+  const plain = pod("saved", "one");
+  put(plain);
+  put({ ...plain, metadata: { ...plain.metadata, annotations: { "sagong.dev/backup": "keys" } } });
+  expect(await isAllowed("get", "secrets", { name: "keys" })).toBe(true);
+  put(plain);
+  expect(await isAllowed("get", "secrets", { name: "keys" })).toBe(false);
+});

@@ -10,6 +10,7 @@
 import { keyText, type ObjectKey } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
+import { BACKUP } from "@sagong/api/types";
 import { podReferences } from "./pod-references.js";
 
 interface KnownPod {
@@ -113,11 +114,12 @@ function graphKey(resource: string, key: ObjectKey): string {
 
 /**
  * Whether the pod still uses the same objects. A bound pod gets new references only from ephemeral
- * containers and generated claims.
+ * containers, generated claims and the annotation for backups.
  */
 function hasSameReferences(now: Pod, before: Pod): boolean {
   return (
     now.metadata.uid === before.metadata.uid &&
+    now.metadata.annotations?.[BACKUP] === before.metadata.annotations?.[BACKUP] &&
     now.spec?.nodeName === before.spec?.nodeName &&
     now.spec?.ephemeralContainers?.length === before.spec?.ephemeralContainers?.length &&
     equalTrees(now.status?.resourceClaimStatuses, before.status?.resourceClaimStatuses) &&

@@ -4,7 +4,7 @@
  */
 import { allContainers } from "@sagong/api";
 import type { Container, Pod, Volume } from "@sagong/api/gen/core-v1";
-import { claimNameOf, MIRROR_ANNOTATION } from "@sagong/api/types";
+import { BACKUP, claimNameOf, MIRROR_ANNOTATION } from "@sagong/api/types";
 
 export interface PodReference {
   readonly resource:
@@ -28,6 +28,7 @@ export function podReferences(pod: Pod): readonly PodReference[] {
   return [
     ...referenceIfNamed("serviceaccounts", spec.serviceAccountName || "default"),
     ...imagePullSecrets.flatMap(({ name }) => referenceIfNamed("secrets", name)),
+    ...referenceIfNamed("secrets", metadata.annotations?.[BACKUP]),
     ...allContainers(pod).flatMap(referencesOfContainer),
     ...volumes.flatMap((volume) => referencesOfVolume(volume, metadata.name ?? "")),
     ...resourceClaims.flatMap((entry) => {

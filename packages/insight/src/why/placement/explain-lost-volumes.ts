@@ -1,8 +1,8 @@
 /** Explains volumes of a pod whose files are on a machine that has left the cluster. Pure. */
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
-import { volumeClaimName, volumeClaimNames } from "@sagong/api/types";
-import { type Answer, problemAnswer } from "../answer.js";
+import { savedClaimsOf, volumeClaimName, volumeClaimNames } from "@sagong/api/types";
+import { type Answer, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 
 const HOSTNAME = "kubernetes.io/hostname";
@@ -28,6 +28,7 @@ export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
       {
         field: "spec.volumeName",
         help: [
+          ...restoreHelp(pod, claimName),
           `let a machine with the name ${lost} join, and copy the files to ${volume?.spec?.local?.path ?? "their former path"} on it`,
           emptyVolumeHelp(pod, claimName),
         ],
@@ -43,7 +44,16 @@ export function missingFolderHelp(pod: Pod, mountError: string): readonly string
   const claimName = volume && volumeClaimName(pod, volume);
   if (claimName === undefined) return [];
   const node = pod.spec?.nodeName ?? "its node";
-  return [`copy the volume's files to ${path} on ${node}`, emptyVolumeHelp(pod, claimName)];
+  return [
+    ...restoreHelp(pod, claimName),
+    `copy the volume's files to ${path} on ${node}`,
+    emptyVolumeHelp(pod, claimName),
+  ];
+}
+
+function restoreHelp(pod: Pod, claimName: string): readonly string[] {
+  if (!savedClaimsOf(pod).some((saved) => saved.claimName === claimName)) return [];
+  return [`restore the last backup: sagong backup restore ${withNamespace(claimName, pod)}`];
 }
 
 function emptyVolumeHelp({ metadata: { namespace, name } }: Pod, claimName: string): string {

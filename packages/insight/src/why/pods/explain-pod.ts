@@ -130,7 +130,9 @@ function explainUnboundClaims(facts: Facts, pod: Stored<Pod>): Answer | undefine
     const name = volumeClaimName(pod, volume);
     const claim =
       name === undefined ? undefined : facts.get(PERSISTENT_VOLUME_CLAIMS, { namespace, name });
-    const why = claim && explainClaim(facts, claim);
+    // A failed backup of a bound claim keeps no pod waiting.
+    const isBound = claim?.status?.phase === "Bound" && !claim.metadata.deletionTimestamp;
+    const why = claim && !isBound ? explainClaim(facts, claim) : undefined;
     if (!why || why.isWell) continue;
     return problemAnswer(nameOf("pod", pod), `waits for ${why.about}`, {
       field: `spec.volumes[${i}].${volume.ephemeral ? "ephemeral" : "persistentVolumeClaim"}`,

@@ -151,7 +151,13 @@ function checkInitialized(
   return { status: "False", reason: "ContainersNotInitialized", message };
 }
 
-function checkReadinessGates({ pod }: PodObservation): Finding {
+function checkReadinessGates({ pod, hasPendingDump }: PodObservation): Finding {
+  if (hasPendingDump)
+    return {
+      status: "False",
+      reason: "LoadingDump",
+      message: "the restored dump is not loaded yet",
+    };
   const closed = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
     const condition = pod.status?.conditions?.find(({ type }) => type === conditionType);
     if (condition?.status === "True") return [];

@@ -14,6 +14,8 @@ export interface PodObservation {
    */
   readonly reported: PodStatus | undefined;
   readonly nowMs: number;
+  /** Whether a restored dump still has to be loaded. */
+  readonly hasPendingDump?: boolean;
   readonly sandbox: ObservedSandbox | undefined;
   /** Time of the next attempt after creating the sandbox has failed. */
   readonly sandboxRetryAtMs?: number | undefined;

@@ -46,6 +46,7 @@ import { SANDBOX_CHANGED, SandboxBackoff } from "./sandbox-backoff.js";
 import { startPodSandbox } from "./start-pod-sandbox.js";
 import { terminationMessage } from "./termination-message.js";
 import type { UserRanges } from "./user-ranges.js";
+import { hasPendingDump } from "./volumes/pending-dump.js";
 import { PodVolumes } from "./volumes/pod-volumes.js";
 import type { VolumeContext } from "./volumes/volume-context.js";
 import { volumeRefreshAtMs } from "./volumes/volume-refresh.js";
@@ -299,6 +300,7 @@ export class PodWorker {
         ? await this.#dependencies.ports.findConflictingContainers(serving)
         : new Set(),
       volumes: this.#volumes.state,
+      hasPendingDump: hasPendingDump(this.#pod, this.#options.podDir),
       pendingResize: this.#allocation.pending,
       eviction: this.#eviction,
     };

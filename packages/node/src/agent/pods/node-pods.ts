@@ -152,6 +152,11 @@ export class NodePods {
     }
   }
 
+  /** Makes the pod's worker observe the pod again. */
+  wake(uid: string): void {
+    this.#workers.get(uid)?.requestSync();
+  }
+
   /** Called when services have changed, because services determine which ports are watched. */
   onServicesChanged(): void {
     if (this.#workers.size > 0) this.#ports.wake();

@@ -14,7 +14,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { POD_CHECK_PATH } from "@sagong/api/types";
 import { type Clock, errorText, HealthMetrics, type Logger, PROMETHEUS_TEXT } from "@sagong/base";
 import { waitForDrain } from "@sagong/base/real";
-import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
+import { BACKUPS_PATH, type KubeletConfiguration, type StatsSummary } from "@sagong/client/agent";
 import { type FlagTexts, ZPages } from "@sagong/client/controller";
 import type { PodRequest } from "../find-pod.js";
 import { parseLogQuery } from "../logs/log-query.js";
@@ -46,6 +46,7 @@ export interface AgentServerDependencies {
   /** Returns the pods that are on this node now. */
   readonly pods: () => readonly Pod[];
   readonly podCheck?: Pick<PodCheck, "result">;
+  readonly serveBackups?: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   readonly stats: () => Promise<StatsSummary>;
   readonly configuration: () => KubeletConfiguration;
   readonly findListeners: (request: PodRequest) => Promise<FoundListeners>;
@@ -63,6 +64,7 @@ export interface AgentServerDependencies {
  * docs/operate/access.md.
  */
 export const AGENT_ROUTES: readonly string[] = [
+  "/backups",
   "/configz",
   "/containerLogs/NAMESPACE/POD/CONTAINER",
   "/csi/DRIVER/METHOD",
@@ -165,8 +167,10 @@ export class AgentServer {
       response.writeHead(200, { "content-type": page.type, ...page.headers }).end(page.body);
       return;
     }
-    const { podCheck, serveImages } = this.#dependencies;
+    const { podCheck, serveImages, serveBackups } = this.#dependencies;
     if (verb === "images" && serveImages) return serveImages(request, response);
+    if (verb === BACKUPS_PATH && request.method === "POST" && serveBackups)
+      return serveBackups(request, response);
     if (verb === POD_CHECK_PATH && podCheck) {
       const isFresh = url.searchParams.get("fresh") === "true";
       return sendJson(response, await podCheck.result({ isFresh }));

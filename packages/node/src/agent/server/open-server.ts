@@ -1,6 +1,7 @@
 /** Starts the agent's server, and connects it with the parts that answer its requests. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
+import { serveBackups } from "../backups/serve-backups.js";
 import type { AgentParts } from "../open-parts.js";
 import type { PodCheck } from "../pod-check/pod-check.js";
 import { serveImages } from "../sent-images/serve-images.js";
@@ -23,7 +24,7 @@ export function openServer(
   { parts, pods, podCheck, ...dependencies }: ServerParts,
 ): Promise<AgentServer> {
   const { clock, logger, runtime } = dependencies;
-  const { stats, metrics, evictions, storage, probeCounts } = parts;
+  const { stats, metrics, evictions, storage, backups, probeCounts } = parts;
   return AgentServer.listen(
     { host, port, tls, flags },
     {
@@ -35,6 +36,7 @@ export function openServer(
         serveImages(request, response, { images: parts.sentImages, clock }),
       pods,
       podCheck,
+      serveBackups: (request, response) => serveBackups(request, response, { backups, clock }),
       stats: () => stats.summary(),
       configuration: () => evictions.configuration,
       metrics: async () =>
@@ -42,7 +44,7 @@ export function openServer(
           containers: await runtime.listContainers(),
           sandboxes: await runtime.listPodSandboxes(),
           pods: (await stats.summary()).pods,
-        }),
+        }) + backups.renderMetrics(),
       cadvisorMetrics: () => stats.renderCadvisorMetrics(),
       probeMetrics: () => probeCounts.render(),
       findListeners: (request) => findPodListeners(request, { runtime, pods }),

@@ -30,15 +30,16 @@ import {
   classNameOf,
   isBoundTo,
   LOCAL_PROVISIONER,
+  localVolume,
   nodeOfVolume,
   PROVISIONED_BY,
   SELECTED_NODE,
-  VOLUME_PROTECTION,
 } from "@sagong/api/types";
 import type { Clock, Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
+import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
 import { VolumeError } from "../pod/volumes/volume-context.js";
 import { makeVolumeFolder, volumeFolder } from "./volume-folder.js";
 
@@ -168,7 +169,8 @@ export class LocalProvisioner {
     const path = volumeFolder(this.#dataDir, name);
     if (path === undefined) throw new VolumeError(`"${name}" is not a valid name for a volume`);
     await makeVolumeFolder(path);
-    const volume = localVolume({ name, path, claim, storageClass, nodeName: this.#nodeName });
+    const { reclaimPolicy } = storageClass ?? {};
+    const volume = localVolume({ name, path, claim, reclaimPolicy, nodeName: this.#nodeName });
     try {
       await this.#client.create(PERSISTENT_VOLUMES, volume, { signal });
       const message = `Successfully provisioned volume ${name}`;
@@ -217,6 +219,7 @@ export class LocalProvisioner {
     const path = volumeFolder(this.#dataDir, name);
     if (path === undefined) return;
     rmSync(path, { recursive: true, force: true });
+    rmSync(pendingDumpPath(path), { force: true });
     const { signal } = this.#closing;
     const preconditions = { uid: volume.metadata.uid };
     try {
@@ -232,39 +235,4 @@ export class LocalProvisioner {
   ): Promise<Stored<T> | undefined> {
     return ifFound(this.#client.get(resource, key, { signal: this.#closing.signal }));
   }
-}
-
-interface NewVolume {
-  readonly name: string;
-  readonly path: string;
-  readonly nodeName: string;
-  readonly claim: PersistentVolumeClaim;
-  readonly storageClass: StorageClass | undefined;
-}
-
-function localVolume({ name, path, nodeName, claim, storageClass }: NewVolume): PersistentVolume {
-  const { metadata, spec } = claim;
-  const onNode = { key: "metadata.name", operator: "In", values: [nodeName] };
-  return {
-    metadata: {
-      name,
-      annotations: { [PROVISIONED_BY]: LOCAL_PROVISIONER },
-      finalizers: [VOLUME_PROTECTION],
-    },
-    spec: {
-      capacity: { storage: spec?.resources?.requests?.["storage"] ?? "0" },
-      accessModes: spec?.accessModes,
-      persistentVolumeReclaimPolicy: storageClass?.reclaimPolicy,
-      storageClassName: classNameOf(claim),
-      claimRef: {
-        apiVersion: "v1",
-        kind: "PersistentVolumeClaim",
-        namespace: metadata.namespace,
-        name: metadata.name,
-        uid: metadata.uid,
-      },
-      local: { path },
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchFields: [onNode] }] } },
-    },
-  };
 }

@@ -158,6 +158,6 @@ async function prepare(context: VolumeContext, volume: Volume): Promise<void> {
   );
 }
 
-function volumeDir(context: VolumeContext, volume: Volume): string {
+export function volumeDir(context: Pick<VolumeContext, "podDir">, volume: Volume): string {
   return join(context.podDir, "volumes", volume.name);
 }

@@ -1,0 +1,45 @@
+/** The PersistentVolume for a folder that a node has created for a claim. Pure. */
+import type { PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.js";
+import { classNameOf } from "./storage-class-name.js";
+import { LOCAL_PROVISIONER, PROVISIONED_BY, VOLUME_PROTECTION } from "./volume-binding.js";
+
+export interface NewVolume {
+  readonly name: string;
+  readonly path: string;
+  readonly nodeName: string;
+  readonly claim: PersistentVolumeClaim;
+  readonly reclaimPolicy: string | undefined;
+}
+
+export function localVolume({
+  name,
+  path,
+  nodeName,
+  claim,
+  reclaimPolicy,
+}: NewVolume): PersistentVolume {
+  const { metadata, spec } = claim;
+  const onNode = { key: "metadata.name", operator: "In", values: [nodeName] };
+  return {
+    metadata: {
+      name,
+      annotations: { [PROVISIONED_BY]: LOCAL_PROVISIONER },
+      finalizers: [VOLUME_PROTECTION],
+    },
+    spec: {
+      capacity: { storage: spec?.resources?.requests?.["storage"] ?? "0" },
+      accessModes: spec?.accessModes,
+      persistentVolumeReclaimPolicy: reclaimPolicy,
+      storageClassName: classNameOf(claim),
+      claimRef: {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        namespace: metadata.namespace,
+        name: metadata.name,
+        uid: metadata.uid,
+      },
+      local: { path },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchFields: [onNode] }] } },
+    },
+  };
+}

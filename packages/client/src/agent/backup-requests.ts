@@ -1,0 +1,49 @@
+/**
+ * Requests to `POST /backups` of a node's agent. The agent sends spaces while it works, and then one
+ * `BackupReply` as JSON.
+ */
+export const BACKUPS_PATH = "backups";
+
+interface ClaimRequest {
+  readonly namespace: string;
+  readonly claim: string;
+}
+
+/** A node that has no pod of the claim may not read the Secret, so the caller sends its entries. */
+interface RepositoryRequest extends ClaimRequest {
+  readonly entries: Readonly<Record<string, string>>;
+}
+
+export type BackupRequest =
+  | (ClaimRequest & { readonly action: "save" })
+  | (RepositoryRequest & { readonly action: "list" })
+  /** Restores a snapshot beside the volume's folder. */
+  | (RepositoryRequest & {
+      readonly action: "stage";
+      readonly volume: string;
+      readonly snapshot: string;
+      readonly part: "files" | "dump";
+    })
+  /** Makes the staged data the volume's folder. */
+  | (ClaimRequest & { readonly action: "commit"; readonly volume: string });
+
+export interface BackupSnapshot {
+  readonly id: string;
+  readonly atMs: number;
+  readonly node: string;
+  readonly claimUid: string | undefined;
+  readonly hasDump: boolean;
+  /** Name of the volume's folder in the snapshot. */
+  readonly folder: string;
+}
+
+export interface BackupResults {
+  readonly save: { readonly detail: string };
+  /** The oldest snapshot comes first. */
+  readonly list: { readonly snapshots: readonly BackupSnapshot[] };
+  readonly stage: { readonly path: string };
+  /** `previous` is the new path of the folder that was there before. */
+  readonly commit: { readonly path: string; readonly previous?: string | undefined };
+}
+
+export type BackupReply<T> = { readonly result: T } | { readonly error: string };

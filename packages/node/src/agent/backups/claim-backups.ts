@@ -1,0 +1,204 @@
+/**
+ * The backups of one claim on this node: decides what is due, does it, and reports the result in
+ * the claim's condition. The condition has the time of the last backup, so a new agent continues the
+ * schedule. The caller runs one call at a time.
+ *
+ * B5 A volume is not saved while its dump waits to be loaded. Its backup would be empty.
+ */
+import { existsSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
+import {
+  ifFound,
+  type ObjectKey,
+  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
+  PERSISTENT_VOLUMES,
+  SECRETS,
+  type Stored,
+} from "@sagong/api";
+import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
+import {
+  BACKUP_CONDITION,
+  backupCondition,
+  backupEntriesOf,
+  BackupSettingError,
+  type BackupSettings,
+  type BackupState,
+  backupStateOf,
+  LOCAL_PROVISIONER,
+  nodeOfVolume,
+  parseBackupSettings,
+} from "@sagong/api/types";
+import { backoffMs, type BackoffPolicy, errorText } from "@sagong/base";
+import { syncFolder } from "@sagong/base/real";
+import type { ObjectClient } from "@sagong/client";
+import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
+import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
+import { volumeFolder } from "../storage/volume-folder.js";
+import type { ClaimRepository } from "./claim-repository.js";
+import { type HookDependencies, runHook } from "./run-hook.js";
+import { type ClaimUser, saveVolume } from "./save-volume.js";
+
+export interface ClaimBackupsDependencies extends HookDependencies {
+  readonly nodeName: string;
+  readonly dataDir: string;
+  readonly client: ObjectClient;
+  readonly events: EventRecorder;
+  readonly openRepository: (settings: BackupSettings) => ClaimRepository;
+  /** Called when the pod may become ready. */
+  readonly onDumpLoaded: (pod: Pod) => void;
+}
+
+interface Observation {
+  readonly user: ClaimUser;
+  readonly claim: Stored<PersistentVolumeClaim>;
+  /** Undefined if the volume is not a folder of this node. */
+  readonly folder: string | undefined;
+  readonly secret: Secret | undefined;
+}
+
+const SAVE_RETRY: BackoffPolicy = { firstMs: 30_000, maxMs: 1_800_000 };
+/** A new database needs some seconds before it accepts a dump. */
+const LOAD_RETRY: BackoffPolicy = { firstMs: 1_000, maxMs: 60_000 };
+
+export class ClaimBackups {
+  readonly #key: ObjectKey;
+  readonly #dependencies: ClaimBackupsDependencies;
+  #state: BackupState | undefined;
+  #claimUid: string | undefined;
+  /** A change of the pod, the Secret or the volume ends the wait after a failure. */
+  #inputs = "";
+  #isRepositoryChecked = false;
+  #failures = 0;
+  #retryAtMs = 0;
+
+  constructor(key: ObjectKey, dependencies: ClaimBackupsDependencies) {
+    this.#key = key;
+    this.#dependencies = dependencies;
+  }
+
+  get state(): BackupState | undefined {
+    return this.#state;
+  }
+
+  /** Failed attempts since the last success. */
+  get failures(): number {
+    return this.#failures;
+  }
+
+  /** The next time at which `step()` has something to do. */
+  get nextAtMs(): number | undefined {
+    return this.#failures > 0 ? this.#retryAtMs : this.#state?.dueAtMs;
+  }
+
+  /** Does what is due. A failed backup is in `state`; only errors of the API reject. */
+  async step(user: ClaimUser, { isForced }: { readonly isForced: boolean }): Promise<void> {
+    const { clock, signal, events } = this.#dependencies;
+    const found = await this.#observe(user);
+    if (!found && isForced) throw new Error(`the claim ${this.#key.name} has no volume`);
+    if (!found) return;
+    const { claim, folder } = found;
+    const isLoading = folder !== undefined && existsSync(pendingDumpPath(folder));
+    if (isLoading && isForced) throw new Error("the restored dump is not loaded yet");
+    if (!isForced && clock.wallMs() < this.#retryAtMs) return this.#report();
+    try {
+      await (isLoading ? this.#load(user, folder) : this.#saveIfDue(found, isForced));
+      this.#failures = 0;
+      this.#retryAtMs = 0;
+    } catch (error) {
+      if (signal.aborted) return;
+      const delayMs = backoffMs(isLoading ? LOAD_RETRY : SAVE_RETRY, ++this.#failures);
+      this.#retryAtMs = clock.wallMs() + delayMs;
+      const reason = isLoading ? "LoadFailed" : "BackupFailed";
+      const source = error instanceof BackupSettingError ? `secret ${user.secretName}: ` : "";
+      const detail = source + errorText(error);
+      this.#state = { ...this.#state, reason, detail };
+      const about = referenceTo(CLAIMS, claim);
+      events.record({ about, type: "Warning", reason, message: detail });
+    }
+    await this.#report();
+  }
+
+  /** Returns undefined while the claim has no volume. */
+  async #observe(user: ClaimUser): Promise<Observation | undefined> {
+    const { client, signal, dataDir, nodeName } = this.#dependencies;
+    const claim = await ifFound(client.get(CLAIMS, this.#key, { signal }));
+    const name = claim?.spec?.volumeName;
+    const volume = name && (await ifFound(client.get(PERSISTENT_VOLUMES, { name }, { signal })));
+    if (!claim || !volume) return undefined;
+    const secretKey = { ...this.#key, name: user.secretName };
+    const secret = await ifFound(client.get(SECRETS, secretKey, { signal }));
+    const inputs = [user.pod.metadata.uid, secret?.metadata.resourceVersion, volume.metadata.uid];
+    if (inputs.join() !== this.#inputs) {
+      this.#inputs = inputs.join();
+      this.#isRepositoryChecked = false;
+      this.#retryAtMs = 0;
+    }
+    if (claim.metadata.uid !== this.#claimUid) {
+      this.#claimUid = claim.metadata.uid;
+      this.#state = backupStateOf(claim);
+    }
+    const path = volume.spec?.local?.path;
+    const isOwn = nodeOfVolume(volume) === nodeName && path === volumeFolder(dataDir, name);
+    return { user, claim, secret, folder: isOwn ? path : undefined };
+  }
+
+  async #load({ pod, restore: hook }: ClaimUser, folder: string): Promise<void> {
+    if (hook === undefined)
+      throw new Error(`a restored dump waits, but pod ${pod.metadata.name} has no restore hook`);
+    if (this.#state?.reason !== "LoadFailed") {
+      this.#state = { ...this.#state, reason: "LoadingDump", detail: "the dump is being loaded" };
+      await this.#report();
+    }
+    if (!areContainersReady(pod)) return;
+    const file = pendingDumpPath(folder);
+    await runHook({ pod, kind: "restore", hook, file }, this.#dependencies);
+    rmSync(file);
+    await syncFolder(dirname(file));
+    this.#state = { ...this.#state, reason: "Scheduled", detail: "the dump was loaded" };
+    this.#dependencies.onDumpLoaded(pod);
+  }
+
+  async #saveIfDue({ user, claim, folder, secret }: Observation, isForced: boolean): Promise<void> {
+    const { clock, openRepository } = this.#dependencies;
+    if (folder === undefined)
+      throw new Error(`only volumes of the provisioner ${LOCAL_PROVISIONER} can be backed up`);
+    if (!secret) throw new Error(`secret ${user.secretName} does not exist`);
+    const settings = parseBackupSettings(backupEntriesOf(secret));
+    const { uid: claimUid, creationTimestamp = "" } = claim.metadata;
+    // A new volume waits for the schedule, so its empty state is not the last backup at once.
+    const dueAtMs = settings.times.nextMs(this.#state?.savedAtMs ?? Date.parse(creationTimestamp));
+    const waiting = { reason: "Scheduled", detail: "no backup yet" } as const;
+    this.#state = { ...(this.#state ?? waiting), dueAtMs };
+    // A later restore of the files has replaced the dump.
+    if (this.#state.reason === "LoadingDump" || this.#state.reason === "LoadFailed")
+      this.#state = { ...this.#state, reason: "Scheduled", detail: "no dump waits" };
+    const repository = openRepository(settings);
+    const warning = repository.isOnDiskOf(folder) ? ", on the same disk as the volume" : "";
+    const hasFailed = this.#state.reason === "BackupFailed";
+    const isDue = hasFailed || (dueAtMs !== undefined && clock.wallMs() >= dueAtMs);
+    const shouldSave = isForced || (isDue && (!user.dump || areContainersReady(user.pod)));
+    // Wrong settings show at once, and not at the time of the next backup.
+    if (shouldSave || !this.#isRepositoryChecked) await repository.createIfMissing();
+    this.#isRepositoryChecked = true;
+    if (!shouldSave) return;
+    const id = await saveVolume(repository, { user, claimUid, folder }, this.#dependencies);
+    const savedAtMs = clock.wallMs();
+    const detail = `saved as ${id} in ${repository.address}${warning}`;
+    this.#state = { reason: "Saved", detail, savedAtMs, dueAtMs: settings.times.nextMs(savedAtMs) };
+    await repository.removeOldSnapshots(claimUid);
+  }
+
+  async #report(): Promise<void> {
+    const { client, signal } = this.#dependencies;
+    const object = await ifFound(client.get(CLAIMS, this.#key, { signal }));
+    if (!this.#state || !object || object.metadata.uid !== this.#claimUid) return;
+    const others = object.status?.conditions?.filter(({ type }) => type !== BACKUP_CONDITION) ?? [];
+    const wanted = { ...object.status, conditions: [...others, backupCondition(this.#state)] };
+    await writeStatus(client, CLAIMS, { object, wanted });
+  }
+}
+
+function areContainersReady({ status }: Pod): boolean {
+  const conditions = status?.conditions ?? [];
+  return conditions.some((one) => one.type === "ContainersReady" && one.status === "True");
+}

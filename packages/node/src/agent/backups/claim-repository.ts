@@ -1,0 +1,162 @@
+/**
+ * The restic repository of one claim. A snapshot has the volume's folder `NAME`, and the output of
+ * the dump hook as `NAME.dump`.
+ */
+import { statSync } from "node:fs";
+import { basename } from "node:path";
+import { BACKUP_FOLDERS } from "@sagong/api/types";
+import type { BackupSnapshot } from "@sagong/client/agent";
+import { summarizeOutput } from "./output-tail.js";
+import {
+  repositoryAddress,
+  type ResticCall,
+  type ResticPlace,
+  type ResticResult,
+  runRestic,
+} from "./run-restic.js";
+
+export interface RepositoryPlace extends ResticPlace {
+  readonly nodeName: string;
+  /** The folders that an administrator has allowed as repositories. */
+  readonly allowedFolders: readonly string[];
+}
+
+/** An entry of `restic snapshots --json`. */
+interface ResticSnapshot {
+  readonly id: string;
+  readonly time: string;
+  readonly hostname?: string;
+  readonly paths: readonly string[];
+  readonly tags?: readonly string[];
+}
+
+export const DUMP_SUFFIX = ".dump";
+
+const QUERY_TIMEOUT_MS = 120_000;
+const TRANSFER_TIMEOUT_MS = 24 * 3_600_000;
+const CLAIM_TAG = "claim=";
+/** restic's exit code for a snapshot without some files. */
+const INCOMPLETE = 3;
+
+export class ClaimRepository {
+  readonly #place: RepositoryPlace;
+
+  /** Throws if the repository is a folder that this node does not allow or does not have. */
+  constructor(place: RepositoryPlace) {
+    const { settings, allowedFolders, nodeName } = place;
+    const { kind, text } = settings.repository;
+    if (kind === "folder" && !allowedFolders.includes(text))
+      throw new Error(
+        `the folder ${text} is not allowed for backups: an administrator allows it with kubectl annotate node ${nodeName} --overwrite ${BACKUP_FOLDERS}=${[...allowedFolders, text].join(",")}`,
+      );
+    if (kind === "folder" && !statSync(text, { throwIfNoEntry: false })?.isDirectory())
+      throw new Error(`the folder ${text} does not exist on ${nodeName}`);
+    this.#place = place;
+  }
+
+  get address(): string {
+    return repositoryAddress(this.#place);
+  }
+
+  /** Whether the repository would be lost together with this folder. */
+  isOnDiskOf(folder: string): boolean {
+    const { kind, text } = this.#place.settings.repository;
+    return kind === "folder" && statSync(text).dev === statSync(folder).dev;
+  }
+
+  async createIfMissing(): Promise<void> {
+    if (await this.#query(["cat", "config"])) return;
+    this.#check("create", await this.#run({ args: ["init"], timeoutMs: QUERY_TIMEOUT_MS }));
+  }
+
+  /** The oldest snapshot comes first. Empty if the repository does not exist. */
+  async list(): Promise<readonly BackupSnapshot[]> {
+    const text = await this.#query(["snapshots", "--json"]);
+    const all = (JSON.parse(text ?? "[]") ?? []) as readonly ResticSnapshot[]; // restic's documented format.
+    return all
+      .map(({ id, time, hostname = "", paths, tags = [] }) => ({
+        id: id.slice(0, 8),
+        atMs: Date.parse(time),
+        node: hostname,
+        claimUid: tags.find((tag) => tag.startsWith(CLAIM_TAG))?.slice(CLAIM_TAG.length),
+        hasDump: paths.some((path) => path.endsWith(DUMP_SUFFIX)),
+        folder: basename(paths[0] ?? "", DUMP_SUFFIX),
+      }))
+      .toSorted((one, other) => one.atMs - other.atMs);
+  }
+
+  /** Saves the folder `name` of `volumes`, and returns the snapshot's id. */
+  async save(name: string, claimUid: string, hasDump: boolean): Promise<string> {
+    const flags = [`--host=${this.#place.nodeName}`, `--tag=${CLAIM_TAG}${claimUid}`];
+    const result = await this.#run({
+      args: ["backup", ...flags, name, ...(hasDump ? [name + DUMP_SUFFIX] : [])],
+      timeoutMs: TRANSFER_TIMEOUT_MS,
+      untrusted: { name, access: "ro" },
+    });
+    if (result.code !== INCOMPLETE || !hasOnlyDeletedFiles(result.stderr))
+      this.#check("write to", result);
+    const id = /^snapshot (\w+) saved$/m.exec(result.stdout)?.[1];
+    if (id === undefined) throw new Error(`restic saved no snapshot in ${this.address}`);
+    return id;
+  }
+
+  /**
+   * Applies the retention. Snapshots of an earlier claim with the same name stay: the empty volume
+   * of a new cluster must not push out the data that it waits for.
+   */
+  async removeOldSnapshots(claimUid: string): Promise<void> {
+    const { keepFlags } = this.#place.settings;
+    const args = [
+      "forget",
+      "--prune",
+      "--group-by=",
+      `--tag=${CLAIM_TAG}${claimUid}`,
+      ...keepFlags,
+    ];
+    const result = await this.#run({ args, timeoutMs: TRANSFER_TIMEOUT_MS });
+    this.#check("remove old backups from", result);
+  }
+
+  /** Restores one top-level entry of a snapshot into the folder `target` of `volumes`. */
+  async restore(snapshot: string, entry: string, target: string): Promise<void> {
+    // A destroyed server may have left its lock, and the repository may be read-only.
+    const flags = ["--no-lock", "--verify", `--include=/${entry}`, `--target=${target}`];
+    const result = await this.#run({
+      args: ["restore", ...flags, snapshot],
+      timeoutMs: TRANSFER_TIMEOUT_MS,
+      untrusted: { name: target, access: "rw" },
+    });
+    this.#check("restore from", result);
+  }
+
+  /** Returns the output; undefined if the repository does not exist. */
+  async #query(args: readonly string[]): Promise<string | undefined> {
+    const result = await this.#run({ args: [...args, "--no-lock"], timeoutMs: QUERY_TIMEOUT_MS });
+    const isMissing = /unable to open config file.*(?:no such file|does not exist)/;
+    if (result.code !== 0 && isMissing.test(result.stderr)) return undefined;
+    this.#check("read", result);
+    return result.stdout;
+  }
+
+  /** `restic unlock` removes only the locks of ended processes, and locks older than 30 minutes. */
+  async #run(call: ResticCall): Promise<ResticResult> {
+    const result = await runRestic(this.#place, call);
+    if (result.code === 0 || !result.stderr.includes("is already locked")) return result;
+    const unlock = { args: ["unlock"], timeoutMs: QUERY_TIMEOUT_MS };
+    this.#check("unlock", await runRestic(this.#place, unlock));
+    return runRestic(this.#place, call);
+  }
+
+  #check(action: string, { code, stderr }: ResticResult): void {
+    if (code === 0) return;
+    const reason = summarizeOutput(stderr.replace(/Is there a repository at.*/s, ""));
+    throw new Error(`cannot ${action} ${this.address}: ${reason || `exit code ${code}`}`);
+  }
+}
+
+/** A running program may delete files while restic reads their folder. */
+function hasOnlyDeletedFiles(stderr: string): boolean {
+  return stderr
+    .split("\n")
+    .every((line) => line === "" || /no such file or directory$|^Warning: /.test(line));
+}

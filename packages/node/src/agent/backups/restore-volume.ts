@@ -1,0 +1,83 @@
+/**
+ * Restores a volume's folder in two steps. `stageRestore()` downloads a snapshot beside the folder.
+ * `commitRestore()` swaps the folders when no pod uses the volume.
+ *
+ * B3 No step deletes or changes the present data. The present folder only gets another name.
+ * B4 Only a complete download can be committed.
+ */
+import { existsSync, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { timeText } from "@sagong/api/meta";
+import { syncFolder } from "@sagong/base/real";
+import type { BackupResults } from "@sagong/client/agent";
+import { runTool } from "@sagong/network/nftables";
+import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
+import { makeVolumeFolder } from "../storage/volume-folder.js";
+import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
+import { SCRATCH_PREFIX } from "./run-restic.js";
+
+export interface RestoreChoice {
+  /** The volume's folder. It need not exist. */
+  readonly folder: string;
+  readonly snapshot: string;
+  readonly part: "files" | "dump";
+}
+
+const SYNC_TIMEOUT_MS = 600_000;
+
+export async function stageRestore(
+  repository: Pick<ClaimRepository, "address" | "list" | "restore">,
+  { folder, snapshot, part }: RestoreChoice,
+): Promise<BackupResults["stage"]> {
+  const found = (await repository.list()).find(({ id }) => id === snapshot);
+  if (!found || !/^[0-9a-f]+$/.test(snapshot) || !/^pvc-[\w-]+$/.test(found.folder))
+    throw new Error(`${repository.address} has no backup ${snapshot} of a volume`);
+  const staged = stagedPath(folder);
+  const download = `${staged}.partial`;
+  for (const path of [staged, download]) await rm(path, { recursive: true, force: true });
+  mkdirSync(join(download, "ready"), { recursive: true, mode: 0o700 });
+  try {
+    const entry = part === "dump" ? found.folder + DUMP_SUFFIX : found.folder;
+    await repository.restore(snapshot, entry, basename(download));
+    // A link in place of the folder would give the pod a path of the machine.
+    const stats = lstatSync(join(download, entry), { throwIfNoEntry: false });
+    if (!(part === "dump" ? stats?.isFile() : stats?.isDirectory()))
+      throw new Error(`the backup ${snapshot} in ${repository.address} has no ${part}`);
+    renameSync(join(download, entry), join(download, "ready", part));
+    if (process.platform === "linux")
+      await runTool("sync", ["--file-system", download], "", SYNC_TIMEOUT_MS);
+    renameSync(join(download, "ready"), staged);
+    return { path: staged };
+  } finally {
+    await rm(download, { recursive: true, force: true });
+  }
+}
+
+export async function commitRestore(
+  folder: string,
+  nowMs: number,
+): Promise<BackupResults["commit"]> {
+  const staged = stagedPath(folder);
+  const [files, dump] = [join(staged, "files"), join(staged, "dump")];
+  if (!existsSync(files) && !existsSync(dump))
+    throw new Error(`no restored data waits for ${basename(folder)}: restore it again`);
+  const stamp = timeText(nowMs).replaceAll(/[-:]/g, "");
+  const previous = existsSync(folder) ? `${folder}.before-restore-${stamp}` : undefined;
+  if (previous) renameSync(folder, previous);
+  // After a power failure, the dump must not wait beside the previous data.
+  await syncFolder(dirname(folder));
+  rmSync(pendingDumpPath(folder), { force: true });
+  if (existsSync(files)) renameSync(files, folder);
+  else {
+    renameSync(dump, pendingDumpPath(folder));
+    await makeVolumeFolder(folder);
+  }
+  rmSync(staged, { recursive: true });
+  await syncFolder(dirname(folder));
+  return { path: folder, previous };
+}
+
+function stagedPath(folder: string): string {
+  return join(dirname(folder), `${SCRATCH_PREFIX}${basename(folder)}`);
+}

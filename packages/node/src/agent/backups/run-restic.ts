@@ -1,0 +1,162 @@
+/**
+ * Runs restic on the repository of one claim. Each claim has its own repository below the one in
+ * the Secret. Only the node of the volume writes to it, so two nodes never create or prune it at once.
+ *
+ * B1 restic gets no variable, option or file of the machine or of the Secret, except those named here.
+ * B2 restic as root follows no link in a volume, even if a pod creates the link during the run.
+ */
+import { spawn } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import type { BackupSettings } from "@sagong/api/types";
+import type { Clock } from "@sagong/base";
+import { OutputTail } from "./output-tail.js";
+
+export interface ResticPlace {
+  readonly settings: BackupSettings;
+  readonly namespace: string;
+  readonly claim: string;
+  readonly dataDir: string;
+  /** The PATH in which restic, ssh and mount are found. */
+  readonly searchPath: string | undefined;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+export interface ResticCall {
+  readonly args: readonly string[];
+  readonly timeoutMs: number;
+  /** A folder in `volumes` whose content comes from a pod or from a repository. */
+  readonly untrusted?: { readonly name: string; readonly access: "ro" | "rw" } | undefined;
+}
+
+export interface ResticResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Prefix of the folders in `volumes` that an agent deletes at its start. */
+export const SCRATCH_PREFIX = ".backup-";
+
+const STDOUT_MAX_BYTES = 16 * 1024 * 1024;
+const STDERR_MAX_BYTES = 64 * 1024;
+/** Time that restic has to remove its lock after SIGINT. */
+const STOP_MS = 3_000;
+/** Kernels before 5.10 ignore the option, so the script checks it. */
+const WITHOUT_LINKS = `mount --bind -o "$1,nosymfollow" "$0" "$0" && findmnt -no OPTIONS "$PWD/$0" | grep -q nosymfollow ||
+{ echo "Fatal: cannot mount the volume with nosymfollow, expected Linux 5.10 and util-linux 2.38" >&2; exit 1; }
+shift; exec restic "$@"`;
+
+/** restic runs in the folder `volumes`. Rejects if it is missing, takes too long or is aborted. */
+export async function runRestic(place: ResticPlace, call: ResticCall): Promise<ResticResult> {
+  place.signal.throwIfAborted();
+  const cwd = join(place.dataDir, "volumes");
+  mkdirSync(cwd, { recursive: true });
+  // The relative name needs no quotes in restic's command for ssh.
+  const scratch = basename(mkdtempSync(join(cwd, SCRATCH_PREFIX)));
+  try {
+    const writeCredential = (name: string, text: string): string => {
+      writeFileSync(join(cwd, scratch, name), `${text.trim()}\n`, { mode: 0o600 });
+      return `${scratch}/${name}`;
+    };
+    const args = [...repositoryFlags(place, writeCredential), ...call.args];
+    const { untrusted } = call;
+    const command =
+      untrusted && process.getuid?.() === 0
+        ? ["unshare", "--mount", "sh", "-c", WITHOUT_LINKS, untrusted.name, untrusted.access]
+        : ["restic"];
+    const env = environmentOf(place, resolve(cwd, scratch));
+    return await runToEnd([...command, ...args], { ...place, ...call, cwd, env });
+  } finally {
+    rmSync(join(cwd, scratch), { recursive: true, force: true });
+  }
+}
+
+/** The address of the claim's repository, as restic takes it. */
+export function repositoryAddress({ settings, namespace, claim }: ResticPlace): string {
+  return `${settings.repository.text}/${namespace}/${claim}`;
+}
+
+function repositoryFlags(
+  place: ResticPlace,
+  writeCredential: (name: string, text: string) => string,
+): readonly string[] {
+  const { repository, credentials } = place.settings;
+  const { CA_CERTIFICATE: ca, SSH_PRIVATE_KEY = "", SSH_KNOWN_HOSTS = "" } = credentials;
+  const flags = [
+    `--repo=${repositoryAddress(place)}`,
+    `--cache-dir=${join(place.dataDir, "backup-cache", place.namespace)}`,
+    "--cleanup-cache",
+    ...(ca ? [`--cacert=${writeCredential("ca.pem", ca)}`] : []),
+  ];
+  if (repository.kind !== "sftp") return flags;
+  const options = [
+    `IdentityFile=${writeCredential("key", SSH_PRIVATE_KEY)}`,
+    `UserKnownHostsFile=${writeCredential("known_hosts", SSH_KNOWN_HOSTS)}`,
+    "GlobalKnownHostsFile=/dev/null",
+    "StrictHostKeyChecking=yes",
+    "IdentitiesOnly=yes",
+    "PreferredAuthentications=publickey",
+    "BatchMode=yes",
+    "ConnectTimeout=20",
+    "ServerAliveInterval=30",
+  ].map((option) => `-o ${option}`);
+  const { user, host, port } = repository;
+  const ssh = `ssh -F /dev/null ${options.join(" ")} -p ${port} -l ${user} -s ${host} sftp`;
+  return [...flags, `--option=sftp.command=${ssh}`];
+}
+
+function environmentOf({ settings, searchPath }: ResticPlace, scratch: string): NodeJS.ProcessEnv {
+  const variables = Object.entries(settings.credentials).filter(([name]) =>
+    /^(?:RESTIC|AWS)_/.test(name),
+  );
+  return { ...Object.fromEntries(variables), PATH: searchPath, HOME: scratch, TMPDIR: scratch };
+}
+
+interface ProcessOptions extends Pick<ResticPlace, "clock" | "signal"> {
+  readonly cwd: string;
+  readonly env: NodeJS.ProcessEnv;
+  readonly timeoutMs: number;
+}
+
+async function runToEnd(
+  [program = "", ...args]: readonly string[],
+  { cwd, env, clock, signal, timeoutMs }: ProcessOptions,
+): Promise<ResticResult> {
+  const child = spawn(program, args, { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
+  const stdout = new OutputTail(child.stdout, STDOUT_MAX_BYTES);
+  const stderr = new OutputTail(child.stderr, STDERR_MAX_BYTES);
+  const stop = (): void => {
+    child.kill("SIGINT");
+    timers.push(clock.schedule(STOP_MS, kill));
+  };
+  const kill = (): void => {
+    child.kill("SIGKILL");
+    child.stderr.destroy(); // ssh may still hold the pipe.
+  };
+  let isLate = false;
+  const timers = [
+    clock.schedule(timeoutMs, () => {
+      isLate = true;
+      stop();
+    }),
+  ];
+  signal.addEventListener("abort", stop);
+  try {
+    const code = await new Promise<number>((done, fail) => {
+      child.once("close", (exitCode) => done(exitCode ?? 1));
+      child.once("error", (cause: NodeJS.ErrnoException) => {
+        const missing = `${program} is not installed on this node: install it with the system's package manager`;
+        fail(cause.code === "ENOENT" ? new Error(missing, { cause }) : cause);
+      });
+    });
+    signal.throwIfAborted();
+    if (isLate)
+      throw new Error(`restic did not end within ${timeoutMs / 1_000} s: ${stderr.summary}`);
+    return { code, stdout: stdout.text, stderr: stderr.text };
+  } finally {
+    signal.removeEventListener("abort", stop);
+    for (const timer of timers) timer.cancel();
+  }
+}

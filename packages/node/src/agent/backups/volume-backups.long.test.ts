@@ -1,0 +1,171 @@
+/** Backups with the real restic, in a folder. */
+import { spawnSync } from "node:child_process";
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
+import {
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
+  PODS,
+  SECRETS,
+  STORAGE_CLASSES,
+} from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import {
+  BACKUP,
+  BACKUP_DUMP,
+  BACKUP_FOLDERS,
+  BACKUP_RESTORE,
+  backupStateOf,
+  LOCAL_PROVISIONER,
+  parseBackupSettings,
+} from "@sagong/api/types";
+import { realClock } from "@sagong/base/real";
+import { type AgentCluster, eventually, openAgentCluster } from "@sagong/fixtures/agent-cluster";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { ClaimRepository } from "./claim-repository.js";
+import { commitRestore, stageRestore } from "./restore-volume.js";
+
+const canRun = process.getuid?.() === 0 && spawnSync("restic", ["version"]).status === 0;
+if (!canRun && process.env["CI"] === "true") throw new Error("needs restic and root");
+const title = `backups of a volume${canRun ? "" : " (skipped: needs restic and root)"}`;
+const KEY = { namespace: "default", name: "data" };
+const MERGE = { type: "merge" } as const;
+
+let cluster: AgentCluster;
+let backups = "";
+let folder = "";
+
+describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
+  beforeAll(async () => {
+    cluster = await openAgentCluster({ podCidr: "127.163.0.0/16" });
+    const { client, dataDir } = cluster;
+    backups = join(dataDir, "repository");
+    mkdirSync(backups);
+    await client.create(STORAGE_CLASSES, {
+      metadata: { name: "local" },
+      provisioner: LOCAL_PROVISIONER,
+    });
+    const resources = { requests: { storage: "1Gi" } };
+    const spec = { storageClassName: "local", accessModes: ["ReadWriteOnce"], resources };
+    const claim = await client.create(CLAIMS, { metadata: KEY, spec });
+    folder = join(dataDir, "volumes", `pvc-${claim.metadata.uid}`);
+    const stringData = { repository: backups, RESTIC_PASSWORD: "right" };
+    await client.create(SECRETS, { metadata: KEY, stringData });
+    await startPod();
+  }, 30_000);
+  afterAll(() => cluster.close());
+
+  it("fail in a folder that no administrator has allowed", async () => {
+    await waitForState("BackupFailed", "is not allowed for backups");
+    expect(readdirSync(backups)).toEqual([]);
+  });
+
+  it("are made by a new agent after a failure, with the dump", async () => {
+    writeFileSync(join(folder, "rows"), "1 2 3");
+    symlinkSync("/etc/passwd", join(folder, "link"));
+    chownSync(join(folder, "rows"), 999, 998);
+    chmodSync(folder, 0o2750);
+    const metadata = { annotations: { [BACKUP_FOLDERS]: backups } };
+    await cluster.client.patch(NODES, { name: "node-1" }, { metadata }, MERGE);
+    chownSync(folder, 999, 998);
+    await cluster.restart();
+    await waitForState("Saved", "on the same disk as the volume");
+    expect(readdirSync(dirname(folder))).toHaveLength(1);
+  });
+
+  it("come back with owners, modes and links, and keep the previous data", async () => {
+    writeFileSync(join(folder, "rows"), "later");
+    await stage("files");
+    expect(readFileSync(join(folder, "rows"), "utf8")).toBe("later");
+    const { previous = "" } = await commitRestore(folder, 0);
+    expect(readFileSync(join(previous, "rows"), "utf8")).toBe("later");
+    expect(readFileSync(join(folder, "rows"), "utf8")).toBe("1 2 3");
+    expect(statSync(folder)).toMatchObject({ uid: 999, gid: 998, mode: 0o42750 });
+    expect(statSync(join(folder, "rows"))).toMatchObject({ uid: 999, gid: 998 });
+    expect(readlinkSync(join(folder, "link"))).toBe("/etc/passwd");
+    await expect(commitRestore(folder, 0)).rejects.toThrow("no restored data waits");
+  });
+
+  it("come back as a dump, which the pod loads before it is ready", async () => {
+    await stage("dump");
+    await cluster.remove("db", 0);
+    await cluster.waitUntilGone("db");
+    await commitRestore(folder, 1_000);
+    await startPod();
+    await waitForState("LoadFailed", "exit code 1: still starting");
+    await cluster.until("db", (pod) =>
+      expect(readyOf(pod)).toMatchObject({ reason: "LoadingDump" }),
+    );
+    await cluster.restart(async () => writeFileSync(join(folder, "started"), ""));
+    await cluster.until("db", (pod) => expect(readyOf(pod)).toMatchObject({ status: "True" }));
+    expect(readFileSync(join(folder, "loaded"), "utf8")).toBe("the dump\n");
+    expect(existsSync(join(folder, "rows"))).toBe(false);
+  });
+
+  it("name a wrong password and a missing restic", async () => {
+    await expect(openRepository("wrong").createIfMissing()).rejects.toThrow("wrong password");
+    await expect(openRepository("right", backups).list()).rejects.toThrow(
+      "restic is not installed",
+    );
+  });
+});
+
+async function startPod(): Promise<void> {
+  const annotations = {
+    [BACKUP]: KEY.name,
+    [BACKUP_DUMP]: "echo the dump",
+    [BACKUP_RESTORE]:
+      "[ -f data/started ] || { echo still starting >&2; exit 1; }; cat > data/loaded",
+  };
+  const volumeMounts = [{ name: "data", mountPath: "/data" }];
+  await cluster.client.create(PODS, {
+    metadata: { ...KEY, name: "db", annotations },
+    spec: {
+      nodeName: "node-1",
+      containers: [{ name: "db", image: "none", command: ["sleep", "600"], volumeMounts }],
+      volumes: [{ name: "data", persistentVolumeClaim: { claimName: KEY.name } }],
+    },
+  });
+}
+
+function waitForState(reason: string, detail: string): Promise<void> {
+  return eventually(async () => {
+    const state = backupStateOf(await cluster.client.get(CLAIMS, KEY));
+    expect(state).toMatchObject({ reason, detail: expect.stringContaining(detail) });
+  });
+}
+
+function readyOf({ status }: Pod): object | undefined {
+  return status?.conditions?.find(({ type }) => type === "Ready");
+}
+
+async function stage(part: "files" | "dump"): Promise<void> {
+  const { detail = "" } = backupStateOf(await cluster.client.get(CLAIMS, KEY)) ?? {};
+  const snapshot = /saved as (\w+)/.exec(detail)?.[1] ?? "";
+  await stageRestore(openRepository("right"), { folder, snapshot, part });
+}
+
+function openRepository(password: string, searchPath = process.env["PATH"]): ClaimRepository {
+  return new ClaimRepository({
+    settings: parseBackupSettings({ repository: backups, RESTIC_PASSWORD: password }),
+    namespace: KEY.namespace,
+    claim: KEY.name,
+    dataDir: cluster.dataDir,
+    nodeName: "node-1",
+    allowedFolders: [backups],
+    searchPath,
+    clock: realClock(),
+    signal: new AbortController().signal,
+  });
+}

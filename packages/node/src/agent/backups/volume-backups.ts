@@ -1,0 +1,194 @@
+/**
+ * Backs up the volumes of this node's pods, and answers the requests of `sagong backup`. A node
+ * without a pod that asks for backups does nothing here.
+ */
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { keyText } from "@sagong/api";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import {
+  allowedBackupFolders,
+  type BackupSettings,
+  hasEnded,
+  parseBackupSettings,
+  savedClaimsOf,
+} from "@sagong/api/types";
+import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
+import type { BackupRequest, BackupResults } from "@sagong/client/agent";
+import { WorkQueue } from "@sagong/client/controller";
+import type { NodeAgentOptions } from "../agent-options.js";
+import { volumeFolder } from "../storage/volume-folder.js";
+import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.js";
+import { ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
+import { commitRestore, stageRestore } from "./restore-volume.js";
+import { SCRATCH_PREFIX } from "./run-restic.js";
+import type { ClaimUser } from "./save-volume.js";
+
+export interface VolumeBackupsDependencies extends Pick<
+  ClaimBackupsDependencies,
+  "client" | "clock" | "events" | "onDumpLoaded" | "runtime"
+> {
+  readonly logger: Logger;
+  readonly node: () => Node | undefined;
+  /** Returns the pods that are assigned to this node. */
+  readonly assignedPods: () => readonly Pod[];
+}
+
+type Options = Pick<NodeAgentOptions, "dataDir" | "hostEnv" | "nodeName">;
+type ClaimKey = { readonly namespace: string; readonly name: string };
+
+/** How often the Secret and the claim are read again. */
+const POLL_MS = 30_000;
+/** Claims that are processed at once. */
+const WORKERS = 16;
+
+export class VolumeBackups {
+  readonly #options: Options;
+  readonly #dependencies: VolumeBackupsDependencies;
+  readonly #claims = new Map<string, { readonly key: ClaimKey; readonly backups: ClaimBackups }>();
+  readonly #queue: WorkQueue;
+  readonly #mutex = new KeyMutex();
+  readonly #closing = new AbortController();
+
+  constructor(options: Options, dependencies: VolumeBackupsDependencies) {
+    this.#options = options;
+    this.#dependencies = dependencies;
+    this.#queue = new WorkQueue((text) => this.#reconcile(text), dependencies, WORKERS);
+  }
+
+  /** Removes the credentials, dumps and downloads of an agent that was killed. */
+  removeLeftovers(): void {
+    const folder = join(this.#options.dataDir, "volumes");
+    for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+      const isDump = name.startsWith("pvc-") && name.endsWith(DUMP_SUFFIX);
+      if (!isDump && !name.startsWith(SCRATCH_PREFIX)) continue;
+      try {
+        rmSync(join(folder, name), { recursive: true, force: true });
+      } catch (error) {
+        // The restic of the previous agent may still write there.
+        const fields = { name, error: errorText(error) };
+        this.#dependencies.logger.warn("cannot remove a leftover of a backup", fields);
+      }
+    }
+  }
+
+  onPodChange(pod: Pod): void {
+    const { namespace = "" } = pod.metadata;
+    for (const { claimName: name } of savedClaimsOf(pod)) {
+      this.#backupsOf({ namespace, name });
+      this.#queue.add(keyText({ namespace, name }));
+    }
+  }
+
+  /** `signal` aborts a query or a download. A backup continues without its caller. */
+  async handle(
+    request: BackupRequest,
+    signal: AbortSignal,
+  ): Promise<BackupResults[keyof BackupResults]> {
+    const key = { namespace: request.namespace, name: request.claim };
+    if (request.action === "save") return this.#saveNow(key);
+    if (request.action === "commit") {
+      const folder = this.#folderOf(request.volume);
+      const { clock } = this.#dependencies;
+      return this.#mutex.run(keyText(key), () => commitRestore(folder, clock.wallMs()));
+    }
+    const either = AbortSignal.any([signal, this.#closing.signal]);
+    const repository = this.#openRepository(key, parseBackupSettings(request.entries), either);
+    if (request.action === "list") return { snapshots: await repository.list() };
+    const choice = { ...request, folder: this.#folderOf(request.volume) };
+    return this.#mutex.run(keyText(key), () => stageRestore(repository, choice));
+  }
+
+  /** The metrics of a claim disappear with its last pod on this node. */
+  renderMetrics(): string {
+    const registry = new MetricsRegistry();
+    for (const { key, backups } of this.#claims.values()) {
+      const labels = { namespace: key.namespace, persistentvolumeclaim: key.name };
+      const set = (name: string, help: string, value: number): void =>
+        registry.gauge({ name: `sagong_volume_backup_${name}`, help }, labels).set(value);
+      const { savedAtMs, dueAtMs } = backups.state ?? {};
+      set("failures", "Failed attempts since the last success", backups.failures);
+      if (savedAtMs) set("last_timestamp_seconds", "Time of the last backup", savedAtMs / 1_000);
+      if (dueAtMs) set("due_timestamp_seconds", "Time of the next backup", dueAtMs / 1_000);
+    }
+    return registry.render();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort(new Error("the node agent is stopping"));
+    await this.#queue.close();
+  }
+
+  async #reconcile(text: string): Promise<void> {
+    const { key, backups } = this.#claims.get(text) ?? {};
+    if (!key || !backups) return;
+    this.#queue.addAfter(text, POLL_MS);
+    await this.#mutex.run(text, async () => {
+      const user = this.#userOf(key);
+      if (user) await backups.step(user, { isForced: false });
+      else this.#claims.delete(text);
+    });
+    const waitMs = (backups.nextAtMs ?? 0) - this.#dependencies.clock.wallMs();
+    this.#queue.addAfter(text, waitMs > 0 ? Math.min(waitMs, POLL_MS) : POLL_MS);
+  }
+
+  #saveNow(key: ClaimKey): Promise<BackupResults["save"]> {
+    return this.#mutex.run(keyText(key), async () => {
+      const user = this.#userOf(key);
+      if (!user) throw new Error(`no pod on ${this.#options.nodeName} asks for its backups`);
+      const backups = this.#backupsOf(key);
+      await backups.step(user, { isForced: true });
+      this.#closing.signal.throwIfAborted();
+      const { reason, detail = "" } = backups.state ?? {};
+      if (reason !== "Saved") throw new Error(detail);
+      return { detail };
+    });
+  }
+
+  /** If several pods use the claim, the one with hooks counts. */
+  #userOf({ namespace, name }: ClaimKey): ClaimUser | undefined {
+    const users = this.#dependencies
+      .assignedPods()
+      .filter(({ metadata }) => metadata.namespace === namespace && !metadata.deletionTimestamp)
+      .filter((pod) => !hasEnded(pod))
+      .flatMap((pod) => savedClaimsOf(pod).map((claim) => ({ ...claim, pod })))
+      .filter(({ claimName }) => claimName === name);
+    return users.find(({ dump }) => dump !== undefined) ?? users[0];
+  }
+
+  #backupsOf(key: ClaimKey): ClaimBackups {
+    const { signal } = this.#closing;
+    const backups =
+      this.#claims.get(keyText(key))?.backups ??
+      new ClaimBackups(key, {
+        ...this.#options,
+        ...this.#dependencies,
+        signal,
+        openRepository: (settings) => this.#openRepository(key, settings, signal),
+      });
+    this.#claims.set(keyText(key), { key, backups });
+    return backups;
+  }
+
+  #openRepository(key: ClaimKey, settings: BackupSettings, signal: AbortSignal): ClaimRepository {
+    const { dataDir, nodeName, hostEnv } = this.#options;
+    const { clock, node } = this.#dependencies;
+    return new ClaimRepository({
+      settings,
+      namespace: key.namespace,
+      claim: key.name,
+      dataDir,
+      nodeName,
+      allowedFolders: allowedBackupFolders(node()),
+      searchPath: hostEnv["PATH"],
+      clock,
+      signal,
+    });
+  }
+
+  #folderOf(volume: string): string {
+    const folder = volumeFolder(this.#options.dataDir, volume);
+    if (folder === undefined) throw new Error(`the volume ${volume} was not created by a node`);
+    return folder;
+  }
+}
