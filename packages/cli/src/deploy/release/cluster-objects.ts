@@ -14,12 +14,14 @@ import {
 import { OWN_LABEL } from "../../dev/project-apps.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Session } from "../../objects/session/session.js";
+import { withTimeout } from "../../objects/session/with-timeout.js";
 import { holdsData, isFoundation, isMigration, objectName } from "./object-kinds.js";
 import type { PlannedObject, ReleaseMode } from "./plan-stages.js";
 import type { RenderedObject } from "./render-release.js";
 
 /** Number of objects that are compared at a time. */
 const CONCURRENCY = 8;
+const DELETION_MS = 120_000;
 
 /**
  * Finds the action for each object, and lets the server validate it. Changes nothing. Rejects if an
@@ -47,11 +49,11 @@ export async function writeObject(session: Session, one: PlannedObject): Promise
   if (one.action === "replace") {
     const { resource } = target;
     const key = keyOfTarget(target);
-    // Other workloads' pods must be gone first, because they may hold a volume.
-    const propagationPolicy = isMigration(one.object) ? "Background" : "Foreground";
-    await ifFound(session.calls.delete(resource, key, { propagationPolicy }));
-    for await (const found of followObject(session, resource, { ...key, signal: session.signal }))
-      if (!found) break;
+    await ifFound(session.calls.delete(resource, key, { propagationPolicy: "Background" }));
+    const message = (): string => `${one.title} is still being deleted after ${DELETION_MS / 1_000} s`;
+    await withTimeout(session, { ms: DELETION_MS, message }, async (signal) => {
+      for await (const found of followObject(session, resource, { ...key, signal })) if (!found) return;
+    });
   }
   await apply(session, target, "none");
 }

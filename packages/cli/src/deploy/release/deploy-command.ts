@@ -80,7 +80,7 @@ export const deployCommand: Command = (args, io) => {
       const count = await countServers(target);
       const isSame = count === 1 || first.workloads.length === 0;
       const project = isSame ? first : await loadDeployedProject(flags, count, io);
-      return deploy(target.session, { project, built, flags }, context);
+      return deploy(target, { project, built, flags }, context);
     });
   });
 };
@@ -96,7 +96,7 @@ async function countServers({ servers, session }: Target): Promise<number> {
 }
 
 async function deploy(
-  session: Session,
+  { session, servers }: Target,
   { project, built, flags }: Deployment,
   context: CommandContext,
 ): Promise<number> {
@@ -138,6 +138,7 @@ async function deploy(
   const outcome = await offerRelease(session, {
     release,
     releases,
+    servers,
     remarks: [...project.warnings, ...remarks.map((text) => `Warning: ${text}`)],
     yes,
     timeoutMs,

@@ -89,19 +89,18 @@ function restartLines(
 /** Hides a setting that contains a secret's value, such as a password in a command. */
 function fieldLine(change: FieldChange, secrets: readonly string[]): string {
   const text = writeJson([change.before, change.after]);
-  const hasSecret = secrets.some((secret) => text.includes(secret));
+  const hasSecret = secrets.some((secret) => text.includes(JSON.stringify(secret).slice(1, -1)));
   const field = change.field.replace(/^spec\.template\.spec\.(?:containers\[[^\]]*\]\.)?/, "");
   return fieldChangeText({ ...change, field, ...(hasSecret ? { isHidden: true } : {}) });
 }
 
-/** The values as they occur in JSON. */
-function secretValues(objects: readonly KubeObject[]): readonly string[] {
+/** The values of all Secrets, as text. */
+export function secretValues(objects: readonly KubeObject[]): readonly string[] {
   return objects
     .filter((object) => groupKind(object) === "Secret")
     .flatMap((secret) => Object.values((secret as Secret).data ?? {})) // The kind determines the type.
     .map((value) => Buffer.from(String(value), "base64").toString("utf8").trim())
-    .filter((value) => value.length >= SECRET_LENGTH_MIN)
-    .map((value) => JSON.stringify(value).slice(1, -1));
+    .filter((value) => value.length >= SECRET_LENGTH_MIN);
 }
 
 function volumeChanges(before: ReleaseContent, after: ReleaseContent): readonly Change[] {

@@ -32,7 +32,8 @@ export class RolloutError extends CommandError {
   }
 }
 
-export async function explainFailure(session: Session, error: unknown): Promise<ReleaseFailure> {
+/** Hides `secrets`, because a program may log its settings, and the output often goes to a CI log. */
+export async function explainFailure(session: Session, error: unknown, secrets: readonly string[]): Promise<ReleaseFailure> {
   const lines = errorLine(error)
     .replace(/^error: /, "")
     .split("\n");
@@ -44,6 +45,7 @@ export async function explainFailure(session: Session, error: unknown): Promise<
   }
   const [reason = "", ...details] = lines
     .slice(0, LINES_MAX)
+    .map((line) => secrets.reduce((text, secret) => text.replaceAll(secret, "***"), line))
     .map((line) => line.slice(0, LINE_LENGTH_MAX));
   return { reason, details };
 }

@@ -42,7 +42,8 @@ const placeOf = ({ resource, namespace = "" }: ManifestTarget): string =>
 const idOf = (target: ManifestTarget): string => `${placeOf(target)}/${target.name}`;
 
 function mayBeDeleted(object: KubeObject): boolean {
-  const { ownerReferences = [], deletionTimestamp } = object.metadata;
+  const { ownerReferences = [], deletionTimestamp, annotations = {} } = object.metadata;
+  if (annotations["helm.sh/resource-policy"] === "keep") return false;
   const { spec, status } = object as Job; // Only read for a Job.
   const isRunning = isMigration(object) && !spec?.suspend && (status?.active ?? 0) > 0;
   return ownerReferences.length === 0 && deletionTimestamp === undefined && !isRunning;

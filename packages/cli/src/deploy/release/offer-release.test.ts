@@ -33,6 +33,7 @@ let count = 0;
 beforeAll(async () => void (cluster = await openReleaseCluster()));
 afterAll(() => cluster.close());
 
+const WAIT = { interval: 5, timeout: 20_000 };
 const NEVER = new AbortController().signal;
 const CLAIM = testObject("PersistentVolumeClaim", "data", {
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
@@ -81,7 +82,7 @@ function newProject() {
     };
     const offer = {
       release,
-      releases,
+      releases, servers: [],
       remarks: [],
       yes: true,
       timeoutMs: 60_000,
@@ -111,7 +112,7 @@ function newProject() {
               .toSorted((a = "", b = "") => a.localeCompare(b)),
           ).toEqual(images);
         },
-        { interval: 5, timeout: 20_000 },
+        WAIT,
       ),
   };
 }
@@ -149,7 +150,7 @@ describe("offerRelease()", () => {
     await run(shop());
     const onWrite = vi.fn<() => void>();
     expect((await run(shop(), { onWrite })).text).toBe(
-      "Nothing has changed. Release 1 keeps serving.\n",
+      "Nothing has changed since release 1.\n",
     );
     expect(onWrite).not.toHaveBeenCalled();
     await cluster.client.delete(DEPLOYMENTS, { namespace, name: "api" });
@@ -181,12 +182,23 @@ describe("offerRelease()", () => {
     const { outcome, text } = await run(shop(change));
     expect(outcome).toBe("failed");
     expect(text).toContain(`Release 2 failed: ${reason}\n`);
-    expect(text).toContain("Release 1 keeps serving.");
+    expect(text).toContain("Release 1 is live.");
     expect(started()).not.toContain("api:2");
     await expectServing("api:1", "db:1");
     expect(await states()).toEqual(["succeeded", "failed"]);
     const answers = await explainFailedReleases(cluster.session(namespace), namespace);
     expect(answers).toMatchObject([{ text: `failed and was taken back: ${reason}` }]);
+  });
+
+  it("replaces the broken pod of a StatefulSet after Ctrl-C", async () => {
+    const { run, expectServing, started } = newProject();
+    await run(shop());
+    const stop = new AbortController();
+    const running = run(shop({ db: "hangs:2" }), { interrupt: stop.signal });
+    await vi.waitFor(() => expect(started()).toContain("hangs:2"), WAIT);
+    stop.abort();
+    expect((await running).text).toContain("Release 2 failed: the command was interrupted");
+    await expectServing("api:1", "db:1");
   });
 
   it("removes a failed first release, but keeps its volume", async () => {
@@ -224,11 +236,13 @@ describe("offerRelease()", () => {
   });
 
   it("lets a running migration finish before the next one starts", async () => {
-    const { run, namespace, started } = newProject();
+    const { run, namespace, started, pods } = newProject();
     await run(shop());
-    expect((await run(shop({ migrate: "hangs:2" }), { timeoutMs: 2_000 })).text).toContain(
-      "A migration still runs",
-    );
+    const stop = new AbortController();
+    const running = run(shop({ migrate: "hangs:2" }), { interrupt: stop.signal });
+    await vi.waitFor(async () => expect((await pods()).map(({ status }) => status?.containerStatuses?.[0]?.image)).toContain("hangs:2"), WAIT);
+    stop.abort();
+    expect((await running).text).toContain("A migration still runs");
     expect((await run(shop({ migrate: "done:3" }), { timeoutMs: 1 })).outcome).toContain(
       "earlier release still runs",
     );
@@ -293,7 +307,7 @@ describe("offerRelease()", () => {
           await run(app("api:1"));
         }
         expect((await run(app("api:1"))).text).toContain(
-          "Nothing has changed. Release 1 keeps serving.",
+          "Nothing has changed since release 1.",
         );
         await expectServing("api:1");
       }

@@ -7,16 +7,15 @@ import { ensureNamespace } from "../../dev/deploy.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Session } from "../../objects/session/session.js";
 import { DeployLease } from "./deploy-lease.js";
-import { planRelease } from "./plan-release.js";
+import { planRelease, type ReleaseWish } from "./plan-release.js";
 import type { Release } from "./release.js";
 import { listReleases, type StoredRelease } from "./release-store.js";
-import { type ReleaseContext, runRelease, takeBack } from "./run-release.js";
+import { runRelease } from "./run-release.js";
+import type { ReleaseContext } from "./run-stage.js";
+import { takeBack } from "./take-back.js";
 import { withSignal } from "./with-signal.js";
 
-export interface ReleaseOffer {
-  readonly release: Release;
-  /** The releases on which the plan is based. */
-  readonly releases: readonly StoredRelease[];
+export interface ReleaseOffer extends ReleaseWish {
   /** Lines below the plan. */
   readonly remarks: readonly string[];
   readonly yes: boolean;
@@ -33,7 +32,7 @@ export type OfferOutcome = "released" | "unchanged" | "declined" | "failed";
 export async function offerRelease(session: Session, offer: ReleaseOffer): Promise<OfferOutcome> {
   const { release, releases, remarks, say, interrupt } = offer;
   const interruptible = withSignal(session, interrupt);
-  const plan = await planRelease(interruptible, release, releases);
+  const plan = await planRelease(interruptible, offer);
   session.io.out(plan.text);
   if (plan.kind === "nothing") return "unchanged";
   for (const remark of remarks) session.io.out(`${escapeLine(remark)}\n`);

@@ -4,10 +4,10 @@ import type { Session } from "../../objects/session/session.js";
 import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js";
 import { findLeftovers } from "./find-leftovers.js";
 import { isMigration, objectName } from "./object-kinds.js";
+import { modeOf, planObjects } from "./plan-objects.js";
 import { type PlannedObject, planStages } from "./plan-stages.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
-import { compressContent } from "./release-store.js";
-import { modeOf, planObjects } from "./run-release.js";
+import { compressContent, type StoredRelease } from "./release-store.js";
 
 export interface ReleasePlan {
   /**
@@ -18,11 +18,18 @@ export interface ReleasePlan {
   readonly text: string;
 }
 
+export interface ReleaseWish {
+  readonly release: Release;
+  /** The project's releases so far. */
+  readonly releases: readonly StoredRelease[];
+  /** Names of the project's servers. Empty for the cluster of a kubeconfig. */
+  readonly servers: readonly string[];
+}
+
 /** Rejects if the server refuses an object. */
 export async function planRelease(
   session: Session,
-  release: Release,
-  releases: readonly Release[],
+  { release, releases, servers }: ReleaseWish,
 ): Promise<ReleasePlan> {
   const current = currentRelease(releases);
   const changes = describeChanges(current?.content ?? NO_CONTENT, release.content);
@@ -32,6 +39,7 @@ export async function planRelease(
       ({ number, author }) =>
         `Release ${number} of ${author} is not finished. Unless it still runs, it is given up.`,
     );
+  const place = `in namespace ${session.namespace} on ${servers.join(", ") || session.server}`;
   if (current && changes.length === 0) {
     const planned = await planObjects(session, current, "restore", releases);
     const leftovers = await findLeftovers(session, releases);
@@ -46,9 +54,9 @@ export async function planRelease(
     if (repairs.length + notes.length === 0)
       return {
         kind: "nothing",
-        text: `Nothing has changed. Release ${current.number} keeps serving.\n`,
+        text: `Nothing has changed since release ${current.number}.\n`,
       };
-    const heading = `The cluster returns to release ${current.number}:`;
+    const heading = `Repair of release ${current.number} ${place}:`;
     return { kind: "repair", text: planText(heading, repairs, notes) };
   }
   compressContent(release.content);
@@ -63,7 +71,8 @@ export async function planRelease(
   const replaced = others.filter(({ action }) => action === "replace");
   const repairs = others.filter((one) => !isListed(one)).flatMap(repairOf);
   const { number, project, restores } = release;
-  const heading = `Release ${number} of ${project}${restores === undefined ? "" : ` restores release ${restores}`}, in namespace ${session.namespace}:`;
+  const purpose = restores === undefined ? "" : ` restores release ${restores}`;
+  const heading = `Release ${number} of ${project}${purpose} ${place}:`;
   const text = planText(
     heading,
     [...changes, ...repairs],

@@ -1,15 +1,17 @@
 /** Turns the manifests of a project into the content of its next release. Pure. */
 import type { KubeObject } from "@sagong/api";
 import { encodeBase64, equalTrees } from "@sagong/api/codec";
+import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { configNames } from "@sagong/api/types";
 import { encodeUtf8 } from "@sagong/base";
 import { CommandError } from "../../objects/session/errors.js";
-import { groupKind, objectId, objectName, podTemplateOf } from "./object-kinds.js";
+import { groupKind, isMigration, objectId, objectName, podTemplateOf } from "./object-kinds.js";
 import type { ReleaseContent } from "./release.js";
 
 /** Helm's annotation for objects that belong to one moment of a release. */
 const HOOK = "helm.sh/hook";
+const RESULT_SECONDS = 60;
 
 /** Removes differences without a meaning, and the hooks that no release runs. Throws `CommandError`. */
 export function normalizeObjects(
@@ -21,7 +23,7 @@ export function normalizeObjects(
     hooksOf(object)?.some((hook) => /-(?:install|upgrade)$/.test(hook)) ?? true;
   return objects.filter(isReleased).map((given) => {
     const { namespace: own, ...metadata } = given.metadata;
-    const object = withoutStringData(own && own !== namespace ? given : { ...given, metadata });
+    const object = withLastingResult(withoutStringData(own && own !== namespace ? given : { ...given, metadata }));
     if (!metadata.name)
       throw new CommandError(`a ${given.kind} has no metadata.name: expected one`);
     if (seen.has(objectId(object)))
@@ -72,6 +74,14 @@ export function configId(user: KubeObject, kind: "ConfigMap" | "Secret", name: s
 function dataOf(object: KubeObject): readonly unknown[] {
   const { data, binaryData, type } = object as Secret & { readonly binaryData?: object }; // Both kinds.
   return Object.keys({ ...data, ...binaryData }).length === 0 ? [] : [data, binaryData, type];
+}
+
+/** The command must see how a migration has ended, before the cluster deletes it. */
+function withLastingResult(object: KubeObject): KubeObject {
+  const { spec } = object as Job; // The kind is checked below.
+  const seconds = spec?.ttlSecondsAfterFinished ?? RESULT_SECONDS;
+  if (!isMigration(object) || seconds >= RESULT_SECONDS) return object;
+  return { ...object, spec: { ...spec, ttlSecondsAfterFinished: RESULT_SECONDS } } as KubeObject; // A Job.
 }
 
 /** `apply` never removes a key that was written through `stringData`. */

@@ -25,7 +25,7 @@ export const rollbackCommand: Command = (args, io) => {
     const number = program.processedArgs[0] as number | undefined; // The argument's parser returns it.
     const choice = await knownTarget(flags, io);
     const { author } = await findAuthor(choice.folder, io);
-    const outcome = await withTarget(choice, io, async ({ session }) => {
+    const outcome = await withTarget(choice, io, async ({ session, servers }) => {
       const releases = await listReleases(withSignal(session, io.signal));
       const {
         project,
@@ -46,7 +46,7 @@ export const rollbackCommand: Command = (args, io) => {
         content,
       };
       const { yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
-      const offer = { release, releases, remarks: [], yes, timeoutMs };
+      const offer = { release, releases, servers, remarks: [], yes, timeoutMs };
       return offerRelease(session, { ...offer, say: progress.say, interrupt: io.signal });
     });
     if (outcome === "released" || outcome === "unchanged") return EXIT_OK;

@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasFinished } from "@sagong/api/types";
+import { hasFinished, serviceState } from "@sagong/api/types";
 import { readinessOf, type ServerResource } from "@sagong/client/objects";
 import { podReadinessProblem } from "../../dev/pod-trouble.js";
 import { isMigration } from "./object-kinds.js";
@@ -47,7 +47,9 @@ export function rolloutVerdict(seen: RolloutObservation): RolloutVerdict {
   if (hasEnded) return { state: "ready", text: "is done" };
   const allowed = seen.excusedCrashes + (isJob ? MIGRATION_RUNS_MAX - 1 : 0);
   const pod = pods.findLast((one) => countCrashes([one]) > 0);
-  if (pod && (countCrashes(pods) > allowed || readiness.state === "failed"))
+  // A service with `restart: no` gets no second run.
+  const isFinal = !isJob && pod !== undefined && serviceState(pod, []).kind === "exited";
+  if (pod && (countCrashes(pods) > allowed || isFinal || readiness.state === "failed"))
     return { state: "trouble", text: crashText(pod, isJob), patienceMs: 0, pod };
   if (readiness.state === "failed")
     return { state: "trouble", text: `cannot become ready: ${readiness.why}`, patienceMs: 0 };

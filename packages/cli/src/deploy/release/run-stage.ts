@@ -14,6 +14,7 @@ import { groupKind, isMigration, isWorkload, podTemplateOf } from "./object-kind
 import type { PlannedObject, Stage } from "./plan-stages.js";
 import { templateDigestOf } from "./render-release.js";
 import { countCrashes, type RolloutVerdict, rolloutVerdict } from "./rollout-verdict.js";
+import { withSignal } from "./with-signal.js";
 
 export interface StageContext {
   readonly session: Session;
@@ -22,6 +23,11 @@ export interface StageContext {
   readonly timeoutMs: number;
   /** Throws if the command may no longer write. */
   readonly checkLease: () => void;
+}
+
+export interface ReleaseContext extends StageContext {
+  /** Aborted by Ctrl-C. The session outlives it, so that the release can be taken back. */
+  readonly interrupt: AbortSignal;
 }
 
 interface WorkloadState {
@@ -61,6 +67,11 @@ export async function runStage(stage: Stage, context: StageContext): Promise<voi
       return !watch.judge(waitedMs, isExcused);
     });
   }
+}
+
+/** The context for work that Ctrl-C ends. */
+export function withInterrupt(context: ReleaseContext): StageContext {
+  return { ...context, session: withSignal(context.session, context.interrupt) };
 }
 
 /** Reads a workload and its pods. Undefined if the workload does not exist. */
