@@ -50,9 +50,11 @@ export async function writeObject(session: Session, one: PlannedObject): Promise
     const { resource } = target;
     const key = keyOfTarget(target);
     await ifFound(session.calls.delete(resource, key, { propagationPolicy: "Background" }));
-    const message = (): string => `${one.title} is still being deleted after ${DELETION_MS / 1_000} s`;
+    const message = (): string =>
+      `${one.title} is still being deleted after ${DELETION_MS / 1_000} s`;
     await withTimeout(session, { ms: DELETION_MS, message }, async (signal) => {
-      for await (const found of followObject(session, resource, { ...key, signal })) if (!found) return;
+      for await (const found of followObject(session, resource, { ...key, signal }))
+        if (!found) return;
     });
   }
   await apply(session, target, "none");

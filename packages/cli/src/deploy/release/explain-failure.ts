@@ -33,7 +33,11 @@ export class RolloutError extends CommandError {
 }
 
 /** Hides `secrets`, because a program may log its settings, and the output often goes to a CI log. */
-export async function explainFailure(session: Session, error: unknown, secrets: readonly string[]): Promise<ReleaseFailure> {
+export async function explainFailure(
+  session: Session,
+  error: unknown,
+  secrets: readonly string[],
+): Promise<ReleaseFailure> {
   const lines = errorLine(error)
     .replace(/^error: /, "")
     .split("\n");

@@ -82,7 +82,8 @@ function newProject() {
     };
     const offer = {
       release,
-      releases, servers: [],
+      releases,
+      servers: [],
       remarks: [],
       yes: true,
       timeoutMs: 60_000,
@@ -101,19 +102,14 @@ function newProject() {
     started: () => cluster.started.flatMap((one) => one.split(`${namespace}/`)[1] ?? []),
     /** Waits until exactly these images have ready pods. */
     expectServing: (...images: readonly string[]) =>
-      vi.waitFor(
-        async () => {
-          const ready = (await pods()).filter(
-            ({ status }) => status?.containerStatuses?.[0]?.ready,
-          );
-          expect(
-            ready
-              .map(({ spec }) => spec?.containers[0]?.image)
-              .toSorted((a = "", b = "") => a.localeCompare(b)),
-          ).toEqual(images);
-        },
-        WAIT,
-      ),
+      vi.waitFor(async () => {
+        const ready = (await pods()).filter(({ status }) => status?.containerStatuses?.[0]?.ready);
+        expect(
+          ready
+            .map(({ spec }) => spec?.containers[0]?.image)
+            .toSorted((a = "", b = "") => a.localeCompare(b)),
+        ).toEqual(images);
+      }, WAIT),
   };
 }
 
@@ -149,9 +145,7 @@ describe("offerRelease()", () => {
     const { run, namespace, states, expectServing } = newProject();
     await run(shop());
     const onWrite = vi.fn<() => void>();
-    expect((await run(shop(), { onWrite })).text).toBe(
-      "Nothing has changed since release 1.\n",
-    );
+    expect((await run(shop(), { onWrite })).text).toBe("Nothing has changed since release 1.\n");
     expect(onWrite).not.toHaveBeenCalled();
     await cluster.client.delete(DEPLOYMENTS, { namespace, name: "api" });
     expect((await run(shop())).text).toContain("+ deployment/api\n      is missing in the cluster");
@@ -240,7 +234,13 @@ describe("offerRelease()", () => {
     await run(shop());
     const stop = new AbortController();
     const running = run(shop({ migrate: "hangs:2" }), { interrupt: stop.signal });
-    await vi.waitFor(async () => expect((await pods()).map(({ status }) => status?.containerStatuses?.[0]?.image)).toContain("hangs:2"), WAIT);
+    await vi.waitFor(
+      async () =>
+        expect((await pods()).map(({ status }) => status?.containerStatuses?.[0]?.image)).toContain(
+          "hangs:2",
+        ),
+      WAIT,
+    );
     stop.abort();
     expect((await running).text).toContain("A migration still runs");
     expect((await run(shop({ migrate: "done:3" }), { timeoutMs: 1 })).outcome).toContain(
@@ -306,9 +306,7 @@ describe("offerRelease()", () => {
           await ifFound(cluster.client.delete(LEASES, { namespace, name: LEASE_NAME }));
           await run(app("api:1"));
         }
-        expect((await run(app("api:1"))).text).toContain(
-          "Nothing has changed since release 1.",
-        );
+        expect((await run(app("api:1"))).text).toContain("Nothing has changed since release 1.");
         await expectServing("api:1");
       }
       expect(new Set(await states())).toEqual(new Set(["succeeded", "failed"]));

@@ -31,6 +31,8 @@ export async function planObjects(
     proven.some((one) => one.id === id) &&
     others.every((one) => one.id !== id || equalTrees(one.object, object));
   return planned.map((one) =>
-    one.action === "keep" && isWorkload(one.object) && !isProven(one) ? { ...one, action: "update" } : one,
+    one.action === "keep" && isWorkload(one.object) && !isProven(one)
+      ? { ...one, action: "update" }
+      : one,
   );
 }

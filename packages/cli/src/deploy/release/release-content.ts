@@ -23,7 +23,9 @@ export function normalizeObjects(
     hooksOf(object)?.some((hook) => /-(?:install|upgrade)$/.test(hook)) ?? true;
   return objects.filter(isReleased).map((given) => {
     const { namespace: own, ...metadata } = given.metadata;
-    const object = withLastingResult(withoutStringData(own && own !== namespace ? given : { ...given, metadata }));
+    const object = withLastingResult(
+      withoutStringData(own && own !== namespace ? given : { ...given, metadata }),
+    );
     if (!metadata.name)
       throw new CommandError(`a ${given.kind} has no metadata.name: expected one`);
     if (seen.has(objectId(object)))

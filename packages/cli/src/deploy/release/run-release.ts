@@ -38,7 +38,9 @@ export async function runRelease(
   try {
     if (!(await runOrTakeBack(record, stages, context))) return false;
   } catch (error) {
-    say(`Release ${release.number} is not finished. The next sagong deploy or sagong rollback cleans up.`);
+    say(
+      `Release ${release.number} is not finished. The next sagong deploy or sagong rollback cleans up.`,
+    );
     throw error;
   }
   try {

@@ -13,12 +13,18 @@ import { currentRelease, isUnfinished, keptReleases } from "./release.js";
 import { deleteRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.js";
 import { type ReleaseContext, runStage, type StageContext, withInterrupt } from "./run-stage.js";
 
-const DIED: ReleaseFailure = { reason: "the command ended before the release was done", details: [] };
+const DIED: ReleaseFailure = {
+  reason: "the command ended before the release was done",
+  details: [],
+};
 /** Maximum wait for old pods after Ctrl-C. */
 const AFTER_INTERRUPT_MS = 20_000;
 
 /** Restores the current release. All objects change at once, so that none can hold up the others. */
-export async function takeBack(releases: readonly StoredRelease[], context: ReleaseContext): Promise<void> {
+export async function takeBack(
+  releases: readonly StoredRelease[],
+  context: ReleaseContext,
+): Promise<void> {
   const { session, say } = context;
   const current = currentRelease(releases);
   const isMigrating = (await stopIdleMigrations(releases, context)).length > 0;
@@ -28,7 +34,10 @@ export async function takeBack(releases: readonly StoredRelease[], context: Rele
     const applied = planStages(planned, "restore").flatMap((stage) => stage.applied);
     if (applied.length > 0) say(`Returning to release ${current.number}`);
     await runStage({ applied, awaited: [] }, context);
-    const problem = await waitForRestored(applied.filter(({ object }) => isWorkload(object)), context);
+    const problem = await waitForRestored(
+      applied.filter(({ object }) => isWorkload(object)),
+      context,
+    );
     const state = problem === undefined ? "" : `, but ${problem}: see sagong why`;
     say(`Release ${current.number} is live${state}. Changes to data are not taken back.`);
   } else say("There is no earlier release to return to, so the app is removed. Its volumes stay.");
@@ -36,7 +45,10 @@ export async function takeBack(releases: readonly StoredRelease[], context: Rele
   await cleanUp(context);
 }
 
-export async function closeUnfinished(releases: readonly StoredRelease[], { session, checkLease }: StageContext): Promise<void> {
+export async function closeUnfinished(
+  releases: readonly StoredRelease[],
+  { session, checkLease }: StageContext,
+): Promise<void> {
   for (const release of releases.filter(isUnfinished)) {
     checkLease();
     await updateRelease(session, release, { state: "failed", failure: release.failure ?? DIED });
@@ -57,11 +69,15 @@ export async function cleanUp({ session: given, say, checkLease }: StageContext)
     await ifFound(session.calls.delete(target.resource, keyOfTarget(target), options));
   }
   const kept = keptReleases(releases);
-  for (const release of releases) if (!kept.includes(release)) await deleteRelease(session, release);
+  for (const release of releases)
+    if (!kept.includes(release)) await deleteRelease(session, release);
 }
 
 /** Resolves with undefined if all workloads are ready, or else with a sentence. */
-async function waitForRestored(workloads: readonly PlannedObject[], context: ReleaseContext): Promise<string | undefined> {
+async function waitForRestored(
+  workloads: readonly PlannedObject[],
+  context: ReleaseContext,
+): Promise<string | undefined> {
   const { interrupt } = context;
   const unknown = "its pods may still be starting";
   try {
