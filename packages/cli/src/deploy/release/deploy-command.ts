@@ -149,7 +149,6 @@ async function deploy(
       const kept = [...releases, final].flatMap(({ content }) => Object.values(content.images));
       await keepImages(
         leased,
-        project.name,
         kept.map(({ reference }) => reference),
       );
       return final;
