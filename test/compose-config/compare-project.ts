@@ -31,6 +31,8 @@ const EXPLAINED_FIELDS: readonly (readonly [RegExp, string])[] = [
     /\.(?:annotations|args|environment|labels|options|sysctls)\./,
     "NAME.*: is passed on as written",
   ],
+  [/\.(?:annotations|args|environment|labels|sysctls)\./, "NAME: goes back to an earlier value"],
+  [/\.volumes\./, "volumes\\.\\S+: goes back to an earlier value"],
   [/\.ports\./, "only the first \\d+ are published"],
 ];
 

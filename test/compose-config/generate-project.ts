@@ -2,9 +2,6 @@
  * Generates a Compose project from a seed: several files and documents, overrides, includes,
  * extended services, anchors, env files, and a way to choose among them. Most projects are valid.
  * Pure.
- *
- * At most two services in a chain of `extends` set the same field. If a third one repeats a value
- * of the first, Compose 5.5 drops it, which violates the specification.
  */
 import { Dice } from "../fuzz/dice.js";
 import { serviceFields } from "./generate-service.js";
@@ -60,20 +57,18 @@ export function generateProject(seed: number): GeneratedProject {
     write(`${folder}/token.txt`, ["secret"]);
   }
   const main = dice.pick(MAIN_NAMES);
-  write(main, mainFile(dice));
-  if (dice.oneIn(6)) write(MAIN_NAMES.find((name) => name !== main) ?? "", mainFile(dice));
+  // The main file extends lib/base.yaml, which may extend the main file again.
+  const extendsMain = dice.oneIn(2);
+  const rootService = (): readonly string[] =>
+    service(dice, "root", ["working_dir: /root", ...chainFields(dice)]);
+  const mainRoot = extendsMain ? [...rootService(), "    image: root"] : [];
+  write(main, mainFile(dice, mainRoot));
+  if (dice.oneIn(6)) write(MAIN_NAMES.find((name) => name !== main) ?? "", mainFile(dice, []));
   for (const name of dice.list(0, 2, () => dice.pick(MAIN_NAMES)))
     write(name.replace(".y", ".override.y"), overrideFile(dice));
   write("lib/prod.yaml", overrideFile(dice));
-  const base = service(dice, "base", [`extends: ${dice.pick(ROOTS)}`]);
-  const keys = new Set(base.map(keyOf));
-  const rootService = (): readonly string[] => [
-    "  root:",
-    "    working_dir: /root",
-    ...service(dice, "root")
-      .slice(1)
-      .filter((line) => !keys.has(keyOf(line))),
-  ];
+  const parent = extendsMain ? `{file: ../${main}, service: root}` : dice.pick(ROOTS);
+  const base = service(dice, "base", [`extends: ${parent}`, ...chainFields(dice)]);
   write("lib/base.yaml", ["services:", ...rootService(), ...base]);
   write("part/roots.yaml", ["services:", ...rootService()]);
   write("part/compose.yaml", ["services:", ...service(dice, "part", ["image: part:${N:-1}"])]);
@@ -82,6 +77,21 @@ export function generateProject(seed: number): GeneratedProject {
   const { settings, invocation } = chooseInvocation(dice, main);
   if (settings.length > 0 || dice.oneIn(2)) write(".env", [...envLines(dice), ...settings]);
   return { files, invocation: { ...invocation, cwd: `${root}/${invocation.cwd}` } };
+}
+
+/** Fields with few values, so that the services in a chain of `extends` often repeat one. */
+function chainFields(dice: Dice): readonly string[] {
+  const [label, source] = [dice.pick(["a", "b"]), dice.pick(["data", "cache"])];
+  const volume = dice.pick([
+    `'${source}:/chain'`,
+    `{type: volume, source: ${source}, target: /chain}`,
+  ]);
+  return [
+    ...(dice.oneIn(3)
+      ? []
+      : [dice.pick([`labels: {chain: ${label}}`, `labels: [chain=${label}]`])]),
+    ...(dice.oneIn(3) ? [] : [`volumes: [${volume}]`]),
+  ];
 }
 
 function keyOf(line: string): string {
@@ -97,16 +107,15 @@ function service(dice: Dice, name: string, first: readonly string[] = []): reado
   const others = SERVICES.slice(0, Math.max(0, SERVICES.indexOf(name)));
   // The first service always runs, because the others may depend on it.
   const mayHaveProfiles = name === SERVICES.at(-1) || name === "part" || dice.oneIn(15);
-  const own = serviceFields(dice, others).filter(
-    (line) => mayHaveProfiles || !line.startsWith("profiles"),
-  );
+  const taken = [...first.map(keyOf), ...(mayHaveProfiles ? [] : ["profiles"])];
+  const own = serviceFields(dice, others).filter((line) => !taken.includes(keyOf(line)));
   const lines = [...first, ...own];
   return lines.length === 0
     ? [`  ${name}: {}`]
     : [`  ${name}:`, ...lines.map((line) => `    ${line}`)];
 }
 
-function mainFile(dice: Dice): readonly string[] {
+function mainFile(dice: Dice, root: readonly string[]): readonly string[] {
   const sometimes = (count: number, ...lines: readonly string[]): readonly string[] =>
     dice.oneIn(count) ? [dice.pick(lines)] : [];
   const anchored = (name: string): readonly string[] => [
@@ -129,6 +138,7 @@ function mainFile(dice: Dice): readonly string[] {
       `image: ${dice.pick(["app", "'app:${N:-1.0}'"])}`,
       ...sometimes(4, "<<: *first", "<<: [*second, *first]"),
       ...(base === name ? [] : sometimes(2, `extends: ${base}`)),
+      ...(dice.oneIn(2) ? chainFields(dice) : []),
     ]);
   });
   return [
@@ -138,6 +148,7 @@ function mainFile(dice: Dice): readonly string[] {
     ...anchored("second"),
     "services:",
     ...services,
+    ...root,
     ...(include.length > 0 && dice.oneIn(2) ? service(dice, "part") : []),
     ...DEFINITIONS,
     ...(dice.oneIn(6) ? ["---", ...overrideFile(dice)] : []),

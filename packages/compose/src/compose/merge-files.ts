@@ -21,6 +21,7 @@ import { defaultEnvFile, withEnvFiles } from "./choose-files.js";
 import { interpolateTree, type Variables } from "./interpolate.js";
 import { mergeMaps, pathsBelow, withoutPaths } from "./merge-trees.js";
 import { withProjectDefaults } from "./project-defaults.js";
+import { findRepeatedValues } from "./repeated-values.js";
 import { readUnquotedValues } from "./unquoted-values.js";
 
 /** Maximum number of files that one project reads. A file that is included twice counts twice. */
@@ -50,6 +51,15 @@ interface ExtendsContext {
   /** The extending services, to detect cycles. */
   readonly chain: readonly string[];
 }
+
+interface Extended {
+  readonly service: SourceMap;
+  /** The services that were merged into it, each as it is written. */
+  readonly parts: readonly SourceMap[];
+}
+
+const REPEATED_VALUE =
+  "goes back to an earlier value of its chain of extends, which counts here: Compose 5.5 keeps the value in between";
 
 export class FileMerger {
   readonly #files: SourceFiles;
@@ -87,8 +97,9 @@ export class FileMerger {
             [],
           );
         const scope = { path, services: asMap(file["services"]), replaced };
-        const services = mapEntries(scope.services, (_service, name) =>
-          this.#extend(name, scope, { scopes, around, chain: [] }),
+        const services = mapEntries(
+          scope.services,
+          (_service, name) => this.#extend(name, scope, { scopes, around, chain: [] }).service,
         );
         project = mergeMaps(withoutPaths(project, replaced), { ...file, services }, []);
       }
@@ -132,9 +143,9 @@ export class FileMerger {
   }
 
   /** A service, merged with the service that it extends. */
-  #extend(name: string, scope: ExtendsScope, extending: ExtendsContext): SourceMap {
+  #extend(name: string, scope: ExtendsScope, extending: ExtendsContext): Extended {
     const { extends: base, ...own } = asMap(entryOf(scope.services, name));
-    if (base === undefined || base === null) return own;
+    if (base === undefined || base === null) return { service: own, parts: [own] };
     const path = memberPath("services", name);
     const step = `${scope.path}: ${name}`;
     if (extending.chain.includes(step)) throw new ImportError(`${path} extends itself`);
@@ -147,10 +158,15 @@ export class FileMerger {
     const other = file === undefined ? scope : this.#scopeOf(file, extending);
     if (entryOf(other.services, wanted) === undefined)
       throw new ImportError(`${from.path}: ${other.path} has no service ${wanted}`);
-    const found = this.#extend(wanted, other, { ...extending, chain: [...extending.chain, step] });
+    const { service: found, parts } = this.#extend(wanted, other, {
+      ...extending,
+      chain: [...extending.chain, step],
+    });
     const replaced = pathsBelow(pathsBelow(scope.replaced, "services"), name);
     const kept = replaced.some(({ length }) => length === 0) ? {} : withoutPaths(found, replaced);
-    return mergeMaps(kept, own, ["services", name]);
+    for (const entry of findRepeatedValues(own, kept, parts))
+      this.#remarks.lose(`${path}.${entry}`, REPEATED_VALUE);
+    return { service: mergeMaps(kept, own, ["services", name]), parts: [...parts, own] };
   }
 
   #scopeOf(path: string, { scopes, around }: ExtendsContext): ExtendsScope {

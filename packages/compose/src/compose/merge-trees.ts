@@ -25,7 +25,7 @@ const REPLACED_FIELDS = new Set(
 );
 
 /** Maps in which a later entry replaces the whole earlier entry with the same key. */
-const INDEXED_FIELDS = new Set(
+export const INDEXED_FIELDS: ReadonlySet<string> = new Set(
   ["configs", "env_file", "ports", "secrets", "ulimits", "volumes"].map(servicePathPattern),
 );
 
@@ -69,7 +69,7 @@ function hasOtherDriver({ driver: before }: SourceMap, { driver: after }: Source
  * Converts `{A: b, C: null}` to `[A=b, C]`. Merged pairs stay a list, because `!reset` of a single
  * name has no effect on lists in Compose.
  */
-function toPairList(tree: SourceTree): readonly SourceTree[] {
+export function toPairList(tree: SourceTree): readonly SourceTree[] {
   if (!isSourceMap(tree)) return tree === null ? [] : [tree].flat();
   return Object.entries(tree).map(([name, value]) => {
     if (value === null) return name;
