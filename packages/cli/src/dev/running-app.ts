@@ -152,7 +152,7 @@ export class RunningApp {
         const observation = { pods, all, replicas, isJob, hasSettled };
         return { app, pods, verdict: serviceVerdict(observation, { isStrict, waitedMs }) };
       });
-      for (const { app, verdict } of seen) if (verdict) await this.#report(app, verdict);
+      for (const { app, verdict } of seen) if (verdict) await this.#report(app, verdict, signal);
       const failures = seen.filter(({ verdict }) => verdict?.isFailure).length;
       const open = seen.filter(({ verdict }) => !verdict);
       if (open.length === 0 || (failures > 0 && endsAtFailure)) return failures;
@@ -163,7 +163,7 @@ export class RunningApp {
         } of open) {
           const state = pod ? `: ${serviceStateText(serviceState(pod, all))}` : "";
           const text = `is not ready after ${timeoutMs / 1_000} s${state}`;
-          await this.#report(app, { text, isFailure: true });
+          await this.#report(app, { text, isFailure: true }, signal);
           await (this.#explained.get(app.name)?.end ?? this.#printExplanation(app, "timeout"));
         }
         return failures + open.length;
@@ -185,7 +185,7 @@ export class RunningApp {
           await waitUntilReady(this.#session, app, { timeoutMs, signal });
           const text = app.resource.resource === "jobs" ? "is done" : "is ready";
           this.#update(app);
-          await this.#report(app, { text, isFailure: false });
+          await this.#report(app, { text, isFailure: false }, outer);
           return true;
         } catch (error) {
           if (failed.signal.aborted && !outer.aborted) return false;
@@ -211,11 +211,12 @@ export class RunningApp {
 
   /**
    * Prints a service's state once per version of the service. For a failure, prints the cause
-   * first.
+   * first. Rejects if `signal` has ended the wait, because the next wait reports the new state.
    */
-  async #report(app: App, { text, isFailure }: Verdict): Promise<void> {
+  async #report(app: App, { text, isFailure }: Verdict, signal: AbortSignal): Promise<void> {
     if (isFailure) await this.#explained.get(app.name)?.end;
     const addresses = await this.#publish(app);
+    signal.throwIfAborted();
     const { uid, generation } = app.object.metadata;
     const [state] = text.split(":", 1); // Details may change with every health check.
     const version = [uid, generation, state, ...addresses].join(" ");

@@ -165,7 +165,7 @@ export class FileMerger {
     const replaced = pathsBelow(pathsBelow(scope.replaced, "services"), name);
     const kept = replaced.some(({ length }) => length === 0) ? {} : withoutPaths(found, replaced);
     for (const entry of findRepeatedValues(own, kept, parts))
-      this.#remarks.lose(`${path}.${entry}`, REPEATED_VALUE);
+      this.#remarks.addWarning(`${path}.${entry}`, REPEATED_VALUE);
     return { service: mergeMaps(kept, own, ["services", name]), parts: [...parts, own] };
   }
 
