@@ -9,7 +9,7 @@ import {
   ConnectionError,
 } from "@sagong/client/rest";
 import { commandContext } from "../../command-context.js";
-import { CommandError } from "../../objects/session/errors.js";
+import { CommandError, CommandErrors } from "../../objects/session/errors.js";
 import {
   type ConnectionFlags,
   openSession,
@@ -19,9 +19,9 @@ import {
 import type { Io } from "../../terminal.js";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
 import { listWarnings, rememberCluster } from "./remember-cluster.js";
-import { readServerList, type ServerList } from "./server-list.js";
+import { readServerList, SERVER_LIST, type ServerList } from "./server-list.js";
 import { ServerPool } from "./server-pool.js";
-import { type SetUpChoice, setUpServers } from "./set-up-servers.js";
+import type { SetUpChoice } from "./set-up-servers.js";
 import { surveyServers } from "./survey-servers.js";
 
 export interface TargetChoice extends SetUpChoice {
@@ -70,8 +70,12 @@ async function openServers(
   const context = { ...commandContext(io), pool };
   try {
     let survey = await surveyServers(known, { named, resumes: mayInstall }, context);
-    if (mayInstall && (survey.added.length > 0 || choice.upgradeServers))
-      survey = await setUpServers(survey, choice, context);
+    if (mayInstall && (survey.added.length > 0 || choice.upgradeServers)) {
+      const { setUpServers } = await import("./set-up-servers.js"); // Most commands install nothing.
+      survey = await setUpServers(survey, choice, context).catch((error: unknown) => {
+        throw withResumeAdvice(error, folder);
+      });
+    }
     const { cluster, list } = survey;
     if (!cluster)
       throw new CommandError("the servers have no cluster yet: run `sagong deploy` first");
@@ -95,6 +99,13 @@ async function openServers(
     await pool.close();
     throw error;
   }
+}
+
+function withResumeAdvice(error: unknown, folder: string): unknown {
+  const isUnfinished = readServerList(folder).servers.some(({ name }) => name === undefined);
+  if (!isUnfinished || !(error instanceof CommandError || error instanceof CommandErrors)) return error;
+  const advice = `run \`sagong deploy\` to continue, or remove the server from ${SERVER_LIST}`;
+  return new CommandErrors([error, new CommandError(`a server is unfinished: ${advice}`)]);
 }
 
 async function connect(

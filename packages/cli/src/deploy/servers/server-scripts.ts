@@ -66,7 +66,8 @@ ${Object.entries(PACKAGES)
   .join("\n")}
 for folder in /usr/local /var/lib; do echo "free=$(free_kib $folder) $folder"; done
 sed -n 's/^ *[0-9]*: [0-9A-F]*:\\([0-9A-F]*\\) [0-9A-F:]* 0A .*/port=\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || true
-! has sagong || echo "version=$(sagong --version)"
+sed -n 's/^  "version": "\\(.*\\)",$/version=sagong \\1/p' /usr/local/lib/sagong/current/package.json 2>/dev/null ||
+  ! has sagong || echo "version=$(sagong --version)"
 echo "data=$data"
 [ ! -s ${UNIT} ] || echo "command=$(sed -n 's/^ExecStart=//p' ${UNIT} | tr ' ' '\\n' | grep -e -public-ports -e -host-processes -e '^"never"' | tr -d '"\\n')"
 [ ! -s "$data/cluster.json" ] || echo "record=$(cat "$data/cluster.json")"

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { delay, quoteIfNeeded } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { aborted } from "../../aborted.js";
+
 import { CommandError } from "../../objects/session/errors.js";
 import { isInstalled, waitForExit } from "../../other-programs.js";
 import { runForOutput } from "../../run-for-output.js";
@@ -86,7 +86,7 @@ export class SshConnection {
     const ready = new Promise<void>((resolve) => {
       connection.#master.stdout.on("data", () => READY.test(connection.#out()) && resolve());
     });
-    await Promise.race([ready, connection.#exit, aborted(io.signal)]);
+    await untilAborted(Promise.race([ready, connection.#exit]), io.signal);
     if (READY.test(connection.#out())) return connection;
     await connection.close();
     io.signal.throwIfAborted();
@@ -176,7 +176,7 @@ export class SshConnection {
     const failure = new Promise<never>((_, reject) => void input.once("error", reject));
     input.pipe(client.stdin).on("error", () => input.destroy()); // The exit code tells the reason.
     // The shared connection holds the client's output open until the remote command ends.
-    const code = await Promise.race([waitForExit(client), failure, aborted(signal)]);
+    const code = await untilAborted(Promise.race([waitForExit(client), failure]), signal);
     client.kill();
     for (const stream of client.stdio) stream?.destroy();
     signal.throwIfAborted();
@@ -188,6 +188,21 @@ export class SshConnection {
       ? "\nExpected root, or a user whose sudo needs no password."
       : "";
     throw new CommandError(`${this.destination}: cannot ${action}: ${said}${advice}`);
+  }
+}
+
+/** Resolves with undefined if the signal comes first. Leaves no listener behind. */
+async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  let stop: (() => void) | undefined;
+  const stopped = new Promise<undefined>((resolve) => {
+    stop = () => resolve(undefined);
+    if (signal.aborted) stop();
+    signal.addEventListener("abort", stop);
+  });
+  try {
+    return await Promise.race([work, stopped]);
+  } finally {
+    if (stop) signal.removeEventListener("abort", stop);
   }
 }
 

@@ -10,6 +10,8 @@ import type { NamedServer } from "./named-server.js";
 import type { NewServer } from "./plan-servers.js";
 import {
   caHashOf,
+  listNodes,
+  withAdminCalls,
   reachCluster,
   type ReachedCluster,
   type ServerContext,
@@ -27,35 +29,30 @@ export interface Survey {
 
 export type SurveyContext = ServerContext & CommandContext;
 
+interface SortedServers {
+  readonly members: readonly (ListedServer & { readonly caHash: string | undefined })[];
+  readonly added: readonly NewServer[];
+  /** Destination → the error of ssh. */
+  readonly unreachable: ReadonlyMap<string, string>;
+}
+
+/** With `resumes`, the survey includes servers whose installation was interrupted. */
 export async function surveyServers(
   known: ServerList,
   { named, resumes }: { readonly named: readonly NamedServer[]; readonly resumes: boolean },
   context: SurveyContext,
 ): Promise<Survey> {
   const joined = known.servers.filter(({ name }) => name !== undefined);
+  const unfinished = known.servers.filter((server) => !joined.includes(server));
   const first = await reachCluster(destinationsOf(joined), known.caHash, context);
-  const nodes = first.cluster?.nodes ?? [];
-  const isReady = ({ destination }: NamedServer): boolean =>
-    joined.some(
-      (one) =>
-        one.destination === destination &&
-        nodes.some((node) => node.name === one.name && node.isReady),
-    );
-  const unfinished = known.servers.filter(
-    ({ name }) => name === undefined && (resumes || joined.length === 0),
+  const ready = joined.filter(({ name }) =>
+    first.cluster?.nodes.some((node) => node.name === name && node.isReady),
   );
-  const wanted = [
-    ...new Map([...unfinished, ...named].map((one) => [one.destination, one])).values(),
-  ];
-  const { members, added, unreachable } = await sortServers(
-    wanted.filter((one) => !isReady(one)),
-    context,
-  );
-  const untried = members.filter((one) => !destinationsOf(joined).includes(one.destination));
-  const second = first.cluster
-    ? { problems: [] }
-    : await reachCluster(destinationsOf(untried), known.caHash, context);
-  const cluster = first.cluster ?? ("cluster" in second ? second.cluster : undefined);
+  const wanted = [...(resumes || joined.length === 0 ? unfinished : []), ...named];
+  const { members, added, unreachable } = await sortServers(without(wanted, ready), unfinished, context);
+  const untried = first.cluster ? [] : destinationsOf(without(members, joined));
+  const second = await reachCluster(untried, known.caHash, context);
+  const cluster = first.cluster ?? second.cluster;
   const problems = [...new Set([...first.problems, ...second.problems, ...unreachable.values()])];
   if (!cluster) {
     if (problems.length > 0 || known.caHash !== undefined) throw noAnswerError(problems, known);
@@ -63,41 +60,38 @@ export async function surveyServers(
   }
   const stranger = members.find(({ caHash }) => caHash !== cluster.caHash);
   if (stranger)
-    throw new CommandError(
-      `${stranger.destination} belongs to another cluster than ${cluster.destination}`,
-    );
+    throw new CommandError(`${stranger.destination} belongs to another cluster than ${cluster.destination}`);
   // A server that was never seen may be a typing error, unless the cluster misses one.
-  const unknown = named.find(
-    ({ destination }) =>
-      unreachable.has(destination) && !destinationsOf(known.servers).includes(destination),
-  );
-  if (unknown && cluster.nodes.every((node) => node.isReady))
-    throw new SshError(unreachable.get(unknown.destination) ?? "");
+  const [unseen] = without(named, known.servers).flatMap(({ destination }) => unreachable.get(destination) ?? []);
+  if (unseen !== undefined && cluster.nodes.every((node) => node.isReady)) throw new SshError(unseen);
   for (const problem of problems) context.progress.say(`Warning: ${problem}`);
-  const list = members.reduce(
-    (all: ServerList, { destination, name }) => withServer(all, { destination, name }),
-    known,
-  );
-  return { cluster, list, added };
+  let list = known;
+  for (const { destination, name } of members) list = withServer(list, { destination, name });
+  // A member may have finished its start during the survey.
+  const nodes = members.length > 0 ? await withAdminCalls(cluster, context.io, listNodes) : cluster.nodes;
+  return { cluster: { ...cluster, nodes }, list, added };
 }
 
 /** Connects one server after another, because ssh may ask questions. */
-async function sortServers(servers: readonly ListedServer[], { pool, progress }: SurveyContext) {
-  const members: (ListedServer & { readonly caHash: string | undefined })[] = [];
+async function sortServers(
+  servers: readonly NamedServer[],
+  unfinished: readonly NamedServer[],
+  { pool, progress }: SurveyContext,
+): Promise<SortedServers> {
+  const members: SortedServers["members"][number][] = [];
   const added: NewServer[] = [];
   const unreachable = new Map<string, string>();
-  for (const { destination, address } of servers) {
+  const addresses = new Map(servers.map(({ destination, address }) => [destination, address]));
+  for (const [destination, address] of addresses) {
     try {
       const ssh = await pool.connect(destination);
       let facts = await pool.inspect(destination);
-      if (facts.machine?.hasStarted === false) {
-        await progress.step(`Waiting for the first start of ${destination}`, () =>
-          waitForMachine(ssh),
-        );
+      const isUnfinished = destinationsOf(unfinished).includes(destination);
+      if (facts.machine && (isUnfinished || !facts.machine.hasStarted)) {
+        await progress.step(`Waiting for ${destination}`, () => waitForMachine(ssh));
         facts = await pool.inspect(destination);
       }
-      if (facts.machine)
-        members.push({ destination, name: facts.machine.name, caHash: caHashOf(facts) });
+      if (facts.machine) members.push({ destination, name: facts.machine.name, caHash: caHashOf(facts) });
       else added.push({ destination, address, facts, arrivalAddress: ssh.arrivalAddress });
     } catch (error) {
       if (!(error instanceof SshError)) throw error;
@@ -105,6 +99,10 @@ async function sortServers(servers: readonly ListedServer[], { pool, progress }:
     }
   }
   return { members, added, unreachable };
+}
+
+function without(servers: readonly NamedServer[], others: readonly NamedServer[]): readonly NamedServer[] {
+  return servers.filter(({ destination }) => !destinationsOf(others).includes(destination));
 }
 
 function noAnswerError(problems: readonly string[], { caHash }: ServerList): CommandError {
