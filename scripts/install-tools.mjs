@@ -8,6 +8,7 @@
  * - runc for containers, conmon for those that Sagong 0.1 has started, and busybox, nginx and
  *   PostgreSQL for images;
  * - Patroni, which fails over PostgreSQL with the store;
+ * - sshd for the servers of deployments;
  * - buildah and podman, which build images;
  * - Prometheus and promtool, and systemd to check its units;
  * - kube-apiserver, kube-controller-manager and kube-scheduler, from conda-forge;
@@ -71,6 +72,7 @@ const DEBIAN = {
   setfattr: "attr",
   skopeo: "skopeo",
   slirp4netns: "slirp4netns",
+  sshd: "openssh-server",
   "systemd-analyze": "systemd",
   unzip: "unzip",
   wirefilter: "vde-wirefilter vde-switch",

@@ -7,6 +7,9 @@ import { rewriteCommandHints } from "./typed-commands.js";
 /** Default data folder. It holds a whole cluster, or one machine's part of a cluster. */
 export const CLUSTER_FOLDER = "./.sagong";
 
+/** Folder of a project with the access to its servers. It is never part of an image or of manifests. */
+export const DEPLOY_FOLDER = ".sagong-deploy";
+
 /** Option for the data folder of a cluster that exists. The value is `flags.dataDir`. */
 export function clusterFolderOption(): Option {
   return new Option("--data-dir <folder>", "data folder of the cluster").default(CLUSTER_FOLDER);

@@ -113,8 +113,10 @@ export class TestServer {
   /** Needs `diskBytes`. Resolves with the function that frees the space. */
   async fillDisk(leftBytes = 0): Promise<() => Promise<void>> {
     if (this.#settings.diskBytes === undefined) throw new Error("fillDisk: expected diskBytes");
-    const free = Number(await this.runOrThrow("sync -f /; df -B1 --output=avail / | tail -1"));
-    await this.runOrThrow(`fallocate -l ${free - leftBytes} /filler`);
+    // Both commands end with an error when the disk is full.
+    await this.runOrThrow(
+      `fallocate -l ${this.#settings.diskBytes} /filler; cat /dev/zero >>/filler; truncate -s -${leftBytes} /filler`,
+    );
     return async () => void (await this.runOrThrow("rm /filler"));
   }
 

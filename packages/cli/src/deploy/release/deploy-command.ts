@@ -30,6 +30,8 @@ import { withSignal } from "./with-signal.js";
 interface DeployFlags extends ReleaseFlags {
   readonly pull?: boolean;
   readonly archive?: string;
+  readonly serverNode?: string;
+  readonly upgradeServers?: boolean;
 }
 
 interface Deployment {
@@ -52,10 +54,18 @@ export const deployCommand: Command = (args, io) => {
     )
     .argument(
       "[server...]",
-      "servers to install or add over ssh, such as root@example.com; they are remembered",
+      "servers to install or add over ssh, such as root@example.com or ssh://deploy@example.com:2222; they are remembered",
     )
     .option("--pull", "ask the registries again for the digests of tags")
-    .option("--archive <file>", "release archive for new servers (default: this program)")
+    .option(
+      "--archive <path>",
+      "release archive for servers, or its folder (default: this program)",
+    )
+    .option(
+      "--server-node <file>",
+      "Node for servers, without --archive (default: the one that runs this program)",
+    )
+    .option("--upgrade-servers", "first install this version of Sagong on all servers")
     .addHelpText("after", EXAMPLES);
   return parseAndRun({ program, args, io }, async (context) => {
     const [flags, servers] = [program.opts<DeployFlags>(), program.args];
@@ -65,7 +75,7 @@ export const deployCommand: Command = (args, io) => {
     // A mistake in the project shows before a server is touched.
     const first = await loadDeployedProject(flags, 1, io);
     const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
-    const { yes = false, archive } = flags;
+    const { yes = false, archive, serverNode, upgradeServers } = flags;
     const namespace = namespaceOf(flags, first.name);
     const choice = {
       folder: first.folder,
@@ -75,6 +85,8 @@ export const deployCommand: Command = (args, io) => {
       yes,
       mayInstall: true,
       archive,
+      serverNode,
+      upgradeServers,
     };
     return withTarget(choice, io, async (target) => {
       const count = await countServers(target);

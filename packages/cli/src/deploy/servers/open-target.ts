@@ -103,7 +103,8 @@ async function openServers(
 
 function withResumeAdvice(error: unknown, folder: string): unknown {
   const isUnfinished = readServerList(folder).servers.some(({ name }) => name === undefined);
-  if (!isUnfinished || !(error instanceof CommandError || error instanceof CommandErrors)) return error;
+  if (!isUnfinished || !(error instanceof CommandError || error instanceof CommandErrors))
+    return error;
   const advice = `run \`sagong deploy\` to continue, or remove the server from ${SERVER_LIST}`;
   return new CommandErrors([error, new CommandError(`a server is unfinished: ${advice}`)]);
 }

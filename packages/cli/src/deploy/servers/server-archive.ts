@@ -30,14 +30,13 @@ const ARCHIVE_NAME = /^sagong-([\w.+-]+)-linux-(x64|arm64)\.tar\.gz$/;
 const COMPANIONS = ["SHA256SUMS", "install.sh"];
 
 /** Checks the choice, and packs nothing yet. Throws `CommandError`. */
-export function chooseArchives({
-  archive,
-  serverNode = process.execPath,
-}: ArchiveChoice): ServerArchives {
+export function chooseArchives({ archive, serverNode }: ArchiveChoice): ServerArchives {
+  if (archive !== undefined && serverNode !== undefined)
+    throw new CommandError("expected either --archive or --server-node");
   if (archive !== undefined) return findArchives(archive);
   let node: ArchiveNode;
   try {
-    node = inspectNode(serverNode);
+    node = inspectNode(serverNode ?? process.execPath);
   } catch (error) {
     throw new CommandError(`${errorText(error)}. ${ARCHIVE_ADVICE}`);
   }

@@ -6,6 +6,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import { join } from "node:path";
 import { errorText, isRecord } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
+import { DEPLOY_FOLDER } from "../../cluster-folder.js";
 import { CommandError } from "../../objects/session/errors.js";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
 
@@ -21,7 +22,6 @@ export interface ServerList {
   readonly servers: readonly ListedServer[];
 }
 
-export const DEPLOY_FOLDER = ".sagong-deploy";
 export const SERVER_LIST: string = `${DEPLOY_FOLDER}/servers.json`;
 
 /** Returns an empty list if the project has none. Throws `CommandError`. */

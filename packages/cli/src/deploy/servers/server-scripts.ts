@@ -27,7 +27,6 @@ const PACKAGES: Readonly<Record<string, string>> = {
   gzip: "has gzip",
   iproute2: "has ip",
   iptables: "has iptables",
-  kmod: "has modprobe",
   mount: "has mount",
   nftables: "has nft",
   "perl-base": "has perl",

@@ -49,7 +49,11 @@ export async function surveyServers(
     first.cluster?.nodes.some((node) => node.name === name && node.isReady),
   );
   const wanted = [...(resumes || joined.length === 0 ? unfinished : []), ...named];
-  const { members, added, unreachable } = await sortServers(without(wanted, ready), unfinished, context);
+  const { members, added, unreachable } = await sortServers(
+    without(wanted, ready),
+    unfinished,
+    context,
+  );
   const untried = first.cluster ? [] : destinationsOf(without(members, joined));
   const second = await reachCluster(untried, known.caHash, context);
   const cluster = first.cluster ?? second.cluster;
@@ -60,15 +64,21 @@ export async function surveyServers(
   }
   const stranger = members.find(({ caHash }) => caHash !== cluster.caHash);
   if (stranger)
-    throw new CommandError(`${stranger.destination} belongs to another cluster than ${cluster.destination}`);
+    throw new CommandError(
+      `${stranger.destination} belongs to another cluster than ${cluster.destination}`,
+    );
   // A server that was never seen may be a typing error, unless the cluster misses one.
-  const [unseen] = without(named, known.servers).flatMap(({ destination }) => unreachable.get(destination) ?? []);
-  if (unseen !== undefined && cluster.nodes.every((node) => node.isReady)) throw new SshError(unseen);
+  const [unseen] = without(named, known.servers).flatMap(
+    ({ destination }) => unreachable.get(destination) ?? [],
+  );
+  if (unseen !== undefined && cluster.nodes.every((node) => node.isReady))
+    throw new SshError(unseen);
   for (const problem of problems) context.progress.say(`Warning: ${problem}`);
   let list = known;
   for (const { destination, name } of members) list = withServer(list, { destination, name });
   // A member may have finished its start during the survey.
-  const nodes = members.length > 0 ? await withAdminCalls(cluster, context.io, listNodes) : cluster.nodes;
+  const nodes =
+    members.length > 0 ? await withAdminCalls(cluster, context.io, listNodes) : cluster.nodes;
   return { cluster: { ...cluster, nodes }, list, added };
 }
 
@@ -91,7 +101,8 @@ async function sortServers(
         await progress.step(`Waiting for ${destination}`, () => waitForMachine(ssh));
         facts = await pool.inspect(destination);
       }
-      if (facts.machine) members.push({ destination, name: facts.machine.name, caHash: caHashOf(facts) });
+      if (facts.machine)
+        members.push({ destination, name: facts.machine.name, caHash: caHashOf(facts) });
       else added.push({ destination, address, facts, arrivalAddress: ssh.arrivalAddress });
     } catch (error) {
       if (!(error instanceof SshError)) throw error;
@@ -101,7 +112,10 @@ async function sortServers(
   return { members, added, unreachable };
 }
 
-function without(servers: readonly NamedServer[], others: readonly NamedServer[]): readonly NamedServer[] {
+function without(
+  servers: readonly NamedServer[],
+  others: readonly NamedServer[],
+): readonly NamedServer[] {
   return servers.filter(({ destination }) => !destinationsOf(others).includes(destination));
 }
 

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { type Build, isRemoteContext } from "@sagong/compose";
+import { DEPLOY_FOLDER } from "../../cluster-folder.js";
 import { patternLines } from "../file-patterns.js";
 
 type BuildFiles = Pick<Build, "context" | "dockerfile" | "dockerfileText">;
@@ -33,11 +34,11 @@ export function ignoreFiles(build: BuildFiles): readonly string[] {
 
 /**
  * The patterns for files that the context ignores. They include the cluster's data folder, which
- * changes all the time and contains private keys.
+ * changes all the time and contains private keys, and the access to a project's servers.
  */
 export function ignoredPatterns(build: BuildFiles, dataDir: string): readonly string[] {
   const text = readText(ignoreFiles(build).find(existsSync)) ?? "";
-  return [...patternLines(text), ...dataDirPatterns(build.context, dataDir)];
+  return [...patternLines(text), ...dataDirPatterns(build.context, dataDir), `**/${DEPLOY_FOLDER}`];
 }
 
 export function dataDirPatterns(context: string, dataDir: string): readonly string[] {

@@ -117,6 +117,7 @@ it("builds only after one of the build's inputs has changed", async () => {
     ["no change", () => {}, 0],
     ["same content", () => write("shop/a.txt", ""), 0],
     ["ignored file", () => write("shop/a.log", "1"), 0],
+    ["access to servers", () => write("shop/.sagong-deploy/kubeconfig", "1"), 0],
     ["data of the cluster", () => write("shop/.sagong/lock", "1"), 0],
     ["exception", () => write("shop/keep.log", "1"), 1],
     ["same size", () => write("shop/keep.log", "2"), 1],

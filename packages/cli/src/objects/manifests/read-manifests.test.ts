@@ -17,6 +17,8 @@ beforeAll(() => {
   folder = mkdtempSync(`${tmpdir()}/sagong-manifests-`);
   mkdirSync(`${folder}/sub`);
   mkdirSync(`${folder}/empty`);
+  mkdirSync(`${folder}/.sagong-deploy`);
+  writeFileSync(`${folder}/.sagong-deploy/servers.json`, "{}");
   writeFileSync(`${folder}/b.yaml`, map("b"));
   writeFileSync(
     `${folder}/a.json`,

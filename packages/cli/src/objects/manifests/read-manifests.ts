@@ -14,6 +14,7 @@ import {
   ObjectError,
   parseManifests,
 } from "@sagong/client/objects";
+import { DEPLOY_FOLDER } from "../../cluster-folder.js";
 import type { Io } from "../../terminal.js";
 import { CommandError, throwAll, unexpectedArgumentsError } from "../session/errors.js";
 import type { Session } from "../session/session.js";
@@ -137,7 +138,7 @@ function filesIn(folder: string, recursive: boolean): readonly SourceFile[] {
   return entries.flatMap((entry): readonly SourceFile[] => {
     const path = join(folder, entry.name);
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
-      return recursive ? filesIn(path, recursive) : [];
+      return recursive && entry.name !== DEPLOY_FOLDER ? filesIn(path, recursive) : [];
     }
     return EXTENSIONS.includes(extname(path)) ? [{ source: path, path }] : [];
   });
