@@ -220,6 +220,12 @@ describe("nodes/proxy", () => {
     expect(other).toMatchObject({ code: 400, message: "address not allowed" });
   });
 
+  it("passes a POST for backups to the agent, only at the exact path", async () => {
+    const post = (path: string) => get(`/api/v1/nodes/node-1/proxy/${path}`, { method: "POST" });
+    expect((await post("backups")).status).toBe(404); // This agent has no backups.
+    expect((await post("backups/more")).status).toBe(405);
+  });
+
   it("allows neither writes nor streams", async () => {
     const path = "/api/v1/nodes/node-1/proxy/exec/default/web/main?command=true&output=1";
     expect((await get(path, { method: "POST" })).status).toBe(405);

@@ -65,6 +65,16 @@ it("a node cannot set restricted labels, taints or owners on itself", async () =
   await patch({ metadata: { labels: { "example.com/disk": "slow" } } });
 });
 
+it("a node cannot name a Secret for backups in the status of its pod", async () => {
+  const key = { namespace: "default", name: "saved" };
+  const spec = { nodeName: "e", containers: [{ name: "main", image: "a" }] };
+  await cluster.client.create(PODS, { metadata: key, spec });
+  const patch = { metadata: { annotations: { "sagong.dev/backup": "keys" } } };
+  await expect(
+    clientOf("e").patch(PODS, key, patch, { type: "merge", subresource: "status" }),
+  ).rejects.toThrow("cannot update the annotation sagong.dev/backup");
+});
+
 it("a node can create only mirror pods, and they must not reference other objects", async () => {
   await clientOf("d").create(NODES, { metadata: { name: "d" } });
   const containers = [{ name: "main", image: "a" }];

@@ -125,9 +125,11 @@ export const NOT_RUN: Readonly<Record<string, string>> = {
     "dev up, dev ps, dev logs, dev stop, dev start, dev restart, dev down",
   "It needs a project with releases. Its own tests plant secrets and escape sequences":
     "deploy, releases, rollback",
+  "It saves a data folder, or needs node agents with restic. It escapes each line of a node":
+    "backup",
   "It prints the streams of a container through the code of exec": "dev exec, dev run",
   "It works on the machine or on a data folder, and reads no objects or keys":
-    "stop, doctor, backup, upgrade, certs, uninstall, image, operator, kv snapshot, kv backup",
+    "stop, doctor, upgrade, certs, uninstall, image, operator, kv snapshot, kv backup",
   "It prints only text of our own": "alerts, completion, kv completion, kv version",
   "It prints only numbers, addresses and its own arguments":
     "kv compaction, kv lease, kv endpoint health, kv endpoint hashkv, kv status, kv member add, kv member remove, kv member update, kv member promote, kv alarm, kv downgrade, kv defrag, kv move-leader, kv auth, kv user passwd, kv check, kv migrate, kv make-mirror",

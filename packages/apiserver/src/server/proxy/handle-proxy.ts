@@ -12,6 +12,7 @@ import { badRequest, methodNotAllowed, type ServedDefinition } from "@sagong/api
 import { imageActionOf } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
+import { BACKUPS_PATH } from "@sagong/client/agent";
 import { type UpgradeResponse, waitForResponse } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { forwardBody } from "../forward-body.js";
@@ -36,7 +37,7 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
   const { info, request, response, server, signal, url } = call;
   const { namespace = "", name: id = "", proxied = "", resource } = info;
   const target = await proxyTarget({ resource, namespace, id }, server);
-  if (target.kind === "node" && !isImageAction(call, target)) requireReadMethod(request);
+  if (target.kind === "node" && !isDeployAction(call, target)) requireReadMethod(request);
   const isUpgrade = request.takeConnection !== undefined;
   // Redirects to the path with a slash at its end, so that relative links of pages work.
   if (proxied === "" && !isUpgrade && (request.method === "GET" || request.method === "HEAD")) {
@@ -62,15 +63,17 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
 }
 
 /**
- * Whether the request is one of those with which `sagong deploy` sends images. They need the right
- * `create nodes/proxy`. The path must match exactly, so that it cannot lead to another route.
+ * Whether the request is one of those with which `sagong deploy` sends images, or one of
+ * `sagong backup`. They need the right `create nodes/proxy`. The path must match exactly, so that it
+ * cannot lead to another route.
  */
-function isImageAction(
+function isDeployAction(
   { info: { proxied = "" }, request }: ProxyCall,
   { agent }: NodeTarget,
 ): boolean {
   const isPlainPost = request.method === "POST" && !request.takeConnection;
-  return isPlainPost && !agent.isKubelet && imageActionOf(proxied) !== undefined;
+  const isKnown = proxied === `/${BACKUPS_PATH}` || imageActionOf(proxied) !== undefined;
+  return isPlainPost && !agent.isKubelet && isKnown;
 }
 
 /**
