@@ -9,6 +9,7 @@
  *   PostgreSQL for images;
  * - Patroni, which fails over PostgreSQL with the store;
  * - sshd for the servers of deployments;
+ * - pebble, an ACME server for tests;
  * - buildah and podman, which build images;
  * - Prometheus and promtool, and systemd to check its units;
  * - kube-apiserver, kube-controller-manager and kube-scheduler, from conda-forge;
@@ -65,6 +66,7 @@ const DEBIAN = {
   openssl: "openssl",
   pasta: "passt",
   patroni: "patroni python3-etcd",
+  pebble: "pebble",
   podman: "podman",
   prometheus: "prometheus",
   restic: "restic",

@@ -24,6 +24,7 @@ export type Tool =
   | "patroni"
   | "podman"
   | "prometheus"
+  | "pebble"
   | "promtool"
   | "skopeo"
   | "slirp4netns"

@@ -14,6 +14,7 @@ export {
 export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";
 export { type Random, randomBelow, randomFraction, randomId, seededRandom } from "./random.js";
 // Bytes
+export { hashText } from "./hash-text.js";
 export {
   compareBytes,
   totalByteLength,

@@ -4,6 +4,11 @@
  */
 import type { KeyObject } from "node:crypto";
 import {
+  GATEWAY_CLASSES,
+  GATEWAYS,
+  HTTP_ROUTES,
+  INGRESS_CLASSES,
+  INGRESSES,
   isServed,
   type Resource,
   RESOURCE_CLAIMS,
@@ -13,6 +18,7 @@ import {
 import type { ControllerAccount } from "@sagong/api/access";
 import type { NodeClient } from "@sagong/client/agent";
 import type { Controller, ControllerContext, EventRecorder } from "@sagong/client/controller";
+import { AcmeStarter } from "./acme/starter.js";
 import { AttachDetachController } from "./attach-detach/reconciler.js";
 import { BootstrapSigner } from "./bootstrap-signer/reconciler.js";
 import { BootstrapTokenCleaner } from "./bootstrap-token-cleaner/reconciler.js";
@@ -87,6 +93,11 @@ export interface ControllerSettings {
    * get no tokens.
    */
   readonly openTokenKey?: (() => KeyObject) | undefined;
+  /**
+   * Whether certificates are ordered by ACME. Default: no, because copies and simulations of a
+   * cluster must not contact an authority.
+   */
+  readonly ordersCertificates?: boolean | undefined;
 }
 
 export interface ControllerDependencies {
@@ -186,6 +197,9 @@ export function deferredControllers(
       : []),
     ...(serves(VOLUME_ATTACHMENTS, VOLUME_SNAPSHOTS) ? driverControllers(settings, parts) : []),
     ...identityControllers(settings, context),
+    ...(settings.ordersCertificates && serves(INGRESSES, INGRESS_CLASSES)
+      ? [new AcmeStarter(context, { hasGateways: serves(GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES) })]
+      : []),
   ];
 }
 

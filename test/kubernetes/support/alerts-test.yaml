@@ -38,6 +38,7 @@ tests:
       - { series: 'sagong_backup_failures{instance="a"}', values: 0x90 }
       - { series: 'sagong_volume_backup_failures{instance="a"}', values: 0x90 }
       - { series: 'sagong_volume_backup_due_timestamp_seconds{instance="a"}', values: 3600x90 }
+      - { series: 'sagong_acme_renewal_overdue_seconds{secret="web"}', values: 0+60x90 }
       - { series: 'container_fs_usage_bytes{instance="a", id="/"}', values: 50x90 }
       - { series: 'container_fs_limit_bytes{instance="a", id="/"}', values: 100x90 }
       # A container that was restarted long ago.
@@ -94,6 +95,7 @@ tests:
       - { series: 'sagong_backup_failures{instance="a"}', values: 3x90 }
       - { series: 'sagong_volume_backup_failures{instance="a"}', values: 3x90 }
       - { series: 'sagong_volume_backup_due_timestamp_seconds{instance="a"}', values: -7200x90 }
+      - { series: 'sagong_acme_renewal_overdue_seconds{secret="web"}', values: 86400+60x90 }
       - { series: 'container_fs_usage_bytes{instance="a", id="/"}', values: 90x90 }
       - { series: 'container_fs_limit_bytes{instance="a", id="/"}', values: 100x90 }
       # With the longest back-off, a container restarts every five minutes.
@@ -108,6 +110,7 @@ tests:
           - { labels: '{alertname="SagongApiServerErrors"}', value: 1 }
           - { labels: '{alertname="SagongBackupFails"}', value: 1 }
           - { labels: '{alertname="SagongCertificateExpires"}', value: 1 }
+          - { labels: '{alertname="SagongCertificateNotRenewed"}', value: 1 }
           - { labels: '{alertname="SagongComponentDown"}', value: 1 }
           - { labels: '{alertname="SagongNodeDiskNearlyFull"}', value: 1 }
           - { labels: '{alertname="SagongNodeNotReady"}', value: 1 }

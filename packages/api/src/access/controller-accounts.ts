@@ -1,9 +1,10 @@
 /**
  * The controllers' service accounts in kube-system. The names match those that
- * kube-controller-manager uses with --use-service-account-credentials. `config-restart-controller`
- * and `start-order-controller` exist only in Sagong. Pure.
+ * kube-controller-manager uses with --use-service-account-credentials. `acme-controller`,
+ * `config-restart-controller` and `start-order-controller` exist only in Sagong. Pure.
  */
 export const CONTROLLER_ACCOUNTS = [
+  "acme-controller",
   "attachdetach-controller",
   "bootstrap-signer",
   "certificate-controller",

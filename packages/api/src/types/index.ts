@@ -1,4 +1,27 @@
 /** Rules for the types that several kinds share. */
+export {
+  ACME_REASONS,
+  acmeMessagePrefix,
+  acmeStatusOf,
+  issuedAnnotations,
+  readIssuedCertificate,
+} from "./acme-certificate.js";
+export {
+  ACME_CHALLENGES,
+  ACME_SETTINGS,
+  type AcmeHost,
+  type AcmeSettings,
+  findAcmeHost,
+  formatAcmeHost,
+  parseAcmeSettings,
+} from "./acme-config-maps.js";
+export {
+  ACME_RETRY,
+  type AcmeRequest,
+  acmeRequestsOfGateway,
+  acmeRequestsOfIngress,
+  asksForAcme,
+} from "./acme-requests.js";
 export { checkNodeAffinity } from "./affinity.js";
 export {
   allowedBackupFolders,

@@ -117,6 +117,14 @@ const CONTROL_PLANE: RuleGroup = {
       description:
         "{{ $labels.instance }} has failed {{ $value }} times since its last backup. The output of `sagong init` or `sagong join` there says why.",
     }),
+    alert("SagongCertificateNotRenewed", {
+      expr: "max by (namespace, secret) (sagong_acme_renewal_overdue_seconds) > 6 * 3600",
+      for: "10m",
+      severity: "warning",
+      summary: "A site's certificate is not renewed.",
+      description:
+        "The certificate in secret {{ $labels.namespace }}/{{ $labels.secret }} should have been renewed {{ $value | humanizeDuration }} ago. `sagong why` for its ingress or gateway says why.",
+    }),
     alert("SagongCertificateExpires", {
       expr: "min by (instance) ({__name__=~'kubelet_certificate_manager_(client|server)_ttl_seconds'}) < 14 * 86400",
       for: "1h",

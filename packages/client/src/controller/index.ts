@@ -29,7 +29,6 @@ export { ObjectQueue } from "./object-queue.js";
 export {
   controllerOf,
   controllerRef,
-  hashText,
   isBeingDeleted,
   referenceTo,
   templateHash,

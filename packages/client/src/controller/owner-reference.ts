@@ -4,6 +4,7 @@ import { writeJson } from "@sagong/api/codec";
 import type { ObjectReference, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { safeEncode } from "@sagong/api/meta";
+import { hashText } from "@sagong/base";
 
 export function controllerRef(
   owner: Stored,
@@ -39,11 +40,4 @@ export function isBeingDeleted({ metadata }: KubeObject): boolean {
  */
 export function templateHash(template: PodTemplateSpec | undefined, collisionCount = 0): string {
   return safeEncode(hashText(writeJson(template) + collisionCount));
-}
-
-/** FNV-1a hash of a JSON text: short and stable. */
-export function hashText(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash >>> 0;
 }

@@ -22,6 +22,8 @@ import { EXTENSION_REQUEST } from "./certificate-request.js";
 
 export interface RequestContent {
   readonly subject: Subject;
+  /** DNS names of the server. Default: none. */
+  readonly names?: readonly string[];
   /** IPv4 and IPv6 addresses of the server. */
   readonly addresses: readonly string[];
 }
@@ -31,18 +33,19 @@ const ECDSA_WITH_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
 
 /** Returns the request in PEM format. */
 export function writeCertificateRequest(
-  { subject, addresses }: RequestContent,
+  { subject, names = [], addresses }: RequestContent,
   privateKey: KeyObject,
 ): string {
   const publicKey = createPublicKey(privateKey).export({ type: "spki", format: "der" });
-  const names = encodeASN1(sequence(...alternativeNames([], addresses)));
-  const extensions = sequence(sequence(oid(SUBJECT_ALTERNATIVES), new ASN1OctetString(names)));
+  const alternatives = alternativeNames(names, addresses);
+  const encoded = encodeASN1(sequence(...alternatives));
+  const extensions = sequence(sequence(oid(SUBJECT_ALTERNATIVES), new ASN1OctetString(encoded)));
   const attribute = sequence(oid(EXTENSION_REQUEST), new ASN1EncodableSet([extensions]));
   const content = sequence(
     new ASN1Integer(VERSION_1),
     parseASN1NoLeftoverBytes(encodeName(subject)),
     parseASN1NoLeftoverBytes(publicKey),
-    encodeTagged(0, addresses.length === 0 ? new Uint8Array() : encodeASN1(attribute)),
+    encodeTagged(0, alternatives.length === 0 ? new Uint8Array() : encodeASN1(attribute)),
   );
   const signature = sign("sha256", encodeASN1(content), privateKey);
   return pemText(

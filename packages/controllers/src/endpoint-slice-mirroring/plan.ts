@@ -9,7 +9,8 @@ import type { EndpointPort, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import { type IpFamily, ipFamilyOf, sliceSuffix } from "@sagong/api/meta";
 import { TRIGGER_TIME } from "@sagong/api/types";
-import { controllerRef, hashText } from "@sagong/client/controller";
+import { hashText } from "@sagong/base";
+import { controllerRef } from "@sagong/client/controller";
 import { repackSubsets } from "../endpoint-slice/subsets.js";
 
 export const MIRRORED_BY = "endpointslicemirroring-controller.k8s.io";

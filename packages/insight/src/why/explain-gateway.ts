@@ -5,8 +5,11 @@
 import { GATEWAY_CLASSES, GATEWAYS, type Stored } from "@sagong/api";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
+import { CONTROLLER_NAME } from "@sagong/api/kinds";
+import { acmeRequestsOfGateway } from "@sagong/api/types";
 import { formatCount } from "@sagong/base";
 import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
+import { explainAcme } from "./explain-acme.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 
@@ -22,6 +25,11 @@ export function explainGateway(facts: Facts, gateway: Stored<Gateway>): Answer {
     const help = [`use a class from kubectl get gatewayclasses, or create ${name}`];
     return problemAnswer(about, `names the class ${name}, which does not exist`, { field, help });
   }
+  const requests = acmeRequestsOfGateway(gateway);
+  const usesAcme =
+    requests.length > 0 &&
+    (found ? found.spec.controllerName === CONTROLLER_NAME : name === "sagong");
+  const certificates = usesAcme ? explainAcme(facts, { about, object: gateway }, requests) : [];
   const listeners = status?.listeners ?? [];
   const errors = listeners.flatMap((listener) => {
     const bad = firstFalseCondition(listener.conditions);
@@ -30,11 +38,13 @@ export function explainGateway(facts: Facts, gateway: Stored<Gateway>): Answer {
   });
   const own = firstFalseCondition(status?.conditions);
   const all = errors.length > 0 || !own ? errors : [explainCondition(about, "", own, "status")];
-  if (all.length > 0) return combineProblems(about, all);
+  const problems = [...certificates.filter(({ isWell }) => !isWell), ...all];
+  if (problems.length > 0) return combineProblems(about, problems);
   if (!isAccepted(status?.conditions))
     return explainMissingStatus(about, `the controller of its class ${name}`);
   const routes = listeners.reduce((sum, { attachedRoutes }) => sum + attachedRoutes, 0);
-  return healthyAnswer(about, `accepts requests for ${formatCount(routes, "route")}`);
+  const answer = healthyAnswer(about, `accepts requests for ${formatCount(routes, "route")}`);
+  return certificates.length === 0 ? answer : { ...answer, causes: certificates };
 }
 
 export function explainHttpRoute(facts: Facts, route: Stored<HTTPRoute>): Answer {

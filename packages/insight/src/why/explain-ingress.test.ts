@@ -12,6 +12,7 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
+import { issuedAnnotations } from "@sagong/api/types";
 import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { explainFirstObject } from "./testing/why-of.js";
@@ -34,6 +35,38 @@ function ingress(service: string, port: number, spec: object = {}, status: objec
 }
 
 const BACKEND = "spec.rules[0].http.paths[0].backend";
+
+describe("explain() of certificates by ACME", () => {
+  const explainWith = (hosts: readonly string[], ...objects: readonly KubeObject[]) => {
+    const one = ingress("web", 80, { tls: [{ hosts, secretName: "tls" }] });
+    const annotations = { "kubernetes.io/tls-acme": "true" };
+    const asking = { ...one, metadata: { ...one.metadata, annotations } };
+    return explainFirstObject(INGRESSES, { objects: [asking, CLASS, BY_HAND, ...objects] });
+  };
+  const issued = (notAfterMs: number, chain = "YQ=="): KubeObject => {
+    const certificate = { server: "", hosts: ["web.test"], renewAtMs: notAfterMs, notAfterMs };
+    const secret = object(SECRETS, "tls", { data: { "tls.crt": chain, "tls.key": "YQ==" } });
+    const annotations = issuedAnnotations(certificate, "YQ==");
+    return { ...secret, metadata: { ...secret.metadata, annotations } };
+  };
+  const LATE_MS = Date.UTC(2200, 0, 1);
+
+  it.each([
+    [["web.test"], [], "which has not been issued yet"],
+    [["web.test"], [issued(0)], "which expired at 1970-01-01T00:00:00Z"],
+    [["web.test", "new.test"], [issued(LATE_MS)], "which does not include new.test yet"],
+    [["*.web.test"], [], "gets no certificate: *.web.test is a wildcard"],
+  ])("reports a problem with %j", (hosts, secrets, text) => {
+    const answer = explainWith(hosts, ...secrets);
+    expect(answer.isWell).toBe(false);
+    expect(answer.text).toContain(text);
+  });
+
+  it("says how long a certificate is valid, or that someone replaced it", () => {
+    expect(explainWith(["web.test"], issued(LATE_MS)).causes?.[0]?.text).toContain("until 2200");
+    expect(explainWith(["web.test"], issued(0, "Yg==")).causes?.[0]?.text).toContain("not renew");
+  });
+});
 
 describe("explain() of ingresses", () => {
   it("finds no problem with an ingress that routes to a service", () => {

@@ -12,6 +12,7 @@ import {
   findForeignSettings,
   isOurIngress,
 } from "@sagong/api/kinds";
+import { acmeRequestsOfIngress } from "@sagong/api/types";
 import { formatCount, quoteIfNeeded } from "@sagong/base";
 import {
   type Answer,
@@ -21,6 +22,7 @@ import {
   healthyAnswer,
   withNamespace,
 } from "./answer.js";
+import { explainAcme } from "./explain-acme.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainNoEndpoints, explainUnready } from "./explain-service.js";
 import type { Facts } from "./facts.js";
@@ -39,15 +41,20 @@ export function explainIngress(facts: Facts, ingress: Stored<Ingress>): Answer {
   if (held) return held;
   const backends = backendsOf(ingress);
   const annotations = explainAnnotations(facts, ingress);
+  const requests = acmeRequestsOfIngress(ingress);
+  const usesAcme = requests.length > 0 && isServedBySagong(facts, ingress);
+  const certificates = usesAcme
+    ? explainAcme(facts, { about, object: ingress }, requests)
+    : certificateErrors(facts, ingress);
   const errors = [
     ...annotations.errors,
     ...classError(facts, ingress),
-    ...certificateErrors(facts, ingress),
+    ...certificates.filter(({ isWell }) => !isWell),
     ...backends.flatMap((one) => backendError(facts, ingress, one)),
   ];
   const [first, ...others] = errors;
   if (!first) {
-    const { notes: causes } = annotations;
+    const causes = [...annotations.notes, ...certificates];
     const answer = healthyAnswer(
       about,
       `forwards ${formatCount(backends.length, "path")} to services`,

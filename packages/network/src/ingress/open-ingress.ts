@@ -11,6 +11,7 @@ import {
 } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
 import { GatewayInformers, servesGateways, TLS_SECRETS } from "./gateway-informers.js";
+import { AcmeChallenges } from "./http/acme-challenges.js";
 import { Certificates } from "./http/certificates.js";
 import { ConnectionPool } from "./http/connection-pool.js";
 import { Http2Client } from "./http/http2-client.js";
@@ -78,6 +79,7 @@ export function openIngress(
     table: () => routes.table,
     endpointsOf: (key) => routes.endpointsOf(key),
     doors: () => [open, nodePortsOf(service.service)],
+    challenges: new AcmeChallenges(dependencies),
     askHttp1: http1.ask,
     askHttp2: http2.ask,
   });

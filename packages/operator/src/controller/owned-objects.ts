@@ -16,13 +16,12 @@ import {
   type Stored,
 } from "@sagong/api";
 import { fieldOf, writeJson } from "@sagong/api/codec";
-import { isRecord } from "@sagong/base";
+import { isRecord, hashText } from "@sagong/base";
 import {
   BY_CONTROLLER,
   type ControllerContext,
   controllerOf,
   controllerRef,
-  hashText,
   isBeingDeleted,
   MutationCache,
 } from "@sagong/client/controller";

@@ -212,6 +212,7 @@ export function runControllers(
           const pair = await api.pki.clientCertificate("controller-manager", subject);
           return { ...pair, ca: api.pki.ca };
         },
+        ordersCertificates: layout.isKept, // Temporary clusters have no ingress.
         nodeRanges: nodeRanges(layout),
         loadBalancerPool: proxyMode === "none" ? undefined : loadBalancerIps.split(","),
       },

@@ -70,6 +70,11 @@ export const COMPONENT_ROLES: Readonly<Record<string, ComponentRole>> = {
     to: [userSubject("system:kube-controller-manager")],
     rules: [resourceRule("create", "nodes/csi")],
   },
+  // The controller writes the secrets of certificates in all namespaces.
+  "sagong:acme": {
+    to: [serviceAccountSubject("acme-controller")],
+    rules: [resourceRule("create get update", "secrets"), EVENTS],
+  },
   "sagong:dns": {
     to: [DNS],
     rules: [
@@ -114,5 +119,21 @@ export const COMPONENT_NAMESPACE_ROLES: readonly NamespaceRole[] = [
       resourceRule("create delete patch update", "endpointslices", "discovery.k8s.io"),
     ],
     to: [DNS, INGRESS],
+  },
+  {
+    namespace: "kube-system",
+    name: "sagong:acme",
+    rules: [
+      resourceRule("create", "configmaps"),
+      resourceRule("get", "configmaps", "core", "acme acme-challenges"),
+      resourceRule("update", "configmaps", "core", "acme-challenges"),
+    ],
+    to: [serviceAccountSubject("acme-controller")],
+  },
+  {
+    namespace: "kube-system",
+    name: "sagong:acme-challenges",
+    rules: [resourceRule("get", "configmaps", "core", "acme-challenges")],
+    to: [INGRESS],
   },
 ];

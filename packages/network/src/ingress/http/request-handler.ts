@@ -6,18 +6,20 @@ import type { RouteTable } from "../routes/route-table.js";
 import { applyPathChange, type PortPair, redirectTarget } from "../routes/change-path.js";
 import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.js";
 import { ServiceClient, type ServiceClientParts } from "./service-client.js";
+import { type AcmeChallenges, CHALLENGE_PATH } from "./acme-challenges.js";
 import { Cancellation } from "./cancellation.js";
 import { copyRequest } from "./mirror-request.js";
 import type { Exchange } from "./exchange.js";
 import { applyHeaderChange, fieldLine, requestLines } from "./forwarded-headers.js";
 import { type ErrorResponse, RequestHead } from "./request-head.js";
-import { respondWithText, pipeUpgradedStreams } from "./write-response.js";
+import { respondWithBody, respondWithText, pipeUpgradedStreams } from "./write-response.js";
 
 export interface RequestHandlerParts extends ServiceClientParts {
   /** Undefined until the informers have synced. */
   readonly table: () => RouteTable | undefined;
   /** The ports that clients connect to, in addition to 80 and 443. */
   readonly doors: () => readonly PortPair[];
+  readonly challenges: Pick<AcmeChallenges, "find">;
   readonly random: Random;
 }
 
@@ -29,6 +31,7 @@ const COPY_MS = 60_000;
 const NO_MIRRORS: readonly Mirror[] = [];
 
 const NOT_FOUND = "no ingress or route matches this host and path";
+const NO_CHALLENGE = "there is no such challenge";
 const NOT_LISTED = "the ingress does not accept requests from your address";
 const NOWHERE = "the route has no existing service that it may use";
 const LATE = "the service did not respond within the timeout of its route";
@@ -50,6 +53,29 @@ export class RequestHandler {
   handle(exchange: Exchange): void {
     const head = RequestHead.read(exchange);
     if ("text" in head) return respondWithText(exchange, head);
+    if (!head.path.startsWith(CHALLENGE_PATH) || head.method !== "GET")
+      return this.#route(exchange, head);
+    this.#answerChallenge(exchange, head).catch((error: unknown) => {
+      this.#parts.logger.error("cannot answer a challenge", { error: errorText(error) });
+      respondWithText(exchange, { status: 500, text: "the ingress cannot answer the challenge" });
+    });
+  }
+
+  /**
+   * Answers the challenges of Sagong's orders, whatever protects the host's routes. Only the
+   * namespace that owns the host may answer other challenges.
+   */
+  async #answerChallenge(exchange: Exchange, head: RequestHead): Promise<void> {
+    const host = await this.#parts.challenges.find(head.host);
+    const token = head.path.slice(CHALLENGE_PATH.length);
+    const answer = host?.answers.find((one) => one.startsWith(`${token}.`));
+    if (answer !== undefined) return respondWithBody(exchange, 200, answer);
+    if (host && this.#parts.table()?.find(head)?.origin.namespace !== host.namespace)
+      return respondWithText(exchange, { status: 404, text: NO_CHALLENGE });
+    this.#route(exchange, head);
+  }
+
+  #route(exchange: Exchange, head: RequestHead): void {
     const table = this.#parts.table();
     if (!table)
       return respondWithText(exchange, {

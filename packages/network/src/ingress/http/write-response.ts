@@ -11,7 +11,17 @@ export function respondWithText(
   { status, text }: { readonly status: number; readonly text: string },
   lines = "",
 ): void {
-  const body = Buffer.from(`${status}: ${text}\n`);
+  respondWithBody(exchange, status, `${status}: ${text}\n`, lines);
+}
+
+/** Sends exactly this text. */
+export function respondWithBody(
+  exchange: Exchange,
+  status: number,
+  text: string,
+  lines = "",
+): void {
+  const body = Buffer.from(text);
   exchange.respond({
     status,
     lines: `${lines}content-type: text/plain; charset=utf-8\r\n`,

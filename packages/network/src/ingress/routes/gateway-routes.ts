@@ -17,6 +17,7 @@ import type {
   ReferenceGrant,
 } from "@sagong/api/gen/gateway-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
+import { acmeRequestsOfGateway } from "@sagong/api/types";
 import type { CertificateBinding } from "./certificate-use.js";
 import {
   actionOf,
@@ -32,6 +33,7 @@ import {
   isReferenceGranted,
   allowsRoutesFrom,
 } from "./listeners.js";
+import { fallbackRedirects, redirectedHostsOf, redirectRoute } from "./redirect-acme-hosts.js";
 import type { PatternCompiler } from "./regular-expression.js";
 import type { Action, Backend, Entry, Mirror, Route, ServicePortKey } from "./route.js";
 import { backendProtocolOf } from "./service-endpoints.js";
@@ -110,10 +112,13 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
             planned: { name: listener.name, fault, referenceFault, attachedRoutes: 0 },
           };
         });
-        return [keyText(keyOf(gateway)), { gateway, listeners }] as const;
+        const redirected = redirectedHostsOf(gateway, acmeRequestsOfGateway(gateway));
+        return [keyText(keyOf(gateway)), { gateway, listeners, redirected }] as const;
       }),
   );
-  const routes: Route[] = [];
+  const routes = [...gateways.values()].flatMap(({ gateway, redirected }) =>
+    fallbackRedirects(gateway, redirected),
+  );
   const parents = new Map<string, PlannedParent[]>();
   for (const route of objects.routes) {
     const ofRoute = (route.spec.parentRefs ?? []).flatMap((parentRef): PlannedParent[] => {
@@ -131,7 +136,7 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
         return [{ parentRef, fault, referenceFault }];
       }
       for (const { planned } of attached) planned.attachedRoutes++;
-      routes.push(...own);
+      routes.push(...own.flatMap((one) => redirectRoute(one, parent.redirected)));
       return [{ parentRef, fault: undefined, referenceFault }];
     });
     if (ofRoute.length > 0) parents.set(keyText(keyOf(route)), ofRoute);

@@ -2,14 +2,20 @@
 import { keyOf } from "@sagong/api";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
 import { findForeignSettings } from "@sagong/api/kinds";
+import { acmeRequestsOfIngress } from "@sagong/api/types";
 import { applyAccessRestrictions } from "./protect-route.js";
+import { fallbackRedirects, redirectedHostsOf, redirectRoute } from "./redirect-acme-hosts.js";
 import type { Action, Entry, Route } from "./route.js";
 
 const ENTRIES: readonly Entry[] = ["http", "https"];
 
 export function ingressRoutes(ingress: Ingress): readonly Route[] {
   const settings = findForeignSettings(ingress);
-  return routesOfSpec(ingress).flatMap((route) => applyAccessRestrictions(route, settings));
+  const redirected = redirectedHostsOf(ingress, acmeRequestsOfIngress(ingress));
+  return routesOfSpec(ingress)
+    .flatMap((route) => applyAccessRestrictions(route, settings))
+    .flatMap((route) => redirectRoute(route, redirected))
+    .concat(fallbackRedirects(ingress, redirected));
 }
 
 function routesOfSpec(ingress: Ingress): readonly Route[] {

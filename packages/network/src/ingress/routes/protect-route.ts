@@ -8,7 +8,7 @@ const CLOSED: Action = {
   status: 403,
   text: "the ingress is closed, because it has a protecting annotation that cannot be applied",
 };
-const TO_HTTPS: Action = { type: "redirect", status: 308, scheme: "https" };
+export const TO_HTTPS: Action = { type: "redirect", status: 308, scheme: "https" };
 
 export function applyAccessRestrictions(route: Route, settings: ForeignSettings): readonly Route[] {
   const { closedBy, allowLists, denied, needsHttps } = settings;

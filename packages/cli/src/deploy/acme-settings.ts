@@ -1,0 +1,43 @@
+/** Writes the flags `--acme-server`, `--acme-email` and `--acme-ca` to the cluster. */
+import { CONFIG_MAPS, isApiError } from "@sagong/api";
+import { ACME_SETTINGS, parseAcmeSettings } from "@sagong/api/types";
+import type { ObjectClient } from "@sagong/client";
+import { ClusterError } from "@sagong/orchestrator/parts";
+
+/** Undefined keeps a setting. An empty text restores its default. */
+export interface AcmeChoice {
+  readonly server?: string | undefined;
+  readonly email?: string | undefined;
+  /** PEM text, not the name of a file. */
+  readonly ca?: string | undefined;
+}
+
+/** Throws `ClusterError` if a value is invalid. */
+export function checkAcmeChoice(choice: AcmeChoice): void {
+  const settings = parseAcmeSettings(givenValues(choice));
+  if (typeof settings === "string") throw new ClusterError(`--acme-${settings}`);
+}
+
+/** Call it before the ingresses are applied. Sends no request if no setting is given. */
+export async function applyAcmeSettings(
+  client: Pick<ObjectClient, "create" | "patch">,
+  choice: AcmeChoice,
+): Promise<void> {
+  checkAcmeChoice(choice);
+  const data = givenValues(choice);
+  if (Object.keys(data).length === 0) return;
+  try {
+    await client.create(CONFIG_MAPS, { metadata: ACME_SETTINGS, data });
+  } catch (error) {
+    if (!isApiError(error, "AlreadyExists")) throw error;
+    await client.patch(CONFIG_MAPS, ACME_SETTINGS, { data }, { type: "merge" });
+  }
+}
+
+function givenValues({ server, email, ca }: AcmeChoice): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries({ server, email, ca }).flatMap(([key, value]) =>
+      value === undefined ? [] : [[key, value]],
+    ),
+  );
+}

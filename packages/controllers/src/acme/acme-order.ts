@@ -1,0 +1,127 @@
+/**
+ * The steps of an ACME order (RFC 8555, 7.4). Each step begins with the state that the authority
+ * reports, so another process can continue an order at any point.
+ */
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { errorText, isRecord } from "@sagong/base";
+import { writeCertificateRequest } from "@sagong/client/pki";
+import { type AcmeClient, AcmeError, describeProblem, locationOf } from "./acme-client.js";
+import { newPrivateKey } from "./acme-store.js";
+import type { OpenOrder } from "./plan.js";
+
+export interface DownloadedCertificate {
+  /** PEM certificates, the host's first. */
+  readonly chain: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+interface Authorization {
+  readonly host: string;
+  readonly status: unknown;
+  /** The HTTP-01 challenge. Empty if the authority offers none. */
+  readonly challenge: Readonly<Record<string, unknown>>;
+}
+
+/** Creates the order. The authority checks no challenge before `advanceOrder`. */
+export async function createOrder(acme: AcmeClient, hosts: readonly string[]): Promise<OpenOrder> {
+  const identifiers = hosts.map((value) => ({ type: "dns", value }));
+  const response = await acme.post(acme.urlOf("newOrder"), { identifiers });
+  const answers: Record<string, string> = {};
+  for (const { host, status, challenge } of await readAuthorizations(acme, response.json)) {
+    if (status !== "pending") continue;
+    const { token } = challenge;
+    if (typeof token !== "string" || !/^[\w-]{1,256}$/.test(token))
+      throw new AcmeError(`the authority offers no HTTP-01 challenge for ${host}`);
+    answers[host] = await acme.answerFor(token);
+  }
+  return { url: locationOf(response), privateKey: newPrivateKey(), answers };
+}
+
+/**
+ * Takes the next step. The order's answers must be published. Returns undefined if the authority is
+ * still working, and rejects with `AcmeError` if the order has failed.
+ */
+export async function advanceOrder(
+  acme: AcmeClient,
+  { url, privateKey }: OpenOrder,
+  hosts: readonly string[],
+): Promise<DownloadedCertificate | undefined> {
+  const { json: order } = await acme.post(url);
+  switch (order["status"]) {
+    case "pending":
+      for (const { status, challenge } of await readAuthorizations(acme, order)) {
+        if (status === "pending" && challenge["status"] === "pending")
+          await acme.post(String(challenge["url"]), {});
+      }
+      return undefined;
+    case "ready":
+      await acme.post(String(order["finalize"]), { csr: requestFor(hosts, privateKey) });
+      return undefined;
+    case "processing":
+      return undefined;
+    case "valid": {
+      const { text } = await acme.post(String(order["certificate"]));
+      return checkCertificate(text, { hosts, privateKey });
+    }
+    default:
+      throw new AcmeError(await explainFailure(acme, order));
+  }
+}
+
+async function readAuthorizations(
+  acme: AcmeClient,
+  order: Readonly<Record<string, unknown>>,
+): Promise<readonly Authorization[]> {
+  const found: Authorization[] = [];
+  for (const url of toArray(order["authorizations"])) {
+    const { identifier, status, challenges } = (await acme.post(String(url))).json;
+    const challenge = toArray(challenges)
+      .filter(isRecord)
+      .find(({ type }) => type === "http-01");
+    const host = isRecord(identifier) ? String(identifier["value"]) : "";
+    found.push({ host, status, challenge: challenge ?? {} });
+  }
+  return found;
+}
+
+async function explainFailure(
+  acme: AcmeClient,
+  order: Readonly<Record<string, unknown>>,
+): Promise<string> {
+  for (const { host, challenge } of await readAuthorizations(acme, order)) {
+    const problem = describeProblem(challenge["error"]);
+    if (problem !== undefined)
+      return `the authority could not verify ${host}, whose DNS records must lead to port 80 of this cluster (${problem})`;
+  }
+  return `the order failed: ${describeProblem(order["error"]) ?? `its status is ${String(order["status"])}`}`;
+}
+
+/** The certificate request as DER in base64url. */
+function requestFor(names: readonly string[], privateKey: string): string {
+  const content = { subject: { commonName: "", organization: "" }, names, addresses: [] };
+  const pem = writeCertificateRequest(content, createPrivateKey(privateKey));
+  return Buffer.from(pem.replaceAll(/-----.*-----/g, ""), "base64").toString("base64url");
+}
+
+/** An unusable certificate must not replace one that works. */
+function checkCertificate(
+  chain: string,
+  { hosts, privateKey }: { readonly hosts: readonly string[]; readonly privateKey: string },
+): DownloadedCertificate {
+  let certificate: X509Certificate;
+  try {
+    certificate = new X509Certificate(chain);
+  } catch (error) {
+    throw new AcmeError(`the authority sent an invalid certificate: ${errorText(error)}`);
+  }
+  const hasHosts = hosts.every((host) => certificate.checkHost(host) !== undefined);
+  if (!hasHosts || !certificate.checkPrivateKey(createPrivateKey(privateKey)))
+    throw new AcmeError("the authority sent a certificate for other hosts or another key");
+  const { validFrom, validTo } = certificate;
+  return { chain, notBeforeMs: Date.parse(validFrom), notAfterMs: Date.parse(validTo) };
+}
+
+function toArray(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
+}

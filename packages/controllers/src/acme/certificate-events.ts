@@ -1,0 +1,46 @@
+/** Events about certificates, on the ingresses and gateways that ask for them. */
+import { ACME_REASONS, acmeMessagePrefix } from "@sagong/api/types";
+import type { Clock } from "@sagong/base";
+import { type ControllerContext, EventRecorder } from "@sagong/client/controller";
+import type { WantedCertificate } from "./wanted-certificates.js";
+
+type Reason = (typeof ACME_REASONS)[keyof typeof ACME_REASONS];
+
+/** Events expire after an hour. A lasting state is recorded again after this time. */
+export const REPEAT_MS: number = 15 * 60_000;
+
+export class CertificateEvents {
+  readonly #clock: Clock;
+  readonly #recorder: EventRecorder;
+  /** Times of the reports of the last `REPEAT_MS`, oldest first. */
+  readonly #reportedMs = new Map<string, number>();
+
+  constructor(context: ControllerContext) {
+    this.#clock = context.clock;
+    this.#recorder = new EventRecorder({ component: "acme-controller" }, context);
+  }
+
+  record({ objects, secretName }: WantedCertificate, reason: Reason, text: string): void {
+    const isTrouble = reason === ACME_REASONS.failed || reason === ACME_REASONS.refused;
+    const message = `${acmeMessagePrefix(secretName)}${text}`;
+    for (const about of objects)
+      this.#recorder.record({ about, type: isTrouble ? "Warning" : "Normal", reason, message });
+  }
+
+  /** Records a lasting state, unless it was recorded recently. */
+  report(wanted: WantedCertificate, reason: Reason, text: string): void {
+    const nowMs = this.#clock.monotonicMs();
+    for (const [key, atMs] of this.#reportedMs) {
+      if (nowMs - atMs < REPEAT_MS) break;
+      this.#reportedMs.delete(key);
+    }
+    const key = JSON.stringify([wanted.objects, wanted.secretName, text]);
+    if (this.#reportedMs.has(key)) return;
+    this.#reportedMs.set(key, nowMs);
+    this.record(wanted, reason, text);
+  }
+
+  close(): Promise<void> {
+    return this.#recorder.close();
+  }
+}

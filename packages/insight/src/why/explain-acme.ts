@@ -1,0 +1,41 @@
+/** Explains the certificates that an ingress or gateway orders by ACME. Pure. */
+import { SECRETS, type Stored } from "@sagong/api";
+import { ACME_RETRY, type AcmeRequest, acmeStatusOf } from "@sagong/api/types";
+import { type Answer, formatList, healthyAnswer, problemAnswer, withNamespace } from "./answer.js";
+import type { Facts } from "./facts.js";
+
+/** Returns one answer for each certificate, and one for each host that cannot have one. */
+export function explainAcme(
+  facts: Facts,
+  { about, object }: { readonly about: string; readonly object: Stored },
+  requests: readonly AcmeRequest[],
+): readonly Answer[] {
+  const { namespace } = object.metadata;
+  return requests.flatMap((request) => {
+    const { secretName: name, hosts, refusals, field } = request;
+    const found = name === "" ? "absent" : facts.find(SECRETS, { namespace, name });
+    if (found === undefined) return [];
+    const secret = found === "absent" ? undefined : found;
+    const events = facts.events(object);
+    const { state, text, warnings } = acmeStatusOf(request, { secret, events, nowMs: facts.nowMs });
+    if (state === "foreign") return [healthyAnswer(about, `has a certificate that ${text}`)];
+    const refused = refusals.map((why) =>
+      problemAnswer(about, `gets no certificate: ${why}`, { field }),
+    );
+    if (hosts.length === 0) return refused;
+    const names = formatList(hosts);
+    if (state === "valid")
+      return [...refused, healthyAnswer(about, `has a certificate for ${names} that ${text}`)];
+    const help = [
+      `check that the DNS records of ${names} lead to this cluster, and that it runs with --public-ports`,
+      `to try again now: kubectl annotate --overwrite ${withNamespace(about, object)} ${ACME_RETRY}=$(date +%s)`,
+    ];
+    return [
+      ...refused,
+      problemAnswer(about, `needs a certificate for ${names}, which ${text}`, {
+        field,
+        ...(warnings.length > 0 ? { evidence: warnings, help } : {}),
+      }),
+    ];
+  });
+}

@@ -1,0 +1,43 @@
+/** Redirects HTTP to HTTPS for the hosts whose certificates come by ACME. */
+import { keyOf, type KubeObject } from "@sagong/api";
+import type { AcmeRequest } from "@sagong/api/types";
+import { TO_HTTPS } from "./protect-route.js";
+import type { Route } from "./route.js";
+
+/** The annotation of ingress-nginx that switches its redirect off, with or without its prefix. */
+const SSL_REDIRECT = /(?:^|\.)ingress\.kubernetes\.io\/ssl-redirect$/;
+
+/** The hosts that an ingress or gateway redirects. */
+export function redirectedHostsOf(
+  { metadata }: KubeObject,
+  requests: readonly AcmeRequest[],
+): ReadonlySet<string> {
+  const isOff = Object.entries(metadata.annotations ?? {}).some(
+    ([key, value]) => value === "false" && SSL_REDIRECT.test(key),
+  );
+  return new Set(isOff ? [] : requests.flatMap(({ hosts }) => hosts));
+}
+
+/** Replaces the HTTP side of a route for one of the hosts. Closed routes stay closed. */
+export function redirectRoute(route: Route, hosts: ReadonlySet<string>): readonly Route[] {
+  if (!hosts.has(route.host) || route.action.type === "refuse") return [route];
+  return route.entries.map((entry) =>
+    entry === "http"
+      ? { ...route, entries: [entry], action: TO_HTTPS }
+      : { ...route, entries: [entry] },
+  );
+}
+
+/** Routes for the hosts' HTTP requests that no other route of these hosts matches. */
+export function fallbackRedirects(object: KubeObject, hosts: ReadonlySet<string>): Route[] {
+  const { namespace = "", name } = keyOf(object);
+  const createdAt = object.metadata.creationTimestamp ?? "";
+  return [...hosts].map((host) => ({
+    entries: ["http"],
+    host,
+    star: "one label",
+    match: { path: { type: "Prefix", value: "/" }, headers: [], query: [] },
+    action: TO_HTTPS,
+    origin: { namespace, name, createdAt, index: -1, isDefault: true },
+  }));
+}

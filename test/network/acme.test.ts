@@ -1,0 +1,235 @@
+/** Certificates by ACME: the controller manager and an ingress, against Pebble. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { connect } from "node:tls";
+import {
+  CONFIG_MAPS,
+  EVENTS,
+  GATEWAYS,
+  HTTP_ROUTES,
+  INGRESSES,
+  NAMESPACES,
+  SECRETS,
+} from "@sagong/api";
+import { type Clock, seededRandom, silentLogger } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { startControllerManager } from "@sagong/controllers";
+import { ingressSpecFor, openIngressCluster } from "@sagong/fixtures/ingress-cluster";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { findTool } from "../support/tools.js";
+import { startPebble } from "./support/pebble.js";
+
+const clock = realClock();
+const namespace = "default";
+const ASKS = { "kubernetes.io/tls-acme": "true" };
+const NGINX = "nginx.ingress.kubernetes.io";
+const CHALLENGE = "/.well-known/acme-challenge";
+
+const waitFor = <T>(check: () => Promise<T> | T): Promise<T> =>
+  vi.waitFor(check, { timeout: 60_000, interval: 200 });
+
+/** A cluster with its own authority. */
+async function openSite() {
+  const cluster = await openIngressCluster();
+  const { client, ingress } = cluster;
+  const pebble = await startPebble(ingress.ports.http ?? 0);
+  const data = { ...pebble.settings, email: "admin@shop.test" };
+  await client.create(CONFIG_MAPS, { metadata: { namespace: "kube-system", name: "acme" }, data });
+  await cluster.serve("web", [await cluster.listen(createServer((_, out) => out.end("web")))]);
+  let seed = 1;
+  const clockAhead = (days: number): Clock => ({
+    wallMs: () => clock.wallMs() + days * 86_400_000,
+    monotonicMs: () => clock.monotonicMs(),
+    schedule: (delayMs, callback) => clock.schedule(delayMs, callback),
+  });
+  const start = (daysAhead = 0) =>
+    startControllerManager(
+      { identity: "test", ordersCertificates: true },
+      { client, clock: clockAhead(daysAhead), random: seededRandom(seed++), logger: silentLogger },
+    );
+  let manager = start();
+  return {
+    ...cluster,
+    pebble,
+    /** Restarts the controller manager, with a clock that may be some days ahead. */
+    restart: async (daysAhead = 0) => {
+      await manager.close();
+      manager = start(daysAhead);
+    },
+    ask: (name: string, hosts: string[], annotations = {}) =>
+      client.create(INGRESSES, {
+        metadata: { namespace, name, annotations: { ...ASKS, ...annotations } },
+        spec: {
+          ...ingressSpecFor("web", { host: hosts[0] ?? "" }),
+          tls: [{ hosts, secretName: name }],
+        },
+      }),
+    /** Waits until a client that trusts the authority accepts the host, and returns the serial number. */
+    trusted: (servername: string, other?: string) =>
+      waitFor(async () => {
+        const socket = connect({
+          host: "127.0.0.1",
+          port: ingress.ports.https,
+          servername,
+          ca: pebble.root,
+        });
+        await once(socket, "secureConnect");
+        const { serialNumber } = socket.getPeerCertificate();
+        socket.destroy();
+        expect(serialNumber).not.toBe(other);
+        return serialNumber;
+      }),
+    /** Waits until `count` events of the object contain the text. */
+    event: (name: string, text: string, count = 1) =>
+      waitFor(async () => {
+        const { items } = await client.list(EVENTS);
+        const own = items.filter(({ involvedObject }) => involvedObject.name === name);
+        const messages = own.map(({ message }) => message ?? "");
+        const found = messages.filter((message) => message.includes(text))[count - 1];
+        if (found === undefined) throw new Error(`expected ${text} in:\n${messages.join("\n")}`);
+        return found;
+      }),
+    ordersOf: (host: string) => pebble.orders.filter((hosts) => hosts.includes(host)),
+    close: async () => {
+      await manager.close();
+      await pebble.close();
+      await cluster.close();
+    },
+  };
+}
+
+describe.skipIf(!findTool("pebble"))("certificates by ACME", () => {
+  let site: Awaited<ReturnType<typeof openSite>>;
+  beforeAll(async () => {
+    site = await openSite();
+  });
+  afterAll(() => site.close());
+
+  it("renews a certificate before its expiry, and after an expiry that it has missed", async () => {
+    await site.ask("renewed", ["renewed.test"]);
+    let serial = await site.trusted("renewed.test");
+    for (const days of [61, 200]) {
+      await site.restart(days);
+      serial = await site.trusted("renewed.test", serial);
+    }
+    await site.restart();
+    expect(site.ordersOf("renewed.test")).toHaveLength(3);
+  });
+
+  describe.concurrent("with several orders at once", () => {
+    it("issues a certificate, redirects HTTP, and follows a changed list of hosts", async () => {
+      await site.ask("shop", ["shop.test"]);
+      await site.trusted("shop.test");
+      const { status, headers } = await site.get("http://shop.test/cart?a=1");
+      expect([status, headers.location]).toEqual([308, "https://shop.test/cart?a=1"]);
+      const tls = [{ hosts: ["shop.test", "www.shop.test"], secretName: "shop" }];
+      const key = { namespace, name: "shop" };
+      await site.client.patch(INGRESSES, key, { spec: { tls } }, { type: "merge" });
+      await site.trusted("www.shop.test");
+      expect(site.ordersOf("shop.test")).toEqual(["shop.test", "shop.test,www.shop.test"]);
+    });
+
+    it.each([
+      ["closed", { [`${NGINX}/server-snippet`]: "deny all;" }],
+      ["office", { [`${NGINX}/whitelist-source-range`]: "10.0.0.0/8" }],
+    ])("answers the challenges of the protected ingress %s", async (name, annotations) => {
+      await site.ask(name, [`${name}.test`], annotations);
+      await site.trusted(`${name}.test`);
+      expect((await site.get(`http://${name}.test${CHALLENGE}/other`)).status).toBe(403);
+    });
+
+    it("issues a certificate for a gateway, and redirects its routes", async () => {
+      const hostname = "gate.test";
+      const tls = { certificateRefs: [{ name: "gate" }] };
+      const listeners = [
+        { name: "http", protocol: "HTTP", port: 80 },
+        { name: "https", protocol: "HTTPS", port: 443, hostname, tls },
+      ];
+      await site.client.create(GATEWAYS, {
+        metadata: { namespace, name: "gate", annotations: ASKS },
+        spec: { gatewayClassName: "sagong", listeners },
+      });
+      const rules = [{ backendRefs: [{ name: "web", port: 80 }] }];
+      await site.client.create(HTTP_ROUTES, {
+        metadata: { namespace, name: "gate" },
+        spec: { parentRefs: [{ name: "gate" }], hostnames: [hostname], rules },
+      });
+      await site.trusted(hostname);
+      expect((await site.get(`http://${hostname}/`)).status).toBe(308);
+    });
+
+    it("reports a wrong DNS record, and tries again on request", async () => {
+      await site.pebble.setAddress("lost.test", "127.0.0.2");
+      await site.ask("lost", ["lost.test"]);
+      expect(await site.event("lost", "could not verify lost.test")).toContain("next try at");
+      await site.pebble.setAddress("lost.test", "127.0.0.1");
+      const metadata = { annotations: { "sagong.dev/acme-retry": "1" } };
+      await site.client.patch(
+        INGRESSES,
+        { namespace, name: "lost" },
+        { metadata },
+        { type: "merge" },
+      );
+      await site.trusted("lost.test");
+      expect(site.ordersOf("lost.test")).toHaveLength(2);
+    });
+
+    it("orders nothing for wildcards, local names and the secrets of users", async () => {
+      const secret = { metadata: { namespace, name: "own" }, data: { note: "YQ==" } };
+      const created = await site.client.create(SECRETS, secret);
+      await site.ask("own", ["own.test"]);
+      await site.ask("local", ["web.localhost", "*.wild.test"]);
+      await site.event("own", "leaves it alone");
+      expect(await site.event("local", "is a wildcard")).toContain("a name of the local machine");
+      expect(await site.client.get(SECRETS, secret.metadata)).toEqual(created);
+      expect(site.pebble.orders.join(" ")).not.toMatch(/own|local|wild/);
+      expect((await site.get("http://web.localhost/")).text).toBe("web");
+    });
+
+    it("gives another namespace neither a host's certificate nor its challenges", async () => {
+      const host = "team.test";
+      await site.ask("team", [host]);
+      await site.trusted(host);
+      await site.client.create(NAMESPACES, { metadata: { name: "other" } });
+      await site.client.create(INGRESSES, {
+        metadata: { namespace: "other", name: "second", annotations: ASKS },
+        spec: {
+          ...ingressSpecFor("web", { host, path: CHALLENGE }),
+          tls: [{ hosts: [host], secretName: "tls" }],
+        },
+      });
+      await site.event("second", "team.test is used in another namespace");
+      const { text } = await site.get(`http://${host}${CHALLENGE}/token`);
+      expect(text).toContain("no such challenge");
+      expect(site.ordersOf(host)).toHaveLength(1);
+    });
+  });
+
+  it("continues an order after a restart at each of its steps", async () => {
+    for (const [i, step] of ["/chalZ/", "/finalize-order/", "/certZ/"].entries()) {
+      let isHeld = false;
+      site.pebble.intercept = (path) => (isHeld ||= path.startsWith(step));
+      if (i === 0) await site.ask("resumed", ["resumed.test"]);
+      await waitFor(() => expect(isHeld).toBe(true));
+      await site.restart();
+    }
+    site.pebble.intercept = () => false;
+    await site.trusted("resumed.test");
+    expect(site.ordersOf("resumed.test")).toHaveLength(1);
+  });
+
+  it("obeys the Retry-After of a rate limit, also after a restart", async () => {
+    const problem = { type: "urn:ietf:params:acme:error:rateLimited", detail: "too many" };
+    site.pebble.intercept = (path, response) => {
+      if (path !== "/order-plz") return false;
+      response.writeHead(429, { "retry-after": "7200" }).end(JSON.stringify(problem));
+      return true;
+    };
+    await site.ask("limited", ["limited.test"]);
+    const message = await site.event("limited", "rateLimited: too many; next try at ");
+    expect(Date.parse(message.slice(-20)) - Date.now()).toBeGreaterThan(3_600_000);
+    await site.restart();
+    await site.event("limited", message, 2);
+    expect(site.ordersOf("limited.test")).toHaveLength(1);
+  });
+});
