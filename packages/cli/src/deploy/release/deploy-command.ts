@@ -1,5 +1,6 @@
 /** `sagong deploy`: builds the project of this folder, shows the plan, asks, and releases. */
 import { isApiError, NODES } from "@sagong/api";
+import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import type { CommandContext } from "../../command-context.js";
 import { createProgram } from "../../command-line.js";
 import type { DevProject } from "../../dev/load-project.js";
@@ -166,6 +167,8 @@ async function deploy(
       return final;
     },
   });
+  // The servers that had the images may be gone.
+  if (outcome === "unchanged") await withSentImages(withSignal(session, io.signal), release);
   if (outcome === "failed" || outcome === "declined")
     return io.signal.aborted ? EXIT_INTERRUPTED : EXIT_FAILURE;
   return EXIT_OK;
@@ -174,8 +177,11 @@ async function deploy(
 /** Sends the local images, and gives the release the names under which the nodes have them. */
 async function withSentImages(session: Session, release: Release): Promise<Release> {
   const { content } = release;
-  const local = Object.entries(content.images).filter(
-    ([, { sentDigest }]) => sentDigest !== undefined,
+  const store = await ImageStore.open(defaultStoreFolder(session.io.env), session.clock);
+  const stored = await store.list();
+  // An image that the release has kept from the previous one may come from a colleague's machine.
+  const local = Object.entries(content.images).filter(([name, { sentDigest }]) =>
+    stored.some((one) => one.target.digest === sentDigest && one.name === fullName(name)),
   );
   if (local.length === 0) return release;
   const sent = await sendImages(
