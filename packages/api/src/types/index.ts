@@ -74,7 +74,11 @@ export {
   type HealthSettings,
   parseHealthCheck,
 } from "./health-check-annotation.js";
-export { heartbeatTimeoutError, heartbeatTimeoutMs } from "./heartbeat-timeout.js";
+export {
+  HEARTBEAT_TIMEOUT,
+  heartbeatTimeoutError,
+  heartbeatTimeoutMs,
+} from "./heartbeat-timeout.js";
 export { isHostImage } from "./host-image.js";
 export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
 export { localVolume } from "./local-volume.js";

@@ -135,6 +135,18 @@ it("PublishedService points to the components on all ready nodes", async () => {
   ]);
 });
 
+it("PublishedService keeps clients on their node if the service asks for it", async () => {
+  await openOnNodes();
+  const patch = { spec: { trafficDistribution: "PreferSameNode" } };
+  await cluster.client.patch(SERVICES, KEY, patch, { type: "merge" });
+  await cluster.elapse(1_000);
+  const { items } = await cluster.client.list(ENDPOINT_SLICES, { namespace: KEY.namespace });
+  expect(items.map(({ endpoints }) => endpoints?.[0]?.hints?.forNodes)).toEqual([
+    [{ name: "a" }],
+    [{ name: "b" }],
+  ]);
+});
+
 it("withdraw() points the service to the other nodes, and waits for the proxies", async () => {
   await openOnNodes();
   let isDone = false;

@@ -261,6 +261,9 @@ function sliceOf(
         addresses: [place.address],
         conditions: { ready: true },
         ...(nodeName === undefined ? {} : { nodeName }),
+        ...(nodeName !== undefined && service.spec?.trafficDistribution === "PreferSameNode"
+          ? { hints: { forNodes: [{ name: nodeName }] } }
+          : {}),
       },
     ],
     ports: ports.flatMap(({ name: port, protocol = "TCP" }) => {

@@ -42,6 +42,8 @@ export function imageOf(
     return { image };
   }
   const build = readBuild(named, context, []);
+  // `sagong deploy` sends the image to the nodes.
+  if (context.production) return { image, build };
   const command =
     buildCommandLine(image, build, service.fields("build")) ?? "sagong import --build";
   remarks.addNote(

@@ -18,6 +18,7 @@ import {
 } from "../../objects/session/session.js";
 import type { Io } from "../../terminal.js";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
+import { prepareFailover } from "./prepare-failover.js";
 import { listWarnings, rememberCluster } from "./remember-cluster.js";
 import { readServerList, SERVER_LIST, type ServerList } from "./server-list.js";
 import { ServerPool } from "./server-pool.js";
@@ -81,6 +82,7 @@ async function openServers(
       throw new CommandError("the servers have no cluster yet: run `sagong deploy` first");
     const { ssh, access, nodes } = cluster;
     await pool.close(ssh);
+    if (mayInstall) await prepareFailover(cluster, io);
     for (const warning of listWarnings(cluster, list)) io.err(`Warning: ${warning}\n`);
     const namespace = flags.namespace ?? choice.namespace ?? access.namespace;
     const path = await rememberCluster(cluster, list, { folder, namespace });

@@ -17,6 +17,7 @@ export interface ClusterNode {
   readonly address: string | undefined;
   readonly isReady: boolean;
   readonly isControlPlane: boolean;
+  readonly hasHeartbeatTimeout?: boolean;
 }
 
 export interface ExistingCluster {

@@ -1,6 +1,7 @@
 /** Reaches a cluster's API through an ssh tunnel to the first of its servers that answers. */
 import { NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
+import { HEARTBEAT_TIMEOUT } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { ApiCalls, startDeadline } from "@sagong/client/objects";
@@ -93,6 +94,7 @@ export async function listNodes(calls: ApiCalls): Promise<readonly ClusterNode[]
     address: status?.addresses?.find(({ type }) => type === "InternalIP")?.address,
     isReady: status?.conditions?.find(({ type }) => type === "Ready")?.status === "True",
     isControlPlane: metadata?.labels?.[CONTROL_PLANE_LABEL] !== undefined,
+    hasHeartbeatTimeout: metadata?.annotations?.[HEARTBEAT_TIMEOUT] !== undefined,
   }));
 }
 
