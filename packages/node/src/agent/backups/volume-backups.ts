@@ -37,7 +37,7 @@ export interface VolumeBackupsDependencies extends Pick<
 type Options = Pick<NodeAgentOptions, "dataDir" | "hostEnv" | "nodeName">;
 type ClaimKey = { readonly namespace: string; readonly name: string };
 
-/** How often the Secret and the claim are read again. */
+/** The interval at which the Secret and the claim are read again. */
 const POLL_MS = 30_000;
 /** Claims that are processed at once. */
 const WORKERS = 16;
