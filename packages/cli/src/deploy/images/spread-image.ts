@@ -31,7 +31,7 @@ export const COPIES_MIN = 2;
 /** Number of nodes that get an image at once. All others fetch it when a pod needs it. */
 const COPIES = 3;
 const ASKED_MAX = 10;
-/** How long the other nodes may take after enough have answered. A dead node delays a release by this. */
+/** Timeout for the other nodes, after enough have answered. A dead node delays a release by this. */
 const STRAGGLER_MS = 2_000;
 const UPLOADS_AT_ONCE = 3;
 
