@@ -21,6 +21,7 @@ export {
   acmeRequestsOfGateway,
   acmeRequestsOfIngress,
   asksForAcme,
+  TLS_ACME,
 } from "./acme-requests.js";
 export { checkNodeAffinity } from "./affinity.js";
 export {

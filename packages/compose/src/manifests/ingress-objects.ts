@@ -1,10 +1,10 @@
 /** Creates the Ingresses for the routes of a workload. Pure. */
 import type { HTTPIngressPath, Ingress, IngressTLS } from "@sagong/api/gen/networking-v1";
+import { TLS_ACME } from "@sagong/api/types";
 import type { Route, Workload } from "../workload.js";
 
 /** Sagong and Traefik refuse requests to an Ingress if they lack one of its middlewares. */
 const MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares";
-const TLS_ACME = "kubernetes.io/tls-acme";
 /** Leaves room for a suffix in the 253 characters of a Secret's name. */
 const HOST_CHARACTERS_MAX = 249;
 

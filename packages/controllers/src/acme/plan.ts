@@ -16,7 +16,7 @@ export interface Attempt {
   readonly retryAtMs: number;
   /** End of the wait that the authority has asked for. Only another server ends it earlier. */
   readonly limitedUntilMs?: number | undefined;
-  /** Why the last order failed. */
+  /** The cause of the last failure. */
   readonly problem?: string | undefined;
   readonly order?: OpenOrder | undefined;
 }
