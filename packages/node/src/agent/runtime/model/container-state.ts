@@ -1,4 +1,4 @@
-/** What a runtime reports about a container: its state and its use of resources. */
+/** The state of a container and its use of resources, as a runtime reports them. */
 import type { InterfaceCounters } from "../network-stats.js";
 
 export interface ContainerState {

@@ -1,4 +1,4 @@
-/** What the containers of a pod share: the settings of a sandbox, and its state. */
+/** The settings and the state of a sandbox, which the containers of a pod share. */
 import type { ResourceLimits } from "./resource-limits.js";
 
 export interface PodSandboxConfig {
