@@ -184,6 +184,12 @@ describe("offerRelease()", () => {
     expect(answers).toMatchObject([{ text: `failed and was taken back: ${reason}` }]);
   });
 
+  it("touches no service after a failed migration", async () => {
+    const { run } = newProject();
+    await run(shop());
+    expect((await run(shop({ api: "api:2", migrate: "fails:2" }))).text).not.toContain("Returning");
+  });
+
   it("replaces the broken pod of a StatefulSet after Ctrl-C", async () => {
     const { run, expectServing, started } = newProject();
     await run(shop());

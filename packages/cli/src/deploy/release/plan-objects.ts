@@ -12,10 +12,7 @@ export function modeOf({ restores }: Release, releases: readonly Release[]): Rel
   return currentRelease(releases) ? "upgrade" : "install";
 }
 
-/**
- * A dead command may have written a workload without waiting for it. Such a workload counts as
- * changed, although it needs no write.
- */
+/** A dead command may have written a workload without waiting for it, so that one is checked. */
 export async function planObjects(
   session: Session,
   release: Release,
@@ -32,7 +29,7 @@ export async function planObjects(
     others.every((one) => one.id !== id || equalTrees(one.object, object));
   return planned.map((one) =>
     one.action === "keep" && isWorkload(one.object) && !isProven(one)
-      ? { ...one, action: "update" }
+      ? { ...one, action: "check" }
       : one,
   );
 }

@@ -5,7 +5,7 @@ import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js"
 import { findLeftovers } from "./find-leftovers.js";
 import { isMigration, objectName } from "./object-kinds.js";
 import { modeOf, planObjects } from "./plan-objects.js";
-import { type PlannedObject, planStages } from "./plan-stages.js";
+import { needsWrite, type PlannedObject, planStages } from "./plan-stages.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
 import { compressContent, type StoredRelease } from "./release-store.js";
 
@@ -88,8 +88,9 @@ export async function planRelease(
   return { kind: "release", text };
 }
 
-function repairOf({ action, title }: PlannedObject): readonly Change[] {
-  if (action === "keep") return [];
+function repairOf(planned: PlannedObject): readonly Change[] {
+  const { action, title } = planned;
+  if (!needsWrite(planned)) return [];
   return action === "create"
     ? [{ sign: "+", title, details: ["is missing in the cluster"] }]
     : [{ sign: "~", title, details: ["differs in the cluster"] }];

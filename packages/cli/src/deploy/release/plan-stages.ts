@@ -13,8 +13,11 @@ import { hooksOf } from "./release-content.js";
 import type { RenderedObject } from "./render-release.js";
 
 export interface PlannedObject extends RenderedObject {
-  /** `replace`: the object must be deleted first, because a field is immutable. */
-  readonly action: "create" | "update" | "replace" | "keep";
+  /**
+   * `replace`: the object must be deleted first, because a field is immutable. `check`: the workload
+   * needs no write, but must become ready.
+   */
+  readonly action: "create" | "update" | "replace" | "check" | "keep";
 }
 
 export interface Stage {
@@ -51,13 +54,17 @@ export function planStages(all: readonly PlannedObject[], mode: ReleaseMode): re
   const needed = new Set(changed.flatMap(({ id, waitsFor }) => [id, ...waitsFor]));
   const stages = Array.from({ length: last + 2 }, (_unused, at): Stage => {
     const own = objects.filter((one) => needed.has(one.id) && levelOf(one) === at - 1);
-    const applied = own.filter(({ action }) => action !== "keep");
+    const applied = own.filter(needsWrite);
     return {
       applied: applied.toSorted((a, b) => Number(levels.has(a.id)) - Number(levels.has(b.id))),
       awaited: own.filter(({ id, object }) => levels.has(id) || isFoundation(object)),
     };
   });
   return stages.filter(({ applied, awaited }) => applied.length + awaited.length > 0);
+}
+
+export function needsWrite({ action }: PlannedObject): boolean {
+  return action !== "keep" && action !== "check";
 }
 
 function runsIn(job: KubeObject, mode: ReleaseMode): boolean {

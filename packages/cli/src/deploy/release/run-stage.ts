@@ -11,7 +11,7 @@ import type { Session } from "../../objects/session/session.js";
 import { keyOfTarget, targetOf, writeObject } from "./cluster-objects.js";
 import { RolloutError } from "./explain-failure.js";
 import { groupKind, isMigration, isWorkload, podTemplateOf } from "./object-kinds.js";
-import type { PlannedObject, Stage } from "./plan-stages.js";
+import { needsWrite, type PlannedObject, type Stage } from "./plan-stages.js";
 import { templateDigestOf } from "./render-release.js";
 import { countCrashes, type RolloutVerdict, rolloutVerdict } from "./rollout-verdict.js";
 import { withSignal } from "./with-signal.js";
@@ -143,10 +143,10 @@ class WorkloadWatch {
   /** Returns whether the workload is ready. Throws `RolloutError` if it has failed. */
   judge(waitedMs: number, isExcused: boolean): boolean {
     const { say, timeoutMs } = this.#context;
-    const { title, action, object } = this.#planned;
+    const { title, object } = this.#planned;
     const verdict = this.#verdict(isExcused);
     if (verdict.state === "ready") {
-      if (action !== "keep" && isWorkload(object)) say(`${title} ${verdict.text}`);
+      if (needsWrite(this.#planned) && isWorkload(object)) say(`${title} ${verdict.text}`);
       return true;
     }
     if (verdict.state === "trouble") {

@@ -6,7 +6,7 @@ import { keyOfTarget } from "./cluster-objects.js";
 import { stopIdleMigrations } from "./earlier-migrations.js";
 import { RolloutError } from "./explain-failure.js";
 import { findLeftovers } from "./find-leftovers.js";
-import { isFoundation, isWorkload } from "./object-kinds.js";
+import { isFoundation, isMigration, isWorkload } from "./object-kinds.js";
 import { planObjects } from "./plan-objects.js";
 import { type PlannedObject, planStages } from "./plan-stages.js";
 import { currentRelease, isUnfinished, keptReleases } from "./release.js";
@@ -34,10 +34,10 @@ export async function takeBack(
     const applied = planStages(planned, "restore").flatMap((stage) => stage.applied);
     if (applied.length > 0) say(`Returning to release ${current.number}`);
     await runStage({ applied, awaited: [] }, context);
-    const problem = await waitForRestored(
-      applied.filter(({ object }) => isWorkload(object)),
-      context,
+    const awaited = planned.filter(
+      ({ object, action }) => isWorkload(object) && !isMigration(object) && action !== "keep",
     );
+    const problem = await waitForRestored(awaited, context);
     const state = problem === undefined ? "" : `, but ${problem}: see sagong why`;
     say(`Release ${current.number} is live${state}. Changes to data are not taken back.`);
   } else say("There is no earlier release to return to, so the app is removed. Its volumes stay.");
