@@ -1,7 +1,7 @@
 /** Writes the flags `--acme-server`, `--acme-email` and `--acme-ca` to the cluster. */
 import { CONFIG_MAPS, isApiError } from "@sagong/api";
 import { ACME_SETTINGS, parseAcmeSettings } from "@sagong/api/types";
-import type { ObjectClient } from "@sagong/client";
+import type { ApiCalls } from "@sagong/client/objects";
 import { ClusterError } from "@sagong/orchestrator/parts";
 
 /** Undefined keeps a setting. An empty text restores its default. */
@@ -20,17 +20,18 @@ export function checkAcmeChoice(choice: AcmeChoice): void {
 
 /** Call it before the ingresses are applied. Sends no request if no setting is given. */
 export async function applyAcmeSettings(
-  client: Pick<ObjectClient, "create" | "patch">,
+  calls: Pick<ApiCalls, "create" | "patch">,
   choice: AcmeChoice,
 ): Promise<void> {
   checkAcmeChoice(choice);
   const data = givenValues(choice);
   if (Object.keys(data).length === 0) return;
   try {
-    await client.create(CONFIG_MAPS, { metadata: ACME_SETTINGS, data });
+    const object = { apiVersion: "v1", kind: "ConfigMap", metadata: ACME_SETTINGS, data };
+    await calls.create(CONFIG_MAPS, object);
   } catch (error) {
     if (!isApiError(error, "AlreadyExists")) throw error;
-    await client.patch(CONFIG_MAPS, ACME_SETTINGS, { data }, { type: "merge" });
+    await calls.patch(CONFIG_MAPS, ACME_SETTINGS, { type: "merge", patch: { data } });
   }
 }
 

@@ -159,7 +159,9 @@ function loadComposeProject(
     folder: resolve(project.folder),
     manifests: manifestsOrThrow(parsed),
     workloads,
-    warnings: remarks.filter(({ isLoss, isBuild }) => isLoss || (production && !isBuild)).map(remarkLine),
+    warnings: remarks
+      .filter(({ isLoss, isBuild }) => isLoss || (production && !isBuild))
+      .map(remarkLine),
     sources: [...sources],
   };
 }

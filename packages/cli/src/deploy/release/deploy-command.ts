@@ -1,5 +1,6 @@
 /** `sagong deploy`: builds the project of this folder, shows the plan, asks, and releases. */
 import { isApiError, NODES } from "@sagong/api";
+import { errorText } from "@sagong/base";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import type { CommandContext } from "../../command-context.js";
 import { createProgram } from "../../command-line.js";
@@ -9,9 +10,17 @@ import { fullName } from "../../images/run-builder.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Session } from "../../objects/session/session.js";
 import { type Command, EXIT_FAILURE, EXIT_OK } from "../../terminal.js";
+import { checkAcmeChoice } from "../acme-settings.js";
 import { keepImages } from "../images/keep-images.js";
 import { sendImages } from "../images/send-images.js";
 import type { Target } from "../servers/open-target.js";
+import {
+  acmeChoiceOf,
+  type AcmeFlags,
+  acmeRemarks,
+  addAcmeFlags,
+  writeAcmeSettings,
+} from "./acme-flags.js";
 import {
   addReleaseFlags,
   loadDeployedProject,
@@ -21,14 +30,15 @@ import {
   withTarget,
 } from "./deployed-project.js";
 import { findAuthor } from "./find-author.js";
-import { offerRelease } from "./offer-release.js";
+import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
 import { currentRelease, nextNumber, type Release } from "./release.js";
 import { configVersions, normalizeObjects } from "./release-content.js";
 import { listReleases } from "./release-store.js";
+import { reportAddresses } from "./report-addresses.js";
 import { buildImages, resolveImages } from "./resolve-images.js";
 import { withSignal } from "./with-signal.js";
 
-interface DeployFlags extends ReleaseFlags {
+interface DeployFlags extends ReleaseFlags, AcmeFlags {
   readonly pull?: boolean;
   readonly archive?: string;
   readonly serverNode?: string;
@@ -49,7 +59,7 @@ Examples:
   sagong deploy --yes -f compose.yaml -f compose.production.yaml`;
 
 export const deployCommand: Command = (args, io) => {
-  const program = addReleaseFlags(createProgram("sagong deploy", io))
+  const program = addAcmeFlags(addReleaseFlags(createProgram("sagong deploy", io)))
     .description(
       "Release the Compose project, manifests or chart of this folder: build the images, show the plan, ask, run the migrations, and replace the pods. A release that fails is taken back.",
     )
@@ -73,6 +83,7 @@ export const deployCommand: Command = (args, io) => {
     const path = servers.find((word) => /^[./]|\.(?:ya?ml|json)$/.test(word));
     if (path !== undefined)
       throw new CommandError(`${path} is no server: expected user@host, or -f ${path}`);
+    checkAcmeChoice(acmeChoiceOf(flags));
     // A mistake in the project shows before a server is touched.
     const first = await loadDeployedProject(flags, 1, io);
     const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
@@ -110,12 +121,60 @@ async function countServers({ servers, session }: Target): Promise<number> {
 
 async function deploy(
   { session, servers }: Target,
-  { project, built, flags }: Deployment,
+  deployment: Deployment,
   context: CommandContext,
 ): Promise<number> {
-  const { io, clock, progress } = context;
+  const { io, progress } = context;
+  const { flags } = deployment;
+  const { yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
+  const interruptible = withSignal(session, io.signal);
+  const { release, releases, remarks } = await draftRelease(interruptible, deployment, context);
+  const [settings] = acmeRemarks(flags);
+  const outcome = await offerRelease(session, {
+    release,
+    releases,
+    servers,
+    remarks: [...remarks, ...acmeRemarks(flags)],
+    yes,
+    timeoutMs,
+    say: progress.say,
+    interrupt: io.signal,
+    prepare: async (leased) => {
+      const final = await withSentImages(leased, release);
+      const kept = [...releases, final].flatMap(({ content }) => Object.values(content.images));
+      await keepImages(
+        leased,
+        kept.map(({ reference }) => reference),
+      );
+      await writeAcmeSettings(leased, flags);
+      return final;
+    },
+  });
+  if (outcome === "failed" || outcome === "declined")
+    return io.signal.aborted ? EXIT_INTERRUPTED : EXIT_FAILURE;
+  // The servers that had the images may be gone.
+  if (outcome === "unchanged") await withSentImages(interruptible, release);
+  if (outcome === "unchanged" && settings !== undefined) {
+    io.out(`${settings}\n`);
+    if (!yes && !(await confirm(interruptible, progress.say))) return EXIT_FAILURE;
+    await writeAcmeSettings(interruptible, flags);
+  }
+  const before = currentRelease(releases)?.content.objects ?? [];
+  await reportAddresses(interruptible, release.content.objects, before).catch((error: unknown) => {
+    // The release has succeeded, whatever happens to this report.
+    if (!io.signal.aborted) session.calls.warn(`cannot show the addresses: ${errorText(error)}`);
+  });
+  return EXIT_OK;
+}
+
+async function draftRelease(
+  session: Session,
+  { project, built, flags }: Deployment,
+  context: CommandContext,
+): Promise<Pick<ReleaseOffer, "release" | "releases" | "remarks">> {
+  const { io, clock } = context;
   const [releases, origin] = await Promise.all([
-    listReleases(withSignal(session, io.signal)),
+    listReleases(session),
     findAuthor(project.folder, io),
   ]);
   const [current, number] = [currentRelease(releases), nextNumber(releases)];
@@ -128,7 +187,7 @@ async function deploy(
     project.manifests.map(({ object }) => object),
     session.namespace,
   );
-  const { pull = false, yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
+  const { pull = false } = flags;
   const before = current?.content.images ?? {};
   const { images, remarks } = await resolveImages({ objects, built, before, pull }, context);
   const services = Object.fromEntries(
@@ -148,30 +207,8 @@ async function deploy(
       services,
     },
   };
-  const outcome = await offerRelease(session, {
-    release,
-    releases,
-    servers,
-    remarks: [...project.warnings, ...remarks.map((text) => `Warning: ${text}`)],
-    yes,
-    timeoutMs,
-    say: progress.say,
-    interrupt: io.signal,
-    prepare: async (leased) => {
-      const final = await withSentImages(leased, release);
-      const kept = [...releases, final].flatMap(({ content }) => Object.values(content.images));
-      await keepImages(
-        leased,
-        kept.map(({ reference }) => reference),
-      );
-      return final;
-    },
-  });
-  // The servers that had the images may be gone.
-  if (outcome === "unchanged") await withSentImages(withSignal(session, io.signal), release);
-  if (outcome === "failed" || outcome === "declined")
-    return io.signal.aborted ? EXIT_INTERRUPTED : EXIT_FAILURE;
-  return EXIT_OK;
+  const warnings = [...project.warnings, ...remarks.map((text) => `Warning: ${text}`)];
+  return { release, releases, remarks: warnings };
 }
 
 /** Sends the local images, and gives the release the names under which the nodes have them. */

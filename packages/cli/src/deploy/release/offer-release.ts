@@ -60,7 +60,7 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
   });
 }
 
-async function confirm({ io }: Session, say: ReleaseOffer["say"]): Promise<boolean> {
+export async function confirm({ io }: Session, say: ReleaseOffer["say"]): Promise<boolean> {
   const isAgreed = canAsk(io) && (await askYesOrNo("Continue?", io));
   if (!isAgreed)
     say(
