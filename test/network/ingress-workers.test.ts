@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { Agent, createServer, get, type IncomingMessage, request } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { join } from "node:path";
-import { ENDPOINT_SLICES, INGRESSES, SERVICES } from "@sagong/api";
+import { ENDPOINT_SLICES, INGRESSES, SECRETS, SERVICES } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
 import { connectWithKubeconfig } from "@sagong/client";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
@@ -28,6 +28,14 @@ const LISTEN = "0A";
  */
 const PAUSE_MS = 100;
 const CLIENTS = 4;
+
+/** The bcrypt hash of the password `secret`. */
+const HASH = "$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW";
+const ANNOTATIONS = {
+  "nginx.ingress.kubernetes.io/auth-type": "basic",
+  "nginx.ingress.kubernetes.io/auth-secret": "web",
+  "nginx.ingress.kubernetes.io/rewrite-target": "/$1",
+};
 
 const PORT_OFFSET = 4_000;
 
@@ -78,6 +86,13 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
       metadata,
       spec: { defaultBackend: { service: { name: "web", port: { number: 80 } } } },
     });
+    await client.create(SECRETS, { metadata, stringData: { auth: `ops:${HASH}` } });
+    const backend = { service: { name: "web", port: { number: 80 } } };
+    const paths = [{ path: "/staff/(.*)", pathType: "ImplementationSpecific", backend }];
+    await client.create(INGRESSES, {
+      metadata: { ...metadata, name: "staff", annotations: ANNOTATIONS },
+      spec: { rules: [{ http: { paths } }] },
+    });
     await client.close();
     ingress = spawn(process.execPath, [INGRESS, cluster.kubeconfig, SAGONG], {
       stdio: ["ignore", "pipe", "inherit"],
@@ -104,7 +119,14 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
     const upgrade = { connection: "upgrade", upgrade: "websocket" };
     const asked = request({ host: HOST, port, headers: upgrade, agent: false }).end();
     const [, socket] = (await once(asked, "upgrade")) as [IncomingMessage, Socket]; // Node's types have no events.
+    const statuses: unknown[] = [];
+    for (const auth of ["ops:wrong", "ops:secret"]) {
+      const sent = get({ host: HOST, port, path: "/staff/a", auth, agent: false });
+      const [response] = (await once(sent, "response")) as [IncomingMessage];
+      statuses.push(response.resume().statusCode);
+    }
     ingress.kill("SIGCONT");
+    expect(statuses).toEqual([401, 200]);
 
     ingress.kill("SIGUSR2"); // Makes the ingress idle.
     await retryUntil("the worker accepts no more", WAIT_MS, async () =>

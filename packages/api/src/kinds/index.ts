@@ -74,6 +74,24 @@ export {
   type ResourceUsage,
 } from "./metrics/resource-metrics.js";
 export { allowsExternalBackends } from "./networking/external-backends.js";
+export { isCanary, pairCanary } from "./networking/canary-ingress.js";
+export type { PasswordHashes } from "./networking/htpasswd.js";
+export { type IngressPath, ingressPathsOf, isSamePath } from "./networking/ingress-paths.js";
+export {
+  type AnnotationFault,
+  type CanarySettings,
+  isExpressionPath,
+  type NginxSettings,
+  parseNginxAnnotations,
+  TEMPLATE_VARIABLE,
+  URL_TEMPLATE,
+  type UrlVariable,
+} from "./networking/nginx-annotations.js";
+export {
+  loadPathExpressionCompiler,
+  type PathExpression,
+  type PathExpressionCompiler,
+} from "./networking/path-expression.js";
 export {
   EXPRESSION_SYNTAX,
   findForeignSettings,

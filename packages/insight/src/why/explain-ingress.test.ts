@@ -92,6 +92,24 @@ describe("explain() of ingresses", () => {
     });
   });
 
+  it.each([
+    [{ "auth-type": "basic", "auth-secret": "users" }, "names secret/users, which does not exist"],
+    [
+      { "auth-type": "basic", "auth-secret": "bank/users" },
+      "expected the name of a secret in the namespace default",
+    ],
+    [{ "proxy-body-size": "8Mi" }, 'has "8Mi", expected a size'],
+    [{ canary: "true" }, "finds no main ingress for web.test/api"],
+    [{ "temporal-redirect": "https://a.test" }, "redirects its requests to https://a.test"],
+  ])("explains the annotations %j", (given, text) => {
+    const one = ingress("web", 80, { ingressClassName: "sagong" });
+    const annotations = Object.fromEntries(
+      Object.entries(given).map(([name, value]) => [`nginx.ingress.kubernetes.io/${name}`, value]),
+    );
+    const objects = [{ ...one, metadata: { ...one.metadata, annotations } }, CLASS, BY_HAND];
+    expect(explainFirstObject(INGRESSES, { objects }).text).toContain(text);
+  });
+
   it("names an ExternalName service in a namespace that enforces Pod Security", () => {
     const metadata = {
       name: "default",

@@ -2,15 +2,24 @@
  * Explains why an ingress does not work: checks its class, its certificates, and the service behind
  * each path. Pure.
  */
-import { INGRESS_CLASSES, NAMESPACES, SECRETS, SERVICES, type Stored } from "@sagong/api";
+import {
+  INGRESS_CLASSES,
+  INGRESSES,
+  NAMESPACES,
+  SECRETS,
+  SERVICES,
+  type Stored,
+} from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
 import {
   allowsExternalBackends,
+  type AnnotationFault,
   CLASS_ANNOTATION,
   defaultIngressClassOf,
   findForeignSettings,
   isOurIngress,
+  pairCanary,
 } from "@sagong/api/kinds";
 import { acmeRequestsOfIngress } from "@sagong/api/types";
 import { formatCount, quoteIfNeeded } from "@sagong/base";
@@ -39,13 +48,14 @@ export function explainIngress(facts: Facts, ingress: Stored<Ingress>): Answer {
   const about = nameOf("ingress", ingress);
   const held = explainFinalizers(facts, { about, object: ingress });
   if (held) return held;
-  const backends = backendsOf(ingress);
   const annotations = explainAnnotations(facts, ingress);
   const requests = acmeRequestsOfIngress(ingress);
   const usesAcme = requests.length > 0 && isServedBySagong(facts, ingress);
   const certificates = usesAcme
     ? explainAcme(facts, { about, object: ingress }, requests)
     : certificateErrors(facts, ingress);
+  const { redirectUrl } = annotations;
+  const backends = redirectUrl ? [] : backendsOf(ingress);
   const errors = [
     ...annotations.errors,
     ...classError(facts, ingress),
@@ -57,7 +67,9 @@ export function explainIngress(facts: Facts, ingress: Stored<Ingress>): Answer {
     const causes = [...annotations.notes, ...certificates];
     const answer = healthyAnswer(
       about,
-      `forwards ${formatCount(backends.length, "path")} to services`,
+      redirectUrl
+        ? `redirects its requests to ${redirectUrl}`
+        : `forwards ${formatCount(backends.length, "path")} to services`,
     );
     return causes.length === 0 ? answer : { ...answer, causes };
   }
@@ -199,6 +211,8 @@ function backendError(
 interface AnnotationAnswers {
   readonly errors: readonly Answer[];
   readonly notes: readonly Answer[];
+  /** Set if all requests are redirected, so that the backends do not matter. */
+  readonly redirectUrl?: string | undefined;
 }
 
 /**
@@ -206,21 +220,67 @@ interface AnnotationAnswers {
  * support.
  */
 function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationAnswers {
-  const { closedBy, ignored } = findForeignSettings(ingress);
-  if (closedBy.length + ignored.length === 0 || !isServedBySagong(facts, ingress))
-    return { errors: [], notes: [] };
+  const { nginx, protectedBy, invalid, ignored } = findForeignSettings(ingress);
+  const usesExpressions = nginx.usesRegex || nginx.rewriteTarget !== undefined;
+  const isPlain =
+    protectedBy.length + invalid.length + ignored.length === 0 &&
+    !usesExpressions &&
+    !nginx.canary &&
+    !nginx.redirect;
+  if (isPlain || !isServedBySagong(facts, ingress)) return { errors: [], notes: [] };
+  const { namespace } = ingress.metadata;
+  const settings = findForeignSettings(ingress, {
+    findSecret: (name) => facts.find(SECRETS, { namespace, name }),
+    compile: usesExpressions ? facts.requestPathCompiler() : undefined,
+  });
   const about = nameOf("ingress", ingress);
-  const errors = closedBy.map(({ key, why }) =>
-    problemAnswer(about, `answers all requests with 403: its annotation ${key} ${why}`, {
+  const explainFault = (
+    start: string,
+    { key, why }: AnnotationFault,
+    help: readonly string[] = [],
+  ): Answer =>
+    problemAnswer(about, `${start}: its annotation ${key} ${why}`, {
       field: `metadata.annotations[${key}]`,
-      help: [
-        "use the class of the ingress controller that the annotation was written for",
-        `or, if the service is safe without it: kubectl annotate ${withNamespace(about, ingress)} ${key}-`,
-      ],
-    }),
-  );
-  const note = healthyAnswer(about, `has annotations without effect: ${formatList(ignored)}`);
-  return { errors, notes: ignored.length === 0 ? [] : [note] };
+      help,
+    });
+  const neighbours =
+    nginx.canary && facts.list(INGRESSES, namespace)?.filter((one) => isServedBySagong(facts, one));
+  const pairs = neighbours ? pairCanary(ingress, neighbours) : [];
+  const errors = [
+    ...(nginx.canary ? [] : settings.closedBy).map((fault) =>
+      explainFault("answers all requests with 403", fault, helpToOpen(ingress, fault)),
+    ),
+    ...settings.invalid.map((fault) => explainFault("ignores a setting", fault)),
+    ...pairs.flatMap(({ fault }) => (fault ? explainFault("is an unused canary", fault) : [])),
+  ];
+  const mains = new Set(pairs.flatMap(({ main }) => (main ? `ingress/${main.metadata.name}` : [])));
+  const notes = [
+    mains.size > 0 && `is a canary of ${formatList([...mains])}, whose annotations apply`,
+    settings.users && `asks for the password of one of ${formatCount(settings.users.size, "user")}`,
+    ignored.length > 0 && `has annotations without effect: ${formatList(ignored)}`,
+  ];
+  return {
+    errors,
+    notes: notes.flatMap((text) => (text ? healthyAnswer(about, text) : [])),
+    redirectUrl: nginx.canary ? undefined : nginx.redirect?.url,
+  };
+}
+
+function helpToOpen(ingress: Stored<Ingress>, { key }: AnnotationFault): readonly string[] {
+  const { basicAuth } = findForeignSettings(ingress).nginx;
+  if (basicAuth && key.endsWith("/auth-secret")) {
+    const source =
+      basicAuth.secretType === "auth-file"
+        ? "--from-file=auth=HTPASSWD_FILE"
+        : "--from-literal=USER=HASH";
+    return [
+      `kubectl create secret generic ${basicAuth.secretName} -n ${ingress.metadata.namespace} ${source}`,
+    ];
+  }
+  return [
+    "use the class of the ingress controller that the annotation was written for",
+    `or, if the service is safe without it: kubectl annotate ${withNamespace(nameOf("ingress", ingress), ingress)} ${key}-`,
+  ];
 }
 
 function isForbiddenBackend(facts: Facts, ingress: Ingress, { spec }: Service): boolean {

@@ -12,6 +12,7 @@ import {
   type Stored,
 } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
+import type { PathExpressionCompiler } from "@sagong/api/kinds";
 import type { FieldChange } from "@sagong/api/patch";
 import type { Plugins } from "@sagong/scheduler/framework";
 
@@ -108,6 +109,7 @@ export interface FactsContext {
   readonly profiles?: ReadonlyMap<string, Plugins> | undefined;
   /** Resources that the server can list. */
   readonly resources?: readonly Resource[];
+  readonly compilePath?: PathExpressionCompiler | undefined;
 }
 
 export class Facts {
@@ -115,22 +117,36 @@ export class Facts {
   readonly profiles: FactsContext["profiles"];
   /** Resources that the server can list. */
   readonly resources: readonly Resource[];
+  readonly #compilePath: FactsContext["compilePath"];
+  #lacksPathCompiler = false;
   readonly #replies: ReadonlyMap<string, Reply>;
   readonly #open = new Map<string, Question>();
 
   constructor(
     replies: ReadonlyMap<string, Reply>,
-    { nowMs, profiles, resources = [] }: FactsContext,
+    { nowMs, profiles, resources = [], compilePath }: FactsContext,
   ) {
     this.#replies = replies;
     this.profiles = profiles;
     this.nowMs = nowMs;
     this.resources = resources;
+    this.#compilePath = compilePath;
   }
 
   /** Unanswered questions by their keys. */
   get open(): ReadonlyMap<string, Question> {
     return this.#open;
+  }
+
+  /** Whether the explanation must run again with `compilePath`. */
+  get lacksPathCompiler(): boolean {
+    return this.#lacksPathCompiler;
+  }
+
+  /** The compiler for expressions in the paths of ingresses. Undefined if it is not loaded yet. */
+  requestPathCompiler(): PathExpressionCompiler | undefined {
+    this.#lacksPathCompiler = !this.#compilePath;
+    return this.#compilePath;
   }
 
   /** The objects of a resource. Undefined if they are unknown. */

@@ -4,6 +4,7 @@
  */
 import { RESOURCE_SLICES } from "@sagong/api";
 import { loadDeviceSelectors } from "@sagong/api/cel";
+import { loadPathExpressionCompiler } from "@sagong/api/kinds";
 import { Facts, type FactsContext, type Question, type Reply } from "./facts.js";
 
 /**
@@ -28,10 +29,13 @@ export async function gatherFacts<T>(
   judge: (facts: Facts) => T,
   { read, about, replies = new Map<string, Reply>() }: GatherContext,
 ): Promise<T> {
+  let context = about;
   for (let round = 1; ; round++) {
-    const facts = new Facts(replies, about);
+    const facts = new Facts(replies, context);
     const answer = judge(facts);
-    if (facts.open.size === 0 || round === MAX_ROUNDS) return answer;
+    if ((facts.open.size === 0 && !facts.lacksPathCompiler) || round === MAX_ROUNDS) return answer;
+    if (facts.lacksPathCompiler)
+      context = { ...about, compilePath: await loadPathExpressionCompiler() };
     const open = [...facts.open];
     // Checking devices requires CEL conditions.
     if (open.some(([, question]) => isDeviceQuestion(question))) await loadDeviceSelectors();

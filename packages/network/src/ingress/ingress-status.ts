@@ -5,11 +5,13 @@
 import { INGRESS_CLASSES, INGRESSES, isApiError, keyOf, keyText, SERVICES } from "@sagong/api";
 import type { Ingress, IngressLoadBalancerIngress } from "@sagong/api/gen/networking-v1";
 import {
+  type AnnotationFault,
   CONTROLLER_NAME,
   DEFAULT_CLASS_ANNOTATION,
   defaultIngressClassOf,
-  findForeignSettings,
+  isCanary,
   isOurIngress,
+  pairCanary,
 } from "@sagong/api/kinds";
 import { ipFamilyOf } from "@sagong/api/meta";
 import {
@@ -22,6 +24,7 @@ import {
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
+import type { IngressAnnotations } from "./ingress-annotations.js";
 
 export const CLASS_NAME = "sagong";
 /** Key for the IngressClass in the queue. No ingress can have this key. */
@@ -41,14 +44,22 @@ export class IngressStatus implements Controller {
   readonly name: string = "ingress-status";
   readonly #context: ControllerContext;
   readonly #service: PublishedService;
+  readonly #annotations: IngressAnnotations;
   readonly #ingresses;
   readonly #classes;
   readonly #queue: WorkQueue;
   readonly #events: EventRecorder;
   /** The latest warnings, keyed by the ingress's key. */
   readonly #warned = new Map<string, string>();
+  /** Keys of the canaries. Their warnings depend on other ingresses. */
+  readonly #canaries = new Set<string>();
 
-  constructor(context: ControllerContext, service: PublishedService) {
+  constructor(
+    context: ControllerContext,
+    service: PublishedService,
+    annotations: IngressAnnotations,
+  ) {
+    this.#annotations = annotations;
     this.#context = context;
     this.#service = service;
     this.#ingresses = context.informer(INGRESSES);
@@ -65,10 +76,15 @@ export class IngressStatus implements Controller {
     const all = (): void => {
       for (const ingress of this.#ingresses.list()) this.#queue.add(keyText(keyOf(ingress)));
     };
-    this.#ingresses.onChange((now, before) => {
-      if (now) this.#queue.add(keyText(keyOf(now)));
-      else if (before) this.#warned.delete(keyText(keyOf(before)));
+    this.#ingresses.onChange((now, _before, latest) => {
+      const key = keyText(keyOf(latest));
+      if (now) this.#queue.add(key);
+      else this.#warned.delete(key);
+      if (now && isCanary(now)) this.#canaries.add(key);
+      else this.#canaries.delete(key);
+      for (const canary of this.#canaries) this.#queue.add(canary);
     });
+    this.#annotations.onChange(all);
     this.#classes.onChange(all);
     this.#context.informer(SERVICES).onChange((now, before) => {
       if ((now ?? before)?.metadata.uid === this.#service.service?.metadata.uid) all();
@@ -95,11 +111,21 @@ export class IngressStatus implements Controller {
   }
 
   #warnAboutAnnotations(key: string, ingress: Ingress): void {
-    const { closedBy, ignored } = findForeignSettings(ingress);
-    const warnings = closedBy.map(({ key: annotation, why }) => ({
-      reason: "IngressClosed",
-      message: `All requests get 403: the annotation ${annotation} ${why}`,
-    }));
+    const { closedBy, invalid, ignored, nginx } = this.#annotations.read(ingress).settings;
+    const classes = this.#classes.list();
+    const pairs = nginx.canary
+      ? pairCanary(
+          ingress,
+          this.#ingresses.list().filter((one) => isOurIngress(one, classes)),
+        )
+      : [];
+    const warnings = [
+      ...(nginx.canary ? [] : closedBy).map((fault) =>
+        warningOf("IngressClosed", "All requests get 403: the", fault),
+      ),
+      ...invalid.map((fault) => warningOf("AnnotationInvalid", "The", fault)),
+      ...pairs.flatMap(({ fault }) => (fault ? warningOf("CanaryUnused", "The", fault) : [])),
+    ];
     if (ignored.length > 0) {
       const message = `These annotations of other controllers have no effect: ${ignored.join(", ")}`;
       warnings.push({ reason: "AnnotationsIgnored", message });
@@ -130,4 +156,12 @@ export class IngressStatus implements Controller {
       ipFamilyOf(one) ? { ip: one } : { hostname: one },
     );
   }
+}
+
+function warningOf(
+  reason: string,
+  start: string,
+  { key, why }: AnnotationFault,
+): { reason: string; message: string } {
+  return { reason, message: `${start} annotation ${key} ${why}` };
 }

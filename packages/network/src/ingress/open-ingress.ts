@@ -17,6 +17,7 @@ import { ConnectionPool } from "./http/connection-pool.js";
 import { Http2Client } from "./http/http2-client.js";
 import { IngressServer, type IngressServerOptions } from "./http/ingress-server.js";
 import { RequestHandler } from "./http/request-handler.js";
+import type { IngressAnnotations } from "./ingress-annotations.js";
 import { publicAddresses } from "./ingress-status.js";
 import { RouteInformers } from "./route-informers.js";
 
@@ -36,6 +37,7 @@ export interface OpenIngress {
   readonly server: IngressServer;
   /** The service of the ingress. It is only published after its `start`. */
   readonly service: PublishedService;
+  readonly annotations: IngressAnnotations;
   /** Resolves when the routes are known. Until then every response has the status 503. */
   synced(signal: AbortSignal): Promise<void>;
   /** Closes the other parts. Called after the server was closed. */
@@ -102,6 +104,7 @@ export function openIngress(
     context,
     server,
     service,
+    annotations: routes.annotations,
     synced: async (signal) => {
       if (await servesGateways(context, signal)) {
         const addresses = writesStatus ? () => publicAddresses(service) : undefined;
@@ -109,12 +112,14 @@ export function openIngress(
       }
       await context.waitForSync(signal);
       await gateways?.prepare();
+      await routes.prepare();
       routes.start(gateways);
     },
     close: async () => {
       http1.close();
       http2.close();
       await gateways?.close();
+      await routes.annotations.close();
       await service.close();
       await context.close();
     },

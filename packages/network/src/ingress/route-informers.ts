@@ -9,12 +9,14 @@ import {
   NAMESPACES,
   SERVICES,
 } from "@sagong/api";
+import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { allowsExternalBackends, isOurIngress, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { BY_LABEL, type ControllerContext, labelKey } from "@sagong/client/controller";
 import type { GatewayInformers } from "./gateway-informers.js";
+import { IngressAnnotations } from "./ingress-annotations.js";
 import { type CertificateBinding, certificatesOf } from "./routes/certificate-use.js";
-import { ingressRoutes } from "./routes/ingress-routes.js";
+import { routesOfIngresses } from "./routes/annotated-routes.js";
 import type { ServicePortKey } from "./routes/route.js";
 import { RouteTable } from "./routes/route-table.js";
 import {
@@ -27,6 +29,7 @@ import {
 const SETTLE_MS = 20;
 
 export class RouteInformers {
+  readonly annotations: IngressAnnotations;
   readonly #clock: Clock;
   readonly #ingresses;
   readonly #classes;
@@ -50,6 +53,7 @@ export class RouteInformers {
     context: ControllerContext,
     { onCertificates }: { readonly onCertificates: (uses: readonly CertificateBinding[]) => void },
   ) {
+    this.annotations = new IngressAnnotations(context);
     this.#clock = context.clock;
     this.#ingresses = context.informer(INGRESSES);
     this.#classes = context.informer(INGRESS_CLASSES);
@@ -60,8 +64,14 @@ export class RouteInformers {
     this.#onCertificates = onCertificates;
   }
 
+  /** Loads what the annotations need. Must be called after the informers have synced. */
+  async prepare(): Promise<void> {
+    this.annotations.follow(this.#listOurs());
+    await this.annotations.loaded();
+  }
+
   /**
-   * Must be called after the informers have synced. `gateways` is undefined if the API server does
+   * Must be called after `prepare`. `gateways` is undefined if the API server does
    * not support them.
    */
   start(gateways: GatewayInformers | undefined): void {
@@ -71,6 +81,7 @@ export class RouteInformers {
     gateways?.start(scheduleRead);
     this.#ingresses.onChange(scheduleRead);
     this.#classes.onChange(scheduleRead);
+    this.annotations.onChange(scheduleRead);
     const forget = (key: string): void => {
       if (this.#endpoints.delete(key)) this.#endpointsOfRoutes = new WeakMap();
     };
@@ -117,12 +128,19 @@ export class RouteInformers {
     this.#clock.schedule(SETTLE_MS, () => this.#rebuildRoutes());
   }
 
+  #listOurs(): readonly Ingress[] {
+    const classes = this.#classes.list();
+    return this.#ingresses.list().filter((ingress) => isOurIngress(ingress, classes));
+  }
+
   #rebuildRoutes(): void {
     this.#isStale = false;
-    const classes = this.#classes.list();
-    const ours = this.#ingresses.list().filter((ingress) => isOurIngress(ingress, classes));
+    const ours = this.#listOurs();
+    this.annotations.follow(ours);
+    if (this.annotations.isLoading) return; // The old routes serve until the next call.
+    const routes = routesOfIngresses(ours.map((ingress) => this.annotations.read(ingress)));
     const plan = this.#gateways?.plan();
-    this.#table = new RouteTable([...ours.flatMap(ingressRoutes), ...(plan?.routes ?? [])]);
+    this.#table = new RouteTable([...routes, ...(plan?.routes ?? [])]);
     this.#onCertificates([...ours.flatMap(certificatesOf), ...(plan?.certificates ?? [])]);
   }
 }

@@ -78,7 +78,7 @@ export async function startIngress(
     dependencies,
   );
   const { context, server, service } = parts;
-  const status = new IngressStatus(context, service);
+  const status = new IngressStatus(context, service, parts.annotations);
   // With other nodes, the ports stay closed until the routes are known. A load balancer then chooses
   // another node, instead of passing on the status 503.
   const listensLate = nodeName !== undefined;

@@ -5,8 +5,15 @@ const NGINX = "nginx.ingress.kubernetes.io";
 const TRAEFIK = "traefik.ingress.kubernetes.io";
 
 function annotationEffect(key: string, value: string): string {
-  const settings = findForeignSettings({ metadata: { annotations: { [key]: value } }, spec: {} });
-  const found = Object.entries(settings).filter(([, one]) => one === true || one.length > 0);
+  const {
+    nginx: _nginx,
+    users: _users,
+    protectedBy: _keys,
+    ...settings
+  } = findForeignSettings({ metadata: { annotations: { [key]: value } }, spec: {} });
+  const found = Object.entries(settings).filter(([, one]) =>
+    typeof one === "boolean" ? one : one.length > 0,
+  );
   return found.map(([name]) => name).join() || "nothing";
 }
 
@@ -22,7 +29,19 @@ it.each([
   [`${NGINX}/limit-whitelist`, "10.0.0.1", "ignored"],
   [`${NGINX}/force-ssl-redirect`, "true", "needsHttps"],
   [`${NGINX}/ssl-redirect`, "true", "nothing"],
-  [`${NGINX}/proxy-body-size`, "8m", "ignored"],
+  [`${NGINX}/limit-rps`, "8", "ignored"],
+  [`${NGINX}/auth-type`, "digest", "closedBy"],
+  [`${NGINX}/auth-secret`, "users", "closedBy"],
+  [`${NGINX}/proxy-body-size`, "8M", "nothing"],
+  [`${NGINX}/proxy-body-size`, "8Mi", "invalid"],
+  [`${NGINX}/proxy-read-timeout`, "60s", "invalid"],
+  [`${NGINX}/permanent-redirect`, "https://a.test$request_uri", "nothing"],
+  [`${NGINX}/permanent-redirect`, "a.test", "invalid"],
+  [`${NGINX}/permanent-redirect-code`, "308", "ignored"],
+  [`${NGINX}/rewrite-target`, "/$remote_user", "invalid"],
+  [`${NGINX}/rewrite-target`, "/a\r\nb: c", "invalid"],
+  [`${NGINX}/app-root`, "/", "invalid"],
+  [`${NGINX}/canary-weight`, "10", "ignored"],
   [`${TRAEFIK}/router.middlewares`, "shop-login@kubernetescrd", "closedBy"],
   [`${TRAEFIK}/router.tls.options`, "shop-clients@kubernetescrd", "closedBy"],
   [`${TRAEFIK}/router.entrypoints`, "office", "closedBy"],

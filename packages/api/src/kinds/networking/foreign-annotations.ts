@@ -1,15 +1,26 @@
 /**
  * Handles annotations that are meant for other ingress controllers. If an annotation protects an
- * ingress, Sagong's controller either applies it or refuses all requests to that ingress. All other
- * annotations are ignored with a warning.
+ * ingress, Sagong's controller either applies it or refuses all requests to that ingress. The common
+ * annotations of ingress-nginx are applied. All others are ignored with a warning.
  */
+import type { Secret } from "../../gen/core-v1.js";
 import type { Ingress } from "../../gen/networking-v1.js";
 import { type IpRange, parseRange } from "../../meta/ip-range.js";
+import { type PasswordHashes, readPasswordHashes } from "./htpasswd.js";
+import { ingressPathsOf } from "./ingress-paths.js";
 import { CLASS_ANNOTATION } from "./ingress-rules.js";
+import {
+  type AnnotationFault,
+  isExpressionPath,
+  NGINX_PREFIX,
+  type NginxSettings,
+  parseNginxAnnotations,
+} from "./nginx-annotations.js";
+import { EXPRESSION_LENGTH_MAX, type PathExpressionCompiler } from "./path-expression.js";
 
 export interface ForeignSettings {
   /** Reasons why the ingress must refuse all requests. */
-  readonly closedBy: readonly BlockingAnnotation[];
+  readonly closedBy: readonly AnnotationFault[];
   /** A client must be in each of these lists. */
   readonly allowLists: readonly (readonly IpRange[])[];
   readonly denied: readonly IpRange[];
@@ -17,12 +28,20 @@ export interface ForeignSettings {
   readonly needsHttps: boolean;
   /** Keys of annotations without effect. */
   readonly ignored: readonly string[];
+  /** Faults that leave the ingress open. */
+  readonly invalid: readonly AnnotationFault[];
+  /** Keys of the annotations that restrict clients, whether they can be applied or not. */
+  readonly protectedBy: readonly string[];
+  readonly nginx: NginxSettings;
+  /** The users of basic authentication. Undefined if their secret is unknown or has a fault. */
+  readonly users: PasswordHashes | undefined;
 }
 
-export interface BlockingAnnotation {
-  readonly key: string;
-  /** The reason, worded to follow the annotation's name in a sentence. */
-  readonly why: string;
+/** Access to what annotations refer to. Without it, secrets and expressions are not checked. */
+export interface AnnotationSources {
+  /** Finds a secret in the ingress's namespace. Returns undefined if it is unknown. */
+  readonly findSecret?: (name: string) => Secret | "absent" | undefined;
+  readonly compile?: PathExpressionCompiler | undefined;
 }
 
 const FOREIGN = anyOf(
@@ -52,17 +71,84 @@ const SWITCHED_OFF = /^(?:false|off|no|none|)$/i;
 /** Matches regular expression syntax. Some controllers interpret this syntax in paths. */
 export const EXPRESSION_SYNTAX: RegExp = /[()[{*+?|^$\\]/;
 
-export function findForeignSettings(ingress: Ingress): ForeignSettings {
+export function findForeignSettings(
+  ingress: Ingress,
+  sources: AnnotationSources = {},
+): ForeignSettings {
+  const { settings: nginx, faults, used } = parseNginxAnnotations(ingress);
+  const keys = Object.keys(ingress.metadata.annotations ?? {});
   const found = Object.entries(ingress.metadata.annotations ?? {})
-    .filter(([key]) => key !== CLASS_ANNOTATION && FOREIGN.test(key))
+    .filter(([key]) => key !== CLASS_ANNOTATION && FOREIGN.test(key) && !used.has(key))
     .map(([key, value]) => ({ key, ...effectOf(key.toLowerCase(), value.trim(), ingress) }));
+  const keysOf = (...types: readonly Effect["type"][]): string[] =>
+    found.filter(({ type }) => types.includes(type)).map(({ key }) => key);
+  const restrictions = [
+    ...keysOf("allow", "deny"),
+    ...keys.filter((key) => used.has(key) && isAuthKey(key) && !key.endsWith("/auth-realm")),
+  ];
+  // A canary has the users and the paths of its main ingress.
+  const { findSecret, compile } = nginx.canary ? {} : sources;
+  const users = findUsers(nginx, findSecret);
+  const paths = checkPaths(ingress, nginx, { compile, restriction: restrictions[0] });
   return {
-    closedBy: found.flatMap((one) => (one.type === "close" ? { key: one.key, why: one.why } : [])),
+    closedBy: [
+      ...found.flatMap((one) => (one.type === "close" ? { key: one.key, why: one.why } : [])),
+      ...faults.filter(({ key }) => isAuthKey(key)),
+      ...(typeof users === "string" ? [{ key: `${NGINX_PREFIX}auth-secret`, why: users }] : []),
+      ...(restrictions.length > 0 ? paths : []),
+    ],
     allowLists: found.flatMap((one) => (one.type === "allow" ? [one.ranges] : [])),
     denied: found.flatMap((one) => (one.type === "deny" ? one.ranges : [])),
     needsHttps: found.some(({ type }) => type === "https"),
-    ignored: found.filter(({ type }) => type === "ignore").map(({ key }) => key),
+    ignored: keysOf("ignore"),
+    invalid: [
+      ...faults.filter(({ key }) => !isAuthKey(key)),
+      ...(restrictions.length > 0 ? [] : paths),
+    ],
+    protectedBy: [...restrictions, ...keysOf("close", "https")],
+    nginx,
+    users: typeof users === "string" ? undefined : users,
   };
+}
+
+function isAuthKey(key: string): boolean {
+  return key.startsWith(`${NGINX_PREFIX}auth-`);
+}
+
+/** Returns the users of basic authentication, or the fault of their secret. */
+function findUsers(
+  { basicAuth }: NginxSettings,
+  findSecret: AnnotationSources["findSecret"],
+): PasswordHashes | string | undefined {
+  const secret = basicAuth && findSecret?.(basicAuth.secretName);
+  if (!basicAuth || !secret) return undefined;
+  const users =
+    secret === "absent" ? "does not exist" : readPasswordHashes(secret, basicAuth.secretType);
+  return typeof users === "string" ? `names secret/${basicAuth.secretName}, which ${users}` : users;
+}
+
+/**
+ * Finds paths that would not match what their author meant. `restriction`: the key of an annotation
+ * that restricts clients.
+ */
+function checkPaths(
+  ingress: Ingress,
+  nginx: NginxSettings,
+  {
+    compile,
+    restriction,
+  }: Pick<AnnotationSources, "compile"> & { readonly restriction: string | undefined },
+): readonly AnnotationFault[] {
+  return ingressPathsOf(ingress).flatMap(({ path }) => {
+    if (isExpressionPath(nginx, path)) {
+      if (!compile || compile(path)) return [];
+      const why = `cannot use the path ${path}, expected a regular expression of RE2 (no lookarounds or backreferences) with at most ${EXPRESSION_LENGTH_MAX} characters`;
+      return { key: NGINX_PREFIX + (nginx.usesRegex ? "use-regex" : "rewrite-target"), why };
+    }
+    if (restriction === undefined || !EXPRESSION_SYNTAX.test(path)) return [];
+    const why = `cannot protect the path ${path}, which is a regular expression only with ${NGINX_PREFIX}use-regex: "true"`;
+    return { key: restriction, why };
+  });
 }
 
 type Effect =
@@ -79,10 +165,8 @@ function effectOf(key: string, value: string, ingress: Ingress): Effect {
   const isOff = SWITCHED_OFF.test(value);
   if (key.endsWith("/ingress.allow-http")) return { type: isOff ? "https" : "nothing" };
   if (HARMLESS.test(key)) return { type: "ignore" };
-  if (ALLOW_LIST.test(key))
-    return isOff ? { type: "nothing" } : addressListEffect("allow", value, ingress);
-  if (DENY_LIST.test(key))
-    return isOff ? { type: "nothing" } : addressListEffect("deny", value, ingress);
+  if (ALLOW_LIST.test(key)) return isOff ? { type: "nothing" } : addressListEffect("allow", value);
+  if (DENY_LIST.test(key)) return isOff ? { type: "nothing" } : addressListEffect("deny", value);
   if (PROTECTS.test(key)) return isOff ? { type: "nothing" } : UNSUPPORTED;
   if (FORCES_HTTPS.test(key)) return { type: isOff ? "nothing" : "https" };
   if (key.endsWith("/ssl-redirect")) {
@@ -95,13 +179,7 @@ function effectOf(key: string, value: string, ingress: Ingress): Effect {
   return key.endsWith("/scheme") && value === "internal" ? UNSUPPORTED : { type: "ignore" };
 }
 
-function addressListEffect(type: "allow" | "deny", value: string, { spec }: Ingress): Effect {
-  const paths = (spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? []);
-  const expression = paths.find(({ path = "" }) => EXPRESSION_SYNTAX.test(path))?.path;
-  if (expression !== undefined) {
-    const why = `cannot protect the path ${expression}, because Sagong reads no regular expressions in ingresses`;
-    return { type: "close", why };
-  }
+function addressListEffect(type: "allow" | "deny", value: string): Effect {
   const ranges: IpRange[] = [];
   for (const text of value.split(/[\s,]+/).filter(Boolean)) {
     const range = parseRange(text) ?? parseRange(`${text}/${text.includes(":") ? 128 : 32}`);

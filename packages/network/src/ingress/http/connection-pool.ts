@@ -33,7 +33,7 @@ export class ConnectionPool {
     const head = formatRequestHead(request);
     const idle =
       isRetryable(request) && !receiver.isRepeated ? this.#takeIdle(endpoint) : undefined;
-    const connection = idle ?? this.#connect(endpoint);
+    const connection = idle ?? this.#connect(endpoint, request);
     connection.ask(request, head, receiver);
   };
 
@@ -49,11 +49,12 @@ export class ConnectionPool {
     return connection;
   }
 
-  #connect(endpoint: SocketEndpoint): EndpointConnection {
+  #connect(endpoint: SocketEndpoint, { timeouts }: UpstreamRequest): EndpointConnection {
     const { key } = endpoint;
     const connection = new EndpointConnection(endpoint, {
       clock: this.#clock,
       timeouts: this.#timeouts,
+      connectMs: timeouts?.connectMs,
       onIdle: (one) => this.#addIdle(key, one),
       onClose: (one) => this.#removeConnection(key, one),
     });

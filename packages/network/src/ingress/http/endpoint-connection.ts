@@ -18,6 +18,7 @@ import { MessageError } from "../http1/message/message-error.js";
 import { parseResponseHead } from "../http1/message/response-head.js";
 import { OutgoingBody } from "../http1/outgoing-body.js";
 import { addToWriteBatch, type BatchedWriter, writeMessage } from "../http1/write-batch.js";
+import type { EndpointTimeouts } from "../routes/route.js";
 import type { EndpointTls, SocketEndpoint } from "../routes/service-endpoints.js";
 import {
   ANSWER_MS,
@@ -32,6 +33,7 @@ import {
 export interface EndpointConnectionOptions {
   readonly clock: Clock;
   readonly timeouts: ConnectionTimeouts;
+  readonly connectMs?: number | undefined;
   /** Called when the connection can take another request. */
   readonly onIdle: (connection: EndpointConnection) => void;
   readonly onClose: (connection: EndpointConnection) => void;
@@ -57,6 +59,8 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
   #isLate = false;
   #error: Error | undefined;
   #waiting: PendingRequest | undefined;
+  /** Timeouts of the latest request. */
+  #limits: EndpointTimeouts | undefined;
   /** The head of the request, until it is sent. */
   #unsentHead: string | undefined;
   /** The body of the response, if it has not arrived completely. */
@@ -76,7 +80,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     if (tls) socket.setNoDelay();
     this.#socket = socket;
     this.#writer = new SocketWriter(socket);
-    const timer = options.clock.schedule(CONNECT_MS, () => {
+    const timer = options.clock.schedule(options.connectMs ?? CONNECT_MS, () => {
       socket.destroy(new Error("no connection in time"));
     });
     socket.once(tls ? "secureConnect" : "connect", () => {
@@ -86,7 +90,10 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
       this.flush();
     });
     socket.on("data", this.#read);
-    socket.on("drain", () => this.#output?.drained());
+    socket.on("drain", () => {
+      if (this.#output) this.#restartTimeout();
+      this.#output?.drained();
+    });
     socket.on("end", () => this.#input?.onConnectionEnd());
     socket.on("error", (error) => {
       this.#error ??= error;
@@ -102,7 +109,8 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
   ask(request: UpstreamRequest, head: string, receiver: AttemptReceiver): void {
     this.#waiting = { request, receiver };
     request.cancellation.onCancel = this.#cancel;
-    this.#options.timeouts.set(this, ANSWER_MS);
+    this.#limits = request.timeouts;
+    this.timeoutAtMs = Infinity;
     this.#unsentHead = head;
     if (this.#isConnected) addToWriteBatch(this);
   }
@@ -113,17 +121,35 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     if (head === undefined || !this.#waiting || !this.isOpen) return;
     this.#unsentHead = undefined;
     const { body = NO_BYTES, length, trailers } = this.#waiting.request;
-    if (Buffer.isBuffer(body)) return writeMessage(this.#writer, head, body);
+    if (Buffer.isBuffer(body)) {
+      this.#restartTimeout();
+      return writeMessage(this.#writer, head, body);
+    }
     this.#writer.writeLatin1(head);
     this.#output = new OutgoingBody(this.#socket, body, {
       framing: length ?? "chunked",
       trailers,
-      onPart: () => this.#options.timeouts.set(this, ANSWER_MS),
+      onPart: () => this.#restartTimeout(),
       onEnd: (isWhole) => {
         this.#output = undefined;
-        if (!isWhole) this.#socket.destroy(new Error("the client did not send the whole body"));
+        if (isWhole) this.#restartTimeout();
+        else this.#socket.destroy(new Error("the client did not send the whole body"));
       },
     });
+    this.#restartTimeout();
+  }
+
+  /** Sets the timeout for the next step. A slow client does not count against a short timeout. */
+  #restartTimeout(): void {
+    const limits = this.#limits;
+    let timeoutMs = limits?.readMs ?? (this.#input ? STREAM_MS : ANSWER_MS);
+    if (this.#input) {
+      if (this.#socket.isPaused()) timeoutMs = Math.max(timeoutMs, STREAM_MS);
+    } else if (this.#output) {
+      const sendMs = limits?.sendMs ?? ANSWER_MS;
+      timeoutMs = this.#socket.writableNeedDrain ? sendMs : Math.max(sendMs, ANSWER_MS);
+    }
+    this.#options.timeouts.set(this, timeoutMs);
   }
 
   readonly #cancel = (): void => this.close();
@@ -151,7 +177,9 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
   }
 
   resumeBody(): void {
+    if (!this.#socket.isPaused()) return;
     this.#socket.resume();
+    this.#restartTimeout();
   }
 
   abandonBody(): void {
@@ -181,7 +209,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
       head =
         text === undefined ? undefined : parseResponseHead(text, request.method, this.#scanner);
     }
-    if (!head) return this.#options.timeouts.set(this, ANSWER_MS);
+    if (!head) return this.#restartTimeout();
     if (head.status === 101 && request.upgrade === undefined)
       throw new MessageError("the response changes to a protocol that nobody has asked for");
     const { status, fields } = head;
@@ -207,15 +235,14 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     this.#input = input;
     // The connection may serve another request later, so only the body is cancelled.
     request.cancellation.onCancel = Buffer.isBuffer(body) ? undefined : () => void body.destroy();
-    if (input) this.#options.timeouts.set(this, STREAM_MS);
+    if (input) this.#restartTimeout();
     else this.#release(used === rest.length);
     waiting.receiver.onAnswer({ status, lines, hasDate, length, body, trailers });
   }
 
   #readBody(input: IncomingBody, bytes: Buffer): void {
-    this.#options.timeouts.set(this, STREAM_MS);
     const used = input.read(bytes);
-    if (!input.isComplete) return;
+    if (!input.isComplete) return this.#restartTimeout();
     this.#input = undefined;
     this.#release(used === bytes.length);
   }

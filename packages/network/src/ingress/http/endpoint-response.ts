@@ -4,6 +4,7 @@
  */
 import type { Duplex, Readable } from "node:stream";
 import { errorText } from "@sagong/base";
+import type { EndpointTimeouts } from "../routes/route.js";
 import type { SocketEndpoint } from "../routes/service-endpoints.js";
 import type { Cancellation } from "./cancellation.js";
 
@@ -21,6 +22,8 @@ export interface UpstreamRequest {
   readonly trailers: () => string;
   /** Requested protocol for an upgrade of the connection. */
   readonly upgrade?: string | undefined;
+  /** Defaults: `CONNECT_MS`, `ANSWER_MS`, and `STREAM_MS` once the response has begun. */
+  readonly timeouts?: EndpointTimeouts | undefined;
   /** Cancelled when the client has disconnected or its timeout has expired. */
   readonly cancellation: Cancellation;
 }

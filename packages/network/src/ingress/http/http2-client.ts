@@ -2,7 +2,7 @@
  * Sends requests to endpoints over HTTP/2 without TLS, for example for gRPC. Each endpoint has one
  * connection with many streams.
  */
-import { type ClientHttp2Session, connect, constants } from "node:http2";
+import { type ClientHttp2Session, connect, constants, type OutgoingHttpHeaders } from "node:http2";
 import { Readable } from "node:stream";
 import type { Clock } from "@sagong/base";
 import type { SocketEndpoint } from "../routes/service-endpoints.js";
@@ -30,33 +30,33 @@ export class Http2Client {
   }
 
   readonly ask: SendRequest = (endpoint, request, receiver) => {
-    const session = this.#sessionTo(endpoint);
-    const { method, path, lines, length, body, cancellation } = request;
-    const { host, ...headers } = headersOf(lines);
-    const sent = session.request(
-      {
-        ...headers,
-        ...(length === undefined ? {} : { "content-length": length }),
-        ":method": method,
-        ":path": path,
-        ":authority": String(host),
-        ...(method === "POST" ? { te: "trailers" } : {}), // gRPC requires this header.
-      },
-      { endStream: body === undefined },
-    );
+    const session = this.#sessionTo(endpoint, request.timeouts?.connectMs);
+    const { body, cancellation } = request;
+    const { sendMs, readMs } = request.timeouts ?? {};
+    // `close` ends the body before it resets the stream. The server would take a part for the whole.
+    const upload = body instanceof Readable ? new AbortController() : undefined;
+    const cancel = (): void =>
+      upload && !sent.writableEnded ? upload.abort() : sent.close(constants.NGHTTP2_CANCEL);
+    const sent = session.request(requestHeadersOf(request), {
+      endStream: body === undefined,
+      ...(upload && { signal: upload.signal }),
+    });
     let isLate = false;
     let hasAnswered = false;
     let trailers = "";
-    cancellation.onCancel = () => sent.close(constants.NGHTTP2_CANCEL);
-    sent.setTimeout(isGrpcCall(request) ? STREAM_MS : ANSWER_MS, () => {
+    cancellation.onCancel = cancel;
+    const defaultMs = isGrpcCall(request) ? STREAM_MS : ANSWER_MS;
+    // One timer serves both directions. It has the longer timeout until the request is sent.
+    sent.once("finish", () => hasAnswered || sent.setTimeout(readMs ?? defaultMs));
+    sent.setTimeout(Math.max((body && sendMs) ?? 0, readMs ?? defaultMs), () => {
       isLate = true;
-      sent.close(constants.NGHTTP2_CANCEL);
+      cancel();
     });
     if (Buffer.isBuffer(body)) sent.end(body);
     else if (body && this.#connected.has(session)) body.pipe(sent);
     else if (body) session.once("connect", () => body.pipe(sent));
     sent.once("response", ({ ":status": status = 502, ...given }) => {
-      sent.setTimeout(STREAM_MS);
+      sent.setTimeout(readMs ?? STREAM_MS);
       const { lines: received, hasDate, length: announced } = scanHeaders(given, RESPONSE_ROLES);
       hasAnswered = true;
       receiver.onAnswer({
@@ -94,13 +94,13 @@ export class Http2Client {
     for (const session of this.#sessions.values()) session.destroy();
   }
 
-  #sessionTo({ address, port }: SocketEndpoint): ClientHttp2Session {
+  #sessionTo({ address, port }: SocketEndpoint, connectMs = CONNECT_MS): ClientHttp2Session {
     const key = address.includes(":") ? `http://[${address}]:${port}` : `http://${address}:${port}`;
     const there = this.#sessions.get(key);
     if (there && !there.closed && !there.destroyed) return there;
     const session = connect(key, { settings: { enablePush: false } });
     this.#sessions.set(key, session);
-    const timer = this.#clock.schedule(CONNECT_MS, () => {
+    const timer = this.#clock.schedule(connectMs, () => {
       session.destroy(new Error("no connection in time"));
     });
     session.once("connect", () => {
@@ -119,6 +119,18 @@ export class Http2Client {
     });
     return session;
   }
+}
+
+function requestHeadersOf({ method, path, lines, length }: UpstreamRequest): OutgoingHttpHeaders {
+  const { host, ...headers } = headersOf(lines);
+  return {
+    ...headers,
+    ...(length === undefined ? {} : { "content-length": length }),
+    ":method": method,
+    ":path": path,
+    ":authority": String(host),
+    ...(method === "POST" ? { te: "trailers" } : {}), // gRPC requires this header.
+  };
 }
 
 /**

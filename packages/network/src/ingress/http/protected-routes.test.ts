@@ -20,7 +20,7 @@ const GUARDS = [
   ["/office", "whitelist-source-range", "127.0.0.2/32,10.0.0.0/8"],
   ["/forum", "denylist-source-range", "127.0.0.2"],
   ["/pay", "force-ssl-redirect", "true"],
-  ["/upload", "proxy-body-size", "8m"],
+  ["/upload", "limit-rps", "8"],
 ] as const;
 
 describe("protected routes", () => {
@@ -52,6 +52,7 @@ describe("protected routes", () => {
       "/admin",
       "/admin/a",
       "//admin",
+      "/ADMIN",
       "/%61dmin",
       "/admin%2fa",
       "/admin;a",

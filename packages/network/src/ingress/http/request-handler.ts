@@ -1,6 +1,9 @@
 /** Handles a request: finds its route, sends it to the service, and forwards the response. */
 import { errorText, type Random, randomFraction, TaskGroup } from "@sagong/base";
-import type { Backend, ForwardAction, Mirror, Route } from "../routes/route.js";
+import type { Backend, ForwardAction, Login, Mirror, Route } from "../routes/route.js";
+import { choosesCanary } from "../routes/choose-canary.js";
+import { EXPRESSION_PATH_MAX } from "../routes/expression-match.js";
+import { expandUrl, rewriteRequest } from "../routes/rewrite-path.js";
 import { admitsClient } from "../routes/protect-route.js";
 import type { RouteTable } from "../routes/route-table.js";
 import { applyPathChange, type PortPair, redirectTarget } from "../routes/change-path.js";
@@ -8,6 +11,8 @@ import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.js";
 import { ServiceClient, type ServiceClientParts } from "./service-client.js";
 import { type AcmeChallenges, CHALLENGE_PATH } from "./acme-challenges.js";
 import { Cancellation } from "./cancellation.js";
+import { BasicAuth, challengeOf } from "./basic-auth.js";
+import { limitBody } from "./limit-body.js";
 import { copyRequest } from "./mirror-request.js";
 import type { Exchange } from "./exchange.js";
 import { applyHeaderChange, fieldLine, requestLines } from "./forwarded-headers.js";
@@ -23,6 +28,13 @@ export interface RequestHandlerParts extends ServiceClientParts {
   readonly random: Random;
 }
 
+interface Forwarding {
+  readonly route: Route;
+  readonly action: ForwardAction;
+  /** The rewritten path with its query. */
+  readonly target?: string;
+}
+
 /** Maximum number of concurrent copies for mirrors. Each may contain a body. */
 const COPIES_MAX = 256;
 /** Timeout for the response of a mirror. */
@@ -35,11 +47,16 @@ const NO_CHALLENGE = "there is no such challenge";
 const NOT_LISTED = "the ingress does not accept requests from your address";
 const NOWHERE = "the route has no existing service that it may use";
 const LATE = "the service did not respond within the timeout of its route";
+const TOO_LARGE = { status: 413, text: "the body is larger than the ingress allows" };
+const TOO_LONG = { status: 414, text: "the path is too long for a regular expression" };
+const NO_LOGIN = { status: 401, text: "the ingress needs a user and a password" };
+const BUSY = { status: 429, text: "too many passwords wait for their check" };
 
 export class RequestHandler {
   readonly #parts: RequestHandlerParts;
   readonly #asker: ServiceClient;
   readonly #copies: TaskGroup;
+  readonly #basicAuth = new BasicAuth();
 
   constructor(parts: RequestHandlerParts) {
     this.#parts = parts;
@@ -84,9 +101,44 @@ export class RequestHandler {
       });
     const route = table.find(head);
     if (!route) return respondWithText(exchange, { status: 404, text: NOT_FOUND });
-    const { action, clients } = route;
+    const { action, clients, login, bodyBytes } = route;
     if (clients && !admitsClient(clients, exchange.peer))
       return respondWithText(exchange, { status: 403, text: NOT_LISTED });
+    // These answers need no password. A browser must not send one before the redirect to HTTPS.
+    if (action.type === "refuse" || action.type === "redirect")
+      return this.#act(exchange, head, route);
+    if (route.match.path.expression && head.path.length > EXPRESSION_PATH_MAX)
+      return respondWithText(exchange, TOO_LONG);
+    if (bodyBytes !== undefined && (exchange.length ?? 0) > bodyBytes)
+      return respondWithText(exchange, TOO_LARGE);
+    if (!login) return this.#act(exchange, head, route);
+    this.#actAfterLogin(exchange, head, { route, login }).catch((error: unknown) => {
+      this.#parts.logger.error("cannot check a password", { error: errorText(error) });
+      respondWithText(exchange, { status: 500, text: "the ingress cannot check the password" });
+    });
+  }
+
+  async #actAfterLogin(
+    exchange: Exchange,
+    head: RequestHead,
+    { route, login }: { readonly route: Route; readonly login: Login },
+  ): Promise<void> {
+    const client = new Cancellation();
+    exchange.onEnd = () => client.cancel();
+    const { namespace = "" } = route.origin;
+    const result = await this.#basicAuth.check(
+      head.header("authorization"),
+      login.users,
+      namespace,
+    );
+    if (client.isCancelled) return;
+    if (result === "accepted") return this.#act(exchange, head, route);
+    if (result === "busy") return respondWithText(exchange, BUSY, fieldLine("retry-after", "1"));
+    respondWithText(exchange, NO_LOGIN, fieldLine("www-authenticate", challengeOf(login.realm)));
+  }
+
+  #act(exchange: Exchange, head: RequestHead, route: Route): void {
+    const { action } = route;
     switch (action.type) {
       case "refuse":
         return respondWithText(exchange, action);
@@ -97,20 +149,23 @@ export class RequestHandler {
           prefix: route.match.path.value,
           doors: this.#parts.doors(),
         });
-        const refusal = { status: action.status, text: "redirected" };
-        return respondWithText(exchange, refusal, fieldLine("location", location));
+        return redirect(exchange, action.status, location);
       }
-      case "forward":
-        return this.#forward(exchange, head, { route, action });
+      case "redirectToUrl":
+        return redirect(exchange, action.status, expandUrl(head, action.url, route.match.path));
+      case "forward": {
+        if (action.rewriteTarget === undefined)
+          return this.#forward(exchange, head, { route, action });
+        const result = rewriteRequest(head, action.rewriteTarget, route.match.path);
+        if (result.type === "refuse") return respondWithText(exchange, result);
+        if (result.type === "url") return redirect(exchange, 302, result.value);
+        return this.#forward(exchange, head, { route, action, target: result.value });
+      }
     }
   }
 
-  #forward(
-    exchange: Exchange,
-    head: RequestHead,
-    { route, action }: { readonly route: Route; readonly action: ForwardAction },
-  ): void {
-    const backend = this.#pickBackend(action.backends);
+  #forward(exchange: Exchange, head: RequestHead, { route, action, target }: Forwarding): void {
+    const backend = this.#pickCanary(action, head) ?? this.#pickBackend(action.backends);
     if (!backend?.service) return respondWithText(exchange, { status: 500, text: NOWHERE });
     const { requestMs = 0, attemptMs = 0 } = action.timeouts ?? {};
     const cancellation = new Cancellation();
@@ -119,22 +174,26 @@ export class RequestHandler {
       isLate = true;
       cancellation.cancel();
     };
+    const body = bodyOf(exchange, route, cancellation);
     const timer = requestMs === 0 ? undefined : this.#parts.clock.schedule(requestMs, expire);
     exchange.onEnd = (isWhole) => {
       timer?.cancel();
       if (!isWhole) cancellation.cancel();
+      // The connection drops the unread rest of a body. A counted body must not hold that up.
+      else if (body !== exchange.body && !Buffer.isBuffer(body)) body?.resume();
     };
     const path = backend.rewrite?.path ?? action.rewrite?.path;
     const host = backend.rewrite?.host ?? action.rewrite?.host;
     const lines = applyHeaderChange(requestLines(exchange, head, host), action.requestHeaders);
     const asked: UpstreamRequest = {
       method: head.method,
-      path: applyPathChange(head.path, path, route.match.path.value) + head.search,
+      path: target ?? applyPathChange(head.path, path, route.match.path.value) + head.search,
       lines: applyHeaderChange(lines, backend.requestHeaders),
       length: exchange.length,
-      body: exchange.body,
+      body,
       trailers: exchange.trailers,
       upgrade: exchange.upgrade,
+      timeouts: action.endpointTimeouts,
       cancellation,
     };
     for (const mirror of action.mirrors ?? NO_MIRRORS) this.#sendToMirror(asked, mirror);
@@ -158,7 +217,12 @@ export class RequestHandler {
   ): void {
     try {
       if (exchange.upgrade !== undefined && answer.upgraded)
-        return pipeUpgradedStreams(answer, exchange.takeConnection(), exchange.upgrade);
+        return pipeUpgradedStreams(
+          answer,
+          exchange.takeConnection(),
+          exchange.upgrade,
+          action.endpointTimeouts?.readMs,
+        );
       if (!action.responseHeaders && !backend.responseHeaders) return exchange.respond(answer);
       const changed = applyHeaderChange(answer.lines, action.responseHeaders);
       exchange.respond({ ...answer, lines: applyHeaderChange(changed, backend.responseHeaders) });
@@ -184,10 +248,38 @@ export class RequestHandler {
     });
   }
 
+  /** A canary without ready pods gets no requests, as in ingress-nginx. */
+  #pickCanary({ canary }: ForwardAction, head: RequestHead): Backend | undefined {
+    if (!canary?.backend.service || !choosesCanary(canary, head, this.#parts.random))
+      return undefined;
+    return this.#parts.endpointsOf(canary.backend.service).endpoints.length > 0
+      ? canary.backend
+      : undefined;
+  }
+
   #pickBackend(backends: readonly Backend[]): Backend | undefined {
     if (backends.length === 1 && backends[0]?.weight !== 0) return backends[0];
     const all = backends.reduce((sum, { weight }) => sum + weight, 0);
     let at = randomFraction(this.#parts.random) * all;
     return backends.find(({ weight }) => (at -= weight) < 0);
   }
+}
+
+function redirect(exchange: Exchange, status: number, location: string): void {
+  respondWithText(exchange, { status, text: "redirected" }, fieldLine("location", location));
+}
+
+/** The body for the endpoint. A body of unknown length is counted while it is sent. */
+function bodyOf(
+  exchange: Exchange,
+  { bodyBytes }: Route,
+  cancellation: Cancellation,
+): Exchange["body"] {
+  const { body, length } = exchange;
+  if (bodyBytes === undefined || length !== undefined || !body || Buffer.isBuffer(body))
+    return body;
+  return limitBody(body, bodyBytes, () => {
+    respondWithText(exchange, TOO_LARGE);
+    cancellation.cancel();
+  });
 }

@@ -37,6 +37,7 @@ export function pipeUpgradedStreams(
   { lines, upgraded }: UpstreamResponse,
   client: Duplex,
   protocol: string,
+  idleMs: number = STREAM_MS,
 ): void {
   if (!upgraded) return;
   const { socket, head } = upgraded;
@@ -50,7 +51,7 @@ export function pipeUpgradedStreams(
     one.on("error", () => other.destroy());
     one.once("close", () => other.destroy());
     if ("setTimeout" in one && typeof one.setTimeout === "function") {
-      one.setTimeout(STREAM_MS, () => one.destroy());
+      one.setTimeout(idleMs, () => one.destroy());
     }
     one.pipe(other);
   }

@@ -1,57 +1,111 @@
 /** Converts an ingress to routes. */
 import { keyOf } from "@sagong/api";
-import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
-import { findForeignSettings } from "@sagong/api/kinds";
+import type { Ingress } from "@sagong/api/gen/networking-v1";
+import {
+  findForeignSettings,
+  type ForeignSettings,
+  type IngressPath,
+  ingressPathsOf,
+  isExpressionPath,
+  type NginxSettings,
+  type PathExpressionCompiler,
+} from "@sagong/api/kinds";
 import { acmeRequestsOfIngress } from "@sagong/api/types";
+import { expressionMatch } from "./expression-match.js";
 import { applyAccessRestrictions } from "./protect-route.js";
 import { fallbackRedirects, redirectedHostsOf, redirectRoute } from "./redirect-acme-hosts.js";
-import type { Action, Entry, Route } from "./route.js";
+import type { Action, Backend, Canary, Entry, HeaderChange, Route } from "./route.js";
+
+export interface IngressRouteOptions {
+  /** Default: the annotations alone, without their secret. */
+  readonly settings?: ForeignSettings;
+  readonly compile?: PathExpressionCompiler | undefined;
+  readonly canaryOf?: (path: IngressPath) => Canary | undefined;
+}
 
 const ENTRIES: readonly Entry[] = ["http", "https"];
+/** Pods do not get the password, as in ingress-nginx. */
+const WITHOUT_PASSWORD: HeaderChange = { set: [], add: [], remove: ["authorization"] };
 
-export function ingressRoutes(ingress: Ingress): readonly Route[] {
-  const settings = findForeignSettings(ingress);
+export function ingressRoutes(
+  ingress: Ingress,
+  { settings = findForeignSettings(ingress), compile, canaryOf }: IngressRouteOptions = {},
+): readonly Route[] {
+  const { nginx } = settings;
+  const routes = ingressPathsOf(ingress).map((path, index): Route => {
+    const route = pathRoute(ingress, path, index);
+    const expression = isExpressionPath(nginx, path.path) ? compile?.(path.path) : undefined;
+    const rewriteTarget =
+      expression && nginx.rewriteTarget !== path.path ? nginx.rewriteTarget : undefined;
+    return {
+      ...route,
+      match: expression
+        ? { ...route.match, path: expressionMatch(path.path, expression) }
+        : route.match,
+      action: annotatedAction(route.action, { ...nginx, rewriteTarget }, canaryOf?.(path)),
+      bodyBytes: nginx.bodyBytes,
+    };
+  });
   const redirected = redirectedHostsOf(ingress, acmeRequestsOfIngress(ingress));
-  return routesOfSpec(ingress)
+  return [...routes, ...appRootRoutes(ingress, nginx)]
     .flatMap((route) => applyAccessRestrictions(route, settings))
     .flatMap((route) => redirectRoute(route, redirected))
     .concat(fallbackRedirects(ingress, redirected));
 }
 
-function routesOfSpec(ingress: Ingress): readonly Route[] {
-  const { rules = [], defaultBackend } = ingress.spec ?? {};
+/** The route of a path without the effects of annotations. */
+export function pathRoute(ingress: Ingress, given: IngressPath, index: number): Route {
+  const { host, path: value, pathType, isDefault } = given;
   const { namespace = "", name } = keyOf(ingress);
   const createdAt = ingress.metadata.creationTimestamp ?? "";
-  let index = 0;
-  const route = (
-    host: string | undefined,
-    path: Route["match"]["path"],
-    backend: IngressBackend | undefined,
-  ): Route => ({
+  return {
     entries: ENTRIES,
-    host: host?.toLowerCase() ?? "",
+    host,
     star: "one label",
-    match: { path, headers: [], query: [] },
-    action: actionOf(backend, namespace),
-    origin: { namespace, name, createdAt, index: index++ },
-  });
-  const routes = rules.flatMap(({ host, http }) =>
-    http
-      ? http.paths.map(({ path = "", pathType, backend }) =>
-          route(host, { type: pathType === "Exact" ? "Exact" : "Prefix", value: path }, backend),
-        )
-      : // A host without paths sends all requests to the default backend.
-        [route(host, { type: "Prefix", value: "/" }, defaultBackend)],
-  );
-  if (!defaultBackend) return routes;
-  const rest = route(undefined, { type: "Prefix", value: "/" }, defaultBackend);
-  return [...routes, { ...rest, origin: { ...rest.origin, isDefault: true } }];
+    match: {
+      path: { type: pathType === "Exact" ? "Exact" : "Prefix", value },
+      headers: [],
+      query: [],
+    },
+    action: { type: "forward", backends: [backendOf(ingress, given)] },
+    origin: { namespace, name, createdAt, index, ...(isDefault && { isDefault }) },
+  };
 }
 
-function actionOf(backend: IngressBackend | undefined, namespace: string): Action {
+export function backendOf({ metadata }: Ingress, { backend }: IngressPath): Backend {
+  const { namespace = "" } = metadata;
   const service = backend?.service;
   const port = service?.port?.number ?? service?.port?.name;
   // A backend without a service is a resource backend, which we do not support.
   const key = service && port !== undefined ? { namespace, name: service.name, port } : undefined;
-  return { type: "forward", backends: [{ service: key, weight: 1 }] };
+  return { service: key, weight: 1 };
+}
+
+function annotatedAction(action: Action, nginx: NginxSettings, canary: Canary | undefined): Action {
+  const { redirect, rewriteTarget, basicAuth, connectMs, sendMs, readMs } = nginx;
+  if (redirect) return { type: "redirectToUrl", ...redirect };
+  if (action.type !== "forward") return action;
+  const hasTimeouts = (connectMs ?? sendMs ?? readMs) !== undefined;
+  return {
+    ...action,
+    canary,
+    rewriteTarget,
+    requestHeaders: basicAuth && WITHOUT_PASSWORD,
+    endpointTimeouts: hasTimeouts ? { connectMs, sendMs, readMs } : undefined,
+  };
+}
+
+/** Redirects the path `/` of each host, whichever paths the ingress has. */
+function appRootRoutes(ingress: Ingress, { appRoot }: NginxSettings): readonly Route[] {
+  if (appRoot === undefined) return [];
+  const action: Action = {
+    type: "redirectToUrl",
+    status: 302,
+    url: `$scheme://$http_host${appRoot}`,
+  };
+  const hosts = new Set(ingressPathsOf(ingress).map(({ host }) => host));
+  return [...hosts].map((host) => ({
+    ...pathRoute(ingress, { host, path: "/", pathType: "Exact", backend: undefined }, -1),
+    action,
+  }));
 }

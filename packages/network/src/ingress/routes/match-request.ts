@@ -14,8 +14,12 @@ export interface RoutedRequest {
 }
 
 /** Whether a request has the path, method, headers and query parameters that a route asks for. */
-export function matchesRequest({ match }: Route, request: RoutedRequest): boolean {
-  if (!matchesPath(match.path, request.path)) return false;
+export function matchesRequest(route: Route, request: RoutedRequest): boolean {
+  return matchesPath(route.match.path, request.path) && matchesFields(route, request);
+}
+
+/** Whether everything but the path matches. */
+export function matchesFields({ match }: Route, request: RoutedRequest): boolean {
   if (match.method !== undefined && match.method !== request.method) return false;
   if (!match.headers.every((field) => matchesFieldValue(field, request.header(field.name))))
     return false;

@@ -1,8 +1,14 @@
 /** Applies the access restrictions in an ingress's annotations to its routes. */
 import { EXPRESSION_SYNTAX, type ForeignSettings } from "@sagong/api/kinds";
 import { type IpRange, parseIp, rangeHolds } from "@sagong/api/meta";
-import type { Action, ClientLists, PathMatch, Route } from "./route.js";
+import { expressionMatch } from "./expression-match.js";
+import type { Action, ClientLists, Route } from "./route.js";
 
+const LOADING: Action = {
+  type: "refuse",
+  status: 503,
+  text: "the users of the ingress are not loaded yet",
+};
 const CLOSED: Action = {
   type: "refuse",
   status: 403,
@@ -11,17 +17,14 @@ const CLOSED: Action = {
 export const TO_HTTPS: Action = { type: "redirect", status: 308, scheme: "https" };
 
 export function applyAccessRestrictions(route: Route, settings: ForeignSettings): readonly Route[] {
-  const { closedBy, allowLists, denied, needsHttps } = settings;
-  if (closedBy.length > 0)
-    return [
-      {
-        ...route,
-        match: { ...route.match, path: widenRegexPath(route.match.path) },
-        action: CLOSED,
-      },
-    ];
-  const own =
-    allowLists.length + denied.length === 0 ? route : { ...route, clients: { allowLists, denied } };
+  const { closedBy, allowLists, denied, needsHttps, nginx, users } = settings;
+  if (closedBy.length > 0) return [closeRoute(route)];
+  if (nginx.basicAuth && !users) return [{ ...route, action: LOADING }];
+  const own = {
+    ...route,
+    clients: allowLists.length + denied.length === 0 ? undefined : { allowLists, denied },
+    login: nginx.basicAuth && users && { realm: nginx.basicAuth.realm, users },
+  };
   if (!needsHttps) return [own];
   return [
     { ...own, entries: ["https"] },
@@ -29,8 +32,20 @@ export function applyAccessRestrictions(route: Route, settings: ForeignSettings)
   ];
 }
 
-export function isProtected({ action, clients }: Route): boolean {
-  return clients !== undefined || action.type === "refuse";
+/**
+ * Refuses all requests of a route. A path that looks like a regular expression, but was not
+ * compiled, would match nothing, and its requests would fall through to a broader route. It then
+ * matches everything that begins with its fixed part.
+ */
+export function closeRoute(route: Route): Route {
+  const { path } = route.match;
+  const isWidened = !path.expression && EXPRESSION_SYNTAX.test(path.value);
+  const match = isWidened ? { ...route.match, path: expressionMatch(path.value) } : route.match;
+  return { ...route, match, action: CLOSED };
+}
+
+export function isProtected({ action, clients, login }: Route): boolean {
+  return clients !== undefined || login !== undefined || action.type === "refuse";
 }
 
 /** Whether the client's address is allowed. An address that cannot be parsed is refused. */
@@ -40,20 +55,4 @@ export function admitsClient({ allowLists, denied }: ClientLists, peer: string):
   const isIn = (ranges: readonly IpRange[]): boolean =>
     ranges.some((one) => rangeHolds(one, address));
   return allowLists.every(isIn) && !isIn(denied);
-}
-
-/**
- * Widens a path that was written as a regular expression. Taken literally, the path would match
- * nothing, and its requests would fall through to a broader route. The result matches everything
- * that begins with the path's fixed part, ignoring case.
- */
-function widenRegexPath(path: PathMatch): PathMatch {
-  const { value } = path;
-  if (!EXPRESSION_SYNTAX.test(value)) return path;
-  const end = value.search(/[.()[{*+?|^$\\]/);
-  // A quantifier makes the character before it optional. Alternatives can begin with anything.
-  const hasAlternatives = value.replaceAll(/\([^()]*\)/g, "").includes("|");
-  const length = hasAlternatives ? 0 : end - Number(/[{*?]/.test(value.charAt(end)));
-  const start = value.slice(0, length).toLowerCase();
-  return { type: "Pattern", value, pattern: (text) => text.toLowerCase().startsWith(start) };
 }

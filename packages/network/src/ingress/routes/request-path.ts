@@ -14,7 +14,7 @@ export function normalizePath(path: string): string | undefined {
   if (!path.includes("%") && !path.includes("/.")) return path;
   if (BROKEN_ESCAPE.test(path)) return undefined;
   const plain = path.replace(ESCAPED, (escaped) => {
-    const character = String.fromCharCode(Number.parseInt(escaped.slice(1), 16));
+    const character = unescapeByte(escaped);
     return UNRESERVED.test(character) ? character : escaped.toUpperCase();
   });
   return plain.includes("/.") ? removeDotSegments(plain) : plain;
@@ -33,6 +33,19 @@ export function toLenientPath(path: string): string {
       .replaceAll(/;[^/]*/g, "")
       .replaceAll(/\/+/g, "/"),
   );
+}
+
+/**
+ * Returns a normalized path as nginx matches it: without escapes, repeated slashes and dot
+ * segments. Each byte is one character.
+ */
+export function decodePath(path: string): string {
+  if (!path.includes("%") && !path.includes("//")) return path;
+  return removeDotSegments(path.replace(ESCAPED, unescapeByte).replaceAll(/\/+/g, "/"));
+}
+
+function unescapeByte(escaped: string): string {
+  return String.fromCharCode(Number.parseInt(escaped.slice(1), 16));
 }
 
 /** Removes dot segments (RFC 3986 §5.2.4). */

@@ -4,20 +4,30 @@
  * host matches the request, the next host is checked.
  */
 import { compareText } from "@sagong/base";
+import { applyGuards } from "./find-guard.js";
 import { withoutTrailingSlash } from "./match-path.js";
 import { matchesRequest, type RoutedRequest } from "./match-request.js";
 import { isProtected } from "./protect-route.js";
-import { toLenientPath } from "./request-path.js";
 import type { Route } from "./route.js";
+
+/** Matches paths that servers may read in several ways. */
+const UNUSUAL = /\/\/|[%;\\A-Z]/;
 
 export class RouteTable {
   /** Routes by entry point and host, sorted by precedence. */
   readonly #routes = { http: new Map<string, Route[]>(), https: new Map<string, Route[]>() };
   #hasWildcards = false;
-  readonly #hasProtected: boolean;
+  /** Hosts with protected routes. The empty string also stands for wildcards. */
+  readonly #protectedHosts: ReadonlySet<string>;
+  /** Whether even a usual path can belong to a protected route that does not match first. */
+  readonly #hasIrregularPaths: boolean;
 
   constructor(routes: readonly Route[]) {
-    this.#hasProtected = routes.some(isProtected);
+    const guards = routes.filter(isProtected);
+    this.#protectedHosts = new Set(guards.map(({ host }) => (host.startsWith("*") ? "" : host)));
+    this.#hasIrregularPaths =
+      routes.some(({ match }) => match.path.pattern) ||
+      guards.some(({ match }) => UNUSUAL.test(match.path.value));
     for (const route of routes.toSorted(compareRoutes)) {
       for (const entry of route.entries) {
         const there = this.#routes[entry].get(route.host);
@@ -34,18 +44,21 @@ export class RouteTable {
    */
   find(request: RoutedRequest): Route | undefined {
     const found = this.#find(request);
-    const path = this.#hasProtected ? toLenientPath(request.path) : request.path;
-    if (path === request.path || found?.action.type === "refuse") return found;
-    const { entry, host, method } = request;
-    const other = this.#find({
-      entry,
-      host,
-      method,
-      path,
-      query: (name) => request.query(name),
-      header: (name) => request.header(name),
-    });
-    return other && isProtected(other) ? other : found;
+    const hosts = this.#protectedHosts;
+    if (hosts.size === 0 || found?.action.type === "refuse") return found;
+    if (!hosts.has(request.host) && !hosts.has("")) return found;
+    if (!this.#hasIrregularPaths && !UNUSUAL.test(request.path)) return found;
+    return applyGuards(found, request, this.#routesByHost(request));
+  }
+
+  /** The routes that `#find` checks, for each host in its order. */
+  #routesByHost({ entry, host }: RoutedRequest): readonly (readonly Route[])[] {
+    const routesOf = (name: string): readonly Route[] => this.#routes[entry].get(name) ?? [];
+    const dots = this.#hasWildcards ? [...host.matchAll(/\./g)] : [];
+    const wildcards = dots.map(({ index }, i) =>
+      routesOf(`*${host.slice(index)}`).filter(({ star }) => i === 0 || star === "any labels"),
+    );
+    return [routesOf(host), ...wildcards, routesOf("")];
   }
 
   #find(request: RoutedRequest): Route | undefined {
@@ -77,15 +90,15 @@ export class RouteTable {
 /**
  * Precedence of routes according to the Gateway API, which includes Kubernetes' rules for
  * ingresses. The order of criteria is path, method, headers and query. If everything is equal, the
- * route of the older object wins. Regular expressions come between exact paths and prefixes.
+ * route of the older object wins. The regular expressions of gateways come between exact paths and
+ * prefixes. Those of ingresses count by their length, as in ingress-nginx.
  */
-const RANKS = { Exact: 0, Pattern: 1, Prefix: 2 } as const;
+const RANKS = { Exact: 0, Pattern: 1, Expression: 2, Prefix: 2 } as const;
 function compareRoutes(a: Route, b: Route): number {
   return (
     Number(a.origin.isDefault ?? false) - Number(b.origin.isDefault ?? false) ||
     RANKS[a.match.path.type] - RANKS[b.match.path.type] ||
-    withoutTrailingSlash(b.match.path.value).length -
-      withoutTrailingSlash(a.match.path.value).length ||
+    lengthOf(b) - lengthOf(a) ||
     Number(b.match.method !== undefined) - Number(a.match.method !== undefined) ||
     b.match.headers.length - a.match.headers.length ||
     b.match.query.length - a.match.query.length ||
@@ -93,6 +106,12 @@ function compareRoutes(a: Route, b: Route): number {
     compareText(nameOf(a), nameOf(b)) ||
     a.origin.index - b.origin.index
   );
+}
+
+function lengthOf({ match: { path } }: Route): number {
+  // The final slash of an expression has a meaning. The path `/` matches everything in both forms.
+  const hasMeaning = path.type === "Expression" && path.value !== "/";
+  return (hasMeaning ? path.value : withoutTrailingSlash(path.value)).length;
 }
 
 function nameOf({ origin }: Route): string {

@@ -3,7 +3,13 @@
  * table.
  */
 import type { ObjectKey } from "@sagong/api";
-import type { ForeignSettings } from "@sagong/api/kinds";
+import type {
+  CanarySettings,
+  ForeignSettings,
+  NginxSettings,
+  PasswordHashes,
+  PathExpression,
+} from "@sagong/api/kinds";
 import type { Pattern } from "./regular-expression.js";
 
 /** The port through which a request arrived. */
@@ -23,6 +29,15 @@ export interface Route {
   readonly origin: RouteOrigin;
   /** Default: every client may use the route. */
   readonly clients?: ClientLists | undefined;
+  /** Basic authentication. Default: none. */
+  readonly login?: Login | undefined;
+  /** Maximum size of a request's body. Default: no limit. */
+  readonly bodyBytes?: number | undefined;
+}
+
+export interface Login {
+  readonly realm: string;
+  readonly users: PasswordHashes;
 }
 
 export type ClientLists = Pick<ForeignSettings, "allowLists" | "denied">;
@@ -39,10 +54,14 @@ export interface RequestMatch {
  * `/foobar`.
  */
 export interface PathMatch {
-  readonly type: "Exact" | "Pattern" | "Prefix";
+  /** `Pattern` is a regular expression of a gateway, and `Expression` one of an ingress. */
+  readonly type: "Exact" | "Expression" | "Pattern" | "Prefix";
   readonly value: string;
-  /** Compiled expression for the type `Pattern`. */
+  /** Matches a normalized path, for the types `Expression` and `Pattern`. */
   readonly pattern?: Pattern | undefined;
+  /** Matches a text without decoding it first, for the type `Expression`. */
+  readonly matchesText?: Pattern | undefined;
+  readonly expression?: PathExpression | undefined;
 }
 
 /** A match of a header or query parameter. Names of headers are in lower case. */
@@ -68,7 +87,12 @@ export interface RouteOrigin extends ObjectKey {
   readonly isDefault?: true;
 }
 
-export type Action = ForwardAction | RedirectAction | RefuseAction | { readonly type: "fail" };
+export type Action =
+  | ForwardAction
+  | RedirectAction
+  | RefuseAction
+  | UrlAction
+  | { readonly type: "fail" };
 
 /** Refuses requests for a route whose access restrictions cannot be applied. */
 export interface RefuseAction {
@@ -81,6 +105,10 @@ export interface ForwardAction extends RouteFilters {
   readonly type: "forward";
   /** One backend is selected for each request, in proportion to the weights. */
   readonly backends: readonly Backend[];
+  readonly canary?: Canary | undefined;
+  /** Template for the new path (`rewrite-path.ts`). */
+  readonly rewriteTarget?: string | undefined;
+  readonly endpointTimeouts?: EndpointTimeouts | undefined;
   /** Timeouts in milliseconds. 0 means no timeout. */
   readonly timeouts?: {
     /** Timeout from the start of the request to the end of the response. */
@@ -89,6 +117,14 @@ export interface ForwardAction extends RouteFilters {
     readonly attemptMs: number;
   };
 }
+
+/** A backend that gets some of the requests instead of the route's own. */
+export interface Canary extends CanarySettings {
+  readonly backend: Backend;
+}
+
+/** Timeouts for connecting to an endpoint, and between two writes or two reads. */
+export type EndpointTimeouts = Pick<NginxSettings, "connectMs" | "readMs" | "sendMs">;
 
 /** Changes to requests and responses. */
 export interface RouteFilters {
@@ -137,6 +173,13 @@ export type PathChange =
    * Replaces the prefix that the route has matched with `value`, and keeps the rest of the path.
    */
   | { readonly type: "prefix"; readonly value: string };
+
+/** Redirects to the URL that a template gives (`rewrite-path.ts`). */
+export interface UrlAction {
+  readonly type: "redirectToUrl";
+  readonly status: number;
+  readonly url: string;
+}
 
 export interface RedirectAction {
   readonly type: "redirect";
