@@ -45,9 +45,10 @@ export async function surveyServers(
   const joined = known.servers.filter(({ name }) => name !== undefined);
   const unfinished = known.servers.filter((server) => !joined.includes(server));
   const first = await reachCluster(destinationsOf(joined), known.caHash, context);
-  const ready = joined.filter(({ name }) =>
-    first.cluster?.nodes.some((node) => node.name === name && node.isReady),
-  );
+  // A node stays ready for some time after its server has failed.
+  const ready = joined
+    .slice(first.problems.length)
+    .filter(({ name }) => first.cluster?.nodes.some((node) => node.name === name && node.isReady));
   const wanted = [...(resumes || joined.length === 0 ? unfinished : []), ...named];
   const { members, added, unreachable } = await sortServers(
     without(wanted, ready),
