@@ -71,12 +71,8 @@ export async function setUpServers(
         ]);
       },
     );
-    const { cluster } = survey;
-    if (cluster && upgraded.length > 0) {
-      await progress.step("Restarting the components of one server after another", () =>
-        cluster.ssh.runScript("upgrade", UPGRADE, { changes: true }),
-      );
-    }
+    let { cluster } = survey;
+    if (cluster && upgraded.length > 0) cluster = await restartComponents(cluster, context);
     return await startMachines(servers, { folder: choice.folder, cluster, list }, context);
   } finally {
     archives.close();
@@ -153,6 +149,16 @@ function findArchiveObstacles({ survey, upgraded, archives }: Offer): readonly s
     ];
   });
   return [...foreign, ...mixed];
+}
+
+async function restartComponents(
+  cluster: ReachedCluster,
+  { pool, progress }: SurveyContext,
+): Promise<ReachedCluster> {
+  await progress.step("Restarting the components of one server after another", () =>
+    cluster.ssh.runScript("upgrade", UPGRADE, { changes: true }),
+  );
+  return { ...cluster, facts: await pool.inspect(cluster.destination) };
 }
 
 async function startMachines(
