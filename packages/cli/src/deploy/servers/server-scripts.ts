@@ -124,10 +124,11 @@ sync -f ${UNIT}`;
 
 /** Prints `PORT RESULT` for each port. The result is this server's address, or the error's code. */
 export function connectScript(address: string, ports: readonly number[]): string {
-  const program = `const [host, ...ports] = process.argv.slice(1);
+  const program = `const { writeSync } = require("node:fs");
+const [host, ...ports] = process.argv.slice(1);
 for (const port of ports) {
   const socket = require("node:net").connect({ host, port, timeout: ${CONNECT_MS} });
-  const tell = (result) => (console.log(port, result), socket.destroy());
+  const tell = (result) => (writeSync(1, port + " " + result + "\\n"), socket.destroy());
   socket.on("connect", () => tell(socket.localAddress));
   socket.on("timeout", () => tell("ETIMEDOUT")).on("error", ({ code }) => tell(code));
 }`;
