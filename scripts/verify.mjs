@@ -22,6 +22,8 @@ await runNamedScript("verify", {
   matrix: "one scenario on many kinds of machines (Linux, root)",
   "matrix-vm": "the same scenario in a virtual machine with systemd (Debian, root)",
   "in-container": "sagong start and sagong dev with --in podman (Linux, root)",
+  deploy:
+    "sagong deploy to three servers, with load, failed releases and lost servers (Debian, root)",
   leaks: "whether 1,000 pods leave anything behind (Linux, root)",
   soak: "a cluster under everyday work for hours: nothing may grow without a bound",
   "record-release": "records the interface of a release for the compatibility tests",

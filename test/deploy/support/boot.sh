@@ -31,12 +31,15 @@ enter_group() {
   mount -t tmpfs groups sys/fs/cgroup
   find /sys/fs/cgroup -maxdepth 1 -type l -exec cp -P {} sys/fs/cgroup \;
   for tree in $(findmnt -rn -t cgroup,cgroup2 -o TARGET); do
-    mkdir -p "$tree/$GROUP" ".$tree"
+    group=$tree/$GROUP
+    # With version 1, the server can keep the share of the processors that its caller has.
+    [ ! -e "$tree/cpu.shares" ] || group=$tree$(sed -En 's/^[0-9]+:cpu(,cpuacct)?://p' /proc/self/cgroup)/$GROUP
+    mkdir -p "$group" ".$tree"
     if [ -e "$tree/cgroup.clone_children" ] && [ -e "$tree/cpuset.cpus" ]; then
-      for file in cpus mems; do cat "$tree/cpuset.$file" >"$tree/$GROUP/cpuset.$file"; done
+      for file in cpus mems; do cat "$tree/cpuset.$file" >"$group/cpuset.$file"; done
     fi
-    echo $$ >"$tree/$GROUP/cgroup.procs"
-    mount --bind "$tree/$GROUP" ".$tree"
+    echo $$ >"$group/cgroup.procs"
+    mount --bind "$group" ".$tree"
   done
 }
 

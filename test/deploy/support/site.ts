@@ -34,7 +34,10 @@ export interface Site<Name extends string> {
   close(): Promise<void>;
 }
 
-const SAGONG = [process.execPath, `${repositoryRoot()}/packages/cli/bin/sagong.mjs`];
+export const SAGONG: readonly string[] = [
+  process.execPath,
+  `${repositoryRoot()}/packages/cli/bin/sagong.mjs`,
+];
 const COMMAND_MS = 900_000;
 const FIRST_NUMBER = 11;
 

@@ -88,7 +88,7 @@ export class TestServer {
     await this.#settings.router.run(["ip", "link", "delete", `to-${this.name}`]);
     await machine.close();
     const remove = `for tree in $(findmnt -rn -t cgroup,cgroup2 -o TARGET); do
-      [ ! -d $tree/${this.#group} ] || find $tree/${this.#group} -depth -type d -delete || exit; done`;
+      find $tree -ignore_readdir_race -depth -type d -regex '.*/${this.#group}\\(/.*\\)?' -delete || exit; done`;
     await retryUntil(`the processes of ${this.name} end`, POWER_OFF_MS, () => runOnHost(remove));
   }
 

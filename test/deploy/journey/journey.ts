@@ -1,0 +1,115 @@
+/** The machines of the journey, and what a user does with them. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { SAGONG, type Site } from "../support/site.js";
+import type { TestServer } from "../support/test-server.js";
+
+export interface Journey {
+  /** `vault` keeps the backups. */
+  readonly site: Site<"a" | "b" | "c" | "vault">;
+  /** The servers that should answer now. */
+  servers: readonly TestServer[];
+  /** File with the root of the site's certificate. */
+  readonly rootFile: string;
+  /** Flags that lead `sagong deploy` to the authority. */
+  readonly acmeFlags: readonly string[];
+  /** Gets each command and its output. */
+  readonly trace: (line: string) => void;
+  /** The highest version that the API's source has had. */
+  version: number;
+}
+
+/** Resolves with the measured figures. Rejects if the product breaks a promise. */
+export type Step = (journey: Journey) => Promise<string>;
+
+export interface CommandResult {
+  readonly code: number | null;
+  readonly output: string;
+  readonly ms: number;
+}
+
+export interface ApiAnswer {
+  readonly version: number;
+  readonly rows: readonly string[];
+}
+
+export const DOMAIN = "shop.example.com";
+const COMMAND_MS = 600_000;
+
+/** Runs `sagong` in the project's folder. `onLine` sees the output while the command runs. */
+export async function sagong(
+  { site, trace }: Journey,
+  words: readonly string[],
+  onLine?: (line: string) => void,
+): Promise<CommandResult> {
+  const startMs = performance.now();
+  const [program, ...args] = [...site.laptop.prefix, "env", `--chdir=${site.project}`];
+  const env = { ...process.env, ...site.env };
+  const child = spawn(program, [...args, ...SAGONG, ...words], { env, timeout: COMMAND_MS });
+  child.stdin.end();
+  trace(`$ sagong ${words.join(" ")}`);
+  let output = "";
+  for (const input of [child.stdout, child.stderr])
+    createInterface({ input }).on("line", (line) => {
+      output += `${line}\n`;
+      trace(`${seconds(performance.now() - startMs).padStart(7)}  ${line}`);
+      onLine?.(line);
+    });
+  await once(child, "close");
+  return { code: child.exitCode, output, ms: performance.now() - startMs };
+}
+
+export async function sagongOrThrow(...given: Parameters<typeof sagong>): Promise<CommandResult> {
+  const result = await sagong(...given);
+  if (result.code === 0) return result;
+  throw new Error(`sagong ${given[1].join(" ")}: exit code ${result.code}:\n${result.output}`);
+}
+
+/** Runs a command that needs the project's kubeconfig, such as `get` or `why`. */
+export function inspect(journey: Journey, words: readonly string[]): Promise<CommandResult> {
+  return sagong(journey, [...words, "--kubeconfig=.sagong-deploy/kubeconfig"]);
+}
+
+/** Visits the domain at one server with curl, which checks the certificate. */
+export function curl(journey: Journey, { address }: TestServer, words: string): Promise<string> {
+  const resolve = [80, 443].map((port) => `--resolve ${DOMAIN}:${port}:${address}`).join(" ");
+  return journey.site.laptop.runOrThrow(
+    `curl -sS --fail-with-body --noproxy '*' -m 5 --cacert ${journey.rootFile} ${resolve} ${words}`,
+  );
+}
+
+export async function askApi(
+  journey: Journey,
+  server: TestServer,
+  request: `${"GET" | "POST"} /${string}`,
+): Promise<ApiAnswer> {
+  const text = await curl(journey, server, `-X ${request.replace(" ", ` https://${DOMAIN}`)}`);
+  return JSON.parse(text) as ApiAnswer; // The shop's API writes this form.
+}
+
+/** The versions with which the servers answer, without repetitions. */
+export async function liveVersions(journey: Journey): Promise<readonly number[]> {
+  const asked = journey.servers.map((server) => askApi(journey, server, "GET /api/newest"));
+  return [...new Set((await Promise.all(asked)).map(({ version }) => version))];
+}
+
+/** Changes one line of the API's source. Returns the new version. */
+export function changeOneLine(journey: Journey): number {
+  const line = `export const VERSION = ${++journey.version};\n`;
+  writeFileSync(`${journey.site.project}/api/version.mjs`, line);
+  return journey.version;
+}
+
+/** Appends text to a file of the project. Returns the function that takes it back. */
+export function appendToFile({ site }: Journey, path: string, text: string): () => void {
+  const file = `${site.project}/${path}`;
+  const before = readFileSync(file, "utf8");
+  writeFileSync(file, before + text);
+  return () => writeFileSync(file, before);
+}
+
+export function seconds(ms: number): string {
+  return `${(ms / 1_000).toFixed(1)} s`;
+}

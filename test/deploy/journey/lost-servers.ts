@@ -1,0 +1,92 @@
+/** The loss of a server without the database, and then of the database's server. */
+import assert from "node:assert/strict";
+import { retryUntil } from "../../support/until.js";
+import type { TestServer } from "../support/test-server.js";
+import {
+  appendToFile,
+  askApi,
+  inspect,
+  type Journey,
+  liveVersions,
+  sagongOrThrow,
+  seconds,
+  type Step,
+} from "./journey.js";
+import { withVisitors } from "./visitors.js";
+
+/** The cluster has given up the server and moved its pods within this time. */
+const OBSERVED_MS = 60_000;
+/** No request may fail in this last part of the observation. */
+const CALM_MS = 20_000;
+const RETURN_MS = 120_000;
+const BACKUP_MS = 180_000;
+const BACKUP_POLL_MS = 5_000;
+
+export const switchedOffServer: Step = async (journey) => {
+  const all = journey.servers;
+  const database = await findDatabaseServer(journey);
+  const lost = all.find((server) => server !== database) ?? assert.fail("no other server");
+  journey.servers = all.filter((server) => server !== lost);
+  const { result: offMs, visits } = await withVisitors(journey, async () => {
+    const atMs = Date.now();
+    await lost.switchOff();
+    await new Promise((resolve) => setTimeout(resolve, OBSERVED_MS));
+    return atMs;
+  });
+  const startMs = performance.now();
+  await lost.switchOn();
+  journey.servers = all;
+  await retryUntil(`${lost.name} answers again`, RETURN_MS, () => liveVersions(journey));
+  const back = seconds(performance.now() - startMs);
+  const failed = visits.filter(({ failure }) => failure);
+  const lastMs = Math.max(offMs, ...failed.map(({ atMs }) => atMs)) - offMs;
+  const last = failed.length > 0 ? `, the last one ${seconds(lastMs)} after the loss` : "";
+  const text = `${failed.length} of ${visits.length} requests to the others failed${last}`;
+  assert.ok(lastMs < OBSERVED_MS - CALM_MS, text);
+  return `${text}; ${lost.name} answers ${back} after it is switched on`;
+};
+
+export const destroyedDatabase: Step = async (journey) => {
+  const database = await findDatabaseServer(journey);
+  await askApi(journey, database, "POST /api/orders");
+  const { rows: orders } = await askApi(journey, database, "GET /api/orders");
+  await awaitScheduledBackup(journey);
+  await askApi(journey, database, "POST /api/orders"); // This order is in no backup.
+  await database.destroy();
+  journey.servers = journey.servers.filter((server) => server !== database);
+  const startMs = performance.now();
+  await sagongOrThrow(journey, ["backup", "restore", "--yes"]);
+  for (const server of journey.servers) {
+    const { rows } = await retryUntil(`${server.name} answers`, RETURN_MS, () =>
+      askApi(journey, server, "GET /api/orders"),
+    );
+    assert.deepEqual(rows, orders);
+  }
+  const time = seconds(performance.now() - startMs);
+  for (const server of journey.servers) await askApi(journey, server, "POST /api/orders");
+  return `all ${orders.length} orders of the scheduled backup are served ${time} after the loss`;
+};
+
+/** Schedules one backup for a minute that begins after the release. */
+async function awaitScheduledBackup(journey: Journey): Promise<void> {
+  const dueMs = (Math.floor((Date.now() + 20_000) / 60_000) + 1) * 60_000;
+  appendToFile(journey, ".env", `BACKUP_SCHEDULE="${new Date(dueMs).getUTCMinutes()} * * * *"\n`);
+  await sagongOrThrow(journey, ["deploy", "--yes"]);
+  const isSaved = async (): Promise<void> => {
+    assert.ok(Date.now() > dueMs);
+    const { output } = await sagongOrThrow(journey, ["backup", "list"]);
+    const times = output.match(/\d{4}-\S+Z/g) ?? [];
+    assert.ok(
+      times.some((time) => Date.parse(time) >= dueMs),
+      output,
+    );
+  };
+  await retryUntil("the schedule starts a backup", BACKUP_MS, isSaved, BACKUP_POLL_MS);
+}
+
+async function findDatabaseServer(journey: Journey): Promise<TestServer> {
+  const columns = "--output=custom-columns=NAME:.metadata.name,NODE:.spec.nodeName";
+  const { output } = await inspect(journey, ["get", "pods", columns]);
+  const [, node] = /^db-\S+ +(\S+)/m.exec(output) ?? [];
+  return journey.servers.find(({ name }) => name === node) ?? assert.fail(output);
+}

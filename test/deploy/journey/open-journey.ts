@@ -1,0 +1,41 @@
+/** Boots the machines of the journey, and prepares the laptop. Installs nothing on the servers. */
+import { dirname } from "node:path";
+import { openSite } from "../support/site.js";
+import { type Authority, startAuthority } from "./authority.js";
+import { DOMAIN, type Journey } from "./journey.js";
+import { VAULT_HOST, writeProject } from "./write-project.js";
+
+const DISK_BYTES = 4 * 1024 ** 3;
+/** The laptop begins without images, and leaves none on this machine. */
+const IMAGE_FOLDERS = ["/var/lib/sagong", "/var/lib/containers", "/run/containers"];
+
+export async function openJourney(
+  trace: Journey["trace"],
+): Promise<{ readonly journey: Journey; readonly close: () => Promise<void> }> {
+  const names = ["a", "b", "c", "vault"] as const;
+  const site = await openSite({ names, root: "bare", diskBytes: DISK_BYTES });
+  let authority: Authority | undefined;
+  const close = (): Promise<void> => {
+    authority?.close();
+    return site.close();
+  };
+  try {
+    const { a, b, c, vault } = site.servers;
+    const folder = `${dirname(site.project)}/journey`;
+    for (const path of IMAGE_FOLDERS)
+      await site.laptop.runOrThrow(
+        `mkdir -p ${folder}${path} ${path} && mount --bind ${folder}${path} ${path}`,
+      );
+    authority = await startAuthority(site.laptop, folder, {
+      [DOMAIN]: [a.address, b.address, c.address],
+      [VAULT_HOST]: [vault.address],
+    });
+    const { rootFile, acmeFlags } = authority;
+    const journey = { site, servers: [a, b, c], rootFile, acmeFlags, trace, version: 1 };
+    await writeProject(journey, folder);
+    return { journey, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}

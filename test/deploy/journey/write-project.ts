@@ -1,0 +1,59 @@
+/** Prepares the shop on the laptop: its files, its `.env`, and the images that a registry would have. */
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { writeShellRoot } from "@sagong/node/testing";
+import { copyPrograms, writeNginxFiles, writePostgresFiles } from "../../support/debian-images.js";
+import { repositoryRoot } from "../../support/repository-root.js";
+import { type Journey, sagongOrThrow } from "./journey.js";
+
+export const VAULT_HOST = "vault.test";
+
+/** `folder` takes the files that are no part of the project. */
+export async function writeProject(journey: Journey, folder: string): Promise<void> {
+  cpSync(`${repositoryRoot()}/test/deploy/shop`, journey.site.project, { recursive: true });
+  await writeBackupAccess(journey, folder);
+  for (const [name, write] of Object.entries(BASE_IMAGES)) {
+    const root = `${folder}/${name}/root`;
+    writeShellRoot(root);
+    writeFileSync(`${folder}/${name}/Dockerfile`, `FROM scratch\nCOPY root /\n${write(root)}\n`);
+    await sagongOrThrow(journey, ["image", "build", "-t", `local/${name}`, `${folder}/${name}`]);
+  }
+}
+
+/** Each function writes an image's files, and returns the rest of its Dockerfile. */
+const BASE_IMAGES: Readonly<Record<string, (root: string) => string>> = {
+  node: (root) => {
+    copyPrograms(root, [process.execPath]);
+    return `ENV PATH=${process.execPath.replace(/\/node$/, "")}:/bin`;
+  },
+  nginx: (root) => {
+    writeNginxFiles(root);
+    return 'EXPOSE 80\nSTOPSIGNAL SIGQUIT\nCMD ["/usr/sbin/nginx", "-g", "daemon off;"]';
+  },
+  postgres: (root) => {
+    const bin = writePostgresFiles(root);
+    copyPrograms(root, [`${bin}/pg_dump`, `${bin}/pg_restore`, `${bin}/pg_isready`]);
+    return `ENV PATH=${bin}:/bin PGDATA=/var/lib/postgresql/data
+RUN mkdir -p $PGDATA && chown 999:999 $PGDATA && chmod 1777 /tmp
+USER postgres
+EXPOSE 5432
+STOPSIGNAL SIGINT
+CMD ["/bin/serve"]`;
+  },
+};
+
+async function writeBackupAccess({ site }: Journey, folder: string): Promise<void> {
+  const { laptop, project, servers } = site;
+  const key = `${folder}/backup-key`;
+  await laptop.runOrThrow(`ssh-keygen -q -t ed25519 -N '' -f ${key}`);
+  await servers.vault.runOrThrow(
+    `echo '${readFileSync(`${key}.pub`, "utf8")}' >>/etc/ssh/test_users && install -d -o deploy /home/backups`,
+  );
+  const scanned = await laptop.runOrThrow(`ssh-keyscan -t ed25519 ${servers.vault.address}`);
+  writeFileSync(
+    `${project}/.env`,
+    `RESTIC_PASSWORD=only-for-this-test
+SSH_PRIVATE_KEY="${readFileSync(key, "utf8")}"
+SSH_KNOWN_HOSTS="${scanned.replace(servers.vault.address, VAULT_HOST)}"
+`,
+  );
+}
