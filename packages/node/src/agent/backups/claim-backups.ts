@@ -4,6 +4,7 @@
  * schedule. The caller runs one call at a time.
  *
  * B5 A volume is not saved while its dump waits to be loaded. Its backup would be empty.
+ * B6 Only the volume that is bound to the claim is read. Any user can name another one in a claim.
  */
 import { existsSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
@@ -24,6 +25,7 @@ import {
   type BackupSettings,
   type BackupState,
   backupStateOf,
+  isBoundTo,
   LOCAL_PROVISIONER,
   nodeOfVolume,
   parseBackupSettings,
@@ -68,6 +70,8 @@ export class ClaimBackups {
   /** A change of the pod, the Secret or the volume ends the wait after a failure. */
   #inputs = "";
   #isRepositoryChecked = false;
+  /** The state after the last backup, until the retention has succeeded. */
+  #beforeRetention: BackupState | undefined;
   #failures = 0;
   #retryAtMs = 0;
 
@@ -124,7 +128,7 @@ export class ClaimBackups {
     const claim = await ifFound(client.get(CLAIMS, this.#key, { signal }));
     const name = claim?.spec?.volumeName;
     const volume = name && (await ifFound(client.get(PERSISTENT_VOLUMES, { name }, { signal })));
-    if (!claim || !volume) return undefined;
+    if (!claim || !volume || !isBoundTo(volume, claim)) return undefined;
     const secretKey = { ...this.#key, name: user.secretName };
     const secret = await ifFound(client.get(SECRETS, secretKey, { signal }));
     const inputs = [user.pod.metadata.uid, secret?.metadata.resourceVersion, volume.metadata.uid];
@@ -136,6 +140,7 @@ export class ClaimBackups {
     if (claim.metadata.uid !== this.#claimUid) {
       this.#claimUid = claim.metadata.uid;
       this.#state = backupStateOf(claim);
+      this.#beforeRetention = undefined;
     }
     const path = volume.spec?.local?.path;
     const isOwn = nodeOfVolume(volume) === nodeName && path === volumeFolder(dataDir, name);
@@ -174,18 +179,26 @@ export class ClaimBackups {
       this.#state = { ...this.#state, reason: "Scheduled", detail: "no dump waits" };
     const repository = openRepository(settings);
     const warning = repository.isOnDiskOf(folder) ? ", on the same disk as the volume" : "";
-    const hasFailed = this.#state.reason === "BackupFailed";
+    // If only the retention has failed, more backups would push out the older ones within hours.
+    const hasFailed = this.#state.reason === "BackupFailed" && !this.#beforeRetention;
     const isDue = hasFailed || (dueAtMs !== undefined && clock.wallMs() >= dueAtMs);
     const shouldSave = isForced || (isDue && (!user.dump || areContainersReady(user.pod)));
     // Wrong settings show at once, and not at the time of the next backup.
     if (shouldSave || !this.#isRepositoryChecked) await repository.createIfMissing();
     this.#isRepositoryChecked = true;
-    if (!shouldSave) return;
-    const id = await saveVolume(repository, { user, claimUid, folder }, this.#dependencies);
-    const savedAtMs = clock.wallMs();
-    const detail = `saved as ${id} in ${repository.address}${warning}`;
-    this.#state = { reason: "Saved", detail, savedAtMs, dueAtMs: settings.times.nextMs(savedAtMs) };
+    if (shouldSave) {
+      this.#beforeRetention = undefined;
+      const id = await saveVolume(repository, { user, claimUid, folder }, this.#dependencies);
+      const savedAtMs = clock.wallMs();
+      const detail = `saved as ${id} in ${repository.address}${warning}`;
+      const nextMs = settings.times.nextMs(savedAtMs);
+      this.#state = { reason: "Saved", detail, savedAtMs, dueAtMs: nextMs };
+      this.#beforeRetention = this.#state;
+    }
+    if (!this.#beforeRetention) return;
     await repository.removeOldSnapshots(claimUid);
+    this.#state = { ...this.#beforeRetention, dueAtMs: this.#state.dueAtMs };
+    this.#beforeRetention = undefined;
   }
 
   async #report(): Promise<void> {

@@ -93,9 +93,15 @@ export class ClaimRepository {
       timeoutMs: TRANSFER_TIMEOUT_MS,
       untrusted: { name, access: "ro" },
     });
-    if (result.code !== INCOMPLETE || !hasOnlyDeletedFiles(result.stderr))
-      this.#check("write to", result);
     const id = /^snapshot (\w+) saved$/m.exec(result.stdout)?.[1];
+    if (result.code !== INCOMPLETE || !hasOnlyDeletedFiles(result.stderr)) {
+      // A restore would take the incomplete snapshot for the last backup.
+      if (result.code !== 0 && id !== undefined) {
+        const forgotten = await this.#run({ args: ["forget", id], timeoutMs: QUERY_TIMEOUT_MS });
+        this.#check(`remove the incomplete backup ${id} from`, forgotten);
+      }
+      this.#check("write to", result);
+    }
     if (id === undefined) throw new Error(`restic saved no snapshot in ${this.address}`);
     return id;
   }

@@ -80,7 +80,7 @@ export class VolumeBackups {
     }
   }
 
-  /** `signal` aborts a query or a download. A backup continues without its caller. */
+  /** `signal` aborts a query, a download or a waiting swap. A backup continues without its caller. */
   async handle(
     request: BackupRequest,
     signal: AbortSignal,
@@ -90,7 +90,11 @@ export class VolumeBackups {
     if (request.action === "commit") {
       const folder = this.#folderOf(request.volume);
       const { clock } = this.#dependencies;
-      return this.#mutex.run(keyText(key), () => commitRestore(folder, clock.wallMs()));
+      return this.#mutex.run(keyText(key), async () => {
+        // A caller that has given up attaches the volume again, so a pod may be using the folder.
+        signal.throwIfAborted();
+        return commitRestore(folder, clock.wallMs());
+      });
     }
     const either = AbortSignal.any([signal, this.#closing.signal]);
     const repository = this.#openRepository(key, parseBackupSettings(request.entries), either);
