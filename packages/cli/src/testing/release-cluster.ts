@@ -19,6 +19,7 @@ import {
   DeploymentController,
   GarbageCollector,
   JobController,
+  PersistentVolumeController,
   ReplicaSetController,
   StatefulSetController,
 } from "@sagong/controllers";
@@ -45,7 +46,10 @@ export interface SessionOptions {
 const LONG_AGO = "2020-01-01T00:00:00Z";
 const POLL_MS = { longest: 250, shortened: 2 };
 
-export async function openReleaseCluster(): Promise<ReleaseCluster> {
+/** `bindsVolumes` adds the controller of claims and volumes. */
+export async function openReleaseCluster({
+  bindsVolumes,
+}: { readonly bindsVolumes?: boolean } = {}): Promise<ReleaseCluster> {
   const clock = realClock();
   const cluster = await openMemoryCluster({ clock });
   const { client, registry, schema } = cluster;
@@ -84,6 +88,7 @@ export async function openReleaseCluster(): Promise<ReleaseCluster> {
     ...[DeploymentController, ReplicaSetController, StatefulSetController, JobController].map(
       (Controller) => new Controller(context, recorder),
     ),
+    ...(bindsVolumes ? [new PersistentVolumeController(context, recorder)] : []),
     new GarbageCollector(context, recorder, await client.resources()),
   ];
   const started: string[] = [];

@@ -1,7 +1,13 @@
 /** The volumes of a namespace that are backed up. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded, nodeOfVolume, type SavedClaim, savedClaimsOf } from "@sagong/api/types";
+import {
+  hasEnded,
+  nodeOfVolume,
+  type SavedClaim,
+  savedClaimsOf,
+  SELECTED_NODE,
+} from "@sagong/api/types";
 import { CommandError } from "../../objects/session/errors.js";
 
 export interface AppState {
@@ -27,7 +33,7 @@ export function chooseVolumes(app: AppState, names: readonly string[]): readonly
     const users = saved.filter(({ claimName }) => claimName === claim.metadata.name);
     const user = users.find(({ dump }) => dump !== undefined) ?? users[0];
     const volume = volumeOf(app, claim.metadata.name);
-    return user ? [{ ...user, claim, volume, node: volume && nodeOfVolume(volume) }] : [];
+    return user ? [{ ...user, claim, volume, node: homeOf(app, claim.metadata.name) }] : [];
   });
   if (all.length === 0)
     throw new CommandError(
@@ -44,7 +50,15 @@ export function chooseVolumes(app: AppState, names: readonly string[]): readonly
   return names.length === 0 ? all : [...new Set(named)];
 }
 
-export function volumeOf(app: AppState, claimName: string): Stored<PersistentVolume> | undefined {
+/** The node with the claim's data. During a restore, only the claim's annotation names it. */
+export function homeOf(app: AppState, claimName: string): string | undefined {
+  const volume = volumeOf(app, claimName);
+  if (volume) return nodeOfVolume(volume);
+  const claim = app.claims.find(({ metadata }) => metadata.name === claimName);
+  return claim?.spec?.volumeName ? claim.metadata.annotations?.[SELECTED_NODE] : undefined;
+}
+
+function volumeOf(app: AppState, claimName: string): Stored<PersistentVolume> | undefined {
   const claim = app.claims.find(({ metadata }) => metadata.name === claimName);
   return app.volumes.find(({ metadata }) => metadata.name === claim?.spec?.volumeName);
 }

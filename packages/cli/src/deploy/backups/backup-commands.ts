@@ -22,7 +22,13 @@ import {
 import { withSignal } from "../release/with-signal.js";
 import { type AppState, type AppVolume, chooseVolumes, isLive } from "./app-volumes.js";
 import { askNode, listSnapshots, readAppState } from "./node-requests.js";
-import { chooseSnapshot, placeVolumes, restoreLine, type VolumeRestore } from "./plan-restore.js";
+import {
+  chooseSnapshot,
+  placeVolumes,
+  restoreLine,
+  restoreWarnings,
+  type VolumeRestore,
+} from "./plan-restore.js";
 import { downloadBackups, type RestoreRun, swapVolumes, waitForPods } from "./restore-volumes.js";
 
 interface RestoreFlags extends ReleaseFlags {
@@ -88,6 +94,7 @@ export const backupRestoreCommand: Command = (args, io) => {
       io.out(`Restore in the namespace ${session.namespace}:\n`);
       for (const restore of restores) io.out(`  ${escapeLine(restoreLine(restore))}\n`);
       io.out("The pods of these volumes restart, and no longer see later changes.\n");
+      for (const warning of restoreWarnings(app, restores)) io.out(`${escapeLine(warning)}\n`);
       if (!flags.yes && !(canAsk(io) && (await askYesOrNo("Continue?", io)))) {
         say("Nothing was changed. To go ahead without the question, add --yes");
         return EXIT_FAILURE;

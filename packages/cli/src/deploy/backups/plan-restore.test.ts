@@ -3,7 +3,7 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { localVolume } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { type AppState, chooseVolumes } from "./app-volumes.js";
-import { chooseSnapshot, placeVolumes } from "./plan-restore.js";
+import { chooseSnapshot, placeVolumes, restoreWarnings } from "./plan-restore.js";
 
 const meta = (name: string) => ({ name, uid: `uid-${name}`, resourceVersion: "1" });
 const node = (name: string, spec: Node["spec"] = {}): Stored<Node> => ({
@@ -65,6 +65,17 @@ it("placeVolumes() continues a restore that has deleted the PersistentVolumes", 
   expect(targets({ ...appOn([node("b")]), volumes: [] }, [])).toEqual(["b", "b", "b"]);
 });
 
+it("placeVolumes() refuses a claim that only names the volume of another claim", () => {
+  const app = appOn([node("a")]);
+  const claims = app.claims.map((claim) => ({
+    ...claim,
+    metadata: { ...claim.metadata, uid: "other" },
+    status: { phase: "Pending" },
+  }));
+  expect(() => targets({ ...app, claims }, [])).toThrow("data-db-0 has no volume yet");
+  expect(() => targets({ ...app, claims, volumes: [] }, [])).toThrow("has no volume yet");
+});
+
 it("chooseVolumes() names the volumes if one is unknown", () => {
   expect(() => chooseVolumes(appOn([]), ["dta"])).toThrow("expected one of data-db-0, logs-db-0");
 });
@@ -81,5 +92,12 @@ it("chooseSnapshot() prefers the claim's own last backup, and its dump", () => {
   expect(chooseSnapshot(data, [foreign], {}).snapshot).toBe(foreign);
   const chosen = chooseSnapshot(data, all, { from: "1", files: true });
   expect(chosen).toMatchObject({ snapshot: { id: "1" }, part: "files" });
+  expect(restoreWarnings(app, [chooseSnapshot(data, all, {})])).toEqual([
+    expect.stringContaining("sagong backup restore data-db-0 --from 3"),
+    "Pod db-0 is deleted, and no controller creates it again.",
+  ]);
+  expect(restoreWarnings(app, [chooseSnapshot(data, [foreign], {})])[0]).toContain(
+    "Backup 3 of data-db-0 comes from an earlier claim or another cluster",
+  );
   expect(() => chooseSnapshot(data, [], {})).toThrow("a finds no backup of data-db-0");
 });

@@ -5,14 +5,14 @@ import { timeText } from "@sagong/api/meta";
 import { matchesTerm } from "@sagong/api/selectors";
 import {
   hasEnded,
+  isBoundTo,
   LOCAL_PROVISIONER,
-  nodeOfVolume,
   PROVISIONED_BY,
   volumeClaimNames,
 } from "@sagong/api/types";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError } from "../../objects/session/errors.js";
-import { type AppState, type AppVolume, isLive, volumeOf } from "./app-volumes.js";
+import { type AppState, type AppVolume, homeOf, isLive } from "./app-volumes.js";
 
 export interface PlacedVolume extends AppVolume {
   /** The node that gets the data. */
@@ -22,6 +22,8 @@ export interface PlacedVolume extends AppVolume {
 export interface VolumeRestore extends PlacedVolume {
   readonly snapshot: BackupSnapshot;
   readonly part: "files" | "dump";
+  /** The last snapshot of another claim with this name, such as that of a lost cluster. */
+  readonly other: BackupSnapshot | undefined;
 }
 
 /** Volumes that share a pod must be on one node. Throws `CommandError`. */
@@ -35,14 +37,15 @@ export function placeVolumes(
     throw new CommandError(`--server is ${server}, expected a node that answers: ${live}`);
   return chosen.map((one) => {
     const { claimName, claim, volume } = one;
-    if (!claim.spec?.volumeName)
+    // Any user can name the volume of another namespace in a claim. Such a claim stays pending.
+    const isForeign = volume ? !isBoundTo(volume, claim) : claim.status?.phase === "Pending";
+    if (!claim.spec?.volumeName || isForeign)
       throw new CommandError(`${claimName} has no volume yet: see sagong why pvc/${claimName}`);
     if (volume && volume.metadata.annotations?.[PROVISIONED_BY] !== LOCAL_PROVISIONER)
       throw new CommandError(`${claimName} is not a volume of ${LOCAL_PROVISIONER}`);
     const { claims, pods } = linkedClaims(app, claimName);
     const homes = claims.flatMap((name) => {
-      const found = volumeOf(app, name);
-      const node = found && nodeOfVolume(found);
+      const node = homeOf(app, name);
       return node === undefined ? [] : [{ name, node }];
     });
     const fitting = app.liveNodes.filter((node) => pods.every((pod) => acceptsPod(node, pod)));
@@ -83,12 +86,32 @@ export function chooseSnapshot(
       `${target} finds no backup ${from === undefined ? "" : `${from} `}of ${claimName}: see sagong backup list`,
     );
   const isDump = snapshot.hasDump && restore !== undefined && !files;
-  return { ...volume, snapshot, part: isDump ? "dump" : "files" };
+  const other = snapshots.findLast(({ claimUid }) => claimUid !== claim.metadata.uid);
+  return { ...volume, snapshot, part: isDump ? "dump" : "files", other };
 }
 
 export function restoreLine({ claimName, snapshot, part, node, target }: VolumeRestore): string {
   const place = node === undefined || node === target ? target : `${target} in place of ${node}`;
   return `${claimName}: the ${part} of backup ${snapshot.id} from ${timeText(snapshot.atMs)}, on ${place}`;
+}
+
+/** What the user must know before agreeing to the plan, one sentence each. */
+export function restoreWarnings(
+  app: AppState,
+  restores: readonly VolumeRestore[],
+): readonly string[] {
+  const choices = restores.flatMap(({ claim, claimName, snapshot, other }) => {
+    const origin = `an earlier claim or another cluster`;
+    if (snapshot.claimUid !== claim.metadata.uid)
+      return `Backup ${snapshot.id} of ${claimName} comes from ${origin}, on ${snapshot.node}.`;
+    if (!other) return [];
+    return `${claimName} also has a backup of ${origin}, from ${timeText(other.atMs)}. To restore that one: sagong backup restore ${claimName} --from ${other.id}`;
+  });
+  const claims = restores.map(({ claimName }) => claimName);
+  const lost = podsUsing(app.pods, claims)
+    .filter(({ metadata }) => !metadata.ownerReferences?.length)
+    .map(({ metadata }) => `Pod ${metadata.name} is deleted, and no controller creates it again.`);
+  return [...choices, ...lost];
 }
 
 /** The pods that use one of the claims and have not ended. */

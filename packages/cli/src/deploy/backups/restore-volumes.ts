@@ -53,29 +53,33 @@ export async function downloadBackups(session: Session, run: RestoreRun): Promis
 
 /** After a failure, the volumes that were not swapped are attached again. */
 export async function swapVolumes(session: Session, run: RestoreRun): Promise<void> {
-  const { calls, namespace } = session;
+  const { namespace } = session;
   const left = new Set(run.restores);
+  let swapping: VolumeRestore | undefined;
   try {
     for (const restore of run.restores) await detachVolume(session, restore, run.timeoutMs);
     await stopPods(session, run);
     for (const restore of run.restores) {
-      const { claim, claimName, target, node, volume } = restore;
+      const { claimName, target, node, volume } = restore;
+      swapping = restore;
       const { path, previous } = await askNode(session, target, {
         action: "commit",
         namespace,
         claim: claimName,
         volume: volumeNameOf(restore),
       });
-      await attachVolume(session, restore, { nodeName: target, path });
-      left.delete(restore);
-      const patch = { metadata: { annotations: { [SELECTED_NODE]: target } } };
-      await calls.patch(CLAIMS, keyOf(claim), { type: "merge", patch });
       const old = node === target ? undefined : volume?.spec?.local?.path;
       if (previous) run.say(`The previous data of ${claimName} stays in ${previous} on ${target}`);
       if (old) run.say(`The previous data of ${claimName} stays in ${old} on ${node}`);
+      await attachVolume(session, restore, { nodeName: target, path });
+      left.delete(restore);
+      await recordNode(session, restore, target);
     }
   } catch (error) {
-    for (const restore of left) await attachPreviousVolume(session, restore, run);
+    for (const restore of left) {
+      const mayBeSwapped = restore === swapping && restore.node === restore.target;
+      run.say(await attachPreviousVolume(session, restore, mayBeSwapped));
+    }
     throw error;
   }
 }
@@ -115,6 +119,7 @@ async function detachVolume(
 ): Promise<void> {
   const { calls } = session;
   const key = { name: volumeNameOf(restore) };
+  if (restore.node !== undefined) await recordNode(session, restore, restore.node);
   await ifFound(calls.delete(VOLUMES, key, {}));
   const patch = { metadata: { finalizers: null } };
   await ifFound(calls.patch(VOLUMES, key, { type: "merge", patch }));
@@ -126,6 +131,16 @@ async function detachVolume(
       return claim.status?.phase !== "Bound";
     },
   );
+}
+
+/** The next command finds the node here, if this one dies while the claim has no volume. */
+async function recordNode(
+  { calls }: Session,
+  { claim }: VolumeRestore,
+  node: string,
+): Promise<void> {
+  const patch = { metadata: { annotations: { [SELECTED_NODE]: node } } };
+  await calls.patch(CLAIMS, keyOf(claim), { type: "merge", patch });
 }
 
 async function stopPods(
@@ -161,21 +176,27 @@ async function attachVolume(
   await calls.create(VOLUMES, { apiVersion: "v1", kind: "PersistentVolume", ...object });
 }
 
+/** Returns a sentence on the claim's state. A node may have swapped the folders without an answer. */
 async function attachPreviousVolume(
   session: Session,
   restore: VolumeRestore,
-  { say }: RestoreRun,
-): Promise<void> {
-  const { node: nodeName, volume, claimName } = restore;
+  mayBeSwapped: boolean,
+): Promise<string> {
+  const { node: nodeName, volume, claimName, snapshot } = restore;
   const path = volume?.spec?.local?.path;
-  if (nodeName === undefined || path === undefined) return;
+  // The node may save the previous data meanwhile, which then is the last backup.
+  const again = `run sagong backup restore ${claimName} --from ${snapshot.id}`;
+  if (nodeName === undefined || path === undefined) return `${claimName} has no volume: ${again}`;
   try {
-    if (await ifFound(session.calls.get(VOLUMES, { name: volumeNameOf(restore) }))) return;
+    if (await ifFound(session.calls.get(VOLUMES, { name: volumeNameOf(restore) })))
+      return `The restore of ${claimName} is not finished: ${again}`;
     await attachVolume(session, restore, { nodeName, path });
-    say(`${claimName} has its previous volume again`);
   } catch (error) {
-    say(`${claimName} has no volume, so run the restore again: ${errorText(error)}`);
+    return `${claimName} may have no volume (${errorText(error)}): ${again}`;
   }
+  return mayBeSwapped
+    ? `${claimName} may have the restored data, with the previous data in ${path}.before-restore-* on ${nodeName}: ${again}`
+    : `${claimName} has its previous volume again`;
 }
 
 async function poll(
