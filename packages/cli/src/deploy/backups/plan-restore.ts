@@ -95,7 +95,7 @@ export function restoreLine({ claimName, snapshot, part, node, target }: VolumeR
   return `${claimName}: the ${part} of backup ${snapshot.id} from ${timeText(snapshot.atMs)}, on ${place}`;
 }
 
-/** What the user must know before agreeing to the plan, one sentence each. */
+/** Returns the facts that the user must know before agreeing to the plan. */
 export function restoreWarnings(
   app: AppState,
   restores: readonly VolumeRestore[],

@@ -37,7 +37,7 @@ async function createApp(): Promise<string> {
   const place = { name, path: "/b/data", nodeName: "b", claim, reclaimPolicy: "Delete" };
   await client.create(VOLUMES, localVolume(place));
   await createPod(namespace, "db", "b");
-  await createPod(namespace, "waiting", undefined); // It stands for a controller's new pod.
+  await createPod(namespace, "waiting", undefined); // A controller would create this pod.
   await expectVolume(namespace, "b");
   return namespace;
 }
