@@ -51,9 +51,14 @@ export function withAddresses(workloads: readonly Workload[]): readonly Workload
 }
 
 /** The port of the workload's image, if that is a well-known one. */
-export function usualPortOf({ container }: Workload): number | undefined {
-  const image = /([^/:@]+)(?:[:@].*)?$/.exec(container.image ?? "")?.[1] ?? "";
+export function usualPortOf(workload: Workload): number | undefined {
+  const image = shortImageName(workload);
   return Object.hasOwn(IMAGE_PORTS, image) ? IMAGE_PORTS[image] : undefined;
+}
+
+/** The last part of the image's name, without a tag. */
+export function shortImageName({ container }: Workload): string {
+  return /([^/:@]+)(?:[:@].*)?$/.exec(container.image ?? "")?.[1] ?? "";
 }
 
 function withPorts(workload: Workload, numbers: readonly number[]): Workload {

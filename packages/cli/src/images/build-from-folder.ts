@@ -10,6 +10,7 @@ import {
 import { InvalidArgumentError } from "commander";
 import { toArgumentParser } from "../daemon/registry-flags.js";
 import type { Command } from "../terminal.js";
+import { checkContext } from "./check-context.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 import { splitCommand } from "./split-command.js";
 
@@ -67,6 +68,7 @@ export const buildFromFolderCommand: Command = imageSubcommand<Flags>({
       ),
   run: async ({ store, io }, [folder = "", name = ""], flags) => {
     const { from, at, entrypoint, cmd, env, label, expose, workdir, user, platform } = flags;
+    checkContext(folder, []);
     const found = from === undefined ? undefined : (await findImages(store, from))[0];
     const base =
       found && (await store.openImage(found.target, platform ?? hostPlatform(), found.name));

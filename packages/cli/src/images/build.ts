@@ -16,8 +16,10 @@ import { readContainerRecord } from "../in-container/container-record.js";
 import { collectUnsplit } from "../objects/session/kubectl-flags.js";
 import { EXIT_OK, type Io } from "../terminal.js";
 import { type BuilderName, BUILDERS } from "./builders.js";
+import { checkContext } from "./check-context.js";
 import { findBuilder, runBuilder } from "./run-builder.js";
 import { imageSubcommand } from "./run-image-command.js";
+import { ignoreFiles } from "./services/build-files.js";
 
 interface Flags {
   readonly tag: readonly string[];
@@ -63,6 +65,8 @@ export function buildCommand(args: readonly string[], io: Io): Promise<number> {
           ).choices(Object.keys(BUILDERS)),
         ),
     run: async ({ store, clock }, [context = "."], { tag, buildArg: buildArgs, ...flags }) => {
+      const dockerfile = flags.file === undefined ? undefined : resolve(flags.file);
+      checkContext(context, ignoreFiles({ context, dockerfile, dockerfileText: undefined }));
       const builder = flags.builder ?? findBuilder(io);
       const tags = tag.length > 0 ? tag : [imageNameFromFolder(context)];
       const say = (line: string): void => io.err(`${line}\n`);

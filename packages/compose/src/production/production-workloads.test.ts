@@ -37,6 +37,17 @@ const annotated = (annotations: object): object => ({
   spec: { template: { metadata: { annotations } } },
 });
 
+describe("a database on servers", () => {
+  const lossesOf = (fields: string): string =>
+    importFor(3, `services: { db: { ${fields} } }\nvolumes: { data: {} }`).losses.join();
+
+  it("gets a warning if it has no volume", () => {
+    expect(lossesOf("image: postgres:17")).toContain("has no volume for its data");
+    expect(lossesOf('image: postgres:17, volumes: ["data:/data"]')).toBe("");
+    expect(lossesOf("image: redis")).toBe("");
+  });
+});
+
 describe("a shop on three servers", () => {
   const { objects, notes, losses } = importFor(3, SHOP);
 

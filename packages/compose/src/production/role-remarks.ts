@@ -1,5 +1,6 @@
 /** Tells the user what a release and the loss of a server do to a service. Pure. */
 import { OPTIONAL_PORT_WAIT_MS } from "@sagong/api/types";
+import { shortImageName } from "../addresses.js";
 import type { Remarks } from "../source/remarks.js";
 import type { Workload } from "../workload.js";
 import type { ServiceRole, StopReason } from "./service-roles.js";
@@ -11,6 +12,10 @@ const STOP_TEXTS: Readonly<Record<StopReason, string>> = {
     "counts as a worker, so one copy runs and a release stops it first: if it takes requests, list its port in expose",
   requested: "has the order stop-first: expect a short downtime in a release that changes it",
 };
+
+/** Well-known images whose data is more than a cache. */
+const DATABASE =
+  /^(?:cassandra|couchdb|elasticsearch|influxdb|mariadb|minio|mongo|mysql|neo4j|postgis|postgres)$/;
 
 export function reportRole(workload: Workload, role: ServiceRole, remarks: Remarks): void {
   const { path, container, restart, production } = workload;
@@ -32,7 +37,20 @@ export function reportRole(workload: Workload, role: ServiceRole, remarks: Remar
     remarks.addWarning(path, "stays down after a crash, because its restart policy is no");
 }
 
-export function reportStorage({ path, mounts }: Workload, remarks: Remarks): void {
+export function reportStorage(workload: Workload, remarks: Remarks): void {
+  const { path, mounts, runs, container } = workload;
+  // With a command of its own, the image often runs a client.
+  const isDatabase =
+    DATABASE.test(shortImageName(workload)) && runs !== "once" && !container.command;
+  const hasVolume = mounts.some(
+    ({ storage }) =>
+      storage.kind === "claim" || (storage.kind === "direct" && !storage.volume.emptyDir?.medium),
+  );
+  if (isDatabase && !hasVolume)
+    remarks.addWarning(
+      path,
+      "has no volume for its data, so each new copy begins empty: add a named volume",
+    );
   for (const { path: target, storage } of mounts) {
     const { hostPath, emptyDir } = storage.kind === "direct" ? storage.volume : {};
     const at = `${path}.volumes`;

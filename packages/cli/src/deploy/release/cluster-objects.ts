@@ -3,6 +3,7 @@ import { ifFound, isApiError, type KubeObject, type ObjectKey } from "@sagong/ap
 import { loadSchema } from "@sagong/api/load-schema";
 import { changedFields } from "@sagong/api/patch";
 import { RELEASED_BY } from "@sagong/api/types";
+import { errorText, escapeLine } from "@sagong/base";
 import {
   applyManifest,
   type DryRun,
@@ -15,7 +16,7 @@ import { OWN_LABEL } from "../../dev/project-apps.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Session } from "../../objects/session/session.js";
 import { withTimeout } from "../../objects/session/with-timeout.js";
-import { holdsData, isFoundation, isMigration, objectName } from "./object-kinds.js";
+import { holdsData, isFoundation, isMigration, isReplaceable, objectName } from "./object-kinds.js";
 import type { PlannedObject, ReleaseMode } from "./plan-stages.js";
 import type { RenderedObject } from "./render-release.js";
 
@@ -94,6 +95,13 @@ async function findAction(
       return changedFields(live, predicted).length === 0 ? "keep" : "update";
     } catch (error) {
       if (!isApiError(error, "Invalid") || holdsData(object)) throw error;
+      if (!isReplaceable(live)) {
+        const text = `${objectName(live)} cannot be changed, and its deletion may delete data: ${errorText(error)}`;
+        if (mode !== "restore") throw new CommandError(text);
+        // The other objects must still return to the earlier release.
+        session.io.err(`Warning: ${escapeLine(text)}. It stays as it is.\n`);
+        return "keep";
+      }
     }
   }
   // The server validates an object before it checks the name. If it refuses only the change, a

@@ -32,7 +32,7 @@ import {
 import { findAuthor } from "./find-author.js";
 import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
 import { currentRelease, nextNumber, type Release } from "./release.js";
-import { configVersions, normalizeObjects } from "./release-content.js";
+import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";
 import { listReleases } from "./release-store.js";
 import { reportAddresses } from "./report-addresses.js";
 import { buildImages, resolveImages } from "./resolve-images.js";
@@ -183,10 +183,11 @@ async function draftRelease(
     throw new CommandError(
       `namespace ${session.namespace} holds the project ${owner}, not ${project.name}: choose another namespace with -n, or add --project-name ${owner}`,
     );
-  const objects = normalizeObjects(
+  const described = normalizeObjects(
     project.manifests.map(({ object }) => object),
     session.namespace,
   );
+  const objects = withInstalledHooks(described, current?.content.objects ?? []);
   const { pull = false } = flags;
   const before = current?.content.images ?? {};
   const { images, remarks } = await resolveImages({ objects, built, before, pull }, context);

@@ -6,6 +6,7 @@ import type { Secret } from "@sagong/api/gen/core-v1";
 import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import { formatCount } from "@sagong/base";
 import {
+  claimRetentionOf,
   groupKind,
   holdsData,
   imageNames,
@@ -94,18 +95,26 @@ function fieldLine(change: FieldChange, secrets: readonly string[]): string {
   return fieldChangeText({ ...change, field, ...(hasSecret ? { isHidden: true } : {}) });
 }
 
-/** The values of all Secrets, as text. */
+/** The values of all Secrets, as text. Long ones come first, because they may contain others. */
 export function secretValues(objects: readonly KubeObject[]): readonly string[] {
   return objects
     .filter((object) => groupKind(object) === "Secret")
     .flatMap((secret) => Object.values((secret as Secret).data ?? {})) // The kind determines the type.
     .map((value) => Buffer.from(String(value), "base64").toString("utf8").trim())
-    .filter((value) => value.length >= SECRET_LENGTH_MIN);
+    .filter((value) => value.length >= SECRET_LENGTH_MIN)
+    .toSorted((a, b) => b.length - a.length);
 }
 
 function volumeChanges(before: ReleaseContent, after: ReleaseContent): readonly Change[] {
   const [was, is] = [claimNames(before), claimNames(after)];
   const created = new Set(after.objects.map(({ metadata }) => metadata.name));
+  const deleted = new Set(
+    before.objects.flatMap((object) => {
+      const next = after.objects.find((one) => objectId(one) === objectId(object));
+      const rule = next ? claimRetentionOf(next).whenScaled : claimRetentionOf(object).whenDeleted;
+      return rule === "Delete" ? templateClaimNames(object) : [];
+    }),
+  );
   return [
     ...[...is]
       .filter((name) => !was.has(name) && !created.has(name))
@@ -113,7 +122,11 @@ function volumeChanges(before: ReleaseContent, after: ReleaseContent): readonly 
     ...[...was]
       .filter((name) => !is.has(name))
       .map((name): Change => {
-        const details = ["is no longer used, but stays with its data"];
+        const details = [
+          deleted.has(name)
+            ? "is deleted with its data, as persistentVolumeClaimRetentionPolicy demands"
+            : "is no longer used, but stays with its data",
+        ];
         return { sign: "-", title: `volume ${name}`, details };
       }),
   ];
@@ -122,15 +135,19 @@ function volumeChanges(before: ReleaseContent, after: ReleaseContent): readonly 
 /** The claims that pods mount. */
 function claimNames({ objects }: ReleaseContent): ReadonlySet<string> {
   const names = objects.filter(isWorkload).flatMap((object) => {
-    const { volumeClaimTemplates = [], replicas = 1 } = (object as StatefulSet).spec ?? {}; // Other kinds have no templates.
-    const own = volumeClaimTemplates.flatMap(({ metadata }) =>
-      Array.from(
-        { length: replicas },
-        (_unused, at) => `${metadata.name}-${object.metadata.name}-${at}`,
-      ),
-    );
     const { volumes = [] } = podTemplateOf(object)?.spec ?? {};
-    return [...own, ...volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? [])];
+    const named = volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []);
+    return [...templateClaimNames(object), ...named];
   });
   return new Set(names);
+}
+
+function templateClaimNames(object: KubeObject): readonly string[] {
+  const { volumeClaimTemplates = [], replicas = 1 } = (object as StatefulSet).spec ?? {}; // Other kinds have no templates.
+  return volumeClaimTemplates.flatMap(({ metadata }) =>
+    Array.from(
+      { length: replicas },
+      (_unused, at) => `${metadata.name}-${object.metadata.name}-${at}`,
+    ),
+  );
 }

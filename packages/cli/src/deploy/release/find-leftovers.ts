@@ -6,8 +6,15 @@ import type { ManifestTarget } from "@sagong/client/objects";
 import type { Session } from "../../objects/session/session.js";
 import { isServed, targetOf } from "./cluster-objects.js";
 import { holdsData, isMigration } from "./object-kinds.js";
-import { currentRelease, keptReleases, type Release } from "./release.js";
+import { currentRelease, keptReleases } from "./release.js";
+import type { StoredRelease } from "./release-store.js";
 import { renderRelease } from "./render-release.js";
+
+export interface Leftovers {
+  readonly unneeded: readonly ManifestTarget[];
+  /** Objects that a user has handed over, but that no successful release has had. They stay. */
+  readonly handedOver: readonly ManifestTarget[];
+}
 
 /**
  * Searches by label, so it also finds what a dead command has left. Volumes and running migrations
@@ -15,17 +22,19 @@ import { renderRelease } from "./render-release.js";
  */
 export async function findLeftovers(
   session: Session,
-  releases: readonly Release[],
-): Promise<readonly ManifestTarget[]> {
+  releases: readonly StoredRelease[],
+): Promise<Leftovers> {
   const { calls, namespace: project } = session;
   const [current, kept] = [currentRelease(releases), keptReleases(releases)];
   const wanted = new Set<string>();
+  const users = new Map<string, readonly StoredRelease[]>();
   const places = new Map<string, ManifestTarget>();
   for (const release of releases) {
     for (const { object, isCopy } of renderRelease(release, project)) {
       if (holdsData(object) || !isServed(session, object)) continue;
       const target = targetOf(session, object);
       places.set(placeOf(target), target);
+      users.set(idOf(target), [...(users.get(idOf(target)) ?? []), release]);
       if (release === current || (isCopy && kept.includes(release))) wanted.add(idOf(target));
     }
   }
@@ -34,7 +43,19 @@ export async function findLeftovers(
     const { items } = await calls.list(resource, { namespace, labelSelector });
     return items.filter(mayBeDeleted).map((object) => targetOf(session, object));
   });
-  return (await Promise.all(lists)).flat().filter((target) => !wanted.has(idOf(target)));
+  const found = (await Promise.all(lists)).flat().filter((target) => !wanted.has(idOf(target)));
+  const unneeded = found.filter((one) => isReleased(one.object, users.get(idOf(one)) ?? []));
+  return { unneeded, handedOver: found.filter((one) => !unneeded.includes(one)) };
+}
+
+/** Whether one of the releases that describe the object has created it, or has succeeded. */
+function isReleased(object: KubeObject, releases: readonly StoredRelease[]): boolean {
+  // A long migration may outlive the record of its release.
+  if (releases.length === 0) return isMigration(object);
+  const { creationTimestamp = "" } = object.metadata;
+  return releases.some(
+    ({ state, createdAt = "" }) => state === "succeeded" || createdAt <= creationTimestamp,
+  );
 }
 
 const placeOf = ({ resource, namespace = "" }: ManifestTarget): string =>

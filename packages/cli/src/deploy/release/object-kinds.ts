@@ -1,5 +1,9 @@
 /** The roles of objects in a release, and access to their pod templates. Pure. */
 import type { KubeObject } from "@sagong/api";
+import type {
+  StatefulSet,
+  StatefulSetPersistentVolumeClaimRetentionPolicy,
+} from "@sagong/api/gen/apps-v1";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { templateOf } from "../../dev/pod-template.js";
@@ -15,6 +19,9 @@ const WORKLOADS = [
 /** Kinds that other objects need before they can be created. Projects may share them. */
 const FOUNDATIONS = ["Namespace", "CustomResourceDefinition.apiextensions.k8s.io"];
 const VOLUMES = ["PersistentVolumeClaim", "PersistentVolume"];
+/** The groups of Kubernetes' own kinds. */
+const KNOWN_KIND =
+  /^\w+(?:\.\w+|\.(?:discovery|networking|node|rbac\.authorization|scheduling|storage)\.k8s\.io)?$/;
 
 /** For example `Deployment.apps` or `Secret`. */
 export function groupKind({ apiVersion = "", kind = "" }: KubeObject): string {
@@ -40,6 +47,22 @@ export const isFoundation = (object: KubeObject): boolean =>
 /** Whether data would be lost with the object. A release never deletes such an object. */
 export function holdsData(object: KubeObject): boolean {
   return isFoundation(object) || VOLUMES.includes(groupKind(object));
+}
+
+/**
+ * Whether the object can be deleted and created again without a loss. A custom resource may own
+ * anything, such as the claims of a database.
+ */
+export function isReplaceable(object: KubeObject): boolean {
+  const deletesClaims = claimRetentionOf(object).whenDeleted === "Delete";
+  return KNOWN_KIND.test(groupKind(object)) && !holdsData(object) && !deletesClaims;
+}
+
+/** Empty for other kinds than StatefulSet. */
+export function claimRetentionOf(
+  object: KubeObject,
+): StatefulSetPersistentVolumeClaimRetentionPolicy {
+  return (object as StatefulSet).spec?.persistentVolumeClaimRetentionPolicy ?? {}; // Other kinds lack the field.
 }
 
 /** Undefined if the object creates no pods. */

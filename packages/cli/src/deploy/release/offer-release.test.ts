@@ -10,6 +10,7 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
+import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import { RELEASED_BY, WAIT_FOR } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
@@ -282,6 +283,35 @@ describe("offerRelease()", () => {
     await cluster.client.create(SECRETS, { metadata: { namespace, name: "login", labels } });
     expect((await run(shop())).outcome).toContain(message);
     expect(await states()).toEqual([]);
+  });
+
+  it("does not replace a StatefulSet whose claims would go with it", async () => {
+    const { run, states } = newProject();
+    const db = (serviceName: string): KubeObject[] => {
+      const set = testWorkload("StatefulSet", "db", { image: "db:1" }) as StatefulSet;
+      const persistentVolumeClaimRetentionPolicy = { whenDeleted: "Delete" };
+      const spec = { ...set.spec, serviceName, persistentVolumeClaimRetentionPolicy };
+      return [{ ...set, spec } as StatefulSet];
+    };
+    await run(db("one"));
+    expect((await run(db("two"))).outcome).toContain("statefulset/db cannot be changed");
+    expect(await states()).toEqual(["succeeded"]);
+  });
+
+  it("keeps an object that was handed over to a later release that failed", async () => {
+    const { run, namespace } = newProject();
+    await run([CLAIM]);
+    const key = { namespace, name: "login" };
+    const labels = { [RELEASED_BY]: namespace };
+    const { metadata } = await cluster.client.create(SECRETS, { metadata: { ...key, labels } });
+    // Creation times have whole seconds.
+    const laterMs = Date.parse(metadata.creationTimestamp ?? "") + 1_000;
+    await vi.waitFor(() => expect(Date.now()).toBeGreaterThan(laterMs), WAIT);
+    const { outcome, text } = await run([CLAIM, ...shop({ api: "crashes:1" })]);
+    expect(outcome).toBe("failed");
+    expect((await cluster.client.get(SECRETS, key)).metadata.uid).toBe(metadata.uid);
+    expect(text).toContain("secret/login stays");
+    expect((await cluster.client.list(DEPLOYMENTS, { namespace })).items).toEqual([]);
   });
 
   it("refuses a plan that another release has outdated", async () => {

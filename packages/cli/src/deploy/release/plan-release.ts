@@ -42,10 +42,10 @@ export async function planRelease(
   const place = `in namespace ${session.namespace} on ${servers.join(", ") || session.server}`;
   if (current && changes.length === 0) {
     const planned = await planObjects(session, current, "restore", releases);
-    const leftovers = await findLeftovers(session, releases);
+    const { unneeded } = await findLeftovers(session, releases);
     const repairs = [
       ...planned.filter(({ object }) => !isMigration(object)).flatMap(repairOf),
-      ...leftovers.map(({ object }): Change => ({
+      ...unneeded.map(({ object }): Change => ({
         sign: "-",
         title: objectName(object),
         details: [],

@@ -35,6 +35,20 @@ export function normalizeObjects(
   });
 }
 
+/**
+ * Keeps the hooks of the installation as the current release has them. Charts use such a hook to
+ * generate a database's password only once.
+ */
+export function withInstalledHooks(
+  objects: readonly KubeObject[],
+  before: readonly KubeObject[],
+): readonly KubeObject[] {
+  const old = new Map(before.map((object) => [objectId(object), object]));
+  const isForUpgrades = (object: KubeObject): boolean =>
+    hooksOf(object)?.some((hook) => hook.endsWith("-upgrade")) ?? true;
+  return objects.map((one) => (isForUpgrades(one) ? one : (old.get(objectId(one)) ?? one)));
+}
+
 /** For example `pre-install` and `pre-upgrade`. Undefined for an ordinary object. */
 export function hooksOf({ metadata }: KubeObject): readonly string[] | undefined {
   return metadata.annotations?.[HOOK]?.split(",").map((hook) => hook.trim());

@@ -1,12 +1,12 @@
 /** Ends unfinished releases, and removes what no release needs. Each function can be repeated. */
-import { ifFound, type KubeObject } from "@sagong/api";
+import { ifFound } from "@sagong/api";
 import type { ReleaseFailure } from "@sagong/api/types";
 import { discover } from "@sagong/client/objects";
 import { keyOfTarget } from "./cluster-objects.js";
 import { stopIdleMigrations } from "./earlier-migrations.js";
 import { RolloutError } from "./explain-failure.js";
 import { findLeftovers } from "./find-leftovers.js";
-import { isFoundation, isMigration, isWorkload } from "./object-kinds.js";
+import { isFoundation, isMigration, isWorkload, objectName } from "./object-kinds.js";
 import { planObjects } from "./plan-objects.js";
 import { type PlannedObject, planStages } from "./plan-stages.js";
 import { currentRelease, isUnfinished, keptReleases } from "./release.js";
@@ -60,10 +60,12 @@ export async function cleanUp({ session: given, say, checkLease }: StageContext)
   const releases = await listReleases(given);
   const hasKinds = releases.some(({ content }) => content.objects.some(isFoundation));
   const session = hasKinds ? { ...given, resources: await discover(given.calls) } : given;
-  const found = await findLeftovers(session, releases);
-  if (!currentRelease(releases) && found.some(({ object }) => isOlder(object, releases)))
+  const { unneeded, handedOver } = await findLeftovers(session, releases);
+  if (!currentRelease(releases) && handedOver.length > 0)
     return say("Some objects existed before the first release, so all stay as they are now.");
-  for (const target of found) {
+  for (const { object } of handedOver)
+    say(`${objectName(object)} stays, because it existed before a release had it.`);
+  for (const target of unneeded) {
     checkLease();
     const options = { propagationPolicy: "Background" };
     await ifFound(session.calls.delete(target.resource, keyOfTarget(target), options));
@@ -94,8 +96,4 @@ async function waitForRestored(
     if (interrupt.aborted) return unknown;
     throw error;
   }
-}
-
-function isOlder({ metadata }: KubeObject, [first]: readonly StoredRelease[]): boolean {
-  return (metadata.creationTimestamp ?? "") < (first?.createdAt ?? "");
 }

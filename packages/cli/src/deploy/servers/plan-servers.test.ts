@@ -55,6 +55,7 @@ describe("planServers()", () => {
   it("suggests a private address if ssh arrives at a public one", () => {
     const first = { ...server(1, "addresses=203.0.113.1 10.0.0.1"), arrivalAddress: "203.0.113.1" };
     expect(planServers([first], undefined).remarks[1]).toContain("root@s1=10.0.0.1");
+    expect(planServers([first], undefined).remarks[2]).toContain("no firewall");
     expect(planServers([{ ...first, address: "10.0.0.1" }], undefined).remarks).toHaveLength(1);
   });
 

@@ -205,5 +205,6 @@ function suggestPrivateAddress({ destination, address, facts }: PlannedServer): 
       : ` If they share a private network, name its address: ${destination}=${own}`;
   return [
     `Servers may reach each other over the internet, and traffic between pods is not encrypted.${advice}`,
+    "Sagong sets up no firewall. Open only ports 22, 80 and 443 to everyone: the cluster's DNS, metrics and tunnel for pods have no authentication.",
   ];
 }
