@@ -1,18 +1,19 @@
 /**
  * Files named by their digest, as in an OCI image layout (`blobs/sha256/…`). These files are always
- * complete. Unfinished files are in `incoming/`, and their names contain the writer's process id.
+ * complete. Unfinished files are in `incoming/`, and their names contain the id of their owner.
  */
 import { randomUUID } from "node:crypto";
 import { createReadStream, readFileSync, statSync, type ReadStream } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, hasCode } from "@sagong/base";
-import { identifyProcess, makeFolders } from "@sagong/base/real";
+import { makeFolders } from "@sagong/base/real";
 import { ifExists } from "../../if-exists.js";
 import { type Digest, digestOf } from "../format/digest.js";
 import { type Descriptor, MANIFEST_BYTES_MAX } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
-import { type ExpectedBlob, IncomingBlob, isBeingWritten } from "./incoming-blob.js";
+import { FileOwners } from "./file-owners.js";
+import { type ExpectedBlob, IncomingBlob } from "./incoming-blob.js";
 
 export interface StoredBlob {
   readonly digest: Digest;
@@ -23,22 +24,22 @@ export interface StoredBlob {
 
 /** Reads are large, because a layer is read from start to end. */
 const READ_BYTES = 1024 * 1024;
-/** Name of an unfinished file: its blob, the process id, and a unique number. */
-const INCOMING = /^(.+)\.(\d+)\.(\d+)$/;
-
-let nextOwn = 0;
+/** Name of an unfinished file: its blob and its owner. */
+const INCOMING = /^(.+)\.(\d+\.\d+)$/;
 
 export class BlobFolder {
+  readonly owners: FileOwners;
   readonly #dir: string;
   readonly #clock: Clock;
 
   private constructor(dir: string, clock: Clock) {
+    this.owners = new FileOwners(join(dir, "holds"));
     this.#dir = dir;
     this.#clock = clock;
   }
 
   static async open(dir: string, clock: Clock): Promise<BlobFolder> {
-    for (const folder of ["blobs/sha256", "blobs/sha512", "incoming"]) {
+    for (const folder of ["blobs/sha256", "blobs/sha512", "incoming", "holds"]) {
       await makeFolders(join(dir, folder));
     }
     return new BlobFolder(dir, clock);
@@ -115,17 +116,21 @@ export class BlobFolder {
    */
   async openIncoming(digest?: Digest): Promise<IncomingBlob> {
     const name = digest?.replace(":", "-") ?? `unnamed-${randomUUID()}`;
-    const own = join(this.#dir, "incoming", `${name}.${process.pid}.${nextOwn++}`);
-    await this.#resumeAbandoned(name, own);
-    return IncomingBlob.open(own, this.#clock, digest);
+    const owner = await this.owners.open();
+    const own = join(this.#dir, "incoming", `${name}.${owner.id}`);
+    try {
+      await this.#resumeAbandoned(name, own);
+      return await IncomingBlob.open(own, { clock: this.#clock, owner, like: digest });
+    } catch (error) {
+      owner.close();
+      throw error;
+    }
   }
 
   /** Size of the unfinished file that `openIncoming()` would resume. 0 if there is none. */
   async resumableBytes(digest: Digest): Promise<number> {
-    const found = (await this.#listIncoming()).find(
-      ({ path, of, pid }) => of === digest.replace(":", "-") && !hasLiveWriter(path, pid),
-    );
-    return (found && (await ifExists(stat(found.path)))?.size) ?? 0;
+    const [path] = await this.#listAbandoned(digest.replace(":", "-"));
+    return path === undefined ? 0 : ((await ifExists(stat(path)))?.size ?? 0);
   }
 
   async list(): Promise<readonly StoredBlob[]> {
@@ -145,8 +150,7 @@ export class BlobFolder {
 
   /** Removes unfinished downloads that are older than `beforeMs` and belong to dead processes. */
   async removeAbandoned(beforeMs: number): Promise<void> {
-    for (const { path, pid } of await this.#listIncoming()) {
-      if (hasLiveWriter(path, pid)) continue;
+    for (const path of await this.#listAbandoned()) {
       // The file is missing if another process has resumed the download.
       const { mtimeMs = 0 } = await stat(path).catch(() => ({ mtimeMs: undefined }));
       if (mtimeMs < beforeMs) await rm(path, { force: true });
@@ -154,8 +158,7 @@ export class BlobFolder {
   }
 
   async #resumeAbandoned(name: string, own: string): Promise<void> {
-    for (const { path, of, pid } of await this.#listIncoming()) {
-      if (of !== name || hasLiveWriter(path, pid)) continue;
+    for (const path of await this.#listAbandoned(name)) {
       try {
         await rename(path, own);
         return;
@@ -166,16 +169,16 @@ export class BlobFolder {
     }
   }
 
-  async #listIncoming(): Promise<{ path: string; of: string; pid: number }[]> {
+  /** Paths of the unfinished files that nobody writes. Default: those of all blobs. */
+  async #listAbandoned(name?: string): Promise<readonly string[]> {
     const folder = join(this.#dir, "incoming");
     await mkdir(folder, { recursive: true });
-    return (await readdir(folder)).flatMap((file) => {
-      const [, of = "", pid = ""] = INCOMING.exec(file) ?? [];
-      return of === "" ? [] : [{ path: join(folder, file), of, pid: Number(pid) }];
-    });
+    const paths: string[] = [];
+    for (const file of await readdir(folder)) {
+      const [, of, owner] = INCOMING.exec(file) ?? [];
+      if (owner === undefined || (name ?? of) !== of) continue;
+      if (!(await this.owners.isAlive({ owner }))) paths.push(join(folder, file));
+    }
+    return paths;
   }
-}
-
-function hasLiveWriter(path: string, pid: number): boolean {
-  return pid === process.pid ? isBeingWritten(path) : identifyProcess(pid) !== undefined;
 }

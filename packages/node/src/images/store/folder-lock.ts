@@ -13,8 +13,8 @@
 import { link, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, delay, hasCode } from "@sagong/base";
-import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
 import { ifExists } from "../../if-exists.js";
+import { FileOwners, formatOwnerRecord, type OwnerRecord } from "./file-owners.js";
 
 const NAME = /^lock-(\d+)$/;
 const FREE = "{}";
@@ -22,17 +22,16 @@ const POLL_MS = 5;
 /** Maximum wait. Locks are held while an index is changed or unused files are removed. */
 const WAIT_MS_MAX = 60_000;
 
-let nextOwn = 0;
-
 /** Runs `action` with the lock. Rejects if another process holds the lock for a minute. */
 export async function withFolderLock<T>(
   dir: string,
   clock: Clock,
   action: () => Promise<T>,
 ): Promise<T> {
-  const own = join(dir, `lock.${process.pid}.${nextOwn++}`);
-  await writeFile(own, JSON.stringify(identifyProcess(process.pid)));
+  const owner = await new FileOwners(dir).open();
+  const own = join(dir, `lock.${owner.id}`);
   try {
+    await writeFile(own, formatOwnerRecord(owner));
     const lock = await takeLock(dir, own, clock);
     try {
       return await action();
@@ -43,16 +42,18 @@ export async function withFolderLock<T>(
       await rename(`${own}.free`, lock);
     }
   } finally {
+    owner.close();
     await rm(own, { force: true });
   }
 }
 
 async function takeLock(dir: string, own: string, clock: Clock): Promise<string> {
   const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
+  const owners = new FileOwners(dir);
   for (;;) {
     const last = await lastNumber(dir);
-    const holder = last === 0 ? undefined : await holderOf(join(dir, `lock-${last}`));
-    if (holder === undefined || !isSameProcess(holder)) {
+    const holder = last === 0 ? {} : await holderOf(join(dir, `lock-${last}`));
+    if (!(await owners.isAlive(holder))) {
       const lock = join(dir, `lock-${last + 1}`);
       if (await tryLink(own, lock)) {
         // Other processes may have taken and released locks since the check. In that case this
@@ -87,9 +88,7 @@ async function tryLink(from: string, to: string): Promise<boolean> {
   }
 }
 
-/** Returns undefined if the lock was released or removed. The caller then reads the folder again. */
-async function holderOf(path: string): Promise<ProcessIdentity | undefined> {
-  const text = (await ifExists(readFile(path, "utf8"))) ?? FREE;
-  const { pid, startTime } = JSON.parse(text) as Partial<ProcessIdentity>; // Written by this module.
-  return pid === undefined || startTime === undefined ? undefined : { pid, startTime };
+/** The record is empty if the lock was released or removed. */
+async function holderOf(path: string): Promise<OwnerRecord> {
+  return JSON.parse((await ifExists(readFile(path, "utf8"))) ?? FREE) as OwnerRecord; // Written by this module.
 }

@@ -6,10 +6,9 @@
  * I2. Only `collect` deletes content. It holds the folder's lock, and keeps all content that a live
  *     `Hold` has claimed or added.
  */
-import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, hasCode } from "@sagong/base";
-import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
 import type { Digest } from "../format/digest.js";
 import {
   type Descriptor,
@@ -23,6 +22,7 @@ import {
 import { choosePlatform, type Platform } from "../format/platform.js";
 import { ImageError } from "../image-error.js";
 import { BlobFolder } from "./blob-folder.js";
+import { formatOwnerRecord, type OwnerRecord } from "./file-owners.js";
 import { withFolderLock } from "./folder-lock.js";
 import { type NamedImage, readIndex, writeIndex } from "./name-index.js";
 
@@ -49,8 +49,6 @@ const CLOCK_GRAIN_MS = 1000;
 const DOCUMENT_DEPTH_MAX = 4;
 const ABANDONED_MS = 24 * 60 * 60 * 1000;
 
-let nextHold = 0;
-
 export class ImageStore {
   readonly dir: string;
   readonly blobs: BlobFolder;
@@ -64,7 +62,6 @@ export class ImageStore {
 
   static async open(dir: string, clock: Clock): Promise<ImageStore> {
     const blobs = await BlobFolder.open(dir, clock);
-    await mkdir(join(dir, "holds"), { recursive: true });
     try {
       await writeFile(join(dir, "oci-layout"), '{"imageLayoutVersion":"1.0.0"}', { flag: "wx" });
     } catch (error) {
@@ -122,8 +119,14 @@ export class ImageStore {
 
   /** Creates a hold, which must be released. The hold of a dead process no longer counts. */
   async createHold(): Promise<ContentHold> {
-    const path = join(this.dir, "holds", `${process.pid}.${nextHold++}`);
-    await this.#withLock(() => writeFile(path, JSON.stringify(identifyProcess(process.pid))));
+    const owner = await this.blobs.owners.open();
+    const path = join(this.dir, "holds", owner.id);
+    try {
+      await this.#withLock(() => writeFile(path, formatOwnerRecord(owner)));
+    } catch (error) {
+      owner.close();
+      throw error;
+    }
     return {
       claim: (digests) =>
         this.#withLock(async () => {
@@ -131,7 +134,7 @@ export class ImageStore {
           for (const digest of digests) if (await this.blobs.touch(digest)) there.add(digest);
           return there;
         }),
-      release: () => rm(path, { force: true }),
+      release: () => rm(path, { force: true }).finally(() => owner.close()),
     };
   }
 
@@ -170,6 +173,7 @@ export class ImageStore {
       );
       for (const { digest } of free) await this.blobs.remove(digest);
       await this.blobs.removeAbandoned(this.#clock.wallMs() - ABANDONED_MS);
+      await this.blobs.owners.removeDeadSockets(this.#clock.wallMs());
       return {
         names: images.filter((image) => !kept.includes(image)).map(({ name }) => name),
         freedBytes: free.reduce((sum, { size }) => sum + size, 0),
@@ -225,17 +229,19 @@ export class ImageStore {
    */
   async #oldestHoldStartMs(): Promise<number> {
     let sinceMs = Infinity;
+    const { owners } = this.blobs;
     const folder = join(this.dir, "holds");
     for (const file of await readdir(folder)) {
       const path = join(folder, file);
       // Left by a process that was killed while it took the lock.
-      const [, taker] = /^lock\.(\d+)\./.exec(file) ?? [];
-      if (taker !== undefined && !identifyProcess(Number(taker))) await rm(path, { force: true });
+      const [, owner] = /^lock\.(\d+\.\d+)/.exec(file) ?? [];
+      if (owner !== undefined && !(await owners.isAlive({ owner })))
+        await rm(path, { force: true });
       if (!/^\d+\.\d+$/.test(file)) continue;
       try {
         // This module has written the JSON.
-        const holder = JSON.parse(await readFile(path, "utf8")) as ProcessIdentity;
-        if (isSameProcess(holder)) sinceMs = Math.min(sinceMs, (await stat(path)).mtimeMs);
+        const holder = JSON.parse(await readFile(path, "utf8")) as OwnerRecord;
+        if (await owners.isAlive(holder)) sinceMs = Math.min(sinceMs, (await stat(path)).mtimeMs);
         else await rm(path, { force: true });
       } catch (error) {
         // The hold was released in the meantime.

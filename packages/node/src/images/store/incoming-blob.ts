@@ -9,43 +9,43 @@ import type { Clock } from "@sagong/base";
 import { writeAll } from "@sagong/base/real";
 import { type Digest, digestText, hashFor } from "../format/digest.js";
 import { ImageError } from "../image-error.js";
+import type { FileOwner } from "./file-owners.js";
 
 export interface ExpectedBlob {
   readonly digest: Digest;
   readonly size?: number | undefined;
 }
 
-/** Paths that this process is writing to. A new attempt must not resume these files. */
-const beingWritten = new Set<string>();
-
-export function isBeingWritten(path: string): boolean {
-  return beingWritten.has(path);
+interface IncomingOptions {
+  readonly clock: Clock;
+  /** Keeps other attempts from resuming the file. It is closed with the file. */
+  readonly owner: FileOwner;
+  /** Selects the hash algorithm. Default: SHA-256. */
+  readonly like?: Digest | undefined;
 }
 
 export class IncomingBlob {
   readonly #path: string;
   readonly #file: FileHandle;
   readonly #clock: Clock;
+  readonly #owner: FileOwner;
   readonly #like: Digest | undefined;
   #hash: Hash;
   #size = 0;
 
-  private constructor(path: string, file: FileHandle, clock: Clock, like: Digest | undefined) {
+  private constructor(path: string, file: FileHandle, { clock, owner, like }: IncomingOptions) {
     this.#path = path;
     this.#file = file;
     this.#clock = clock;
+    this.#owner = owner;
     this.#like = like;
     this.#hash = hashFor(like);
   }
 
-  /**
-   * Opens a file and continues after its existing content. `like` selects the hash algorithm.
-   * Default: SHA-256.
-   */
-  static async open(path: string, clock: Clock, like?: Digest): Promise<IncomingBlob> {
-    beingWritten.add(path);
+  /** Opens a file and continues after its existing content. */
+  static async open(path: string, options: IncomingOptions): Promise<IncomingBlob> {
     const { O_CREAT, O_RDWR } = constants;
-    const blob = new IncomingBlob(path, await open(path, O_CREAT | O_RDWR, 0o600), clock, like);
+    const blob = new IncomingBlob(path, await open(path, O_CREAT | O_RDWR, 0o600), options);
     for await (const chunk of createReadStream(path)) {
       blob.#hash.update(chunk as Uint8Array);
       blob.#size += (chunk as Uint8Array).length;
@@ -88,20 +88,20 @@ export class IncomingBlob {
     await this.#file.datasync();
     await this.#file.close();
     await rename(this.#path, pathOf(found));
-    beingWritten.delete(this.#path);
+    this.#owner.close();
     return found;
   }
 
   /** Closes the file and keeps its content for the next attempt. */
   async keep(): Promise<void> {
     await this.#file.close();
-    beingWritten.delete(this.#path);
+    this.#owner.close();
   }
 
   async discard(): Promise<void> {
     await this.#file.close();
     await rm(this.#path, { force: true });
-    beingWritten.delete(this.#path);
+    this.#owner.close();
   }
 
   async #digest(like: Digest | undefined): Promise<Digest> {

@@ -4,11 +4,11 @@
  */
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { identifyProcess } from "@sagong/base/real";
 import { ifExists } from "../../if-exists.js";
 import { type Digest, digestText, hashFor } from "../format/digest.js";
 import type { Descriptor } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
+import type { FileOwners } from "../store/file-owners.js";
 import type { ImageStore, OpenedImage } from "../store/image-store.js";
 import { UnpackBudget, type UnpackLimits } from "./budget.js";
 import { decompress } from "./decompress.js";
@@ -31,7 +31,7 @@ export async function unpackImage(
   folder: string,
   options: UnpackImageOptions = {},
 ): Promise<SkippedMetadata> {
-  return unpackAtomically(folder, options, async (path, budget) => {
+  return unpackAtomically(store, folder, options, async (path, budget) => {
     const left = { owners: 0, devices: 0, attributes: 0 };
     for (const [at, layer] of manifest.layers.entries()) {
       const stored = { layer, diffId: config.rootfs.diff_ids[at] };
@@ -69,7 +69,7 @@ export function unpackForOverlay(
   if (!descriptor)
     throw new RangeError(`There is no layer ${layer}, only ${manifest.layers.length}`);
   const stored = { layer: descriptor, diffId: config.rootfs.diff_ids[layer] };
-  return unpackAtomically(folder, options, (path, budget) =>
+  return unpackAtomically(store, folder, options, (path, budget) =>
     unpackStoredLayer(store, stored, path, {
       budget,
       whiteouts: "overlay",
@@ -84,6 +84,7 @@ export function unpackForOverlay(
  * next to the target.
  */
 async function unpackAtomically(
+  { blobs: { owners } }: ImageStore,
   folder: string,
   { limits }: UnpackImageOptions,
   unpack: (path: string, budget: UnpackBudget) => Promise<SkippedMetadata>,
@@ -92,26 +93,30 @@ async function unpackAtomically(
   if ((await ifExists(readdir(target)))?.length) {
     throw new ImageError("invalid", `Cannot unpack into ${target}: it is not empty`);
   }
-  await removeAbandoned(target);
-  const path = `${target}.unpacking-${process.pid}`;
-  await mkdir(path, { recursive: true, mode: 0o755 });
+  await removeAbandoned(target, owners);
+  const owner = await owners.open();
+  const path = `${target}.unpacking-${owner.id}`;
   try {
+    await mkdir(path, { recursive: true, mode: 0o755 });
     const left = await unpack(path, await UnpackBudget.of(path, limits));
     await rename(path, target);
     return left;
   } catch (error) {
     await rm(path, { recursive: true, force: true });
     throw error;
+  } finally {
+    owner.close();
   }
 }
 
-async function removeAbandoned(target: string): Promise<void> {
+async function removeAbandoned(target: string, owners: FileOwners): Promise<void> {
   const folder = dirname(target);
   const start = `${basename(target)}.unpacking-`;
   for (const name of await readdir(folder).catch(() => [])) {
     // If the parent folder is missing, there is nothing to clean up. The parent is created later,
     // together with the folder.
-    if (!name.startsWith(start) || identifyProcess(Number(name.slice(start.length)))) continue;
+    if (!name.startsWith(start) || (await owners.isAlive({ owner: name.slice(start.length) })))
+      continue;
     await rm(join(folder, name), { recursive: true, force: true });
   }
 }

@@ -122,7 +122,7 @@ function readJson<T>(path: string, damaged: T): T | undefined {
  */
 function writeDurably(path: string, content: unknown): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  const unfinished = `${path}.${process.pid}${UNFINISHED}`;
+  const unfinished = `${path}.${randomUUID()}${UNFINISHED}`;
   withFsync(unfinished, "w", (file) => writeFileSync(file, JSON.stringify(content)));
   renameSync(unfinished, path);
   withFsync(dirname(path), "r", () => {}); // The rename must be on disk too.
