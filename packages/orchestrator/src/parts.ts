@@ -27,6 +27,7 @@ export {
   markStopping,
   waitForRelease,
 } from "./layout/data-dir-lock.js";
+export { withStartTurn } from "./layout/start-turn.js";
 export { explainDiskError } from "./layout/disk-error.js";
 export {
   lastPortOffset,

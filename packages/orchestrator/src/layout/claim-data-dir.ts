@@ -19,13 +19,7 @@ const IGNORE = ".gitignore";
 /** Claims the folder and resolves with the function that releases it. Rejects with `ClusterError`. */
 export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
   const { dataDir, members } = options;
-  try {
-    await makeFolders(dataDir);
-  } catch (error) {
-    throw new ClusterError(
-      `Cannot create data directory ${dataDir}: ${errorText(error)}; choose another with --data-dir`,
-    );
-  }
+  await makeDataDir(dataDir);
   const release = lockDataDir(dataDir);
   try {
     const record = readRecord(dataDir);
@@ -57,6 +51,17 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
   } catch (error) {
     release();
     throw error;
+  }
+}
+
+/** Creates the folder if it is missing. Rejects with `ClusterError`. */
+export async function makeDataDir(dataDir: string): Promise<void> {
+  try {
+    await makeFolders(dataDir);
+  } catch (error) {
+    throw new ClusterError(
+      `Cannot create data directory ${dataDir}: ${errorText(error)}; choose another with --data-dir`,
+    );
   }
 }
 

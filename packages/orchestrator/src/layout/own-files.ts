@@ -23,7 +23,7 @@ import { removeFolder } from "./remove-folder.js";
 export type FolderKind = "cluster" | "machine" | "node";
 
 const RECORDS = /^(?:cluster|container|membership)\.json$/;
-const OF_CLUSTER = String.raw`cluster\.json|lock(?:\.\d+|\.record)?|env|kubeconfig|pki|log|store-\d+(?:\.restored|\.before-restore(?:-\d+)?)?(?:\.restoring)?`;
+const OF_CLUSTER = String.raw`cluster\.json|lock(?:\.\d+|\.record|\.start)?|env|kubeconfig|pki|log|store-\d+(?:\.restored|\.before-restore(?:-\d+)?)?(?:\.restoring)?`;
 const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
   cluster: fileNamePattern(String.raw`${OF_CLUSTER}|container\.json|node-\d+|dev-projects`),
   machine: fileNamePattern(

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
-import { clusterProcess, type NetworkKind } from "@sagong/orchestrator/parts";
+import { clusterProcess, type NetworkKind, withStartTurn } from "@sagong/orchestrator/parts";
 import type { CommandContext } from "../../command-context.js";
 import { ContainerCluster } from "../../in-container/container-cluster.js";
 import type { ContainerFlags } from "../../in-container/container-flags.js";
@@ -78,12 +78,20 @@ function localClusterOpener(
   options: ClusterOptions,
   context: CommandContext,
 ): () => Promise<DevCluster> {
-  const { progress } = context;
+  const { dataDir } = options;
+  const { clock, io, progress } = context;
   const network = chooseNetwork(options, progress);
-  const ignored = ignoredPortOffsetWarning(options);
-  if (ignored !== undefined) progress.say(ignored);
-  const open = (): Promise<DevCluster> => openCluster({ ...options, network }, context);
-  return () => (clusterProcess(options.dataDir)?.isReady ? open() : progress.step("Cluster", open));
+  const open = (): Promise<DevCluster> => {
+    // Another command may have started the cluster in the meantime, with other flags.
+    if (clusterProcess(dataDir)?.isReady) chooseNetwork(options, progress);
+    const ignored = ignoredPortOffsetWarning(options);
+    if (ignored !== undefined) progress.say(ignored);
+    return openCluster({ ...options, network }, context);
+  };
+  return async () =>
+    clusterProcess(dataDir)?.isReady
+      ? open()
+      : progress.step("Cluster", () => withStartTurn(dataDir, { clock, signal: io.signal }, open));
 }
 
 /**
