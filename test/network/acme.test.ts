@@ -15,7 +15,7 @@ import { type Clock, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { startControllerManager } from "@sagong/controllers";
 import { ingressSpecFor, openIngressCluster } from "@sagong/fixtures/ingress-cluster";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { findTool } from "../support/tools.js";
 import { startPebble } from "./support/pebble.js";
 
@@ -29,12 +29,14 @@ const waitFor = <T>(check: () => Promise<T> | T): Promise<T> =>
   vi.waitFor(check, { timeout: 60_000, interval: 200 });
 
 /** A cluster with its own authority. */
-async function openSite() {
+async function openSite({ isEnabled = true } = {}) {
   const cluster = await openIngressCluster();
   const { client, ingress } = cluster;
   const pebble = await startPebble(ingress.ports.http ?? 0);
   const data = { ...pebble.settings, email: "admin@shop.test" };
-  await client.create(CONFIG_MAPS, { metadata: { namespace: "kube-system", name: "acme" }, data });
+  const enable = () =>
+    client.create(CONFIG_MAPS, { metadata: { namespace: "kube-system", name: "acme" }, data });
+  if (isEnabled) await enable();
   await cluster.serve("web", [await cluster.listen(createServer((_, out) => out.end("web")))]);
   let seed = 1;
   const clockAhead = (days: number): Clock => ({
@@ -51,6 +53,7 @@ async function openSite() {
   return {
     ...cluster,
     pebble,
+    enable,
     /** Restarts the controller manager, with a clock that may be some days ahead. */
     restart: async (daysAhead = 0) => {
       await manager.close();
@@ -89,6 +92,11 @@ async function openSite() {
         if (found === undefined) throw new Error(`expected ${text} in:\n${messages.join("\n")}`);
         return found;
       }),
+    redirected: (url: string) =>
+      waitFor(async () => {
+        const { status, headers } = await cluster.get(url);
+        expect([status, headers.location]).toEqual([308, url.replace("http:", "https:")]);
+      }),
     ordersOf: (host: string) => pebble.orders.filter((hosts) => hosts.includes(host)),
     close: async () => {
       await manager.close();
@@ -97,6 +105,30 @@ async function openSite() {
     },
   };
 }
+
+describe.skipIf(!findTool("pebble"))("a cluster without the ConfigMap acme", () => {
+  it("neither orders nor redirects until the ConfigMap is created", async () => {
+    const site = await openSite({ isEnabled: false });
+    onTestFinished(() => site.close());
+    // With this unusable key, even a faulty controller cannot contact the default authority.
+    const account = { namespace: "kube-system", name: "acme-account" };
+    await site.client.create(SECRETS, { metadata: account, data: { "key.pem": "YQ==" } });
+    await site.ask("chart", ["chart.test"]);
+    await site.ask("domain", ["domain.test"], { [`${NGINX}/ssl-redirect`]: "true" });
+    await site.event("chart", "kubectl create configmap acme -n kube-system");
+    await site.redirected("http://domain.test/");
+    expect((await site.get("http://chart.test/")).text).toBe("web");
+    const { items: events } = await site.client.list(EVENTS);
+    expect(events.filter(({ involvedObject }) => involvedObject.name === "chart")).toHaveLength(1);
+    const { items: secrets } = await site.client.list(SECRETS);
+    expect(secrets.map(({ metadata }) => metadata.name)).toEqual([account.name]);
+
+    await site.client.delete(SECRETS, account);
+    await site.enable();
+    for (const host of ["chart.test", "domain.test"]) await site.trusted(host);
+    await site.redirected("http://chart.test/");
+  });
+});
 
 describe.skipIf(!findTool("pebble"))("certificates by ACME", () => {
   let site: Awaited<ReturnType<typeof openSite>>;
@@ -120,8 +152,7 @@ describe.skipIf(!findTool("pebble"))("certificates by ACME", () => {
     it("issues a certificate, redirects HTTP, and follows a changed list of hosts", async () => {
       await site.ask("shop", ["shop.test"]);
       await site.trusted("shop.test");
-      const { status, headers } = await site.get("http://shop.test/cart?a=1");
-      expect([status, headers.location]).toEqual([308, "https://shop.test/cart?a=1"]);
+      await site.redirected("http://shop.test/cart?a=1");
       const tls = [{ hosts: ["shop.test", "www.shop.test"], secretName: "shop" }];
       const key = { namespace, name: "shop" };
       await site.client.patch(INGRESSES, key, { spec: { tls } }, { type: "merge" });
@@ -155,7 +186,7 @@ describe.skipIf(!findTool("pebble"))("certificates by ACME", () => {
         spec: { parentRefs: [{ name: "gate" }], hostnames: [hostname], rules },
       });
       await site.trusted(hostname);
-      expect((await site.get(`http://${hostname}/`)).status).toBe(308);
+      await site.redirected(`http://${hostname}/`);
     });
 
     it("reports a wrong DNS record, and tries again on request", async () => {

@@ -5,6 +5,7 @@
 import { hashText } from "@sagong/base";
 import type { Event, Secret } from "../gen/core-v1.js";
 import { timeText } from "../meta/time-text.js";
+import { ACME_DISABLED } from "./acme-config-maps.js";
 import type { AcmeRequest } from "./acme-requests.js";
 
 const PREFIX = "acme.sagong.dev/";
@@ -16,6 +17,7 @@ export const ACME_REASONS = {
   failed: "CertificateFailed",
   refused: "CertificateRefused",
   foreign: "CertificateNotManaged",
+  disabled: "CertificatesDisabled",
 } as const;
 
 export interface IssuedCertificate {
@@ -75,13 +77,19 @@ export function acmeStatusOf(
     secret,
     events,
     nowMs,
+    isEnabled,
   }: {
     readonly secret: Secret | undefined;
     readonly events: readonly Event[];
     readonly nowMs: number;
+    /** Whether the settings exist. Undefined if the reader cannot see them: the events then tell. */
+    readonly isEnabled: boolean | undefined;
   },
 ): AcmeStatus {
-  const warnings = findWarnings(events, acmeMessagePrefix(secretName));
+  const prefix = acmeMessagePrefix(secretName);
+  const latest = events.findLast(({ message }) => message?.startsWith(prefix));
+  const isOn = isEnabled ?? latest?.reason !== ACME_REASONS.disabled;
+  const warnings = isOn ? findWarnings(events, prefix) : [ACME_DISABLED];
   const issued = secret && readIssuedCertificate(secret);
   if (secret && !issued) {
     const text = `comes from secret/${secretName}, which Sagong did not write and does not renew`;

@@ -1,10 +1,16 @@
 /** The ConfigMaps in kube-system that hold the ACME settings and the open challenges. Pure. */
 import type { ConfigMap } from "../gen/core-v1.js";
 
-/** Written by administrators. Its keys are `server`, `email`, `ca` and `owners`. */
+/**
+ * Written by administrators. No authority is contacted unless it exists. Its optional keys are
+ * `server`, `email`, `ca` and `owners`.
+ */
 export const ACME_SETTINGS = { namespace: "kube-system", name: "acme" } as const;
 /** Written by the ACME controller, and read by the ingress. Each key is a host. */
 export const ACME_CHALLENGES = { namespace: "kube-system", name: "acme-challenges" } as const;
+
+export const ACME_ENABLE_COMMAND = "kubectl create configmap acme -n kube-system";
+export const ACME_DISABLED: string = `certificates by ACME are turned off; to turn them on and accept the terms of Let's Encrypt: ${ACME_ENABLE_COMMAND}`;
 
 const LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 

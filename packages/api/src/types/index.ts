@@ -8,6 +8,8 @@ export {
 } from "./acme-certificate.js";
 export {
   ACME_CHALLENGES,
+  ACME_DISABLED,
+  ACME_ENABLE_COMMAND,
   ACME_SETTINGS,
   type AcmeHost,
   type AcmeSettings,

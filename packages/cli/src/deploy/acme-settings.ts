@@ -1,5 +1,6 @@
-/** Writes the flags `--acme-server`, `--acme-email` and `--acme-ca` to the cluster. */
+/** Turns ACME on, and writes the flags `--acme-server`, `--acme-email` and `--acme-ca` to the cluster. */
 import { CONFIG_MAPS, isApiError } from "@sagong/api";
+import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { ACME_SETTINGS, parseAcmeSettings } from "@sagong/api/types";
 import type { ApiCalls } from "@sagong/client/objects";
 import { ClusterError } from "@sagong/orchestrator/parts";
@@ -18,21 +19,24 @@ export function checkAcmeChoice(choice: AcmeChoice): void {
   if (typeof settings === "string") throw new ClusterError(`--acme-${settings}`);
 }
 
-/** Call it before the ingresses are applied. Sends no request if no setting is given. */
+/** Call it before the ingresses are applied. Keeps the settings that are not given. */
 export async function applyAcmeSettings(
   calls: Pick<ApiCalls, "create" | "patch">,
   choice: AcmeChoice,
 ): Promise<void> {
   checkAcmeChoice(choice);
   const data = givenValues(choice);
-  if (Object.keys(data).length === 0) return;
   try {
-    const object = { apiVersion: "v1", kind: "ConfigMap", metadata: ACME_SETTINGS, data };
-    await calls.create(CONFIG_MAPS, object);
+    await calls.create(CONFIG_MAPS, settingsObject(data));
   } catch (error) {
     if (!isApiError(error, "AlreadyExists")) throw error;
+    if (Object.keys(data).length === 0) return;
     await calls.patch(CONFIG_MAPS, ACME_SETTINGS, { type: "merge", patch: { data } });
   }
+}
+
+export function settingsObject(data: Readonly<Record<string, string>>): ConfigMap {
+  return { apiVersion: "v1", kind: "ConfigMap", metadata: ACME_SETTINGS, data };
 }
 
 function givenValues({ server, email, ca }: AcmeChoice): Record<string, string> {

@@ -5,6 +5,8 @@ import type { Route, Workload } from "../workload.js";
 
 /** Sagong and Traefik refuse requests to an Ingress if they lack one of its middlewares. */
 const MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares";
+/** Redirects HTTP from the start. `TLS_ACME` alone does so only when the certificate exists. */
+const SSL_REDIRECT = "nginx.ingress.kubernetes.io/ssl-redirect";
 /** Leaves room for a suffix in the 253 characters of a Secret's name. */
 const HOST_CHARACTERS_MAX = 249;
 
@@ -39,7 +41,7 @@ export function ingressesOf(workload: Workload): readonly Ingress[] {
 function annotationsOf({ guards = [], hasCertificate }: Route): Readonly<Record<string, string>> {
   return {
     ...(guards.length > 0 ? { [MIDDLEWARES]: guards.join(",") } : {}),
-    ...(hasCertificate ? { [TLS_ACME]: "true" } : {}),
+    ...(hasCertificate ? { [TLS_ACME]: "true", [SSL_REDIRECT]: "true" } : {}),
   };
 }
 

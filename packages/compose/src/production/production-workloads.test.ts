@@ -104,7 +104,12 @@ describe("a shop on three servers", () => {
     ]);
     expect(JSON.stringify(objects)).not.toMatch(/hostPort|LoadBalancer/);
     expect(objects["Ingress/web"]).toMatchObject({
-      metadata: { annotations: { "kubernetes.io/tls-acme": "true" } },
+      metadata: {
+        annotations: {
+          "kubernetes.io/tls-acme": "true",
+          "nginx.ingress.kubernetes.io/ssl-redirect": "true",
+        },
+      },
       spec: {
         tls: [
           { hosts: ["shop.example.com"], secretName: "shop.example.com-tls" },

@@ -9,6 +9,8 @@ type Reason = (typeof ACME_REASONS)[keyof typeof ACME_REASONS];
 /** Events expire after an hour. A lasting state is recorded again after this time. */
 export const REPEAT_MS: number = 15 * 60_000;
 
+const TROUBLE = new Set<Reason>([ACME_REASONS.failed, ACME_REASONS.refused, ACME_REASONS.disabled]);
+
 export class CertificateEvents {
   readonly #clock: Clock;
   readonly #recorder: EventRecorder;
@@ -21,7 +23,7 @@ export class CertificateEvents {
   }
 
   record({ objects, secretName }: WantedCertificate, reason: Reason, text: string): void {
-    const isTrouble = reason === ACME_REASONS.failed || reason === ACME_REASONS.refused;
+    const isTrouble = TROUBLE.has(reason);
     const message = `${acmeMessagePrefix(secretName)}${text}`;
     for (const about of objects)
       this.#recorder.record({ about, type: isTrouble ? "Warning" : "Normal", reason, message });

@@ -5,6 +5,7 @@
  * A1 An order is recorded before it is sent, so limits and back-off hold across restarts.
  * A2 A challenge is stored before the authority is asked to check it. The ingress reads it from there.
  * A3 Only secrets that still hold this controller's certificate are changed.
+ * A4 Without the ConfigMap of settings, no authority is contacted, and only events are written.
  */
 import { once } from "node:events";
 import {
@@ -21,6 +22,7 @@ import {
 } from "@sagong/api";
 import { CONTROLLER_NAME, isOurIngress } from "@sagong/api/kinds";
 import {
+  ACME_DISABLED,
   ACME_REASONS,
   ACME_SETTINGS,
   asksForAcme,
@@ -121,9 +123,8 @@ export class AcmeController implements Controller {
   async #reconcileAll(): Promise<number> {
     const { client, clock } = this.#context;
     // The informer may not have seen settings that were written just before an ingress.
-    const settings = parseAcmeSettings(
-      (await getIfExists(client, CONFIG_MAPS, ACME_SETTINGS))?.data,
-    );
+    const configMap = await getIfExists(client, CONFIG_MAPS, ACME_SETTINGS);
+    const settings = parseAcmeSettings(configMap?.data);
     const store = await AcmeStore.read(client);
     const { certificates, owners } = findWantedCertificates({
       ...this.#listHostUsers(),
@@ -131,6 +132,10 @@ export class AcmeController implements Controller {
       assigned: typeof settings === "string" ? new Map() : settings.owners,
     });
     this.#certificates = certificates;
+    if (!configMap) {
+      this.#reportDisabled();
+      return Infinity;
+    }
     if (typeof settings === "string") {
       const text = `configmap/acme in kube-system is invalid: ${settings}`;
       for (const one of certificates.values()) this.#events.report(one, ACME_REASONS.failed, text);
@@ -148,6 +153,15 @@ export class AcmeController implements Controller {
       nextMs = Math.min(nextMs, await this.#reconcile({ key, wanted, settings, store }));
     }
     return nextMs;
+  }
+
+  /** Skips secrets that someone else provides, such as cert-manager. */
+  #reportDisabled(): void {
+    for (const [key, wanted] of this.#certificates) {
+      const secret = this.#informers.secrets.get(key);
+      if (wanted.hosts.length > 0 && (!secret || readIssuedCertificate(secret)))
+        this.#events.report(wanted, ACME_REASONS.disabled, ACME_DISABLED);
+    }
   }
 
   /** An error of one certificate must not stop the others. */

@@ -1,6 +1,12 @@
 /** Explains the certificates that an ingress or gateway orders by ACME. Pure. */
-import { SECRETS, type Stored } from "@sagong/api";
-import { ACME_RETRY, type AcmeRequest, acmeStatusOf } from "@sagong/api/types";
+import { CONFIG_MAPS, SECRETS, type Stored } from "@sagong/api";
+import {
+  ACME_DISABLED,
+  ACME_RETRY,
+  ACME_SETTINGS,
+  type AcmeRequest,
+  acmeStatusOf,
+} from "@sagong/api/types";
 import { type Answer, formatList, healthyAnswer, problemAnswer, withNamespace } from "./answer.js";
 import type { Facts } from "./facts.js";
 
@@ -11,13 +17,20 @@ export function explainAcme(
   requests: readonly AcmeRequest[],
 ): readonly Answer[] {
   const { namespace } = object.metadata;
+  const settings = facts.find(CONFIG_MAPS, ACME_SETTINGS);
+  const isEnabled = settings === undefined ? undefined : settings !== "absent";
   return requests.flatMap((request) => {
     const { secretName: name, hosts, refusals, field } = request;
     const found = name === "" ? "absent" : facts.find(SECRETS, { namespace, name });
     if (found === undefined) return [];
     const secret = found === "absent" ? undefined : found;
     const events = facts.events(object);
-    const { state, text, warnings } = acmeStatusOf(request, { secret, events, nowMs: facts.nowMs });
+    const { state, text, warnings } = acmeStatusOf(request, {
+      secret,
+      events,
+      nowMs: facts.nowMs,
+      isEnabled,
+    });
     if (state === "foreign") return [healthyAnswer(about, `has a certificate that ${text}`)];
     const refused = refusals.map((why) =>
       problemAnswer(about, `gets no certificate: ${why}`, { field }),
@@ -30,11 +43,14 @@ export function explainAcme(
       `check that the DNS records of ${names} lead to this cluster, and that it runs with --public-ports`,
       `to try again now: kubectl annotate --overwrite ${withNamespace(about, object)} ${ACME_RETRY}=$(date +%s)`,
     ];
+    const advice = warnings.includes(ACME_DISABLED)
+      ? { help: warnings }
+      : { evidence: warnings, help };
     return [
       ...refused,
       problemAnswer(about, `needs a certificate for ${names}, which ${text}`, {
         field,
-        ...(warnings.length > 0 ? { evidence: warnings, help } : {}),
+        ...(warnings.length > 0 ? advice : {}),
       }),
     ];
   });

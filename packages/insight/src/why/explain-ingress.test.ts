@@ -1,6 +1,7 @@
 /** Tests the explanations of ingresses, gateways and routes that do not work. */
 import {
   apiVersionOf,
+  CONFIG_MAPS,
   GATEWAY_CLASSES,
   GATEWAYS,
   HTTP_ROUTES,
@@ -12,7 +13,7 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
-import { issuedAnnotations } from "@sagong/api/types";
+import { ACME_SETTINGS, issuedAnnotations } from "@sagong/api/types";
 import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { explainFirstObject } from "./testing/why-of.js";
@@ -60,6 +61,13 @@ describe("explain() of certificates by ACME", () => {
     const answer = explainWith(hosts, ...secrets);
     expect(answer.isWell).toBe(false);
     expect(answer.text).toContain(text);
+  });
+
+  it("says how to turn ACME on while its ConfigMap is missing", () => {
+    const command = "kubectl create configmap acme -n kube-system";
+    const settings = object(CONFIG_MAPS, "acme", { metadata: ACME_SETTINGS });
+    expect(JSON.stringify(explainWith(["web.test"]))).toContain(command);
+    expect(JSON.stringify(explainWith(["web.test"], settings))).not.toContain(command);
   });
 
   it("says how long a certificate is valid, or that someone replaced it", () => {

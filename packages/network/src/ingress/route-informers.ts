@@ -7,13 +7,14 @@ import {
   keyText,
   type KubeObject,
   NAMESPACES,
+  SECRETS,
   SERVICES,
 } from "@sagong/api";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { allowsExternalBackends, isOurIngress, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { BY_LABEL, type ControllerContext, labelKey } from "@sagong/client/controller";
-import type { GatewayInformers } from "./gateway-informers.js";
+import { type GatewayInformers, TLS_SECRETS } from "./gateway-informers.js";
 import { IngressAnnotations } from "./ingress-annotations.js";
 import { type CertificateBinding, certificatesOf } from "./routes/certificate-use.js";
 import { routesOfIngresses } from "./routes/annotated-routes.js";
@@ -33,6 +34,7 @@ export class RouteInformers {
   readonly #clock: Clock;
   readonly #ingresses;
   readonly #classes;
+  readonly #secrets;
   readonly #services;
   readonly #namespaces;
   readonly #slices;
@@ -57,6 +59,7 @@ export class RouteInformers {
     this.#clock = context.clock;
     this.#ingresses = context.informer(INGRESSES);
     this.#classes = context.informer(INGRESS_CLASSES);
+    this.#secrets = context.informer(SECRETS, TLS_SECRETS);
     this.#services = context.informer(SERVICES);
     this.#namespaces = context.informer(NAMESPACES);
     this.#slices = context.informer(ENDPOINT_SLICES);
@@ -81,6 +84,7 @@ export class RouteInformers {
     gateways?.start(scheduleRead);
     this.#ingresses.onChange(scheduleRead);
     this.#classes.onChange(scheduleRead);
+    this.#secrets.onChange(scheduleRead);
     this.annotations.onChange(scheduleRead);
     const forget = (key: string): void => {
       if (this.#endpoints.delete(key)) this.#endpointsOfRoutes = new WeakMap();
@@ -138,7 +142,10 @@ export class RouteInformers {
     const ours = this.#listOurs();
     this.annotations.follow(ours);
     if (this.annotations.isLoading) return; // The old routes serve until the next call.
-    const routes = routesOfIngresses(ours.map((ingress) => this.annotations.read(ingress)));
+    const routes = routesOfIngresses(
+      ours.map((ingress) => this.annotations.read(ingress)),
+      (key) => this.#secrets.get(key),
+    );
     const plan = this.#gateways?.plan();
     this.#table = new RouteTable([...routes, ...(plan?.routes ?? [])]);
     this.#onCertificates([...ours.flatMap(certificatesOf), ...(plan?.certificates ?? [])]);

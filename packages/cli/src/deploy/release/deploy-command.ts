@@ -1,6 +1,6 @@
 /** `sagong deploy`: builds the project of this folder, shows the plan, asks, and releases. */
 import { isApiError, NODES } from "@sagong/api";
-import { errorText } from "@sagong/base";
+import { errorText, escapeLine } from "@sagong/base";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import type { CommandContext } from "../../command-context.js";
 import { createProgram } from "../../command-line.js";
@@ -14,13 +14,8 @@ import { checkAcmeChoice } from "../acme-settings.js";
 import { keepImages } from "../images/keep-images.js";
 import { sendImages } from "../images/send-images.js";
 import type { Target } from "../servers/open-target.js";
-import {
-  acmeChoiceOf,
-  type AcmeFlags,
-  acmeRemarks,
-  addAcmeFlags,
-  writeAcmeSettings,
-} from "./acme-flags.js";
+import { acmeChoiceOf, type AcmeFlags, addAcmeFlags } from "./acme-flags.js";
+import { planAcme } from "./acme-plan.js";
 import {
   addReleaseFlags,
   loadDeployedProject,
@@ -129,12 +124,15 @@ async function deploy(
   const { yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
   const interruptible = withSignal(session, io.signal);
   const { release, releases, remarks } = await draftRelease(interruptible, deployment, context);
-  const [settings] = acmeRemarks(flags);
+  const { objects } = release.content;
+  const before = currentRelease(releases)?.content.objects ?? [];
+  const acme = await planAcme(interruptible, { choice: acmeChoiceOf(flags), objects, before });
+  for (const warning of acme.warnings) session.calls.warn(warning);
   const outcome = await offerRelease(session, {
     release,
     releases,
     servers,
-    remarks: [...remarks, ...acmeRemarks(flags)],
+    remarks: [...remarks, ...acme.changes],
     yes,
     timeoutMs,
     say: progress.say,
@@ -146,7 +144,7 @@ async function deploy(
         leased,
         kept.map(({ reference }) => reference),
       );
-      await writeAcmeSettings(leased, flags);
+      await acme.apply(leased);
       return final;
     },
   });
@@ -154,16 +152,17 @@ async function deploy(
     return io.signal.aborted ? EXIT_INTERRUPTED : EXIT_FAILURE;
   // The servers that had the images may be gone.
   if (outcome === "unchanged") await withSentImages(interruptible, release);
-  if (outcome === "unchanged" && settings !== undefined) {
-    io.out(`${settings}\n`);
+  if (outcome === "unchanged" && acme.changes.length > 0) {
+    for (const change of acme.changes) io.out(`${escapeLine(change)}\n`);
     if (!yes && !(await confirm(interruptible, progress.say))) return EXIT_FAILURE;
-    await writeAcmeSettings(interruptible, flags);
+    await acme.apply(interruptible);
   }
-  const before = currentRelease(releases)?.content.objects ?? [];
-  await reportAddresses(interruptible, release.content.objects, before).catch((error: unknown) => {
-    // The release has succeeded, whatever happens to this report.
-    if (!io.signal.aborted) session.calls.warn(`cannot show the addresses: ${errorText(error)}`);
-  });
+  await reportAddresses(interruptible, objects, { before, isEnabled: acme.isEnabled }).catch(
+    (error: unknown) => {
+      // The release has succeeded, whatever happens to this report.
+      if (!io.signal.aborted) session.calls.warn(`cannot show the addresses: ${errorText(error)}`);
+    },
+  );
   return EXIT_OK;
 }
 

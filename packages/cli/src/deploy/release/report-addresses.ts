@@ -19,16 +19,22 @@ import { groupKind, objectName } from "./object-kinds.js";
 const CERTIFICATE_MS = 30_000;
 const POLL_MS = 500;
 
-/** `before` has the objects of the previous release. Only new and changed routes are awaited. */
+interface ReportOptions {
+  /** Objects of the previous release. Only new and changed routes are awaited. */
+  readonly before: readonly KubeObject[];
+  /** Whether ACME is on. Undefined if that is unknown. */
+  readonly isEnabled: boolean | undefined;
+}
+
 export async function reportAddresses(
   session: Session,
   objects: readonly KubeObject[],
-  before: readonly KubeObject[],
+  { before, isEnabled }: ReportOptions,
 ): Promise<void> {
   const deadlineMs = session.clock.monotonicMs() + CERTIFICATE_MS;
   const print = (line: string): void => session.io.out(`${escapeLine(line)}\n`);
   for (const wanted of objects) {
-    const requests = requestsOf(wanted);
+    const requests = acmeRequestsOf(wanted);
     for (const url of urlsOf(wanted, requests)) print(url);
     if (requests.length === 0) continue;
     const target = targetOf(session, wanted);
@@ -42,6 +48,7 @@ export async function reportAddresses(
         route,
         request,
         untilMs,
+        isEnabled,
       });
       for (const host of request.hosts) print(`https://${host}  The certificate ${text}.`);
       for (const warning of warnings) print(`  ${warning}`);
@@ -51,7 +58,7 @@ export async function reportAddresses(
   }
 }
 
-function requestsOf(object: KubeObject): readonly AcmeRequest[] {
+export function acmeRequestsOf(object: KubeObject): readonly AcmeRequest[] {
   // The kind determines the type.
   if (isIngress(object)) return acmeRequestsOfIngress(object as Ingress);
   return groupKind(object) === "Gateway.gateway.networking.k8s.io"
@@ -78,7 +85,12 @@ async function awaitCertificate(
     route,
     request,
     untilMs,
-  }: { readonly route: KubeObject; readonly request: AcmeRequest; readonly untilMs: number },
+    isEnabled,
+  }: Pick<ReportOptions, "isEnabled"> & {
+    readonly route: KubeObject;
+    readonly request: AcmeRequest;
+    readonly untilMs: number;
+  },
 ): Promise<ReturnType<typeof acmeStatusOf>> {
   const { calls, clock, signal } = session;
   const key = { namespace: route.metadata.namespace, name: request.secretName };
@@ -87,7 +99,7 @@ async function awaitCertificate(
       ifFound(calls.get(SECRETS, key)),
       objectEvents(session, route),
     ]);
-    const status = acmeStatusOf(request, { secret, events, nowMs: clock.wallMs() });
+    const status = acmeStatusOf(request, { secret, events, nowMs: clock.wallMs(), isEnabled });
     const isOpen = status.state === "missing" && status.warnings.length === 0;
     if (!isOpen || clock.monotonicMs() >= untilMs) return status;
   }

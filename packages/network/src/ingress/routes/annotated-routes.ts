@@ -3,14 +3,18 @@ import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { type ForeignSettings, ingressPathsOf, isSamePath, pairCanary } from "@sagong/api/kinds";
 import { backendOf, type IngressRouteOptions, ingressRoutes, pathRoute } from "./ingress-routes.js";
 import { closeRoute } from "./protect-route.js";
+import type { SecretFinder } from "./redirect-acme-hosts.js";
 import type { Route } from "./route.js";
 
-export interface AnnotatedIngress extends Omit<IngressRouteOptions, "canaryOf"> {
+export interface AnnotatedIngress extends Omit<IngressRouteOptions, "canaryOf" | "secretOf"> {
   readonly ingress: Ingress;
   readonly settings: ForeignSettings;
 }
 
-export function routesOfIngresses(all: readonly AnnotatedIngress[]): readonly Route[] {
+export function routesOfIngresses(
+  all: readonly AnnotatedIngress[],
+  secretOf: SecretFinder,
+): readonly Route[] {
   const ingresses = all.map(({ ingress }) => ingress);
   const pairs = all.flatMap(({ ingress, settings: { nginx, protectedBy } }) => {
     const { canary: choice } = nginx;
@@ -29,7 +33,7 @@ export function routesOfIngresses(all: readonly AnnotatedIngress[]): readonly Ro
       const pair = own.find((one) => isSamePath(one.path, path));
       return pair && { ...pair.choice, backend: backendOf(pair.ingress, pair.path) };
     };
-    return ingressRoutes(ingress, { settings, compile, canaryOf });
+    return ingressRoutes(ingress, { settings, compile, canaryOf, secretOf });
   });
   // No broader route may get the paths of a protected canary that has no main ingress.
   const closed = pairs

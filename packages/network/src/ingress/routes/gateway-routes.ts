@@ -112,7 +112,11 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
             planned: { name: listener.name, fault, referenceFault, attachedRoutes: 0 },
           };
         });
-        const redirected = redirectedHostsOf(gateway, acmeRequestsOfGateway(gateway));
+        const redirected = redirectedHostsOf(
+          gateway,
+          acmeRequestsOfGateway(gateway),
+          objects.secretOf,
+        );
         return [keyText(keyOf(gateway)), { gateway, listeners, redirected }] as const;
       }),
   );

@@ -13,7 +13,12 @@ import {
 import { acmeRequestsOfIngress } from "@sagong/api/types";
 import { expressionMatch } from "./expression-match.js";
 import { applyAccessRestrictions } from "./protect-route.js";
-import { fallbackRedirects, redirectedHostsOf, redirectRoute } from "./redirect-acme-hosts.js";
+import {
+  fallbackRedirects,
+  redirectedHostsOf,
+  redirectRoute,
+  type SecretFinder,
+} from "./redirect-acme-hosts.js";
 import type { Action, Backend, Canary, Entry, HeaderChange, Route } from "./route.js";
 
 export interface IngressRouteOptions {
@@ -21,6 +26,8 @@ export interface IngressRouteOptions {
   readonly settings?: ForeignSettings;
   readonly compile?: PathExpressionCompiler | undefined;
   readonly canaryOf?: (path: IngressPath) => Canary | undefined;
+  /** Finds TLS secrets. Default: there are none. */
+  readonly secretOf?: SecretFinder;
 }
 
 const ENTRIES: readonly Entry[] = ["http", "https"];
@@ -29,7 +36,12 @@ const WITHOUT_PASSWORD: HeaderChange = { set: [], add: [], remove: ["authorizati
 
 export function ingressRoutes(
   ingress: Ingress,
-  { settings = findForeignSettings(ingress), compile, canaryOf }: IngressRouteOptions = {},
+  {
+    settings = findForeignSettings(ingress),
+    compile,
+    canaryOf,
+    secretOf = () => undefined,
+  }: IngressRouteOptions = {},
 ): readonly Route[] {
   const { nginx } = settings;
   const routes = ingressPathsOf(ingress).map((path, index): Route => {
@@ -46,7 +58,7 @@ export function ingressRoutes(
       bodyBytes: nginx.bodyBytes,
     };
   });
-  const redirected = redirectedHostsOf(ingress, acmeRequestsOfIngress(ingress));
+  const redirected = redirectedHostsOf(ingress, acmeRequestsOfIngress(ingress), secretOf);
   return [...routes, ...appRootRoutes(ingress, nginx)]
     .flatMap((route) => applyAccessRestrictions(route, settings))
     .flatMap((route) => redirectRoute(route, redirected))

@@ -1,21 +1,30 @@
-/** Redirects HTTP to HTTPS for the hosts whose certificates come by ACME. */
-import { keyOf, type KubeObject } from "@sagong/api";
-import type { AcmeRequest } from "@sagong/api/types";
+/** Redirects HTTP to HTTPS for the hosts that have got their certificates by ACME. */
+import { keyOf, keyText, type KubeObject } from "@sagong/api";
+import type { Secret } from "@sagong/api/gen/core-v1";
+import { type AcmeRequest, readIssuedCertificate } from "@sagong/api/types";
 import { TO_HTTPS } from "./protect-route.js";
 import type { Route } from "./route.js";
 
 /** The annotation of ingress-nginx that switches its redirect off, with or without its prefix. */
 const SSL_REDIRECT = /(?:^|\.)ingress\.kubernetes\.io\/ssl-redirect$/;
 
-/** The hosts that an ingress or gateway redirects. */
+export type SecretFinder = (key: string) => Secret | undefined;
+
+/** The hosts that an ingress or gateway redirects. The annotation alone changes no traffic. */
 export function redirectedHostsOf(
   { metadata }: KubeObject,
   requests: readonly AcmeRequest[],
+  secretOf: SecretFinder,
 ): ReadonlySet<string> {
   const isOff = Object.entries(metadata.annotations ?? {}).some(
     ([key, value]) => value === "false" && SSL_REDIRECT.test(key),
   );
-  return new Set(isOff ? [] : requests.flatMap(({ hosts }) => hosts));
+  const issuedHostsOf = ({ secretName: name, hosts }: AcmeRequest): readonly string[] => {
+    const secret = secretOf(keyText({ namespace: metadata.namespace, name }));
+    const issued = secret && readIssuedCertificate(secret);
+    return hosts.filter((host) => issued?.hosts.includes(host));
+  };
+  return new Set(isOff ? [] : requests.flatMap(issuedHostsOf));
 }
 
 /** Replaces the HTTP side of a route for one of the hosts. Closed routes stay closed. */
