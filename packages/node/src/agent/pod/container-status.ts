@@ -166,6 +166,7 @@ function waitingForRestart(
 ): ContainerStateWaiting | undefined {
   const { pod, nowMs, reset } = observation;
   if (pod.metadata.deletionTimestamp !== undefined || observation.eviction) return undefined;
+  if (pod.status?.phase === "Failed") return undefined; // An earlier agent has evicted the pod.
   if (!willRestart(observation, container, ended) || findFailedInitContainer(observation))
     return undefined;
   const failure = observation.startFailures.get(container.name);

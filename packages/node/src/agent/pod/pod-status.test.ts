@@ -82,6 +82,17 @@ describe("podStatus()", () => {
     expect(conditionWith("exited", 0)).toBe("containers with incomplete status: [init2]");
   });
 
+  it("announces no restart in a pod that an earlier agent has evicted", () => {
+    const ended = { id: "1", name: "main", phase: "exited", exitCode: 137, attempt: 0 };
+    const states = [{ ...ended, finishedAtMs: 0, annotations: {} }];
+    const containers = states as unknown as readonly ContainerState[];
+    const stateIn = (phase: "Failed" | "Running"): unknown =>
+      podStatus(observePod({ ...pod, status: { phase } }, { containers }), CONTEXT)
+        .containerStatuses?.[0]?.state;
+    expect(stateIn("Running")).toHaveProperty("waiting");
+    expect(stateIn("Failed")).toMatchObject({ terminated: { exitCode: 137 } });
+  });
+
   it("marks a finished pod's unstarted containers as terminated, unless they are starting", () => {
     const eviction = { reason: "DeadlineExceeded", message: "too long" };
     const observation = { ...observe(pod, 10 * SECOND_MS, undefined), eviction };
