@@ -223,12 +223,12 @@ async function withSentImages(session: Session, release: Release): Promise<Relea
   if (local.length === 0) return release;
   const sent = await sendImages(
     session,
-    local.map(([name]) => fullName(name)),
+    local.map(([name]) => name),
     session.io,
   );
   const entries = local.map(([name, image]) => [
     name,
-    { ...image, reference: sent.get(fullName(name)) ?? image.reference },
+    { ...image, reference: sent.get(name) ?? image.reference },
   ]);
   return {
     ...release,
