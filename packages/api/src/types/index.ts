@@ -77,6 +77,7 @@ export {
   type HealthSettings,
   parseHealthCheck,
 } from "./health-check-annotation.js";
+export { STAYS_ON_FULL_DISK, staysOnFullDisk } from "./full-disk-annotation.js";
 export {
   HEARTBEAT_TIMEOUT,
   heartbeatTimeoutError,

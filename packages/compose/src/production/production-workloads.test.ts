@@ -62,6 +62,7 @@ describe("a shop on three servers", () => {
           "sagong.dev/wait-for-port": port,
           "sagong.dev/names-service": name,
           "sagong.dev/restart-policy": "always",
+          "sagong.dev/stays-on-full-disk": "true",
         }),
       );
       expect(deployment).toMatchObject(

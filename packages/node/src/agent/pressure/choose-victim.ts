@@ -5,6 +5,7 @@
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { canonicalQuantity, toWholeUnits } from "@sagong/api/meta";
+import { staysOnFullDisk } from "@sagong/api/types";
 import { podRequests, priorityOf } from "@sagong/scheduler/framework";
 import type { Signal, Signals } from "../stats/signals.js";
 import { thresholdAmountOf, type Threshold } from "./thresholds.js";
@@ -20,6 +21,8 @@ export interface PodUsage {
 
 /** Priority of system-cluster-critical and above. The node itself needs these pods. */
 const CRITICAL_PRIORITY = 2_000_000_000;
+/** A pod that asks to stay on a full disk is evicted only if it holds this much. */
+const WORTHWHILE_BYTES = 100 * 1024 * 1024;
 
 export const RESOURCE_OF: Readonly<Record<Signal, string>> = {
   "memory.available": "memory",
@@ -32,18 +35,23 @@ export function isCritical(pod: Pod): boolean {
   return priorityOf(pod) >= CRITICAL_PRIORITY;
 }
 
+/** Whether the pod stays, because its eviction would end a service and leave the disk full. */
+export function isSpared(signal: Signal, use: PodUsage): boolean {
+  const isSmall = totalOf(use) < WORTHWHILE_BYTES;
+  return signal === "nodefs.available" && isSmall && staysOnFullDisk(use.pod);
+}
+
 /**
  * Ranks pods by whether their usage exceeds their request, then by lowest priority, then by the
  * largest excess.
  */
 export function chooseVictim(signal: Signal, pods: readonly PodUsage[]): PodUsage | undefined {
   const judged = pods
-    .filter(({ pod }) => !isCritical(pod))
+    .filter((use) => !isCritical(use.pod) && !isSpared(signal, use))
     .map((use) => {
       const { metadata, spec } = use.pod;
       const asked = podRequests({ metadata, spec })[RESOURCE_OF[signal]] ?? 0;
-      const used = [...use.used.values()].reduce((sum, amount) => sum + amount, 0);
-      return { use, excess: used - asked, priority: priorityOf(use.pod) };
+      return { use, excess: totalOf(use) - asked, priority: priorityOf(use.pod) };
     });
   const hasRequests = signal === "memory.available" || signal === "nodefs.available";
   const [first] = judged.toSorted(
@@ -75,6 +83,10 @@ export function evictionMessage(
     );
   }
   return texts.join("");
+}
+
+function totalOf({ used }: PodUsage): number {
+  return [...used.values()].reduce((sum, amount) => sum + amount, 0);
 }
 
 /**

@@ -17,12 +17,13 @@ import {
   chooseVictim,
   evictionMessage,
   isCritical,
+  isSpared,
   type PodUsage,
   RESOURCE_OF,
 } from "./choose-victim.js";
 import { findExceededLimit, hasStorageLimit } from "./ephemeral-storage-limits.js";
 import { NO_PRESSURE, type NodePressure, PRESSURE_CONDITIONS } from "./node-pressure.js";
-import { AT_START, evaluatePressure } from "./pressure-state.js";
+import { AT_START, evaluatePressure, withoutDiskTransition } from "./pressure-state.js";
 import {
   defaultThresholds,
   type AmountOrShare,
@@ -72,6 +73,7 @@ export class EvictionManager {
   #pressure = NO_PRESSURE;
   #timer: Timer | undefined;
   #closed = false;
+  #lastEvictionMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: EvictionOptions, dependencies: EvictionDependencies) {
     this.#options = options;
@@ -143,8 +145,13 @@ export class EvictionManager {
     // The resources that these pods release may be enough.
     if ((await this.#evictOverLimitPods()) || !starved) return;
     onStarved(`Attempting to reclaim ${RESOURCE_OF[starved.signal]}`);
-    const victim = chooseVictim(starved.signal, await this.#podUsage(starved.signal));
+    const usage = await this.#podUsage(starved.signal);
+    const victim = chooseVictim(starved.signal, usage);
+    const isCalm = !victim && input.nowMs - this.#lastEvictionMs >= transitionMs;
+    if (isCalm && usage.some((use) => isSpared(starved.signal, use)))
+      this.#state = withoutDiskTransition(this.#state);
     if (!victim || this.#closed) return;
+    this.#lastEvictionMs = input.nowMs;
     const message = evictionMessage(victim, { threshold: starved, signals });
     const graceSeconds = starved.graceMs === 0 ? HARD_GRACE_SECONDS : podGraceSecondsMax;
     this.#evict(victim.pod, { message, graceSeconds, isDisruption: true });

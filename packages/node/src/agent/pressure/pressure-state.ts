@@ -63,3 +63,11 @@ export function evaluatePressure(before: PressureState, input: PressureInput): P
     starved: due.find(({ signal }) => signal === "memory.available") ?? due[0],
   };
 }
+
+/**
+ * Lets the disk's condition end as soon as there is space again. While no pod is evicted, the
+ * condition cannot make pods come and go, and would only delay the next release.
+ */
+export function withoutDiskTransition({ since, seen }: PressureState): PressureState {
+  return { since, seen: new Map([...seen].filter(([condition]) => condition !== "disk")) };
+}

@@ -1,10 +1,16 @@
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
+import { STAYS_ON_FULL_DISK } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import type { Signals } from "../stats/signals.js";
 import { chooseVictim, evictionMessage, type PodUsage } from "./choose-victim.js";
-import { AT_START, evaluatePressure, type PressureEvaluation } from "./pressure-state.js";
+import {
+  AT_START,
+  evaluatePressure,
+  type PressureEvaluation,
+  withoutDiskTransition,
+} from "./pressure-state.js";
 import {
   defaultThresholds,
   thresholdAmountOf,
@@ -79,6 +85,23 @@ describe("evaluatePressure()", () => {
   });
 });
 
+describe("withoutDiskTransition()", () => {
+  it("ends only the disk's condition together with the shortage", () => {
+    const thresholds = parseThresholds("memory.available<100Mi,nodefs.available<100Mi");
+    const input = (available: number) => {
+      const disk = { available: available * MIB, capacity: 8_192 * MIB };
+      const signals = { ...memory(available), "nodefs.available": disk };
+      return { thresholds, signals, nowMs: 0, transitionMs: 300_000 };
+    };
+    const state = withoutDiskTransition(evaluatePressure(AT_START, input(50)).state);
+    expect(evaluatePressure(state, input(50)).pressure.disk).toBe(true);
+    expect(evaluatePressure(state, input(500)).pressure).toMatchObject({
+      memory: true,
+      disk: false,
+    });
+  });
+});
+
 describe("parseMinimumReclaim()", () => {
   it("reclaims the extra amount only after a threshold was crossed", () => {
     const thresholds = parseThresholds("memory.available<100Mi");
@@ -121,6 +144,20 @@ describe("chooseVictim()", () => {
     expect(nameOf([use("high", 500, "0", 9), use("low", 5, "0", 1)])).toBe("low");
     expect(nameOf([use("small", 5), use("large", 50), use("system", 900, "0", 2e9)])).toBe("large");
     expect(nameOf([use("system", 900, "0", 2e9)])).toBeUndefined();
+  });
+
+  it("spares a pod that asks to stay on a full disk, unless it holds much of the disk", () => {
+    const staying = (used: number): PodUsage => {
+      const { pod, ...rest } = use("staying", used);
+      const metadata = { ...pod.metadata, annotations: { [STAYS_ON_FULL_DISK]: "true" } };
+      return { ...rest, pod: { ...pod, metadata } };
+    };
+    const forDisk = (...pods: PodUsage[]) =>
+      chooseVictim("nodefs.available", pods)?.pod.metadata.name;
+    expect(forDisk(staying(99))).toBeUndefined();
+    expect(forDisk(staying(99), use("other", 1))).toBe("other");
+    expect(forDisk(staying(100))).toBe("staying");
+    expect(nameOf([staying(1)])).toBe("staying");
   });
 
   it("uses the kubelet's eviction message", () => {
