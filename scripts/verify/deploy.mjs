@@ -1,5 +1,6 @@
 // @ts-check
 /** `npm run verify -- deploy`: takes a Compose project to three servers, and through their failures. */
+import { bundleProgram } from "../build/bundled-program.mjs";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 
@@ -9,8 +10,8 @@ const HELP = `npm run verify -- deploy [--verbose] [STEP …]
   Then it releases under load, breaks releases and loses servers. Each step prints its figures.
   Needs Linux, root, \`npm run tools\` and mmdebstrap. Takes about ten minutes.
 
-  STEP       releases-under-load, one-line, broken-image, failing-migration, cut-connection, full-disks,
-             switched-off-server or destroyed-database (default: all). first-release always runs
+  STEP       releases-under-load, one-line, broken-image, failing-migration, cut-connection, one-full-disk,
+             full-disks, switched-off-server or destroyed-database (default: all). first-release always runs
   --verbose  print each command with its output, and each failed request`;
 
 const { flags, words } = readCommandLine(
@@ -19,6 +20,7 @@ const { flags, words } = readCommandLine(
   { mayHaveWords: true },
 );
 prepare();
+await bundleProgram(); // The installed package is a bundle, too. It starts faster than the build.
 // Imported after the build, which creates these modules.
 const { openJourney } = await import("../../test/dist/deploy/journey/open-journey.js");
 const { runStep, STEPS } = await import("../../test/dist/deploy/journey/steps.js");

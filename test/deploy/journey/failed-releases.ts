@@ -1,11 +1,12 @@
 /** Releases that fail. Each must name the cause, and leave the old release serving. */
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { rmSync, writeFileSync } from "node:fs";
+import { retryUntil } from "../../support/until.js";
+import type { TestServer } from "../support/test-server.js";
 import {
   appendToFile,
   changeOneLine,
   type CommandResult,
+  findDatabaseServer,
   inspect,
   type Journey,
   liveVersions,
@@ -25,8 +26,11 @@ interface Fault {
 }
 
 const DEPLOY = ["deploy", "--yes"];
-const LARGE_FILE_BYTES = 32 * 1024 ** 2;
-/** Long enough for each node to notice its full disk. */
+const FULL_DISK = /disk is full/;
+/** PostgreSQL itself cannot write to a disk without any space. */
+const DATABASE_ROOM_BYTES = 24 * 1024 ** 2;
+const RECOVERY_MS = 60_000;
+/** Long enough for each node to notice its full disk, and to evict pods. */
 const FULL_DISK_MS = 30_000;
 
 export const brokenImage: Step = (journey) =>
@@ -49,24 +53,26 @@ export const failingMigration: Step = (journey) =>
     },
   });
 
-/** The database keeps working in the space that is left, but the new layer does not fit. */
 export const fullDisks: Step = (journey) =>
   expectFailure(journey, {
-    cause: /disk.* full|no space left/i,
-    release: async () => {
-      const file = `${journey.site.project}/api/video.bin`;
-      writeFileSync(file, randomBytes(LARGE_FILE_BYTES));
-      const filled = journey.servers.map((server) => server.fillDisk(LARGE_FILE_BYTES * 0.75));
-      const frees = await Promise.all(filled);
-      try {
-        await new Promise((resolve) => setTimeout(resolve, FULL_DISK_MS));
-        return await sagong(journey, DEPLOY);
-      } finally {
-        rmSync(file);
-        await Promise.all(frees.map((free) => free()));
-      }
-    },
+    cause: FULL_DISK,
+    release: () => releaseWithFullDisks(journey, journey.servers, DATABASE_ROOM_BYTES),
   });
+
+/** The release goes to the other servers, unless the full server's store has raised its alarm. */
+export const oneFullDisk: Step = async (journey) => {
+  const database = await findDatabaseServer(journey);
+  const full = journey.servers.filter((server) => server !== database).slice(0, 1);
+  const before = await liveVersions(journey);
+  const { result, visits } = await withVisitors(journey, async () => {
+    const version = changeOneLine(journey);
+    const { code, output } = await releaseWithFullDisks(journey, full, 0);
+    assert.match(output, FULL_DISK);
+    assert.deepEqual(await liveVersions(journey), code === 0 ? [version] : before);
+    return `"${FULL_DISK.exec(output)?.[0]}", and the release ${code === 0 ? "succeeds" : "stops"}`;
+  });
+  return `${result}; ${expectNoFailure(visits)}`;
+};
 
 export const cutConnection: Step = (journey) =>
   expectFailure(journey, {
@@ -98,4 +104,23 @@ async function expectFailure(journey: Journey, fault: Fault): Promise<string> {
     return `"${fault.cause.exec(output)?.[0]}" after ${seconds(ms)}; the next release took ${seconds(next.ms)}`;
   });
   return `${result}; ${expectNoFailure(visits)}`;
+}
+
+async function releaseWithFullDisks(
+  journey: Journey,
+  servers: readonly TestServer[],
+  leftBytes: number,
+): Promise<CommandResult> {
+  const frees = await Promise.all(servers.map((server) => server.fillDisk(leftBytes)));
+  try {
+    await new Promise((resolve) => setTimeout(resolve, FULL_DISK_MS));
+    return await sagong(journey, DEPLOY);
+  } finally {
+    await Promise.all(frees.map((free) => free()));
+    await retryUntil("the cluster notices the free space", RECOVERY_MS, async () => {
+      const probe = ["annotate", "namespace/default", "--overwrite", `checked=${Date.now()}`];
+      assert.equal((await inspect(journey, probe)).code, 0, "the store refuses writes");
+      assert.doesNotMatch((await inspect(journey, ["why", "nodes"])).output, /disk/i);
+    });
+  }
 }

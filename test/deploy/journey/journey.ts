@@ -1,4 +1,5 @@
 /** The machines of the journey, and what a user does with them. */
+import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -70,6 +71,13 @@ export async function sagongOrThrow(...given: Parameters<typeof sagong>): Promis
 /** Runs a command that needs the project's kubeconfig, such as `get` or `why`. */
 export function inspect(journey: Journey, words: readonly string[]): Promise<CommandResult> {
   return sagong(journey, [...words, "--kubeconfig=.sagong-deploy/kubeconfig"]);
+}
+
+export async function findDatabaseServer(journey: Journey): Promise<TestServer> {
+  const columns = "--output=custom-columns=NAME:.metadata.name,NODE:.spec.nodeName";
+  const { output } = await inspect(journey, ["get", "pods", columns]);
+  const [, node] = /^db-\S+ +(\S+)/m.exec(output) ?? [];
+  return journey.servers.find(({ name }) => name === node) ?? assert.fail(output);
 }
 
 /** Visits the domain at one server with curl, which checks the certificate. */

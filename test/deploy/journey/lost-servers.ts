@@ -1,11 +1,10 @@
 /** The loss of a server without the database, and then of the database's server. */
 import assert from "node:assert/strict";
 import { retryUntil } from "../../support/until.js";
-import type { TestServer } from "../support/test-server.js";
 import {
   appendToFile,
   askApi,
-  inspect,
+  findDatabaseServer,
   type Journey,
   liveVersions,
   sagongOrThrow,
@@ -42,8 +41,9 @@ export const switchedOffServer: Step = async (journey) => {
   const lastMs = Math.max(offMs, ...failed.map(({ atMs }) => atMs)) - offMs;
   const last = failed.length > 0 ? `, the last one ${seconds(lastMs)} after the loss` : "";
   const text = `${failed.length} of ${visits.length} requests to the others failed${last}`;
+  const slowest = Math.max(...visits.filter(({ failure }) => !failure).map(({ ms }) => ms));
   assert.ok(lastMs < OBSERVED_MS - CALM_MS, text);
-  return `${text}; ${lost.name} answers ${back} after it is switched on`;
+  return `${text}; the slowest answer took ${seconds(slowest)}; ${lost.name} answers ${back} after it is switched on`;
 };
 
 export const destroyedDatabase: Step = async (journey) => {
@@ -82,11 +82,4 @@ async function awaitScheduledBackup(journey: Journey): Promise<void> {
     );
   };
   await retryUntil("the schedule starts a backup", BACKUP_MS, isSaved, BACKUP_POLL_MS);
-}
-
-async function findDatabaseServer(journey: Journey): Promise<TestServer> {
-  const columns = "--output=custom-columns=NAME:.metadata.name,NODE:.spec.nodeName";
-  const { output } = await inspect(journey, ["get", "pods", columns]);
-  const [, node] = /^db-\S+ +(\S+)/m.exec(output) ?? [];
-  return journey.servers.find(({ name }) => name === node) ?? assert.fail(output);
 }

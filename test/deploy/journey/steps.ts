@@ -1,6 +1,12 @@
 /** The steps of `npm run verify -- deploy`, in their order. */
 import { inspect } from "node:util";
-import { brokenImage, cutConnection, failingMigration, fullDisks } from "./failed-releases.js";
+import {
+  brokenImage,
+  cutConnection,
+  failingMigration,
+  fullDisks,
+  oneFullDisk,
+} from "./failed-releases.js";
 import { firstRelease } from "./first-release.js";
 import type { Journey, Step } from "./journey.js";
 import { destroyedDatabase, switchedOffServer } from "./lost-servers.js";
@@ -13,6 +19,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   "broken-image": brokenImage,
   "failing-migration": failingMigration,
   "cut-connection": cutConnection,
+  "one-full-disk": oneFullDisk,
   "full-disks": fullDisks,
   "switched-off-server": switchedOffServer,
   "destroyed-database": destroyedDatabase,
