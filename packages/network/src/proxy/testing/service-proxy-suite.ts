@@ -128,7 +128,9 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
           changeSettingRules(exampleRule("web", endpointsOf(names), { coversAllPorts: true })),
         );
       const faults = [...(await setEndpoints("a")).values()];
-      if (lacks.includes("all ports")) return expect(faults.join()).toContain("only the listed");
+      const isUnable = lacks.includes("all ports");
+      expect(faults.join().includes("only the listed")).toBe(isUnable);
+      if (isUnable) return;
       const [tcp, udp] = [at(CLUSTER_IP.IPv4, 8080), at(CLUSTER_IP.IPv4, 8080, "UDP")];
       expect(await client.openConnection("all", udp)).toMatchObject({ server: "a" });
       await setEndpoints("ab");
