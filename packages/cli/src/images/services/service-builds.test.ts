@@ -130,7 +130,9 @@ it("builds only after one of the build's inputs has changed", async () => {
     change();
     expect({ name, count: (await build(WEB)).length }).toEqual({ name, count });
   }
-  expect(readFileSync(join(dir, "patterns"), "utf8")).toMatch(/^\*\.log\n[^]*\n\.sagong$/);
+  expect(readFileSync(join(dir, "patterns"), "utf8")).toMatch(
+    /^\*\.log\n[^]*\n\.sagong\n\*\*\/\.sagong-deploy$/,
+  );
   expect(await build(WEB, { isForced: true })).toHaveLength(1);
   expect(await build("services: {web: {build: {args: [A=1]}}}")).toHaveLength(1);
 });
