@@ -75,8 +75,9 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
     const rules = groups.flatMap((group) => group.rules);
     // With its comparison removed, an alert's expression returns the value that the alert checks.
     const values = rules.map(({ expr }) => expr.replace(/ (==|>|<) [\d* .]+$/, ""));
-    // Backup metrics exist only on machines with automatic backups.
-    await waitForValues(values.filter((value) => !value.startsWith("sagong_backup_")));
+    // These metrics exist only in clusters with backups or with certificates by ACME.
+    const optional = /\bsagong_(backup|volume_backup|acme)_/;
+    await waitForValues(values.filter((value) => !optional.test(value)));
     const { alerts } = await queryPrometheus<Alerts>("alerts");
     const names = alerts.map(({ labels }) => labels["alertname"]);
     // The machine's disk may be full or slow.

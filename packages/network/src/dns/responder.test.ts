@@ -2,9 +2,10 @@ import { setImmediate } from "node:timers/promises";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { decode, encode } from "dns-packet";
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { RCODE } from "./query.js";
 import { Responder } from "./responder.js";
+import type { Forwarder } from "./upstream/forwarder.js";
 import { ClusterZone } from "./zone/cluster-zone.js";
 import { PeerNames } from "./zone/peer-names.js";
 
@@ -58,6 +59,19 @@ it("Responder returns SERVFAIL, not NXDOMAIN, until it has synced", async () => 
   const responder = new Responder({ ...parts, isReady: () => false });
   const answer = await responder.answer(QUERY, "udp");
   expect(answer && decode(answer).flags).toBe(256 | 2);
+});
+
+it("Responder forwards no query of a stranger", async () => {
+  const ask = vi.fn<Forwarder["ask"]>((query) => Promise.resolve(query));
+  const forwarder = { ask } as unknown as Forwarder;
+  const isStranger = (sender: string): boolean => sender === "203.0.113.9";
+  const responder = new Responder({ ...parts, forwarder, isStranger, isReady: () => true });
+  const query = encode({ id: 1, questions: [{ type: "A", name: "example.com" }] });
+  const answer = await responder.answer(query, "udp", "203.0.113.9");
+  expect(answer && (decode(answer).flags ?? 0) & 15).toBe(RCODE.refused);
+  expect(ask).not.toHaveBeenCalled();
+  await responder.answer(query, "udp", "10.244.0.7");
+  expect(ask).toHaveBeenCalledOnce();
 });
 
 it("Responder queues a new pod's query even if another client has filled the wait queue", async () => {

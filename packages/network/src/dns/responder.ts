@@ -25,6 +25,8 @@ export interface ResponderParts {
   readonly isReady: () => boolean;
   /** Undefined: queries for names outside the cluster are refused. */
   readonly forwarder: Forwarder | undefined;
+  /** Whether a sender's queries must not be forwarded. Default: all are forwarded. */
+  readonly isStranger?: ((sender: string) => boolean) | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -88,7 +90,7 @@ export class Responder {
     const isOfZone = addresses?.length !== 0 && type === "SRV" && this.#parts.zone.recordsOf(name);
     return addresses && !isOfZone
       ? this.#peerReply(question, addresses)
-      : this.#resolve(query, question);
+      : this.#resolve(query, question, from);
   }
 
   /** Resolves with false if the query got no place in the wait queue or lost its place. */
@@ -120,14 +122,19 @@ export class Responder {
     };
   }
 
-  async #resolve(query: Query, question: Question): Promise<Reply | Buffer> {
-    const { zone } = this.#parts;
+  async #resolve(
+    query: Query,
+    question: Question,
+    from: string | undefined,
+  ): Promise<Reply | Buffer> {
+    const { zone, isStranger } = this.#parts;
     const answers: Answer[] = [];
     let name = question.name.toLowerCase();
     for (let aliases = 0; aliases <= ALIASES_MAX; aliases++) {
       const records = zone.recordsOf(name);
       const apex = zone.zoneOf(name);
       if (records === undefined && apex === undefined) {
+        if (from !== undefined && isStranger?.(from)) return { rcode: RCODE.refused };
         return aliases === 0
           ? this.#forward(query, question)
           : this.#followExternalAlias(query, { ...question, name }, answers);

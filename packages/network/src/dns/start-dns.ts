@@ -1,4 +1,5 @@
 /** Starts a DNS server for the names in a cluster. Queries for all other names are forwarded. */
+import { PODS } from "@sagong/api";
 import type { SocketAddress } from "@sagong/api/meta";
 import {
   type ComponentDependencies,
@@ -7,8 +8,9 @@ import {
   type RunningComponent,
 } from "@sagong/client/controller";
 import { DnsMetrics } from "./dns-metrics.js";
-import { informerDirectory } from "./informer-directory.js";
+import { informerDirectory, WITH_ADDRESS } from "./informer-directory.js";
 import { informerPeers } from "./informer-peers.js";
+import { BY_SENDER_ADDRESS, isStranger } from "./is-stranger.js";
 import { DnsListener } from "./listener.js";
 import { Responder } from "./responder.js";
 import { Forwarder, systemServers } from "./upstream/forwarder.js";
@@ -80,7 +82,16 @@ export async function startDns(
   const forwarder = upstream?.length === 0 ? undefined : new Forwarder(servers, { clock });
   const metrics = new DnsMetrics({ clock, host: listen.host, cache: forwarder?.cache });
   const around = { forwarder, clock, random, logger, metrics };
-  const responder = new Responder({ zone, peers, isReady: () => isReady, ...around });
+  const senders = context.informer(PODS, WITH_ADDRESS).index(BY_SENDER_ADDRESS);
+  const isOfCluster = (address: string): boolean =>
+    address === listen.host || senders.get(address).length > 0;
+  const responder = new Responder({
+    zone,
+    peers,
+    isReady: () => isReady,
+    isStranger: (sender) => isStranger(sender, isOfCluster),
+    ...around,
+  });
   const listener = await DnsListener.open(
     listen,
     (message, protocol, from) => responder.answer(message, protocol, from),
