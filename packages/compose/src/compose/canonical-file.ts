@@ -44,6 +44,8 @@ export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap
   const parts = PARTS.map((part) => [part, section(part, (entry) => withPaths(entry, place))]);
   const include = fields.list("include").map((one) => (isSourceMap(one) ? one : { path: one }));
   const backup = fields.tree("x-backup");
+  // Only the names of other extensions matter.
+  const extensions = fields.keys.filter((key) => key.startsWith("x-")).map((key) => [key, ""]);
   fields.text("name");
   const hasNoVolumes = fields.text("version") === "1" || isFirstVersion;
   fields.reportUnreadFields(UNSUPPORTED_PARTS);
@@ -52,6 +54,7 @@ export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap
     ...Object.fromEntries(parts),
     ...(hasNoVolumes ? { volumes: usedVolumes(services) } : {}),
     ...(backup === undefined ? {} : { "x-backup": backup }),
+    extensions: Object.fromEntries(extensions),
     include,
   };
 }

@@ -34,6 +34,8 @@ export interface ComposeProject {
   readonly networks: SourceMap;
   readonly configs: SourceMap;
   readonly secrets: SourceMap;
+  /** Has the top-level keys that begin with `x-`, without their values. */
+  readonly extensions: SourceMap;
   /** The top-level `x-backup`. */
   readonly backup?: SourceMap[string] | undefined;
 }
@@ -65,6 +67,7 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
     networks: asMap(tree["networks"]),
     configs: asMap(tree["configs"]),
     secrets: asMap(tree["secrets"]),
+    extensions: asMap(tree["extensions"]),
     backup: tree["x-backup"],
   };
   checkConsistency(project, remarks);

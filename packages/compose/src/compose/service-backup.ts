@@ -3,7 +3,6 @@ import {
   BACKUP,
   BACKUP_CREDENTIALS,
   BACKUP_DUMP,
-  BACKUP_FOLDERS,
   BACKUP_RESTORE,
   BackupSettingError,
   parseBackupSettings,
@@ -13,11 +12,13 @@ import { ImportError } from "../source/import-error.js";
 import { isSourceList, isSourceMap } from "../source/source-tree.js";
 import type { DataSet, Workload } from "../workload.js";
 import type { ComposeContext } from "./compose-context.js";
+import { reportMisspelledKeys } from "./service-production.js";
 
 const KEY = "x-backup";
 
 /** Returns the Secret for the top-level key, if there is one. Throws `ImportError`. */
 export function backupSecretOf({ project, remarks, secrets }: ComposeContext): DataSet | undefined {
+  reportMisspelledKeys(new Fields(project.extensions, "", remarks), [KEY]);
   if (project.backup === undefined) return undefined;
   const fields = new Fields(project.backup, KEY, remarks);
   const keep = isSourceMap(fields.tree("keep"))
@@ -86,11 +87,11 @@ function credentialsOf(
 
 function checkEntries(entries: Readonly<Record<string, string>>, fields: Fields): void {
   try {
-    const { kind, text } = parseBackupSettings(entries).repository;
+    const { kind } = parseBackupSettings(entries).repository;
     if (kind !== "folder") return;
     fields.remarks.addNote(
       fields.at("repository"),
-      `is lost with its server, unless it is on another machine's disk; allow it with kubectl annotate nodes --all ${BACKUP_FOLDERS}=${text}`,
+      "is lost with its server, unless it is on another machine's disk. The folder must exist on each server",
     );
   } catch (error) {
     if (!(error instanceof BackupSettingError)) throw error;

@@ -1,4 +1,5 @@
 /** Reads the settings of a service that only matter on servers. */
+import { didYouMean } from "@sagong/base";
 import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import type { ProductionWishes, WorkloadPort } from "../workload.js";
@@ -6,11 +7,13 @@ import { isRouteHost, parseRoutePort } from "./route-parts.js";
 
 const HTTP = 80;
 const HTTPS = 443;
+const SERVICE_KEYS = ["x-domain", "x-port", "x-publish", "x-backup"];
 
 export function productionWishesOf(
   service: Fields,
   ports: readonly WorkloadPort[],
 ): ProductionWishes {
+  reportMisspelledKeys(service, SERVICE_KEYS);
   const deploy = service.fields("deploy");
   const domains = domainsOf(service);
   if (domains.length === 0 && service.tree("x-port") !== undefined)
@@ -25,6 +28,14 @@ export function productionWishesOf(
       Boolean(deploy.fields("restart_policy").text("condition")),
     wantsPodAddresses: deploy.text("endpoint_mode") === "dnsrr",
   };
+}
+
+/** Compose allows any key that begins with `x-`, so a typing error would go unnoticed. */
+export function reportMisspelledKeys(fields: Fields, known: readonly string[]): void {
+  for (const key of fields.keys.filter((one) => one.startsWith("x-") && !known.includes(one))) {
+    const suggestion = didYouMean(key, known);
+    if (suggestion !== "") fields.remarks.addWarning(fields.at(key), `is ignored${suggestion}`);
+  }
 }
 
 function domainsOf(service: Fields): readonly string[] {

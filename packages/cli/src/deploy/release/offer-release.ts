@@ -34,8 +34,10 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
   const interruptible = withSignal(session, interrupt);
   const plan = await planRelease(interruptible, offer);
   session.io.out(plan.text);
+  // A warning may explain why an edit has changed nothing.
+  const shown = remarks.filter((line) => plan.kind !== "nothing" || /^warning: /i.test(line));
+  for (const remark of shown) session.io.out(`${escapeLine(remark)}\n`);
   if (plan.kind === "nothing") return "unchanged";
-  for (const remark of remarks) session.io.out(`${escapeLine(remark)}\n`);
   if (!offer.yes && !(await confirm(interruptible, say))) return "declined";
   const startMs = session.clock.monotonicMs();
   await ensureNamespace(interruptible).catch((error: unknown) => {

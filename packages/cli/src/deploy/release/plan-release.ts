@@ -1,4 +1,6 @@
 /** Finds out what a release would change, and describes it. Changes nothing. */
+import { isApiError, type KubeObject, NODES } from "@sagong/api";
+import { BACKUP_FOLDERS } from "@sagong/api/types";
 import { escapeLine } from "@sagong/base";
 import type { Session } from "../../objects/session/session.js";
 import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js";
@@ -6,6 +8,7 @@ import { findLeftovers } from "./find-leftovers.js";
 import { isMigration, objectName } from "./object-kinds.js";
 import { modeOf, planObjects } from "./plan-objects.js";
 import { needsWrite, type PlannedObject, planStages } from "./plan-stages.js";
+import { changeWarnings, folderWarnings, repositoryFolders } from "./plan-warnings.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
 import { compressContent, type StoredRelease } from "./release-store.js";
 
@@ -73,6 +76,7 @@ export async function planRelease(
   const { number, project, restores } = release;
   const purpose = restores === undefined ? "" : ` restores release ${restores}`;
   const heading = `Release ${number} of ${project}${purpose} ${place}:`;
+  const [before, after] = [current?.content.objects ?? [], release.content.objects];
   const text = planText(
     heading,
     [...changes, ...repairs],
@@ -83,9 +87,32 @@ export async function planRelease(
       ...(migrations.length > 0 ? [`Migrations, each run once: ${migrations.join(", ")}`] : []),
       ...(mode === "restore" ? ["No migration runs. Changes to data are not taken back."] : []),
       ...notes,
+      ...changeWarnings(before, after),
+      ...(await checkBackupFolders(session, before, after)),
     ],
   );
   return { kind: "release", text };
+}
+
+async function checkBackupFolders(
+  { calls }: Session,
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+): Promise<readonly string[]> {
+  const folders = repositoryFolders(after);
+  if (folders.length === 0) return [];
+  try {
+    return folderWarnings(folders, (await calls.list(NODES)).items);
+  } catch (error) {
+    if (!isApiError(error, "Forbidden")) throw error;
+    // A member of a team may not list nodes, and is told once.
+    return folders
+      .filter((folder) => !repositoryFolders(before).includes(folder))
+      .map(
+        (folder) =>
+          `An administrator must create ${folder} on each node, and allow it in the node's annotation ${BACKUP_FOLDERS}.`,
+      );
+  }
 }
 
 function repairOf(planned: PlannedObject): readonly Change[] {

@@ -1,0 +1,47 @@
+import type { KubeObject } from "@sagong/api";
+import { BACKUP, BACKUP_FOLDERS } from "@sagong/api/types";
+import { expect, it } from "vitest";
+import { testObject } from "../../testing/released-app.js";
+import { changeWarnings, folderWarnings, repositoryFolders } from "./plan-warnings.js";
+import { normalizeObjects } from "./release-content.js";
+
+function ingress(name: string, ...hosts: readonly string[]): KubeObject {
+  const spec = { rules: hosts.map((host) => ({ host })) };
+  return testObject("Ingress", name, { apiVersion: "networking.k8s.io/v1", spec });
+}
+
+function backups(repository: string, password: string): readonly KubeObject[] {
+  const objects = [
+    testObject("Pod", "db", { metadata: { name: "db", annotations: { [BACKUP]: "backup" } } }),
+    testObject("Secret", "backup", { stringData: { repository, RESTIC_PASSWORD: password } }),
+  ];
+  return normalizeObjects(objects, "shop");
+}
+
+it("changeWarnings() names a domain that is lost, but not one that moves", () => {
+  expect(changeWarnings([ingress("web", "a.test", "b.test")], [ingress("new", "b.test")])).toEqual([
+    "Warning: the domain a.test is no longer served.",
+  ]);
+});
+
+it("changeWarnings() warns about a new password only for the same repository", () => {
+  const before = backups("/mnt/a", "hunter1");
+  const text = changeWarnings(before, backups("/mnt/a/", "hunter2")).join();
+  expect(text).toContain("RESTIC_PASSWORD changes, but the repository /mnt/a stays");
+  expect(text).not.toContain("hunter");
+  expect(changeWarnings(before, backups("/mnt/b", "hunter2"))).toEqual([]);
+  expect(changeWarnings(before, before)).toEqual([]);
+});
+
+it("folderWarnings() names only the nodes that do not allow the folder, and keeps their others", () => {
+  const nodes = Object.entries({ a: "/mnt/a", b: "", c: "", d: "/other" }).map(([name, text]) => ({
+    metadata: { name, annotations: { [BACKUP_FOLDERS]: text } },
+  }));
+  const folders = repositoryFolders(backups("/mnt/a/", "x"));
+  expect(folderWarnings(folders, nodes)).toEqual([
+    expect.stringMatching(/create \/mnt\/a .* nodes b c --overwrite \S+=\/mnt\/a$/),
+    expect.stringMatching(/nodes d --overwrite \S+=\/other,\/mnt\/a$/),
+  ]);
+  expect(folderWarnings(folders, nodes.slice(0, 1))).toEqual([]);
+  expect(repositoryFolders(backups("s3:host/bucket", "x"))).toEqual([]);
+});
