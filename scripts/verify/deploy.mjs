@@ -10,8 +10,8 @@ const HELP = `npm run verify -- deploy [--verbose] [STEP …]
   Then it releases under load, breaks releases and loses servers. Each step prints its figures.
   Needs Linux, root, \`npm run tools\` and mmdebstrap. Takes about ten minutes.
 
-  STEP       releases-under-load, one-line, broken-image, failing-migration, cut-connection, one-full-disk,
-             full-disks, switched-off-server or destroyed-database (default: all). first-release always runs
+  STEP       releases-under-load, one-line, broken-image, wrong-port, failing-migration, cut-connection,
+             one-full-disk, full-disks, switched-off-server or destroyed-database (default: all). first-release always runs
   --verbose  print each command with its output, and each failed request`;
 
 const { flags, words } = readCommandLine(

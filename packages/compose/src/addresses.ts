@@ -62,7 +62,9 @@ export function shortImageName({ container }: Workload): string {
 }
 
 function withPorts(workload: Workload, numbers: readonly number[]): Workload {
-  const known = new Set(workload.ports.map(({ number }) => number));
+  // A route of a Compose service needs TCP, even if its number is listed for UDP.
+  const listed = workload.ports.filter(({ protocol }) => protocol === "TCP" || !workload.network);
+  const known = new Set(listed.map(({ number }) => number));
   const more = [...new Set(numbers)]
     .filter((number) => !known.has(number))
     .map((number): WorkloadPort => ({ number, protocol: "TCP", isPublic: false }));

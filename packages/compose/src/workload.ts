@@ -100,7 +100,7 @@ export interface WorkloadNetwork {
    * Whether this workload runs in another workload's network, and is reached through that workload.
    */
   readonly isJoined: boolean;
-  /** Name of the Service for the public ports. */
+  /** Name of the Service for the public ports, or on servers for the routes. */
   readonly publicName: string;
   /** The destinations that this workload may connect to. */
   readonly reach: "everything" | "namespace" | "nothing";

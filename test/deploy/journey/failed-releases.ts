@@ -1,5 +1,6 @@
 /** Releases that fail. Each must name the cause, and leave the old release serving. */
 import assert from "node:assert/strict";
+import { rmSync, writeFileSync } from "node:fs";
 import { retryUntil } from "../../support/until.js";
 import type { TestServer } from "../support/test-server.js";
 import {
@@ -42,6 +43,22 @@ export const brokenImage: Step = (journey) =>
       return sagong(journey, DEPLOY).finally(undo);
     },
   });
+
+/** The API keeps its version, because it would change before the proxy that depends on it. */
+export const wrongPort: Step = async (journey) => {
+  const before = await liveVersions(journey);
+  const { result, visits } = await withVisitors(journey, async () => {
+    const file = `${journey.site.project}/wrong-port.yaml`;
+    writeFileSync(file, "services: { web: { x-port: 8081 } }\n");
+    const words = [...DEPLOY, "--timeout=20s", "-f", "compose.yaml", "-f", "wrong-port.yaml"];
+    const { code, output, ms } = await sagong(journey, words).finally(() => rmSync(file));
+    assert.equal(code, 1, `exit code ${code}:\n${output}`);
+    assert.match(output, /failed: .*web.* is not ready[^]*8081/);
+    assert.deepEqual(await liveVersions(journey), before);
+    return `the release names port 8081, and fails after ${seconds(ms)}`;
+  });
+  return `${result}; ${expectNoFailure(visits)}`;
+};
 
 export const failingMigration: Step = (journey) =>
   expectFailure(journey, {

@@ -6,6 +6,7 @@ import {
   failingMigration,
   fullDisks,
   oneFullDisk,
+  wrongPort,
 } from "./failed-releases.js";
 import { firstRelease } from "./first-release.js";
 import type { Journey, Step } from "./journey.js";
@@ -17,6 +18,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   "releases-under-load": releasesUnderLoad,
   "one-line": oneLineRelease,
   "broken-image": brokenImage,
+  "wrong-port": wrongPort,
   "failing-migration": failingMigration,
   "cut-connection": cutConnection,
   "one-full-disk": oneFullDisk,

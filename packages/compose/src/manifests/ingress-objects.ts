@@ -2,6 +2,7 @@
 import type { HTTPIngressPath, Ingress, IngressTLS } from "@sagong/api/gen/networking-v1";
 import { TLS_ACME } from "@sagong/api/types";
 import type { Route, Workload } from "../workload.js";
+import { SITE_SERVICE_PORT, sitePortOf } from "./site-port.js";
 
 /** Sagong and Traefik refuse requests to an Ingress if they lack one of its middlewares. */
 const MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares";
@@ -53,11 +54,12 @@ function certificateOf(host = ""): IngressTLS {
   };
 }
 
-function pathOf({ path, port, isExact }: Route, { name, ports }: Workload): HTTPIngressPath {
+function pathOf({ path, port, isExact }: Route, workload: Workload): HTTPIngressPath {
+  const { name, ports, network } = workload;
   const number = ports.find((one) => one.number === port)?.servicePort ?? port;
-  return {
-    path,
-    pathType: isExact ? "Exact" : "Prefix",
-    backend: { service: { name, port: { number } } },
-  };
+  const service =
+    network && port === sitePortOf(workload)
+      ? { name: network.publicName, port: { number: SITE_SERVICE_PORT } }
+      : { name, port: { number } };
+  return { path, pathType: isExact ? "Exact" : "Prefix", backend: { service } };
 }

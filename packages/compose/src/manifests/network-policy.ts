@@ -4,6 +4,7 @@
  */
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import type { Workload } from "../workload.js";
+import { SITE_PORT_NAME, sitePortOf } from "./site-port.js";
 
 type PolicySpec = NonNullable<NetworkPolicy["spec"]>;
 
@@ -49,7 +50,8 @@ export function networkPolicyOf(workload: Workload): readonly NetworkPolicy[] {
  * Blocks only the services in other networks, so that unrelated pods such as an ingress controller
  * can still connect. Published and routed ports are open to all.
  */
-function ingressRules({ network, ports, routes }: Workload): PolicySpec["ingress"] {
+function ingressRules(workload: Workload): PolicySpec["ingress"] {
+  const { network, ports, routes } = workload;
   if (network?.reach === "nothing") return [];
   if (!network?.separatedFrom.length) return undefined;
   const others = { key: POLICY_LABEL, operator: "NotIn", values: network.separatedFrom };
@@ -57,9 +59,11 @@ function ingressRules({ network, ports, routes }: Workload): PolicySpec["ingress
     .filter((port) => port.servicePort === undefined)
     .filter(({ isPublic, number }) => isPublic || routes.some(({ port }) => port === number))
     .map(({ number, protocol }) => ({ port: number, ...(protocol === "TCP" ? {} : { protocol }) }));
+  // The name covers old pods with another number.
+  const site = sitePortOf(workload) === undefined ? [] : [{ port: SITE_PORT_NAME }];
   return [
     { from: [{ namespaceSelector: {}, podSelector: { matchExpressions: [others] } }] },
-    ...(open.length > 0 ? [{ ports: open }] : []),
+    ...(open.length > 0 ? [{ ports: [...open, ...site] }] : []),
   ];
 }
 

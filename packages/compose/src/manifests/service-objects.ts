@@ -7,6 +7,7 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import { ALL_PORTS } from "@sagong/api/types";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import type { StableAddress, Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
+import { SITE_PORT_NAME, SITE_SERVICE_PORT, sitePortOf } from "./site-port.js";
 
 type ServicePorts = NonNullable<NonNullable<Service["spec"]>["ports"]>;
 
@@ -19,7 +20,17 @@ const LISTED_PORTS_MAX = 100;
 /** `isStateful`: the pods need their own DNS names. */
 export function servicesOf(workload: Workload, isStateful: boolean): readonly KubeObject[] {
   const { network } = workload;
-  return network ? composeServices(workload, network) : marathonServices(workload, isStateful);
+  if (!network) return marathonServices(workload, isStateful);
+  const site = sitePortOf(workload) === undefined ? [] : [siteService(workload.name, network)];
+  return [...composeServices(workload, network), ...site];
+}
+
+/** The workload's own Service keeps plain numbers, so that it also leads to pods without the name. */
+function siteService(app: string, { publicName, stableAddress }: WorkloadNetwork): Service {
+  return serviceOf(publicName, app, {
+    ...(stableAddress?.includesUnready ? { publishNotReadyAddresses: true } : {}),
+    ports: [{ port: SITE_SERVICE_PORT, targetPort: SITE_PORT_NAME }],
+  });
 }
 
 /** Names and published ports reach the containers even if they are unhealthy, as in Docker. */

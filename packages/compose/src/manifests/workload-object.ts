@@ -19,6 +19,7 @@ import type { DataSet, Mount, Storage, Workload } from "../workload.js";
 import { claimTemplate } from "./data-objects.js";
 import { secretKeyOf } from "./fit-workload.js";
 import { policyLabels } from "./network-policy.js";
+import { SITE_PORT_NAME, sitePortOf } from "./site-port.js";
 
 export interface WorkloadDependencies {
   /** Name of the Secret that holds the workload's secret variables. */
@@ -180,6 +181,20 @@ function itemsOf({
   return { items: Object.keys(entries).map((key) => ({ key, path: paths[key] ?? key })) };
 }
 
+function containerPorts(workload: Workload): NonNullable<Container["ports"]> {
+  const byKey = new Map(
+    workload.ports.map((port) => [`${port.number}${port.protocol}${port.hostPort}`, port]),
+  );
+  const [ports, site] = [[...byKey.values()], sitePortOf(workload)];
+  const named = ports.findIndex(({ number, protocol }) => number === site && protocol === "TCP");
+  return ports.map(({ number, protocol, hostPort }, at) => ({
+    ...(at === named ? { name: SITE_PORT_NAME } : {}),
+    containerPort: number,
+    ...(hostPort === undefined ? {} : { hostPort }),
+    ...(protocol === "TCP" ? {} : { protocol }),
+  }));
+}
+
 function containerOf(workload: Workload, { secretName }: WorkloadDependencies): Container {
   const { name, container, variables, variableSets, ports } = workload;
   const { image, imagePullPolicy, command, args, workingDir, resources, readinessProbe, ...rest } =
@@ -198,9 +213,6 @@ function containerOf(workload: Workload, { secretName }: WorkloadDependencies): 
     }
     return value === undefined ? variable : { name: variable.name, value: literal(value) };
   });
-  const numbers = new Map(
-    ports.map((port) => [`${port.number}${port.protocol}${port.hostPort}`, port]),
-  );
   return {
     name,
     ...(image === undefined ? {} : { image }),
@@ -208,15 +220,7 @@ function containerOf(workload: Workload, { secretName }: WorkloadDependencies): 
     ...(command ? { command: command.map(literal) } : {}),
     ...(args ? { args: args.map(literal) } : {}),
     ...(workingDir === undefined ? {} : { workingDir }),
-    ...(numbers.size > 0
-      ? {
-          ports: [...numbers.values()].map(({ number, protocol, hostPort }) => ({
-            containerPort: number,
-            ...(hostPort === undefined ? {} : { hostPort }),
-            ...(protocol === "TCP" ? {} : { protocol }),
-          })),
-        }
-      : {}),
+    ...(ports.length > 0 ? { ports: containerPorts(workload) } : {}),
     ...(variableSets.length > 0
       ? {
           envFrom: variableSets.map((set) =>

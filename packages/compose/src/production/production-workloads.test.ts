@@ -101,6 +101,7 @@ describe("a shop on three servers", () => {
 
   it("makes only the domains public, each with its own certificate", () => {
     expect(Object.keys(objects).filter((name) => /Ingress|public/.test(name))).toEqual([
+      "Service/web-public",
       "Ingress/web",
     ]);
     expect(JSON.stringify(objects)).not.toMatch(/hostPort|LoadBalancer/);
@@ -185,6 +186,47 @@ describe("the role of a service", () => {
     expect(after["Deployment/app"]).not.toHaveProperty("spec.replicas");
     expect(after["PersistentVolumeClaim/data"]).toEqual(before["PersistentVolumeClaim/data"] ?? {});
   });
+});
+
+describe("a new port of a domain", () => {
+  const objectsFor = (port: number): TestImportResult["objects"] =>
+    importFor(
+      3,
+      `services: { app: { image: app, x-domain: a.test, expose: [${port}] }, db: { image: db, networks: [back] } }\nnetworks: { back: {} }`,
+    ).objects;
+  const [before, after] = [objectsFor(8080), objectsFor(8081)];
+
+  it("changes nothing on the way to the old pods", () => {
+    expect(after["Ingress/app"]).toEqual(before["Ingress/app"]);
+    expect(after["Service/app-public"]).toEqual(before["Service/app-public"]);
+    expect(JSON.stringify(after["NetworkPolicy/app"])).toContain('{"port":"http"}');
+  });
+
+  it("leads to each pod's own number", () => {
+    const service = { name: "app-public", port: { number: 80 } };
+    expect(after["Ingress/app"]).toHaveProperty("spec.rules.0.http.paths.0.backend", { service });
+    expect(after["Service/app-public"]).toHaveProperty("spec", {
+      selector: { app: "app" },
+      ports: [{ port: 80, targetPort: "http" }],
+    });
+    const named = (containerPort: number): object =>
+      container({ ports: [{ name: "http", containerPort }] });
+    expect(before["Deployment/app"]).toMatchObject(named(8080));
+    expect(after["Deployment/app"]).toMatchObject(named(8081));
+  });
+
+  it("keeps plain numbers at the stable address, which must reach pods without the name", () => {
+    expect(after["Service/app"]).toHaveProperty("spec.ports", [{ port: 8081 }]);
+  });
+});
+
+it("warns on servers about x- keys that resemble Sagong's", () => {
+  const text = `x-bakcup: {}\nx-ports: []\nservices: { app: { image: app, x-domian: a.test, x-host: b } }`;
+  expect(importFor(1, text).losses).toEqual([
+    "x-bakcup: is ignored (did you mean x-backup?)",
+    "services.app.x-domian: is ignored (did you mean x-domain?)",
+  ]);
+  expect(importInMemory(text).losses).toEqual([]);
 });
 
 describe("ports and folders on servers", () => {
