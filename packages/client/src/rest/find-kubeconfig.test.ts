@@ -68,6 +68,17 @@ describe("findKubeconfig()", () => {
     expect(() => find({})).toThrow("Cannot find a kubeconfig");
   });
 
+  it("names the kubeconfig of a project's servers, but never chooses it", () => {
+    const find = () => findKubeconfig({ kubeconfig: undefined, context: undefined, env: {} });
+    expect(find).toThrow(/or ~\/\.kube\/config$/);
+    mkdirSync(`${home}/.sagong-deploy`);
+    writeFileSync(`${home}/.sagong-deploy/kubeconfig`, config("production"));
+    expect(find).toThrow(
+      'add --kubeconfig .sagong-deploy/kubeconfig, or first run: export KUBECONFIG="$PWD/.sagong-deploy/kubeconfig"',
+    );
+    expect(serverOf({})).toBe("https://home");
+  });
+
   it("names the file and the error", () => {
     expect(() => serverOf({ KUBECONFIG: `${home}/none` })).toThrow(
       `Cannot use kubeconfig ${home}/none: ENOENT`,

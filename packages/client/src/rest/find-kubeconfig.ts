@@ -17,6 +17,9 @@ export interface KubeconfigChoice {
   readonly accountFolder?: string;
 }
 
+/** `sagong deploy` writes this file. It leads to production, so only the user may choose it. */
+const SERVERS_KUBECONFIG = ".sagong-deploy/kubeconfig";
+
 /**
  * Throws `KubeconfigError`. If $KUBECONFIG names several files, the first one with the context is
  * used. Unlike kubectl, this does not combine clusters from one file with users from another.
@@ -35,8 +38,11 @@ export function findKubeconfig(choice: KubeconfigChoice): Kubeconfig {
   if (refusal) throw refusal;
   const own = context === undefined ? inClusterConfig(choice.env, choice.accountFolder) : undefined;
   if (own) return own;
+  const advice = existsSync(SERVERS_KUBECONFIG)
+    ? `. For this project's servers, add --kubeconfig ${SERVERS_KUBECONFIG}, or first run: export KUBECONFIG="$PWD/${SERVERS_KUBECONFIG}"`
+    : "";
   throw new KubeconfigError(
-    "Cannot find a kubeconfig: expected the path of one, $KUBECONFIG, ./.sagong/kubeconfig (made by sagong start) or ~/.kube/config",
+    `Cannot find a kubeconfig: expected the path of one, $KUBECONFIG, ./.sagong/kubeconfig (made by sagong start) or ~/.kube/config${advice}`,
   );
 }
 
