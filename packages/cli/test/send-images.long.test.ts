@@ -20,6 +20,7 @@ import { buildImage, hostPlatform, ImageStore, type Platform } from "@sagong/nod
 import { openNodeRuntime } from "@sagong/node/runtime";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { hasImage } from "../src/deploy/images/has-image.js";
 import { sendImages } from "../src/deploy/images/send-images.js";
 import { namespaceFactory, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
 
@@ -139,6 +140,14 @@ describe.skipIf(missing !== undefined)(title, { timeout: 60_000 }, () => {
     expect(said).toMatch(/^Sending web:1 to a: [\d.]+ MB\nImage web:1 is on a, b, c\n$/);
     for (const node of ["a", "b", "c"])
       expect(readFileSync(join(storeOf(node), "index.json"), "utf8")).toContain(sent);
+  });
+
+  it("tells whether the nodes still have an image", async () => {
+    const session = { calls: callsOf(admin), clock: around.clock, namespace: own, signal };
+    expect(await hasImage(session, reference, store.dir)).toBe(true);
+    expect(await hasImage(session, reference.replace(/\w{64}$/, "0".repeat(64)), store.dir)).toBe(
+      false,
+    );
   });
 
   it("sends only the missing layer, and nothing the second time", async () => {

@@ -60,7 +60,7 @@ export async function sendImages(
   return references;
 }
 
-async function listNodes({ calls }: ImageSession): Promise<readonly Stored<Node>[]> {
+export async function listNodes({ calls }: ImageSession): Promise<readonly Stored<Node>[]> {
   try {
     return (await calls.list(NODES)).items as readonly Stored<Node>[];
   } catch (error) {

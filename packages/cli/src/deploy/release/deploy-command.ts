@@ -11,9 +11,10 @@ import { CommandError } from "../../objects/session/errors.js";
 import type { Session } from "../../objects/session/session.js";
 import { type Command, EXIT_FAILURE, EXIT_OK } from "../../terminal.js";
 import { checkAcmeChoice } from "../acme-settings.js";
+import { hasImage } from "../images/has-image.js";
 import { keepImages } from "../images/keep-images.js";
 import { sendImages } from "../images/send-images.js";
-import type { Target } from "../servers/open-target.js";
+import { checkTarget, type Target } from "../servers/open-target.js";
 import { acmeChoiceOf, type AcmeFlags, addAcmeFlags } from "./acme-flags.js";
 import { planAcme } from "./acme-plan.js";
 import {
@@ -30,7 +31,7 @@ import { currentRelease, nextNumber, type Release } from "./release.js";
 import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";
 import { listReleases } from "./release-store.js";
 import { reportAddresses } from "./report-addresses.js";
-import { buildImages, resolveImages } from "./resolve-images.js";
+import { buildImages, type BuiltImages, resolveImages } from "./resolve-images.js";
 import { withSignal } from "./with-signal.js";
 
 interface DeployFlags extends ReleaseFlags, AcmeFlags {
@@ -42,8 +43,7 @@ interface DeployFlags extends ReleaseFlags, AcmeFlags {
 
 interface Deployment {
   readonly project: DevProject;
-  /** Names of the images that the project has built. */
-  readonly built: readonly string[];
+  readonly built: BuiltImages;
   readonly flags: DeployFlags;
 }
 
@@ -62,7 +62,10 @@ export const deployCommand: Command = (args, io) => {
       "[server...]",
       "servers to install or add over ssh, such as root@example.com or ssh://deploy@example.com:2222; they are remembered",
     )
-    .option("--pull", "ask the registries again for the digests of tags")
+    .option(
+      "--pull",
+      "ask the registries again for the digests of tags, and release this machine's builds",
+    )
     .option(
       "--archive <path>",
       "release archive for servers, or its folder (default: this program)",
@@ -81,7 +84,6 @@ export const deployCommand: Command = (args, io) => {
     checkAcmeChoice(acmeChoiceOf(flags));
     // A mistake in the project shows before a server is touched.
     const first = await loadDeployedProject(flags, 1, io);
-    const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
     const { yes = false, archive, serverNode, upgradeServers } = flags;
     const namespace = namespaceOf(flags, first.name);
     const choice = {
@@ -95,6 +97,8 @@ export const deployCommand: Command = (args, io) => {
       serverNode,
       upgradeServers,
     };
+    checkTarget(choice, io);
+    const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
     return withTarget(choice, io, async (target) => {
       const count = await countServers(target);
       const isSame = count === 1 || first.workloads.length === 0;
@@ -189,7 +193,10 @@ async function draftRelease(
   const objects = withInstalledHooks(described, current?.content.objects ?? []);
   const { pull = false } = flags;
   const before = current?.content.images ?? {};
-  const { images, remarks } = await resolveImages({ objects, built, before, pull }, context);
+  const isInCluster = (reference: string): Promise<boolean> =>
+    hasImage(session, reference, defaultStoreFolder(io.env));
+  const choice = { objects, built, before, pull, isInCluster };
+  const { images, remarks } = await resolveImages(choice, context);
   const services = Object.fromEntries(
     project.workloads.map(({ name, sourceName }) => [name, sourceName]),
   );

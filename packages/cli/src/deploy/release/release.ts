@@ -28,6 +28,8 @@ export interface ReleasedImage {
   readonly reference: string;
   /** Digest in the local image store, if the image is sent to the nodes. */
   readonly sentDigest?: string | undefined;
+  /** Digest of the inputs of the image's build, if all of them are known. */
+  readonly inputs?: string | undefined;
 }
 
 /** Number of recent releases that are kept. */

@@ -19,17 +19,22 @@ import {
 import type { CommandContext } from "../../command-context.js";
 import { fullName } from "../../images/run-builder.js";
 import { ServiceBuilds } from "../../images/services/service-builds.js";
+import type { UpdatedImage } from "../../images/services/update-image.js";
 import { imageNames, podTemplateOf } from "./object-kinds.js";
 import type { ReleaseContent, ReleasedImage } from "./release.js";
 
+/** The images that the project builds, by name. */
+export type BuiltImages = ReadonlyMap<string, UpdatedImage>;
+
 export interface ImageChoice {
   readonly objects: readonly KubeObject[];
-  /** Names of the images that the project builds. */
-  readonly built: readonly string[];
+  readonly built: BuiltImages;
   /** The images of the current release. */
   readonly before: ReleaseContent["images"];
-  /** Whether registries are asked again for the tags that have a digest. */
+  /** Whether registries are asked again for the tags that have a digest, and new builds count. */
   readonly pull: boolean;
+  /** Whether the nodes still have an image that was sent to them. */
+  readonly isInCluster: (reference: string) => Promise<boolean>;
 }
 
 export interface ResolvedImages {
@@ -39,20 +44,21 @@ export interface ResolvedImages {
 
 const REGISTRY_TIMEOUT_MS = 5_000;
 
-/** Resolves with the names of the built images. */
 export async function buildImages(
   workloads: readonly Workload[],
   dataDir: string,
   { io, clock, progress }: CommandContext,
-): Promise<readonly string[]> {
+): Promise<BuiltImages> {
   const own = workloads.filter(({ build }) => build !== undefined);
   const builds = new ServiceBuilds(workloads, { io, clock, say: progress.say, dataDir }).start(own);
   try {
-    await Promise.all(own.map((workload) => builds.imageOf(workload)));
+    const entries = own.map(
+      async (one) => [one.container.image ?? "", await builds.resultOf(one)] as const,
+    );
+    return new Map(await Promise.all(entries));
   } finally {
     await builds.close();
   }
-  return own.map(({ container }) => container.image ?? "");
 }
 
 /**
@@ -60,9 +66,10 @@ export async function buildImages(
  * restart the database during a change of something else.
  */
 export async function resolveImages(
-  { objects, built, before, pull }: ImageChoice,
+  choice: ImageChoice,
   context: CommandContext,
 ): Promise<ResolvedImages> {
+  const { objects, built, before, pull } = choice;
   const store = await ImageStore.open(defaultStoreFolder(context.io.env), context.clock);
   const stored = await store.list();
   const remarks: string[] = [];
@@ -73,8 +80,8 @@ export async function resolveImages(
     const isFresh = pull || isAlwaysPulled(name, objects);
     const send = ({ target: { digest } }: NamedImage): ReleasedImage =>
       known?.sentDigest === digest ? known : { reference: `${name}@${digest}`, sentDigest: digest };
-    if (local && (built.includes(name) || (!isFresh && !wasPulled(local, stored))))
-      return send(local);
+    if (local && built.has(name)) return chooseBuild(name, send(local), choice, context);
+    if (local && !isFresh && !wasPulled(local, stored)) return send(local);
     if (known && !isFresh) return known;
     try {
       return { reference: `${name}@${await askRegistry(name, context)}` };
@@ -91,6 +98,32 @@ export async function resolveImages(
   };
   const entries = imageNames(objects).map(async (name) => [name, await resolve(name)] as const);
   return { images: Object.fromEntries(await Promise.all(entries)), remarks };
+}
+
+/**
+ * Another machine builds another image from the same inputs. The released image then stays, so that
+ * a colleague's deployment does not restart every service.
+ */
+async function chooseBuild(
+  name: string,
+  own: ReleasedImage,
+  { built, before, pull, isInCluster }: ImageChoice,
+  { progress }: CommandContext,
+): Promise<ReleasedImage> {
+  const { target, inputs } = built.get(name) ?? {};
+  // Another command may have given the name to another image since the build.
+  if (inputs === undefined || target?.digest !== own.sentDigest) return own;
+  const known = Object.hasOwn(before, name) ? before[name] : undefined;
+  if (pull || known?.inputs !== inputs || known.sentDigest === own.sentDigest)
+    return { ...own, inputs };
+  if (!(await isInCluster(known.reference))) {
+    progress.say(
+      `No server offers the released image ${name}, so this machine's build replaces it`,
+    );
+    return { ...own, inputs };
+  }
+  progress.say(`Image ${name} stays as released, because its build has the same inputs`);
+  return known;
 }
 
 /** A pull also stores the image under its digest. Its platform may not be that of the nodes. */

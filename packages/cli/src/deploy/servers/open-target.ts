@@ -5,6 +5,7 @@
 import {
   findKubeconfig,
   type Kubeconfig,
+  KubeconfigError,
   RestConnection,
   ConnectionError,
 } from "@sagong/client/rest";
@@ -46,24 +47,45 @@ export interface Target {
   close(): Promise<void>;
 }
 
+interface ChosenServers {
+  readonly known: ServerList;
+  readonly named: readonly NamedServer[];
+}
+
 /** Rejects with `CommandError`, or with an error of the API client. */
 export async function openTarget(choice: TargetChoice, io: Io): Promise<Target> {
+  const found = findCluster(choice, io);
+  return "named" in found ? openServers(choice, found, io) : connect(found, choice, io);
+}
+
+/** Throws if the choice leads to no cluster. Opens no connection. */
+export function checkTarget(choice: TargetChoice, io: Io): void {
+  findCluster(choice, io);
+}
+
+function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubeconfig {
   const named = choice.servers.map(parseNamedServer);
   const { kubeconfig, context } = choice.flags;
   const hasKubeconfig = kubeconfig !== undefined || context !== undefined;
   if (hasKubeconfig && named.length > 0)
     throw new CommandError("expected either servers, or --kubeconfig and --context");
   const known = hasKubeconfig ? { servers: [] } : readServerList(choice.folder);
-  if (named.length > 0 || known.servers.length > 0)
-    return openServers(choice, { known, named }, io);
+  if (named.length > 0 || known.servers.length > 0) return { known, named };
   if (choice.upgradeServers)
     throw new CommandError("--upgrade-servers: expected servers, found none");
-  return connect(findKubeconfig({ kubeconfig, context, env: io.env }), choice, io);
+  try {
+    return findKubeconfig({ kubeconfig, context, env });
+  } catch (error) {
+    if (hasKubeconfig || !choice.mayInstall || !(error instanceof KubeconfigError)) throw error;
+    throw new CommandError(
+      `this project has no servers yet. Name one: sagong deploy root@HOST\nAn existing cluster needs a kubeconfig instead. ${error.message}`,
+    );
+  }
 }
 
 async function openServers(
   choice: TargetChoice,
-  { known, named }: { readonly known: ServerList; readonly named: readonly NamedServer[] },
+  { known, named }: ChosenServers,
   io: Io,
 ): Promise<Target> {
   const { folder, mayInstall, flags } = choice;

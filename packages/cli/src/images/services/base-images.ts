@@ -44,6 +44,13 @@ export function hasBindMounts(dockerfile: string): boolean {
   );
 }
 
+/** Whether an `ADD` step may read an address. A variable may contain one. */
+export function addsDownloads(dockerfile: string): boolean {
+  return instructionsOf(dockerfile).some(
+    ([keyword, ...words]) => keyword === "ADD" && words.some((word) => /:\/\/|@|\$/.test(word)),
+  );
+}
+
 function shortName(name: string): string {
   const short = name.replace(/^(?:localhost\/|docker\.io\/)?(?:library\/)?/, "");
   return /:[^/]*$/.test(short) ? short : `${short}:latest`;

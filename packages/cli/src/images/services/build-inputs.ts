@@ -65,10 +65,13 @@ export async function readInputs(
     if (isRemoteContext(context)) return undefined;
     // Builders differ in what they ignore in additional contexts, so all files there count.
     const ignored = at === 0 ? ignoredPatterns(build, dataDir) : dataDirPatterns(context, dataDir);
-    files = files.concat(scanContext(context, new FilePatterns(ignored)));
+    const found = scanContext(context, new FilePatterns(ignored));
+    files = files.concat(found.map((file) => ({ ...file, name: `${at}/${file.name}` })));
   }
   const isSettled = lastChangeMs(files) < startMs - TIME_STEP_MS;
-  return { settings: digestOf(texts), files, stats: digestOfStats(files), isSettled };
+  // Equal attributes stand for equal content, and the content's digest includes the names.
+  const stats = digestOf([digestOfStats(files), files.map(({ name }) => name)]);
+  return { settings: digestOf(texts), files, stats, isSettled };
 }
 
 /** Digest of the ids that the base images have in the builder's store. */
@@ -117,6 +120,6 @@ export function withRecord(
   return { ...target, annotations: { [ANNOTATION]: [settings, bases, content, stats].join(",") } };
 }
 
-function digestOf(value: unknown): string {
+export function digestOf(value: unknown): string {
   return createHash("sha256").update(JSON.stringify(value)).digest("hex");
 }

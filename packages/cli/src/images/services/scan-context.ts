@@ -7,6 +7,8 @@ import type { FilePatterns } from "../file-patterns.js";
 
 export interface ContextFile {
   readonly path: string;
+  /** The path inside the context. */
+  readonly name: string;
   readonly stats: BigIntStats;
 }
 
@@ -22,7 +24,7 @@ export function scanContext(folder: string, ignored: FilePatterns): readonly Con
       if (ignored.matchesWholeFolder(relative)) continue;
       const path = join(folder, relative);
       const stats = lstatSync(path, { bigint: true });
-      if (!ignored.matches(relative)) files.push({ path, stats });
+      if (!ignored.matches(relative)) files.push({ path, name: relative, stats });
       if (stats.isDirectory()) scan(relative);
     }
   };
@@ -34,7 +36,7 @@ export function scanContext(folder: string, ignored: FilePatterns): readonly Con
  * A digest that does not require reading the files. No program can change a file and keep its
  * ctime. A folder's timestamps do not count, because ignored files change them too.
  */
-export function digestOfStats(files: readonly ContextFile[]): string {
+export function digestOfStats(files: readonly Omit<ContextFile, "name">[]): string {
   const hash = createHash("sha256");
   for (const { path, stats } of files) {
     const { mode, ino, size, mtimeNs, ctimeNs } = stats;
@@ -44,14 +46,15 @@ export function digestOfStats(files: readonly ContextFile[]): string {
   return hash.digest("hex");
 }
 
+/** A digest that is the same for a copy of the files in another folder. */
 export async function digestOfContent(
   files: readonly ContextFile[],
   signal: AbortSignal,
 ): Promise<string> {
   const hash = createHash("sha256");
-  for (const { path, stats } of files) {
+  for (const { path, name, stats } of files) {
     signal.throwIfAborted();
-    hash.update(`\0${path}\0${stats.mode} ${stats.isDirectory() ? 0 : stats.size}\0`);
+    hash.update(`\0${name}\0${stats.mode} ${stats.isDirectory() ? 0 : stats.size}\0`);
     if (stats.isSymbolicLink()) hash.update(await readlink(path));
     else if (!stats.isFile()) continue;
     else if (stats.size <= WHOLE_BYTES_MAX) hash.update(await readFile(path));

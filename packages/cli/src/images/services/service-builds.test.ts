@@ -1,5 +1,13 @@
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { realClock } from "@sagong/base/real";
@@ -13,6 +21,8 @@ import { ServiceBuilds } from "./service-builds.js";
 let dir = "";
 /** Lines that the last round has printed. */
 let said: string[] = [];
+/** Digest of the inputs of the first service in the last round. */
+let inputs: string | undefined;
 
 function write(name: string, text: string): void {
   mkdirSync(dirname(join(dir, name)), { recursive: true });
@@ -56,11 +66,14 @@ beforeEach(async () => {
 });
 
 /** Runs one round of builds. Resolves with the arguments of each build. */
-async function build(compose: string, { isForced = false, env = {} } = {}): Promise<string[]> {
+async function build(
+  compose: string,
+  { isForced = false, env = {}, folder = "shop" } = {},
+): Promise<string[]> {
   write("calls", "");
-  write("shop/compose.yaml", compose);
+  write(`${folder}/compose.yaml`, compose);
   said = [];
-  const paths = [join(dir, "shop/compose.yaml")];
+  const paths = [join(dir, folder, "compose.yaml")];
   const environment = { PATH: join(dir, "bin"), TMPDIR: dir, HOME: dir, ...env };
   const { workloads } = importFiles({
     paths,
@@ -75,11 +88,14 @@ async function build(compose: string, { isForced = false, env = {} } = {}): Prom
         io,
         clock: realClock(),
         say: (line) => said.push(line),
-        dataDir: join(dir, "shop/.sagong"),
+        dataDir: join(dir, folder, ".sagong"),
         storeFolder: join(dir, "store"),
         isForced,
       });
-      await Promise.all(workloads.map((one) => builds.imageOf(one))).catch((e) => (failure = e));
+      await Promise.all(workloads.map((one) => builds.resultOf(one))).then(
+        ([first]) => (inputs = first?.inputs),
+        (error) => (failure = error),
+      );
       await builds.close();
       return 0;
     },
@@ -137,9 +153,52 @@ it("builds only after one of the build's inputs has changed", async () => {
   expect(await build("services: {web: {build: {args: [A=1]}}}")).toHaveLength(1);
 });
 
+it("gives a copy in another folder the same digest of inputs, until an input differs", async () => {
+  const compose = `services:
+  web: {build: {context: web, additional_contexts: {base: "service:base", more: ./more}}}
+  base: {build: {context: base, dockerfile: Other}}`;
+  write("shop/web/Dockerfile", "FROM base");
+  write("shop/base/Other", "FROM debian");
+  write("shop/more/a.txt", "");
+  write("images", "one docker.io/library/debian:latest\n");
+  await build(compose);
+  const seen = [inputs];
+  cpSync(join(dir, "shop"), join(dir, "copy/shop"), { recursive: true });
+  // The other machine has built its own base image.
+  write("images", "sha256:one debian:latest\nother localhost/shop-base:latest\n");
+  expect(await build(compose, { folder: "copy/shop" })).toHaveLength(2);
+  expect(inputs).toBe(seen[0]);
+  expect(await build(compose, { folder: "copy/shop" })).toEqual([]);
+  expect(inputs).toBe(seen[0]);
+  for (const [name, text] of [
+    ["shop/web/a.txt", ""],
+    ["shop/more/a.txt", "1"],
+    ["shop/base/a.txt", ""],
+    ["images", "two debian:latest\n"],
+  ] as const) {
+    write(name, text);
+    await build(compose);
+    expect([undefined, ...seen]).not.toContain(inputs);
+    seen.push(inputs);
+  }
+});
+
+it.each([
+  ["a tag that the builder does not list", "FROM debian", "{context: .}"],
+  ["a download", "FROM scratch\nADD https://example.invalid/a /", "{context: .}"],
+  ["a secret argument", "FROM scratch", "{args: [NPM_TOKEN=abcdefgh]}"],
+  ["a build without the cache", "FROM scratch", "{no_cache: true}"],
+  ["a build that pulls", "FROM scratch", "{pull: true}"],
+])("has no digest of inputs for %s", async (_title, dockerfile, settings) => {
+  write("shop/Dockerfile", dockerfile);
+  expect(await build(`services: {web: {build: ${settings}}}`)).toHaveLength(1);
+  expect(inputs).toBeUndefined();
+});
+
 it("builds again if a file changed during the build, even if the change was undone", async () => {
   write("during", "echo new >shop/a.txt");
   await build(WEB);
+  expect(inputs).toBeUndefined();
   write("during", "");
   write("shop/a.txt", "");
   expect(await build(WEB)).toHaveLength(1);

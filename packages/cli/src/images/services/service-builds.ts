@@ -9,7 +9,7 @@ import { readDockerfile } from "./build-files.js";
 import type { BuilderImage } from "./build-inputs.js";
 import { findNeededBuilds, planBuilds, type PlannedBuild } from "./plan-builds.js";
 import { type BuildContext, BuildError } from "./run-build.js";
-import { updateImage } from "./update-image.js";
+import { type UpdateContext, type UpdatedImage, updateImage } from "./update-image.js";
 
 export interface ServiceBuildsOptions extends BuildContext {
   /** Whether images are built even without a change. */
@@ -27,7 +27,7 @@ export class ServiceBuilds {
   readonly startedMs: number;
   readonly #options: ServiceBuildsOptions;
   readonly #planned: readonly PlannedBuild[];
-  readonly #started = new Map<PlannedBuild, Promise<NamedImage["target"]>>();
+  readonly #started = new Map<PlannedBuild, Promise<UpdatedImage>>();
   readonly #ending = new AbortController();
   readonly #waiting: (() => void)[] = [];
   #running = 0;
@@ -47,11 +47,16 @@ export class ServiceBuilds {
   }
 
   /** Resolves with the current image of a service with `build`. Throws `BuildError`. */
-  async imageOf({ sourceName, container: { image = "" } }: Workload): Promise<NamedImage> {
+  async imageOf(workload: Workload): Promise<NamedImage> {
+    const { mediaType, digest, size } = (await this.resultOf(workload)).target;
+    return { name: fullName(workload.container.image ?? ""), target: { mediaType, digest, size } };
+  }
+
+  /** Like `imageOf()`, but also tells what the image was built from. */
+  async resultOf({ sourceName }: Workload): Promise<UpdatedImage> {
     const planned = this.#planned.find(({ services }) => services.includes(sourceName));
     if (!planned) throw new BuildError(`${sourceName} has no build`);
-    const { mediaType, digest, size } = await this.#update(planned, []);
-    return { name: fullName(image), target: { mediaType, digest, size } };
+    return this.#update(planned, []);
   }
 
   /** Cancels the builds that still run. */
@@ -61,7 +66,7 @@ export class ServiceBuilds {
   }
 
   /** `users` are the builds that wait for this one. */
-  #update(planned: PlannedBuild, users: readonly PlannedBuild[]): Promise<NamedImage["target"]> {
+  #update(planned: PlannedBuild, users: readonly PlannedBuild[]): Promise<UpdatedImage> {
     const known = this.#started.get(planned);
     if (known) return known;
     const path = [...users, planned];
@@ -69,13 +74,18 @@ export class ServiceBuilds {
       const circle = path.map(({ services }) => services[0]).join(" → ");
       return Promise.reject(new BuildError(`the images are built from each other: ${circle}`));
     }
-    const needed = findNeededBuilds(planned, this.#planned).map((one) => this.#update(one, path));
-    const started = Promise.all(needed).then(() => this.#updateWhenSlotFree(planned));
+    const needed = findNeededBuilds(planned, this.#planned).map((one) =>
+      this.#update(one, path).then(({ inputs }) => ({ tags: one.tags, inputs })),
+    );
+    const started = Promise.all(needed).then((all) => this.#updateWhenSlotFree(planned, all));
     this.#started.set(planned, started);
     return started;
   }
 
-  async #updateWhenSlotFree(planned: PlannedBuild): Promise<NamedImage["target"]> {
+  async #updateWhenSlotFree(
+    planned: PlannedBuild,
+    needed: UpdateContext["needed"],
+  ): Promise<UpdatedImage> {
     const { io, clock, isForced = false, storeFolder = defaultStoreFolder(io.env) } = this.#options;
     if (this.#running < BUILDS_MAX) this.#running++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
@@ -85,6 +95,7 @@ export class ServiceBuilds {
         ...this.#options,
         store: await ImageStore.open(storeFolder, clock),
         isForced,
+        needed,
         isBase: this.#planned.some((one) => findNeededBuilds(one, [planned]).length > 0),
         listBuilderImages: () => (this.#builderImages ??= this.#listBuilderImages()),
         onBuilt: () => (this.#builderImages = undefined),

@@ -2,6 +2,7 @@
 import { errorText } from "@sagong/base";
 import type { ImageStore, NamedImage } from "@sagong/node/images";
 import { fullName } from "../run-builder.js";
+import { ignoredPatterns } from "./build-files.js";
 import {
   type BuilderImage,
   type BuildInputs,
@@ -15,6 +16,7 @@ import {
   withRecord,
 } from "./build-inputs.js";
 import type { PlannedBuild } from "./plan-builds.js";
+import { type BuildSources, portableInputs } from "./portable-inputs.js";
 import { type BuildContext, runBuild } from "./run-build.js";
 
 export interface UpdateContext extends BuildContext {
@@ -23,6 +25,7 @@ export interface UpdateContext extends BuildContext {
   readonly isForced: boolean;
   /** Whether other builds need the image in the builder's store. */
   readonly isBase: boolean;
+  readonly needed: BuildSources["needed"];
   readonly listBuilderImages: () => Promise<readonly BuilderImage[]>;
   /** Called when the builder has ended, because the builder's images have changed by then. */
   readonly onBuilt: () => void;
@@ -32,13 +35,20 @@ interface InputsSnapshot {
   readonly inputs: BuildInputs;
   readonly record: InputsRecord;
   readonly builderImages: readonly BuilderImage[];
+  readonly portable: string | undefined;
+}
+
+export interface UpdatedImage {
+  readonly target: NamedImage["target"];
+  /** See `portableInputs()`. */
+  readonly inputs: string | undefined;
 }
 
 /** Resolves with the image, which has all the names of the build. */
 export async function updateImage(
   planned: PlannedBuild,
   context: UpdateContext,
-): Promise<NamedImage["target"]> {
+): Promise<UpdatedImage> {
   const { store, isForced } = context;
   const names = planned.tags.map(fullName);
   const known = await store.list();
@@ -52,14 +62,14 @@ export async function updateImage(
     if (found && (!context.isBase || (isNamed && isInBuilder))) {
       if (!isNamed || recordOf(found)?.stats !== before.record.stats)
         await store.name([...new Set(names)], withRecord(found.target, before.record));
-      return found.target;
+      return { target: found.target, inputs: before.portable };
     }
   }
   const { target } = await runBuild(planned, store, context).finally(context.onBuilt);
-  const record =
-    before && (await tryToRead(planned, context, () => confirmRecord(planned, before, context)));
-  if (record) await store.name([...new Set(names)], withRecord(target, record));
-  return target;
+  const after =
+    before && (await tryToRead(planned, context, () => confirmInputs(planned, before, context)));
+  if (after) await store.name([...new Set(names)], withRecord(target, after.record));
+  return { target, inputs: isForced ? undefined : after?.portable };
 }
 
 async function snapshotInputs(
@@ -73,15 +83,18 @@ async function snapshotInputs(
   const builderImages = needsList ? await context.listBuilderImages() : [];
   const bases = digestOfBases(planned, builderImages);
   const record = await describeInputs(inputs, { bases, known }, context.io.signal);
-  return { inputs, record, builderImages };
+  const { needed, dataDir } = context;
+  const ignored = ignoredPatterns(planned.build, dataDir);
+  const sources = { content: record.content, builderImages, ignored, needed };
+  return { inputs, record, builderImages, portable: portableInputs(planned, sources) };
 }
 
 /** Undefined if an input has changed during the build: the image may contain either version. */
-async function confirmRecord(
+async function confirmInputs(
   planned: PlannedBuild,
   before: InputsSnapshot,
   context: UpdateContext,
-): Promise<InputsRecord | undefined> {
+): Promise<InputsSnapshot | undefined> {
   const after = await snapshotInputs(planned, [], { ...context, isBase: false });
   const isSame =
     after?.inputs.settings === before.inputs.settings &&
@@ -93,7 +106,7 @@ async function confirmRecord(
     const ids = idsOf(name, before.builderImages).join();
     return ids === "" || ids === idsOf(name, after.builderImages).join();
   });
-  return hasSameBases ? after.record : undefined;
+  return hasSameBases ? after : undefined;
 }
 
 /** If an input cannot be read, the image is simply built. The builder may not need that input. */
