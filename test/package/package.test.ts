@@ -20,10 +20,11 @@ import { retryUntil } from "../support/until.js";
 
 const root = repositoryRoot();
 const PORT_OFFSET = 1_000;
-/** Shipped files: the program, shared chunks, the web console's page, data, types, licences. */
+/** Shipped files: the program, its chunks, the console, data, install scripts, types, licences. */
 const SHIPPED =
-  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway|kubernetes|snapshot)-[0-9.]+\.json|LICENCES\.txt))$/;
-const PACKED_BYTES_MAX = 2_500_000;
+  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway|kubernetes|snapshot)-[0-9.]+\.json|LICENCES\.txt))$/;
+/** Catches files and libraries that get into the package by accident. It has 2.6 MB. */
+const PACKED_BYTES_MAX = 2_800_000;
 /** Packing compiles and bundles, while other tests run. */
 const PACK_LIMIT_MS = 300_000;
 
