@@ -14,6 +14,7 @@ import { root } from "../../lib/prepare.mjs";
 
 const START_LIMIT_MS = 60_000;
 const STOP_LIMIT_MS = 20_000;
+const QUOTA_BYTES = 8 * 2 ** 30;
 const POLL_MS = 50;
 /**
  * Length of a clock tick in which Linux counts CPU time (`getconf CLK_TCK`). The same on every
@@ -45,7 +46,7 @@ export class Cluster {
    * @param {Kind} kind
    * @param {{
    *   folder: string, ports: readonly number[], profile: string | undefined, checkout?: string, etcd?: string,
-   *   flags: import("../store/loads/load.mjs").SuiteFlags & { maxTxnOps?: number },
+   *   flags: import("../store/loads/load.mjs").SuiteFlags & { maxTxnOps?: number, quotaBytes?: number },
    * }} options `ports`: two for each member; `checkout`: default is this checkout; `etcd`: its program
    */
   constructor(kind, { folder, ports, profile, checkout = root, etcd = "etcd", flags }) {
@@ -79,7 +80,7 @@ export class Cluster {
           "--heartbeat-interval=100",
           "--election-timeout=1000",
           `--snapshot-count=${flags.snapshotCount}`,
-          "--quota-backend-bytes=8589934592",
+          `--quota-backend-bytes=${flags.quotaBytes ?? QUOTA_BYTES}`,
           `--log-level=${flags.logLevel}`,
           ...(flags.maxTxnOps === undefined ? [] : [`--max-txn-ops=${flags.maxTxnOps}`]),
         ],

@@ -97,7 +97,7 @@ function goalText({ goal, limit, unit, isReached }) {
  * Aligns the first column to the left and the others to the right.
  * @param {readonly (readonly string[])[]} rows
  */
-function alignColumns(rows) {
+export function alignColumns(rows) {
   const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
   return rows.map((row) =>
     row

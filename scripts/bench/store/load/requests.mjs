@@ -225,6 +225,52 @@ export class TxnRequests {
 }
 
 /**
+ * Puts a key if it has a mod revision. The store does the work of a Kubernetes update, but the
+ * client can choose any existing key without knowing its revision.
+ * @implements {Requests}
+ */
+export class UpdateRequests {
+  path = "/etcdserverpb.KV/Txn";
+  #framed;
+  #slots;
+  #reader = new FieldReader();
+
+  /** @param {Keys} keys @param {number} valueBytes */
+  constructor(keys, valueBytes) {
+    const [key, value] = [keyOf(keys, 0), valueOf(valueBytes)];
+    const exists = Compare.create({
+      result: CompareResult.GREATER,
+      target: CompareTarget.MOD,
+      key,
+      targetUnion: { kind: "modRevision", value: 0 },
+    });
+    const message = TxnRequest.create({
+      compare: [exists],
+      success: [{ request: { kind: "requestPut", value: PutRequest.create({ key, value }) } }],
+    });
+    this.#framed = withPrefix(TxnRequest.encode(message));
+    const put = this.#framed.subarray(this.#framed.lastIndexOf(key));
+    this.#slots = [new KeySlot(this.#framed, keys), new KeySlot(put, keys)];
+  }
+
+  /** @param {number} key */
+  next(key) {
+    for (const slot of this.#slots) slot.write(key);
+    return this.#framed;
+  }
+
+  /** Checks that the compare succeeded. @type {Requests["isAnswer"]} */
+  isAnswer(bytes, start, end) {
+    const reader = this.#reader.over(bytes, start, end);
+    for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+      if (tag === varintField(2)) return reader.varint() === 1;
+      reader.skip(tag);
+    }
+    return false;
+  }
+}
+
+/**
  * Returns the revision in a ResponseHeader.
  * @type {(bytes: Buffer, start: number, end: number) => number}
  */

@@ -6,9 +6,15 @@
  */
 import { openConnection } from "./connection.mjs";
 import { Histogram } from "./histogram.mjs";
-import { LargeRangeRequests, PutRequests, RangeRequests, TxnRequests } from "./requests.mjs";
+import {
+  LargeRangeRequests,
+  PutRequests,
+  RangeRequests,
+  TxnRequests,
+  UpdateRequests,
+} from "./requests.mjs";
 
-/** @typedef {"put" | "range linearizable" | "range serializable" | "txn" | "range of all"} CallKind */
+/** @typedef {"put" | "range linearizable" | "range serializable" | "txn" | "update" | "range of all"} CallKind */
 
 /**
  * @typedef {object} CallsJob
@@ -20,6 +26,7 @@ import { LargeRangeRequests, PutRequests, RangeRequests, TxnRequests } from "./r
  * @property {"random" | "sequential" | "own"} order how a call's key is chosen; `own`: each
  * concurrent call always uses the same key
  * @property {number} valueBytes
+ * @property {number} [seed] start of the random choices, above 0; default: the same in each run
  * @property {number} [seconds] time during which new calls start
  * @property {number} [requests] number of calls
  */
@@ -68,7 +75,7 @@ class CallLoop {
   #underWay = 0;
   #beganAt = 0;
   #endsAt = Infinity;
-  #chance = new Xorshift();
+  #chance;
   #kinds;
   /** @type {(value: void) => void} */
   #done = () => {};
@@ -82,6 +89,7 @@ class CallLoop {
   constructor(job, connections) {
     this.#job = job;
     this.#connections = connections;
+    this.#chance = new Xorshift(job.seed);
     // Each kind appears in a list of ten as often as its weight says, for example 80/20.
     this.#kinds = Object.entries(job.mix).flatMap(([kind, weight]) =>
       Array.from({ length: weight }, () => /** @type {CallKind} */ (kind)),
@@ -238,6 +246,7 @@ function requestsOf({ mix, keys, valueBytes }) {
     "range linearizable": () => new RangeRequests(keys, { serializable: false }),
     "range serializable": () => new RangeRequests(keys, { serializable: true }),
     txn: () => new TxnRequests(keys, valueBytes),
+    update: () => new UpdateRequests(keys, valueBytes),
     "range of all": () => new LargeRangeRequests(keys, { count: keys.count }),
   };
   return Object.fromEntries(
@@ -249,11 +258,13 @@ function requestsOf({ mix, keys, valueBytes }) {
 /** @typedef {import("./connection.mjs").CallHandler} CallHandler */
 /** @typedef {import("./requests.mjs").Requests} Requests */
 
-/**
- * A pseudo-random sequence (32-bit xorshift) that is the same in each run and for both products.
- */
+/** A pseudo-random sequence (32-bit xorshift). */
 export class Xorshift {
-  #state = 0x9e3779b9;
+  #state;
+
+  constructor(seed = 0x9e3779b9) {
+    this.#state = seed;
+  }
 
   /** @param {number} limit */
   below(limit) {

@@ -3,6 +3,7 @@
 import { CALL_LOADS } from "./call-loads.mjs";
 import { GENERATOR_CHECKS } from "./generator-checks.mjs";
 import { FAILOVER_LOADS } from "./failover-loads.mjs";
+import { FILLED_LOADS } from "./filled-loads.mjs";
 import { H2LOAD_LOADS } from "./h2load-loads.mjs";
 import { LARGE_LOADS } from "./large-loads.mjs";
 import { STALL_LOADS } from "./stall-loads.mjs";
@@ -17,6 +18,7 @@ export const ALL_LOADS = [
   ...WATCH_LOADS,
   ...FAILOVER_LOADS,
   ...LARGE_LOADS,
+  ...FILLED_LOADS,
   ...STALL_LOADS,
   ...GENERATOR_CHECKS,
 ];
@@ -28,7 +30,9 @@ export const ALL_LOADS = [
  */
 export function chooseLoads(all, { only, stalls, checkGenerator }) {
   if (checkGenerator) return GENERATOR_CHECKS;
-  if (only.length === 0) return all.filter(({ suite }) => stalls || suite !== "stalls");
+  if (only.length === 0) {
+    return all.filter(({ suite }) => suite !== "filled" && (stalls || suite !== "stalls"));
+  }
   const names = all.map(({ name }) => name);
   const isMeant = (/** @type {string} */ name, /** @type {string} */ word) =>
     name === word || (name.includes(word) && !names.includes(word));

@@ -7,9 +7,11 @@ const FLAGS = { only: [], stalls: false, checkGenerator: false };
 const names = (flags) => chooseLoads(ALL_LOADS, { ...FLAGS, ...flags }).map(({ name }) => name);
 
 describe("chooseLoads()", () => {
-  it("selects all loads except the stalls, which --stalls adds", () => {
+  it("selects the stalls only with --stalls, and the filled store only by name", () => {
     expect(names({}).filter((name) => name.startsWith("stalls"))).toEqual([]);
-    expect(names({ stalls: true })).toEqual(ALL_LOADS.map(({ name }) => name));
+    expect(names({ stalls: true })).toEqual(
+      ALL_LOADS.map(({ name }) => name).filter((name) => !name.startsWith("filled")),
+    );
   });
 
   it("matches a full name exactly, and any other word as a substring", () => {
@@ -17,6 +19,7 @@ describe("chooseLoads()", () => {
     expect(names({ only: ["serializable", "txn"] })).toEqual([
       "range serializable@100",
       "txn@100",
+      "filled txn@100",
       "generator range serializable@100",
     ]);
     expect(() => names({ only: ["putt"] })).toThrow("--only putt: expected part of a load's name");

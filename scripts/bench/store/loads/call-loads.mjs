@@ -15,7 +15,7 @@ import { check, checkNoneRefused, leaderOf, runWithStableLeader, withStore } fro
 /** Keys for loads that write and read many keys. */
 const KEYS = { prefix: "bench/many/", count: 10_000, bytes: 32 };
 /** Kinds of calls that write. */
-const WRITES = ["put", "txn"];
+const WRITES = ["put", "txn", "update"];
 /** Cluster sizes with several members, over which calls can be spread. */
 const SEVERAL = [3, 5];
 

@@ -4,9 +4,9 @@
  * keys. The keys are put once per product, one by one as clients do.
  */
 import { RangeRequest } from "@sagong/kv/client";
-import { openConnection } from "../load/connection.mjs";
-import { withPrefix } from "../load/message-cutter.mjs";
+import { startAndRead } from "../../shared/first-answer.mjs";
 import { keyOf } from "../load/requests.mjs";
+import { check } from "../measure.mjs";
 import { ensureKeys, runCalls } from "./call-loads.mjs";
 
 /** @typedef {import("./load.mjs").Load} Load */
@@ -18,8 +18,6 @@ const RANGE_KEYS = 100_000;
 /** Time after the last put for deferred work and for returning memory to the system. */
 const SETTLE_MS = 5_000;
 const MIB = 1024 * 1024;
-const RESTART_LIMIT_MS = 120_000;
-const POLL_MS = 2;
 
 /** @param {number} count */
 export const largeKeys = (count) => ({ prefix: "bench/large/", count, bytes: KEY_BYTES });
@@ -86,39 +84,10 @@ async function restart(cluster, context) {
   const member = cluster.members[0];
   if (member === undefined) throw new Error("Cannot restart a cluster without members");
   await cluster.stopMember(member);
-  const message = RangeRequest.create({ key: keyOf(keys, context.keys - 1) });
-  const framed = withPrefix(RangeRequest.encode(message));
-  const began = performance.now();
-  cluster.startMember(member);
-  while (!(await isAnswered(member.endpoint, framed))) {
-    if (performance.now() - began > RESTART_LIMIT_MS) {
-      // Rejects with the member's log.
-      await cluster.ready();
-      throw new Error(`${cluster.kind} did not read after ${RESTART_LIMIT_MS} ms`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
-  const ms = performance.now() - began;
+  const request = RangeRequest.create({ key: keyOf(keys, context.keys - 1) });
+  const { ms, response } = await startAndRead(cluster, member, request);
+  check(cluster, "keys were read", { asked: 1, done: response.kvs.length });
   await cluster.ready();
   await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
   return { ms, ...memoryOf(cluster) };
-}
-
-/** Whether a read returned a key. @param {string} endpoint @param {Buffer} framed */
-async function isAnswered(endpoint, framed) {
-  const connection = await openConnection(endpoint).catch(() => undefined);
-  if (connection === undefined) return false;
-  try {
-    return await new Promise((/** @type {(isAnswered: boolean) => void} */ resolve) => {
-      let bytes = 0;
-      connection.call("/etcdserverpb.KV/Range", framed, {
-        onMessage: (_, start, end) => {
-          bytes += end - start;
-        },
-        onEnd: (status) => resolve(status === 0 && bytes > KEY_BYTES),
-      });
-    });
-  } finally {
-    connection.close();
-  }
 }

@@ -38,7 +38,7 @@
  * @property {(cluster: Cluster, context: Context) => Promise<Measurement>} run rejects if a figure
  * would be wrong
  *
- * @typedef {"calls" | "watch" | "failover" | "large" | "stalls"} SuiteName loads of one suite
+ * @typedef {"calls" | "watch" | "failover" | "large" | "filled" | "stalls"} SuiteName loads of one suite
  *   run on the same clusters
  * @typedef {import("../../shared/clusters.mjs").Cluster} Cluster
  */

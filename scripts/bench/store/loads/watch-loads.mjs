@@ -72,7 +72,7 @@ function unpacedLoad(shape) {
         ...(goal === undefined ? {} : { goal }),
       },
     ],
-    run: (cluster, context) => run(shape, cluster, context, { window: shape.window }),
+    run: (cluster, context) => runWatch(shape, cluster, context, { window: shape.window }),
   };
 }
 
@@ -92,7 +92,7 @@ function pacedLoad(shape) {
       const events = Math.round(rate * shape.watchersPerKey).toLocaleString("en");
       context.say(`${shape.name} paced: ${rate.toFixed(0)} puts/s, ${events} events/s`);
     },
-    run: (cluster, context) => run(shape, cluster, context, { rate }),
+    run: (cluster, context) => runWatch(shape, cluster, context, { rate }),
   };
 }
 
@@ -100,7 +100,7 @@ function pacedLoad(shape) {
 async function findSustainedRate(shape, clusters, context) {
   let rate = Infinity;
   for (const cluster of clusters) {
-    const { writesPerSecond } = await run(shape, cluster, context, { window: shape.window });
+    const { writesPerSecond } = await runWatch(shape, cluster, context, { window: shape.window });
     rate = Math.min(rate, FIRST_SHARE * writesPerSecond);
   }
   for (let step = 1; step < SEARCH_STEPS_MAX; step++) {
@@ -113,19 +113,19 @@ async function findSustainedRate(shape, clusters, context) {
 /** @type {(shape: Shape, clusters: readonly Cluster[], context: Context, rate: number) => Promise<boolean>} */
 async function isSustained(shape, clusters, context, rate) {
   for (const cluster of clusters) {
-    const { p99Ms } = await run(shape, cluster, context, { rate });
+    const { p99Ms } = await runWatch(shape, cluster, context, { rate });
     if (p99Ms > SUSTAINED_P99_MS) return false;
   }
   return true;
 }
 
 /**
- * @param {Shape} shape
+ * @param {Pick<Shape, "name" | "keys" | "watchersPerKey">} shape
  * @param {Cluster} cluster
  * @param {Context} context
  * @param {{ window: number } | { rate: number }} pace
  */
-export async function run(shape, cluster, { generator, seconds, valueBytes }, pace) {
+export async function runWatch(shape, cluster, { generator, seconds, valueBytes }, pace) {
   const { endpoint } = await leaderOf(cluster);
   const { keys, watchersPerKey } = shape;
   const { result, revisions, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
