@@ -16,6 +16,7 @@ import { addCompactionCommand } from "./commands/compaction.js";
 import { addConcurrencyCommands } from "./commands/concurrency.js";
 import { addDelCommand } from "./commands/del.js";
 import { addEndpointCommands } from "./commands/endpoint.js";
+import { addFollowCommands } from "./commands/follow.js";
 import { addGetCommand } from "./commands/get.js";
 import { makeCommandGroup } from "./commands/group.js";
 import { addLeaseCommands } from "./commands/lease.js";
@@ -79,6 +80,7 @@ function kvProgram(args: readonly string[], io: Io): Program {
   addSnapshotCommands(program, withSession, { namesEndpoints: hasEndpointsFlag(args) });
   addBackupCommand(program, withSession);
   addMigrateCommand(program, withSession);
+  addFollowCommands(program, withSession);
   addMaintenanceCommands(program, withSession);
   addConcurrencyCommands(program, withSession);
   addAuthCommands(program, withSession);

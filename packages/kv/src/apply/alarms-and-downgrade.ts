@@ -1,6 +1,7 @@
 /**
- * Cluster-wide state: the alarms and any downgrade in progress. This state is the same on every
- * member. It is stored in the applied mark, so it is always consistent with the data.
+ * Cluster-wide state: the alarms, any downgrade in progress, and whether the store follows an etcd.
+ * This state is the same on every member. It is stored in the applied mark, so it is always
+ * consistent with the data.
  *
  * Alarms refuse requests as in etcd: CORRUPT refuses changes of keys and leases, NOSPACE refuses
  * requests that need space. Reads continue to work.
@@ -14,13 +15,20 @@ import {
   DowngradeAction,
   type DowngradeRequest,
 } from "../gen/rpc.js";
-import type { AppliedMark, DamageReport } from "../gen/store.js";
+import type { AppliedMark, DamageReport, FollowState } from "../gen/store.js";
 import type { RequestType } from "./request-types.js";
 
 export class AlarmsAndDowngrade {
   #alarms: readonly AlarmMember[] = [];
   #downgradeTarget = "";
   #damaged: readonly bigint[] = [];
+  /** Undefined if the store has never followed an etcd. */
+  follow: FollowState | undefined;
+
+  /** Whether the store is a read-only copy of an etcd. */
+  get isFollowing(): boolean {
+    return this.follow !== undefined && this.follow.promotedAt === 0;
+  }
 
   get alarms(): readonly AlarmMember[] {
     return this.#alarms;
@@ -43,7 +51,9 @@ export class AlarmsAndDowngrade {
     alarms,
     downgradeTarget,
     damaged,
-  }: Pick<AppliedMark, "alarms" | "downgradeTarget" | "damaged">): void {
+    follow,
+  }: Pick<AppliedMark, "alarms" | "downgradeTarget" | "damaged" | "follow">): void {
+    this.follow = follow;
     this.#damaged = damaged;
     this.#alarms = alarms;
     this.#downgradeTarget = downgradeTarget;

@@ -72,7 +72,17 @@ export class Applier {
     const { auth, declarations } = this.#state;
     // An alarm is reported before a missing permission, as in etcd 3.6.
     if (declarations.alarms.length > 0) declarations.check(type, value);
+    if (declarations.isFollowing && isClientChange(kind, value)) {
+      throw new StoreError("notSupportedForLearner");
+    }
     if (auth.isEnabled) type.authorize(this.#rights, requester, value);
     return type.apply(this.#state, value, context);
   }
+}
+
+/** Whether the request changes keys, leases or users, and does not come from a followed etcd. */
+function isClientChange(kind: RequestKind, request: Requests[RequestKind]): boolean {
+  // The kind determines the type of the request.
+  if (kind === "auth") return (request as Requests["auth"]).request?.kind !== "login";
+  return kind !== "follow" && REQUEST_TYPES[kind].changesData;
 }

@@ -38,6 +38,7 @@ import {
 import {
   AuthRequest,
   DamageReport,
+  FollowStep,
   type InternalRequest,
   LeaseRevocation,
   MemberAttributes,
@@ -47,6 +48,7 @@ import type { Lessor } from "../lease/lessor.js";
 import type { Backend } from "../mvcc/backend.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
+import { applyFollowStep, type FollowResponse } from "./follow-operations.js";
 import type { KeyOperations } from "./key-operations.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ChecksumRecords } from "./served-records.js";
@@ -70,6 +72,7 @@ export interface Responses {
   readonly alarm: AlarmResponse;
   readonly downgrade: DowngradeResponse;
   readonly damage: EmptyResponse;
+  readonly follow: FollowResponse;
 }
 
 export interface EmptyResponse {
@@ -121,6 +124,8 @@ export interface RequestType<Request, Response> {
   readonly changesData: boolean;
   /** Space that the request needs. If it is more than 0, a full store and the alarm NOSPACE refuse the request. */
   readonly costBytes: (request: Request) => number;
+  /** Maximum size of the encoded request. Default: `--max-request-bytes`. */
+  readonly bytesMax?: number;
   /** The part of `costBytes` that is on the heap. Default: all of `costBytes`. */
   readonly heapBytes?: (request: Request) => number;
   /** Throws `StoreError` before it changes anything if the request is refused. */
@@ -279,6 +284,19 @@ export const REQUEST_TYPES: {
       if (request.comparisonId !== 0) state.served.record(request.comparisonId, state);
       return { header: undefined };
     },
+  },
+  follow: {
+    field: 15,
+    message: FollowStep,
+    isKnownToAll: false,
+    method: NO_METHOD,
+    authorize: isAllowed,
+    changesData: true,
+    // The member asks the quota before it proposes a revision (follow/replay-revisions.ts).
+    costBytes: needsNoSpace,
+    // One small request to the source may delete a million keys, and each of them is an event.
+    bytesMax: 256 * 1024 * 1024,
+    apply: applyFollowStep,
   },
 };
 

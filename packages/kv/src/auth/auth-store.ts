@@ -9,14 +9,14 @@
  */
 import { decodeUtf8, encodeUtf8, equalBytes, unreachable } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
-import { type Permission, PermissionType, type Role, type User } from "../gen/auth.js";
+import { type Permission, PermissionType, Role, User } from "../gen/auth.js";
 import type {
   AuthRoleGrantPermissionRequest,
   AuthRoleRevokePermissionRequest,
   AuthUserAddRequest,
   AuthUserChangePasswordRequest,
 } from "../gen/rpc.js";
-import type { AuthRequest } from "../gen/store.js";
+import type { AuthRequest, CopiedUsers } from "../gen/store.js";
 import type { Backend } from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { AuthRecords } from "./auth-records.js";
@@ -120,6 +120,30 @@ export class AuthStore {
     this.#rights.clear();
     // etcd increments the revision when authentication is disabled, but not when it is enabled.
     if (change.kind !== "enable") this.#revision++;
+    this.#records.putState({ enabled: this.isEnabled, revision: this.#revision });
+  }
+
+  /**
+   * Replaces all users and roles by those of a followed etcd. Users stay logged in if their
+   * password is the same. The caller commits the backend's batch.
+   */
+  replace({ users, roles, state }: CopiedUsers): void {
+    const passwords = new Map(users.map(({ name, password }) => [decodeUtf8(name), password]));
+    for (const [name, { password }] of this.#users) {
+      const next = passwords.get(name);
+      if (!next || !equalBytes(next, password)) this.tokens.revokeTokensOf(name);
+      this.#records.deleteUser(name);
+    }
+    for (const name of this.#roles.keys()) this.#records.deleteRole(name);
+    this.#users.clear();
+    this.#roles.clear();
+    this.#rights.clear();
+    // The records are copied, because views would keep the whole log entry in memory.
+    for (const user of users) this.#putUser(User.decode(User.encode(user)));
+    for (const role of roles) this.#putRole(Role.decode(Role.encode(role)));
+    this.isEnabled = state?.enabled ?? false;
+    this.#revision = state?.revision ?? FIRST_REVISION;
+    if (!this.isEnabled) this.tokens.clear();
     this.#records.putState({ enabled: this.isEnabled, revision: this.#revision });
   }
 

@@ -16,7 +16,7 @@ import { deriveIdentity } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
-import { AppliedMark, LeaseRecord } from "../gen/store.js";
+import { AppliedMark, type FollowState, LeaseRecord } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
 import { APPLIED_MARK_KEY, leaseKey } from "../mvcc/backend.js";
 import { BLOCKS_CHECK_KEY } from "../mvcc/blocks-check.js";
@@ -39,6 +39,8 @@ export interface RestoreOptions {
    * repeat `initialCluster` and `initialClusterToken`.
    */
   readonly keepsIdentity?: boolean | undefined;
+  /** Set if the store will follow the etcd that the contents come from. */
+  readonly follow?: FollowState | undefined;
 }
 
 export interface RestoreResult {
@@ -103,7 +105,7 @@ async function writeMemberData(
 async function writeState(
   medium: StateMedium,
   contents: StoreContents,
-  { bumpRevision }: RestoreOptions,
+  { bumpRevision, follow }: RestoreOptions,
 ): Promise<RestoreResult> {
   const authCheck = writeUsers(medium, contents);
   const leasesCheck = writeLeases(medium, contents);
@@ -121,7 +123,7 @@ async function writeState(
   const compactRevision = bumpRevision > 0 ? revision : contents.compactRevision;
   const checks = { leasesCheck, authCheck };
   // Alarms are not restored: they belong to the cluster that the snapshot comes from.
-  const mark = AppliedMark.create({ ...START, revision, compactRevision, ...checks });
+  const mark = AppliedMark.create({ ...START, revision, compactRevision, follow, ...checks });
   medium.put(BLOCKS_CHECK_KEY, log.check.encode());
   medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));
   medium.commit();

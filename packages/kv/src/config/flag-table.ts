@@ -9,6 +9,7 @@ import { UNSUPPORTED } from "./flags/unsupported.js";
 import { AUTH, type AuthFlags } from "./flags/auth.js";
 import { CLUSTERING, type ClusteringFlags } from "./flags/clustering.js";
 import { EXPERIMENTAL, type ExperimentalFlags } from "./flags/experimental.js";
+import { FOLLOW, type FollowFlags } from "./flags/follow.js";
 import { LOGGING, type LoggingFlags } from "./flags/logging.js";
 import { MAINTENANCE, type MaintenanceFlags } from "./flags/maintenance.js";
 import { MEMBER, type MemberFlags } from "./flags/member.js";
@@ -24,6 +25,7 @@ export interface StoreFlags
     AuthFlags,
     LoggingFlags,
     MaintenanceFlags,
+    FollowFlags,
     ExperimentalFlags {}
 
 export type FlagName = keyof StoreFlags;
@@ -42,6 +44,7 @@ export const FLAG_GROUPS: readonly TitledFlags[] = [
   AUTH,
   LOGGING,
   MAINTENANCE,
+  FOLLOW,
   EXPERIMENTAL,
   UNSUPPORTED,
 ];
@@ -78,6 +81,7 @@ export function buildConfig(flags: StoreFlags, isGiven: GivenFlags<StoreFlags>):
     ...AUTH.read(flags, isGiven),
     ...LOGGING.read(flags, isGiven),
     ...MAINTENANCE.read(flags, isGiven),
+    ...FOLLOW.read(flags, isGiven),
     ...EXPERIMENTAL.read(flags, isGiven),
   };
 }

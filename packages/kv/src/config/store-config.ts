@@ -6,6 +6,7 @@
 import { AUTH, type AuthConfig } from "./flags/auth.js";
 import { CLUSTERING, type ClusteringConfig } from "./flags/clustering.js";
 import { EXPERIMENTAL, type ExperimentalConfig } from "./flags/experimental.js";
+import { FOLLOW, type FollowConfig } from "./flags/follow.js";
 import { LOGGING, type LoggingConfig } from "./flags/logging.js";
 import { MAINTENANCE, type MaintenanceConfig } from "./flags/maintenance.js";
 import { MEMBER, type MemberConfig } from "./flags/member.js";
@@ -23,11 +24,12 @@ export interface StoreConfig
     AuthConfig,
     LoggingConfig,
     MaintenanceConfig,
+    FollowConfig,
     ExperimentalConfig {}
 
 /** Returns the first error in `config` as one sentence, or undefined if a member can be started with it. */
 export function checkStoreConfig(config: StoreConfig): string | undefined {
-  for (const group of [MEMBER, CLUSTERING, SECURITY, AUTH, LOGGING, MAINTENANCE, EXPERIMENTAL]) {
+  for (const group of [MEMBER, CLUSTERING, SECURITY, AUTH, LOGGING, MAINTENANCE, FOLLOW, EXPERIMENTAL]) {
     const wrong = group.check?.(config);
     if (wrong !== undefined) return wrong;
   }

@@ -77,7 +77,10 @@ export class RequestProposer {
   ): Deferred<Responses[Kind]> {
     const { proposals, maxRequestBytes, isBackedUp } = this.#parts;
     if (isBackedUp()) throw new StoreError("tooManyRequests");
-    if (body.length + ENVELOPE_BYTES > maxRequestBytes) throw new StoreError("requestTooLarge");
+    const bytes = body.length + ENVELOPE_BYTES;
+    if (bytes > maxRequestBytes && bytes > (REQUEST_TYPES[kind].bytesMax ?? 0)) {
+      throw new StoreError("requestTooLarge");
+    }
     const encoded = requester && Requester.encode(requester);
     // The applier answers each kind of request with its own type of response.
     return proposals.propose({ kind, body, requester: encoded }) as Deferred<Responses[Kind]>;

@@ -96,7 +96,7 @@ async function refuseEtcdDataDir(root: string, member: string): Promise<void> {
     `Cannot use the data directory ${root}: it holds the files of an original etcd, expected an empty one or our own. ` +
       `To take over its data, choose another --data-dir and fill that: with that etcd stopped, by ` +
       `\`sagong kv snapshot restore ${join(member, "snap", "db")} --skip-hash-check --data-dir=…\`; ` +
-      `or, from one that runs into a new store, by \`sagong kv migrate --from=URL\``,
+      `or, from one that runs, by \`sagong store --follow=URL\``,
   );
 }
 

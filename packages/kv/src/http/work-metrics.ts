@@ -39,6 +39,7 @@ const OPS: Readonly<Record<RequestKind, string>> = {
   alarm: "Alarm",
   downgrade: "DowngradeInfoSet",
   damage: "DamageReport",
+  follow: "FollowStep",
 };
 
 export function createWorkMetrics(registry: MetricsRegistry): WorkMetrics {

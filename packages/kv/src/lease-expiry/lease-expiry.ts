@@ -29,6 +29,8 @@ interface LeaseExpiryOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly electionTimeoutMs: number;
+  /** While this is true, no lease expires or is renewed. Call `resume` when it becomes false. */
+  readonly isSuspended?: () => boolean;
   /** Proposes the revocation. Rejects if it was not applied. */
   readonly revoke: (request: { readonly id: bigint; readonly term: number }) => Promise<void>;
 }
@@ -104,6 +106,11 @@ export class LeaseExpiry {
     };
   }
 
+  /** Gives every lease its full TTL if this member leads and was suspended. */
+  resume(): void {
+    this.#onStatusChange(this.#options.raft.status());
+  }
+
   close(): void {
     this.#closed = true;
     this.#unsubscribe();
@@ -157,6 +164,7 @@ export class LeaseExpiry {
     }
     const now = raft.status();
     if (this.#closed || now.role !== "leader" || now.term !== term) return;
+    if (this.#options.isSuspended?.()) return;
     this.#leadingTerm = term;
     // A former leader may still renew leases. In older releases, it does so until its own quorum
     // check ends its leadership. That can take up to two election timeouts after its last contact.

@@ -22,6 +22,7 @@ import type { StoreConfig } from "../config/store-config.js";
 import { hasEphemeralPort, type StoreUrl } from "../config/store-url.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
+import type { EtcdSource } from "../follow/etcd-source.js";
 import { registerEventLoopLag } from "../http/event-loop-lag.js";
 import type { AcceptSocket } from "../http/gateway-socket.js";
 import { registerNetworkMetrics } from "../http/network-metrics.js";
@@ -104,6 +105,7 @@ class Store implements RunningStore {
   readonly #fatalListeners = new Set<(error: unknown) => void>();
   readonly #listeners = new MemberListeners();
   #member: RunningMember | undefined;
+  #source: EtcdSource | undefined;
   #stopLagGauges: (() => void) | undefined;
   #isReady = false;
   #fatal: { readonly error: unknown } | undefined;
@@ -175,6 +177,7 @@ class Store implements RunningStore {
     const { authToken } = config;
     const jwtKeys = authToken?.kind === "jwt" ? await readJwtKeys(authToken) : undefined;
     const peers = { config, tls: tls.peer, clock, logger: this.#logger };
+    await this.#openSource();
     const identity = await findIdentity(disk, { ...peers, signal: this.#signal });
     const logger = this.#logger.with({ member: idText(identity.memberId) });
     this.#logger = logger;
@@ -189,6 +192,7 @@ class Store implements RunningStore {
       randomSeed: this.#randomSeed,
       heapBytes: this.#heapBytes,
       jwtKeys,
+      source: this.#source,
       afterCurrent: (callback) => process.nextTick(callback),
       defer: setImmediate,
       onRemoved: () => this.#closeClientPorts(),
@@ -216,6 +220,18 @@ class Store implements RunningStore {
   close(): Promise<void> {
     this.#closed ??= this.#close();
     return this.#closed;
+  }
+
+  /** Connects to the etcd of `--follow`, and copies it if this member has no data yet. */
+  async #openSource(): Promise<void> {
+    const config = this.#config;
+    if (!config.follow) return;
+    // Imported late: most members follow no etcd.
+    const { EtcdSource } = await import("../follow/etcd-source.js");
+    const { makeFirstCopy } = await import("../follow/first-copy.js");
+    const around = { clock: this.#clock, logger: this.#logger };
+    this.#source = new EtcdSource(config.follow, { ...around, dataDir: config.dataDir });
+    await makeFirstCopy(config, this.#source, { ...around, signal: this.#signal });
   }
 
   #openTls(): MemberTls {
@@ -277,6 +293,7 @@ class Store implements RunningStore {
     this.#stopLagGauges?.();
     if (alive) await this.#member?.handLeadershipOver();
     await this.#member?.close();
+    await this.#source?.close();
     if (alive) await this.#listeners.peer.close(0);
     await this.#member?.closeState().catch((error: unknown) => {
       // If a disk error has stopped the member, the database cannot be flushed either. The first

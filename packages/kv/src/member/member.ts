@@ -16,6 +16,7 @@ import { recordRefusal, recordRejoinPoint } from "../cluster/data-dir.js";
 import { idText } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { hasEphemeralPort } from "../config/store-url.js";
+import { checkFollowFlag } from "../follow/check-follow-flag.js";
 import { createRaftMetrics } from "../http/raft-metrics.js";
 import { createStoreMetrics, type StoreMetrics } from "../http/store-metrics.js";
 import { ClientActivity } from "../rpc/client-activity.js";
@@ -68,6 +69,7 @@ export async function startMember(
   const state = await openStateWithMetrics(config, { ...surroundings, metrics, onFatal });
   const open: (() => Promise<void>)[] = [() => state.medium.close()];
   try {
+    checkFollowFlag(config, { ...state, identity, logger });
     const clientUse = new ClientActivity(clock);
     const { isIdle = () => clientUse.isIdle } = surroundings;
     const awaitsAdmission = isNew(state) && identity.members.length > 1;

@@ -22,6 +22,8 @@ export interface Leases {
   readonly outlastFormerLeader: () => Promise<void>;
   /** Answers the other members. */
   readonly service: ServiceImplementation;
+  /** Called when the store has stopped following an etcd. */
+  resume(): void;
   close(): void;
 }
 
@@ -41,6 +43,8 @@ export function openLeases(
     clock,
     logger,
     electionTimeoutMs,
+    // The leases of a followed etcd expire there.
+    isSuspended: () => state.applier.declarations.isFollowing,
     // The revocation takes effect only in the term in which the expiry was detected.
     revoke: async ({ id, term }) => {
       await log.proposeOwn("leaseRevoke", { id, expiredInTerm: term });
@@ -57,6 +61,7 @@ export function openLeases(
     atLeader: new LeaderLeases({ own, raft, memberId, peer, clock, timeoutMs, signal }),
     outlastFormerLeader: () => confirmation.waitOutFormerLeader(signal),
     service: createPeerLeaseService(own),
+    resume: () => expiry.resume(),
     close: () => {
       expiry.close();
       confirmation.close();

@@ -8,6 +8,7 @@ import { setMaxListeners } from "node:events";
 import { ETCD_API_VERSION } from "@sagong/base";
 import { PeerChannels } from "../cluster/peer-channels.js";
 import { StoreError } from "../errors/store-error.js";
+import { Follower } from "../follow/follower.js";
 import { RangeRequest } from "../gen/rpc.js";
 import type { HttpSource } from "../http/http-handler.js";
 import { type Integrity, openIntegrity } from "../integrity/open-integrity.js";
@@ -17,7 +18,7 @@ import { type MaintenanceRequests, ALARM_NAMES } from "./maintenance-requests.js
 import { GuardedKeyAccess } from "./guarded-key-access.js";
 import { type BackgroundTasks, openBackground } from "./open-background.js";
 import { type Consensus, openConsensus } from "./open-consensus.js";
-import { openLeases } from "./open-leases.js";
+import { type Leases, openLeases } from "./open-leases.js";
 import { type MembershipPart, openMembership } from "./open-membership.js";
 import { openRequests } from "./open-requests.js";
 import { openServices, type Services } from "./open-services.js";
@@ -73,7 +74,9 @@ export function openParts(context: MemberContext): MemberParts {
     snapshot: (signal) => maintenance.snapshot(signal),
   });
 
-  observeApply(context, { ...common, integrity });
+  const follower = openFollower(context, { ...common, maintenance });
+
+  observeApply(context, { ...common, integrity, follower });
   registerMetrics(context, { consensus, quota: upkeep.quota });
   return {
     ...openServices(context, {
@@ -81,20 +84,23 @@ export function openParts(context: MemberContext): MemberParts {
       ...requests,
       users,
       integrity,
+      follower,
       isLearner,
       isDamaged,
       signal,
     }),
-    http: httpSource(context, { ...requests, consensus, upkeep, isLearner }),
+    http: httpSource(context, { ...requests, consensus, upkeep, follower, isLearner }),
     start: async () => {
       await upkeep.quota.start();
       integrity.start();
+      follower.start();
     },
     publish: (clientUrls) => membership.publish(clientUrls),
     leave: () => consensus.proposals.leave(),
     close: async () => {
       const stopped = new StoreError("stopped");
       closing.abort(stopped);
+      const followed = follower.close();
       leases.close();
       background.close();
       requests.close();
@@ -102,10 +108,33 @@ export function openParts(context: MemberContext): MemberParts {
       await integrity.close();
       consensus.close(stopped);
       membership.close();
+      await followed;
       await channels.close();
       await membership.published();
     },
   };
+}
+
+function openFollower(
+  context: MemberContext,
+  parts: {
+    readonly consensus: Consensus;
+    readonly upkeep: Upkeep;
+    readonly leases: Leases;
+    readonly maintenance: MaintenanceRequests;
+  },
+): Follower {
+  const { state, config } = context;
+  return new Follower({
+    ...context,
+    ...state,
+    ...parts.consensus,
+    declarations: state.applier.declarations,
+    quota: parts.upkeep.quota,
+    compareIntervalMs: config.follow?.compareIntervalMs ?? 0,
+    hashKv: (revision) => parts.maintenance.hashKv({ revision }),
+    onPromoted: () => parts.leases.resume(),
+  });
 }
 
 /** Tells the parts about applied entries. */
@@ -117,9 +146,10 @@ function observeApply(
     readonly upkeep: Upkeep;
     readonly membership: MembershipPart;
     readonly integrity: Integrity;
+    readonly follower: Follower;
   },
 ): void {
-  const { consensus, background, upkeep, membership, integrity } = parts;
+  const { consensus, background, upkeep, membership, integrity, follower } = parts;
   // Continues a clean-up that was interrupted by the restart.
   if (state.store.wantsCleanUp) background.compaction.wake();
   state.machine.observe({
@@ -136,6 +166,7 @@ function observeApply(
     onApplied: (index) => {
       upkeep.onApplied();
       integrity.onApplied();
+      follower.onApplied();
       consensus.applied.advanceTo(index);
       background.onApplied();
     },
@@ -149,12 +180,14 @@ function httpSource(
     maintenance,
     consensus,
     upkeep,
+    follower,
     isLearner,
   }: {
     readonly kv: KvApi;
     readonly maintenance: MaintenanceRequests;
     readonly consensus: Consensus;
     readonly upkeep: Upkeep;
+    readonly follower: Follower;
     readonly isLearner: () => boolean;
   },
 ): HttpSource {
@@ -170,6 +203,7 @@ function httpSource(
     clock,
     electionTimeoutMs: config.electionTimeoutMs,
     read: async ({ serializable }) => {
+      if (!serializable && follower.mayFollow) await follower.waitForSource();
       await kv.range({ ...probe, serializable });
     },
     version: () => ({

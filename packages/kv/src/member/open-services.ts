@@ -4,6 +4,9 @@
  */
 import { createHealthService, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
 import type { Access } from "../authentication/access.js";
+import { createFollowService } from "../follow/follow-service.js";
+import type { Follower } from "../follow/follower.js";
+import { guardCopy } from "../follow/guard-copy.js";
 import type { Integrity } from "../integrity/open-integrity.js";
 import { createElectionService } from "../locks/election-service.js";
 import { createLockService } from "../locks/lock-service.js";
@@ -42,6 +45,7 @@ interface ServiceParts {
   readonly leases: Leases;
   readonly upkeep: Upkeep;
   readonly integrity: Integrity;
+  readonly follower: Follower;
   readonly isLearner: () => boolean;
   readonly isDamaged: () => boolean;
   /** Aborted when the member closes. */
@@ -69,7 +73,7 @@ const PLAIN_WATCH_SHARE = 1 / 4;
 
 export function openServices(context: MemberContext, parts: ServiceParts): Services {
   const { clock, clientUse, isServing } = context;
-  const { maintenance, integrity, leases, guard } = parts;
+  const { maintenance, integrity, leases, guard, follower } = parts;
   const { startup } = parts.consensus;
   const edge = interceptorDependenciesOf(context, parts);
   const isClosedTo =
@@ -84,7 +88,8 @@ export function openServices(context: MemberContext, parts: ServiceParts): Servi
     createMaintenanceService(maintenance),
     createAuthService(parts.users),
     watchService(context, parts),
-  ].map(addGuard);
+    createFollowService(follower, parts.header),
+  ].map((service) => addGuard(guardCopy(service, follower, context.config.follow)));
   const queues = { ...context, channel: createMemoryChannel(basic, { clock }) };
   const services = [
     ...basic,

@@ -9,6 +9,7 @@ import type { JwtKeys } from "../authentication/jwt-keys.js";
 import type { ClusterIdentity, MemberIdentity } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
+import type { EtcdSource } from "../follow/etcd-source.js";
 import type { StoreMetrics } from "../http/store-metrics.js";
 import type { ClientActivity } from "../rpc/client-activity.js";
 import type { OpenState } from "../state/open-state.js";
@@ -36,6 +37,8 @@ export interface MemberDependencies {
   readonly isServing: () => boolean;
   /** The keys for login tokens if `config.authToken` is jwt. */
   readonly jwtKeys?: JwtKeys | undefined;
+  /** The etcd of `config.follow`. The caller closes it. */
+  readonly source?: EtcdSource | undefined;
   /** The part of V8's heap that this member may use. Default: unlimited. */
   readonly heapBytes?: number;
   /** Size of the segments of raft's log. Default: chosen by the log. */
@@ -68,6 +71,7 @@ export interface MemberContext extends Pick<
   | "onFatal"
   | "isServing"
   | "jwtKeys"
+  | "source"
   | "heapBytes"
 > {
   readonly config: StoreConfig;

@@ -18,6 +18,7 @@ import {
   type RangeRequest,
   WatchService,
 } from "../gen/rpc.js";
+import { FollowService } from "../gen/store.js";
 
 const { put, deleteRange, txn, compact, leaseGrant, leaseRevoke } = REQUEST_TYPES;
 const { alarm, downgrade, auth } = REQUEST_TYPES;
@@ -82,6 +83,13 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
     roleDelete: auth.method,
     roleGrantPermission: auth.method,
     roleRevokePermission: auth.method,
+  }),
+  ...methodAccessEntries(FollowService, {
+    status: needsGuardedAccess("root"),
+    compare: needsGuardedAccess("root"),
+    fence: needsGuardedAccess("root"),
+    unfence: needsGuardedAccess("root"),
+    promote: needsGuardedAccess("root"),
   }),
   // These services write and read their keys in the caller's name.
   ...methodAccessEntries(LockService, {

@@ -168,6 +168,7 @@ export class KvStateMachine implements StateMachine {
       alarms: declarations.alarms,
       downgradeTarget: declarations.downgradeTarget,
       damaged: declarations.damaged,
+      follow: declarations.follow,
     };
     // Written even if the batch contains no blocks, so that missing earlier blocks are detected.
     medium.put(BLOCKS_CHECK_KEY, store.log.check.encode());

@@ -89,8 +89,10 @@ export function openUpkeep(around: UpkeepDependencies): Upkeep {
       compact: (revision) => log.proposeOwn("compact", { revision, physical: false }),
       revision: () => store.revision,
       compactRevision: () => store.compactRevision,
-      // If the data is damaged, its revisions may differ from those of the other members.
-      isLeader: () => raft.status().role === "leader" && !refillable.isHeld,
+      // If the data is damaged, its revisions may differ from those of the other members. A store
+      // that follows an etcd compacts only when that etcd does.
+      isLeader: () =>
+        raft.status().role === "leader" && !refillable.isHeld && !applier.declarations.isFollowing,
     });
   return {
     quota,

@@ -15,7 +15,7 @@ export function addMigrateCommand(program: Program, withSession: WithSession): v
     .description(
       "Copy all keys and leases from the store at --from to the one at --endpoints, which must be empty. Either can " +
         "be an etcd. First stop all clients that write to the old store: changes during the copy are not copied. The new " +
-        "store has new revisions. To keep revisions, history and users, save a snapshot and restore it instead.",
+        "store has new revisions. To keep revisions, history and users, use `sagong store --follow` or a snapshot instead.",
     )
     .usage("--from <url> [flags]")
     .option(

@@ -1,0 +1,126 @@
+/**
+ * Applies the changes that a store copies from the etcd that it follows. Any member may propose a
+ * step, also twice or late, so each step says which state it expects.
+ *
+ * F1 revision N is applied only at revision N − 1, and only if its events fit the keys.
+ * F2 leases and users are applied only if no other copy of them was applied since they were read.
+ *    So an old answer of the source never replaces a newer one.
+ * F3 no step has an effect after the promotion.
+ */
+import { unreachable } from "@sagong/base";
+import { type Event, EventType, KeyValue } from "../gen/kv.js";
+import {
+  DeleteRangeRequest,
+  LeaseGrantRequest,
+  PutRequest,
+  type ResponseHeader,
+} from "../gen/rpc.js";
+import type { CopiedRecords, CopiedRevision, FollowStep, LeaseRecord } from "../gen/store.js";
+import { toBinaryString } from "../mvcc/binary-string.js";
+import { grantLease, revokeLease } from "./lease-operations.js";
+import type { ApplyContext, ReplicatedState } from "./request-types.js";
+
+/**
+ * - `applied`  the step took effect, now or earlier.
+ * - `stale`    the store is not in the state that the step expects. Nothing has changed.
+ * - `differs`  the source has another history than the store. Nothing has changed.
+ */
+export type FollowOutcome = "applied" | "stale" | "differs";
+
+export interface FollowResponse {
+  readonly header: ResponseHeader | undefined;
+  readonly outcome: FollowOutcome;
+}
+
+export function applyFollowStep(
+  state: ReplicatedState,
+  { step }: FollowStep,
+  context: ApplyContext,
+): FollowResponse {
+  if (!step) throw new Error("A log entry holds a copied change that this version does not know");
+  return { header: undefined, outcome: applyStep(state, step, context) };
+}
+
+function applyStep(
+  state: ReplicatedState,
+  step: NonNullable<FollowStep["step"]>,
+  context: ApplyContext,
+): FollowOutcome {
+  const { store, declarations } = state;
+  const { follow } = declarations;
+  if (!follow || !declarations.isFollowing) return "stale";
+  switch (step.kind) {
+    case "revision":
+      return applyRevision(state, step.value, context);
+    case "records":
+      if (step.value.basedOn !== follow.recordCopies) return "stale";
+      applyRecords(state, step.value, context);
+      declarations.follow = { ...follow, recordCopies: follow.recordCopies + 1 };
+      return "applied";
+    case "compact":
+      if (step.value.revision > store.revision) return "stale";
+      if (step.value.revision > store.compactRevision) store.compact(step.value.revision);
+      return "applied";
+    case "promote":
+      if (step.value.revision !== 0 && step.value.revision !== store.revision) return "stale";
+      declarations.follow = { ...follow, promotedAt: store.revision };
+      return "applied";
+    default:
+      return unreachable(step, "step of a following store");
+  }
+}
+
+function applyRevision(
+  state: ReplicatedState,
+  { revision, events, leases }: CopiedRevision,
+  context: ApplyContext,
+): FollowOutcome {
+  const { store, lessor, keys } = state;
+  if (revision <= store.revision) return "applied";
+  if (revision > store.revision + 1) return "stale";
+  if (!fitsKeys(state, events)) return "differs";
+  for (const lease of leases) if (!lessor.get(lease.id)) grant(state, lease, context);
+  for (const { type, kv = KeyValue.create() } of events) {
+    const { key, value, lease } = kv;
+    if (type === EventType.DELETE) keys.deleteRange(DeleteRangeRequest.create({ key }));
+    else keys.put(PutRequest.create({ key, value, lease }));
+  }
+  return "applied";
+}
+
+/** Whether each deletion has its key, and each put has the key's next version. */
+function fitsKeys({ store }: ReplicatedState, events: readonly Event[]): boolean {
+  const versions = new Map<string, number>();
+  for (const { type, kv } of events) {
+    if (!kv) return false;
+    const key = toBinaryString(kv.key);
+    const before = versions.get(key) ?? store.get(key)?.version ?? 0;
+    const isDeletion = type === EventType.DELETE;
+    if (isDeletion ? before === 0 : kv.version !== before + 1) return false;
+    versions.set(key, isDeletion ? 0 : kv.version);
+  }
+  return events.length > 0;
+}
+
+function applyRecords(
+  state: ReplicatedState,
+  { granted, revoked, users }: CopiedRecords,
+  context: ApplyContext,
+): void {
+  const { lessor, auth } = state;
+  for (const { id } of revoked) {
+    // A lease with keys stays until the revision arrives in which the source deleted them.
+    if (lessor.get(id)?.keys.size === 0) revokeLease(state, { id, expiredInTerm: 0 }, context);
+  }
+  for (const lease of granted) {
+    // A client of the source may have used the id again, with another TTL.
+    const keys = lessor.revoke(lease.id);
+    grant(state, lease, context);
+    for (const key of keys) lessor.attach(key, lease.id);
+  }
+  if (users) auth.replace(users);
+}
+
+function grant(state: ReplicatedState, { id, ttl }: LeaseRecord, context: ApplyContext): void {
+  grantLease(state, LeaseGrantRequest.create({ id, ttl }), context);
+}

@@ -1,0 +1,111 @@
+/**
+ * Watches all keys of the source, and proposes each revision as one request. Many revisions are in
+ * the log at once. A revision that is proposed twice or out of order has no effect
+ * (apply/follow-operations.ts), so after any failure the caller simply starts again.
+ */
+import { setMaxListeners } from "node:events";
+import { putCostBytes } from "../apply/space-cost.js";
+import { CompactedError } from "../client/etcd-client.js";
+import { type Event, EventType } from "../gen/kv.js";
+import { PutRequest } from "../gen/rpc.js";
+import { type CopiedRevision, LeaseRecord } from "../gen/store.js";
+import type { Copy } from "./copy.js";
+import { LostSourceError } from "./lost-source-error.js";
+
+/** Limits of the revisions that are proposed but not applied yet. */
+const PENDING_REVISIONS_MAX = 2_000;
+const PENDING_BYTES_MAX = 16 * 1024 * 1024;
+/** The TTL of a lease that has ended at the source before the store could ask for it. */
+const ENDED_LEASE_TTL_SECONDS = 2;
+
+/** Rejects when `stop` is aborted, with its reason. Aborts it if a revision cannot be applied. */
+export async function replayRevisions(copy: Copy, stop: AbortController): Promise<void> {
+  const { store, source } = copy;
+  const { signal } = stop;
+  // Each request for the TTL of a lease adds a listener.
+  setMaxListeners(0, signal);
+  await copy.sourceRevision(signal);
+  let last = store.revision;
+  let pending: Promise<void>[] = [];
+  let pendingBytes = 0;
+  try {
+    for await (const batch of source.watchFrom(last, signal)) {
+      const known = last;
+      const events = batch.events.filter(({ kv }) => (kv?.modRevision ?? 0) > known);
+      for (const revision of groupByRevision(events, await readLeases(copy, events, signal))) {
+        if (revision.revision !== ++last) {
+          throw new LostSourceError(`etcd sent revision ${revision.revision}, expected ${last}`);
+        }
+        const costBytes = costBytesOf(revision);
+        copy.quota.admit(costBytes);
+        pending.push(proposeRevision(copy, revision).catch((error: unknown) => stop.abort(error)));
+        pendingBytes += costBytes;
+        if (pending.length < PENDING_REVISIONS_MAX && pendingBytes < PENDING_BYTES_MAX) continue;
+        await Promise.all(pending);
+        signal.throwIfAborted();
+        [pending, pendingBytes] = [[], 0];
+      }
+    }
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof CompactedError)) throw error;
+    throw new LostSourceError(
+      `etcd has compacted its history up to revision ${error.compactRevision}, and the store has only reached ${last}`,
+    );
+  } finally {
+    await Promise.all(pending);
+  }
+  signal.throwIfAborted();
+}
+
+async function proposeRevision(copy: Copy, value: CopiedRevision): Promise<void> {
+  const outcome = await copy.propose({ kind: "revision", value });
+  if (outcome === "stale") throw new Error(`revision ${value.revision} came out of order`);
+  if (outcome === "differs") {
+    throw new LostSourceError(`etcd's revision ${value.revision} does not fit the store's keys`);
+  }
+}
+
+/** The leases of the events' keys. An event has only the id, so the source is asked for new ones. */
+async function readLeases(
+  { lessor, source }: Copy,
+  events: readonly Event[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<bigint, LeaseRecord>> {
+  const ids = [...new Set(events.map(({ kv }) => kv?.lease ?? 0n))].filter((id) => id !== 0n);
+  const known = new Map(ids.map((id) => [id, lessor.get(id)?.ttlSeconds]));
+  const missing = ids.filter((id) => known.get(id) === undefined);
+  const asked = await source.leaseTtls(missing, signal);
+  return new Map(
+    ids.map((id) => {
+      const ttl = known.get(id) ?? asked.get(id) ?? ENDED_LEASE_TTL_SECONDS;
+      return [id, LeaseRecord.create({ id, ttl })];
+    }),
+  );
+}
+
+function groupByRevision(
+  all: readonly Event[],
+  leases: ReadonlyMap<bigint, LeaseRecord>,
+): readonly CopiedRevision[] {
+  const groups = new Map<number, Event[]>();
+  for (const event of all) {
+    const revision = event.kv?.modRevision ?? 0;
+    const group = groups.get(revision);
+    if (group) group.push(event);
+    else groups.set(revision, [event]);
+  }
+  return [...groups].map(([revision, events]) => {
+    const ids = new Set(events.map(({ kv }) => kv?.lease ?? 0n));
+    return { revision, events, leases: [...ids].flatMap((id) => leases.get(id) ?? []) };
+  });
+}
+
+function costBytesOf({ events }: CopiedRevision): number {
+  let bytes = 0;
+  for (const { type, kv } of events) {
+    if (type !== EventType.PUT || !kv) continue;
+    bytes += putCostBytes(PutRequest.create({ key: kv.key, value: kv.value }));
+  }
+  return bytes;
+}
