@@ -13,6 +13,8 @@ await runNamedScript("verify", {
   "stress-port": "the store's port with floods, half-open connections and bad messages",
   "compare-compose": "generated or given Compose projects with docker-compose config and with us",
   "compare-etcd": "random calls on etcd and on our store, with restarts and restores",
+  "move-from-etcd":
+    "a running kube-apiserver moves from etcd to our store, with a writer and watchers",
   "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
   "compare-podman": "the Compose projects of test/compose under Podman (Linux, root)",
   "compare-validation": "unusual objects on kube-apiserver and on ours",

@@ -16,6 +16,7 @@ const READY_LIMIT_MS = 60_000;
 export class EtcdProcess {
   readonly #dir = mkdtempSync(join(tmpdir(), "sagong-etcd-"));
   #child: ChildProcess | undefined;
+  #command: readonly string[] = [];
   endpoint = "";
   /** Environment variables for etcd, in addition to those of the current process. */
   env: Readonly<Record<string, string>> = {};
@@ -28,19 +29,28 @@ export class EtcdProcess {
     const [client, peer] = await freePorts(2);
     this.endpoint = `127.0.0.1:${client}`;
     const peerUrl = `http://127.0.0.1:${peer}`;
-    this.#child = spawn(
+    this.#command = [
       program,
-      [
-        `--data-dir=${join(this.#dir, "data")}`,
-        `--listen-client-urls=http://${this.endpoint}`,
-        `--advertise-client-urls=http://${this.endpoint}`,
-        `--listen-peer-urls=${peerUrl}`,
-        `--initial-advertise-peer-urls=${peerUrl}`,
-        `--initial-cluster=default=${peerUrl}`,
-        ...(typeof flags === "function" ? flags(this.endpoint) : flags),
-      ],
-      { stdio: "ignore", env: { ...process.env, ...this.env } },
-    );
+      `--data-dir=${join(this.#dir, "data")}`,
+      `--listen-client-urls=http://${this.endpoint}`,
+      `--advertise-client-urls=http://${this.endpoint}`,
+      `--listen-peer-urls=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--initial-cluster=default=${peerUrl}`,
+      ...(typeof flags === "function" ? flags(this.endpoint) : flags),
+    ];
+    await this.#spawn();
+  }
+
+  /** Kills etcd, and starts it again with the same data and ports. */
+  async restart(): Promise<void> {
+    await this.#end("SIGKILL");
+    await this.#spawn();
+  }
+
+  async #spawn(): Promise<void> {
+    const [program = "", ...args] = this.#command;
+    this.#child = spawn(program, args, { stdio: "ignore", env: { ...process.env, ...this.env } });
     await retryUntil("etcd answers", READY_LIMIT_MS, async () => {
       const response = await fetch(`http://${this.endpoint}/health`);
       if (!response.ok) throw new Error(await response.text());
@@ -49,12 +59,16 @@ export class EtcdProcess {
 
   /** Stops etcd. Use SIGKILL if the way in which it ends does not matter. */
   async stop(signal: "SIGKILL" | "SIGTERM" = "SIGTERM"): Promise<void> {
+    await this.#end(signal);
+    rmSync(this.#dir, { recursive: true, force: true });
+  }
+
+  async #end(signal: "SIGKILL" | "SIGTERM"): Promise<void> {
     const child = this.#child;
     if (child && child.exitCode === null && child.signalCode === null) {
       const exited = once(child, "exit");
       child.kill(signal);
       await exited;
     }
-    rmSync(this.#dir, { recursive: true, force: true });
   }
 }

@@ -29,7 +29,16 @@ export interface StoreConfig
 
 /** Returns the first error in `config` as one sentence, or undefined if a member can be started with it. */
 export function checkStoreConfig(config: StoreConfig): string | undefined {
-  for (const group of [MEMBER, CLUSTERING, SECURITY, AUTH, LOGGING, MAINTENANCE, FOLLOW, EXPERIMENTAL]) {
+  for (const group of [
+    MEMBER,
+    CLUSTERING,
+    SECURITY,
+    AUTH,
+    LOGGING,
+    MAINTENANCE,
+    FOLLOW,
+    EXPERIMENTAL,
+  ]) {
     const wrong = group.check?.(config);
     if (wrong !== undefined) return wrong;
   }

@@ -18,7 +18,11 @@ export type CopyDepth = "changes" | "everything" | "final";
 /** Another member may apply its own copy in between. The attempt is then repeated. */
 const ATTEMPTS_MAX = 5;
 
-export async function copyRecords(copy: Copy, depth: CopyDepth, signal: AbortSignal): Promise<void> {
+export async function copyRecords(
+  copy: Copy,
+  depth: CopyDepth,
+  signal: AbortSignal,
+): Promise<void> {
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
     const basedOn = copy.declarations.follow?.recordCopies ?? 0;
     const users = await readChangedUsers(copy, depth, signal);

@@ -203,7 +203,9 @@ export class Follower {
     const { clusterId, revision } = await source.header(signal);
     const copied = declarations.follow?.clusterId ?? clusterId;
     if (clusterId !== copied) {
-      throw new LostSourceError(`etcd's cluster id is ${idText(clusterId)}, expected ${idText(copied)}`);
+      throw new LostSourceError(
+        `etcd's cluster id is ${idText(clusterId)}, expected ${idText(copied)}`,
+      );
     }
     if (revision < own) {
       throw new LostSourceError(`etcd went back to revision ${revision}, expected at least ${own}`);

@@ -7,7 +7,13 @@ import { RpcError, type ServerCall, type ServiceImplementation, StatusCode } fro
 import { isReadOnlyTxn, isSerializableTxn } from "../apply/txn.js";
 import type { FollowSettings } from "../config/flags/follow.js";
 import { StoreError } from "../errors/store-error.js";
-import { AuthService, KvService, LeaseService, type RangeRequest, type TxnRequest } from "../gen/rpc.js";
+import {
+  AuthService,
+  KvService,
+  LeaseService,
+  type RangeRequest,
+  type TxnRequest,
+} from "../gen/rpc.js";
 import type { Follower } from "./follower.js";
 
 type Treatment = "serve" | "wait for source" | "refuse";
@@ -19,11 +25,24 @@ const READ_ONLY =
 
 const [kv, lease, auth] = [KvService.methods, LeaseService.methods, AuthService.methods];
 const REFUSED = [
-  kv.put, kv.deleteRange, kv.compact,
-  lease.leaseGrant, lease.leaseRevoke, lease.leaseKeepAlive, lease.leaseTimeToLive,
-  auth.authEnable, auth.authDisable, auth.userAdd, auth.userDelete, auth.userChangePassword,
-  auth.userGrantRole, auth.userRevokeRole, auth.roleAdd, auth.roleDelete,
-  auth.roleGrantPermission, auth.roleRevokePermission,
+  kv.put,
+  kv.deleteRange,
+  kv.compact,
+  lease.leaseGrant,
+  lease.leaseRevoke,
+  lease.leaseKeepAlive,
+  lease.leaseTimeToLive,
+  auth.authEnable,
+  auth.authDisable,
+  auth.userAdd,
+  auth.userDelete,
+  auth.userChangePassword,
+  auth.userGrantRole,
+  auth.userRevokeRole,
+  auth.roleAdd,
+  auth.roleDelete,
+  auth.roleGrantPermission,
+  auth.roleRevokePermission,
 ];
 
 /** By the path of the method. Other methods are served as usual. */

@@ -58,7 +58,11 @@ export async function keepCurrent(copy: Copy, options: KeepCurrentOptions): Prom
     const { revision, hash } = await compareWithSource(copy, signal);
     logger.info("the store has the same keys as the followed etcd", { revision, hash });
   };
-  const repeat = async (name: string, pauseMs: number, work: () => Promise<void>): Promise<void> => {
+  const repeat = async (
+    name: string,
+    pauseMs: number,
+    work: () => Promise<void>,
+  ): Promise<void> => {
     while (!signal.aborted) {
       await attempt(name, work, options);
       await sleep(clock, pauseMs, signal);

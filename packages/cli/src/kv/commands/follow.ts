@@ -123,7 +123,10 @@ function createPrinter(session: Session): Print {
     session.write([`${format === "json" ? JSON.stringify(fields) : sentence}\n`]);
 }
 
-function printStatus({ header, state, sourceUrls, sourceRevision }: FollowStatus, print: Print): void {
+function printStatus(
+  { header, state, sourceUrls, sourceRevision }: FollowStatus,
+  print: Print,
+): void {
   const revision = header?.revision ?? 0;
   if (!state) return print("the store does not follow an etcd", { state: "none", revision });
   const { promotedAt } = state;
