@@ -21,6 +21,7 @@ import {
 } from "@sagong/kv/client";
 import { afterAll, describe, expect, it } from "vitest";
 import { EtcdProcess } from "../support/etcd-process.js";
+import { REPEATS_ALL } from "../support/repetitions.js";
 import { SAGONG } from "../support/sagong-program.js";
 import { writeSelfSignedCertificate } from "../support/self-signed.js";
 import { type Flags, storeCluster, StoreProcess } from "../support/store-process.js";
@@ -104,7 +105,8 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
     expect((await kv(first, "follow", "status")).stdout).toMatch(/^following https:/);
   });
 
-  it("grows to three members, and keeps following when its leader changes", async () => {
+  // A store accepts a third member only after the second has been connected for some seconds.
+  it.skipIf(!REPEATS_ALL)("grows to three members, and keeps following when its leader changes", async () => {
     const [second] = [await addMember("second"), await addMember("third")];
     await first.end("SIGTERM");
     copy = connect(second.endpoint);

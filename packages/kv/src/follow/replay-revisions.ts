@@ -12,8 +12,8 @@ import { type CopiedRevision, LeaseRecord } from "../gen/store.js";
 import type { Copy } from "./copy.js";
 import { LostSourceError } from "./lost-source-error.js";
 
-/** Limits of the revisions that are proposed but not applied yet. */
-const PENDING_REVISIONS_MAX = 2_000;
+/** Limits of the watch responses that have arrived but are not applied yet. */
+const PENDING_BATCHES_MAX = 500;
 const PENDING_BYTES_MAX = 16 * 1024 * 1024;
 /** The TTL of a lease that has ended at the source before the store could ask for it. */
 const ENDED_LEASE_TTL_SECONDS = 2;
@@ -25,26 +25,28 @@ export async function replayRevisions(copy: Copy, stop: AbortController): Promis
   // Each request for the TTL of a lease adds a listener.
   setMaxListeners(0, signal);
   await copy.sourceRevision(signal);
+  const fail = (error: unknown): void => stop.abort(error);
   let last = store.revision;
-  let pending: Promise<void>[] = [];
+  /** Resolves when all batches so far are proposed. They ask for their leases side by side. */
+  let proposed: Promise<unknown> = Promise.resolve();
+  let applied: Promise<unknown>[] = [];
   let pendingBytes = 0;
   try {
     for await (const batch of source.watchFrom(last, signal)) {
       const known = last;
-      const events = batch.events.filter(({ kv }) => (kv?.modRevision ?? 0) > known);
-      for (const revision of groupByRevision(events, await readLeases(copy, events, signal))) {
-        if (revision.revision !== ++last) {
-          throw new LostSourceError(`etcd sent revision ${revision.revision}, expected ${last}`);
-        }
-        const costBytes = costBytesOf(revision);
-        copy.quota.admit(costBytes);
-        pending.push(proposeRevision(copy, revision).catch((error: unknown) => stop.abort(error)));
-        pendingBytes += costBytes;
-        if (pending.length < PENDING_REVISIONS_MAX && pendingBytes < PENDING_BYTES_MAX) continue;
-        await Promise.all(pending);
-        signal.throwIfAborted();
-        [pending, pendingBytes] = [[], 0];
-      }
+      const events = batch.events.filter((event) => revisionOf(event) > known);
+      last = checkSequence(events, last);
+      const costBytes = costBytesOf(events);
+      copy.quota.admit(costBytes);
+      const proposals = Promise.all([readLeases(copy, events, signal), proposed]).then(([leases]) =>
+        groupByRevision(events, leases).map((revision) => proposeRevision(copy, revision)),
+      );
+      proposed = proposals;
+      applied.push(proposals.then((all) => Promise.all(all)).catch(fail));
+      pendingBytes += costBytes;
+      if (applied.length < PENDING_BATCHES_MAX && pendingBytes < PENDING_BYTES_MAX) continue;
+      await Promise.all(applied);
+      [applied, pendingBytes] = [[], 0];
     }
   } catch (error) {
     signal.throwIfAborted();
@@ -53,9 +55,25 @@ export async function replayRevisions(copy: Copy, stop: AbortController): Promis
       `etcd has compacted its history up to revision ${error.compactRevision}, and the store has only reached ${last}`,
     );
   } finally {
-    await Promise.all(pending);
+    await Promise.all(applied);
   }
   signal.throwIfAborted();
+}
+
+/** Returns the last revision. Throws `LostSourceError` if one is missing. */
+function checkSequence(events: readonly Event[], before: number): number {
+  let last = before;
+  for (const revision of events.map(revisionOf)) {
+    if (revision !== last && revision !== last + 1) {
+      throw new LostSourceError(`etcd sent revision ${revision}, expected ${last + 1}`);
+    }
+    last = revision;
+  }
+  return last;
+}
+
+function revisionOf({ kv }: Event): number {
+  return kv?.modRevision ?? 0;
 }
 
 async function proposeRevision(copy: Copy, value: CopiedRevision): Promise<void> {
@@ -90,7 +108,7 @@ function groupByRevision(
 ): readonly CopiedRevision[] {
   const groups = new Map<number, Event[]>();
   for (const event of all) {
-    const revision = event.kv?.modRevision ?? 0;
+    const revision = revisionOf(event);
     const group = groups.get(revision);
     if (group) group.push(event);
     else groups.set(revision, [event]);
@@ -101,7 +119,7 @@ function groupByRevision(
   });
 }
 
-function costBytesOf({ events }: CopiedRevision): number {
+function costBytesOf(events: readonly Event[]): number {
   let bytes = 0;
   for (const { type, kv } of events) {
     if (type !== EventType.PUT || !kv) continue;
