@@ -106,14 +106,17 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
   });
 
   // A store accepts a third member only after the second has been connected for some seconds.
-  it.skipIf(!REPEATS_ALL)("grows to three members, and keeps following when its leader changes", async () => {
-    const [second] = [await addMember("second"), await addMember("third")];
-    await first.end("SIGTERM");
-    copy = connect(second.endpoint);
-    await writeRandomly(20);
-    await retryUntil("the next leader copies", LIMIT_MS, () => expectSameKeys(copy));
-    await first.start();
-  });
+  it.skipIf(!REPEATS_ALL)(
+    "grows to three members, and keeps following when its leader changes",
+    async () => {
+      const [second] = [await addMember("second"), await addMember("third")];
+      await first.end("SIGTERM");
+      copy = connect(second.endpoint);
+      await writeRandomly(20);
+      await retryUntil("the next leader copies", LIMIT_MS, () => expectSameKeys(copy));
+      await first.start();
+    },
+  );
 
   it("loses no acknowledged write and no event when it is promoted under load", async () => {
     const password = AuthUserChangePasswordRequest.create({ name: "alice", password: "new" });

@@ -25,18 +25,27 @@ describe("applyFollowStep()", () => {
   it("keeps a revoked lease until the source's deletion of its keys arrives", () => {
     const state = createCopy();
     outcomeOf(state, revision(2, put("a", 1)));
-    outcomeOf(state, records({ basedOn: 0, revoked: [LEASE] }));
+    outcomeOf(state, records({ revoked: [LEASE] }));
     expect([state.store.revision, state.lessor.size]).toEqual([2, 1]);
     outcomeOf(state, revision(3, deletion("a")));
-    outcomeOf(state, records({ basedOn: 1, revoked: [LEASE] }));
+    outcomeOf(state, records({ revoked: [LEASE] }));
     expect([state.store.revision, state.lessor.size]).toEqual([3, 0]);
   });
 
-  it("ignores leases that were read before another copy was applied", () => {
+  it("ignores leases that were read before the final copy was applied", () => {
     const state = createCopy();
-    expect(outcomeOf(state, records({ basedOn: 0, granted: [LEASE] }))).toBe("applied");
+    expect(outcomeOf(state, records({ isFinal: true, granted: [LEASE] }))).toBe("applied");
     expect(outcomeOf(state, records({ basedOn: 0, revoked: [LEASE] }))).toBe("stale");
     expect(state.lessor.size).toBe(1);
+  });
+
+  it("accepts copies that overlap, but no older users", () => {
+    const state = createCopy();
+    for (const at of [5, 4]) {
+      const users = { state: { enabled: false, revision: at }, users: [], roles: [] };
+      expect(outcomeOf(state, records({ users }))).toBe("applied");
+    }
+    expect(state.auth.revision).toBe(5);
   });
 
   it("accepts only the source's writes before the promotion, and only clients' after it", () => {

@@ -3,8 +3,9 @@
  * step, also twice or late, so each step says which state it expects.
  *
  * F1 revision N is applied only at revision N − 1, and only if its events fit the keys.
- * F2 leases and users are applied only if no other copy of them was applied since they were read.
- *    So an old answer of the source never replaces a newer one.
+ * F2 leases and users are applied only if no final copy of them was applied since they were read.
+ *    So an answer from before the fence never replaces one from behind it. Users also never go back
+ *    to an earlier auth revision.
  * F3 no step has an effect after the promotion.
  */
 import { unreachable } from "@sagong/base";
@@ -15,7 +16,7 @@ import {
   PutRequest,
   type ResponseHeader,
 } from "../gen/rpc.js";
-import type { CopiedRecords, CopiedRevision, FollowStep, LeaseRecord } from "../gen/store.js";
+import type { AuthState, CopiedRecords, CopiedRevision, FollowStep, LeaseRecord } from "../gen/store.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ApplyContext, ReplicatedState } from "./request-types.js";
@@ -53,9 +54,9 @@ function applyStep(
     case "revision":
       return applyRevision(state, step.value, context);
     case "records":
-      if (step.value.basedOn !== follow.recordCopies) return "stale";
+      if (step.value.basedOn !== follow.finalCopies) return "stale";
       applyRecords(state, step.value, context);
-      declarations.follow = { ...follow, recordCopies: follow.recordCopies + 1 };
+      if (step.value.isFinal) declarations.follow = { ...follow, finalCopies: follow.finalCopies + 1 };
       return "applied";
     case "compact":
       if (step.value.revision > store.revision) return "stale";
@@ -118,7 +119,14 @@ function applyRecords(
     grant(state, lease, context);
     for (const key of keys) lessor.attach(key, lease.id);
   }
-  if (users) auth.replace(users);
+  if (users && !isOlder(users.state, auth)) auth.replace(users);
+}
+
+/** Enabling authentication is the only change of users that makes no new auth revision. */
+function isOlder(copied: AuthState | undefined, auth: ReplicatedState["auth"]): boolean {
+  if (!copied) return false;
+  const isBeforeEnabling = copied.revision === auth.revision && auth.isEnabled && !copied.enabled;
+  return copied.revision < auth.revision || isBeforeEnabling;
 }
 
 function grant(state: ReplicatedState, { id, ttl }: LeaseRecord, context: ApplyContext): void {

@@ -15,7 +15,7 @@ import { describeUsers } from "./describe-users.js";
  */
 export type CopyDepth = "changes" | "everything" | "final";
 
-/** Another member may apply its own copy in between. The attempt is then repeated. */
+/** Another promotion may apply its final copy in between. The attempt is then repeated. */
 const ATTEMPTS_MAX = 5;
 
 export async function copyRecords(
@@ -24,14 +24,14 @@ export async function copyRecords(
   signal: AbortSignal,
 ): Promise<void> {
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-    const basedOn = copy.declarations.follow?.recordCopies ?? 0;
+    const basedOn = copy.declarations.follow?.finalCopies ?? 0;
     const users = await readChangedUsers(copy, depth, signal);
     const { granted, revoked } = await readChangedLeases(copy, depth, signal);
     if (depth !== "final" && !users && granted.length + revoked.length === 0) return;
-    const value = { basedOn, granted, revoked, users };
+    const value = { basedOn, granted, revoked, users, isFinal: depth === "final" };
     if ((await copy.propose({ kind: "records", value })) === "applied") return;
   }
-  throw new Error(`leases and users changed during each of ${ATTEMPTS_MAX} attempts to copy them`);
+  throw new Error(`a promotion disturbed ${ATTEMPTS_MAX} attempts to copy leases and users`);
 }
 
 async function readChangedLeases(

@@ -986,38 +986,38 @@ export const BackupRecord: MessageType<BackupRecord> = messageType("sagong.store
 
 export interface FollowState {
   readonly clusterId: bigint;
-  readonly recordCopies: number;
+  readonly finalCopies: number;
   readonly promotedAt: number;
 }
 
 function createFollowState(fields: Partial<FollowState> = {}): FollowState {
   return {
     clusterId: fields.clusterId ?? 0n,
-    recordCopies: fields.recordCopies ?? 0,
+    finalCopies: fields.finalCopies ?? 0,
     promotedAt: fields.promotedAt ?? 0,
   };
 }
 
 function writeFollowState(message: FollowState, writer: Writer): void {
   if (message.clusterId !== 0n) { writer.uint32(8); writer.uint64Big(message.clusterId); }
-  if (message.recordCopies !== 0) { writer.uint32(16); writer.uint64(message.recordCopies); }
+  if (message.finalCopies !== 0) { writer.uint32(16); writer.uint64(message.finalCopies); }
   if (message.promotedAt !== 0) { writer.uint32(24); writer.int64(message.promotedAt); }
 }
 
 function readFollowState(reader: Reader, end: number): FollowState {
   let clusterId_: bigint = 0n;
-  let recordCopies_: number = 0;
+  let finalCopies_: number = 0;
   let promotedAt_: number = 0;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
       case 8: clusterId_ = reader.uint64Big(); break;
-      case 16: recordCopies_ = reader.uint64(); break;
+      case 16: finalCopies_ = reader.uint64(); break;
       case 24: promotedAt_ = reader.int64(); break;
       default: reader.skip(tag);
     }
   }
-  return { clusterId: clusterId_, recordCopies: recordCopies_, promotedAt: promotedAt_ };
+  return { clusterId: clusterId_, finalCopies: finalCopies_, promotedAt: promotedAt_ };
 }
 
 export const FollowState: MessageType<FollowState> = messageType("sagong.store.FollowState", {
@@ -1114,6 +1114,7 @@ export interface CopiedRecords {
   readonly granted: readonly LeaseRecord[];
   readonly revoked: readonly LeaseRecord[];
   readonly users: CopiedUsers | undefined;
+  readonly isFinal: boolean;
 }
 
 function createCopiedRecords(fields: Partial<CopiedRecords> = {}): CopiedRecords {
@@ -1122,6 +1123,7 @@ function createCopiedRecords(fields: Partial<CopiedRecords> = {}): CopiedRecords
     granted: fields.granted ?? [],
     revoked: fields.revoked ?? [],
     users: fields.users,
+    isFinal: fields.isFinal ?? false,
   };
 }
 
@@ -1130,6 +1132,7 @@ function writeCopiedRecords(message: CopiedRecords, writer: Writer): void {
   for (const item of message.granted) { writer.uint32(18); writer.message(LeaseRecord, item); }
   for (const item of message.revoked) { writer.uint32(26); writer.message(LeaseRecord, item); }
   if (message.users !== undefined) { writer.uint32(34); writer.message(CopiedUsers, message.users); }
+  if (message.isFinal) { writer.uint32(40); writer.bool(message.isFinal); }
 }
 
 function readCopiedRecords(reader: Reader, end: number): CopiedRecords {
@@ -1137,6 +1140,7 @@ function readCopiedRecords(reader: Reader, end: number): CopiedRecords {
   const granted_: LeaseRecord[] = [];
   const revoked_: LeaseRecord[] = [];
   let users_: CopiedUsers | undefined = undefined;
+  let isFinal_: boolean = false;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -1144,10 +1148,11 @@ function readCopiedRecords(reader: Reader, end: number): CopiedRecords {
       case 18: granted_.push(reader.message(LeaseRecord)); break;
       case 26: revoked_.push(reader.message(LeaseRecord)); break;
       case 34: users_ = reader.message(CopiedUsers); break;
+      case 40: isFinal_ = reader.bool(); break;
       default: reader.skip(tag);
     }
   }
-  return { basedOn: basedOn_, granted: granted_, revoked: revoked_, users: users_ };
+  return { basedOn: basedOn_, granted: granted_, revoked: revoked_, users: users_, isFinal: isFinal_ };
 }
 
 export const CopiedRecords: MessageType<CopiedRecords> = messageType("sagong.store.CopiedRecords", {
