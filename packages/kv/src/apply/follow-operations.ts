@@ -16,7 +16,13 @@ import {
   PutRequest,
   type ResponseHeader,
 } from "../gen/rpc.js";
-import type { AuthState, CopiedRecords, CopiedRevision, FollowStep, LeaseRecord } from "../gen/store.js";
+import type {
+  AuthState,
+  CopiedRecords,
+  CopiedRevision,
+  FollowStep,
+  LeaseRecord,
+} from "../gen/store.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ApplyContext, ReplicatedState } from "./request-types.js";
@@ -56,7 +62,8 @@ function applyStep(
     case "records":
       if (step.value.basedOn !== follow.finalCopies) return "stale";
       applyRecords(state, step.value, context);
-      if (step.value.isFinal) declarations.follow = { ...follow, finalCopies: follow.finalCopies + 1 };
+      if (step.value.isFinal)
+        declarations.follow = { ...follow, finalCopies: follow.finalCopies + 1 };
       return "applied";
     case "compact":
       if (step.value.revision > store.revision) return "stale";

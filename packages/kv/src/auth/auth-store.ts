@@ -135,9 +135,9 @@ export class AuthStore {
       this.#records.deleteUser(name);
     }
     for (const name of this.#roles.keys()) this.#records.deleteRole(name);
-    this.#users.clear();
-    this.#roles.clear();
-    this.#rights.clear();
+    this.#users = new Map();
+    this.#roles = new Map();
+    this.#rights = new Map();
     // The records are copied, because views would keep the whole log entry in memory.
     for (const user of users) this.#putUser(User.decode(User.encode(user)));
     for (const role of roles) this.#putRole(Role.decode(Role.encode(role)));
