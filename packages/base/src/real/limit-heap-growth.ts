@@ -7,9 +7,10 @@
  * - The old generation is collected when it has grown by a factor. An almost idle process reaches
  *   this after hours, and keeps up to 128 MB of garbage until then.
  *
- * Under load, V8 decides, because both reduce the number of collections.
+ * Under load, V8 decides, because both reduce the number of collections. Only a large heap gets a
+ * smaller factor: V8 would let it grow to four times the size of its live objects.
  */
-import { setFlagsFromString } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import type { Clock, Timer } from "@sagong/base";
 
 /**
@@ -33,11 +34,21 @@ const LOAD = 0.1;
  */
 const EARLY_COLLECTION_PERCENT = 20;
 
+/**
+ * A heap that has reached this size is collected whenever it has grown by `LARGE_GROWTH_PERCENT`.
+ * `collector-pace.ts` sets the same flag, but only for heaps that stay well below this size.
+ */
+const LARGE_HEAP_BYTES = 400 * 1024 * 1024;
+const LARGE_GROWTH_PERCENT = 30;
+
 /** The process whose heap is controlled: its CPU time, and the switch for its heap. */
 export interface HeapControl {
   /** CPU time of the process so far. */
   readonly cpuMicros: () => number;
   readonly letGrow: (may: boolean) => void;
+  readonly heapBytes: () => number;
+  /** Sets the growth between two collections of the old generation. */
+  readonly setGrowthPercent: (percent: number) => void;
 }
 
 const THIS_PROCESS: HeapControl = {
@@ -51,6 +62,8 @@ const THIS_PROCESS: HeapControl = {
     const percent = may ? 0 : EARLY_COLLECTION_PERCENT;
     setFlagsFromString(`--incremental-marking-soft-trigger=${percent}`);
   },
+  heapBytes: () => getHeapStatistics().used_heap_size,
+  setGrowthPercent: (percent) => setFlagsFromString(`--heap-growing-percent=${percent}`),
 };
 
 /**
@@ -59,7 +72,7 @@ const THIS_PROCESS: HeapControl = {
  */
 export function limitHeapGrowth(
   clock: Clock,
-  { cpuMicros, letGrow }: HeapControl = THIS_PROCESS,
+  { cpuMicros, letGrow, heapBytes, setGrowthPercent }: HeapControl = THIS_PROCESS,
 ): () => void {
   let grows = false;
   letGrow(grows);
@@ -69,6 +82,7 @@ export function limitHeapGrowth(
     const isLoaded = now > START_MICROS && now - before > LOAD * LOOK_INTERVAL_MS * 1_000;
     if (isLoaded !== grows) letGrow(isLoaded);
     [grows, before] = [isLoaded, now];
+    if (heapBytes() > LARGE_HEAP_BYTES) setGrowthPercent(LARGE_GROWTH_PERCENT);
     timer = clock.schedule(LOOK_INTERVAL_MS, checkLoad);
   };
   let timer: Timer = clock.schedule(LOOK_INTERVAL_MS, checkLoad);

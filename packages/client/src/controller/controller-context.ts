@@ -58,7 +58,9 @@ export class ControllerContext {
     selection: Omit<InformerOptions<T>, "resource"> = {},
   ): Informer<T> {
     const { namespace = "", labelSelector = "", fieldSelector = "" } = selection;
-    const selected = [namespace, labelSelector, fieldSelector].join("&");
+    const selected = [namespace, labelSelector, fieldSelector, selection.projection?.name].join(
+      "&",
+    );
     const key = `${resource.group}/${resource.resource}?${selected}`;
     const { informers, reader } = this.#shared;
     const known = informers.get(key);

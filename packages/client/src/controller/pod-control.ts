@@ -30,6 +30,7 @@ import { Expectations } from "./expectations.js";
 import { BY_CONTROLLER, BY_NAMESPACE } from "./informer-indexes.js";
 import { controllerOf, controllerRef, referenceTo } from "./owner-reference.js";
 import { PendingWrites } from "./pending-writes.js";
+import { RequestLimit } from "./request-limit.js";
 
 export interface PodOwnerKind<O extends KubeObject> {
   readonly resource: Resource<O>;
@@ -56,6 +57,8 @@ export interface PodChanges {
 
 /** Size of the first batch of creations. */
 const FIRST_BATCH = 1;
+/** Limit over all owners. More requests would only wait in the server, and delay lease renewals. */
+const MAX_REQUESTS = 128;
 
 export class PodControl<O extends KubeObject> {
   readonly #context: ControllerContext;
@@ -65,6 +68,7 @@ export class PodControl<O extends KubeObject> {
   readonly #pods: Informer<Pod>;
   readonly #expectations: Expectations;
   readonly #pendingWrites: PendingWrites;
+  readonly #requests = new RequestLimit(MAX_REQUESTS);
 
   constructor(context: ControllerContext, events: EventRecorder, owned: PodOwnerKind<O>) {
     this.#context = context;
@@ -232,7 +236,7 @@ export class PodControl<O extends KubeObject> {
 
   async #create(owner: Stored<O>, pod: Pod): Promise<void> {
     try {
-      const created = await this.#context.client.create(PODS, pod);
+      const created = await this.#requests.run(() => this.#context.client.create(PODS, pod));
       this.#expectations.expectCreation(uidOf(owner), uidOf(created));
       this.recordEvent(owner, "SuccessfulCreate", `Created pod: ${created.metadata.name}`);
     } catch (error) {
@@ -248,7 +252,9 @@ export class PodControl<O extends KubeObject> {
     const [ownerUid, uid] = [uidOf(owner), uidOf(pod)];
     this.#expectations.expectDeletion(ownerUid, uid);
     try {
-      await this.#context.client.delete(PODS, keyOf(pod), { preconditions: { uid } });
+      await this.#requests.run(() =>
+        this.#context.client.delete(PODS, keyOf(pod), { preconditions: { uid } }),
+      );
       this.recordEvent(owner, "SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
     } catch (error) {
       this.#expectations.cancelDeletion(ownerUid, uid);

@@ -41,6 +41,13 @@ const MAX_REST_MS = 1_000;
  */
 const REFUSALS_MIN = 10;
 
+/**
+ * Workers of a queue that can hold thousands of keys whose work is writing. Concurrent writes share
+ * a call and a transaction, so they cost less than the same writes one after the other.
+ * With more workers, all other writes wait longer in the server.
+ */
+export const MANY_WORKERS = 16;
+
 export class WorkQueue {
   readonly #work: (key: string) => Promise<void>;
   readonly #dependencies: WorkQueueDependencies;

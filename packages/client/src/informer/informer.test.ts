@@ -92,6 +92,23 @@ const namesOf = (informer: Informer<ConfigMap>): (string | undefined)[] =>
   informer.list().map(({ metadata }) => metadata.name);
 
 describe("Informer", () => {
+  it("keeps only the projection of listed and changed objects", async () => {
+    const server = new ScriptedWatches();
+    const informer = new Informer<ConfigMap>(
+      {
+        resource: CONFIG_MAPS,
+        projection: { name: "metadata", project: ({ metadata }) => ({ metadata }) },
+      },
+      { client: server.client, clock, logger: silentLogger },
+    ).start();
+    const data = { large: "text" };
+    server.addSteps({ type: "ADDED", object: { ...object("a", 1), data } }, syncBookmark(2));
+    server.addSteps({ type: "MODIFIED", object: { ...object("b", 3), data } });
+    await settle();
+    expect(informer.list()).toEqual([object("a", 1), object("b", 3)]);
+    await informer.close();
+  });
+
   it("calls no handlers before the initial list is complete", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];

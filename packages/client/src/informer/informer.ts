@@ -37,6 +37,16 @@ export interface InformerOptions<T extends KubeObject> {
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
+  /** Default: whole objects are kept. */
+  readonly projection?: Projection<T> | undefined;
+}
+
+/** Reduces each object to the fields that its readers need, to save memory. */
+export interface Projection<T extends KubeObject> {
+  /** Only callers with the same name share an informer. */
+  readonly name: string;
+  /** Must keep name, namespace, UID and version. Never write the result to the server. */
+  project(object: Stored<T>): Stored<T>;
 }
 
 export interface InformerDependencies {
@@ -230,14 +240,15 @@ export class Informer<T extends KubeObject> {
     readonly sendInitialEvents?: true;
     readonly resourceVersion?: string;
   }): AsyncIterable<WatchEvent<Stored<T>>> {
-    const { resource, ...filter } = this.#options;
-    return this.#dependencies.client.watch(resource, {
+    const { resource, projection, ...filter } = this.#options;
+    const events = this.#dependencies.client.watch(resource, {
       ...from,
       ...filter,
       allowWatchBookmarks: true,
       keepsObjects: true,
       signal: this.#watching.signal,
     });
+    return projection ? projectEvents(events, projection) : events;
   }
 
   #handleEvent(event: WatchEvent<Stored<T>>): void {
@@ -292,5 +303,15 @@ export class Informer<T extends KubeObject> {
         });
       }
     }
+  }
+}
+
+async function* projectEvents<T extends KubeObject>(
+  events: AsyncIterable<WatchEvent<Stored<T>>>,
+  projection: Projection<T>,
+): AsyncGenerator<WatchEvent<Stored<T>>> {
+  for await (const event of events) {
+    const isKept = event.type === "ADDED" || event.type === "MODIFIED";
+    yield isKept ? { type: event.type, object: projection.project(event.object) } : event;
   }
 }

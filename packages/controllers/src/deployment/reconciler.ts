@@ -28,6 +28,7 @@ import {
   planClaim,
   referenceTo,
   selects,
+  MANY_WORKERS,
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
@@ -64,6 +65,7 @@ export class DeploymentController implements Controller {
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
       context.queueDependencies("deployment"),
+      MANY_WORKERS,
     );
   }
 

@@ -19,7 +19,6 @@ import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import {
   BY_LABEL,
-  BY_NAMESPACE,
   BY_NODE,
   type Controller,
   type ControllerContext,
@@ -29,11 +28,13 @@ import {
   labelKey,
   referenceTo,
   SliceControl,
+  MANY_WORKERS,
   WorkQueue,
 } from "@sagong/client/controller";
 import { balanceZones, clientCpuOf, isBalancedByZone } from "./balance-zones.js";
 import { isManaged, OVER_CAPACITY, planEndpoints } from "./legacy-endpoints.js";
 import { MANAGED_BY, planEndpointSlices, zoneOf } from "./plan.js";
+import { BY_SELECTOR, servicesSelecting } from "./selecting-services.js";
 
 /**
  * Estimated time per endpoint, in microseconds: comparing it with the current state and writing it
@@ -72,6 +73,7 @@ export class EndpointSliceController implements Controller {
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
       context.queueDependencies("endpoint_slice"),
+      MANY_WORKERS,
     );
   }
 
@@ -107,11 +109,8 @@ export class EndpointSliceController implements Controller {
   }
 
   #enqueueServicesOf({ metadata }: Pod): void {
-    for (const service of this.#services.index(BY_NAMESPACE).get(metadata.namespace ?? "")) {
-      const selector = Object.entries(service.spec?.selector ?? {});
-      if (selector.length > 0 && selector.every(([key, value]) => metadata.labels?.[key] === value))
-        this.#enqueue(service);
-    }
+    const index = this.#services.index(BY_SELECTOR);
+    for (const service of servicesSelecting(index, { metadata })) this.#enqueue(service);
   }
 
   #enqueueServicesOn(node: Stored<Node>): void {

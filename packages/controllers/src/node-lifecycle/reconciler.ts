@@ -198,9 +198,11 @@ export class NodeLifecycleController implements Controller {
       mayEvict: this.#pace.isAdmitted(node.metadata.uid),
     });
     await this.#updateNode(node, plan);
-    const pods = this.#pods.index(BY_NODE).get(name);
-    if (plan.isSilent) await this.#nodePods.markNotReady(pods);
     const taints = plan.taints ?? node.spec?.taints ?? [];
+    // Every node is checked every few seconds, and the pods of a healthy one need nothing.
+    const affectsPods = plan.isSilent || taints.some(({ effect }) => effect === "NoExecute");
+    const pods = affectsPods ? this.#pods.index(BY_NODE).get(name) : [];
+    if (plan.isSilent) await this.#nodePods.markNotReady(pods);
     const waitMs = await this.#nodePods.evict(node, { taints, pods });
     if (waitMs !== undefined) this.#queue.addAfter(name, waitMs);
   }

@@ -16,6 +16,7 @@ import {
   keepObservedGeneration,
   PodControl,
   type PodOwnerKind,
+  MANY_WORKERS,
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
@@ -51,6 +52,7 @@ export class ReplicatedController<O extends ReplicatedWorkload> implements Contr
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
       context.queueDependencies(kind.queue),
+      MANY_WORKERS,
     );
   }
 

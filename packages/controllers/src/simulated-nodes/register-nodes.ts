@@ -11,8 +11,9 @@ import {
   type SimulatedNodeSettings,
   withTemplate,
 } from "./node-object.js";
+import { WATCHED_PODS } from "./watched-pods.js";
 
-const PARALLEL_REQUESTS = 16;
+const PARALLEL_REQUESTS = 64;
 /** Maximum attempts to update a node that controllers are changing. */
 const MAX_TRIES = 10;
 
@@ -62,7 +63,7 @@ async function updateNode(
 async function removeNode({ metadata }: Stored<Node>, context: ControllerContext): Promise<void> {
   const { client } = context;
   await ifFound(client.delete(NODES, { name: metadata.name }));
-  const pods = [...context.informer(PODS).index(BY_NODE).get(metadata.name)];
+  const pods = [...context.informer(PODS, WATCHED_PODS).index(BY_NODE).get(metadata.name)];
   for (const pod of pods) await ifFound(client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 }));
 }
 

@@ -26,8 +26,10 @@ import {
   withReadiness,
 } from "./pod-status.js";
 import { SimulatedVolumes } from "./simulated-volumes.js";
+import { isSummarized, WATCHED_PODS } from "./watched-pods.js";
 
-const WORKERS = 16;
+/** The scheduler binds hundreds of pods at once. */
+const WORKERS = 128;
 
 /** The inputs that a pod's status was last based on. */
 interface Inputs {
@@ -51,7 +53,7 @@ export class SimulatedPods implements Controller {
   constructor(context: ControllerContext, nodes: Informer<Node>, signal: AbortSignal) {
     this.#context = context;
     this.#nodes = nodes;
-    this.#pods = context.informer(PODS);
+    this.#pods = context.informer(PODS, WATCHED_PODS);
     this.#signal = signal;
     this.#queue = new WorkQueue((key) => this.#sync(key), context, WORKERS);
     this.#volumes = new SimulatedVolumes(context, signal);
@@ -110,21 +112,31 @@ export class SimulatedPods implements Controller {
     }
   }
 
-  async #report(pod: Stored<Pod>, nodeNumber: number): Promise<void> {
-    if (isUnreported(pod) && !(await this.#volumes.prepare(pod))) return;
-    const { uid } = pod.metadata;
-    // The pod may have been deleted meanwhile, and must not take an address then.
-    if (this.#pods.get(keyText(keyOf(pod))) !== pod) return;
-    const status = this.#nextStatus(pod, nodeNumber);
-    if (!status) return;
-    await this.#writeStatus(pod, status);
+  async #report(cached: Stored<Pod>, nodeNumber: number): Promise<void> {
+    if (isUnreported(cached) && !(await this.#volumes.prepare(cached))) return;
+    if (!this.#needsStatus(cached)) return;
+    const pod = isSummarized(cached)
+      ? await this.#context.client.get(PODS, keyOf(cached), { signal: this.#signal })
+      : cached;
+    const { uid, resourceVersion } = pod.metadata;
+    // The watch delivers a newer version. A pod that was deleted meanwhile must not take an address.
+    if (this.#pods.get(keyText(keyOf(pod)))?.metadata.resourceVersion !== resourceVersion) return;
+    if (resourceVersion !== cached.metadata.resourceVersion) return;
+    await this.#writeStatus(pod, this.#nextStatus(pod, nodeNumber));
     const latest = this.#pods.get(keyText(keyOf(pod)));
     if (latest?.metadata.uid === uid && !hasEnded(latest)) this.#inputs.set(uid, inputsOf(pod));
   }
 
-  /** Undefined if the status needs no change. */
-  #nextStatus(pod: Stored<Pod>, nodeNumber: number): PodStatus | undefined {
-    const { metadata, spec, status } = pod;
+  #needsStatus(pod: Stored<Pod>): boolean {
+    const { uid, generation } = pod.metadata;
+    const [before, inputs] = [this.#inputs.get(uid), inputsOf(pod)];
+    if (before?.behavior !== inputs.behavior || before.gates !== inputs.gates) return true;
+    // A status without this field was written by a test.
+    return (pod.status?.observedGeneration ?? generation) !== generation;
+  }
+
+  #nextStatus(pod: Stored<Pod>, nodeNumber: number): PodStatus {
+    const { metadata, spec } = pod;
     const now = this.#context.nowText();
     const [before, inputs] = [this.#inputs.get(metadata.uid), inputsOf(pod)];
     if (before?.behavior !== inputs.behavior) {
@@ -132,10 +144,7 @@ export class SimulatedPods implements Controller {
       const podIp = spec?.hostNetwork ? hostIp : this.#addresses.assign(metadata.uid, nodeNumber);
       return simulatedStatus(pod, { now, hostIp, podIp });
     }
-    if (before.gates !== inputs.gates) return withReadiness(pod, now);
-    // A status without this field was written by a test.
-    const { observedGeneration = metadata.generation } = status ?? {};
-    return observedGeneration === metadata.generation ? undefined : withCurrentSpec(pod, now);
+    return before.gates === inputs.gates ? withCurrentSpec(pod, now) : withReadiness(pod, now);
   }
 
   async #finishDeletion(pod: Stored<Pod>): Promise<void> {

@@ -3,7 +3,8 @@ import { ENDPOINT_SLICES, PODS, SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { BY_NAMESPACE, BY_SERVICE, type ControllerContext } from "@sagong/client/controller";
-import type { IndexDefinition } from "@sagong/client/informer";
+import type { IndexDefinition, Projection } from "@sagong/client/informer";
+import { addressFieldsOf } from "./address-fields.js";
 import { addressesOf } from "./zone/cluster-zone.js";
 import type { Directory } from "./zone/directory.js";
 import { reverseName } from "./zone/reverse-name.js";
@@ -26,7 +27,13 @@ const PODS_BY_ADDRESS: IndexDefinition<Pod> = {
  * Selects pods with an address, because only these have a DNS name. Watching the other pods would
  * waste time.
  */
-export const WITH_ADDRESS = { fieldSelector: "status.podIP!=" };
+export const WITH_ADDRESS: {
+  readonly fieldSelector: string;
+  readonly projection: Projection<Pod>;
+} = {
+  fieldSelector: "status.podIP!=",
+  projection: { name: "dns", project: addressFieldsOf },
+};
 
 export function informerDirectory(context: ControllerContext): Directory {
   const [services, slices, pods] = [

@@ -156,7 +156,11 @@ export class ProxyLoop {
     if (service !== undefined) this.#waiting.add(service);
     this.#parts.metrics.recordQueued();
     this.#parts.health.recordPending();
-    if (!this.#isBusy) this.#schedule(GATHER_MS);
+    if (!this.#isBusy) this.#schedule(this.#gatherMs());
+  }
+
+  #gatherMs(): number {
+    return Math.max(GATHER_MS, this.#parts.proxy.restMs ?? 0);
   }
 
   #schedule(delayMs: number): void {
@@ -189,7 +193,7 @@ export class ProxyLoop {
       this.#backoff.reset();
       this.#isBusy = false;
       this.#resolveSynced();
-      if (this.#waiting.size > 0) this.#schedule(GATHER_MS);
+      if (this.#waiting.size > 0) this.#schedule(this.#gatherMs());
       else health.recordUpdate();
     } catch (error) {
       metrics.recordFailure();

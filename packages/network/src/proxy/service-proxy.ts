@@ -21,6 +21,8 @@ export interface NodeNetwork {
 export interface ServiceProxy {
   /** Name of the implementation for the log: `nftables` or `userspace`. */
   readonly name: string;
+  /** Minimum time between changes, if the cost of a change grows with the number of all rules. */
+  readonly restMs?: number;
   /**
    * Applies a whole change at once. Resolves when new connections use it; datagrams of known
    * clients may follow a moment later.

@@ -47,6 +47,10 @@ export async function writeKubeconfigs(
   if (layout.machine !== undefined) {
     writeKubeconfig(localKubeconfig(layout), { ...access, server: localApiServerUrl(layout) });
   }
+  if (layout.simulatedNodes !== undefined) {
+    // The object service combines the writes of many nodes into few calls.
+    writeKubeconfig(componentKubeconfig(layout, "simulated-nodes"), { ...access, objectServer });
+  }
   for (const name of CONTROL_PLANE) {
     const user = `system:kube-${name}`;
     const pair = await pki.clientCertificate(name, { commonName: user, organization: "" });

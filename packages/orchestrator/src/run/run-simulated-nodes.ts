@@ -7,7 +7,7 @@ import type { ObjectClient } from "@sagong/client";
 import type { RunningComponent } from "@sagong/client/controller";
 import { startSimulatedNodes } from "@sagong/controllers/simulated-nodes";
 import { recordSimulatedNodes } from "../layout/cluster-record.js";
-import { localKubeconfig } from "../layout/component-commands.js";
+import { componentKubeconfig } from "../layout/component-commands.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
 import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
@@ -40,7 +40,7 @@ export async function connectSimulatedNodes(
 ): Promise<RunningComponent> {
   const log = new LogFile(join(layout.logDir, "simulated-nodes.log"), progress);
   const logger = streamLogger({ level: "info", clock, write: (text) => log.write(text) });
-  const { client } = connectAsAdmin(localKubeconfig(layout), clock);
+  const { client } = connectAsAdmin(componentKubeconfig(layout, "simulated-nodes"), clock);
   let running: RunningComponent | undefined;
   const close = async (): Promise<void> => {
     await running?.close();

@@ -45,6 +45,10 @@ const RETRY: BackoffPolicy = { firstMs: 100, maxMs: 5_000 };
  * port.
  */
 const FREE_MS = 60_000;
+/** Each change reads all rules. A pause per rule keeps the share of CPU time constant. */
+const REST_MS_PER_RULE = 0.25;
+/** kube-proxy's default for the same pause. */
+const MAX_REST_MS = 1_000;
 
 interface ServedRule {
   readonly rule: ServiceRule;
@@ -118,6 +122,10 @@ export class UserspaceProxy implements ServiceProxy {
     const { ownRanges: ranges, tableName: interfaceName } = options;
     this.#addresses = new LocalAddresses({ ranges, interfaceName }, logger);
     this.#connections = new Connections(logger);
+  }
+
+  get restMs(): number {
+    return Math.min(this.#rules.size * REST_MS_PER_RULE, MAX_REST_MS);
   }
 
   apply(change: RuleChange): Promise<ReadonlyMap<string, string>> {
