@@ -12,6 +12,7 @@ await runNamedScript("bench", {
   history: "the space, memory and compaction time that a day of history costs",
   schedule: "pods that get a node per second, on thousands of simulated nodes",
   rollout: "the cost of a rolling update of 1,000 pods, in virtual time",
+  scale: "a whole cluster with 5,000 simulated nodes and 150,000 pods (Linux)",
   start: "the time from nothing to a running pod, and the idle memory",
   envtest: "the start of the programs of `sagong envtest`, beside etcd and kube-apiserver (Linux)",
   dev: "a second start of a Compose project, beside podman-compose (Linux, root)",

@@ -2,6 +2,7 @@
 /** The sections of the docs that show the recorded runs in `docs/bench`. */
 import { readFileSync } from "node:fs";
 import { cellsOf, COLUMNS, failuresOf } from "../../bench/limits/result-table.mjs";
+import { reportOf } from "../../bench/scale/report.mjs";
 import { readRecord } from "../../bench/store/report.mjs";
 import { root } from "../../lib/prepare.mjs";
 import { table } from "./markdown.mjs";
@@ -18,6 +19,7 @@ export function figureSections() {
     "store-three-members": storeTable(store, 3),
     "store-one-member": storeTable(store, 1),
     "store-load-generator": loadGeneratorTable(store),
+    scale: reportOf(readJson("scale")),
     limits: limitsResults(readJson("limits")),
   };
 }

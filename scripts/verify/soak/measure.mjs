@@ -46,7 +46,7 @@ export function measure(pid, dataDir) {
  * components share the process. Returns undefined if the process is not a component.
  * @param {number} pid
  */
-function componentOf(pid) {
+export function componentOf(pid) {
   const words = (read(`/proc/${pid}/cmdline`) ?? "").split("\0");
   const at = words.findIndex((word) => /\/(?:sagong\.mjs|program\.js)$/.test(word));
   if (at === -1) return undefined;
@@ -55,7 +55,7 @@ function componentOf(pid) {
 }
 
 /** @param {number} pid @returns {number[]} */
-function childrenOf(pid) {
+export function childrenOf(pid) {
   const text = entries(`/proc/${pid}/task`).map((task) =>
     read(`/proc/${pid}/task/${task}/children`),
   );
@@ -96,7 +96,7 @@ function read(path) {
 }
 
 /** @param {unknown} error @returns {undefined} */
-function ignoreGone(error) {
+export function ignoreGone(error) {
   const code = /** @type {NodeJS.ErrnoException} */ (error).code;
   if (code !== "ENOENT" && code !== "ESRCH") throw error;
 }
