@@ -8,7 +8,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { readCommandLine } from "../lib/command-line.mjs";
-import { prepare } from "../lib/prepare.mjs";
+import { prepare, root } from "../lib/prepare.mjs";
 
 const HELP = `npm run bench -- api [flags]
 
@@ -22,10 +22,13 @@ const HELP = `npm run bench -- api [flags]
   --profile DIR   write CPU profiles of the API server and the store members to DIR
   --kube-apiserver FILE
                   instead of the loads above, create and get pods in a whole cluster of
-                  \`sagong start\` and in this kube-apiserver on three etcd members, in alternation
+                  \`sagong start\` and in this kube-apiserver on three etcd members, in alternation.
+                  Also compares the memory of all processes. Needs Linux
   --etcd FILE     with --kube-apiserver: the etcd below it (default: the one on the PATH)
+  --node FILE     with --kube-apiserver: the Node.js that runs Sagong (default: Node 26, which
+                  \`npm run tools\` installs)
   --rounds N      with --kube-apiserver: number of rounds (default 3)
-  --json FILE     with --kube-apiserver: write the rates and their ratios to FILE
+  --json FILE     with --kube-apiserver: write rates, CPU times and memory to FILE
   --no-build      use the existing build`;
 
 const { flags } = readCommandLine(HELP, {
@@ -38,6 +41,7 @@ const { flags } = readCommandLine(HELP, {
   profile: { type: "string" },
   "kube-apiserver": { type: "string" },
   etcd: { type: "string", default: "etcd" },
+  node: { type: "string", default: `${root}.tools/node-26/bin/node` },
   rounds: { type: "whole", default: 3 },
   json: { type: "string" },
   "no-build": { type: "boolean" },
@@ -48,9 +52,12 @@ if (flags.json !== undefined && flags["kube-apiserver"] === undefined) {
 }
 if (!flags["no-build"]) prepare();
 if (flags["kube-apiserver"] !== undefined) {
+  // The comparison measures the bundled program, because users install that one.
+  const { bundleProgram } = await import("../build/bundled-program.mjs");
+  if (!flags["no-build"]) await bundleProgram();
   const { compareWithKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
-  const { "kube-apiserver": binary, "warm-up": warmUp, etcd, rounds, pods, json } = flags;
-  await compareWithKubeApiServer({ binary, etcd, rounds, pods, warmUp, json });
+  const { "kube-apiserver": binary, "warm-up": warmUp, etcd, node, rounds, pods, json } = flags;
+  await compareWithKubeApiServer({ binary, etcd, node, rounds, pods, warmUp, json });
   process.exit(0);
 }
 // Imported after the build, which creates these modules.

@@ -1,190 +1,115 @@
 // @ts-check
 /**
- * Compares the pods created and read per second by two setups: a whole cluster of `sagong start`,
- * and a real kube-apiserver on three etcd members without other components. They run one at a time,
- * in alternation.
+ * Compares two setups: a whole cluster of `sagong start`, and a real kube-apiserver on three etcd
+ * members without other components. They run one at a time, in alternation.
  */
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { root } from "../../lib/prepare.mjs";
-import { KubeApiServer } from "../../verify/compare/kube-apiserver.mjs";
-import { Cluster, freePorts } from "../shared/clusters.mjs";
+import { exitWithUsageError } from "../../lib/command-line.mjs";
 import { machineFacts } from "../shared/machine.mjs";
 import { median } from "../shared/statistics.mjs";
-import { ApiClient } from "./api-client.mjs";
-import { pod } from "./api-loads.mjs";
-
-const CONNECTIONS = 4;
-const IN_FLIGHT = 50;
-const GETS_PER_POD = 5;
-/** Keeps the ports of `sagong start` free for a cluster that the user runs. */
-const PORT_OFFSET = 27_000;
-/** No scheduler has this name, so no pod is written a second time. */
-const SCHEDULER = "none";
-
-/**
- * @typedef {object} Target
- * @property {string} url
- * @property {import("node:tls").ConnectionOptions} tls
- * @property {Record<string, string>} [headers]
- * @property {() => Promise<void>} stop
- */
+import { measureTarget } from "./measure-target.mjs";
+import { startKubeApiServer, startSagong } from "./start-targets.mjs";
 
 /**
  * @typedef {object} Options
  * @property {string} binary path of a kube-apiserver
  * @property {string} etcd path of the etcd below it
+ * @property {string} node path of the Node.js that runs Sagong
  * @property {number} rounds
  * @property {number} pods number of pods in each measurement
  * @property {number} warmUp number of pods between the first measurement and the second
  * @property {string | undefined} json file for the record
  *
- * @typedef {Record<string, number>} Rates requests per second, by load
+ * @typedef {import("./measure-target.mjs").TargetResult} TargetResult
+ * @typedef {{ sagong: TargetResult, peer: TargetResult }} Run
+ * @typedef {ReturnType<typeof recordOf>} ApiRecord
  */
 
 /** @param {Options} options */
 export async function compareWithKubeApiServer(options) {
-  /** @type {{ sagong: Rates, peer: Rates }[]} */
+  if (!existsSync(options.node))
+    exitWithUsageError(`--node ${options.node}: expected a file; npm run tools installs Node 26`);
+  /** @type {Run[]} */
   const runs = [];
   for (let round = 1; round <= options.rounds; round++) {
-    const sagong = await measureRates(startSagong, options);
-    const peer = await measureRates((folder) => startKubeApiServer(options, folder), options);
+    const sagong = await startAndMeasure(startSagong, options);
+    const peer = await startAndMeasure(startKubeApiServer, options);
     runs.push({ sagong, peer });
-    for (const [load, rate] of Object.entries(sagong)) {
-      const rates = `Sagong ${rate.toFixed(0)}/s, kube-apiserver ${peer[load]?.toFixed(0)}/s`;
-      console.log(`round ${round}  ${load.padEnd(32)} ${rates}`);
-    }
+    printFigures(`round ${round}`, summaryOf([{ sagong, peer }]));
   }
   const record = recordOf(runs, options);
-  for (const { load, ratio } of record.rows)
-    console.log(`median   ${load.padEnd(32)} ${ratio.toFixed(2)} ×`);
+  printFigures("median ", record);
   if (options.json !== undefined)
     writeFileSync(options.json, `${JSON.stringify(record, undefined, 2)}\n`);
 }
 
-/** @param {readonly { sagong: Rates, peer: Rates }[]} runs @param {Options} options */
-function recordOf(runs, { binary, etcd, rounds }) {
-  const folder = mkdtempSync(`${tmpdir()}/sagong-bench-machine-`);
-  const machine = machineFacts({ date: new Date().toISOString().slice(0, 10), folder, etcd });
-  rmSync(folder, { recursive: true });
-  const version = execFileSync(binary, ["--version"], { encoding: "utf8" });
-  const peer = `${version.trim().replace("Kubernetes v", "kube-apiserver ")} on etcd ${machine.etcd}`;
-  const rows = Object.keys(runs[0]?.sagong ?? {}).map((load) => ({
-    load,
-    peer,
-    ratio: median(runs.map((run) => Number(run.sagong[load]) / Number(run.peer[load]))),
-  }));
-  return { commit: machine.commit, machine, rounds, rows, runs };
-}
-
 /**
- * @param {(folder: string) => Promise<Target>} start
+ * @param {(options: Options, folder: string) => Promise<import("./start-targets.mjs").Target>} start
  * @param {Options} options
- * @returns {Promise<Rates>}
  */
-async function measureRates(start, { pods, warmUp }) {
+async function startAndMeasure(start, options) {
   const folder = mkdtempSync(`${tmpdir()}/sagong-bench-creates-`);
-  const target = await start(folder);
+  const target = await start(options, folder);
   try {
-    const client = await ApiClient.connect(target, CONNECTIONS);
-    const { headers = {} } = target;
-    const path = "/api/v1/namespaces/default/pods";
-    let created = 0;
-    const create = () => {
-      const body = pod(`web-${created++}`, { schedulerName: SCHEDULER });
-      return client.send(path, { method: "POST", body, headers });
-    };
-    const get = (/** @type {number} */ i) => client.send(`${path}/web-${i % pods}`, { headers });
-    const cold = await measureRate(create, pods);
-    await measureRate(create, warmUp); // V8 compiles during these requests.
-    const warm = await measureRate(create, pods);
-    await measureRate(get, pods);
-    const gets = await measureRate(get, pods * GETS_PER_POD);
-    client.close();
-    return {
-      [`pod creation, first ${pods.toLocaleString("en")}`]: cold,
-      [`pod creation, after ${warmUp.toLocaleString("en")} more`]: warm,
-      gets,
-    };
+    return await measureTarget(target, options);
   } finally {
     await target.stop();
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
+/** @param {string} title @param {ReturnType<typeof summaryOf>} summary */
+function printFigures(title, { rows, memoryMiB }) {
+  const text = (/** @type {ReturnType<typeof compare>} */ one, /** @type {string} */ unit) =>
+    `${one.sagong.toFixed(0)} : ${one.peer.toFixed(0)} ${unit} (${one.ratio.toFixed(2)} ×)`;
+  console.log(`${title}  Sagong : kube-apiserver`);
+  for (const { load, perSecond, cpuMicros } of rows)
+    console.log(`  ${load.padEnd(32)} ${text(perSecond, "per s")}, ${text(cpuMicros, "µs CPU")}`);
+  console.log(`  ${"memory of all processes".padEnd(32)} ${text(memoryMiB, "MiB")}`);
+}
+
+/** @param {readonly Run[]} runs @param {Options} options */
+function recordOf(runs, { binary, etcd, node, rounds, pods, warmUp }) {
+  const folder = mkdtempSync(`${tmpdir()}/sagong-bench-machine-`);
+  const facts = machineFacts({ date: new Date().toISOString().slice(0, 10), folder, etcd });
+  rmSync(folder, { recursive: true });
+  const machine = { ...facts, node: versionOf(node) };
+  const peer = `kube-apiserver ${versionOf(binary)} on etcd ${machine.etcd}`;
+  return { machine, peer, rounds, pods: 2 * pods + warmUp, ...summaryOf(runs), runs };
+}
+
+/** @param {string} program */
+function versionOf(program) {
+  return execFileSync(program, ["--version"], { encoding: "utf8" }).replace(/^\D+/, "").trim();
+}
+
+/** @param {readonly Run[]} runs */
+function summaryOf(runs) {
+  const rows = Object.keys(runs[0]?.sagong.loads ?? {}).map((load) => ({
+    load,
+    perSecond: compare(runs, ({ loads }) => Number(loads[load]?.perSecond)),
+    cpuMicros: compare(runs, ({ loads }) => sumOf(loads[load]?.cpuMicros ?? {})),
+    clientCores: compare(runs, ({ loads }) => Number(loads[load]?.clientCores)),
+  }));
+  return { rows, memoryMiB: compare(runs, ({ memoryMiB }) => sumOf(memoryMiB)) };
+}
+
 /**
- * Sends `count` requests, and returns their number per second.
- * @param {(index: number) => Promise<unknown>} send
- * @param {number} count
+ * The medians of a figure, and the median of its ratios in each round.
+ * @param {readonly Run[]} runs
+ * @param {(result: TargetResult) => number} read
  */
-async function measureRate(send, count) {
-  const began = performance.now();
-  let next = 0;
-  const worker = async () => {
-    while (next < count) await send(next++);
-  };
-  await Promise.all(Array.from({ length: IN_FLIGHT }, worker));
-  return count / ((performance.now() - began) / 1_000);
-}
-
-/** @param {string} folder @returns {Promise<Target>} */
-async function startSagong(folder) {
-  const words = ["start", `--data-dir=${folder}/data`, `--port-offset=${PORT_OFFSET}`];
-  const program = `${root}packages/cli/bin/sagong.mjs`;
-  const child = spawn(process.execPath, [program, ...words], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  let said = "";
-  for await (const chunk of child.stdout.iterator({ destroyOnReturn: false })) {
-    said += String(chunk);
-    if (said.includes("KUBECONFIG")) break; // The message of a cluster that is ready.
-  }
-  child.stdout.resume();
-  if (!said.includes("KUBECONFIG")) throw new Error("sagong start did not become ready");
-  const text = readFileSync(`${folder}/data/kubeconfig`, "utf8");
-  const field = (/** @type {string} */ name) => new RegExp(`${name}: (\\S+)`).exec(text)?.[1] ?? "";
-  const pem = (/** @type {string} */ name) =>
-    Buffer.from(field(`${name}-data`), "base64").toString();
+function compare(runs, read) {
   return {
-    url: field("server"),
-    tls: {
-      ca: pem("certificate-authority"),
-      cert: pem("client-certificate"),
-      key: pem("client-key"),
-    },
-    stop: async () => {
-      const exited = once(child, "exit");
-      child.kill("SIGTERM");
-      await exited;
-    },
+    sagong: median(runs.map(({ sagong }) => read(sagong))),
+    peer: median(runs.map(({ peer }) => read(peer))),
+    ratio: median(runs.map(({ sagong, peer }) => read(sagong) / read(peer))),
   };
 }
 
-/** @param {Options} options @param {string} folder @returns {Promise<Target>} */
-async function startKubeApiServer({ binary, etcd }, folder) {
-  const store = new Cluster("etcd", {
-    folder,
-    etcd,
-    ports: await freePorts(6),
-    profile: undefined,
-    flags: { snapshotCount: 100_000, logLevel: "error" },
-  });
-  const server = new KubeApiServer(`${folder}/kube-apiserver`);
-  const stop = async () => {
-    await server.stop();
-    await store.remove();
-  };
-  try {
-    store.start();
-    await store.ready();
-    // The plug-in waits for service accounts, which a controller would create.
-    const flags = ["--disable-admission-plugins=ServiceAccount"];
-    await server.start({ binary, endpoints: store.endpoints, flags });
-  } catch (error) {
-    await stop();
-    throw error;
-  }
-  return { url: server.url, tls: server.options, headers: server.headers, stop };
+/** @param {Record<string, number>} byProcess */
+function sumOf(byProcess) {
+  return Object.values(byProcess).reduce((sum, value) => sum + value, 0);
 }

@@ -16,6 +16,7 @@ const TOKEN = "compare";
 
 export class KubeApiServer {
   url = "";
+  pid = 0;
   /** The server uses a self-signed certificate. */
   options = { rejectUnauthorized: false };
   headers = { authorization: `Bearer ${TOKEN}` };
@@ -65,6 +66,7 @@ export class KubeApiServer {
     );
     closeSync(log);
     await once(started, "spawn"); // Rejects if the program does not exist.
+    this.pid = started.pid ?? 0;
     this.#end = async () => {
       if (started.exitCode !== null) return;
       const exited = once(started, "exit");
