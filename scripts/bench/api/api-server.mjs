@@ -33,8 +33,8 @@ export async function objectCacheNodeFlags(checkout) {
   const folder = `${checkout}/packages/${owner}/dist/layout`;
   // Older checkouts, which `--before` measures, have the flags in parts.js.
   const name = existsSync(`${folder}/component-commands.js`) ? "component-commands" : "parts";
-  const { OBJECT_HOLDER_FLAGS = [] } = await import(`${folder}/${name}.js`);
-  return OBJECT_HOLDER_FLAGS;
+  const { API_SERVER_FLAGS, OBJECT_HOLDER_FLAGS = [] } = await import(`${folder}/${name}.js`);
+  return API_SERVER_FLAGS ?? OBJECT_HOLDER_FLAGS;
 }
 
 export class BenchmarkServer {

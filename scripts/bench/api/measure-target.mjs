@@ -94,7 +94,9 @@ async function measureLoad(target, send, count) {
  * @returns {Record<string, number>} rounded values by process
  */
 function readEach({ processes }, read) {
-  return Object.fromEntries([...processes].map(([name, pid]) => [name, Math.round(read(pid, name))]));
+  return Object.fromEntries(
+    [...processes].map(([name, pid]) => [name, Math.round(read(pid, name))]),
+  );
 }
 
 /** A page that several processes share counts once in their sum. @param {number} pid */

@@ -8,13 +8,16 @@ import { root } from "../../lib/prepare.mjs";
 import { table } from "./markdown.mjs";
 
 /** @typedef {import("../../bench/store/report.mjs").Record} StoreRecord */
+/** @typedef {import("../../bench/api/beside-kube-apiserver.mjs").ApiRecord} ApiRecord */
 
 /** Returns the text of each section by its name. */
 export function figureSections() {
   const store = readRecord(`${root}docs/bench/store.json`);
   const current = readRecord(`${root}docs/bench/store-current.json`);
+  const api = readJson("api-current");
   return {
-    "current-releases": currentReleases(current, readJson("api-current")),
+    "current-releases": currentReleases(current, api),
+    "api-run": apiRun(api),
     "store-run": storeRun(store),
     "store-three-members": storeTable(store, 3),
     "store-one-member": storeTable(store, 1),
@@ -26,24 +29,49 @@ export function figureSections() {
 
 /**
  * @param {StoreRecord} store
- * @param {{ commit: string, rounds?: number, rows: { load: string, peer: string, ratio: number }[] }} api
+ * @param {ApiRecord} api
  */
 function currentReleases({ machine, options, rows }, api) {
   const peer = `etcd ${machine.etcd}`;
   const storeRows = rows
     .filter(({ isFirst }) => isFirst)
     .map(({ title, ratios }) => ({ load: title, peer, ratio: ratios["etcd"] ?? NaN }));
-  const cells = [...storeRows, ...api.rows].map((row) => [
+  const apiRows = api.rows.map(({ load, perSecond }) => ({
+    load,
+    peer: api.peer,
+    ratio: perSecond.ratio,
+  }));
+  const cells = [...storeRows, ...apiRows].map((row) => [
     row.load,
     row.peer,
     `${row.ratio.toFixed(1)} ×`,
   ]);
-  const apiRuns = api.rounds ? `medians of ${api.rounds} rounds at` : "single runs of";
+  const apiRuns = api.rounds > 1 ? `medians of ${api.rounds} rounds at` : "one round at";
   return [
     table(["load", "compared with", "Sagong's rate:"], cells),
     `Measured on two shared cores. The store's rows are medians of ${options.rounds} rounds with three members, at commit ${machine.commit}.
-The API server's rows are ${apiRuns} commit ${api.commit}.`,
+The API server's rows are ${apiRuns} commit ${api.machine.commit}, on Node ${api.machine.node}.
+With ${formatRounded(api.pods)} pods, all processes of Sagong need ${formatRounded(api.memoryMiB.sagong)} MiB, and those of the originals ${formatRounded(api.memoryMiB.peer)} MiB.`,
   ].join("\n\n");
+}
+
+/** @param {ApiRecord} record */
+function apiRun({ rows }) {
+  const both = (/** @type {{ sagong: number, peer: number }} */ { sagong, peer }) =>
+    `${formatRounded(sagong)} / ${formatRounded(peer)}`;
+  const cells = rows.map(({ load, perSecond, cpuMicros, clientCores }) => [
+    load,
+    both(perSecond),
+    both(cpuMicros),
+    `${clientCores.sagong.toFixed(2)} / ${clientCores.peer.toFixed(2)}`,
+  ]);
+  const head = [
+    "Sagong / kube-apiserver",
+    "per second:",
+    "CPU µs, all processes:",
+    "client's cores:",
+  ];
+  return table(head, cells);
 }
 
 /** @param {StoreRecord} record */

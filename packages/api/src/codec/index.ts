@@ -27,4 +27,5 @@ export { KUBERNETES_YAML, parseKubernetesYaml, type YamlOptions } from "./kubern
 export { layoutOf, type MessageLayout, shortName } from "./message-layout.js";
 export { messageTypeOf } from "./message-type.js";
 export { duplicateFields, parseJson } from "./parse-json.js";
+export { SharedParts } from "./shared-parts.js";
 export { isYamlTooDeep, YamlDepthCounter } from "./yaml-limits.js";

@@ -22,7 +22,8 @@ export function readJson(text: string): unknown {
 /** Writes JSON. `indent` is the number of spaces per level. Default: everything on one line. */
 export function writeJson(value: unknown, indent = 0): string {
   try {
-    return JSON.stringify(value, undefined, indent);
+    // V8's fast encoder runs only without further arguments, even if the indent is 0.
+    return indent === 0 ? JSON.stringify(value) : JSON.stringify(value, undefined, indent);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error; // Thrown for a bigint.
     return exactJsonText(value, { step: " ".repeat(indent), line: "" }) ?? "null";

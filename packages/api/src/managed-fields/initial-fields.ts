@@ -3,6 +3,7 @@
  * have the same fields, so their field set is reused. The check for reuse allocates no memory.
  */
 import { isRecord } from "@sagong/base";
+import { writeJson } from "../codec/json.js";
 import { fieldOf } from "../codec/json-tree.js";
 import { runWithoutPauses, type Steps } from "../steps.js";
 import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
@@ -14,6 +15,13 @@ import { isSameItem } from "./list-items.js";
  * turn.
  */
 const MAX_REMEMBERED = 8;
+/**
+ * Maximum number of further sets, which are found by their object's labels. Pods of one template
+ * have the same labels. These sets help when many workloads start together.
+ */
+const MAX_BY_LABELS = 256;
+/** Maximum size of an object that is remembered by its labels. */
+const MAX_LABELLED_CHARACTERS = 16_384;
 
 interface CachedFields {
   readonly object: object;
@@ -24,6 +32,7 @@ export class InitialFields {
   readonly #shape: StructShape;
   /** Sorted by last use, the latest first. */
   #remembered: readonly CachedFields[] = [];
+  readonly #byLabels = new Map<string, CachedFields>();
 
   constructor(shape: StructShape) {
     this.#shape = shape;
@@ -35,6 +44,9 @@ export class InitialFields {
 
   /** Like `of()`. */
   *inSteps(object: object): Steps<FieldChanges> {
+    const labels = labelsText(object);
+    const similar = labels === undefined ? undefined : this.#byLabels.get(labels);
+    if (similar && hasSameFields(this.#shape, similar.object, object)) return similar.changes;
     const known = this.#remembered.find((one) => hasSameFields(this.#shape, one.object, object));
     if (known && known === this.#remembered[0]) return known.changes;
     const found = known ?? {
@@ -43,8 +55,22 @@ export class InitialFields {
     };
     const others = this.#remembered.filter((one) => one !== known);
     this.#remembered = [found, ...others.slice(0, MAX_REMEMBERED - 1)];
+    if (labels !== undefined && !known) this.#rememberByLabels(labels, found);
     return found.changes;
   }
+
+  #rememberByLabels(labels: string, fields: CachedFields): void {
+    if (writeJson(fields.object).length > MAX_LABELLED_CHARACTERS) return;
+    if (this.#byLabels.size >= MAX_BY_LABELS) this.#byLabels.clear();
+    this.#byLabels.set(labels, fields);
+  }
+}
+
+/** Undefined if the object has no labels. */
+function labelsText(object: object): string | undefined {
+  const metadata = isRecord(object) ? object["metadata"] : undefined;
+  const labels = isRecord(metadata) ? metadata["labels"] : undefined;
+  return labels === undefined ? undefined : writeJson(labels);
 }
 
 function hasSameFields(given: FieldShape, a: unknown, b: unknown): boolean {

@@ -104,10 +104,10 @@ export class Schema {
    * type is wanted. Object walkers can skip all other fields, which are mostly plain text.
    */
   fieldsLeadingTo(typeName: string, wanted?: ReadonlySet<string>): FieldTypes {
+    const before = this.#towards.get(wanted)?.get(typeName);
+    if (before) return before;
     const known = this.#towards.get(wanted) ?? new Map<string, FieldTypes>();
     this.#towards.set(wanted, known);
-    const before = known.get(typeName);
-    if (before) return before;
     const fields = Object.entries(this.typeOf(typeName)?.fields ?? {})
       .filter(([, { type }]) => this.#reaches(type, { wanted, seen: new Set() }))
       .map(([name, { type }]) => [name, type] as const);

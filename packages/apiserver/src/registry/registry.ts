@@ -20,6 +20,7 @@ import {
   type Stored,
 } from "@sagong/api";
 import { ALLOW_ALL, type Authorizer } from "@sagong/api/access";
+import { SharedParts } from "@sagong/api/codec";
 import { isReview, type KindDefinition, listKindOf, type StoredVersions } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock, Logger, Random } from "@sagong/base";
@@ -236,6 +237,7 @@ export class Registry {
       clock,
       logger,
       forms: this.#encodings,
+      sharedParts: kind.group === "" && kind.resource === "pods" ? new SharedParts() : undefined,
       // Applies defaults, like `StorageView`. Unchanged parts are taken from the previous version.
       complete: isConverted
         ? undefined

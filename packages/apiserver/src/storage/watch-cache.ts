@@ -7,6 +7,7 @@
  */
 import { setMaxListeners } from "node:events";
 import { ApiError, expiredError, isApiError, type KubeObject, versionTooLarge } from "@sagong/api";
+import type { SharedParts } from "@sagong/api/codec";
 import { type Clock, errorText, type Logger, sleep, type Timer } from "@sagong/base";
 import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
@@ -67,6 +68,8 @@ export interface WatchCacheDependencies {
   readonly logger: Logger;
   /** Cache of encodings, which may be shared. Default: a separate one. */
   readonly forms?: EncodingCache;
+  /** Saves memory if the resource has many similar objects. */
+  readonly sharedParts?: SharedParts | undefined;
   /**
    * Completes an object before it is cached. `before` is the previous cached version. Parts that
    * are unchanged since `before` need no further processing.
@@ -325,11 +328,12 @@ export class WatchCache {
   }
 
   #set(key: string, { object, version, bytes }: StorageEntry): CachedObject {
-    const { complete } = this.#dependencies;
+    const { complete, sharedParts } = this.#dependencies;
     const before = this.#objects.get(key);
     if (!before) this.#keys.add(key);
     const whole = complete ? complete(object, before?.object) : object;
-    const cached = new CachedObject({ object: whole, version, bytes }, this.#encodings);
+    const shared = sharedParts?.share(whole) ?? whole;
+    const cached = new CachedObject({ object: shared, version, bytes }, this.#encodings);
     this.#objects.set(key, cached);
     return cached;
   }

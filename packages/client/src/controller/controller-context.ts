@@ -4,6 +4,7 @@
  */
 import type { KubeObject, Resource } from "@sagong/api";
 import type { ControllerAccount } from "@sagong/api/access";
+import { SharedParts } from "@sagong/api/codec";
 import { timeText } from "@sagong/api/meta";
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
 import { Informer, type InformerOptions } from "../informer/informer.js";
@@ -19,15 +20,20 @@ interface SharedControllerState {
   readonly accounts: Map<ControllerAccount, ControllerContext>;
 }
 
+interface ContextDependencies extends ComponentDependencies {
+  /** Users' code may modify the objects that it reads, so their pods do not share parts. */
+  readonly runsUserCode?: boolean;
+}
+
 export class ControllerContext {
   readonly client: ObjectClient;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly #parts: ComponentDependencies;
+  readonly #parts: ContextDependencies;
   readonly #shared: SharedControllerState;
 
-  constructor(parts: ComponentDependencies, shared?: SharedControllerState) {
+  constructor(parts: ContextDependencies, shared?: SharedControllerState) {
     this.#parts = parts;
     this.#shared = shared ?? { reader: parts.client, informers: new Map(), accounts: new Map() };
     this.client = parts.client;
@@ -66,7 +72,9 @@ export class ControllerContext {
     const known = informers.get(key);
     if (known) return known as unknown as Informer<T>; // The key contains the resource, so the type is correct.
     const { clock, logger } = this;
-    const dependencies = { client: reader, clock, logger };
+    const isPods = resource.group === "" && resource.resource === "pods";
+    const sharedParts = isPods && !this.#parts.runsUserCode ? new SharedParts() : undefined;
+    const dependencies = { client: reader, clock, logger, sharedParts };
     const informer = new Informer({ resource, ...selection }, dependencies).start();
     informers.set(key, informer as unknown as Informer<KubeObject>); // The map stores informers of all types.
     return informer;

@@ -17,6 +17,7 @@ import {
   type Stored,
   type WatchEvent,
 } from "@sagong/api";
+import type { SharedParts } from "@sagong/api/codec";
 import {
   Backoff,
   type BackoffPolicy,
@@ -53,6 +54,8 @@ export interface InformerDependencies {
   readonly client: ObjectClient;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Saves memory if the resource has many similar objects. Readers must not modify them. */
+  readonly sharedParts?: SharedParts | undefined;
 }
 
 /**
@@ -219,7 +222,8 @@ export class Informer<T extends KubeObject> {
     for await (const event of this.#watch({ sendInitialEvents: true })) {
       if (signal.aborted) return;
       if (complete) this.#handleEvent(event);
-      else if (event.type !== "BOOKMARK") fresh.set(keyText(keyOf(event.object)), event.object);
+      else if (event.type !== "BOOKMARK")
+        fresh.set(keyText(keyOf(event.object)), this.#share(event.object));
       else if (event.object.metadata.annotations?.[INITIAL_EVENTS_END] === "true") {
         complete = true;
         this.#version = event.object.metadata.resourceVersion;
@@ -256,10 +260,15 @@ export class Informer<T extends KubeObject> {
     this.#version = event.object.metadata.resourceVersion ?? this.#version;
     if (event.type === "BOOKMARK") return this.#wakeVersionWaiters();
     const key = keyText(keyOf(event.object));
-    const before = this.#objects.change(key, event.type === "DELETED" ? undefined : event.object);
-    if (event.type !== "DELETED") this.#notifyChange(event.object, before);
+    const now = event.type === "DELETED" ? undefined : this.#share(event.object);
+    const before = this.#objects.change(key, now);
+    if (now) this.#notifyChange(now, before);
     else if (before) this.#notify(undefined, before, before);
     this.#wakeVersionWaiters();
+  }
+
+  #share(object: Stored<T>): Stored<T> {
+    return this.#dependencies.sharedParts?.share(object) ?? object;
   }
 
   #replace(fresh: Map<string, Stored<T>>): void {

@@ -116,7 +116,7 @@ function startWithoutElection(
   return runWithoutElection({
     ...dependencies,
     onStart: async (signal) => {
-      const context = new ControllerContext(dependencies);
+      const context = new ControllerContext({ ...dependencies, runsUserCode: true });
       const prepared = prepare(context);
       stop = async () => {
         await prepared.close();

@@ -45,6 +45,15 @@ export const OBJECT_HOLDER_FLAGS: readonly string[] = [
 ];
 
 /**
+ * Node.js flags for the API server. Any load fills its young generation, which then takes twice
+ * the maximum size. A maximum of 64 MB would cost 90 MB more.
+ */
+export const API_SERVER_FLAGS: readonly string[] = [
+  "--min-semi-space-size=4",
+  "--max-semi-space-size=16",
+];
+
+/**
  * Returns the cluster's processes. Components share a process only if they may restart together. An
  * upgrade stops controllers, scheduler, DNS and ingress gracefully. It kills node agents and the
  * service proxy instead, so that pods and kernel rules remain (machine/restart-parts.ts).
@@ -79,7 +88,7 @@ export function componentsOf(layout: ClusterLayout): readonly ComponentProcess[]
   });
   const holder = (name: string, args: readonly string[]): ComponentProcess => ({
     ...part(name, args),
-    nodeFlags: OBJECT_HOLDER_FLAGS,
+    nodeFlags: name === "apiserver" ? API_SERVER_FLAGS : OBJECT_HOLDER_FLAGS,
   });
   const machineArgs = layout.machine === undefined ? [] : [`--node-name=${layout.machine}`];
   return [
