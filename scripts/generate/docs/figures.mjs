@@ -29,7 +29,7 @@ export function figureSections() {
 
 /**
  * @param {StoreRecord} store
- * @param {ApiRecord} api
+ * @param {ApiRecord & { caveat?: string }} api
  */
 function currentReleases({ machine, options, rows }, api) {
   const peer = `etcd ${machine.etcd}`;
@@ -52,6 +52,7 @@ function currentReleases({ machine, options, rows }, api) {
     `Measured on two shared cores. The store's rows are medians of ${options.rounds} rounds with three members, at commit ${machine.commit}.
 The API server's rows are ${apiRuns} commit ${api.machine.commit}, on Node ${api.machine.node}.
 With ${formatRounded(api.pods)} pods, all processes of Sagong need ${formatRounded(api.memoryMiB.sagong)} MiB, and those of the originals ${formatRounded(api.memoryMiB.peer)} MiB.`,
+    ...(api.caveat === undefined ? [] : [api.caveat]),
   ].join("\n\n");
 }
 
