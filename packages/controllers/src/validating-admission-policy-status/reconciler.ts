@@ -1,21 +1,17 @@
 /** Writes type errors in the expressions of ValidatingAdmissionPolicies to their status. */
 import { VALIDATING_ADMISSION_POLICY } from "@sagong/api/kinds";
-import type { ObjectClient } from "@sagong/client";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { findPolicyKinds } from "./find-kinds.js";
 
 export class PolicyStatusController implements Controller {
   readonly name: string = "validatingadmissionpolicy-status";
   readonly #context: ControllerContext;
-  /** The controller manager's client. The controller's account may not read definitions. */
-  readonly #reader: ObjectClient;
   readonly #queue: WorkQueue;
   readonly #policies;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("validatingadmissionpolicy-status-controller");
     this.#context = context;
-    this.#reader = shared.client;
     this.#policies = context.informer(VALIDATING_ADMISSION_POLICY);
     this.#queue = new WorkQueue((name) => this.#reconcile(name), context);
   }
@@ -38,7 +34,7 @@ export class PolicyStatusController implements Controller {
       import("@sagong/api/load-schema"),
     ]);
     const schema = loadSchema();
-    const kinds = await findPolicyKinds(policy, { schema, client: this.#reader });
+    const kinds = await findPolicyKinds(policy, { schema, client: this.#context.client });
     const found = typeWarnings(policy, kinds, schema);
     const typeChecking = found.length === 0 ? {} : { expressionWarnings: found };
     const patch = { metadata: { uid }, status: { observedGeneration: generation, typeChecking } };

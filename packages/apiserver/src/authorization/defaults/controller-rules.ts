@@ -20,6 +20,10 @@ const OWN_RULES: Partial<Readonly<Record<string, readonly PolicyRule[]>>> = {
     // Marks the Services of workloads that may stop.
     resourceRule("patch", "services"),
   ],
+  // Reads the schemas of the custom kinds that a policy names.
+  "validatingadmissionpolicy-status-controller": [
+    resourceRule("list", "customresourcedefinitions", "apiextensions.k8s.io"),
+  ],
 };
 
 /**
