@@ -113,6 +113,14 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     }
   });
 
+  it("are omitted from a RangeStream that covers them", async () => {
+    const keys: string[] = [];
+    for await (const part of plain.rangeStream(ALL)) keys.push(...keysOf(part));
+    expect(keys).toEqual(["a", "z"]);
+    const named = plain.rangeStream({ key: bytes(SECRET) })[Symbol.asyncIterator]();
+    await expect(named.next()).rejects.toThrow("permission denied");
+  });
+
   it("are omitted from a Range response that covers them", async () => {
     const all = await plain.range(ALL);
     expect(keysOf(all)).toEqual(["a", "z"]);

@@ -136,7 +136,10 @@ describe("Applier", () => {
     fixture.put("c", "1", { lease: 7n });
     fixture.put("c", "2");
     const before = fixture.store.revision;
-    const result = fixture.apply({ kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 0 } });
+    const result = fixture.apply({
+      kind: "leaseRevoke",
+      value: { id: 7n, expiredInTerm: 0, checkpoints: [], checkpointIndex: 0 },
+    });
     expect(result.revision).toBe(before + 1);
     expect("changes" in result && result.changes.map(({ key }) => key)).toEqual(["a", "b"]);
     expect(fixture.store.get("c")).toBeDefined();
@@ -145,7 +148,10 @@ describe("Applier", () => {
   it("does not revoke a lease whose expiry was detected in an older term", () => {
     const fixture = new StateFixture();
     fixture.grant(7n, 60);
-    const request = { kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 3 } } as const;
+    const request = {
+      kind: "leaseRevoke",
+      value: { id: 7n, expiredInTerm: 3, checkpoints: [], checkpointIndex: 0 },
+    } as const;
     expect(fixture.apply(request, 4)).toHaveProperty("error");
     expect(fixture.apply(request, 3)).toHaveProperty("response");
   });

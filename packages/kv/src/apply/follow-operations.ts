@@ -16,12 +16,13 @@ import {
   PutRequest,
   type ResponseHeader,
 } from "../gen/rpc.js";
-import type {
-  AuthState,
-  CopiedRecords,
-  CopiedRevision,
-  FollowStep,
-  LeaseRecord,
+import {
+  type AuthState,
+  type CopiedRecords,
+  type CopiedRevision,
+  type FollowStep,
+  type LeaseRecord,
+  LeaseRevocation,
 } from "../gen/store.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
@@ -118,7 +119,8 @@ function applyRecords(
   const { lessor, auth } = state;
   for (const { id } of revoked) {
     // A lease with keys stays until the revision arrives in which the source deleted them.
-    if (lessor.get(id)?.keys.size === 0) revokeLease(state, { id, expiredInTerm: 0 }, context);
+    if (lessor.get(id)?.keys.size === 0)
+      revokeLease(state, LeaseRevocation.create({ id }), context);
   }
   for (const lease of granted) {
     // A client of the source may have used the id again, with another TTL.

@@ -12,22 +12,25 @@ const MAX_TTL_SECONDS = 9_000_000_000;
 export function grantLease(
   { store, lessor, backend }: ReplicatedState,
   { id, ttl }: LeaseGrantRequest,
-  { nowMs }: ApplyContext,
+  { nowMs, index }: ApplyContext,
 ): LeaseGrantResponse {
   if (ttl > MAX_TTL_SECONDS) throw new StoreError("leaseTtlTooLarge");
   if (lessor.get(id)) throw new StoreError("leaseExists");
-  lessor.grant(id, ttl, nowMs);
+  lessor.grant(id, ttl, nowMs).grantIndex = index;
   store.operations.leaseGrants++;
   const key = leaseKey(id);
-  backend.put(key, sealValue(key, LeaseRecord.encode({ id, ttl })));
+  backend.put(key, sealValue(key, LeaseRecord.encode(LeaseRecord.create({ id, ttl }))));
   return LeaseGrantResponse.create({ id, ttl });
 }
 
 export function revokeLease(
-  { store, lessor, backend }: ReplicatedState,
-  { id, expiredInTerm }: LeaseRevocation,
+  state: ReplicatedState,
+  request: LeaseRevocation,
   { term }: ApplyContext,
 ): LeaseRevokeResponse {
+  if (request.checkpoints.length > 0) return storeCheckpoints(state, request, term);
+  const { store, lessor, backend } = state;
+  const { id, expiredInTerm } = request;
   if (!lessor.get(id)) throw new StoreError("leaseNotFound");
   // The expiry was detected by a leader in another term. The lease may have been renewed since.
   if (expiredInTerm !== 0 && expiredInTerm !== term) throw new StoreError("leaseNotFound");
@@ -37,5 +40,29 @@ export function revokeLease(
     if (history && !history.isDeleted) store.delete(key, history);
   }
   backend.delete(leaseKey(id));
+  return LeaseRevokeResponse.create();
+}
+
+/**
+ * A member may ignore a checkpoint that others store, depending on when it was loaded. That is
+ * safe: no answer depends on it, and a lease without a checkpoint only lives longer.
+ */
+function storeCheckpoints(
+  { lessor, backend }: ReplicatedState,
+  { checkpoints, checkpointIndex, expiredInTerm }: LeaseRevocation,
+  term: number,
+): LeaseRevokeResponse {
+  if (expiredInTerm !== term) throw new StoreError("leaderChanged");
+  for (const { id, remainingTtl } of checkpoints) {
+    const lease = lessor.get(id);
+    if (!lease) continue;
+    // The checkpoint may be that of an earlier lease with the same id.
+    const mayBeStale = checkpointIndex < Math.max(lease.grantIndex, lessor.loadedIndex);
+    if (remainingTtl > 0 && mayBeStale) continue;
+    lease.checkpoint = remainingTtl > 0 ? { remainingSeconds: remainingTtl, term } : undefined;
+    const record = { id, ttl: lease.ttlSeconds, remainingTtl, checkpointTerm: term };
+    const key = leaseKey(id);
+    backend.put(key, sealValue(key, LeaseRecord.encode(record)));
+  }
   return LeaseRevokeResponse.create();
 }

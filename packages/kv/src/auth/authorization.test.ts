@@ -155,7 +155,10 @@ describe("a log entry", () => {
         "permissionDenied",
       );
     }
-    const revocation = { kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 0 } } as const;
+    const revocation = {
+      kind: "leaseRevoke",
+      value: { id: 7n, expiredInTerm: 0, checkpoints: [], checkpointIndex: 0 },
+    } as const;
     expect(users.tryRequest("alice", revocation)).toBe("permissionDenied");
     expect(users.tryRequest("root", revocation)).toBe("ok");
   });
@@ -180,7 +183,10 @@ describe("a log entry", () => {
       1,
       MEMBER,
     );
-    const found = { kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 1 } } as const;
+    const found = {
+      kind: "leaseRevoke",
+      value: { id: 7n, expiredInTerm: 1, checkpoints: [], checkpointIndex: 0 },
+    } as const;
     expect(users.tryRequest(undefined, found)).toBe("ok");
   });
 });

@@ -135,7 +135,7 @@ function writeLeases(medium: StateMedium, contents: StoreContents): number {
   const lessor = new Lessor();
   for (const { id, ttl } of contents.leases()) {
     const key = leaseKey(id);
-    medium.put(key, sealValue(key, LeaseRecord.encode({ id, ttl })));
+    medium.put(key, sealValue(key, LeaseRecord.encode(LeaseRecord.create({ id, ttl }))));
     lessor.grant(id, ttl, 0);
   }
   return lessor.check;

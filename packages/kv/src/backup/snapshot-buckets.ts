@@ -64,7 +64,10 @@ export function openSnapshot(state: SnapshotState): OpenSnapshot {
     [BUCKET.cluster]: [],
     [BUCKET.lease]: lessor
       .all()
-      .map(({ id, ttlSeconds: ttl }) => [numberBytes(id), LeaseRecord.encode({ id, ttl })]),
+      .map(({ id, ttlSeconds: ttl }) => [
+        numberBytes(id),
+        LeaseRecord.encode(LeaseRecord.create({ id, ttl })),
+      ]),
     [BUCKET.members]: members.map((member) => [
       encodeUtf8(idText(member.id)),
       encodeUtf8(memberJson(member)),

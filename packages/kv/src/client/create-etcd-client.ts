@@ -29,6 +29,7 @@ import {
   MemberListRequest,
   PutRequest,
   RangeRequest,
+  type RangeResponse,
   SnapshotRequest,
   StatusRequest,
   TxnRequest,
@@ -117,6 +118,42 @@ class Client implements EtcdClient {
       repeat: "always",
       ...options,
     });
+
+  async *rangeStream(
+    request: Partial<RangeRequest>,
+    options: ClientCallOptions = {},
+  ): AsyncGenerator<RangeResponse> {
+    const { signal, timeoutMs } = options;
+    const limits = {
+      ...(signal ? { signal } : {}),
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    };
+    const opened = await this.#endpoints.call("always", options, async (channel) => {
+      const stream = channel.serverStream(
+        KvService.methods.rangeStream,
+        RangeRequest.create(request),
+        limits,
+      );
+      const messages = stream[Symbol.asyncIterator]();
+      try {
+        return { messages, first: await messages.next() };
+      } catch (error) {
+        if (error instanceof RpcError && error.code === StatusCode.unimplemented) return undefined;
+        throw error;
+      }
+    });
+    if (opened === undefined) return yield await this.range(request, options);
+    const { messages, first } = opened;
+    try {
+      for (let next = first; !next.done; next = await messages.next()) {
+        if (next.value.rangeResponse) yield next.value.rangeResponse;
+      }
+    } catch (error) {
+      throw asEtcdError(error);
+    } finally {
+      await messages.return?.();
+    }
+  }
 
   put: EtcdClient["put"] = (request, options) =>
     this.#call(KvService.methods.put, PutRequest.create(request), {

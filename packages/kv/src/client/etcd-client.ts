@@ -80,6 +80,15 @@ export interface StoreWatch extends AsyncIterable<WatchBatch> {
 /** Rejects with `RpcError`s that have etcd's codes and texts. Watches may also end with `CompactedError`. */
 export interface EtcdClient {
   range(request: Partial<RangeRequest>, options?: ClientCallOptions): Promise<RangeResponse>;
+  /**
+   * Reads a large range in parts, all at one revision. Only the last part has the header, `more`
+   * and `count`. If the server cannot stream the request, the only part is the answer of `range`.
+   * A failure after the first part is not retried. A stream has no default timeout.
+   */
+  rangeStream(
+    request: Partial<RangeRequest>,
+    options?: ClientCallOptions,
+  ): AsyncIterable<RangeResponse>;
   put(request: Partial<PutRequest>, options?: ClientCallOptions): Promise<PutResponse>;
   deleteRange(
     request: Partial<DeleteRangeRequest>,

@@ -27,6 +27,10 @@ export function namespacedClient(client: EtcdClient, prefix: Uint8Array): EtcdCl
       names.stripRangeResponse(
         await client.range(names.range(RangeRequest.create(request)), options),
       ),
+    async *rangeStream(request, options) {
+      const parts = client.rangeStream(names.range(RangeRequest.create(request)), options);
+      for await (const part of parts) yield names.stripRangeResponse(part);
+    },
     put: async (request, options) =>
       names.stripPutResponse(await client.put(names.put(PutRequest.create(request)), options)),
     deleteRange: async (request, options) => {

@@ -41,12 +41,11 @@ export const FEATURE_GATES: Readonly<Record<FeatureGate, FeatureGateSpec>> = {
   LeaseCheckpoint: {
     default: false,
     formerly: "experimental-enable-lease-checkpoint",
-    unused: "a new leader renews every lease for its full TTL",
   },
   LeaseCheckpointPersist: {
     default: false,
     formerly: "experimental-enable-lease-checkpoint-persist",
-    unused: "a new leader renews every lease for its full TTL",
+    unused: "checkpoints are always stored, as in etcd 3.6",
   },
   SetMemberLocalAddr: {
     default: false,

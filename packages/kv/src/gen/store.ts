@@ -408,38 +408,85 @@ export const AuthState: MessageType<AuthState> = messageType("sagong.store.AuthS
 export interface LeaseRevocation {
   readonly id: bigint;
   readonly expiredInTerm: number;
+  readonly checkpoints: readonly LeaseCheckpoint[];
+  readonly checkpointIndex: number;
 }
 
 function createLeaseRevocation(fields: Partial<LeaseRevocation> = {}): LeaseRevocation {
   return {
     id: fields.id ?? 0n,
     expiredInTerm: fields.expiredInTerm ?? 0,
+    checkpoints: fields.checkpoints ?? [],
+    checkpointIndex: fields.checkpointIndex ?? 0,
   };
 }
 
 function writeLeaseRevocation(message: LeaseRevocation, writer: Writer): void {
   if (message.id !== 0n) { writer.uint32(8); writer.int64Big(message.id); }
   if (message.expiredInTerm !== 0) { writer.uint32(16); writer.uint64(message.expiredInTerm); }
+  for (const item of message.checkpoints) { writer.uint32(26); writer.message(LeaseCheckpoint, item); }
+  if (message.checkpointIndex !== 0) { writer.uint32(32); writer.uint64(message.checkpointIndex); }
 }
 
 function readLeaseRevocation(reader: Reader, end: number): LeaseRevocation {
   let id_: bigint = 0n;
   let expiredInTerm_: number = 0;
+  const checkpoints_: LeaseCheckpoint[] = [];
+  let checkpointIndex_: number = 0;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
       case 8: id_ = reader.int64Big(); break;
       case 16: expiredInTerm_ = reader.uint64(); break;
+      case 26: checkpoints_.push(reader.message(LeaseCheckpoint)); break;
+      case 32: checkpointIndex_ = reader.uint64(); break;
       default: reader.skip(tag);
     }
   }
-  return { id: id_, expiredInTerm: expiredInTerm_ };
+  return { id: id_, expiredInTerm: expiredInTerm_, checkpoints: checkpoints_, checkpointIndex: checkpointIndex_ };
 }
 
 export const LeaseRevocation: MessageType<LeaseRevocation> = messageType("sagong.store.LeaseRevocation", {
   create: createLeaseRevocation,
   write: writeLeaseRevocation,
   read: readLeaseRevocation,
+});
+
+export interface LeaseCheckpoint {
+  readonly id: bigint;
+  readonly remainingTtl: number;
+}
+
+function createLeaseCheckpoint(fields: Partial<LeaseCheckpoint> = {}): LeaseCheckpoint {
+  return {
+    id: fields.id ?? 0n,
+    remainingTtl: fields.remainingTtl ?? 0,
+  };
+}
+
+function writeLeaseCheckpoint(message: LeaseCheckpoint, writer: Writer): void {
+  if (message.id !== 0n) { writer.uint32(8); writer.int64Big(message.id); }
+  if (message.remainingTtl !== 0) { writer.uint32(16); writer.int64(message.remainingTtl); }
+}
+
+function readLeaseCheckpoint(reader: Reader, end: number): LeaseCheckpoint {
+  let id_: bigint = 0n;
+  let remainingTtl_: number = 0;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: id_ = reader.int64Big(); break;
+      case 16: remainingTtl_ = reader.int64(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { id: id_, remainingTtl: remainingTtl_ };
+}
+
+export const LeaseCheckpoint: MessageType<LeaseCheckpoint> = messageType("sagong.store.LeaseCheckpoint", {
+  create: createLeaseCheckpoint,
+  write: writeLeaseCheckpoint,
+  read: readLeaseCheckpoint,
 });
 
 export interface MemberAttributes {
@@ -584,32 +631,42 @@ export const GroupRecord: MessageType<GroupRecord> = messageType("sagong.store.G
 export interface LeaseRecord {
   readonly id: bigint;
   readonly ttl: number;
+  readonly remainingTtl: number;
+  readonly checkpointTerm: number;
 }
 
 function createLeaseRecord(fields: Partial<LeaseRecord> = {}): LeaseRecord {
   return {
     id: fields.id ?? 0n,
     ttl: fields.ttl ?? 0,
+    remainingTtl: fields.remainingTtl ?? 0,
+    checkpointTerm: fields.checkpointTerm ?? 0,
   };
 }
 
 function writeLeaseRecord(message: LeaseRecord, writer: Writer): void {
   if (message.id !== 0n) { writer.uint32(8); writer.int64Big(message.id); }
   if (message.ttl !== 0) { writer.uint32(16); writer.int64(message.ttl); }
+  if (message.remainingTtl !== 0) { writer.uint32(24); writer.int64(message.remainingTtl); }
+  if (message.checkpointTerm !== 0) { writer.uint32(32); writer.uint64(message.checkpointTerm); }
 }
 
 function readLeaseRecord(reader: Reader, end: number): LeaseRecord {
   let id_: bigint = 0n;
   let ttl_: number = 0;
+  let remainingTtl_: number = 0;
+  let checkpointTerm_: number = 0;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
       case 8: id_ = reader.int64Big(); break;
       case 16: ttl_ = reader.int64(); break;
+      case 24: remainingTtl_ = reader.int64(); break;
+      case 32: checkpointTerm_ = reader.uint64(); break;
       default: reader.skip(tag);
     }
   }
-  return { id: id_, ttl: ttl_ };
+  return { id: id_, ttl: ttl_, remainingTtl: remainingTtl_, checkpointTerm: checkpointTerm_ };
 }
 
 export const LeaseRecord: MessageType<LeaseRecord> = messageType("sagong.store.LeaseRecord", {

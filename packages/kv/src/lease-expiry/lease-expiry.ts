@@ -19,6 +19,7 @@ import type { AppliedWaiters } from "../consensus/applied-waiters.js";
 import { StoreError } from "../errors/store-error.js";
 import type { Lease, Lessor } from "../lease/lessor.js";
 import { fromBinaryString } from "../mvcc/binary-string.js";
+import type { LeaseCheckpoints } from "./lease-checkpoints.js";
 import { FORMER_LEADER_MS, type LeaderConfirmation } from "./leader-confirmation.js";
 
 interface LeaseExpiryOptions {
@@ -31,6 +32,10 @@ interface LeaseExpiryOptions {
   readonly electionTimeoutMs: number;
   /** While this is true, no lease expires or is renewed. Call `resume` when it becomes false. */
   readonly isSuspended?: () => boolean;
+  /** Returns the term of the last log entry before `term`. */
+  readonly termBefore?: (term: number) => number;
+  /** Starts the checkpoints of a term. Undefined if this member writes none. */
+  readonly startCheckpoints?: ((term: number) => LeaseCheckpoints) | undefined;
   /** Proposes the revocation. Rejects if it was not applied. */
   readonly revoke: (request: { readonly id: bigint; readonly term: number }) => Promise<void>;
 }
@@ -60,6 +65,7 @@ export class LeaseExpiry {
   #timer: Timer | undefined;
   /** The term in which this member is the leader and has promoted its lessor. */
   #leadingTerm: number | undefined;
+  #checkpoints: LeaseCheckpoints | undefined;
   #closed = false;
 
   constructor(options: LeaseExpiryOptions) {
@@ -86,7 +92,7 @@ export class LeaseExpiry {
     const { clock, confirmation } = this.#options;
     const term = await this.#whileLeading(confirmation.confirm());
     const ttl = this.#renewNow(id, clock.monotonicMs());
-    if (ttl !== undefined) return ttl;
+    if (ttl !== undefined) return await ttl;
     const revocation = this.#revokeIfExpired(id, term);
     if (revocation) await this.#whileLeading(revocation);
     if (this.#isExpired(id)) throw new StoreError("timeout");
@@ -115,15 +121,18 @@ export class LeaseExpiry {
     this.#closed = true;
     this.#unsubscribe();
     this.#timer?.cancel();
+    this.#checkpoints?.close();
     this.#queue.length = 0;
   }
 
   /** An expired lease is not renewed, because its revocation may already have been proposed. */
-  #renewNow(id: bigint, nowMs: number): number | undefined {
+  #renewNow(id: bigint, nowMs: number): number | Promise<number> | undefined {
     const { lessor } = this.#options;
     const lease = lessor.get(id);
     if (!lease || lease.expiresMs <= nowMs) return undefined;
-    return lessor.renew(id, nowMs);
+    const ttl = lessor.renew(id, nowMs);
+    const removed = this.#checkpoints?.remove(id);
+    return removed ? this.#whileLeading(removed).then(() => lease.ttlSeconds) : ttl;
   }
 
   /**
@@ -149,6 +158,8 @@ export class LeaseExpiry {
   #demote(): void {
     this.#leadingTerm = undefined;
     this.#queue.length = 0;
+    this.#checkpoints?.close();
+    this.#checkpoints = undefined;
     this.#options.lessor.demote();
     for (const refuse of this.#waiting) refuse(new StoreError("leaderChanged"));
     this.#waiting.clear();
@@ -157,6 +168,7 @@ export class LeaseExpiry {
   /** Waits until all entries of earlier terms have been applied (K1). Never rejects. */
   async #promote(term: number, lastIndex: number): Promise<void> {
     const { applied, raft, lessor, clock, electionTimeoutMs, logger } = this.#options;
+    const previousTerm = this.#options.termBefore?.(term);
     try {
       await applied.waitFor(lastIndex);
     } catch {
@@ -168,7 +180,13 @@ export class LeaseExpiry {
     this.#leadingTerm = term;
     // A former leader may still renew leases. In older releases, it does so until its own quorum
     // check ends its leadership. That can take up to two election timeouts after its last contact.
-    lessor.promote(clock.monotonicMs(), Math.max(2 * electionTimeoutMs, FORMER_LEADER_MS));
+    lessor.promote(
+      clock.monotonicMs(),
+      Math.max(2 * electionTimeoutMs, FORMER_LEADER_MS),
+      previousTerm,
+    );
+    this.#checkpoints?.close();
+    this.#checkpoints = this.#options.startCheckpoints?.(term);
     logger.debug("this member manages the leases now", { term, leases: lessor.size });
   }
 

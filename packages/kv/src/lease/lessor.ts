@@ -5,7 +5,7 @@
  * Every member knows the ids, TTLs and keys, because they are in the log. Only the leader knows
  * expiry times. A new leader gives every lease its full TTL and an extension, so that none expires
  * early because a renewal was lost with the old leader. This is etcd's rule. `LeaseExpiry` defines the
- * extension.
+ * extension. A checkpoint replaces the full TTL (lease-expiry/lease-checkpoints.ts).
  */
 import { compareText, crc32c, encodeUtf8 } from "@sagong/base";
 export interface Lease {
@@ -14,6 +14,10 @@ export interface Lease {
   readonly keys: Set<string>;
   /** The expiry time on the leader. Infinity on other members. */
   expiresMs: number;
+  /** The log index of the grant. 0 if the lease was loaded from the database. */
+  grantIndex: number;
+  /** The remaining time that the leader of `term` has written to the log. */
+  checkpoint: { readonly remainingSeconds: number; readonly term: number } | undefined;
 }
 
 export class Lessor {
@@ -23,6 +27,8 @@ export class Lessor {
   /** Number of renewals by this member, for metrics. */
   renewals = 0;
   #check = 0;
+  /** The applied index of the database from which leases were loaded. */
+  loadedIndex = 0;
 
   /**
    * A checksum of all ids and TTLs, independent of their order. Never 0. It is stored in the
@@ -67,7 +73,14 @@ export class Lessor {
 
   grant(id: bigint, ttlSeconds: number, nowMs: number): Lease {
     const expiresMs = this.#isLeader ? nowMs + ttlSeconds * 1000 : Number.POSITIVE_INFINITY;
-    const lease = { id, ttlSeconds, keys: new Set<string>(), expiresMs };
+    const lease = {
+      id,
+      ttlSeconds,
+      keys: new Set<string>(),
+      expiresMs,
+      grantIndex: 0,
+      checkpoint: undefined,
+    };
     this.#leases.set(id, lease);
     this.#check = (this.#check ^ checksumOf(lease)) >>> 0;
     return lease;
@@ -119,10 +132,14 @@ export class Lessor {
     return Math.max(0, Math.floor((lease.expiresMs - nowMs) / 1000));
   }
 
-  promote(nowMs: number, extendMs: number): void {
+  /** `previousTerm` is the term of the last leader. Only its checkpoints count. */
+  promote(nowMs: number, extendMs: number, previousTerm?: number): void {
     this.#isLeader = true;
     for (const lease of this.#leases.values()) {
-      lease.expiresMs = nowMs + lease.ttlSeconds * 1000 + extendMs;
+      const { checkpoint, ttlSeconds } = lease;
+      const isCurrent = checkpoint !== undefined && checkpoint.term === previousTerm;
+      const seconds = isCurrent ? checkpoint.remainingSeconds : ttlSeconds;
+      lease.expiresMs = nowMs + seconds * 1000 + extendMs;
     }
   }
 
@@ -153,6 +170,7 @@ export class Lessor {
     this.#leases = other.#leases;
     this.#leaseOfKey = other.#leaseOfKey;
     this.#check = other.#check;
+    this.loadedIndex = other.loadedIndex;
   }
 }
 

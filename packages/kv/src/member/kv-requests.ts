@@ -47,6 +47,7 @@ import type { BackgroundLoop } from "../state/background-loop.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
+import { streamRange, validateRangeStream } from "./range-stream.js";
 import type { HeaderFactory } from "./response-headers.js";
 
 interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
@@ -82,12 +83,18 @@ export class KvRequests implements KvApi {
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
     const read = (): RangeAnswer | Promise<RangeAnswer> =>
       this.#whenReadable(() => {
-        const { auth, authenticator, authorization } = this.#parts.access;
-        if (auth.isEnabled) authorization.checkRange(authenticator.requesterOf(caller), request);
-        this.#parts.guard?.compactionOf(caller)?.checkRead(request.revision);
+        this.#checkRead(request, request.revision, caller);
         return this.#timedRange(request, hidden, caller);
       });
     return request.serializable ? read() : this.#linearizably(read);
+  }
+
+  async *rangeStream(request: RangeRequest, caller?: Caller): AsyncGenerator<EncodedMessage> {
+    validateRangeStream(request);
+    const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
+    if (!request.serializable) await this.#parts.reads.wait();
+    const checkAccess = (revision: number): void => this.#checkRead(request, revision, caller);
+    yield* streamRange(this.#parts, { request, hidden, signal: caller?.signal, checkAccess });
   }
 
   /** Throws synchronously if the request is refused before it enters the log. */
@@ -205,6 +212,13 @@ export class KvRequests implements KvApi {
     const response = await log.propose("compact", request, caller);
     if (request.physical) await compaction.waitUntilIdle();
     return response;
+  }
+
+  /** Throws if the caller may not read the request's keys at `revision`. */
+  #checkRead(request: RangeRequest, revision: number, caller: Caller | undefined): void {
+    const { auth, authenticator, authorization } = this.#parts.access;
+    if (auth.isEnabled) authorization.checkRange(authenticator.requesterOf(caller), request);
+    this.#parts.guard?.compactionOf(caller)?.checkRead(revision);
   }
 
   /** Reads immediately, except while a snapshot replaces the database. */

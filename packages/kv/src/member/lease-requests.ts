@@ -18,6 +18,7 @@ import type {
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
 } from "../gen/rpc.js";
+import { LeaseRevocation } from "../gen/store.js";
 import type { Lessor } from "../lease/lessor.js";
 import type { PeerLeases } from "../lease/peer-lease-service.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
@@ -71,7 +72,7 @@ export class LeaseRequests implements LeaseApi {
   async revoke({ id }: LeaseRevokeRequest, caller?: Caller): Promise<LeaseRevokeResponse> {
     const { lessor, log } = this.#parts;
     this.#guardedKeysFor(caller)?.checkLease(id, lessor.get(id)?.keys);
-    const response = await log.propose("leaseRevoke", { id, expiredInTerm: 0 }, caller);
+    const response = await log.propose("leaseRevoke", LeaseRevocation.create({ id }), caller);
     await this.#parts.outlastFormerLeader();
     return response;
   }

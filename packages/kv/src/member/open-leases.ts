@@ -4,8 +4,10 @@
  */
 import type { ServiceImplementation } from "@sagong/rpc";
 import type { PeerChannels } from "../cluster/peer-channels.js";
+import { type LeaseCheckpoint, LeaseRevocation } from "../gen/store.js";
 import { LeaderLeases, LocalLeases } from "../lease-expiry/ask-leader.js";
 import { LeaderConfirmation } from "../lease-expiry/leader-confirmation.js";
+import { LeaseCheckpoints } from "../lease-expiry/lease-checkpoints.js";
 import { LeaseExpiry } from "../lease-expiry/lease-expiry.js";
 import {
   createPeerLeaseService,
@@ -33,8 +35,17 @@ export function openLeases(
   { channels, signal }: { readonly channels: PeerChannels; readonly signal: AbortSignal },
 ): Leases {
   const { identity, state, raft, clock, logger, metrics } = context;
-  const { electionTimeoutMs } = context.config;
+  const { electionTimeoutMs, leaseCheckpointIntervalMs: intervalMs } = context.config;
   const confirmation = new LeaderConfirmation({ raft, reads, clock });
+  const propose = async (checkpoints: readonly LeaseCheckpoint[], term: number): Promise<void> => {
+    const checkpointIndex = applied.appliedIndex;
+    await log.proposeOwn("leaseRevoke", {
+      id: 0n,
+      expiredInTerm: term,
+      checkpoints,
+      checkpointIndex,
+    });
+  };
   const expiry = new LeaseExpiry({
     lessor: state.lessor,
     raft,
@@ -45,9 +56,18 @@ export function openLeases(
     electionTimeoutMs,
     // The leases of a followed etcd expire there.
     isSuspended: () => state.applier.declarations.isFollowing,
+    termBefore: (term) => termBefore(raft, term),
+    startCheckpoints:
+      intervalMs === undefined
+        ? undefined
+        : (term) =>
+            new LeaseCheckpoints(
+              { lessor: state.lessor, clock, logger, intervalMs, propose },
+              term,
+            ),
     // The revocation takes effect only in the term in which the expiry was detected.
     revoke: async ({ id, term }) => {
-      await log.proposeOwn("leaseRevoke", { id, expiredInTerm: term });
+      await log.proposeOwn("leaseRevoke", LeaseRevocation.create({ id, expiredInTerm: term }));
       metrics.leaseExpired.increment();
     },
   });
@@ -67,4 +87,12 @@ export function openLeases(
       confirmation.close();
     },
   };
+}
+
+/** Every leader that has answered a renewal has an entry in the log of its successors. */
+function termBefore(raft: MemberContext["raft"], term: number): number {
+  const { log } = raft.inspect();
+  let index = log.lastIndex;
+  while (log.entryAt(index)?.term === term) index--;
+  return log.entryAt(index)?.term ?? log.snapshot.term;
 }

@@ -12,6 +12,7 @@ import { Follower } from "../follow/follower.js";
 import { RangeRequest } from "../gen/rpc.js";
 import type { HttpSource } from "../http/http-handler.js";
 import { type Integrity, openIntegrity } from "../integrity/open-integrity.js";
+import { SlowRequestLog } from "../rpc/slow-request-log.js";
 import type { KvApi } from "../rpc/store-api.js";
 import { openUpkeep, type Upkeep } from "../upkeep/open-upkeep.js";
 import { type MaintenanceRequests, ALARM_NAMES } from "./maintenance-requests.js";
@@ -139,7 +140,7 @@ function openFollower(
 
 /** Tells the parts about applied entries. */
 function observeApply(
-  { identity, state, metrics }: MemberContext,
+  { identity, state, metrics, config, clock, logger }: MemberContext,
   parts: {
     readonly consensus: Consensus;
     readonly background: BackgroundTasks;
@@ -150,6 +151,8 @@ function observeApply(
   },
 ): void {
   const { consensus, background, upkeep, membership, integrity, follower } = parts;
+  const message = "apply request took too long";
+  const slow = new SlowRequestLog({ message, limitMs: config.warningApplyMs, clock, logger });
   // Continues a clean-up that was interrupted by the restart.
   if (state.store.wantsCleanUp) background.compaction.wake();
   state.machine.observe({
@@ -161,7 +164,13 @@ function observeApply(
         if ("error" in result) metrics.proposalsFailed.increment();
       }
     },
-    onRequest: metrics.onApplied,
+    onRequest: (internal, result, seconds) => {
+      metrics.onApplied(internal, result, seconds);
+      const { request } = internal;
+      const tookMs = seconds * 1_000;
+      if (request && tookMs > slow.limitMs)
+        slow.write({ kind: request.kind, request: request.value, tookMs });
+    },
     onMembers: (changes) => membership.onApplied(changes),
     onApplied: (index) => {
       upkeep.onApplied();

@@ -20,6 +20,7 @@ import {
   createLeaseService,
   createMaintenanceService,
 } from "../rpc/services.js";
+import { SlowRequestLog } from "../rpc/slow-request-log.js";
 import type { KvApi, LeaseApi } from "../rpc/store-api.js";
 import { createWatchService } from "../rpc/watch-service.js";
 import type { Upkeep } from "../upkeep/open-upkeep.js";
@@ -76,11 +77,17 @@ export function openServices(context: MemberContext, parts: ServiceParts): Servi
   const { maintenance, integrity, leases, guard, follower } = parts;
   const { startup } = parts.consensus;
   const edge = interceptorDependenciesOf(context, parts);
+  const limitMs = context.config.warningUnaryRequestMs;
+  const slowCalls = new SlowRequestLog({ ...edge, message: "request took too long", limitMs });
   const isClosedTo =
     guard &&
     ((call: Parameters<GuardedKeyAccess["keysForbiddenTo"]>[0]) => !!guard.keysForbiddenTo(call));
   const addGuard = (service: ServiceImplementation): ServiceImplementation =>
-    intercept(guardMethods(service, { ...parts, startup, isClosedTo }), { ...edge, clientUse });
+    intercept(guardMethods(service, { ...parts, startup, isClosedTo }), {
+      ...edge,
+      clientUse,
+      slowCalls,
+    });
   const basic = [
     createKvService(parts.kv),
     createLeaseService(parts.lease),

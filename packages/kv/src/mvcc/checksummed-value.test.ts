@@ -20,7 +20,10 @@ describe("decodeWithChecksum()", () => {
   });
 
   it("rejects another key's value and a truncated value", () => {
-    const value = sealValue(KEY, LeaseRecord.encode({ id: 7n, ttl: 60 }));
+    const value = sealValue(
+      KEY,
+      LeaseRecord.encode({ id: 7n, ttl: 60, remainingTtl: 0, checkpointTerm: 0 }),
+    );
     expect(() =>
       decodeWithChecksum([Uint8Array.of(1), value], () => "lease 1", LeaseRecord),
     ).toThrow("lease 1");
@@ -33,10 +36,12 @@ describe("decodeWithChecksum()", () => {
   });
 
   it("reads legacy values without a checksum, and names a value that cannot be decoded", () => {
-    const old = LeaseRecord.encode({ id: 7n, ttl: 60 });
+    const old = LeaseRecord.encode({ id: 7n, ttl: 60, remainingTtl: 0, checkpointTerm: 0 });
     expect(decodeWithChecksum([KEY, old], () => "lease 7", LeaseRecord)).toEqual({
       id: 7n,
       ttl: 60,
+      remainingTtl: 0,
+      checkpointTerm: 0,
     });
     const cut = old.subarray(0, old.length - 1);
     expect(() => decodeWithChecksum([KEY, cut], () => "lease 7", LeaseRecord)).toThrow(

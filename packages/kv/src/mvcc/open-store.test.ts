@@ -257,7 +257,10 @@ describe("a legacy database with one pair per version", () => {
     expect(open(whole).lessor.size).toBe(2);
     const without = whole.filter(([key]) => key[0] !== SPACE_LEASE);
     expect(() => open(without)).toThrow("it holds 0 leases that are not those of its applied mark");
-    fixture.apply({ kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 0 } });
+    fixture.apply({
+      kind: "leaseRevoke",
+      value: { id: 7n, expiredInTerm: 0, checkpoints: [], checkpointIndex: 0 },
+    });
     const revoked = pairsWithAppliedMark(fixture);
     expect(open(revoked).lessor.size).toBe(1);
     expect(() => open([...before, ...revoked])).toThrow("it holds 2 leases");

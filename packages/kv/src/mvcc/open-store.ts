@@ -52,12 +52,14 @@ export class StoreLoader {
       else if (key[0] === SPACE_REVISION) this.#loadPair(revisionOfKey(key), value);
       else if (key[0] === SPACE_LEASE) {
         // Leases are loaded before revisions, so a lease already exists when its keys are loaded.
-        const { id, ttl } = decodeWithChecksum(
+        const { id, ttl, remainingTtl, checkpointTerm } = decodeWithChecksum(
           [key, value],
           () => `lease ${toHex(key.subarray(1))}`,
           LeaseRecord,
         );
-        this.#lessor.grant(id, ttl, 0);
+        const lease = this.#lessor.grant(id, ttl, 0);
+        if (remainingTtl > 0)
+          lease.checkpoint = { remainingSeconds: remainingTtl, term: checkpointTerm };
       } else if (key[0] === SPACE_META && key[1] === APPLIED_MARK_KEY[1]) {
         // The applied mark is loaded before the revisions, too.
         this.#mark = readMark(value);
@@ -71,6 +73,7 @@ export class StoreLoader {
     const { revision, compactRevision } = this.#mark;
     this.#checkRevisions(this.#mark);
     this.#checkLeases(this.#mark);
+    this.#lessor.loadedIndex = this.#mark.index;
     this.#checkBlocks();
     this.#store.restoreState({ revision, compactRevision });
     return this.#mark;

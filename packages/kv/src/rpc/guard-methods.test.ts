@@ -60,6 +60,7 @@ describe("guardMethods()", () => {
   it("lets unprivileged callers use only methods that enforce guarded keys", () => {
     expect(findAllowedMethods({ isClosedTo: () => true })).toEqual([
       "KV/range",
+      "KV/rangeStream",
       "KV/put",
       "KV/deleteRange",
       "KV/txn",

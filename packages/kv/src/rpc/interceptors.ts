@@ -17,6 +17,7 @@ import type { Counter, Histogram, MetricsRegistry } from "@sagong/base";
 import type { ClientActivity } from "./client-activity.js";
 import { StoreError } from "../errors/store-error.js";
 import { DamagedDatabaseError } from "../mvcc/damaged-database-error.js";
+import type { SlowRequestLog } from "./slow-request-log.js";
 import { toRpcError } from "./status-codes.js";
 import type { LeaderAvailability } from "./store-api.js";
 
@@ -29,12 +30,16 @@ export interface InterceptorDependencies {
   readonly logger: Logger;
   /** Notified of every call. Undefined if the callers are members. */
   readonly clientUse?: Pick<ClientActivity, "recordCall">;
+  /** Undefined if the callers are members. */
+  readonly slowCalls?: SlowRequestLog;
   /** Called when a request has found that the database is damaged or cannot be read. The member must stop. */
   readonly onUnreadable: (error: unknown) => void;
 }
 
 /** Prometheus' default buckets in seconds, as in go-grpc-prometheus. */
 const HANDLING_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+/** These methods wait for other clients, so a long call is not a slow one. */
+const WAITING_METHODS: ReadonlySet<string> = new Set(["lock", "campaign"]);
 /** Names of the status codes in Go's gRPC. */
 const CODE_NAMES: ReadonlyMap<number, string> = new Map([
   ...Object.entries(StatusCode).map(
@@ -56,7 +61,7 @@ export function intercept(
     switch (method.kind) {
       case "unary":
         // `implement` has checked the handler against the method's kind.
-        handlers[name] = interceptUnary(handler as AnyUnary, observer, dependencies);
+        handlers[name] = interceptUnary(handler as AnyUnary, observer, { ...dependencies, name });
         break;
       case "server-stream":
       case "duplex":
@@ -75,12 +80,20 @@ type AnyStream = (input: unknown, call: ServerCall) => AsyncIterable<unknown>;
 
 function interceptUnary(
   handler: AnyUnary,
-  observer: MethodObserver,
-  { leader, clock, clientUse }: InterceptorDependencies,
+  method: MethodObserver,
+  {
+    leader,
+    clock,
+    clientUse,
+    slowCalls,
+    name,
+  }: InterceptorDependencies & { readonly name: string },
 ): AnyUnary {
+  const timed = slowCalls && !WAITING_METHODS.has(name) && { method, name, clock, slowCalls };
   return (request, call) => {
     const startedMs = clock.monotonicMs();
-    observer.recordStart();
+    const observer = timed ? new TimedCall(timed, request, call) : method;
+    method.recordStart();
     clientUse?.recordCall(startedMs);
     try {
       // Reading metadata is expensive, and it matters only if there is no leader.
@@ -217,6 +230,43 @@ function requireLeader(call: ServerCall): void {
 
 function requiresLeader(call: ServerCall): boolean {
   return call.metadata["hasleader"] === "true";
+}
+
+interface TimedMethod {
+  readonly method: MethodObserver;
+  readonly name: string;
+  readonly clock: Clock;
+  readonly slowCalls: SlowRequestLog;
+}
+
+/** Passes the end of one call to its method's observer, and logs the call if it was slow. */
+class TimedCall implements Tap {
+  readonly #timed: TimedMethod;
+  readonly #request: unknown;
+  readonly #call: ServerCall;
+
+  constructor(timed: TimedMethod, request: unknown, call: ServerCall) {
+    this.#timed = timed;
+    this.#request = request;
+    this.#call = call;
+  }
+
+  recordSuccess(startedMs: number): void {
+    this.#logIfSlow(startedMs);
+    this.#timed.method.recordSuccess(startedMs);
+  }
+
+  recordError(error: unknown, startedMs: number): RpcError {
+    this.#logIfSlow(startedMs);
+    return this.#timed.method.recordError(error, startedMs);
+  }
+
+  #logIfSlow(startedMs: number): void {
+    const { name, clock, slowCalls } = this.#timed;
+    const tookMs = clock.monotonicMs() - startedMs;
+    if (tookMs <= slowCalls.limitMs) return;
+    slowCalls.write({ kind: name, request: this.#request, tookMs, remote: this.#call.peer });
+  }
 }
 
 /** Counts the calls of one method, and maps their errors. */

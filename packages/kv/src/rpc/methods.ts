@@ -28,7 +28,7 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
   ...methodAccessEntries(KvService, {
     // A learner answers only serializable ranges (guard-methods.ts).
     range: withLocalCheck(openToAll("per-request", "learner"), isSerializable),
-    rangeStream: withLocalCheck(needsGuardedAccess("per-request"), isSerializable),
+    rangeStream: withLocalCheck(openToAll("per-request"), isSerializable),
     put: put.method,
     deleteRange: deleteRange.method,
     txn: withLocalCheck(txn.method, isSerializableTxn),

@@ -13,10 +13,11 @@ import {
 import { streamRenewals } from "./lease-renewals.js";
 import type { AuthApi, ClusterApi, KvApi, LeaseApi, MaintenanceApi } from "./store-api.js";
 
-/** etcdserverpb.KV. RangeStream is not implemented: clients use Range if they get Unimplemented. */
+/** Creates the gRPC service etcdserverpb.KV. */
 export function createKvService(kv: KvApi): ServiceImplementation {
   return implement(KvService, {
     range: (request, call) => kv.range(request, call),
+    rangeStream: (request, call) => kv.rangeStream(request, call),
     put: (request, call) => kv.put(request, call),
     deleteRange: (request, call) => kv.deleteRange(request, call),
     txn: (request, call) => kv.txn(request, call),

@@ -65,6 +65,8 @@ export type TxnAnswer = TxnResponse | EncodedMessage;
 
 export interface KvApi {
   range(request: RangeRequest, caller?: Caller): RangeAnswer | PromiseLike<RangeAnswer>;
+  /** Yields encoded RangeStreamResponses. */
+  rangeStream(request: RangeRequest, caller?: Caller): AsyncIterable<EncodedMessage>;
   put(request: PutRequest, caller?: Caller): PromiseLike<PutResponse>;
   deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeAnswer>;
   txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer>;

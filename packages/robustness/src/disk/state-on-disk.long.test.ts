@@ -30,7 +30,12 @@ function entryAt(index: number, random: Random): Entry {
     if (kind === 2)
       return {
         kind: "leaseRevoke",
-        value: { ...LeaseRevokeRequest.create({ id }), expiredInTerm: 0 },
+        value: {
+          ...LeaseRevokeRequest.create({ id }),
+          expiredInTerm: 0,
+          checkpoints: [],
+          checkpointIndex: 0,
+        },
       };
     if (kind === 3) {
       return {

@@ -27,7 +27,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     file: `${KV}/lease/lessor.ts`,
     edits: [
       {
-        find: "lease.expiresMs = nowMs + lease.ttlSeconds * 1000 + extendMs;",
+        find: "lease.expiresMs = nowMs + seconds * 1000 + extendMs;",
         replace: "lease.expiresMs = nowMs + extendMs;",
       },
     ],
@@ -135,7 +135,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     file: `${KV}/apply/lease-operations.ts`,
     edits: [
       {
-        find: "backend.put(key, sealValue(key, LeaseRecord.encode({ id, ttl })));",
+        find: "backend.put(key, sealValue(key, LeaseRecord.encode(LeaseRecord.create({ id, ttl }))));",
         replace: "",
       },
     ],

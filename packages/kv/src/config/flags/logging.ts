@@ -13,6 +13,8 @@ export interface LoggingFlags {
   readonly logger: string;
   readonly metrics: string;
   readonly "enable-pprof": boolean;
+  readonly "warning-apply-duration": number;
+  readonly "warning-unary-request-duration": number;
 }
 
 export interface LoggingConfig {
@@ -27,6 +29,10 @@ export interface LoggingConfig {
   readonly metrics?: "basic" | "extensive" | undefined;
   /** Whether `/debug/pprof/` serves Node's CPU and memory profiles. */
   readonly enablePprof?: boolean | undefined;
+  /** Applying a request is logged if it takes longer. Default: never. */
+  readonly warningApplyMs?: number | undefined;
+  /** A unary call is logged if it takes longer. Default: never. */
+  readonly warningUnaryRequestMs?: number | undefined;
 }
 
 /** etcd's names for standard error. systemd writes it to its journal. */
@@ -43,9 +49,10 @@ const LEVEL: FlagKind<LogLevel> = {
       : oneOf<LogLevel>(LOG_LEVELS).parse(text),
 };
 
+/** etcd uses its default if the flag is 0. */
+const WARNING_UNARY_REQUEST_MS = 300;
+
 const NO_TRACES = "no traces are sent; /metrics has the times of every method";
-const NO_SLOW_LOG =
-  "slow requests are counted by /metrics (grpc_server_handling_seconds), not logged";
 
 export const LOGGING: FlagGroup<LoggingFlags, LoggingConfig> = {
   title: "Logging and monitoring",
@@ -99,20 +106,20 @@ export const LOGGING: FlagGroup<LoggingFlags, LoggingConfig> = {
       default: "false",
       help: "Serve /debug/pprof/profile and /debug/pprof/heap to clients, in the format of Node's own tools.",
     },
-  },
-  unused: {
     "warning-apply-duration": {
       kind: DURATION,
       default: "100ms",
       formerly: "experimental-warning-apply-duration",
-      why: NO_SLOW_LOG,
+      help: "Log a warning if applying a request of the log takes longer than this.",
     },
     "warning-unary-request-duration": {
       kind: DURATION,
       default: "300ms",
       formerly: "experimental-warning-unary-request-duration",
-      why: NO_SLOW_LOG,
+      help: "Log a warning if a client waits longer than this for an answer.",
     },
+  },
+  unused: {
     "enable-distributed-tracing": {
       kind: SWITCH,
       default: "false",
@@ -163,6 +170,8 @@ export const LOGGING: FlagGroup<LoggingFlags, LoggingConfig> = {
       logRotation: flags["enable-log-rotation"] ? flags["log-rotation-config-json"] : undefined,
       metrics: flags.metrics === "extensive" ? "extensive" : "basic",
       enablePprof: flags["enable-pprof"],
+      warningApplyMs: flags["warning-apply-duration"],
+      warningUnaryRequestMs: flags["warning-unary-request-duration"] || WARNING_UNARY_REQUEST_MS,
     };
   },
 };

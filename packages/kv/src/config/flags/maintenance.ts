@@ -26,7 +26,12 @@ export interface MaintenanceConfig {
    * Default: false.
    */
   readonly comparesAfterStart?: boolean | undefined;
+  /** Interval at which a leader logs the remaining time of longer leases. Default: never. */
+  readonly leaseCheckpointIntervalMs?: number | undefined;
 }
+
+/** The interval is fixed, as in etcd. */
+const LEASE_CHECKPOINT_INTERVAL_MS = 300_000;
 
 export const MAINTENANCE: FlagGroup<
   MaintenanceFlags,
@@ -79,6 +84,9 @@ export const MAINTENANCE: FlagGroup<
       autoCompaction: compaction.policy,
       corruptCheck: corruptCheckPolicy(flags, flags["feature-gates"]),
       comparesAfterStart: flags["compare-after-start"],
+      leaseCheckpointIntervalMs: flags["feature-gates"].LeaseCheckpoint
+        ? LEASE_CHECKPOINT_INTERVAL_MS
+        : undefined,
     };
   },
 };

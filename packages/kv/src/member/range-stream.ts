@@ -1,0 +1,87 @@
+/**
+ * etcd 3.7's RangeStream: the answer of a range in several messages, all at one revision. Only the
+ * last message has the header, `more` and `count`.
+ *
+ * The next message is read when the client has room for it. No revision is pinned in between, so a
+ * slow client does not hold up a compaction. Its stream then fails with "compacted", as in etcd.
+ */
+import { RpcError, StatusCode } from "@sagong/rpc";
+import { EncodedMessage, Writer } from "@sagong/rpc/message";
+import { PairWriter } from "../apply/pair-writer.js";
+import { isFiltered } from "../apply/range.js";
+import { RangeCursor, type ReadableState, TAG_KVS } from "../apply/range-cursor.js";
+import { validateRange } from "../apply/validate-request.js";
+import { StoreError } from "../errors/store-error.js";
+import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
+import type { KeyRange } from "../mvcc/key-index.js";
+import { finishRange, type LargeRangeDependencies } from "./large-range.js";
+import type { HeaderFactory } from "./response-headers.js";
+
+interface RangeStreamParts extends LargeRangeDependencies, ReadableState {
+  readonly header: HeaderFactory;
+}
+
+interface StreamedRead {
+  readonly request: RangeRequest;
+  readonly hidden: KeyRange | undefined;
+  readonly signal: AbortSignal | undefined;
+  /** Throws if the caller may not read the keys at this revision. Called before each message. */
+  readonly checkAccess: (revision: number) => void;
+}
+
+/** A message ends with the cursor's step that reaches this size. */
+const MESSAGE_BYTES = 1024 * 1024;
+/** The tag of field 1 (`range_response`) of RangeStreamResponse. */
+const TAG_RANGE_RESPONSE = (1 << 3) | 2;
+/** Room for a tag and a length. */
+const PREFIX_BYTES = 16;
+
+/** Throws for the requests that etcd refuses, with its texts. */
+export function validateRangeStream(request: RangeRequest): void {
+  validateRange(request);
+  const { sortOrder, sortTarget } = request;
+  const isByKey = sortTarget === SortTarget.KEY && sortOrder === SortOrder.ASCEND;
+  if (sortOrder !== SortOrder.NONE && !isByKey) {
+    throw new RpcError(StatusCode.unimplemented, "RangeStream does not support custom sort orders");
+  }
+  if (isFiltered(request)) {
+    throw new RpcError(StatusCode.unimplemented, "RangeStream does not support revision filters");
+  }
+}
+
+/** Yields encoded RangeStreamResponses. */
+export async function* streamRange(
+  parts: RangeStreamParts,
+  { request, hidden, signal, checkAccess }: StreamedRead,
+): AsyncGenerator<EncodedMessage> {
+  const { store, replacement } = parts;
+  while (replacement()) await replacement();
+  checkAccess(request.revision);
+  const header = parts.header();
+  const upTo = { main: store.readRevision(request.revision), sub: Infinity };
+  store.operations.ranges++;
+  const writer = new PairWriter();
+  const cursor = new RangeCursor(parts, { request, upTo, hidden }, { writer, tag: TAG_KVS });
+  for (let isDone = false; ;) {
+    const endBytes = writer.byteLength + MESSAGE_BYTES;
+    const step = (): boolean => (isDone = cursor.step()) || writer.byteLength >= endBytes;
+    cursor.pin();
+    const oneMessage = { step, close: () => cursor.close(), byteLength: 0 };
+    await finishRange(oneMessage, parts, { signal, bytesMax: Infinity });
+    if (isDone) break;
+    yield wrapResponse(writer.takeParts());
+    while (replacement()) await replacement();
+    checkAccess(upTo.main);
+    if (upTo.main < store.compactRevision) throw new StoreError("compacted");
+  }
+  const totals = RangeResponse.encode({ header, kvs: [], ...cursor.totals });
+  yield wrapResponse([totals, ...writer.takeParts()]);
+}
+
+/** `fields` are the encoded fields of a RangeResponse. */
+function wrapResponse(fields: readonly Uint8Array[]): EncodedMessage {
+  const prefix = new Writer(PREFIX_BYTES);
+  prefix.uint32(TAG_RANGE_RESPONSE);
+  prefix.uint32(fields.reduce((bytes, { length }) => bytes + length, 0));
+  return new EncodedMessage([prefix.finish(), ...fields]);
+}
