@@ -83,8 +83,16 @@ function requestOf(name: string, server: string): { method: string; url: string 
   return { method, url: server + path };
 }
 
+/** The page names the Follow service with its methods, because etcd has a `Status`, too. */
+function nameOf({ path }: AnyMethod): string {
+  const [, service = "", name = ""] = path.split("/");
+  return service.endsWith(".Follow") ? `Follow/${name}` : name;
+}
+
 function byName(methods: readonly AnyMethod[]): ReadonlyMap<string, AnyMethod> {
-  return new Map(methods.map((method) => [method.path.split("/")[2] ?? "", method]));
+  const named = new Map(methods.map((method) => [nameOf(method), method]));
+  expect(named.size, "each method has a name of its own").toBe(methods.length);
+  return named;
 }
 
 const namespaceOf = ({ cells }: TableRow): string =>

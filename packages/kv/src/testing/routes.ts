@@ -11,6 +11,7 @@ import {
   MaintenanceService,
   WatchService,
 } from "../gen/rpc.js";
+import { FollowService } from "../gen/store.js";
 import { METHODS } from "../rpc/methods.js";
 
 export { HTTP_ROUTES } from "../http/http-handler.js";
@@ -22,6 +23,7 @@ export const SERVICES: readonly ServiceDescriptor[] = [
   ClusterService,
   MaintenanceService,
   AuthService,
+  FollowService,
   LockService,
   ElectionService,
 ];
