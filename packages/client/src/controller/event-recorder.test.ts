@@ -2,7 +2,7 @@ import { EVENTS, keyOf, NAMESPACES } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
 import { createLogger, type LogRecord, seededRandom, VirtualClock } from "@sagong/base";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { EventRecorder, type RecordedEvent } from "./event-recorder.js";
 
 let clock: VirtualClock;
@@ -177,6 +177,28 @@ describe("EventRecorder", () => {
     record("Stopping container", { about: { ...podReference("p"), namespace: "going" } });
     expect(await closeAndListEvents()).toEqual([]);
     expect(logged).toEqual([]);
+  });
+
+  it("record() writes each waiting Event once, with its latest count", async () => {
+    const [create, patch] = [vi.spyOn(cluster.client, "create"), vi.spyOn(cluster.client, "patch")];
+    for (const name of ["a", "b", "c"])
+      for (let i = 1; i <= 25; i++) record(`created pod ${i}`, { about: podReference(name) });
+    const events = await closeAndListEvents();
+    expect(events.filter(({ count }) => count === 16)).toHaveLength(3);
+    expect([create.mock.calls.length, patch.mock.calls.length]).toEqual([30, 0]);
+  });
+
+  it("record() warns once of a full queue, and close() drops what still waits after two seconds", async () => {
+    const create = vi.spyOn(cluster.client, "create");
+    for (let i = 0; i < 10_011; i++) record("created", { about: podReference(`p${i}`) });
+    const closed = recorder.close();
+    clock.advance(2_000);
+    await closed;
+    expect(create).toHaveBeenCalledTimes(1);
+    expect(logged).toMatchObject([
+      { message: "event dropped: too many events are waiting to be written" },
+      { message: "events dropped: the component is stopping", fields: { count: 10_000 } },
+    ]);
   });
 
   it("record() recreates an expired Event", async () => {

@@ -10,9 +10,9 @@
  * - The first event with a message is always written.
  *
  * Events that are recorded while others are being written are written together in the next batch. The
- * events of a thousand pods therefore need only a few batches. A batch writes each Event only once, so
- * that a count never overtakes the creation of its Event. There are no retries: an event that cannot be
- * written is logged and dropped.
+ * events of a thousand pods therefore need only a few batches. An Event waits only once, with its
+ * latest count, so a count never overtakes the creation of its Event. There are no retries: an event
+ * that cannot be written is logged and dropped.
  */
 import { EVENTS, isApiError, isNamespaceTerminating } from "@sagong/api";
 import type { Event, ObjectReference } from "@sagong/api/gen/core-v1";
@@ -56,6 +56,12 @@ interface CachedEvent {
   count: number;
 }
 
+interface WaitingEvent {
+  readonly event: Event;
+  /** Whether no earlier count of this Event was sent. */
+  readonly isNew: boolean;
+}
+
 /** The messages of one object, type and reason. */
 interface SimilarEvents {
   readonly messages: Set<string>;
@@ -86,6 +92,8 @@ const MAX_KNOWN = 4_096;
 const MAX_WAITING = 10_000;
 /** Maximum number of events per batch. One call to the API server accepts no more. */
 const MAX_TOGETHER = 256;
+/** Time after `close` in which batches may begin. A supervisor kills a process that stops slowly. */
+const CLOSE_LIMIT_MS = 2_000;
 const NS_PER_MS = 1_000_000n;
 /**
  * Maximum distance between two timestamps. Below a thousand events per millisecond, the timestamps
@@ -102,7 +110,10 @@ export class EventRecorder {
   readonly #budgets = new Map<string, TokenBucket>();
   readonly #tasks: TaskGroup;
   readonly #logDropped: (error: unknown) => void;
-  readonly #waiting: Event[] = [];
+  /** By name, oldest first. */
+  readonly #waiting = new Map<string, WaitingEvent>();
+  /** Whether a full queue has been logged since the queue was last empty. */
+  #hasWarned = false;
   #isWriting = false;
   /** Timestamp in the name of the newest Event. */
   #stampNs = 0n;
@@ -125,21 +136,35 @@ export class EventRecorder {
     known.count++;
     setMostRecent(this.#known, key, known);
     const admitted = this.#throttle(this.#buildEvent({ ...event, message }, known));
-    if (!admitted) return;
-    if (this.#waiting.length >= MAX_WAITING) {
-      const { reason } = event;
-      this.#dependencies.logger.warn("event dropped: too many events are waiting to be written", {
-        reason,
-      });
-      return;
-    }
-    this.#waiting.push(admitted);
+    if (admitted) this.#enqueue(admitted);
+  }
+
+  /** Resolves when every recorded event is written or dropped. Drops those that wait too long. */
+  async close(): Promise<void> {
+    if (!this.#isWriting) return;
+    const { clock, logger } = this.#dependencies;
+    const limit = clock.schedule(CLOSE_LIMIT_MS, () => {
+      const { size: count } = this.#waiting;
+      if (count > 0) logger.warn("events dropped: the component is stopping", { count });
+      this.#waiting.clear();
+    });
+    await this.#tasks.settled();
+    limit.cancel();
+  }
+
+  #enqueue(event: Event): void {
+    const { name = "" } = event.metadata;
+    const waiting = this.#waiting.get(name);
+    if (!waiting && this.#waiting.size >= MAX_WAITING) return this.#warnOfFullQueue(event);
+    this.#waiting.set(name, { event, isNew: waiting?.isNew ?? event.count === 1 });
     if (!this.#isWriting) this.#tasks.run("events", () => this.#writePendingEvents());
   }
 
-  /** Resolves when every recorded event is written or dropped. */
-  async close(): Promise<void> {
-    await this.#tasks.settled();
+  #warnOfFullQueue({ reason = "" }: Event): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    const { logger } = this.#dependencies;
+    logger.warn("event dropped: too many events are waiting to be written", { reason });
   }
 
   /** The key of the Event that counts this message, and the message to write. */
@@ -203,24 +228,22 @@ export class EventRecorder {
 
   async #writePendingEvents(): Promise<void> {
     this.#isWriting = true;
-    while (this.#waiting.length > 0) {
-      const names = new Set<string | undefined>();
-      const repeated = this.#waiting.findIndex(({ metadata: { name } }) => {
-        if (names.has(name)) return true;
-        names.add(name);
-        return false;
-      });
-      const count = repeated === -1 ? this.#waiting.length : repeated;
-      const together = this.#waiting.splice(0, Math.min(count, MAX_TOGETHER));
-      await Promise.all(together.map((event) => this.#write(event).catch(this.#logDropped)));
+    while (this.#waiting.size > 0) {
+      const together: WaitingEvent[] = [];
+      for (const [name, waiting] of this.#waiting) {
+        this.#waiting.delete(name);
+        if (together.push(waiting) === MAX_TOGETHER) break;
+      }
+      await Promise.all(together.map((one) => this.#write(one).catch(this.#logDropped)));
     }
     this.#isWriting = false;
+    this.#hasWarned = false;
   }
 
-  async #write(event: Event): Promise<void> {
+  async #write({ event, isNew }: WaitingEvent): Promise<void> {
     const { client } = this.#dependencies;
-    const { count = 1, message, lastTimestamp } = event;
-    if (count > 1) {
+    const { count, message, lastTimestamp } = event;
+    if (!isNew) {
       const { namespace, name = "" } = event.metadata;
       try {
         const patch = { count, message, lastTimestamp };
