@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { brotliCompress, brotliDecompress, constants } from "node:zlib";
 import { groupBy } from "@sagong/base";
 import { Packr } from "msgpackr";
-import { packValue } from "../storage/pack-value.js";
+import { packSizedValue, packValue } from "../storage/pack-value.js";
 
 /** An object's bytes in the store, with their revision. */
 export interface RawValue {
@@ -65,23 +65,34 @@ const QUALITY = 5;
 /** Brotli window sizes, as powers of two. The smaller window needs a fifth of the memory. */
 const WINDOW_BITS_MIN = 16;
 const WINDOW_BITS_MAX = 22;
+/** Upper limit for a packed row's two numbers and its headers. */
+const ROW_OVERHEAD_BYTES = 32;
+/** msgpackr grows its buffer before the buffer is full. */
+const SPARE_BYTES = 4_096;
 
 export async function encodePart({ changes, notes }: HistoryPart): Promise<Uint8Array> {
   const byFolder = groupBy(changes, (change) => folderOf(change.key));
   const folders: Record<string, Uint8Array> = {};
-  for (const [folder, own] of byFolder) {
-    const rows = own
-      .toSorted((a, b) => (a.key === b.key ? a.version - b.version : a.key < b.key ? -1 : 1))
-      .map(({ key, version, before }): ChangeRow => [
-        key,
-        version,
-        before?.version ?? 0,
-        before?.bytes ?? NOTHING,
-      ]);
-    folders[folder] = await packAndCompress(rows);
-  }
+  for (const [folder, own] of byFolder) folders[folder] = await compressPacked(packChanges(own));
   const part: PackedPart = { notes: await encodeNotes(notes), folders };
   return packValue(packr, part);
+}
+
+/** Packs the changes of one folder, sorted by key and version. */
+export function packChanges(changes: readonly RecordedChange[]): Uint8Array {
+  const rows = changes
+    .toSorted((a, b) => (a.key === b.key ? a.version - b.version : a.key < b.key ? -1 : 1))
+    .map(({ key, version, before }): ChangeRow => [
+      key,
+      version,
+      before?.version ?? 0,
+      before?.bytes ?? NOTHING,
+    ]);
+  const bytesMax = rows.reduce(
+    (sum, row) => sum + Buffer.byteLength(row[0]) + row[3].length + ROW_OVERHEAD_BYTES,
+    SPARE_BYTES,
+  );
+  return packSizedValue(packr, rows, bytesMax);
 }
 
 /** The content of a part. Folders and notes are still compressed. */
@@ -135,7 +146,7 @@ export function encodeNotes(notes: readonly AuthorNote[]): Promise<Uint8Array> {
       last = note;
       return note.busyFolder === undefined ? row : [...row, note.busyFolder];
     });
-  return packAndCompress({ users, rows });
+  return compressPacked(packValue(packr, { users, rows }));
 }
 
 export async function decodeNotes(bytes: Uint8Array): Promise<readonly AuthorNote[]> {
@@ -159,8 +170,7 @@ export function folderOf(key: string): string {
 const NOTHING = new Uint8Array();
 const NO_CHANGES: FolderChanges = { changes: [], byteLength: 0 };
 
-function packAndCompress(value: unknown): Promise<Uint8Array> {
-  const bytes = packValue(packr, value);
+function compressPacked(bytes: Uint8Array): Promise<Uint8Array> {
   // A window that is larger than the input has no use. Most notes are small.
   const bits = Math.max(WINDOW_BITS_MIN, 32 - Math.clz32(bytes.length));
   return compress(bytes, {

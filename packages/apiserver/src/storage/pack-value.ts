@@ -20,3 +20,13 @@ export function packValue(packr: Packr, value: unknown, options?: number): Uint8
   }
   return bytes;
 }
+
+/**
+ * Packs a value whose packed size is at most `bytesMax`. A large value gets one buffer of that size.
+ * Growing a buffer in steps allocates five times as much, and V8 collects its whole heap whenever
+ * a fixed amount of buffers has been allocated.
+ */
+export function packSizedValue(packr: Packr, value: unknown, bytesMax: number): Uint8Array {
+  if (bytesMax > BUFFER_BYTES_MAX) packr.useBuffer(Buffer.allocUnsafeSlow(bytesMax));
+  return packValue(packr, value);
+}
