@@ -13,6 +13,8 @@ export {
 } from "./disk/member-disk.js";
 export { type OpenState, openState } from "./state/open-state.js";
 export type { Pair, StateMedium } from "./backend/state-medium.js";
+export type { StoreLimits } from "./mvcc/store-limits.js";
+export { isDamage } from "./state/load-state.js";
 // The database below the medium
 export { BackendError } from "./backend/backend-error.js";
 export type { BlockFileLimits } from "./backend/database-folder.js";
@@ -24,6 +26,7 @@ export type {
   DatabaseIterator,
   Databases,
   DatabaseSnapshot,
+  KeyBounds,
 } from "./backend/databases.js";
 export { LevelBackend } from "./backend/level-backend.js";
 // Identity

@@ -8,8 +8,8 @@ import { KubeApiServer } from "../../verify/compare/kube-apiserver.mjs";
 import { childrenOf, componentOf } from "../../verify/soak/measure.mjs";
 import { Cluster, freePorts } from "../shared/clusters.mjs";
 
-/** Keeps the ports of `sagong start` free for a cluster that the user runs. */
-const PORT_OFFSET = 27_000;
+/** Keeps the ports of `sagong start` free for a cluster that the user runs, and below Linux's ephemeral ports. */
+const PORT_OFFSET = 17_000;
 
 /**
  * @typedef {object} Target

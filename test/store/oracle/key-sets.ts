@@ -2,7 +2,6 @@
  * The keys of a program. Each program uses one set with few keys, so that its requests affect each
  * other.
  */
-import { collidingKeys } from "@sagong/kv/testing";
 
 export interface KeySet {
   readonly name: string;
@@ -12,14 +11,12 @@ export interface KeySet {
   readonly crowd: readonly Uint8Array[];
 }
 
-/** The seed of the key table in our members (`start-member.ts`). */
-export const HASH_SEED = 0;
 const CROWD_KEYS = 200;
 const NAMED_KEYS = 8;
 
 export function keySets(): readonly KeySet[] {
   const long = (length: number, end = ""): string => "l".repeat(length) + end;
-  const crowd = collidingKeys({ hashSeed: HASH_SEED, count: CROWD_KEYS }).map(bytesOf);
+  const crowd = Array.from({ length: CROWD_KEYS }, (_, i) => bytesOf(`k/${i.toString(3)}`));
   const of = (name: string, keys: readonly string[]): KeySet => ({
     name,
     keys: keys.map(bytesOf),
@@ -39,7 +36,7 @@ export function keySets(): readonly KeySet[] {
       long(65_536),
       "m",
     ]),
-    { name: "colliding", keys: crowd.slice(0, NAMED_KEYS), crowd },
+    { name: "crowded", keys: crowd.slice(0, NAMED_KEYS), crowd },
   ];
 }
 

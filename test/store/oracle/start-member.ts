@@ -1,7 +1,7 @@
 /**
  * The program that our members run in a comparison: `sagong`, with the mutant named by
- * SAGONG_MUTANT. Its key table has a known seed. Otherwise test programs could not contain
- * colliding keys.
+ * SAGONG_MUTANT. Its index has tiny pages. Otherwise the few keys of a test program would stay
+ * in memory.
  */
 import { register } from "node:module";
 import { join } from "node:path";
@@ -15,14 +15,6 @@ if (mutant !== undefined) {
   register(`${urlOf("packages/robustness/dist/mutants/mutant-loader.js")}?mutant=${mutant}`);
 }
 // Imported late, because the loader changes only modules that are imported after this point.
-const { KeyTable } = await import("@sagong/kv/testing");
-const { HASH_SEED } = await import("./key-sets.js");
-
-// oxlint-disable-next-line unbound-method -- it is called with its object below
-const { add } = KeyTable.prototype;
-// A table is empty before its first key, so its seed can still change.
-KeyTable.prototype.add = function (key) {
-  if (this.seed !== HASH_SEED) Object.assign(this, { seed: HASH_SEED });
-  return add.call(this, key);
-};
+const { STORE_LIMITS, TINY_LIMITS } = await import("@sagong/kv/testing");
+Object.assign(STORE_LIMITS, TINY_LIMITS);
 await import(urlOf("packages/cli/dist/main.js"));

@@ -21,8 +21,8 @@ import {
 } from "../gen/rpc.js";
 import type { Lessor } from "../lease/lessor.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import type { KeyHistory } from "../mvcc/key-history.js";
-import { keyRange } from "../mvcc/key-index.js";
+import { keyRange } from "../mvcc/key-range.js";
+import type { IndexEntry } from "../mvcc/keys/index-entry.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import {
   isLargeDeletion,
@@ -55,18 +55,16 @@ export class KeyOperations {
   ): PostponedResponse<DeleteRangeResponse> {
     this.#store.operations.deletes++;
     const keys = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
-    const found: [string, KeyHistory, number][] = [];
-    this.#store.forEachAt(keys, this.#store.writeRevision, (key, history, position) => {
-      found.push([key, history, position]);
+    const found: IndexEntry[] = [];
+    this.#store.forEachAt(keys, this.#store.writeRevision, (entry) => {
+      found.push(entry);
     });
     const postponed =
       request.prevKv && postpones ? postponeDeletedRead(this.#store, request) : undefined;
     const prevKvs =
-      request.prevKv && !postpones
-        ? found.map(([, history, position]) => this.#store.valueAt(history, position))
-        : [];
-    for (const [key, history] of found) {
-      this.#store.delete(key, history);
+      request.prevKv && !postpones ? found.map((entry) => this.#store.pairOf(entry)) : [];
+    for (const { key } of found) {
+      this.#store.delete(key);
       this.#lessor.attach(key, 0n);
     }
     const response = DeleteRangeResponse.create({ deleted: found.length, prevKvs });
@@ -101,7 +99,7 @@ export class KeyOperations {
     const { operations } = this.#store;
     operations.puts++;
     operations.putBytes += request.key.length + request.value.length;
-    const key = this.#store.index.textOf(request.key);
+    const key = toBinaryString(request.key);
     const wantsPrevious = request.prevKv || request.ignoreValue || request.ignoreLease;
     const previous = wantsPrevious ? this.#prevKv(key) : undefined;
     const lease = request.ignoreLease ? (previous?.lease ?? 0n) : request.lease;

@@ -36,8 +36,7 @@ export function revokeLease(
   if (expiredInTerm !== 0 && expiredInTerm !== term) throw new StoreError("leaseNotFound");
   store.operations.leaseRevocations++;
   for (const key of lessor.revoke(id)) {
-    const history = store.index.get(key);
-    if (history && !history.isDeleted) store.delete(key, history);
+    if (store.index.findExisting(key)) store.delete(key);
   }
   backend.delete(leaseKey(id));
   return LeaseRevokeResponse.create();

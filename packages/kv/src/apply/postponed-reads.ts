@@ -12,7 +12,7 @@ import {
   type RequestOp,
   type TxnRequest,
 } from "../gen/rpc.js";
-import type { KeyRange } from "../mvcc/key-index.js";
+import type { KeyRange } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { RangeRead } from "./range-cursor.js";
 

@@ -1,7 +1,7 @@
 /**
  * Reads a range directly from the stored bytes. A stored version already is the wire form of an
- * mvccpb.KeyValue, so nothing is decoded. Everything except the value comes from the index if the
- * version is the latest of its key. The cursor works in steps, all at one revision, so that the
+ * mvccpb.KeyValue, so nothing is decoded. Everything except the value comes from the
+ * index. The cursor works in steps, all at one revision, so that the
  * event loop can do other work in between.
  *
  *     const cursor = openRange(state, request);
@@ -24,12 +24,12 @@ import {
   SortOrder,
   SortTarget,
 } from "../gen/rpc.js";
-import type { Lessor } from "../lease/lessor.js";
-import type { KeyHistory } from "../mvcc/key-history.js";
-import { isSingleKey, type KeyRange, keyRange, subtractRange } from "../mvcc/key-index.js";
+import { toBinaryString } from "../mvcc/binary-string.js";
+import type { IndexEntry } from "../mvcc/keys/index-entry.js";
+import { isSingleKey, type KeyRange, keyRange, subtractRange } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { Revision } from "../mvcc/revision.js";
-import { type Version, versionBytesMax, VersionHead, writeVersion } from "../mvcc/version-bytes.js";
+import { type Version, versionBytesMax, writeVersion } from "../mvcc/version-bytes.js";
 import type { ChunkPool } from "./chunk-pool.js";
 import { KeySorter, type Rank } from "./key-sorter.js";
 import { PairWriter } from "./pair-writer.js";
@@ -37,7 +37,6 @@ import { fetchCount, isFiltered, limitOf, matchesFilters, needsSort } from "./ra
 
 export interface ReadableState {
   readonly store: MvccStore;
-  readonly lessor: Pick<Lessor, "leaseOf">;
 }
 
 /** A range and the state in which it is read. */
@@ -76,7 +75,6 @@ export function openRange(
 
 export class RangeCursor {
   readonly #store: MvccStore;
-  readonly #lessor: ReadableState["lessor"];
   readonly #request: RangeRequest;
   readonly #upTo: Revision;
   readonly #writer: PairWriter;
@@ -108,18 +106,17 @@ export class RangeCursor {
 
   /** The pairs go to `writer`, as fields with the tag `tag`. */
   constructor(
-    { store, lessor }: ReadableState,
+    { store }: ReadableState,
     { request, upTo, hidden }: RangeRead,
     { writer, tag }: { readonly writer: PairWriter; readonly tag: number },
   ) {
     this.#store = store;
-    this.#lessor = lessor;
     this.#request = request;
     this.#upTo = upTo;
     this.#writer = writer;
     this.#tag = tag;
     const { index } = store;
-    this.#range = keyRange(index.textOf(request.key), index.textOf(request.rangeEnd));
+    this.#range = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
     this.#next = this.#range.start;
     if (hidden) this.#excludeHidden(hidden);
     this.#isFiltered = isFiltered(request);
@@ -230,14 +227,13 @@ export class RangeCursor {
     const range = start === this.#range.start ? this.#range : { ...this.#range, start };
     this.#next = undefined;
     if (this.#hasEnough) return;
-    this.#store.index.forEach(range, (key, history) => {
+    this.#store.index.forEach(range, this.#upTo, (key, entry) => {
       if (!this.#tryCountKey()) {
         this.#next = key;
         return true;
       }
-      const at = history.positionOf(this.#upTo);
-      if (at < 0 || history.isDeleteAt(at)) return false;
-      if (this.#count++ < this.#fetch) this.#filterAndCollect(history, at);
+      if (!entry || entry.version === 0) return false;
+      if (this.#count++ < this.#fetch) this.#filterAndCollect(entry);
       return this.#hasEnough;
     });
     if (this.#next !== undefined || !this.#rest || this.#hasEnough) return;
@@ -246,27 +242,23 @@ export class RangeCursor {
     this.#next = this.#range.start;
   }
 
-  #filterAndCollect(history: KeyHistory, position: number): void {
-    if (
-      this.#isFiltered &&
-      !matchesFilters(this.#request, this.#pairWithoutValueAt(history, position))
-    )
-      return;
+  #filterAndCollect(entry: IndexEntry): void {
+    if (this.#isFiltered && !matchesFilters(this.#request, withoutValue(entry))) return;
     this.#matching++;
-    if (this.#sorter) this.#sorter.add(history.key, this.#rankAt(history, position));
-    else if (this.#taken < this.#limit) this.#take(history, position);
+    if (this.#sorter) this.#sorter.add(entry.key, this.#rankAt(entry));
+    else if (this.#taken < this.#limit) this.#take(entry);
   }
 
-  #rankAt(history: KeyHistory, position: number): Rank {
+  #rankAt(entry: IndexEntry): Rank {
     switch (this.#request.sortTarget) {
       case SortTarget.VERSION:
-        return this.#pairWithoutValueAt(history, position).version;
+        return entry.version;
       case SortTarget.CREATE:
-        return this.#pairWithoutValueAt(history, position).createRevision;
+        return entry.created;
       case SortTarget.MOD:
-        return history.mainAt(position);
+        return entry.main;
       case SortTarget.VALUE:
-        return KeyValue.decode(this.#bytesAt(history, position)).value;
+        return KeyValue.decode(this.#bytesAt(entry)).value;
       default:
         return this.#count; // Keys are visited in their order.
     }
@@ -280,42 +272,29 @@ export class RangeCursor {
         this.#sorter = undefined;
         return;
       }
-      // A compaction may have moved the position since the key was visited.
-      const history = this.#store.index.get(key);
-      assert(history !== undefined, "A key of a pinned revision has left the index");
-      this.#take(history, history.positionOf(this.#upTo));
+      const entry = this.#store.index.findExisting(key, this.#upTo);
+      assert(entry !== undefined, "A key of a pinned revision has left the index");
+      this.#take(entry);
     }
   }
 
-  #take(history: KeyHistory, position: number): void {
+  #take(entry: IndexEntry): void {
     this.#taken++;
-    if (!this.#request.keysOnly)
-      return this.#writer.add(this.#tag, this.#bytesAt(history, position));
-    const head = this.#pairWithoutValueAt(history, position);
+    if (!this.#request.keysOnly) return this.#writer.add(this.#tag, this.#bytesAt(entry));
+    const head = withoutValue(entry);
     const bytesMax = versionBytesMax(head);
     const into = bytesMax <= SCRATCH.length ? SCRATCH : new Uint8Array(bytesMax);
     this.#writer.addCopy(this.#tag, into.subarray(0, writeVersion(head, into, 0)));
     this.#stepBytes += bytesMax;
   }
 
-  /** Returns the pair without its value. Only an older version must be read for that. */
-  #pairWithoutValueAt(history: KeyHistory, position: number): Version {
-    const { key } = history;
-    const modRevision = history.mainAt(position);
-    if (position === history.count - 1) {
-      const { created: createRevision, version } = history;
-      const lease = this.#lessor.leaseOf(key);
-      return { key, createRevision, modRevision, version, value: EMPTY_BYTES, lease };
-    }
-    const head = new VersionHead(this.#bytesAt(history, position));
-    head.read(0, head.bytes.length);
-    const { createRevision, version, lease } = head;
-    return { key, createRevision, modRevision, version, value: EMPTY_BYTES, lease };
-  }
-
-  #bytesAt(history: KeyHistory, position: number): Uint8Array {
-    const bytes = this.#store.bytesAt(history, position);
+  #bytesAt(entry: IndexEntry): Uint8Array {
+    const bytes = this.#store.log.bytesAt(entry);
     this.#stepBytes += bytes.length;
     return bytes;
   }
+}
+
+function withoutValue({ key, created, main, version, lease }: IndexEntry): Version {
+  return { key, createRevision: created, modRevision: main, version, value: EMPTY_BYTES, lease };
 }

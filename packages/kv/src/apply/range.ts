@@ -7,7 +7,7 @@ import { compareBytes } from "@sagong/base";
 import type { KeyValue } from "../gen/kv.js";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange, subtractRange } from "../mvcc/key-index.js";
+import { type KeyRange, keyRange, subtractRange } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 
 export interface RangeOptions {
@@ -38,9 +38,9 @@ export function range(
     const known = store.isCurrentRevision(revision) ? store.index.countLive(part) : undefined;
     count += known ?? 0;
     if (known !== undefined && found.length >= fetch) continue;
-    store.forEachAt(part, revision, (_key, history, position) => {
+    store.forEachAt(part, revision, (entry) => {
       if (known === undefined) count++;
-      if (found.length < fetch) found.push(store.valueAt(history, position));
+      if (found.length < fetch) found.push(store.pairOf(entry));
       return known !== undefined && found.length >= fetch;
     });
   }

@@ -13,7 +13,7 @@ import {
   TxnRequest,
   type TxnResponse,
 } from "../gen/rpc.js";
-import { contains, keyRange } from "../mvcc/key-index.js";
+import { contains, keyRange } from "../mvcc/key-range.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
 import { openRange } from "./range-cursor.js";

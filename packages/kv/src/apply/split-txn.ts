@@ -16,7 +16,7 @@ import {
   type TxnResponse,
 } from "../gen/rpc.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange, overlaps, subtractRange } from "../mvcc/key-index.js";
+import { type KeyRange, keyRange, overlaps, subtractRange } from "../mvcc/key-range.js";
 import type { RequestedKeys } from "./guarded-keys.js";
 import { fetchCount, sortAndLimit } from "./range.js";
 

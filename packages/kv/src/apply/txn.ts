@@ -14,10 +14,9 @@ import {
   type TxnRequest,
   TxnResponse,
 } from "../gen/rpc.js";
-import type { KeyValue } from "../gen/kv.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { keyRange } from "../mvcc/key-index.js";
-import type { KeyHistory } from "../mvcc/key-history.js";
+import { keyRange } from "../mvcc/key-range.js";
+import type { IndexEntry } from "../mvcc/keys/index-entry.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 
 /**
@@ -103,13 +102,14 @@ export function isSerializableTxn({ success, failure }: TxnRequest): boolean {
  */
 function evaluateCompare(store: MvccStore, compare: Compare): boolean {
   const key = toBinaryString(compare.key);
-  if (compare.rangeEnd.length === 0) return evaluateCompareOn(store, compare, store.index.get(key));
+  if (compare.rangeEnd.length === 0)
+    return evaluateCompareOn(store, compare, store.index.findExisting(key));
   let all = true;
   let any = false;
   const keys = keyRange(key, toBinaryString(compare.rangeEnd));
-  store.forEachAt(keys, store.revision, (_key, history) => {
+  store.forEachAt(keys, store.revision, (entry) => {
     any = true;
-    all = evaluateCompareOn(store, compare, history);
+    all = evaluateCompareOn(store, compare, entry);
     return !all;
   });
   return any ? all : evaluateCompareOn(store, compare, undefined);
@@ -118,9 +118,9 @@ function evaluateCompare(store: MvccStore, compare: Compare): boolean {
 function evaluateCompareOn(
   store: MvccStore,
   compare: Compare,
-  history: KeyHistory | undefined,
+  entry: IndexEntry | undefined,
 ): boolean {
-  const difference = differenceOf(store, compare, history);
+  const difference = differenceOf(store, compare, entry);
   // A value comparison with a missing key is never true, not even NOT_EQUAL.
   if (difference === undefined) return false;
   switch (compare.result) {
@@ -138,12 +138,12 @@ function evaluateCompareOn(
 }
 
 /**
- * Most comparisons check revisions, which are in the index. Only other comparisons read the pair.
+ * Only a comparison of the value reads the pair. `entry` is undefined if the key does not exist.
  */
 function differenceOf(
   store: MvccStore,
   compare: Compare,
-  history: KeyHistory | undefined,
+  entry: IndexEntry | undefined,
 ): number | undefined {
   const { targetUnion } = compare;
   const wanted = (kind: string): number =>
@@ -152,17 +152,17 @@ function differenceOf(
     compare.target as CompareTargetValue // Unknown targets are handled by the default branch.
   ) {
     case CompareTarget.VERSION:
-      return (history?.version ?? 0) - wanted("version");
+      return (entry?.version ?? 0) - wanted("version");
     case CompareTarget.CREATE:
-      return (history?.created ?? 0) - wanted("createRevision");
+      return (entry?.created ?? 0) - wanted("createRevision");
     case CompareTarget.MOD:
-      return (history?.modified ?? 0) - wanted("modRevision");
+      return (entry?.main ?? 0) - wanted("modRevision");
     case CompareTarget.LEASE: {
       const lease = targetUnion?.kind === "lease" ? targetUnion.value : 0n;
-      return Number((pairOf(store, history)?.lease ?? 0n) - lease);
+      return Number((entry?.lease ?? 0n) - lease);
     }
     case CompareTarget.VALUE: {
-      const kv = pairOf(store, history);
+      const kv = entry && store.pairOf(entry);
       if (!kv) return undefined;
       const value = targetUnion?.kind === "value" ? targetUnion.value : new Uint8Array(0);
       return compareBytes(kv.value, value);
@@ -170,10 +170,6 @@ function differenceOf(
     default:
       return 0;
   }
-}
-
-function pairOf(store: MvccStore, history: KeyHistory | undefined): KeyValue | undefined {
-  return history && store.getAt(history, store.revision);
 }
 
 type CompareTargetValue = (typeof CompareTarget)[keyof typeof CompareTarget];

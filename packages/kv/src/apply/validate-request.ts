@@ -13,7 +13,7 @@ import {
   type TxnRequest,
 } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { contains, type KeyRange, keyRange } from "../mvcc/key-index.js";
+import { contains, type KeyRange, keyRange } from "../mvcc/key-range.js";
 
 const SORT_ORDERS = new Set<number>(Object.values(SortOrder));
 const SORT_TARGETS = new Set<number>(Object.values(SortTarget));

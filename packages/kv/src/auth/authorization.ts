@@ -17,7 +17,7 @@ import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from "../g
 import type { Requester } from "../gen/store.js";
 import type { Lessor } from "../lease/lessor.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange } from "../mvcc/key-index.js";
+import { type KeyRange, keyRange } from "../mvcc/key-range.js";
 import type { AuthStore } from "./auth-store.js";
 import type { KeyRights } from "./key-rights.js";
 

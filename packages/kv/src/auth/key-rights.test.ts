@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { PermissionType } from "../gen/auth.js";
-import { type KeyRange, keyRange } from "../mvcc/key-index.js";
+import { type KeyRange, keyRange } from "../mvcc/key-range.js";
 import { KeyRights, KeySpans } from "./key-rights.js";
 
 const KEYS = ["a", "a\0", "aa", "b", "b\0", "c", "cc", "d"];

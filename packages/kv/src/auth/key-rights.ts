@@ -4,7 +4,7 @@
  */
 import { type Permission, PermissionType } from "../gen/auth.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange } from "../mvcc/key-index.js";
+import { type KeyRange, keyRange } from "../mvcc/key-range.js";
 
 export class KeyRights {
   readonly readable: KeySpans;

@@ -53,9 +53,14 @@ export class BlockFiles {
   ): Promise<BlockFiles> {
     const files = new BlockFiles(folder, fileBytesMax);
     try {
-      for (const name of await folder.list()) {
-        if (NAME.test(name)) files.#add(Number.parseInt(name, 10), await folder.open(name));
+      const names = (await folder.list()).filter((name) => NAME.test(name));
+      // A large store has hundreds of files, so they are opened side by side.
+      const opened = await Promise.allSettled(names.map((name) => folder.open(name)));
+      for (const [i, result] of opened.entries()) {
+        if (result.status === "fulfilled")
+          files.#add(Number.parseInt(String(names[i]), 10), result.value);
       }
+      for (const result of opened) if (result.status === "rejected") throw result.reason;
     } catch (error) {
       await files.close();
       throw error;

@@ -1,5 +1,6 @@
 /**
- * Combines a database and its block files into one map of pairs. Large blocks of versions are
+ * Combines a database and its block files into one map of pairs, with the index's files beside it.
+ * Large blocks of versions are
  * stored in the files, and LevelDB holds references to them. All other pairs are stored in LevelDB.
  *
  *     stage ─▶ blocks into the file, references and the rest into memory ─▶ write ─▶ LevelDB
@@ -14,6 +15,7 @@
  *
  * `stage` and `write` must not be called concurrently.
  */
+import { type Pair, SPACE_BLOCK, SPACE_INDEX_FILE } from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { SMALL_BYTES } from "../mvcc/version-log.js";
 import { type BlockFiles, READ_BYTES_MAX } from "./block-files.js";
@@ -24,12 +26,11 @@ import {
   isSameReference,
   referenceIn,
 } from "./block-reference.js";
-import type { Database, DatabaseIterator, Databases } from "./databases.js";
+import type { Database, DatabaseIterator, Databases, KeyBounds } from "./databases.js";
+import type { DiskIndexFiles } from "./disk-index-files.js";
 import { LiveBytes } from "./live-bytes.js";
 import type { Write } from "./pending-batch.js";
 import { StagedWrites } from "./staged-writes.js";
-
-type Pair = readonly [key: Uint8Array, value: Uint8Array];
 
 export interface DatabaseLocation {
   readonly dir: string;
@@ -56,17 +57,15 @@ export interface BlockMove {
   readonly bytes: Uint8Array;
 }
 
-/** The live bytes per file, and the highest key among the blocks stored in files. */
-export interface BlockUsage {
-  readonly live: LiveBytes;
-  highest: string;
-}
-
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
 /** Maximum number of pairs that one read of an iterator fetches. */
 const SCAN_PAIRS = 1_000;
 /** A key outside every key space. Written if only a sync is needed. */
 const SYNC_KEY = Uint8Array.of(0);
+const BLOCK_KEYS: KeyBounds = {
+  gte: Uint8Array.of(SPACE_BLOCK),
+  lt: Uint8Array.of(SPACE_BLOCK + 1),
+};
 /** A key that sorts after all other keys. */
 export const LAST_KEY: Uint8Array = new Uint8Array(32).fill(0xff);
 
@@ -75,25 +74,50 @@ export class DatabaseFolder {
   readonly #place: DatabaseLocation;
   readonly #files: BlockFiles;
   readonly #staged = new StagedWrites();
-  /** Undefined until all pairs have been scanned. Until then, no file is treated as dead. */
-  #census: BlockUsage | undefined;
+  readonly indexFiles: DiskIndexFiles;
+  /** The live bytes per block file. They include later changes at once, and the rest once it is counted. */
+  readonly #live = new LiveBytes();
+  /** The references from before the first write that are not counted yet. Until then, no file is dead. */
+  #uncounted: DatabaseIterator | undefined;
   #hasWritten = false;
 
-  /** `census` carries over the counts from before this folder was renamed. */
   constructor(
     place: DatabaseLocation,
-    parts: { readonly db: Database; readonly files: BlockFiles; readonly census?: BlockUsage },
+    parts: {
+      readonly db: Database;
+      readonly files: BlockFiles;
+      readonly indexFiles: DiskIndexFiles;
+    },
   ) {
     this.#place = place;
     this.db = parts.db;
     this.#files = parts.files;
-    this.#census = parts.census;
+    this.indexFiles = parts.indexFiles;
     // Without block files there are no references.
-    if (parts.files.count === 0) this.#census ??= { live: new LiveBytes(), highest: "" };
+    if (parts.files.count > 0) this.#uncounted = parts.db.iterator(BLOCK_KEYS);
   }
 
-  get census(): BlockUsage | undefined {
-    return this.#census;
+  /**
+   * Counts more references to the block files, so that unreferenced files of a crashed process can
+   * be removed. Returns true at the end. Only one call may run at a time.
+   */
+  async countReferences(): Promise<boolean> {
+    const iterator = this.#uncounted;
+    if (!iterator) return true;
+    const pairs = await iterator.nextv(SCAN_PAIRS);
+    for (const pair of pairs) {
+      const reference = referenceIn(...pair);
+      if (reference) this.#live.keep(reference);
+    }
+    if (pairs.length > 0) return false;
+    this.#uncounted = undefined;
+    await iterator.close();
+    return true;
+  }
+
+  /** Removes the block files that a crashed process has left. After a write, the next sync does this. */
+  async removeUnreferenced(): Promise<void> {
+    if (!this.#hasWritten && !this.#uncounted) await this.#files.removeDead(this.#live);
   }
 
   // ── Reading ──────────────────────────────────────────────────────────────────────────────────
@@ -111,25 +135,18 @@ export class DatabaseFolder {
     return staged ? staged.value : this.db.getSync(key);
   }
 
-  /**
-   * Yields all pairs in the order of their keys. Call it only while nothing is being written. The
-   * first call also counts the references to each file, so that unreferenced files of a crashed
-   * process can be removed.
-   */
-  async *scan(): AsyncGenerator<readonly Pair[]> {
-    const census =
-      this.#census || this.#hasWritten ? undefined : { live: new LiveBytes(), highest: "" };
-    yield* this.#resolveReferences(pairsOf(this.db.iterator()), (key, reference) => {
-      census?.live.keep(reference);
-      if (census) census.highest = toBinaryString(key);
-    });
-    if (!census || this.#hasWritten) return;
-    this.#census = census;
-    await this.#files.removeDead(census.live);
+  /** Yields the pairs that LevelDB holds now, in the order of their keys. */
+  async *scan(bounds?: KeyBounds): AsyncGenerator<readonly Pair[]> {
+    const unpin = this.#files.pin();
+    try {
+      yield* this.#resolveReferences(pairsOf(this.db.iterator(bounds)));
+    } finally {
+      unpin();
+    }
   }
 
   /**
-   * Opens a snapshot of LevelDB's current content. Block files are kept until the snapshot is
+   * Opens a snapshot of LevelDB's current content. Its files are kept until the snapshot is
    * closed.
    */
   openSnapshot(): {
@@ -139,16 +156,19 @@ export class DatabaseFolder {
   } {
     const unpin = this.#files.pin();
     const snapshot = this.db.snapshot();
-    const iterator = snapshot.iterator();
+    // An earlier release may have stored parts of index files as pairs. They are outdated.
+    const iterator = snapshot.iterator({ lt: Uint8Array.of(SPACE_INDEX_FILE) });
+    const index = this.indexFiles.openSnapshot();
     return {
       get: (key) => snapshot.getSync(key),
-      pairs: this.#resolveReferences(pairsOf(iterator), () => {}),
+      pairs: inTurn(this.#resolveReferences(pairsOf(iterator)), index.pairs),
       close: async () => {
         try {
           await iterator.close();
           await snapshot.close();
         } finally {
           unpin();
+          index.close();
         }
       },
     };
@@ -157,7 +177,6 @@ export class DatabaseFolder {
   /** Replaces references by their blocks. */
   async *#resolveReferences(
     batches: AsyncIterable<readonly Pair[]>,
-    visit: (key: Uint8Array, reference: BlockReference) => void,
   ): AsyncGenerator<readonly Pair[]> {
     for await (const pairs of batches) {
       let part: Pair[] = [];
@@ -167,7 +186,6 @@ export class DatabaseFolder {
         const reference = referenceIn(...pair);
         part.push(pair);
         if (!reference) continue;
-        visit(pair[0], reference);
         references.push(reference);
         bytes += reference.length;
         if (bytes < READ_BYTES_MAX) continue;
@@ -181,7 +199,7 @@ export class DatabaseFolder {
   // ── Writing ──────────────────────────────────────────────────────────────────────────────────
 
   get stagedBytes(): number {
-    return this.#staged.bytes;
+    return this.#staged.bytes + this.indexFiles.waitingBytes;
   }
 
   /** Maximum number of bytes that the next `write` adds to LevelDB's buffer. */
@@ -196,12 +214,13 @@ export class DatabaseFolder {
 
   get wantsSync(): boolean {
     const { unsyncedBytesMax = UNSYNCED_BYTES_MAX } = this.#place.blockFiles ?? {};
-    return this.#files.unsyncedBytes >= unsyncedBytesMax;
+    return this.#files.unsyncedBytes >= unsyncedBytesMax || this.indexFiles.wantsSync;
   }
 
   /** Stages the moves and then the writes, in their order. The caller may reuse the blocks afterwards. */
   async stage(writes: Iterable<Write>, moves: readonly BlockMove[] = []): Promise<void> {
     this.#hasWritten = true;
+    if (this.indexFiles.hasWork) await this.indexFiles.write();
     const blocks = moves.map(({ bytes }) => bytes);
     for (const { key, value } of writes) if (value && this.#isLarge(key, value)) blocks.push(value);
     const references = blocks.length > 0 ? await this.#files.append(blocks) : [];
@@ -226,19 +245,15 @@ export class DatabaseFolder {
   #set(write: Write): void {
     const { key, value } = write;
     const name = toBinaryString(key);
-    if (this.#census && isBlockKey(key)) this.#updateLiveBytes(this.#census, name, write);
+    if (isBlockKey(key)) this.#updateLiveBytes(name, write);
     this.#staged.set(name, { key, value });
   }
 
-  #updateLiveBytes(census: BlockUsage, name: string, { key, value }: Write): void {
-    // Nearly all blocks are new. A key above the highest known key cannot replace an existing
-    // block.
-    const before = name > census.highest ? undefined : referenceIn(key, this.#valueOf(name, key));
+  #updateLiveBytes(name: string, { key, value }: Write): void {
+    const before = referenceIn(key, this.#valueOf(name, key));
     const after = referenceIn(key, value);
-    if (before) census.live.drop(before);
-    if (!after) return;
-    census.live.keep(after);
-    if (name > census.highest) census.highest = name;
+    if (before) this.#live.drop(before);
+    if (after) this.#live.keep(after);
   }
 
   /** Writes the staged pairs to LevelDB. With `sync`, everything staged so far is on disk afterwards. */
@@ -253,22 +268,25 @@ export class DatabaseFolder {
     if (this.#staged.size === 0 && sync) batch.put(SYNC_KEY, SYNC_KEY);
     await batch.write({ sync });
     this.#staged.clear();
-    if (sync && this.#census) await this.#files.removeDead(this.#census.live);
+    if (sync) await this.indexFiles.removeObsolete();
+    if (sync && !this.#uncounted) await this.#files.removeDead(this.#live);
   }
 
   // ── Space ────────────────────────────────────────────────────────────────────────────────────
 
   async sizeBytes(): Promise<number> {
     const { databases, dir } = this.#place;
-    const tables = await this.db.approximateSize(new Uint8Array(0), LAST_KEY);
-    return tables + (await databases.logBytes(dir)) + this.#files.sizeBytes;
+    const ownBytes = (): number => this.#files.sizeBytes + this.indexFiles.sizeBytes;
+    return (await this.tableBytes()) + (await databases.logBytes(dir)) + ownBytes();
+  }
+
+  tableBytes(): Promise<number> {
+    return this.db.approximateSize(new Uint8Array(0), LAST_KEY);
   }
 
   /** Returns files that are less than half live. Their live blocks total at most `bytesMax`. */
   sparseFiles(bytesMax: number): ReadonlySet<number> {
-    return this.#census
-      ? this.#files.findSparseFiles(this.#census.live, bytesMax)
-      : new Set<number>();
+    return this.#uncounted ? new Set<number>() : this.#files.findSparseFiles(this.#live, bytesMax);
   }
 
   /** Yields the live blocks of these files, in batches. */
@@ -278,7 +296,7 @@ export class DatabaseFolder {
       let keys: Uint8Array[] = [];
       let references: BlockReference[] = [];
       let bytes = 0;
-      for await (const pairs of pairsOf(this.db.iterator())) {
+      for await (const pairs of pairsOf(this.db.iterator(BLOCK_KEYS))) {
         for (const [key, value] of pairs) {
           const reference = referenceIn(key, value);
           if (!reference || !sparse.has(reference.file)) continue;
@@ -298,11 +316,18 @@ export class DatabaseFolder {
 
   async close(): Promise<void> {
     try {
+      await this.#uncounted?.close();
+      await this.indexFiles.close();
       await this.#files.close();
     } finally {
       await this.db.close();
     }
   }
+}
+
+async function* inTurn<T>(first: AsyncIterable<T>, second: AsyncIterable<T>): AsyncGenerator<T> {
+  yield* first;
+  yield* second;
 }
 
 async function* pairsOf(iterator: DatabaseIterator): AsyncGenerator<readonly Pair[]> {

@@ -32,7 +32,7 @@ export interface DatabaseFiles {
    * Rejects if the file exists. Like a removal, the new name becomes durable at the next
    * `syncNames`.
    */
-  create(name: string): Promise<DatabaseFile>;
+  create(name: string, options?: { readonly isReadSoon: boolean }): Promise<DatabaseFile>;
   open(name: string): Promise<DatabaseFile>;
   /** A missing file is not an error. */
   remove(name: string): Promise<void>;
@@ -64,10 +64,16 @@ export interface Database extends DatabaseReader {
   close(): Promise<void>;
 }
 
+/** Keys from `gte` on, and before `lt`. */
+export interface KeyBounds {
+  readonly gte?: Uint8Array;
+  readonly lt?: Uint8Array;
+}
+
 export interface DatabaseReader {
   getSync(key: Uint8Array): Uint8Array | undefined;
-  /** Iterates over all pairs in the order of their keys, unaffected by later writes. */
-  iterator(): DatabaseIterator;
+  /** Iterates over the pairs in the order of their keys, unaffected by later writes. */
+  iterator(bounds?: KeyBounds): DatabaseIterator;
 }
 
 /** A batch reaches the disk atomically, and only after all earlier batches. */

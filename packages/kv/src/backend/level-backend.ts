@@ -22,15 +22,16 @@
  */
 import { type Clock, errorText, type Timer } from "@sagong/base";
 import { SnapshotRefusedError } from "@sagong/raft";
-import { APPLIED_MARK_KEY, GROUP_KEY, type DeferredWriter } from "../mvcc/backend.js";
+import {
+  APPLIED_MARK_KEY,
+  GROUP_KEY,
+  type DeferredWriter,
+  type IndexFiles,
+} from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { BackendError } from "./backend-error.js";
-import {
-  type BlockUsage,
-  type BlockMove,
-  type DatabaseFolder,
-  LAST_KEY,
-} from "./database-folder.js";
+import { type BlockMove, type DatabaseFolder, LAST_KEY } from "./database-folder.js";
+import { ReferenceCount } from "./reference-count.js";
 import { encodeSnapshot } from "./snapshot-format.js";
 import {
   bufferedBytesMax,
@@ -43,7 +44,7 @@ import {
   writeSnapshot,
 } from "./open-folder.js";
 import { PendingBatch } from "./pending-batch.js";
-import type { Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
+import type { KeyBounds, Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
 
 export interface LevelBackendOptions extends OpenFolderOptions {
   readonly clock: Clock;
@@ -71,10 +72,19 @@ const GATHER_BYTES = 512 * 1024;
  * members may share one disk and copy at the same time.
  */
 const COPY_SHARE = 1 / 4;
+/**
+ * LevelDB's tables are merged as a whole only if they are small, or if the writes since the last
+ * time amount to this share of them. Otherwise each compaction would cost as much as the store is large.
+ */
+const REWRITTEN_SHARE = 1 / 4;
+const SMALL_TABLE_BYTES = 16 * 1024 * 1024;
 
 export class LevelBackend implements StateMedium {
   readonly #options: LevelBackendOptions;
   #folder: DatabaseFolder;
+  #count: ReferenceCount;
+  /** Bytes that LevelDB has received since its tables were merged. */
+  #unmergedBytes = 0;
   /** The batch that is being filled. Its writes are visible to reads, but not committed yet. */
   readonly #open: PendingBatch = new PendingBatch();
   /** Committed writes that wait to be written. */
@@ -105,6 +115,17 @@ export class LevelBackend implements StateMedium {
   private constructor(options: LevelBackendOptions, folder: DatabaseFolder) {
     this.#options = options;
     this.#folder = folder;
+    this.#count = this.#startCount();
+  }
+
+  #startCount(): ReferenceCount {
+    return new ReferenceCount(this.#folder, this.#options.clock, (error) => {
+      if (!this.#failed) this.#fail(error);
+    });
+  }
+
+  get indexFiles(): IndexFiles {
+    return this.#folder.indexFiles;
   }
 
   /** Rejects with `BackendError` if the database is damaged or another process has it open. */
@@ -162,7 +183,8 @@ export class LevelBackend implements StateMedium {
   }
 
   #hasWaiting(): boolean {
-    return this.#waiting.size > 0 || this.#late?.hasCommitted === true;
+    const hasPairs = this.#waiting.size > 0 || this.#late?.hasCommitted === true;
+    return hasPairs || this.#folder.indexFiles.hasWork;
   }
 
   #waitingBytes(): number {
@@ -179,10 +201,9 @@ export class LevelBackend implements StateMedium {
     if (this.#failed) throw this.#failed;
   }
 
-  /** Yields all pairs in the order of their keys. Used at startup. Call it only before the first write. */
-  async *scan(): AsyncGenerator<readonly Pair[]> {
+  async *scan(bounds?: KeyBounds): AsyncGenerator<readonly Pair[]> {
     try {
-      yield* this.#folder.scan();
+      yield* this.#folder.scan(bounds);
     } catch (error) {
       const why = errorText(error);
       throw new BackendError(`Cannot read the database: ${why}`, {
@@ -226,10 +247,10 @@ export class LevelBackend implements StateMedium {
     steps: SnapshotInstallHooks,
   ): Promise<void> {
     const fresh = `${this.#options.dir}.new`;
-    let census: BlockUsage | undefined;
     try {
       const place = { ...this.#options, dir: fresh };
-      census = await writeSnapshot(place, { chunks, inspect: steps.inspect });
+      await writeSnapshot(place, chunks);
+      await LevelBackend.#inspect(place, steps);
       await this.flush();
     } catch (error) {
       throw new SnapshotRefusedError(`Cannot take the image: ${errorText(error)}`, {
@@ -239,23 +260,38 @@ export class LevelBackend implements StateMedium {
     this.#isSwapping = true;
     steps.beforeSwap();
     try {
-      await this.#swap(fresh, census);
+      await this.#swap(fresh);
     } catch (error) {
       throw this.#fail(error);
     }
   }
 
-  async #swap(fresh: string, census: BlockUsage | undefined): Promise<void> {
+  static async #inspect(place: LevelBackendOptions, steps: SnapshotInstallHooks): Promise<void> {
+    // The flush reports errors of background writes.
+    const options = { ...place, onError: () => {}, onWritten: undefined };
+    const snapshot = new LevelBackend(options, await openFolder(options));
+    try {
+      await steps.inspect(snapshot);
+      await snapshot.flush();
+    } finally {
+      await snapshot.close();
+    }
+    await place.databases.syncContents(place.dir);
+  }
+
+  async #swap(fresh: string): Promise<void> {
     const { dir, databases } = this.#options;
     await this.#pump;
     // Errors of the move and of the compaction go to the callers that started them.
     await this.#moving?.catch(() => {});
     await this.#compaction?.catch(() => {});
+    await this.#count.stop();
     await this.#folder.close();
     await databases.rename(fresh, `${dir}.ready`);
     await finishSwap(this.#options);
     await removeQuarantined(this.#options);
-    this.#folder = await openFolder(this.#options, census);
+    this.#folder = await openFolder(this.#options);
+    this.#count = this.#startCount();
     // Drops pending clean-up writes for the old state. They must not reach the new database.
     this.#waiting.clear();
     this.#moves = [];
@@ -269,8 +305,15 @@ export class LevelBackend implements StateMedium {
    */
   async reclaim(): Promise<void> {
     if (this.#isSwapping) return; // The database of a new snapshot has no deleted pairs.
+    await this.#count.ended;
+    if (this.#isSwapping || this.#isClosing) return;
     await this.#moveLiveBlocks();
     if (this.#isSwapping || this.#isClosing) return;
+    const tableBytes = await this.#folder.tableBytes();
+    if (this.#isSwapping || this.#isClosing) return;
+    if (tableBytes > SMALL_TABLE_BYTES && this.#unmergedBytes < REWRITTEN_SHARE * tableBytes)
+      return;
+    this.#unmergedBytes = 0;
     await this.#compact(Uint8Array.of(0), LAST_KEY);
   }
 
@@ -345,6 +388,7 @@ export class LevelBackend implements StateMedium {
       await this.#compaction?.catch(() => {});
       // A write may still be running after an earlier failure.
       while (this.#pump) await this.#pump;
+      await this.#count.stop();
       await this.#folder.close();
     }
   }
@@ -375,7 +419,6 @@ export class LevelBackend implements StateMedium {
   }
 
   async #write(): Promise<void> {
-    this.#late?.onWrite((key, value) => this.#waiting.add(key, value));
     const folder = this.#folder;
     const written = this.#waiting;
     const [flush, moves] = [this.#flushWanted, this.#moves];
@@ -386,12 +429,14 @@ export class LevelBackend implements StateMedium {
     const { clock, onWritten } = this.#options;
     this.#writeStartedMs = clock.monotonicMs();
     try {
+      this.#late?.onWrite((key, value) => written.add(key, value));
       await folder.stage(written, moves);
       this.#writing.clear();
       const buffered = this.#bufferedBytes + folder.bufferBytes;
       const isFull = buffered >= bufferedBytesMax(this.#options);
       const sync = flush || isFull || this.#compaction !== undefined || folder.wantsSync;
       if (folder.mustSync && !sync) return;
+      this.#unmergedBytes += folder.bufferBytes;
       await folder.write({ sync });
       onWritten?.((clock.monotonicMs() - this.#writeStartedMs) / 1_000);
       this.#bufferedBytes = buffered;

@@ -10,6 +10,7 @@ import type {
   DatabaseIterator,
   Databases,
   DatabaseSnapshot,
+  KeyBounds,
 } from "./databases.js";
 
 import { endOfValidLog } from "./level-log.js";
@@ -115,8 +116,8 @@ class LevelDatabase implements Database {
     return this.#db.getSync(key);
   }
 
-  iterator(): DatabaseIterator {
-    return this.#db.iterator(ITERATOR);
+  iterator(bounds?: KeyBounds): DatabaseIterator {
+    return this.#db.iterator({ ...ITERATOR, ...bounds });
   }
 
   batch(): DatabaseBatch {
@@ -127,7 +128,7 @@ class LevelDatabase implements Database {
     const snapshot = this.#db.snapshot();
     return {
       getSync: (key) => this.#db.getSync(key, { snapshot }),
-      iterator: () => this.#db.iterator({ ...ITERATOR, snapshot }),
+      iterator: (bounds) => this.#db.iterator({ ...ITERATOR, ...bounds, snapshot }),
       close: () => snapshot.close(),
     };
   }

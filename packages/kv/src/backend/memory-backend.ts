@@ -2,6 +2,7 @@
 import { compareText } from "@sagong/base";
 import type { Backend, DeferredWriter } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
+import { MemoryIndexFiles } from "./memory-index-files.js";
 
 /** An undefined value deletes the key. */
 type Write = readonly [key: string, value: Uint8Array | undefined];
@@ -12,6 +13,7 @@ export class MemoryBackend implements Backend {
   readonly #disk = new Map<string, Uint8Array>();
   #open: Write[] = [];
   #committed: Write[] = [];
+  readonly indexFiles: MemoryIndexFiles = new MemoryIndexFiles();
   #late: DeferredWriter | undefined;
   /**
    * If true, commits are held until `write()` is called. This mimics write batching on a real disk.
@@ -53,6 +55,7 @@ export class MemoryBackend implements Backend {
       else this.#disk.set(key, value);
     }
     this.#committed = [];
+    this.indexFiles.applyRemovals();
   }
 
   join(writer: DeferredWriter): void {

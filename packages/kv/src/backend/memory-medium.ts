@@ -2,12 +2,14 @@
  * In-memory storage for the state machine, for members whose data need not outlive the process. A
  * block is written as soon as there are enough versions to fill it.
  */
-import { compareText, errorText } from "@sagong/base";
+import { compareBytes, compareText, errorText, totalByteLength } from "@sagong/base";
 import { SnapshotRefusedError } from "@sagong/raft";
 import { APPLIED_MARK_KEY, GROUP_KEY, type DeferredWriter } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
+import { takeFileParts, toFileParts } from "./index-file-parts.js";
+import { MemoryIndexFiles } from "./memory-index-files.js";
 import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.js";
-import type { Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
+import type { KeyBounds, Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
 
 /** Equal to the batch size of level-backend.ts. */
 const GATHER_BYTES = 512 * 1024;
@@ -15,6 +17,7 @@ const GATHER_BYTES = 512 * 1024;
 export class MemoryMedium implements StateMedium {
   #values = new Map<string, Uint8Array>();
   #bytes = 0;
+  indexFiles: MemoryIndexFiles = new MemoryIndexFiles();
   #late: DeferredWriter | undefined;
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -35,7 +38,8 @@ export class MemoryMedium implements StateMedium {
 
   commit(): void {
     this.#late?.onCommit();
-    if ((this.#late?.waitingBytes ?? 0) >= GATHER_BYTES) this.#applyWaitingWrites();
+    const isFull = (this.#late?.waitingBytes ?? 0) >= GATHER_BYTES;
+    if (isFull || this.indexFiles.hasRemovals) this.#applyWaitingWrites();
   }
 
   join(writer: DeferredWriter): void {
@@ -52,15 +56,18 @@ export class MemoryMedium implements StateMedium {
   }
 
   async sizeBytes(): Promise<number> {
-    return this.#bytes + (this.#late?.waitingBytes ?? 0);
+    const indexBytes = totalByteLength([...this.indexFiles.sealed.values()]);
+    return this.#bytes + indexBytes + (this.#late?.waitingBytes ?? 0);
   }
 
   async flush(): Promise<void> {
     this.#applyWaitingWrites();
   }
 
-  async *scan(): AsyncGenerator<readonly Pair[]> {
-    yield this.#pairs();
+  async *scan({ gte, lt }: KeyBounds = {}): AsyncGenerator<readonly Pair[]> {
+    yield this.#pairs().filter(
+      ([key]) => (!gte || compareBytes(key, gte) >= 0) && (!lt || compareBytes(key, lt) < 0),
+    );
   }
 
   /** The garbage collector frees the space. */
@@ -73,7 +80,10 @@ export class MemoryMedium implements StateMedium {
     close(): Promise<void>;
   }> {
     this.#applyWaitingWrites();
-    const pairs = this.#pairs();
+    const parts = [...this.indexFiles.sealed].flatMap(([file, bytes]) =>
+      toFileParts(file, 0, bytes),
+    );
+    const pairs = [...this.#pairs(), ...parts];
     return {
       mark: this.get(APPLIED_MARK_KEY),
       group: this.get(GROUP_KEY),
@@ -89,9 +99,11 @@ export class MemoryMedium implements StateMedium {
     const fresh = new MemoryMedium();
     try {
       for await (const pairs of decodeSnapshot(chunks)) {
-        for (const [key, value] of pairs) fresh.put(key, value);
+        for (const [key, value] of takeFileParts(pairs, fresh.indexFiles)) fresh.put(key, value);
       }
-      await steps.inspect(fresh.scan());
+      for (const file of fresh.indexFiles.list()) fresh.indexFiles.seal(file);
+      await steps.inspect(fresh);
+      await fresh.flush();
     } catch (error) {
       throw new SnapshotRefusedError(`Cannot take the image: ${errorText(error)}`, {
         cause: error,
@@ -100,6 +112,7 @@ export class MemoryMedium implements StateMedium {
     steps.beforeSwap();
     this.#values = fresh.#values;
     this.#bytes = fresh.#bytes;
+    this.indexFiles = fresh.indexFiles;
     this.#late?.onReplaced();
     this.#late = undefined;
   }
@@ -107,7 +120,10 @@ export class MemoryMedium implements StateMedium {
   async close(): Promise<void> {}
 
   #applyWaitingWrites(): void {
-    if (this.#late?.hasCommitted) this.#late.onWrite((key, value) => this.put(key, value));
+    if (this.#late?.hasCommitted) {
+      this.#late.onWrite((key, value) => (value ? this.put(key, value) : this.delete(key)));
+    }
+    this.indexFiles.applyRemovals();
   }
 
   /** Returns all pairs in the order of their keys, unaffected by later writes. */

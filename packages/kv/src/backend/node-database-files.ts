@@ -10,7 +10,11 @@ export function nodeDatabaseFiles(dir: string): DatabaseFiles {
   const path = (name: string): string => join(dir, name);
   return {
     list: () => readdir(dir),
-    create: (name) => NodeDatabaseFile.open(path(name), constants.O_CREAT | constants.O_EXCL),
+    create: async (name, options) => {
+      const file = await NodeDatabaseFile.open(path(name), constants.O_CREAT | constants.O_EXCL);
+      if (options?.isReadSoon) file.writeThroughCache();
+      return file;
+    },
     open: (name) => NodeDatabaseFile.open(path(name), 0),
     remove: (name) => rm(path(name), { force: true }),
     syncNames: () => syncFolder(dir),
@@ -46,6 +50,11 @@ class NodeDatabaseFile implements DatabaseFile {
       await handle.close();
       throw error;
     }
+  }
+
+  /** Call it before the first write. */
+  writeThroughCache(): void {
+    this.#direct = Promise.resolve(undefined);
   }
 
   async write(parts: readonly Uint8Array[], position: number): Promise<void> {

@@ -8,10 +8,11 @@
 import { errorText } from "@sagong/base";
 import { BackendError } from "./backend-error.js";
 import { BlockFiles } from "./block-files.js";
-import { type BlockUsage, DatabaseFolder, type DatabaseLocation } from "./database-folder.js";
+import { DatabaseFolder, type DatabaseLocation } from "./database-folder.js";
 import type { Database } from "./databases.js";
+import { DiskIndexFiles } from "./disk-index-files.js";
+import { takeFileParts } from "./index-file-parts.js";
 import { decodeSnapshot } from "./snapshot-format.js";
-import type { SnapshotInstallHooks } from "./state-medium.js";
 
 export interface OpenFolderOptions extends DatabaseLocation {
   /**
@@ -22,6 +23,8 @@ export interface OpenFolderOptions extends DatabaseLocation {
 }
 
 const BUFFERED_BYTES_MAX = 16 * 1024 * 1024;
+/** A start counts this many batches of references. Those of a larger store are counted later. */
+const COUNTS_AT_START = 4;
 /** LevelDB's messages about files that have changed or disappeared since it wrote them. */
 const DAMAGED = /^Corruption:|No such file or directory/;
 
@@ -30,12 +33,9 @@ export function bufferedBytesMax(place: OpenFolderOptions): number {
 }
 
 /** Rejects with `BackendError` if the database is damaged or another process has it open. */
-export async function openFolder(
-  place: OpenFolderOptions,
-  census?: BlockUsage,
-): Promise<DatabaseFolder> {
+export async function openFolder(place: OpenFolderOptions): Promise<DatabaseFolder> {
   try {
-    return await open(place, census);
+    return await open(place);
   } catch (error) {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
     const why = errorText(cause);
@@ -57,17 +57,24 @@ export function isCorruptionError(error: unknown): boolean {
   return false;
 }
 
-async function open(place: OpenFolderOptions, census?: BlockUsage): Promise<DatabaseFolder> {
+async function open(place: OpenFolderOptions): Promise<DatabaseFolder> {
   const { dir, databases, blockFiles } = place;
   // LevelDB would start a new log on its own at this limit, so the limit is set too high to be
   // reached (L4).
   const db: Database = await databases.open(dir, { writeBufferBytes: 2 * bufferedBytesMax(place) });
+  const opened: { close(): Promise<void> }[] = [db];
   try {
-    // The block files are opened after the database, because opening the database locks the folder.
+    // Our files are opened after the database, because opening the database locks the folder.
     const files = await BlockFiles.open(databases.files(dir), blockFiles?.fileBytesMax);
-    return new DatabaseFolder(place, { db, files, ...(census && { census }) });
+    opened.unshift(files);
+    const indexFiles = await DiskIndexFiles.open(databases.files(dir));
+    opened.unshift(indexFiles);
+    const folder = new DatabaseFolder(place, { db, files, indexFiles });
+    for (let i = 0; i < COUNTS_AT_START && !(await folder.countReferences()); i++);
+    await folder.removeUnreferenced();
+    return folder;
   } catch (error) {
-    await db.close();
+    for (const one of opened) await one.close();
     throw error;
   }
 }
@@ -75,24 +82,20 @@ async function open(place: OpenFolderOptions, census?: BlockUsage): Promise<Data
 /** Writes a snapshot into a database of its own. The database is on disk when this resolves. */
 export async function writeSnapshot(
   place: OpenFolderOptions,
-  snapshot: {
-    readonly chunks: AsyncIterable<Uint8Array>;
-    readonly inspect: SnapshotInstallHooks["inspect"];
-  },
-): Promise<BlockUsage | undefined> {
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<void> {
   await place.databases.remove(place.dir);
   const folder = await openFolder(place);
   try {
-    for await (const pairs of decodeSnapshot(snapshot.chunks)) {
+    for await (const batch of decodeSnapshot(chunks)) {
+      const pairs = takeFileParts(batch, folder.indexFiles);
       await folder.stage(pairs.map(([key, value]) => ({ key, value })));
       await folder.write({ sync: false });
     }
-    await snapshot.inspect(folder.scan());
   } finally {
     await folder.close();
   }
   await place.databases.syncContents(place.dir);
-  return folder.census;
 }
 
 /**

@@ -3,20 +3,21 @@
  * snapshots. `LevelBackend` is the real implementation. An in-memory implementation serves tests
  * that need no disk.
  */
-import type { Backend } from "../mvcc/backend.js";
+import type { Backend, Pair } from "../mvcc/backend.js";
+import type { KeyBounds } from "./databases.js";
 
-export type Pair = readonly [key: Uint8Array, value: Uint8Array];
+export type { KeyBounds, Pair };
 
 export interface SnapshotInstallHooks {
-  /** Reads all pairs of the snapshot in the order of their keys. The snapshot is refused if this rejects. */
-  readonly inspect: (pairs: AsyncIterable<readonly Pair[]>) => Promise<void>;
+  /** Gets the snapshot as a medium of its own, and may write to it. The snapshot is refused if this rejects. */
+  readonly inspect: (snapshot: StateMedium) => Promise<void>;
   /** Called before the old database is closed. Nothing may be read from then on until the installation has ended. */
   readonly beforeSwap: () => void;
 }
 
 export interface StateMedium extends Backend {
-  /** Yields all pairs in the order of their keys. Call it only while nothing is being written. */
-  scan(): AsyncIterable<readonly Pair[]>;
+  /** Yields the pairs in the order of their keys. Only flushed writes are sure to be among them. */
+  scan(bounds?: KeyBounds): AsyncIterable<readonly Pair[]>;
   /** Resolves when all currently committed writes are on disk. */
   flush(): Promise<void>;
   readonly backlogBytes: number;

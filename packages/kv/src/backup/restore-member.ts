@@ -109,7 +109,9 @@ async function writeState(
 ): Promise<RestoreResult> {
   const authCheck = writeUsers(medium, contents);
   const leasesCheck = writeLeases(medium, contents);
+  // The member builds its index at its first start.
   const log = new VersionLog(medium);
+  medium.join(log);
   const versions = contents.versions();
   let count = 0;
   let next = versions.next();

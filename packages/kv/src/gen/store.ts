@@ -753,6 +753,308 @@ export const AppliedMark: MessageType<AppliedMark> = messageType("sagong.store.A
   read: readAppliedMark,
 });
 
+export interface IndexRecord {
+  readonly format: number;
+  readonly blocksSum: number;
+  readonly directorySum: number;
+  readonly runs: readonly IndexRun[];
+  readonly indexedRevision: number;
+  readonly cleanedRevision: number;
+  readonly deadEntries: number;
+}
+
+function createIndexRecord(fields: Partial<IndexRecord> = {}): IndexRecord {
+  return {
+    format: fields.format ?? 0,
+    blocksSum: fields.blocksSum ?? 0,
+    directorySum: fields.directorySum ?? 0,
+    runs: fields.runs ?? [],
+    indexedRevision: fields.indexedRevision ?? 0,
+    cleanedRevision: fields.cleanedRevision ?? 0,
+    deadEntries: fields.deadEntries ?? 0,
+  };
+}
+
+function writeIndexRecord(message: IndexRecord, writer: Writer): void {
+  if (message.format !== 0) { writer.uint32(8); writer.uint32(message.format); }
+  if (message.blocksSum !== 0) { writer.uint32(16); writer.uint32(message.blocksSum); }
+  if (message.directorySum !== 0) { writer.uint32(24); writer.uint32(message.directorySum); }
+  for (const item of message.runs) { writer.uint32(34); writer.message(IndexRun, item); }
+  if (message.indexedRevision !== 0) { writer.uint32(40); writer.int64(message.indexedRevision); }
+  if (message.cleanedRevision !== 0) { writer.uint32(48); writer.int64(message.cleanedRevision); }
+  if (message.deadEntries !== 0) { writer.uint32(56); writer.int64(message.deadEntries); }
+}
+
+function readIndexRecord(reader: Reader, end: number): IndexRecord {
+  let format_: number = 0;
+  let blocksSum_: number = 0;
+  let directorySum_: number = 0;
+  const runs_: IndexRun[] = [];
+  let indexedRevision_: number = 0;
+  let cleanedRevision_: number = 0;
+  let deadEntries_: number = 0;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: format_ = reader.uint32(); break;
+      case 16: blocksSum_ = reader.uint32(); break;
+      case 24: directorySum_ = reader.uint32(); break;
+      case 34: runs_.push(reader.message(IndexRun)); break;
+      case 40: indexedRevision_ = reader.int64(); break;
+      case 48: cleanedRevision_ = reader.int64(); break;
+      case 56: deadEntries_ = reader.int64(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { format: format_, blocksSum: blocksSum_, directorySum: directorySum_, runs: runs_, indexedRevision: indexedRevision_, cleanedRevision: cleanedRevision_, deadEntries: deadEntries_ };
+}
+
+export const IndexRecord: MessageType<IndexRecord> = messageType("sagong.store.IndexRecord", {
+  create: createIndexRecord,
+  write: writeIndexRecord,
+  read: readIndexRecord,
+});
+
+export interface IndexRun {
+  readonly file: number;
+  readonly entries: number;
+  readonly firstRevision: number;
+  readonly lastRevision: number;
+  readonly root: IndexPagePointer | undefined;
+}
+
+function createIndexRun(fields: Partial<IndexRun> = {}): IndexRun {
+  return {
+    file: fields.file ?? 0,
+    entries: fields.entries ?? 0,
+    firstRevision: fields.firstRevision ?? 0,
+    lastRevision: fields.lastRevision ?? 0,
+    root: fields.root,
+  };
+}
+
+function writeIndexRun(message: IndexRun, writer: Writer): void {
+  if (message.file !== 0) { writer.uint32(8); writer.int64(message.file); }
+  if (message.entries !== 0) { writer.uint32(16); writer.int64(message.entries); }
+  if (message.firstRevision !== 0) { writer.uint32(24); writer.int64(message.firstRevision); }
+  if (message.lastRevision !== 0) { writer.uint32(32); writer.int64(message.lastRevision); }
+  if (message.root !== undefined) { writer.uint32(42); writer.message(IndexPagePointer, message.root); }
+}
+
+function readIndexRun(reader: Reader, end: number): IndexRun {
+  let file_: number = 0;
+  let entries_: number = 0;
+  let firstRevision_: number = 0;
+  let lastRevision_: number = 0;
+  let root_: IndexPagePointer | undefined = undefined;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: file_ = reader.int64(); break;
+      case 16: entries_ = reader.int64(); break;
+      case 24: firstRevision_ = reader.int64(); break;
+      case 32: lastRevision_ = reader.int64(); break;
+      case 42: root_ = reader.message(IndexPagePointer); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { file: file_, entries: entries_, firstRevision: firstRevision_, lastRevision: lastRevision_, root: root_ };
+}
+
+export const IndexRun: MessageType<IndexRun> = messageType("sagong.store.IndexRun", {
+  create: createIndexRun,
+  write: writeIndexRun,
+  read: readIndexRun,
+});
+
+export interface IndexPagePointer {
+  readonly key: Uint8Array;
+  readonly main: number;
+  readonly sub: number;
+  readonly offset: number;
+  readonly length: number;
+  readonly checksum: number;
+  readonly keys: number;
+  readonly keyBytes: number;
+  readonly hasLeases: boolean;
+}
+
+function createIndexPagePointer(fields: Partial<IndexPagePointer> = {}): IndexPagePointer {
+  return {
+    key: fields.key ?? EMPTY_BYTES,
+    main: fields.main ?? 0,
+    sub: fields.sub ?? 0,
+    offset: fields.offset ?? 0,
+    length: fields.length ?? 0,
+    checksum: fields.checksum ?? 0,
+    keys: fields.keys ?? 0,
+    keyBytes: fields.keyBytes ?? 0,
+    hasLeases: fields.hasLeases ?? false,
+  };
+}
+
+function writeIndexPagePointer(message: IndexPagePointer, writer: Writer): void {
+  if (message.key.length > 0) { writer.uint32(10); writer.bytes(message.key); }
+  if (message.main !== 0) { writer.uint32(16); writer.int64(message.main); }
+  if (message.sub !== 0) { writer.uint32(24); writer.int64(message.sub); }
+  if (message.offset !== 0) { writer.uint32(32); writer.int64(message.offset); }
+  if (message.length !== 0) { writer.uint32(40); writer.int64(message.length); }
+  if (message.checksum !== 0) { writer.uint32(48); writer.uint32(message.checksum); }
+  if (message.keys !== 0) { writer.uint32(56); writer.int64(message.keys); }
+  if (message.keyBytes !== 0) { writer.uint32(64); writer.int64(message.keyBytes); }
+  if (message.hasLeases) { writer.uint32(72); writer.bool(message.hasLeases); }
+}
+
+function readIndexPagePointer(reader: Reader, end: number): IndexPagePointer {
+  let key_: Uint8Array = EMPTY_BYTES;
+  let main_: number = 0;
+  let sub_: number = 0;
+  let offset_: number = 0;
+  let length_: number = 0;
+  let checksum_: number = 0;
+  let keys_: number = 0;
+  let keyBytes_: number = 0;
+  let hasLeases_: boolean = false;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: key_ = reader.bytes(); break;
+      case 16: main_ = reader.int64(); break;
+      case 24: sub_ = reader.int64(); break;
+      case 32: offset_ = reader.int64(); break;
+      case 40: length_ = reader.int64(); break;
+      case 48: checksum_ = reader.uint32(); break;
+      case 56: keys_ = reader.int64(); break;
+      case 64: keyBytes_ = reader.int64(); break;
+      case 72: hasLeases_ = reader.bool(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { key: key_, main: main_, sub: sub_, offset: offset_, length: length_, checksum: checksum_, keys: keys_, keyBytes: keyBytes_, hasLeases: hasLeases_ };
+}
+
+export const IndexPagePointer: MessageType<IndexPagePointer> = messageType("sagong.store.IndexPagePointer", {
+  create: createIndexPagePointer,
+  write: writeIndexPagePointer,
+  read: readIndexPagePointer,
+});
+
+export interface IndexBranch {
+  readonly height: number;
+  readonly filter: Uint8Array;
+  readonly children: Uint8Array;
+}
+
+function createIndexBranch(fields: Partial<IndexBranch> = {}): IndexBranch {
+  return {
+    height: fields.height ?? 0,
+    filter: fields.filter ?? EMPTY_BYTES,
+    children: fields.children ?? EMPTY_BYTES,
+  };
+}
+
+function writeIndexBranch(message: IndexBranch, writer: Writer): void {
+  if (message.height !== 0) { writer.uint32(8); writer.uint32(message.height); }
+  if (message.filter.length > 0) { writer.uint32(18); writer.bytes(message.filter); }
+  if (message.children.length > 0) { writer.uint32(26); writer.bytes(message.children); }
+}
+
+function readIndexBranch(reader: Reader, end: number): IndexBranch {
+  let height_: number = 0;
+  let filter_: Uint8Array = EMPTY_BYTES;
+  let children_: Uint8Array = EMPTY_BYTES;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: height_ = reader.uint32(); break;
+      case 18: filter_ = reader.bytes(); break;
+      case 26: children_ = reader.bytes(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { height: height_, filter: filter_, children: children_ };
+}
+
+export const IndexBranch: MessageType<IndexBranch> = messageType("sagong.store.IndexBranch", {
+  create: createIndexBranch,
+  write: writeIndexBranch,
+  read: readIndexBranch,
+});
+
+export interface IndexChildren {
+  readonly pointers: readonly IndexPagePointer[];
+}
+
+function createIndexChildren(fields: Partial<IndexChildren> = {}): IndexChildren {
+  return {
+    pointers: fields.pointers ?? [],
+  };
+}
+
+function writeIndexChildren(message: IndexChildren, writer: Writer): void {
+  for (const item of message.pointers) { writer.uint32(10); writer.message(IndexPagePointer, item); }
+}
+
+function readIndexChildren(reader: Reader, end: number): IndexChildren {
+  const pointers_: IndexPagePointer[] = [];
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: pointers_.push(reader.message(IndexPagePointer)); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { pointers: pointers_ };
+}
+
+export const IndexChildren: MessageType<IndexChildren> = messageType("sagong.store.IndexChildren", {
+  create: createIndexChildren,
+  write: writeIndexChildren,
+  read: readIndexChildren,
+});
+
+export interface DirectorySummary {
+  readonly checksum: number;
+  readonly blocks: number;
+  readonly blockBytes: number;
+}
+
+function createDirectorySummary(fields: Partial<DirectorySummary> = {}): DirectorySummary {
+  return {
+    checksum: fields.checksum ?? 0,
+    blocks: fields.blocks ?? 0,
+    blockBytes: fields.blockBytes ?? 0,
+  };
+}
+
+function writeDirectorySummary(message: DirectorySummary, writer: Writer): void {
+  if (message.checksum !== 0) { writer.uint32(8); writer.uint32(message.checksum); }
+  if (message.blocks !== 0) { writer.uint32(16); writer.uint32(message.blocks); }
+  if (message.blockBytes !== 0) { writer.uint32(24); writer.int64(message.blockBytes); }
+}
+
+function readDirectorySummary(reader: Reader, end: number): DirectorySummary {
+  let checksum_: number = 0;
+  let blocks_: number = 0;
+  let blockBytes_: number = 0;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: checksum_ = reader.uint32(); break;
+      case 16: blocks_ = reader.uint32(); break;
+      case 24: blockBytes_ = reader.int64(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { checksum: checksum_, blocks: blocks_, blockBytes: blockBytes_ };
+}
+
+export const DirectorySummary: MessageType<DirectorySummary> = messageType("sagong.store.DirectorySummary", {
+  create: createDirectorySummary,
+  write: writeDirectorySummary,
+  read: readDirectorySummary,
+});
+
 export interface BootstrapRequest {
   readonly clusterId: bigint;
   readonly memberId: bigint;

@@ -2,7 +2,7 @@
 import type { MetricsRegistry } from "@sagong/base";
 import type { AuthStore } from "../auth/auth-store.js";
 import type { Lessor } from "../lease/lessor.js";
-import type { KeyRange } from "../mvcc/key-index.js";
+import type { KeyRange } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { HeapUse } from "../upkeep/heap-use.js";
 

@@ -71,7 +71,7 @@ export function openIntegrity(around: IntegrityDependencies): Integrity {
   const saveState = async (signal: AbortSignal): Promise<string | undefined> => {
     const { revision } = store;
     if (revision <= 1) return undefined;
-    const sizeBytes = store.log.directory.bytes;
+    const sizeBytes = store.log.bytes;
     const messages = around.snapshot(signal);
     return await around.disk.saveReplaced?.({ revision, sizeBytes, messages });
   };

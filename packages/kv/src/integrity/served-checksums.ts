@@ -8,7 +8,7 @@ import type { ChecksumRecords } from "../apply/served-records.js";
 import type { ServedChecksums } from "../gen/store.js";
 import { fromBinaryString } from "../mvcc/binary-string.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { revisionKey } from "../mvcc/revision.js";
+import { compareRevisions, endOf, revisionKey } from "../mvcc/revision.js";
 
 /** Limits of one turn of the event loop. */
 const STEP_KEYS = 2_000;
@@ -17,6 +17,7 @@ const STEP_BYTES = 1024 * 1024;
 interface ChecksumDependencies {
   readonly records: Pick<ChecksumRecords, "get">;
   readonly store: MvccStore;
+  readonly machine: { readonly replacement: Promise<void> | undefined };
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
@@ -24,7 +25,7 @@ interface ChecksumDependencies {
 /** Rejects if there is no record, or if a compaction overtakes the recorded revision. */
 export async function computeServedChecksums(
   comparisonId: number,
-  { records, store, defer }: ChecksumDependencies,
+  { records, store, machine, defer }: ChecksumDependencies,
 ): Promise<ServedChecksums> {
   const record = records.get(comparisonId);
   if (!record)
@@ -33,6 +34,7 @@ export async function computeServedChecksums(
   let step: ChecksumProgress = { checksum: crc32c(encodeUtf8(String(keyCount))), next: "" };
   while (step.next !== undefined) {
     await new Promise<void>((resolve) => defer(resolve));
+    while (machine.replacement) await machine.replacement;
     step = addKeysToChecksum(store, store.readRevision(record.revision), {
       ...step,
       next: step.next,
@@ -54,18 +56,18 @@ function addKeysToChecksum(
 ): ChecksumProgress {
   let { checksum } = from;
   let next: string | undefined;
+  const upTo = endOf(revision);
   let [keys, bytes] = [0, 0];
-  index.forEach({ start: from.next, end: undefined }, (key, history) => {
+  index.forEach({ start: from.next, end: undefined }, upTo, (key, entry) => {
     if (keys++ >= STEP_KEYS || bytes >= STEP_BYTES) next = key;
     if (next !== undefined) return true;
     bytes += key.length;
-    const at = history.positionAt(revision);
-    if (at < 0 || history.isDeleteAt(at)) return false;
+    if (!entry || entry.version === 0) return false;
     checksum = crc32c(fromBinaryString(key), checksum);
-    checksum = crc32c(revisionKey(history.mainAt(at), history.subAt(at)), checksum);
-    // Ranges use the tree, while single-key reads and all writes use the hash table. Both must
-    // agree.
-    if (index.get(key) !== history) checksum = ~checksum >>> 0;
+    checksum = crc32c(revisionKey(entry.main, entry.sub), checksum);
+    // Ranges walk the pages, while single-key reads and all writes ask the filters. Both must agree.
+    const found = index.find(key, upTo);
+    if (!found || compareRevisions(found, entry) !== 0) checksum = ~checksum >>> 0;
     return false;
   });
   return { checksum, next };

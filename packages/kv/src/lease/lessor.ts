@@ -23,6 +23,7 @@ export interface Lease {
 export class Lessor {
   #leases = new Map<bigint, Lease>();
   #leaseOfKey = new Map<string, bigint>();
+  #keyBytes = 0;
   #isLeader = false;
   /** Number of renewals by this member, for metrics. */
   renewals = 0;
@@ -45,6 +46,11 @@ export class Lessor {
   /** Number of keys that are attached to a lease. */
   get keyCount(): number {
     return this.#leaseOfKey.size;
+  }
+
+  /** The sum of the lengths of these keys. */
+  get keyBytes(): number {
+    return this.#keyBytes;
   }
 
   /** Returns 0n if the key is attached to no lease. */
@@ -92,7 +98,7 @@ export class Lessor {
     if (!lease) return [];
     this.#leases.delete(id);
     this.#check = (this.#check ^ checksumOf(lease)) >>> 0;
-    for (const key of lease.keys) this.#leaseOfKey.delete(key);
+    for (const key of lease.keys) this.#detach(key);
     return [...lease.keys].toSorted(compareText);
   }
 
@@ -103,11 +109,16 @@ export class Lessor {
     if (before === id) return;
     if (before !== undefined) this.#leases.get(before)?.keys.delete(key);
     if (id === 0n) {
-      this.#leaseOfKey.delete(key);
+      this.#detach(key);
       return;
     }
+    if (before === undefined) this.#keyBytes += key.length;
     this.#leases.get(id)?.keys.add(key);
     this.#leaseOfKey.set(key, id);
+  }
+
+  #detach(key: string): void {
+    if (this.#leaseOfKey.delete(key)) this.#keyBytes -= key.length;
   }
 
   /**
@@ -169,6 +180,7 @@ export class Lessor {
   adopt(other: Lessor): void {
     this.#leases = other.#leases;
     this.#leaseOfKey = other.#leaseOfKey;
+    this.#keyBytes = other.#keyBytes;
     this.#check = other.#check;
     this.loadedIndex = other.loadedIndex;
   }

@@ -41,9 +41,11 @@ import {
   TxnResponse,
 } from "../gen/rpc.js";
 import type { WorkMetrics } from "../http/work-metrics.js";
-import type { KeyRange } from "../mvcc/key-index.js";
+import type { KeyRange } from "../mvcc/key-range.js";
 import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
 import type { BackgroundLoop } from "../state/background-loop.js";
+import type { HeapUse } from "../upkeep/heap-use.js";
+import { checkDeletionsFit, rangeDeletionsIn } from "./check-deletion.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
@@ -52,6 +54,7 @@ import type { HeaderFactory } from "./response-headers.js";
 
 interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
   readonly maxTxnOps: number;
+  readonly heap: HeapUse;
   readonly header: HeaderFactory;
   readonly applier: Pick<Applier, "keys">;
   readonly log: ClientProposer;
@@ -106,6 +109,11 @@ export class KvRequests implements KvApi {
 
   deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeAnswer> {
     validateDeleteRange(request);
+    if (request.rangeEnd.length === 0) return this.#delete(request, caller);
+    return this.#whenDeletable([request], () => this.#delete(request, caller));
+  }
+
+  #delete(request: DeleteRangeRequest, caller: Caller | undefined): PromiseLike<DeleteRangeAnswer> {
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
     if (hidden) return this.#deleteVisibleKeys(hidden, request, caller);
     const applied = this.#parts.log.propose("deleteRange", request, caller, caller?.encodedRequest);
@@ -113,7 +121,7 @@ export class KvRequests implements KvApi {
   }
 
   txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer> {
-    const { applier, log, maxTxnOps } = this.#parts;
+    const { applier, maxTxnOps } = this.#parts;
     validateTxn(request, maxTxnOps);
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeForTxn(request);
     if (isReadOnlyTxn(request)) {
@@ -129,8 +137,29 @@ export class KvRequests implements KvApi {
         });
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
+    const deletions = rangeDeletionsIn(request);
+    if (deletions.length === 0) return this.#writeTxn(request, hidden, caller);
+    return this.#whenDeletable(deletions, () => this.#writeTxn(request, hidden, caller));
+  }
+
+  #whenDeletable<T>(
+    deletions: readonly DeleteRangeRequest[],
+    write: () => PromiseLike<T>,
+  ): PromiseLike<T> {
+    const { store, heap } = this.#parts;
+    const replacement = this.#parts.replacement();
+    if (replacement) return replacement.then(() => this.#whenDeletable(deletions, write));
+    checkDeletionsFit(deletions, { index: store.index, heap });
+    return write();
+  }
+
+  #writeTxn(
+    request: TxnRequest,
+    hidden: KeyRange | undefined,
+    caller: Caller | undefined,
+  ): PromiseLike<TxnAnswer> {
     if (hidden) return this.#txnOnVisibleKeys(hidden, request, caller);
-    const applied = log.propose("txn", request, caller, caller?.encodedRequest);
+    const applied = this.#parts.log.propose("txn", request, caller, caller?.encodedRequest);
     return isLargeTxn(request) ? this.#completeWrite(applied, caller) : applied;
   }
 
@@ -193,7 +222,7 @@ export class KvRequests implements KvApi {
       cursor.close();
       throw error;
     }
-    const bytesMax = Math.min(ANSWER_BYTES_MAX, store.log.directory.bytes + TXN_EXTRA_BYTES);
+    const bytesMax = Math.min(ANSWER_BYTES_MAX, store.log.bytes + TXN_EXTRA_BYTES);
     return finishRange(cursor, this.#parts, { signal: caller?.signal, bytesMax }).then(() =>
       cursor.finish(),
     );

@@ -20,6 +20,7 @@ import { checkFollowFlag } from "../follow/check-follow-flag.js";
 import { createRaftMetrics } from "../http/raft-metrics.js";
 import { createStoreMetrics, type StoreMetrics } from "../http/store-metrics.js";
 import { ClientActivity } from "../rpc/client-activity.js";
+import { isDamage } from "../state/load-state.js";
 import { gateCalls } from "../rpc/gate-calls.js";
 import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.js";
 import { isNew, type OpenState, openState } from "../state/open-state.js";
@@ -64,9 +65,15 @@ export async function startMember(
   const metrics = createStoreMetrics(registry);
   const onFatal = (error: unknown): void => {
     logger.error("the member cannot continue", { error: errorText(error) });
+    stop(error);
+  };
+  let store: OpenState["store"] | undefined;
+  const stop = (error: unknown): void => {
+    if (isDamage(error)) store?.distrustIndex();
     surroundings.onFatal(error);
   };
   const state = await openStateWithMetrics(config, { ...surroundings, metrics, onFatal });
+  store = state.store;
   const open: (() => Promise<void>)[] = [() => state.medium.close()];
   try {
     checkFollowFlag(config, { ...state, identity, logger });
@@ -78,6 +85,7 @@ export async function startMember(
       isIdle,
       awaitsAdmission,
       registry,
+      onFatal: stop,
     });
     open.push(() => raft.close());
     const bootstrap = awaitsAdmission
@@ -110,6 +118,7 @@ export async function startMember(
     follow.start();
     return assembleMember({ state, raft, registry, bootstrap, parts, follow }, surroundings);
   } catch (error) {
+    if (isDamage(error)) store.distrustIndex();
     // The raft node closes the log. If there is no raft node yet, the log must be closed here.
     if (open.length === 1) open.push(() => state.log.close());
     for (const close of open.toReversed()) {
@@ -233,7 +242,7 @@ async function startRaft(
       storage: around.aroundLog?.(state.log) ?? state.log,
       transport,
       stateMachine: state.refillable,
-      snapshotBytes: () => state.store.log.directory.bytes,
+      snapshotBytes: () => state.store.log.bytes,
       stateWriteMs: () => state.medium.writingMs,
       isStateBackedUp: () => state.medium.backlogBytes > BACKLOG_BYTES_MAX,
       isRemoved: (id) => state.membership.isRemoved(id),

@@ -1,10 +1,11 @@
 /**
- * Starts the background work: cleaning up after compactions, serving lagging watchers, and dropping
- * old changes from memory.
+ * Starts the background work: cleaning up after compactions, merging and verifying the index,
+ * serving lagging watchers, and dropping old changes from memory.
  */
 import type { Timer } from "@sagong/base";
 import { BackgroundLoop } from "../state/background-loop.js";
 import { createCompactionLoop } from "../state/compaction-loop.js";
+import { createMergeLoop, createVerifyLoop } from "../state/index-loops.js";
 import type { MemberContext } from "./surroundings.js";
 
 export interface BackgroundTasks {
@@ -26,6 +27,13 @@ const RECENT_MS = 10_000;
 export function openBackground(context: MemberContext): BackgroundTasks {
   const { state, clock, defer, metrics, onFatal } = context;
   const { store, watchable, machine } = state;
+  const merges = createMergeLoop({ ...state, ...context, onError: onFatal });
+  const verification = createVerifyLoop({ ...state, ...context, onError: onFatal });
+  const wakeMerges = (): void => {
+    if (store.index.runSet.isMerging) merges.wake();
+  };
+  wakeMerges();
+  if (!store.isVerified) verification.wake();
   const compaction = createCompactionLoop({
     ...state,
     ...context,
@@ -34,7 +42,10 @@ export function openBackground(context: MemberContext): BackgroundTasks {
       metrics.compactionMs.observe(tookMs);
       metrics.lastCompaction.set(Math.floor(clock.wallMs() / 1_000));
     },
-    onSlice: (tookMs) => metrics.compactionPauseMs.observe(tookMs),
+    onSlice: (tookMs) => {
+      metrics.compactionPauseMs.observe(tookMs);
+      wakeMerges();
+    },
   });
   const catchUp = new BackgroundLoop({
     clock,
@@ -58,10 +69,13 @@ export function openBackground(context: MemberContext): BackgroundTasks {
     onApplied: () => {
       if (watchable.hasUnsynced) catchUp.wake();
       if (store.wantsCleanUp) compaction.wake();
+      wakeMerges();
     },
     close: () => {
       expiry.cancel();
       compaction.close();
+      merges.close();
+      verification.close();
       catchUp.close();
     },
   };

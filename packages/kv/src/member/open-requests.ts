@@ -54,6 +54,7 @@ export function openRequests(
       replacement: () => machine.replacement,
       compaction: parts.background.compaction,
       chunks,
+      heap: upkeep.quota.heap,
     }),
     lease: new LeaseRequests({
       ...shared,

@@ -13,7 +13,7 @@ import { RangeCursor, type ReadableState, TAG_KVS } from "../apply/range-cursor.
 import { validateRange } from "../apply/validate-request.js";
 import { StoreError } from "../errors/store-error.js";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
-import type { KeyRange } from "../mvcc/key-index.js";
+import type { KeyRange } from "../mvcc/key-range.js";
 import { finishRange, type LargeRangeDependencies } from "./large-range.js";
 import type { HeaderFactory } from "./response-headers.js";
 

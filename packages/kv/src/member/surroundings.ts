@@ -12,6 +12,7 @@ import type { MemberDisk } from "../disk/member-disk.js";
 import type { EtcdSource } from "../follow/etcd-source.js";
 import type { StoreMetrics } from "../http/store-metrics.js";
 import type { ClientActivity } from "../rpc/client-activity.js";
+import type { StoreLimits } from "../mvcc/store-limits.js";
 import type { OpenState } from "../state/open-state.js";
 
 export interface MemberDependencies {
@@ -45,6 +46,8 @@ export interface MemberDependencies {
   readonly segmentBytes?: number;
   /** Maximum size of versions in memory. Default: chosen by the store. */
   readonly heldBytesMax?: number;
+  /** Replaces other limits of the store. */
+  readonly storeLimits?: Partial<StoreLimits> | undefined;
   /**
    * Limits on how long raft may delay updates to a follower that the majority does not need.
    * Default: chosen by raft.

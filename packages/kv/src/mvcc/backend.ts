@@ -11,6 +11,23 @@ export interface Backend {
   commit(): void;
   /** Makes `writer` add its own writes to every batch from now on. Replaces the previous writer. */
   join(writer: DeferredWriter): void;
+  readonly indexFiles: IndexFiles;
+}
+
+/** The files of the key index. Each file is written once, from its beginning to its end. */
+export interface IndexFiles {
+  /** The numbers of all files, including those that are being written or removed. */
+  list(): readonly number[];
+  /** Returns 0 for a missing file. */
+  sizeOf(file: number): number;
+  /** Creates the file if necessary. The bytes must not change afterwards. */
+  append(file: number, bytes: Uint8Array): void;
+  /** Ends the file. It reaches the disk before the next batch does. */
+  seal(file: number): void;
+  /** Reads from a sealed file. The bytes must have been appended in one call. */
+  read(file: number, place: { readonly offset: number; readonly length: number }): Uint8Array;
+  /** Removes the file after the next batch has reached the disk. */
+  remove(file: number): void;
 }
 
 /**
@@ -26,23 +43,32 @@ export interface DeferredWriter {
   /** Called at a commit. The writer's current data belongs to the committed batch. */
   onCommit(): void;
   /** Called when a batch is sent to the disk. The writer must hand over all committed data, and nothing else. */
-  onWrite(put: (key: Uint8Array, value: Uint8Array) => void): void;
+  onWrite(write: WritePair): void;
   /** Called when the database has been replaced. The writer's data belonged to the old one. */
   onReplaced(): void;
 }
 
+/** An undefined value deletes the key. */
+export type WritePair = (key: Uint8Array, value: Uint8Array | undefined) => void;
+
+export type Pair = readonly [key: Uint8Array, value: Uint8Array];
+
 /** Key spaces. The first byte of every key, in the order of a scan. */
 export const SPACE_AUTH = 0x61; // "a": users and roles, see auth/auth-records.ts
+export const SPACE_DIRECTORY_SUMMARY = 0x64; // "d": revision → sagong.store.DirectorySummary
 export const SPACE_MEMBER = 0x65; // "e": member id → sagong.store.MemberAttributes
 export const SPACE_LEASE = 0x6c; // "l": lease id → sagong.store.LeaseRecord
-export const SPACE_META = 0x6d; // "ma": sagong.store.AppliedMark; "mb": blocks-check.ts
+export const SPACE_META = 0x6d; // "ma": sagong.store.AppliedMark; "mb": blocks-check.ts; "mi": IndexRecord
+export const SPACE_DIRECTORY_PAGE = 0x70; // "p": revision → directory-page.ts
 /**
  * "r": revision → mvccpb.KeyValue, one pair for each version. Older databases contain such pairs.
- * They are read, but no longer written.
+ * They become blocks when the index is built.
  */
 export const SPACE_REVISION = 0x72;
 export const SPACE_BLOCK = 0x76; // "v": revision of the first version → block of versions
+export const SPACE_INDEX_FILE = 0x78; // "x": a part of an index file, only in snapshots
 
+export const INDEX_RECORD_KEY: Uint8Array = Uint8Array.of(SPACE_META, 0x69);
 export const APPLIED_MARK_KEY: Uint8Array = Uint8Array.of(SPACE_META, 0x61);
 /**
  * The key of the sagong.store.GroupRecord. It is the key that member 0 would have, and that member

@@ -4,29 +4,24 @@
  * dead versions is stored (dead-list.ts). The cleaner also merges small adjacent blocks, because
  * with few writes, each batch creates a block with only a few versions.
  *
- * A sweep goes through all blocks in the order of their revisions, in steps. The changes of a step
- * are written in one batch, together with the checksum of all blocks.
+ * A sweep visits only the blocks with new dead versions, and then the places with small blocks. It
+ * works in steps. The changes of a step are written in one batch, with the checksum of all blocks.
  *
  * C1 the death of a version reaches the disk no later than that of later versions of its key.
- *    Sweeps go upwards, and no version is killed during a sweep. So after a restart, a put can
- *    never be found without its deletion.
+ *    Sweeps go upwards, and no version is killed during a sweep. So an index that is built from the
+ *    blocks can never find a put without its deletion.
  */
 import { assert } from "@sagong/base";
 import type { Backend } from "./backend.js";
 import { BlockCopier } from "./block-copier.js";
-import type { BlockDirectory, BlockEntry } from "./block-directory.js";
+import type { BlockDirectory } from "./block-directory.js";
 import { BLOCKS_CHECK_KEY } from "./blocks-check.js";
-import {
-  deadListChecksum,
-  decodeDeadList,
-  encodeDeadList,
-  mergeRevisions,
-  type Revisions,
-} from "./dead-list.js";
+import { deadListChecksum, encodeDeadList, mergeRevisions, type Revisions } from "./dead-list.js";
+import type { BlockEntry } from "./directory-page.js";
+import { blockKey, compareRevisions, KIND_DEAD, type Revision } from "./revision.js";
 import { BLOCK_BYTES } from "./unfinished-block.js";
-import { blockKey, KIND_DEAD, revisionKey } from "./revision.js";
 import type { VersionBlock } from "./version-block.js";
-import { newEntry, SMALL_BYTES, type VersionLog } from "./version-log.js";
+import { entryOf, SMALL_BYTES, type VersionLog } from "./version-log.js";
 
 /** Number of small blocks that makes a sweep worthwhile. */
 const SMALL_BLOCKS_MIN = 64;
@@ -36,19 +31,32 @@ const RUN_BLOCKS_MIN = 32;
 const RUN_BYTES_MAX = 4 * BLOCK_BYTES;
 const RUN_BLOCKS_MAX = 256;
 /** Cost of visiting a block, relative to copying a version. */
-const LOOK_COST = 0.05;
-const LIST_COST = 10;
+const BLOCK_COST = 10;
+/** Limits of one sweep. They bound its memory, and the time to sort its blocks. */
+const DYING_VERSIONS_MAX = 250_000;
+const DYING_BLOCKS_MAX = 8_192;
+
+interface DyingVersions {
+  /** The first revision of their block. */
+  readonly first: Revision;
+  readonly revisions: number[];
+}
+
+interface BlockAndDead {
+  readonly entry: BlockEntry;
+  readonly dead: Revisions;
+}
 
 export class BlockCleaner {
   readonly #log: VersionLog;
   readonly #directory: BlockDirectory;
   readonly #backend: Backend;
-  /** Index of the next block of the sweep. Undefined if there is no sweep. */
-  #at: number | undefined;
-  /** Number of dead versions that have not been swept yet. */
-  #dying = 0;
-  /** Number of blocks at the end of the last sweep. */
-  #sweptBlocks = 0;
+  readonly #marked = new Map<string, DyingVersions>();
+  #markedCount = 0;
+  /** The remaining work of the sweep. Both lists are in descending order, and are taken from the end. */
+  #sweep: { readonly dying: DyingVersions[]; readonly places: Revision[] } | undefined;
+  /** Number of versions that sweeps have removed. */
+  removedVersions = 0;
 
   constructor(log: VersionLog, backend: Backend) {
     this.#log = log;
@@ -56,25 +64,33 @@ export class BlockCleaner {
     this.#backend = backend;
   }
 
-  get dyingCount(): number {
-    return this.#dying;
+  get isSweeping(): boolean {
+    return this.#sweep !== undefined;
   }
 
-  get isSweeping(): boolean {
-    return this.#at !== undefined;
+  /** Whether the marked versions should be swept before more are marked. */
+  get isFull(): boolean {
+    return this.#markedCount >= DYING_VERSIONS_MAX || this.#marked.size >= DYING_BLOCKS_MAX;
   }
 
   /** Whether there are enough new small blocks since the last sweep. */
   get wantsMerge(): boolean {
-    return this.#log.smallBlocks >= SMALL_BLOCKS_MIN;
+    return this.#log.smallBlocks.length >= SMALL_BLOCKS_MIN;
   }
 
-  /** Marks a version as dead. Nobody may read it any more. Its block keeps it until the next sweep. */
-  markDead(main: number, sub: number): void {
-    assert(this.#at === undefined, "Cannot kill a version while a sweep is under way");
-    const entry = this.#directory.at(this.#directory.find(main, sub));
-    (entry.dying ??= []).push(main, sub);
-    this.#dying++;
+  /**
+   * Marks a stored version as dead. Nobody may read it any more. Its block keeps it until the next
+   * sweep. A version that is already dead is ignored.
+   */
+  markDead(revision: Revision): void {
+    assert(!this.#sweep, "Cannot kill a version while a sweep is under way");
+    const first = this.#directory.find(revision)?.first;
+    if (!first) return;
+    const name = `${first.main}.${first.sub}`;
+    const known = this.#marked.get(name);
+    if (known) known.revisions.push(revision.main, revision.sub);
+    else this.#marked.set(name, { first, revisions: [revision.main, revision.sub] });
+    this.#markedCount++;
   }
 
   /**
@@ -84,7 +100,6 @@ export class BlockCleaner {
    */
   sweep(versionsMax: number): boolean {
     const { check } = this.#log;
-    this.#startSweep();
     const before = check.sum;
     try {
       return this.#continueSweep(versionsMax);
@@ -94,123 +109,120 @@ export class BlockCleaner {
     }
   }
 
-  #startSweep(): void {
-    if (this.#at !== undefined) return;
-    // This sweep also covers dead versions in open blocks, so those blocks are handed over first.
-    // The blocks need their own batch: if the sweep fails, the applied mark may still be written,
-    // and the mark depends on those blocks.
-    if (this.#dying > 0) {
-      this.#log.flushToBackend();
-      this.#backend.commit();
-    }
-    this.#at = this.#dying > 0 ? 0 : Math.max(0, this.#sweptBlocks - SMALL_BLOCKS_MIN);
-  }
-
   #continueSweep(versionsMax: number): boolean {
-    let cost = 0;
-    let at = this.#at ?? 0;
-    while (cost < versionsMax) {
-      const end = this.#log.firstPending;
-      if (at >= end) {
-        this.#at = undefined;
-        this.#sweptBlocks = end;
-        this.#log.smallBlocks = 0;
+    const { dying, places } = (this.#sweep ??= this.#planSweep());
+    for (let cost = 0; cost < versionsMax;) {
+      const [block, place] = [dying.at(-1), places.at(-1)];
+      if (block) cost += this.#recordDead(block);
+      else if (place) cost += this.#mergeAround(place);
+      else {
+        this.#sweep = undefined;
         return true;
       }
-      const step = this.#sweepNext(at, end);
-      at = step.next;
-      cost += step.cost;
+      // Work is taken off its list only after it has succeeded (C1).
+      if (block) dying.pop();
+      else places.pop();
     }
-    this.#at = at;
     return false;
   }
 
-  #sweepNext(at: number, end: number): { readonly next: number; readonly cost: number } {
-    const entry = this.#directory.at(at);
-    if (entry.dying) return this.#recordDead(at, entry);
-    const to = this.#endOfSmallBlocks(at, end);
-    if (to === at) return { next: at + 1, cost: LOOK_COST };
-    return this.#rewrite(at, to);
+  #planSweep(): { readonly dying: DyingVersions[]; readonly places: Revision[] } {
+    const dying = [...this.#marked.values()].toSorted((a, b) => compareRevisions(b.first, a.first));
+    const places = [...dying.map(({ first }) => first), ...this.#log.smallBlocks];
+    this.#marked.clear();
+    this.#markedCount = 0;
+    this.#log.smallBlocks = [];
+    return { dying, places: places.toSorted((a, b) => compareRevisions(b, a)) };
   }
 
-  /** Returns the end of the run of small blocks that begins at `from`, or `from` if a merge is not worthwhile. */
-  #endOfSmallBlocks(from: number, end: number): number {
-    let to = from;
+  /** Returns the cost. */
+  #recordDead({ first, revisions }: DyingVersions): number {
+    const entry = this.#directory.find(first);
+    assert(entry !== undefined, "A block with dying versions has left the directory");
+    const dying = this.#presentIn(entry, revisions);
+    const dead = mergeRevisions(this.#log.deadRevisionsOf(entry), dying);
+    const count = dead.length / 2;
+    if (count === entry.dead) return BLOCK_COST;
+    let cost = BLOCK_COST;
+    if (2 * count > entry.count) cost += this.#rewrite([{ entry, dead }]);
+    else {
+      const list = encodeDeadList(first, dead);
+      const listChecksum = deadListChecksum(list);
+      this.#directory.set({ ...entry, dead: count, listChecksum });
+      this.#backend.put(blockKey(first.main, first.sub, KIND_DEAD), list);
+      this.#log.check.change(listChecksum - entry.listChecksum);
+    }
+    this.removedVersions += count - entry.dead;
+    return cost;
+  }
+
+  /** An earlier sweep may have removed some of the versions, before a restart interrupted it. */
+  #presentIn(entry: BlockEntry, revisions: Revisions): Revisions {
+    const { first, count } = entry;
+    // A block with one version may be very large, and its entry tells enough.
+    const block = count > 1 ? this.#blockOf(entry) : undefined;
+    const present: number[] = [];
+    for (let i = 0; i < revisions.length; i += 2) {
+      const [main, sub] = [revisions[i] as number, revisions[i + 1] as number]; // The list has pairs.
+      const isPresent = block
+        ? block.find(main, sub) >= 0
+        : main === first.main && sub === first.sub;
+      if (isPresent) present.push(main, sub);
+    }
+    return present;
+  }
+
+  /** Merges the small blocks at a place, if that is worthwhile. Returns the cost. */
+  #mergeAround(place: Revision): number {
+    const directory = this.#directory;
+    const at = directory.find(place);
+    let start = at && isSmall(at) ? at : directory.after(place);
+    if (!start || !isSmall(start)) return 1;
+    for (let i = 0; i < RUN_BLOCKS_MIN; i++) {
+      const before = directory.before(start);
+      if (!before || !isSmall(before)) break;
+      start = before;
+    }
+    const run: BlockEntry[] = [];
     let bytes = 0;
-    for (; to < end && to - from < RUN_BLOCKS_MAX && bytes < RUN_BYTES_MAX; to++) {
-      const entry = this.#directory.at(to);
-      const living = liveBytes(entry);
-      if (living >= SMALL_BYTES || entry.dying) break;
-      bytes += living;
+    let entry: BlockEntry | undefined = start;
+    while (entry && isSmall(entry) && run.length < RUN_BLOCKS_MAX && bytes < RUN_BYTES_MAX) {
+      run.push(entry);
+      bytes += liveBytes(entry);
+      entry = directory.after(entry.first);
     }
-    const isWorth = to - from >= 2 && (bytes >= SMALL_BYTES || to - from >= RUN_BLOCKS_MIN);
-    return isWorth ? to : from;
+    const isWorth = run.length >= 2 && (bytes >= SMALL_BYTES || run.length >= RUN_BLOCKS_MIN);
+    if (!isWorth) return run.length;
+    return this.#rewrite(run.map((one) => ({ entry: one, dead: this.#log.deadRevisionsOf(one) })));
   }
 
-  #recordDead(at: number, entry: BlockEntry): { readonly next: number; readonly cost: number } {
-    const dying = entry.dying ?? [];
-    const dead = entry.dead + dying.length / 2;
-    if (dead < entry.count && 2 * dead <= entry.count) {
-      const { main, sub } = entry.first;
-      const before = this.#readDeadList(entry);
-      const all = mergeRevisions(before ? decodeDeadList(entry.first, before) : [], dying);
-      const list = encodeDeadList(entry.first, all);
-      this.#backend.put(blockKey(main, sub, KIND_DEAD), list);
-      const by = deadListChecksum(list) - (before ? deadListChecksum(before) : 0);
-      entry.checksum += by;
-      this.#log.check.change(by);
-      this.#clearDying(entry);
-      entry.dead = dead;
-      return { next: at + 1, cost: LIST_COST };
-    }
-    return this.#rewrite(at, at + 1);
-  }
-
-  /** The versions on the block's list of dead ones. */
-  #deadRevisionsOf(entry: BlockEntry): Revisions {
-    const list = this.#readDeadList(entry);
-    return list ? decodeDeadList(entry.first, list) : [];
-  }
-
-  #readDeadList({ first, dead }: BlockEntry): Uint8Array | undefined {
-    if (dead === 0) return undefined;
-    // An empty list is invalid, so a missing list is reported as damage.
-    return this.#backend.get(blockKey(first.main, first.sub, KIND_DEAD)) ?? new Uint8Array(0);
-  }
-
-  #clearDying(entry: BlockEntry): void {
-    this.#dying -= (entry.dying?.length ?? 0) / 2;
-    entry.dying = undefined;
-  }
-
-  /** Replaces the blocks from `from` up to `to` by as few blocks as possible, with only the living versions. */
-  #rewrite(from: number, to: number): { readonly next: number; readonly cost: number } {
-    const old: BlockEntry[] = [];
-    for (let i = from; i < to; i++) old.push(this.#directory.at(i));
-    const isHeld = old.every(({ held }) => held !== undefined);
+  /** Replaces adjacent blocks by as few blocks as possible, with only the living versions. Returns the cost. */
+  #rewrite(old: readonly BlockAndDead[]): number {
+    const isHeld = old.every(({ entry }) => this.#log.heldBlock(entry));
+    const supersedes = old.some(({ entry }) => entry.supersedes);
     const copies = this.#copyLive(old);
-    for (const entry of old) this.#remove(entry);
-    const fresh = copies.map((block) => newEntry(block.first, block));
-    for (const [i, entry] of fresh.entries()) {
-      const block = copies[i] as VersionBlock; // There is one block for each entry.
-      this.#backend.put(blockKey(entry.first.main, entry.first.sub), block.bytes);
-      entry.checksum = block.checksum;
-      this.#log.check.change(block.checksum);
-      if (isHeld) this.#log.cacheBlock(entry, block);
-      else entry.held = undefined;
-    }
-    this.#directory.replace(from, to, fresh);
+    // The directory comes first, because reading its pages can fail. The blocks are then unchanged.
+    const isReplaced = ({ first }: BlockEntry): boolean =>
+      copies.some((block) => compareRevisions(block.first, first) === 0);
+    for (const block of copies) this.#directory.set(entryOf(block, supersedes));
+    for (const { entry } of old) if (!isReplaced(entry)) this.#directory.delete(entry);
+    // From here on, nothing can fail.
+    for (const { entry } of old) this.#remove(entry);
     let cost = old.length;
-    for (const { count } of fresh) cost += count;
-    return { next: from + fresh.length, cost };
+    for (const block of copies) {
+      this.#backend.put(blockKey(block.first.main, block.first.sub), block.bytes);
+      this.#log.check.change(block.checksum);
+      if (isHeld) this.#log.hold(block);
+      cost += block.count;
+    }
+    return cost;
   }
 
-  #copyLive(entries: readonly BlockEntry[]): VersionBlock[] {
+  #copyLive(blocks: readonly BlockAndDead[]): VersionBlock[] {
     const copier = new BlockCopier(this.#log.copies);
-    for (const entry of entries) {
-      const dead = mergeRevisions(this.#deadRevisionsOf(entry), entry.dying ?? []);
+    for (const { entry, dead } of blocks) {
       if (dead.length === 2 * entry.count) continue;
-      const source = entry.held ?? this.#log.read(entry);
+      const source = this.#blockOf(entry);
       let next = 0;
       for (let i = 0; i < entry.count; i++) {
         const revision = source.revisionAt(i);
@@ -221,17 +233,23 @@ export class BlockCleaner {
     return copier.finish();
   }
 
+  #blockOf(entry: BlockEntry): VersionBlock {
+    return this.#log.heldBlock(entry) ?? this.#log.read(entry);
+  }
+
   #remove(entry: BlockEntry): void {
     const { main, sub } = entry.first;
-    if (entry.isPair) this.#backend.delete(revisionKey(main, sub));
-    else this.#backend.delete(blockKey(main, sub));
+    this.#backend.delete(blockKey(main, sub));
     if (entry.dead > 0) this.#backend.delete(blockKey(main, sub, KIND_DEAD));
-    this.#log.check.change(-entry.checksum);
-    this.#clearDying(entry);
+    this.#log.check.change(-entry.checksum - entry.listChecksum);
     this.#log.release(entry);
   }
 }
 
 function liveBytes({ bytes, count, dead }: BlockEntry): number {
   return (bytes * (count - dead)) / count;
+}
+
+function isSmall(entry: BlockEntry): boolean {
+  return liveBytes(entry) < SMALL_BYTES;
 }

@@ -1,13 +1,14 @@
-import { EventType } from "../gen/kv.js";
-import { type Change, StoredChange } from "./change.js";
-import type { KeyHistory } from "./key-history.js";
-import type { KeyIndex, KeyRange } from "./key-index.js";
+import { type Change, changeType, StoredChange } from "./change.js";
+import { isSingleKey, type KeyRange } from "./key-range.js";
+import type { IndexEntry } from "./keys/index-entry.js";
+import type { KeyIndex } from "./keys/key-index.js";
+import { AFTER_ALL, compareRevisions, endOf } from "./revision.js";
 import type { VersionLog } from "./version-log.js";
 
-/** A key and the position of its next change. */
-interface HistoryCursor {
-  readonly history: KeyHistory;
-  at: number;
+/** The next change of a key, and its later ones. */
+interface KeyChanges {
+  next: IndexEntry | undefined;
+  readonly later: Iterator<IndexEntry, undefined>;
 }
 
 /**
@@ -20,32 +21,27 @@ export function* changesOfKeys(
   range: KeyRange,
   from: number,
 ): Generator<Change> {
-  const places: HistoryCursor[] = [];
-  index.forEach(range, (_key, history) => {
-    places.push({ history, at: history.positionAt(from - 1) + 1 });
+  const keys: string[] = [];
+  if (isSingleKey(range)) keys.push(range.start);
+  else index.forEach(range, AFTER_ALL, (key) => void keys.push(key));
+  const all = keys.map((key): KeyChanges => {
+    const later = index.changesAfter(key, endOf(from - 1));
+    return { next: later.next().value, later };
   });
-  for (let next = earliestCursor(places); next; next = earliestCursor(places)) {
-    const { history } = next;
-    const at = next.at++;
-    const revision = history.mainAt(at);
-    const type = history.isDeleteAt(at) ? EventType.DELETE : EventType.PUT;
-    yield new StoredChange(
-      history.key,
-      { type, revision },
-      log.locationOf(revision, history.subAt(at)),
-    );
+  for (let changes = earliestOf(all); changes?.next; changes = earliestOf(all)) {
+    const entry = changes.next;
+    const type = changeType(entry.version);
+    yield new StoredChange(entry.key, { type, revision: entry.main }, log.locationOf(entry));
+    changes.next = changes.later.next().value;
   }
 }
 
-function earliestCursor(places: readonly HistoryCursor[]): HistoryCursor | undefined {
-  let first: HistoryCursor | undefined;
-  for (const place of places) {
-    if (place.at < place.history.count && (!first || isBefore(place, first))) first = place;
+function earliestOf(all: readonly KeyChanges[]): KeyChanges | undefined {
+  let first: KeyChanges | undefined;
+  for (const changes of all) {
+    if (changes.next && (!first?.next || compareRevisions(changes.next, first.next) < 0)) {
+      first = changes;
+    }
   }
   return first;
-}
-
-function isBefore(a: HistoryCursor, b: HistoryCursor): boolean {
-  const difference = a.history.mainAt(a.at) - b.history.mainAt(b.at);
-  return difference === 0 ? a.history.subAt(a.at) < b.history.subAt(b.at) : difference < 0;
 }

@@ -1,7 +1,7 @@
 /**
  * The dead versions of a block. A block is not rewritten after a compaction if too many of its
- * versions are still live. Instead, a small pair beside it lists the dead versions. After a
- * restart, these versions are ignored, so the state is the same as before. Without the list, a
+ * versions are still live. Instead, a small pair beside it lists the dead versions. If the
+ * index is built again, these versions are ignored, so the state is the same. Without the list, a
  * deleted key could reappear: its deletion was removed with one block, while an earlier put is
  * still in another.
  *
@@ -53,14 +53,15 @@ function checksum(first: Revision, bytes: Uint8Array): number {
   return crc32c(bytes, seed, 0, bytes.length - CHECKSUM_BYTES);
 }
 
-/**
- * Merges two lists into revision order. The input may be unsorted, because clean-ups run in key
- * order.
- */
+/** Merges two lists into revision order, without duplicates. The input may be unsorted. */
 export function mergeRevisions(a: Revisions, b: Revisions): number[] {
   const pairs: [number, number][] = [];
   for (const list of [a, b]) {
     for (let i = 0; i < list.length; i += 2) pairs.push([list[i] as number, list[i + 1] as number]);
   }
-  return pairs.sort((x, y) => x[0] - y[0] || x[1] - y[1]).flat();
+  const merged: number[] = [];
+  for (const [main, sub] of pairs.sort((x, y) => x[0] - y[0] || x[1] - y[1])) {
+    if (merged.at(-2) !== main || merged.at(-1) !== sub) merged.push(main, sub);
+  }
+  return merged;
 }

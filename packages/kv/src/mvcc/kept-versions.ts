@@ -2,8 +2,9 @@
  * Visits every version that can still be read, in the order of revisions. Used for hashes and
  * backups. It works in steps, so that the event loop can do other work in between.
  */
-import type { KeyIndex } from "./key-index.js";
-import type { Revision } from "./revision.js";
+import type { KeyIndex } from "./keys/key-index.js";
+import { toBinaryString } from "./binary-string.js";
+import { compareRevisions, endOf, type Revision } from "./revision.js";
 import { VersionHead } from "./version-bytes.js";
 import type { VersionLog } from "./version-log.js";
 
@@ -67,12 +68,12 @@ function isRetained(
   index: KeyIndex,
   {
     head,
-    revision: { main, sub },
+    revision,
     compactRevision,
   }: Pick<RetainedVersion, "head" | "revision"> & Pick<RetainedRange, "compactRevision">,
 ): boolean {
-  const history = index.get(index.textOf(head.key));
-  const at = history?.positionOf({ main, sub }) ?? -1;
-  if (!history || at < 0 || history.mainAt(at) !== main || history.subAt(at) !== sub) return false;
-  return at >= history.keepFrom(compactRevision);
+  const isBefore = revision.main < compactRevision;
+  if (isBefore && head.version === 0) return false;
+  const kept = index.find(toBinaryString(head.key), isBefore ? endOf(compactRevision) : revision);
+  return kept !== undefined && compareRevisions(kept, revision) === 0;
 }

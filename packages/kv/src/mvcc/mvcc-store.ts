@@ -1,6 +1,6 @@
 /**
- * The multi-version key-value state. An index of all keys is in memory. The values are in the
- * backend, in blocks sorted by revision. There is one writer (the apply loop). Reads are
+ * The multi-version key-value state. The values are in blocks sorted by revision, and an index
+ * finds them by key. Both are on disk. There is one writer (the apply loop). Reads are
  * synchronous and possible at any revision that has not been compacted.
  *
  * M1 currentRevision increases by one for each transaction that has changed something, and only
@@ -16,22 +16,24 @@ import { StoreError } from "../errors/store-error.js";
 import { EventType, KeyValue } from "../gen/kv.js";
 import type { Backend } from "./backend.js";
 import { toBinaryString } from "./binary-string.js";
-import { BlockCleaner } from "./block-cleaner.js";
 import { type Change, changeType, StoredChange } from "./change.js";
 import { changesOfKeys } from "./changes-of-keys.js";
-import { IndexCompaction } from "./compact-index.js";
+import { CleanUp } from "./clean-up.js";
 import {
   type RetainedRange,
   type RetainedVersion,
   visitRetainedVersions,
 } from "./kept-versions.js";
-import type { KeyHistory } from "./key-history.js";
-import { contains, isSingleKey, KeyIndex, type KeyRange, keyRange } from "./key-index.js";
+import { contains, isSingleKey, type KeyRange, keyRange } from "./key-range.js";
+import type { IndexEntry } from "./keys/index-entry.js";
+import type { KeyIndex } from "./keys/key-index.js";
 import { OperationCounts } from "./operation-counts.js";
-import type { Revision } from "./revision.js";
+import { endOf } from "./revision.js";
+import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
+import { StoredData } from "./stored-data.js";
 import { type Version, VersionHead } from "./version-bytes.js";
 import { EtcdHash, StateHash, type VersionHash } from "./version-hash.js";
-import { VersionLog, type VersionLocation } from "./version-log.js";
+import type { VersionLocation, VersionLog } from "./version-log.js";
 
 interface MvccState {
   readonly revision: number;
@@ -44,18 +46,24 @@ export interface HashResult {
   readonly compactRevision: number;
 }
 
-/**
- * Maximum number of superseded versions awaiting a sweep. Above this limit, the index walk pauses
- * until a sweep has run.
- */
-const DYING_MAX = 250_000;
+/** A checkpoint of the index is also due after this many bytes of values, because a start reads them. */
+const UNINDEXED_BYTES_MAX = 16 * 1024 * 1024;
+/** With more runs, the background merges are behind, and each write helps them. */
+const RUNS_MAX = 16;
+const MERGED_ENTRIES_PER_CHANGE = 16;
 
 export class MvccStore {
-  readonly index: KeyIndex;
   readonly operations: OperationCounts = new OperationCounts();
-  #log: VersionLog;
-  #cleaner: BlockCleaner;
-  readonly #walk: IndexCompaction;
+  readonly limits: StoreLimits;
+  /** False while a snapshot replaces the database. */
+  isReadable = true;
+  readonly #backend: Backend;
+  #data: StoredData;
+  #cleanUp: CleanUp;
+  /** Reads the data that was not verified when it was loaded. */
+  #verification: Iterator<number, void> | undefined;
+  #unindexedBytes = 0;
+  #batchChanges = 0;
   #revision = 1;
   #compactRevision = 0;
   /** Revisions that are being read in steps, with the number of their readers. */
@@ -65,22 +73,21 @@ export class MvccStore {
   #sub = 0;
   #changes: Change[] = [];
 
-  /**
-   * `heldBytesMax` limits the size of versions in memory. Default: chosen by the log. `hashSeed` is
-   * the seed of the index's hash table.
-   */
-  constructor(backend: Backend, heldBytesMax?: number, hashSeed = 0) {
-    this.index = new KeyIndex(hashSeed);
-    this.#log = new VersionLog(backend, heldBytesMax);
-    this.#cleaner = new BlockCleaner(this.#log, backend);
-    this.#walk = new IndexCompaction({
-      index: this.index,
-      revision: () => this.#compactRevision,
-      kill: (main, sub) => {
-        this.operations.compactedVersions++;
-        this.#cleaner.markDead(main, sub);
-      },
-    });
+  /** The store begins empty. */
+  constructor(backend: Backend, limits: Partial<StoreLimits> = {}) {
+    this.#backend = backend;
+    this.limits = { ...STORE_LIMITS, ...limits };
+    this.#data = new StoredData(backend, this.limits);
+    this.#cleanUp = new CleanUp(this.#data, backend);
+    backend.join(this.#data);
+  }
+
+  get index(): KeyIndex {
+    return this.#data.index;
+  }
+
+  get log(): VersionLog {
+    return this.#data.log;
   }
 
   get revision(): number {
@@ -93,39 +100,24 @@ export class MvccStore {
 
   // ── Opening ──────────────────────────────────────────────────────────────────────────────────
 
-  /** Receives the blocks and pairs of the database at startup, before anything else happens. */
-  get log(): VersionLog {
-    return this.#log;
-  }
-
-  /** Adds one stored version to the index. Returns its key if this is the key's latest version so far. */
-  restoreVersion(place: Revision, head: VersionHead): string | undefined {
-    const history = this.index.restore(head.bytes, { start: head.keyStart, end: head.keyEnd });
-    return history.restore(place, head) ? history.key : undefined;
-  }
-
-  restoreState({ revision, compactRevision }: MvccState): void {
+  /** Takes over the content that was loaded at the start. */
+  restoreState(
+    { revision, compactRevision }: MvccState,
+    { data, isVerified }: { readonly data: StoredData; readonly isVerified: boolean },
+  ): void {
     this.#revision = revision;
     this.#compactRevision = compactRevision;
-    this.#log.finishRestore();
-    this.index.finishRestore();
-    // Begins an interrupted clean-up again. The versions that it has already removed no longer
-    // exist.
-    if (compactRevision > 0) this.#walk.start();
+    this.#data = data;
+    this.#cleanUp = new CleanUp(data, this.#backend);
+    this.#verification = isVerified ? undefined : data.verify(revision);
+    this.#backend.join(data);
   }
 
-  /**
-   * Takes over the content of `other`, which was loaded from a new snapshot. This happens in one step,
-   * so that no reader sees a partly loaded store.
-   */
-  replaceWith(other: MvccStore): void {
-    this.index.replaceWith(other.index);
-    this.#log = other.#log;
-    this.#cleaner = other.#cleaner;
-    this.#revision = other.#revision;
-    this.#compactRevision = other.#compactRevision;
+  /** Takes over the content of a new snapshot. Its receiver has verified it. */
+  replaceWith(state: MvccState, data: StoredData): void {
+    this.restoreState(state, { data, isVerified: true });
+    this.isReadable = true;
     this.#loads++;
-    this.#walk.restart();
   }
 
   get loads(): number {
@@ -142,30 +134,19 @@ export class MvccStore {
     return asked;
   }
 
-  /** Whether nothing was written after `revision`. Then the index can answer without the histories. */
+  /** Whether nothing was written after `revision`. Then the index knows the number of keys in a range. */
   isCurrentRevision(revision: number): boolean {
     return revision > this.#revision || (revision === this.#revision && !this.hasChanges);
   }
 
   /** Returns the pair at `revision`, or undefined if the key did not exist then. */
-  getAt(history: KeyHistory, revision: number): KeyValue | undefined {
-    const at = history.positionAt(revision);
-    if (at < 0 || history.isDeleteAt(at)) return undefined;
-    return this.valueAt(history, at);
-  }
-
   get(key: string, revision: number = this.#revision): KeyValue | undefined {
-    const history = this.index.get(key);
-    return history && this.getAt(history, revision);
+    const entry = this.index.findExisting(key, endOf(revision));
+    return entry && this.pairOf(entry);
   }
 
-  valueAt(history: KeyHistory, position: number): KeyValue {
-    return KeyValue.decode(this.bytesAt(history, position));
-  }
-
-  /** Returns the stored wire form of the pair: a view that must not be modified. */
-  bytesAt(history: KeyHistory, position: number): Uint8Array {
-    return this.#log.bytesAt(history.mainAt(position), history.subAt(position));
+  pairOf(entry: IndexEntry): KeyValue {
+    return KeyValue.decode(this.log.bytesAt(entry));
   }
 
   /**
@@ -187,15 +168,9 @@ export class MvccStore {
   }
 
   /** Visits the keys in `range` that exist at `revision`. `visit` returns true to stop. */
-  forEachAt(
-    range: KeyRange,
-    revision: number,
-    visit: (key: string, history: KeyHistory, position: number) => boolean | void,
-  ): void {
-    this.index.forEach(range, (key, history) => {
-      const at = history.positionAt(revision);
-      if (at < 0 || history.isDeleteAt(at)) return false;
-      return visit(key, history, at);
+  forEachAt(range: KeyRange, revision: number, visit: (entry: IndexEntry) => boolean | void): void {
+    this.index.forEach(range, endOf(revision), (_key, entry) => {
+      return entry !== undefined && entry.version > 0 && visit(entry);
     });
   }
 
@@ -206,7 +181,7 @@ export class MvccStore {
   ): Change[] {
     if (isSingleKey(range)) return this.#changesOfKey(range.start, { from, to });
     const changes: Change[] = [];
-    this.#log.forEachBetween({ from, to }, ({ main }, place) => {
+    this.log.forEachBetween({ from, to }, ({ main }, place) => {
       const change = changeAt(main, place);
       if (contains(range, change.key)) changes.push(change);
     });
@@ -228,7 +203,7 @@ export class MvccStore {
   /** Returns all changes of one revision, in order. It must not have been compacted. */
   changesAt(revision: number): Change[] {
     const changes: Change[] = [];
-    this.#log.forEachBetween({ from: revision, to: revision }, ({ main }, place) => {
+    this.log.forEachBetween({ from: revision, to: revision }, ({ main }, place) => {
       changes.push(changeAt(main, place));
     });
     return changes;
@@ -241,11 +216,13 @@ export class MvccStore {
    */
   previousKvBytes({ key, revision, type }: Change): Uint8Array | undefined {
     if (revision - 1 < this.#compactRevision) return undefined;
-    const history = this.index.get(key);
-    const at = history ? history.positionAt(revision - 1) : -1;
-    if (!history || at < 0 || history.isDeleteAt(at)) return undefined;
-    if (type === EventType.PUT && history.isDeleteAt(at + 1)) return undefined;
-    return this.bytesAt(history, at);
+    const previous = this.index.findExisting(key, endOf(revision - 1));
+    if (!previous) return undefined;
+    // A transaction puts a key at most once, so any earlier change in it is a deletion.
+    if (type === EventType.PUT && this.index.firstChangeIn(key, revision)?.version === 0) {
+      return undefined;
+    }
+    return this.log.bytesAt(previous);
   }
 
   // ── Writing: one transaction at a time, all of it in one turn ────────────────────────────────
@@ -257,25 +234,26 @@ export class MvccStore {
 
   put(key: string, { value, lease }: { readonly value: Uint8Array; readonly lease: bigint }): void {
     const modRevision = this.writeRevision;
-    const sub = this.#sub++;
-    const history = this.index.put(key, { main: modRevision, sub });
-    const { created: createRevision, version } = history;
-    this.#write({ key, createRevision, modRevision, version, value, lease }, sub);
+    const before = this.index.findExisting(key);
+    const createRevision = before?.created ?? modRevision;
+    const version = (before?.version ?? 0) + 1;
+    this.#write({ key, createRevision, modRevision, version, value, lease });
   }
 
-  /** The key of `history` must exist. */
-  delete(key: string, history: KeyHistory): void {
+  /** The key must exist. */
+  delete(key: string): void {
     const modRevision = this.writeRevision;
-    const sub = this.#sub++;
-    this.index.markDeleted(history, { main: modRevision, sub });
-    const none = { createRevision: 0, version: 0, value: EMPTY_BYTES, lease: 0n };
-    this.#write({ key, modRevision, ...none }, sub);
+    this.#write({ key, createRevision: 0, modRevision, version: 0, value: EMPTY_BYTES, lease: 0n });
   }
 
-  #write(version: Version, sub: number): void {
-    const place = this.#log.append(version, sub);
-    const { key, modRevision: revision } = version;
-    const change = new StoredChange(key, { type: changeType(version.version), revision }, place);
+  #write(pair: Version): void {
+    const { key, createRevision: created, modRevision: main, version, lease } = pair;
+    const sub = this.#sub++;
+    this.index.add({ key, main, sub, created, version, lease, existedBefore: version !== 1 });
+    const place = this.log.append(pair, sub);
+    this.#unindexedBytes += pair.value.length;
+    this.#batchChanges++;
+    const change = new StoredChange(key, { type: changeType(version), revision: main }, place);
     // Most transactions have one change. An array that grows from zero would get space for seventeen.
     if (this.#changes.length === 0) this.#changes = [change];
     else this.#changes.push(change);
@@ -290,6 +268,21 @@ export class MvccStore {
       this.#sub = 0;
     }
     return changes;
+  }
+
+  /** Does the index's work that cannot wait. Call it after each commit of applied entries. */
+  afterCommit(): void {
+    const changes = this.#batchChanges;
+    this.#batchChanges = 0;
+    const { runSet, wantsCheckpoint } = this.index;
+    const isDue = wantsCheckpoint || this.#unindexedBytes >= UNINDEXED_BYTES_MAX;
+    const isBehind = runSet.isMerging && runSet.runs.length > RUNS_MAX;
+    if (isDue) {
+      this.#data.checkpoint(this.#revision);
+      this.#unindexedBytes = 0;
+    }
+    if (isBehind) runSet.mergeStep(MERGED_ENTRIES_PER_CHANGE * changes);
+    if (isDue || isBehind) this.#backend.commit();
   }
 
   /** Number of changes of the current transaction so far. */
@@ -308,25 +301,16 @@ export class MvccStore {
     if (revision <= this.#compactRevision) throw new StoreError("compacted");
     if (revision > this.#revision) throw new StoreError("futureRevision");
     this.#compactRevision = revision;
-    this.#walk.start();
   }
 
   /** Whether superseded versions may still take space. */
   get isCompacting(): boolean {
-    return this.#walk.isUnderWay || this.#cleaner.dyingCount > 0;
-  }
-
-  /**
-   * Heap bytes used by keys that were deleted at the compacted revision. The next compaction
-   * removes these keys.
-   */
-  get keptDeletionBytes(): number {
-    return this.#walk.keptDeletionBytes;
+    return this.#cleanUp.cleanedRevision < this.#compactRevision;
   }
 
   /** Whether `compactStep` has work to do: the clean-up of a compaction, or blocks to merge. */
   get wantsCleanUp(): boolean {
-    return this.isCompacting || this.#cleaner.isSweeping || this.#cleaner.wantsMerge;
+    return this.isCompacting || this.#cleanUp.hasSmallBlocks;
   }
 
   /** Whether a multi-step read still needs versions that the clean-up would remove. */
@@ -341,12 +325,32 @@ export class MvccStore {
    * is held up by a reader, the caller tries again later.
    */
   compactStep(versionsMax: number): boolean {
-    const isWalkNext =
-      this.#walk.isUnderWay && !this.#cleaner.isSweeping && this.#cleaner.dyingCount < DYING_MAX;
-    if (isWalkNext && this.isCleanUpHeld) return false;
-    if (isWalkNext) this.#walk.step(versionsMax);
-    else if (this.wantsCleanUp) this.#cleaner.sweep(versionsMax);
+    if (this.isCompacting && this.isCleanUpHeld) return false;
+    if (this.wantsCleanUp)
+      this.operations.compactedVersions += this.#cleanUp.step(versionsMax, this);
     return !this.wantsCleanUp;
+  }
+
+  // ── Verifying ────────────────────────────────────────────────────────────────────────────────
+
+  /** Whether everything that was on disk at the start has been read and verified. */
+  get isVerified(): boolean {
+    return this.#verification === undefined;
+  }
+
+  /** Verifies about `bytesMax` more bytes. Returns true at the end. Throws `DamagedDatabaseError`. */
+  verifyStep(bytesMax: number): boolean {
+    for (let bytes = 0; this.#verification && bytes < bytesMax;) {
+      const { done, value } = this.#verification.next();
+      if (done) this.#verification = undefined;
+      else bytes += value;
+    }
+    return this.isVerified;
+  }
+
+  /** Makes the next start verify all versions and build the index again. Call it after damage was found. */
+  distrustIndex(): void {
+    this.#data.setTrusted(false);
   }
 
   // ── Hashing ──────────────────────────────────────────────────────────────────────────────────
@@ -361,7 +365,7 @@ export class MvccStore {
 
   /** Like `hash`, but computes etcd's hash and leaves out the `hidden` keys. */
   hashKv(asked: number, hidden?: KeyRange): Generator<undefined, HashResult> {
-    return this.#hash(asked, (range) => new EtcdHash(this.index, range), hidden);
+    return this.#hash(asked, (range) => new EtcdHash(this, range), hidden);
   }
 
   *#hash(
@@ -389,8 +393,7 @@ export class MvccStore {
    * releases remove such a version when they compact at its revision, so hashes must skip it.
    */
   #isSuperseded({ head, revision: { main, sub } }: RetainedVersion): boolean {
-    const history = this.index.get(this.index.textOf(head.key));
-    return history?.subAt(history.positionAt(main)) !== sub;
+    return this.index.find(toBinaryString(head.key), endOf(main))?.sub !== sub;
   }
 }
 

@@ -1,146 +1,127 @@
 /**
- * Builds the state in memory from the content of the database. First it reads all pairs in the
- * order of their keys, and builds the key index and the leases. Then it applies the applied mark.
+ * Opens the content of the database. It reads the small pairs, the root of the index, the keys of
+ * leases, and the blocks after the last checkpoint. All other data stays on disk.
  *
  * LevelDB silently skips damaged parts of its own log, and therefore whole batches. These would be
- * missing on this member only, and forever. So the loader checks that every missing revision could
- * have been removed by a compaction. It also checks that the leases and blocks match what was
- * written.
+ * missing on this member only, and forever. So the loader checks that the leases, the blocks and
+ * their directory match what was written.
  */
 import { toHex } from "@sagong/base";
-import { MessageDecodeError } from "@sagong/rpc/message";
-import { AppliedMark, LeaseRecord } from "../gen/store.js";
+import { AppliedMark, IndexRecord, LeaseRecord } from "../gen/store.js";
 import type { Lessor } from "../lease/lessor.js";
 import {
   APPLIED_MARK_KEY,
-  SPACE_BLOCK,
+  type Backend,
+  INDEX_RECORD_KEY,
+  type Pair,
+  SPACE_DIRECTORY_SUMMARY,
   SPACE_LEASE,
   SPACE_META,
-  SPACE_REVISION,
 } from "./backend.js";
+import { toBinaryString } from "./binary-string.js";
 import { BLOCKS_CHECK_KEY, decodeChecksumTotal } from "./blocks-check.js";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import type { MvccStore } from "./mvcc-store.js";
-import { BLOCK_KEY_BYTES, KIND_DEAD, type Revision, revisionOfKey } from "./revision.js";
-import { RevisionRuns } from "./revision-runs.js";
 import { decodeWithChecksum } from "./checksummed-value.js";
-import type { VersionHead } from "./version-bytes.js";
+import { DamagedDatabaseError } from "./damaged-database-error.js";
+import type { StoreLimits } from "./store-limits.js";
+import { INDEX_FORMAT, StoredData } from "./stored-data.js";
+import { VersionHead } from "./version-bytes.js";
 
 export { DamagedDatabaseError };
 
-/** Call `load` with all pairs in the order of their keys, then `finish`. */
+/** The loader needs the pairs before this key. They are few, whatever the size of the store. */
+export const END_OF_SMALL_PAIRS: Uint8Array = Uint8Array.of(SPACE_META + 1);
+/** An empty store is at revision 1. */
+export const EMPTY_REVISION = 1;
+
+/** Call `load` with the small pairs in the order of their keys, then `finish`. */
 export class StoreLoader {
-  readonly #store: MvccStore;
+  readonly #backend: Backend;
+  readonly #limits: StoreLimits;
   readonly #lessor: Lessor;
-  #mark: AppliedMark = AppliedMark.create({ revision: FIRST_REVISION - 1 });
-  /** Revisions that no compaction can have removed. */
-  readonly #revisions = new RevisionRuns();
-  /** The dead list of the next block. In a scan, each list comes immediately before its block. */
-  #list: Uint8Array | undefined;
+  readonly #summaries: Pair[] = [];
+  #record: Uint8Array | undefined;
+  mark: AppliedMark = AppliedMark.create({ revision: EMPTY_REVISION });
   /** Undefined in older databases. */
-  #blocksSum: number | undefined;
+  blocksSum: number | undefined;
 
-  constructor(store: MvccStore, lessor: Lessor) {
-    this.#store = store;
+  constructor(backend: Backend, lessor: Lessor, limits: StoreLimits) {
+    this.#backend = backend;
     this.#lessor = lessor;
+    this.#limits = limits;
   }
 
-  /** Throws `DamagedDatabaseError`, like `finish`. */
-  load(pairs: Iterable<readonly [key: Uint8Array, value: Uint8Array]>): void {
-    for (const [key, value] of pairs) {
-      if (key[0] === SPACE_BLOCK) this.#loadBlock(key, value);
-      else if (key[0] === SPACE_REVISION) this.#loadPair(revisionOfKey(key), value);
-      else if (key[0] === SPACE_LEASE) {
-        // Leases are loaded before revisions, so a lease already exists when its keys are loaded.
-        const { id, ttl, remainingTtl, checkpointTerm } = decodeWithChecksum(
-          [key, value],
-          () => `lease ${toHex(key.subarray(1))}`,
-          LeaseRecord,
-        );
-        const lease = this.#lessor.grant(id, ttl, 0);
-        if (remainingTtl > 0)
-          lease.checkpoint = { remainingSeconds: remainingTtl, term: checkpointTerm };
-      } else if (key[0] === SPACE_META && key[1] === APPLIED_MARK_KEY[1]) {
-        // The applied mark is loaded before the revisions, too.
-        this.#mark = readMark(value);
-      } else if (key[0] === SPACE_META && key[1] === BLOCKS_CHECK_KEY[1]) {
-        this.#blocksSum = decodeChecksumTotal(value);
-      }
+  /** Throws `DamagedDatabaseError`, like all other methods. */
+  load(pairs: Iterable<Pair>): void {
+    for (const pair of pairs) {
+      const [key, value] = pair;
+      if (key[0] === SPACE_DIRECTORY_SUMMARY) this.#summaries.push(pair);
+      else if (key[0] === SPACE_LEASE) this.#loadLease(pair);
+      else if (key[0] !== SPACE_META) continue;
+      else if (key[1] === APPLIED_MARK_KEY[1]) this.mark = readMark(value);
+      else if (key[1] === BLOCKS_CHECK_KEY[1]) this.blocksSum = decodeChecksumTotal(value);
+      else if (key[1] === INDEX_RECORD_KEY[1]) this.#record = value;
     }
   }
 
-  finish(): AppliedMark {
-    const { revision, compactRevision } = this.#mark;
-    this.#checkRevisions(this.#mark);
-    this.#checkLeases(this.#mark);
-    this.#lessor.loadedIndex = this.#mark.index;
-    this.#checkBlocks();
-    this.#store.restoreState({ revision, compactRevision });
-    return this.#mark;
-  }
-
-  #loadBlock(key: Uint8Array, bytes: Uint8Array): void {
-    const first = revisionOfKey(key);
-    if (key[BLOCK_KEY_BYTES - 1] === KIND_DEAD) {
-      this.#list = bytes;
-      return;
-    }
-    const list = this.#list;
-    this.#list = undefined;
-    this.#store.log.restoreBlock(first, { bytes, list }, (place, head) =>
-      this.#loadVersion(place, head),
-    );
-  }
-
-  #loadPair(place: Revision, bytes: Uint8Array): void {
-    try {
-      this.#store.log.restorePair(place, bytes, (_place, head) => this.#loadVersion(place, head));
-    } catch (error) {
-      if (!(error instanceof MessageDecodeError)) throw error;
-      const why = `revision ${place.main}.${place.sub}: ${error.message}`;
-      throw new DamagedDatabaseError(why, { cause: error });
-    }
-  }
-
-  #loadVersion(place: Revision, head: VersionHead): void {
-    if (place.main > this.#mark.compactRevision) this.#revisions.add(place.main);
-    const key = this.#store.restoreVersion(place, head);
-    if (key === undefined) return;
-    this.#lessor.attach(key, head.version === 0 ? 0n : head.lease);
+  #loadLease(pair: Pair): void {
+    const name = (): string => `lease ${toHex(pair[0].subarray(1))}`;
+    const { id, ttl, remainingTtl, checkpointTerm } = decodeWithChecksum(pair, name, LeaseRecord);
+    const lease = this.#lessor.grant(id, ttl, 0);
+    if (remainingTtl > 0)
+      lease.checkpoint = { remainingSeconds: remainingTtl, term: checkpointTerm };
   }
 
   /**
-   * A batch that only grants or revokes a lease may contain no revision, so the revision check
-   * would not detect its loss.
+   * Opens the stored index. Returns undefined if there is none for these blocks. In that case, and
+   * after an error, the index must be built from the blocks (index-builder.ts).
    */
-  #checkLeases({ leasesCheck }: AppliedMark): void {
-    if (leasesCheck === 0 || leasesCheck === this.#lessor.check) return;
-    throw new DamagedDatabaseError(
-      `it holds ${this.#lessor.size} leases that are not those of its applied mark`,
-    );
-  }
-
-  /** Detects lost blocks below the compacted revision, where gaps in the revisions are normal. */
-  #checkBlocks(): void {
-    const { sum } = this.#store.log.check;
-    if (this.#blocksSum === undefined || this.#blocksSum === sum) return;
-    throw new DamagedDatabaseError(
-      `its blocks of versions are not those that were written: they add up to ${sum}, expected ${this.#blocksSum}`,
-    );
-  }
-
-  #checkRevisions({ revision, compactRevision }: AppliedMark): void {
-    const { last } = this.#revisions;
-    if (last > revision) {
-      throw new DamagedDatabaseError(`it holds revision ${last}, expected none after ${revision}`);
+  openIndex(): StoredData | undefined {
+    if (!this.#record) return undefined;
+    const name = (): string => "the record of the index";
+    const record = decodeWithChecksum([INDEX_RECORD_KEY, this.#record], name, IndexRecord);
+    if (record.format !== INDEX_FORMAT || record.blocksSum !== (this.blocksSum ?? 0))
+      return undefined;
+    const data = new StoredData(this.#backend, this.#limits);
+    const { log, index } = data;
+    for (const pair of this.#summaries) log.directory.load(pair);
+    if (log.directory.sum !== record.directorySum) {
+      throw new DamagedDatabaseError("its directory of blocks is not the one that was written");
     }
-    const first = Math.max(compactRevision + 1, FIRST_REVISION);
-    const missing = this.#revisions.findHighestMissing(first, revision);
-    if (missing !== undefined) {
+    log.check.change(record.blocksSum);
+    index.runSet.load(record);
+    data.indexedRevision = record.indexedRevision;
+    this.#replay(data);
+    return data;
+  }
+
+  /** Adds the changes after the last checkpoint to the index. No compaction has touched them. */
+  #replay({ log, index, indexedRevision }: StoredData): void {
+    let last = indexedRevision;
+    log.forEachBetween({ from: last + 1, to: Infinity }, ({ main, sub }, { source, position }) => {
+      if (main > last + 1) throw new DamagedDatabaseError(`revision ${last + 1} is missing`);
+      last = main;
+      const head = new VersionHead(source.at(position));
+      head.read(0, head.bytes.length);
+      const { createRevision: created, version, lease } = head;
+      const key = toBinaryString(head.bytes, head.keyStart, head.keyEnd);
+      index.add({ key, main, sub, created, version, lease, existedBefore: version !== 1 });
+    });
+    const { revision } = this.mark;
+    if (last === revision) return;
+    throw new DamagedDatabaseError(`its index ends at revision ${last}, expected ${revision}`);
+  }
+
+  /** Completes the leases. `leasedKeys` are the keys that the index attaches to them. */
+  finish(leasedKeys: ReadonlyMap<string, bigint>): void {
+    const { leasesCheck, index } = this.mark;
+    // A batch that only grants or revokes a lease contains no block, so no other check finds its loss.
+    if (leasesCheck !== 0 && leasesCheck !== this.#lessor.check) {
       throw new DamagedDatabaseError(
-        `revision ${missing} is missing, expected all from ${first} to ${revision}`,
+        `it holds ${this.#lessor.size} leases that are not those of its applied mark`,
       );
     }
+    this.#lessor.loadedIndex = index;
+    for (const [key, lease] of leasedKeys) this.#lessor.attach(key, lease);
   }
 }
 
@@ -148,6 +129,3 @@ export class StoreLoader {
 export function readMark(value: Uint8Array): AppliedMark {
   return decodeWithChecksum([APPLIED_MARK_KEY, value], () => "the applied mark", AppliedMark);
 }
-
-/** An empty store is at revision 1. */
-const FIRST_REVISION = 2;

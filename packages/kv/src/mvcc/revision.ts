@@ -29,7 +29,28 @@ export function blockKey(main: number, sub: number, kind: number = KIND_BLOCK): 
   return key;
 }
 
-/** Accepts both kinds of keys. */
+/** A key of another key space that is sorted by revision. */
+export function keyInSpace(space: number, revision: Revision): Uint8Array {
+  return writeRevision(new Uint8Array(REVISION_KEY_BYTES), space, revision);
+}
+
+/** Negative if `a` comes first. `sub` may be infinite. */
+export function compareRevisions(a: Revision, b: Revision): number {
+  if (a.main !== b.main) return a.main - b.main;
+  return a.sub === b.sub ? 0 : a.sub - b.sub;
+}
+
+/** The position after all changes of a revision. */
+export function endOf(main: number): Revision {
+  return { main, sub: Infinity };
+}
+
+/** Sorts before every change. */
+export const BEFORE_ALL: Revision = { main: 0, sub: 0 };
+/** Sorts after every change. */
+export const AFTER_ALL: Revision = endOf(Infinity);
+
+/** Accepts all kinds of keys. */
 export function revisionOfKey(key: Uint8Array): Revision {
   const view = new DataView(key.buffer, key.byteOffset, key.byteLength);
   return { main: view.getUint32(1) * TWO_32 + view.getUint32(5), sub: view.getUint32(9) };

@@ -10,8 +10,9 @@
 import { crc32c, encodeUtf8 } from "@sagong/base";
 import { encodeBucketEntry } from "./etcd-key-bucket.js";
 import type { RetainedRange, RetainedVersion } from "./kept-versions.js";
-import type { KeyIndex } from "./key-index.js";
-import { revisionKey } from "./revision.js";
+import { toBinaryString } from "./binary-string.js";
+import type { KeyIndex } from "./keys/key-index.js";
+import { compareRevisions, endOf, revisionKey } from "./revision.js";
 
 export interface VersionHash {
   add(version: RetainedVersion): void;
@@ -37,15 +38,15 @@ const SEED = crc32c(encodeUtf8("key"));
  * count as existing.
  */
 export class EtcdHash implements VersionHash {
-  readonly #index: KeyIndex;
+  readonly #store: { readonly index: KeyIndex };
   readonly #range: RetainedRange;
   #hash = SEED;
   /** Includes every kept put, in case no existing key is found. */
   #hashOfAll = SEED;
   #hasKeys = false;
 
-  constructor(index: KeyIndex, range: RetainedRange) {
-    this.#index = index;
+  constructor(store: { readonly index: KeyIndex }, range: RetainedRange) {
+    this.#store = store;
     this.#range = range;
   }
 
@@ -66,18 +67,15 @@ export class EtcdHash implements VersionHash {
   }
 
   /** Whether readers at the hashed revision get this version. */
-  #isLive({ head, revision: { main, sub } }: RetainedVersion): boolean {
-    if (head.version === 0) return false;
-    const history = this.#index.get(this.#index.textOf(head.key));
-    const at = history?.positionAt(this.#range.revision) ?? -1;
-    return history !== undefined && history.mainAt(at) === main && history.subAt(at) === sub;
+  #isLive({ head, revision }: RetainedVersion): boolean {
+    const upTo = endOf(this.#range.revision);
+    const current = this.#store.index.findExisting(toBinaryString(head.key), upTo);
+    return current !== undefined && compareRevisions(current, revision) === 0;
   }
 
   /** Whether this put recreates a key that was deleted earlier in the hashed revision. */
-  #recreatesDeletedKey({ head, revision }: RetainedVersion): boolean {
-    if (revision.main !== this.#range.revision) return false;
-    const history = this.#index.get(this.#index.textOf(head.key));
-    const before = (history?.positionOf(revision) ?? 0) - 1;
-    return before >= 0 && history?.mainAt(before) === revision.main;
+  #recreatesDeletedKey({ head, revision: { main, sub } }: RetainedVersion): boolean {
+    if (main !== this.#range.revision || sub === 0) return false;
+    return this.#store.index.find(toBinaryString(head.key), { main, sub: sub - 1 })?.main === main;
   }
 }

@@ -4,33 +4,30 @@
  * finished as blocks and handed over with it. Blocks that were read are held in memory up to a
  * limit.
  *
- *     append ─▶ open block ──(16 KiB, or a batch leaves)──▶ block ─▶ database ─▶ held, until
- *     evicted
+ *     append ─▶ open block ──(16 KiB, or a batch leaves)──▶ block ─▶ database and directory
  *
  * V1 exactly the committed versions are handed over. A block that contains more is split.
- * V2 a block that the database has not received yet is held and never evicted.
+ * V2 the directory lists exactly the blocks that were handed over. Later blocks are pending.
  */
 import { assert } from "@sagong/base";
+import type { Backend, DeferredWriter, WritePair } from "./backend.js";
 import { BlockCopier } from "./block-copier.js";
-import type { Backend, DeferredWriter } from "./backend.js";
-import { BlockDirectory, type BlockEntry } from "./block-directory.js";
+import { BlockDirectory } from "./block-directory.js";
 import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.js";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { deadListChecksum, decodeDeadList } from "./dead-list.js";
-import { BLOCK_BYTES, BlockArena, openBlockFor, type UnfinishedBlock } from "./unfinished-block.js";
-import { blockKey, type Revision, revisionKey } from "./revision.js";
-import { SingleVersion, VersionBlock, type VersionSource } from "./version-block.js";
-import { type Version, versionBytesMax, VersionHead } from "./version-bytes.js";
+import { deadListChecksum, decodeDeadList, type Revisions } from "./dead-list.js";
+import type { BlockEntry } from "./directory-page.js";
+import { type CachedItem, PageCache } from "./page-cache.js";
+import { blockKey, compareRevisions, KIND_DEAD, type Revision } from "./revision.js";
+import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
+import { BLOCK_BYTES, BlockArena, openBlockFor, UnfinishedBlock } from "./unfinished-block.js";
+import { VersionBlock, type VersionSource } from "./version-block.js";
+import { type Version, versionBytesMax } from "./version-bytes.js";
 
-/**
- * Maximum size of the blocks held in memory. These blocks and the index together need less memory
- * than etcd maps for the same number of keys.
- */
-const HELD_BYTES_MAX = 112 * 1024 * 1024;
 /** Smaller blocks are merged with their neighbours. */
 export const SMALL_BYTES: number = BLOCK_BYTES / 2;
 /** Approximate memory overhead of a held block. */
-const HELD_OVERHEAD_BYTES = 200;
+const HELD_OVERHEAD_BYTES = 300;
 
 /** The position of a version. Its bytes can be read from `source` without another lookup. */
 export interface VersionLocation {
@@ -38,67 +35,59 @@ export interface VersionLocation {
   readonly position: number;
 }
 
+interface PendingBlock {
+  block: UnfinishedBlock | VersionBlock;
+  supersedes: boolean;
+}
+
 export class VersionLog implements DeferredWriter {
-  readonly directory: BlockDirectory = new BlockDirectory();
+  readonly directory: BlockDirectory;
   /** The check value of all blocks that were handed over to the database. */
   readonly check: BlockChecksumTotal = new BlockChecksumTotal();
   readonly #backend: Backend;
-  readonly heldBytesMax: number;
   readonly #arena: BlockArena = new BlockArena();
   /** The arena for blocks of copied versions. The other arena may have an open block. */
   readonly copies: BlockArena = new BlockArena();
+  /** The key is the block's checksum as a small integer. Blocks with equal keys replace each other. */
+  readonly #held: PageCache<number, CachedItem & { readonly block: VersionBlock }>;
   /** Blocks that were not handed over yet, in order. Only the last one may be open. */
-  #pending: BlockEntry[] = [];
+  #pending: PendingBlock[] = [];
   /** Number of pending blocks with committed versions, and the number of committed versions in the last of them. */
   #committedBlocks = 0;
   #committedInLast = 0;
   #waitingBytes = 0;
-  /** Number of new small blocks since the last merge. */
-  smallBlocks = 0;
-  #heldBytes = 0;
-  /** The position at which the search for blocks to evict continues. */
-  #evictionCursor = 0;
+  /** The first revisions of the small blocks that were written since the last merge. */
+  smallBlocks: Revision[] = [];
 
-  constructor(backend: Backend, heldBytesMax: number = HELD_BYTES_MAX) {
+  /** The owner must make the log, or a writer around it, join the backend. */
+  constructor(backend: Backend, limits: StoreLimits = STORE_LIMITS) {
     this.#backend = backend;
-    this.heldBytesMax = heldBytesMax;
+    this.directory = new BlockDirectory(backend, limits);
+    this.#held = new PageCache(limits.heldBytesMax);
+  }
+
+  /** Size of all blocks, including the pending ones. */
+  get bytes(): number {
+    return this.directory.bytes + this.#waitingBytes;
   }
 
   // ── Writing ──────────────────────────────────────────────────────────────────────────────────
 
   append(version: Version, sub: number): VersionLocation {
-    const bytesMax = versionBytesMax(version);
-    let entry = this.#pending.at(-1);
-    let block = entry?.open;
-    if (
-      entry === undefined ||
-      block === undefined ||
-      !block.hasRoom(version.modRevision, bytesMax)
-    ) {
-      if (block) this.#finishBlock(entry as BlockEntry, block); // An open block always has an entry.
+    let last = this.#pending.at(-1);
+    let block = last?.block instanceof UnfinishedBlock ? last.block : undefined;
+    if (!last || !block?.hasRoom(version.modRevision, versionBytesMax(version))) {
+      if (last && block) last.block = block.finish();
       block = openBlockFor(this.#arena, version, sub);
-      entry = this.#addPendingBlock(block);
+      last = { block, supersedes: false };
+      this.#pending.push(last);
+      this.#waitingBytes += block.byteLength;
     }
     const before = block.byteLength;
     block.append(version, sub);
-    entry.count = block.count;
-    entry.bytes = block.byteLength;
-    this.#waitingBytes += entry.bytes - before;
+    if (version.version !== 1) last.supersedes = true;
+    this.#waitingBytes += block.byteLength - before;
     return { source: block, position: block.count - 1 };
-  }
-
-  #addPendingBlock(block: UnfinishedBlock): BlockEntry {
-    if (this.#pending.length === 0) this.#backend.join(this);
-    const entry = { ...newEntry(block.first, block), open: block };
-    this.directory.append(entry);
-    this.#pending.push(entry);
-    this.#waitingBytes += entry.bytes;
-    return entry;
-  }
-
-  #finishBlock(entry: BlockEntry, block: UnfinishedBlock): void {
-    entry.held = block.finish();
-    entry.open = undefined;
   }
 
   get waitingBytes(): number {
@@ -111,53 +100,50 @@ export class VersionLog implements DeferredWriter {
 
   onCommit(): void {
     this.#committedBlocks = this.#pending.length;
-    this.#committedInLast = this.#pending.at(-1)?.count ?? 0;
+    this.#committedInLast = this.#pending.at(-1)?.block.count ?? 0;
   }
 
-  onWrite(put: (key: Uint8Array, value: Uint8Array) => void): void {
+  onWrite(write: WritePair): void {
     const count = this.#committedBlocks;
     if (count === 0) return;
-    const last = this.#pending[count - 1] as BlockEntry; // Committed blocks are always pending.
-    if (this.#committedInLast < last.count) this.#splitBlock(last, this.#committedInLast);
-    const leaving = this.#pending.slice(0, count);
-    for (const entry of leaving) {
-      if (entry.open) this.#finishBlock(entry, entry.open);
-      const block = entry.held as VersionBlock; // Held until it is handed over (V2).
-      put(blockKey(entry.first.main, entry.first.sub), block.bytes);
-      entry.checksum = block.checksum;
+    this.#splitBlock(count - 1, this.#committedInLast);
+    const leaving = this.#pending.slice(0, count).map((pending) => {
+      if (pending.block instanceof UnfinishedBlock) pending.block = pending.block.finish();
+      return { block: pending.block, entry: entryOf(pending.block, pending.supersedes) };
+    });
+    // This comes first, because it may have to read a page, which can fail.
+    this.directory.append(leaving.map(({ entry }) => entry));
+    for (const { block } of leaving) {
+      write(blockKey(block.first.main, block.first.sub), block.bytes);
       this.check.change(block.checksum);
-      this.#waitingBytes -= entry.bytes;
-      if (entry.bytes < SMALL_BYTES) this.smallBlocks++;
+      this.#waitingBytes -= block.byteLength;
+      if (block.byteLength < SMALL_BYTES) this.smallBlocks.push(block.first);
+      this.hold(block);
     }
-    put(BLOCKS_CHECK_KEY, this.check.encode());
+    write(BLOCKS_CHECK_KEY, this.check.encode());
     this.#pending.splice(0, count);
     this.#committedBlocks = 0;
     this.#committedInLast = 0;
-    // This must come last. Making room for one block may evict another, and the database must
-    // already have the evicted block.
-    for (const entry of leaving) this.#count(entry);
   }
 
   /** Hands over all versions immediately. Call it only if all of them are committed or will be committed next. */
   flushToBackend(): void {
     this.onCommit();
-    this.onWrite((key, value) => this.#backend.put(key, value));
+    this.onWrite((key, value) => value && this.#backend.put(key, value));
   }
 
   /** Splits a block into its committed and uncommitted versions. An interrupted transaction leaves such a block. */
-  #splitBlock(entry: BlockEntry, count: number): void {
-    const source = entry.held as VersionSource; // Held until it is handed over (V2).
-    const index = this.directory.find(entry.first.main, entry.first.sub);
-    const at = this.#pending.indexOf(entry);
+  #splitBlock(index: number, count: number): void {
+    const { block, supersedes } = this.#pending[index] as PendingBlock; // Committed blocks are pending.
+    if (count === block.count) return;
     const arena = this.copies;
     const parts = [
-      copyOf(source, { from: 0, to: count, arena }),
-      copyOf(source, { from: count, to: entry.count, arena }),
+      copyOf(block, { from: 0, to: count, arena }),
+      copyOf(block, { from: count, to: block.count, arena }),
     ];
-    for (const part of parts) this.#waitingBytes += part.bytes;
-    this.#waitingBytes -= entry.bytes;
-    this.directory.replace(index, index + 1, parts);
-    this.#pending.splice(at, 1, ...parts);
+    for (const part of parts) this.#waitingBytes += part.byteLength;
+    this.#waitingBytes -= block.byteLength;
+    this.#pending.splice(index, 1, ...parts.map((part) => ({ block: part, supersedes })));
   }
 
   onReplaced(): void {
@@ -168,85 +154,92 @@ export class VersionLog implements DeferredWriter {
   // ── Reading ──────────────────────────────────────────────────────────────────────────────────
 
   /** Returns the stored bytes of a version that must exist. Throws `DamagedDatabaseError` if it does not. */
-  bytesAt(main: number, sub: number): Uint8Array {
-    const source = this.#sourceAt(main, sub);
-    const position = source.find(main, sub);
-    if (position < 0) throw missingValueError({ main, sub });
+  bytesAt(revision: Revision): Uint8Array {
+    const { source, position } = this.locationOf(revision);
     return source.at(position);
   }
 
-  locationOf(main: number, sub: number): VersionLocation {
-    const source = this.#sourceAt(main, sub);
-    const position = source.find(main, sub);
-    if (position < 0) throw missingValueError({ main, sub });
+  locationOf(revision: Revision): VersionLocation {
+    const source = this.#pendingAt(revision) ?? this.#storedAt(revision);
+    const position = source?.find(revision.main, revision.sub) ?? -1;
+    if (!source || position < 0) throw missingValueError(revision);
     return { source, position };
   }
 
-  #sourceAt(main: number, sub: number): VersionSource {
-    const index = this.directory.find(main, sub);
-    if (index < 0) throw missingValueError({ main, sub });
-    return this.sourceOf(this.directory.at(index));
+  #pendingAt(revision: Revision): VersionSource | undefined {
+    const count = this.#countPendingUpTo(revision);
+    return count === 0 ? undefined : this.#pending[count - 1]?.block;
   }
 
-  /** Returns a block's versions. If necessary, reads them and holds them in memory for a while. */
-  sourceOf(entry: BlockEntry): VersionSource {
-    const wasUsed = entry.isUsed;
-    entry.isUsed = true;
-    if (entry.held) return entry.held;
-    const source = this.read(entry);
-    // If the memory limit is reached, a block is held only from its second read on. Otherwise,
-    // reading more data than fits into memory would evict useful blocks.
-    const hasRoom = this.#heldBytes + entry.bytes <= this.heldBytesMax;
-    if (hasRoom || wasUsed) this.cacheBlock(entry, source);
-    return source;
-  }
-
-  /** Like `sourceOf`, but does not keep the block in memory. */
-  read({ first, isPair }: BlockEntry): VersionSource {
-    const { main, sub } = first;
-    const bytes = this.#backend.get(isPair ? revisionKey(main, sub) : blockKey(main, sub));
-    if (bytes === undefined) throw missingValueError(first);
-    return isPair ? new SingleVersion(bytes, first) : VersionBlock.read(bytes, first);
-  }
-
-  /** Counts a held block, and evicts blocks that were not used since the last round. */
-  #count(entry: BlockEntry): void {
-    this.#heldBytes += cachedBlockBytes(entry);
-    while (this.#heldBytes > this.heldBytesMax) {
-      if (this.#evictionCursor >= this.directory.size) this.#evictionCursor = 0;
-      const candidate = this.directory.at(this.#evictionCursor++);
-      if (this.#isPending(candidate)) continue;
-      if (candidate.isUsed) candidate.isUsed = false;
-      else if (candidate.held) this.release(candidate);
+  #countPendingUpTo(revision: Revision): number {
+    let low = 0;
+    let high = this.#pending.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      const { block } = this.#pending[middle] as PendingBlock; // The index is in range.
+      if (compareRevisions(block.first, revision) <= 0) low = middle + 1;
+      else high = middle;
     }
+    return low;
   }
 
-  /** Releases the memory of a block that is already in the database. */
-  release(entry: BlockEntry): void {
-    if (entry.held) this.#heldBytes -= cachedBlockBytes(entry);
-    entry.held = undefined;
+  #storedAt(revision: Revision): VersionSource | undefined {
+    const entry = this.directory.find(revision);
+    return entry && this.#load(entry);
   }
 
-  /** Holds a block that was added to the database's batch. */
-  cacheBlock(entry: BlockEntry, source: VersionSource): void {
-    entry.held = source;
-    this.#count(entry);
+  /** Returns a block. If necessary, reads it and holds it in memory for a while. */
+  #load(entry: BlockEntry): VersionBlock {
+    const held = this.heldBlock(entry);
+    if (held) return held;
+    const block = this.read(entry);
+    this.hold(block);
+    return block;
   }
 
-  #isPending(entry: BlockEntry): boolean {
-    return entry.open !== undefined || this.#pending.includes(entry);
+  heldBlock({ checksum, first }: BlockEntry): VersionBlock | undefined {
+    const block = this.#held.get(checksum | 0)?.block;
+    return block && compareRevisions(block.first, first) === 0 ? block : undefined;
+  }
+
+  /** Reads a block from the database. Throws `DamagedDatabaseError`. */
+  read({ first, checksum }: BlockEntry): VersionBlock {
+    const bytes = this.#backend.get(blockKey(first.main, first.sub));
+    if (bytes === undefined) throw missingValueError(first);
+    const block = VersionBlock.read(bytes, first);
+    if (block.checksum === checksum) return block;
+    throw new DamagedDatabaseError(`the block at revision ${first.main}.${first.sub} is outdated`);
+  }
+
+  /** Returns the versions on a block's dead list. Throws `DamagedDatabaseError`. */
+  deadRevisionsOf({ first, dead, listChecksum }: BlockEntry): Revisions {
+    if (dead === 0) return [];
+    // An empty list is invalid, so a missing list is reported as damage.
+    const list = this.#backend.get(blockKey(first.main, first.sub, KIND_DEAD)) ?? new Uint8Array(0);
+    const revisions = decodeDeadList(first, list);
+    if (deadListChecksum(list) === listChecksum) return revisions;
+    throw new DamagedDatabaseError(
+      `the list of dead versions in the block at revision ${first.main}.${first.sub} is outdated`,
+    );
+  }
+
+  /** Holds a block that the database has, or that was added to its batch. */
+  hold(block: VersionBlock): void {
+    const cachedBytes = block.byteLength + HELD_OVERHEAD_BYTES;
+    this.#held.set(block.checksum | 0, { block, cachedBytes, isUsed: false });
+  }
+
+  release({ checksum }: BlockEntry): void {
+    this.#held.delete(checksum | 0);
   }
 
   /**
    * Returns the block that contains `from`, or else the next block. Returns undefined after the
    * last block. Used for one-off scans, so the blocks that it reads are not cached.
    */
-  blockFrom({ main, sub }: Revision): VersionSource | undefined {
-    for (let i = Math.max(0, this.directory.find(main, sub)); i < this.directory.size; i++) {
-      const entry = this.directory.at(i);
-      const source = entry.held ?? this.read(entry);
-      const last = source.revisionAt(source.count - 1);
-      if (last.main > main || (last.main === main && last.sub >= sub)) return source;
+  blockFrom(from: Revision): VersionSource | undefined {
+    for (const source of this.#blocksFrom(from, (one) => this.heldBlock(one) ?? this.read(one))) {
+      if (compareRevisions(source.revisionAt(source.count - 1), from) >= 0) return source;
     }
     return undefined;
   }
@@ -256,10 +249,7 @@ export class VersionLog implements DeferredWriter {
     { from, to }: { readonly from: number; readonly to: number },
     visit: (revision: Revision, place: VersionLocation) => void,
   ): void {
-    for (let i = Math.max(0, this.directory.find(from, 0)); i < this.directory.size; i++) {
-      const entry = this.directory.at(i);
-      if (entry.first.main > to) return;
-      const source = this.sourceOf(entry);
+    for (const source of this.#blocksFrom({ main: from, sub: 0 }, (entry) => this.#load(entry))) {
       for (let at = firstPositionFrom(source, from); at < source.count; at++) {
         const revision = source.revisionAt(at);
         if (revision.main > to) return;
@@ -268,67 +258,18 @@ export class VersionLog implements DeferredWriter {
     }
   }
 
-  // ── Opening ──────────────────────────────────────────────────────────────────────────────────
-
-  /**
-   * Loads a block of the database, holds it if there is room, and visits its living versions.
-   * `list` is the list of its dead versions. Throws `DamagedDatabaseError`, also if a version's
-   * checksum is wrong.
-   */
-  restoreBlock(
-    first: Revision,
-    { bytes, list }: { readonly bytes: Uint8Array; readonly list: Uint8Array | undefined },
-    visit: (revision: Revision, head: VersionHead) => void,
-  ): void {
-    const block = VersionBlock.read(bytes, first);
-    const dead = list ? decodeDeadList(first, list) : [];
-    const head = new VersionHead(bytes);
-    const checksum = block.checksum + (list ? deadListChecksum(list) : 0);
-    const entry = { ...newEntry(first, block), dead: dead.length / 2, checksum };
-    this.check.change(checksum);
-    this.#addRestored(entry);
-    if (this.#heldBytes + entry.bytes <= this.heldBytesMax) this.#count(entry);
-    else entry.held = undefined;
-    let next = 0;
-    for (let i = 0; i < block.count; i++) {
-      const revision = block.revisionAt(i);
-      if (dead[next] === revision.main && dead[next + 1] === revision.sub) {
-        next += 2;
-        continue;
-      }
-      block.check(i);
-      head.read(block.startAt(i), block.endAt(i));
-      visit(revision, head);
+  /** Yields the last block that begins at or before `from`, and all later blocks. */
+  *#blocksFrom(
+    from: Revision,
+    read: (entry: BlockEntry) => VersionBlock,
+  ): Generator<VersionSource> {
+    const { directory } = this;
+    const pending = this.#countPendingUpTo(from);
+    let entry = pending > 0 ? undefined : (directory.find(from) ?? directory.after(from));
+    for (; entry; entry = directory.after(entry.first)) yield read(entry);
+    for (let i = Math.max(0, pending - 1); i < this.#pending.length; i++) {
+      yield (this.#pending[i] as PendingBlock).block; // The index is in range.
     }
-  }
-
-  /** Loads a pair of the old format. */
-  restorePair(
-    first: Revision,
-    bytes: Uint8Array,
-    visit: (revision: Revision, head: VersionHead) => void,
-  ): void {
-    const head = new VersionHead(bytes);
-    head.read(0, bytes.length);
-    const one = { ...newEntry(first, new SingleVersion(bytes, first)), held: undefined };
-    this.#addRestored({ ...one, isPair: true });
-    visit(first, head);
-  }
-
-  #addRestored(entry: BlockEntry): void {
-    if (entry.bytes < SMALL_BYTES) this.smallBlocks++;
-    this.directory.append(entry);
-  }
-
-  /** Sorts the directory after everything has been loaded: a database may contain both old pairs and blocks. */
-  finishRestore(): void {
-    this.directory.sort();
-  }
-
-  /** Index of the first block in the directory that was not handed over to the database yet. */
-  get firstPending(): number {
-    const [first] = this.#pending;
-    return first ? this.directory.find(first.first.main, first.first.sub) : this.directory.size;
   }
 }
 
@@ -347,31 +288,18 @@ function firstPositionFrom(source: VersionSource, main: number): number {
 function copyOf(
   source: VersionSource,
   { from, to, arena }: { readonly from: number; readonly to: number; readonly arena: BlockArena },
-): BlockEntry {
+): VersionBlock {
   const copier = new BlockCopier(arena);
   for (let i = from; i < to; i++) copier.add(source, i);
   const [block] = copier.finish();
   assert(block !== undefined, "A part of a block has no versions");
-  return newEntry(block.first, block);
+  return block;
 }
 
-function cachedBlockBytes({ bytes }: BlockEntry): number {
-  return bytes + HELD_OVERHEAD_BYTES;
-}
-
-export function newEntry(first: Revision, held: VersionSource): BlockEntry {
-  return {
-    first,
-    count: held.count,
-    dead: 0,
-    bytes: held.byteLength,
-    checksum: 0,
-    isPair: false,
-    held,
-    isUsed: false,
-    open: undefined,
-    dying: undefined,
-  };
+/** Returns the directory's entry for a block without dead versions. */
+export function entryOf(block: VersionBlock, supersedes: boolean): BlockEntry {
+  const { first, count, checksum, byteLength: bytes } = block;
+  return { first, count, dead: 0, bytes, checksum, listChecksum: 0, supersedes };
 }
 
 function missingValueError({ main, sub }: Revision): DamagedDatabaseError {

@@ -1,4 +1,4 @@
-import type { KeyRange } from "../mvcc/key-index.js";
+import type { KeyRange } from "../mvcc/key-range.js";
 
 /** Heap bytes per watch, excluding its keys. Rounded up. */
 const WATCH_BYTES = 1_024;

@@ -26,7 +26,7 @@ import {
   WatchResponse,
 } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange } from "../mvcc/key-index.js";
+import { type KeyRange, keyRange } from "../mvcc/key-range.js";
 import type { EventBlock } from "../watch/event-block.js";
 import type { WatchableStore } from "../watch/watchable-store.js";
 import { Watcher, type WatcherOptions, type WatchSink } from "../watch/watcher.js";

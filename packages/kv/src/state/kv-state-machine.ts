@@ -12,7 +12,7 @@
  * S3 an entry at or below the applied index is not applied again. An entry is applied as a whole:
  *    no backend batch ends within one.
  */
-import { AssertionError, type Clock } from "@sagong/base";
+import { AssertionError, type Clock, type Logger } from "@sagong/base";
 import {
   type ConfState,
   type Entry,
@@ -24,7 +24,7 @@ import {
 import type { Applier, ApplyResult } from "../apply/applier.js";
 import type { ApplyContext } from "../apply/request-types.js";
 import type { AuthStore } from "../auth/auth-store.js";
-import type { Pair, StateMedium } from "../backend/state-medium.js";
+import type { StateMedium } from "../backend/state-medium.js";
 import type { Membership } from "../cluster/membership.js";
 import {
   AppliedMark,
@@ -35,10 +35,11 @@ import {
 import { Lessor } from "../lease/lessor.js";
 import { APPLIED_MARK_KEY } from "../mvcc/backend.js";
 import { BLOCKS_CHECK_KEY } from "../mvcc/blocks-check.js";
-import { MvccStore } from "../mvcc/mvcc-store.js";
-import { DamagedDatabaseError, readMark, StoreLoader } from "../mvcc/open-store.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { readMark } from "../mvcc/open-store.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
 import type { WatchableStore } from "../watch/watchable-store.js";
+import { type LoadedState, loadState } from "./load-state.js";
 
 export interface KvStateMachineParts {
   readonly medium: StateMedium;
@@ -49,6 +50,7 @@ export interface KvStateMachineParts {
   readonly watchable: WatchableStore;
   readonly membership: Membership;
   readonly clock: Clock;
+  readonly logger?: Logger | undefined;
 }
 
 /** Observes applied entries. All methods are synchronous and must not throw. */
@@ -97,9 +99,11 @@ export class KvStateMachine implements StateMachine {
     parts.applier.declarations.load(mark);
   }
 
-  /** Loads the whole state into memory. Rejects if the database is damaged. */
+  /** Rejects if the database is damaged. */
   static async open(parts: KvStateMachineParts): Promise<KvStateMachine> {
-    return new KvStateMachine(parts, await load(parts, parts.medium.scan()));
+    const loaded = await loadState({ ...parts, limits: parts.store.limits });
+    parts.store.restoreState(loaded.mark, loaded);
+    return new KvStateMachine(parts, loaded.mark);
   }
 
   /** Call it before raft starts. Nothing is applied until then. */
@@ -178,6 +182,7 @@ export class KvStateMachine implements StateMachine {
     if (changes.length > 0) this.#observer?.onMembers(changes);
     this.#observer?.onApplied(this.#index);
     this.#parts.watchable.flush();
+    store.afterCommit();
     if (this.#parts.clock.monotonicMs() - nowMs > SLOW_APPLY_MS) this.#slowApplies++;
   }
 
@@ -211,39 +216,33 @@ export class KvStateMachine implements StateMachine {
     onWhole: () => Promise<void> = () => Promise.resolve(),
   ): Promise<void> {
     const { medium, store, lessor, auth, watchable, membership, applier } = this.#parts;
-    let mark = AppliedMark.create();
-    // The new state is loaded separately. Until the snapshot has replaced the database, readers use
-    // the old state.
-    const next = {
-      store: new MvccStore(medium, store.log.heldBytesMax, store.index.hashSeed),
-      lessor: new Lessor(),
-      auth: auth.createEmpty(),
-      membership: membership.createEmpty(),
-    };
     const ends = { resolve: (): void => {}, reject: (_error: unknown): void => {} };
+    let next: LoadedState & LoadedParts;
     try {
       await medium.installSnapshot(chunks, {
-        inspect: async (pairs) => {
-          mark = await load(next, pairs);
-          checkMark(mark, metadata);
+        // Until the snapshot has replaced the database, readers use the old state.
+        inspect: async (snapshot) => {
+          checkMark((await this.#loadAside(snapshot, Infinity)).mark, metadata);
           await onWhole();
         },
         beforeSwap: () => {
+          store.isReadable = false;
           this.#replacement = new Promise((resolve, reject) =>
             Object.assign(ends, { resolve, reject }),
           );
           this.#replacement.catch(() => {}); // There may be no reader that waits for this promise.
         },
       });
+      next = await this.#loadAside(medium, 0);
     } catch (error) {
       ends.reject(error);
       throw error;
     }
-    store.replaceWith(next.store);
+    store.replaceWith(next.mark, next.data);
     lessor.adopt(next.lessor);
     auth.adopt(next.auth);
     membership.adopt(next.membership);
-    applier.declarations.load(mark);
+    applier.declarations.load(next.mark);
     this.#index = metadata.index;
     this.#term = metadata.term;
     this.#replacement = undefined;
@@ -252,24 +251,24 @@ export class KvStateMachine implements StateMachine {
     this.#observer?.onMembers([]);
     this.#observer?.onApplied(this.#index);
   }
+
+  /** Loads a state without changing the one that is served. */
+  async #loadAside(
+    medium: StateMedium,
+    verifiedAtStartBytes: number,
+  ): Promise<LoadedState & LoadedParts> {
+    const { store, auth, membership } = this.#parts;
+    const parts = {
+      lessor: new Lessor(),
+      auth: auth.createEmpty(),
+      membership: membership.createEmpty(),
+    };
+    const limits = { ...store.limits, verifiedAtStartBytes };
+    return { ...parts, ...(await loadState({ ...this.#parts, ...parts, medium, limits })) };
+  }
 }
 
-async function load(
-  into: Pick<KvStateMachineParts, "store" | "lessor" | "auth" | "membership">,
-  batches: AsyncIterable<readonly Pair[]>,
-): Promise<AppliedMark> {
-  const loader = new StoreLoader(into.store, into.lessor);
-  for await (const pairs of batches) {
-    loader.load(pairs);
-    into.membership.load(pairs);
-    into.auth.load(pairs);
-  }
-  const mark = loader.finish();
-  if (mark.authCheck !== into.auth.check) {
-    throw new DamagedDatabaseError("its users and roles are not those of its applied mark");
-  }
-  return mark;
-}
+type LoadedParts = Pick<KvStateMachineParts, "lessor" | "auth" | "membership">;
 
 function checkMark(mark: AppliedMark, { index, term }: SnapshotMetadata): void {
   if (mark.index === index && mark.term === term) return;

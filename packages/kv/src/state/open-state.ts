@@ -18,8 +18,10 @@ import type { MemberDisk } from "../disk/member-disk.js";
 import { Lessor } from "../lease/lessor.js";
 import { MvccStore } from "../mvcc/mvcc-store.js";
 import { DamagedDatabaseError } from "../mvcc/open-store.js";
+import type { StoreLimits } from "../mvcc/store-limits.js";
 import { WatchableStore } from "../watch/watchable-store.js";
 import { KvStateMachine, type KvStateMachineParts } from "./kv-state-machine.js";
+import { isDamage } from "./load-state.js";
 import { ResettableStateMachine } from "./resettable-state-machine.js";
 
 export interface OpenState {
@@ -54,7 +56,9 @@ export interface OpenStateDependencies {
   readonly segmentBytes?: number;
   /** Maximum size of versions in memory. Default: chosen by the store. */
   readonly heldBytesMax?: number;
-  /** The seed of the index's hash table. Default: 0. */
+  /** Replaces other limits of the store. */
+  readonly storeLimits?: Partial<StoreLimits> | undefined;
+  /** The seed of the tree of watched ranges. Default: 0. */
   readonly randomSeed?: number;
   /** Time after which an unused simple token expires. Default: etcd's. */
   readonly authTokenTtlMs?: number | undefined;
@@ -75,20 +79,12 @@ export async function openState(dependencies: OpenStateDependencies): Promise<Op
     // Without a log, there is no record of what this member has acknowledged. bootstrap.ts handles
     // that case.
     const canRefill = defer && identity.members.length > 1 && (await disk.hasLog());
-    if (!canRefill || !isCorruptionError(error)) throw error;
+    if (!canRefill || !isDamage(error)) throw error;
     logger.warn("the database is damaged: this member will restore it from other members", {
       error: errorText(error),
     });
     return await open(dependencies, { startsAnew: true });
   }
-}
-
-function isCorruptionError(error: unknown): boolean {
-  for (let cause = error; cause instanceof Error; cause = cause.cause) {
-    if (cause instanceof DamagedDatabaseError) return true;
-    if (cause instanceof BackendError && cause.isDamage) return true;
-  }
-  return false;
 }
 
 async function open(
@@ -104,15 +100,18 @@ async function open(
     ...(onWritten ? { onWritten } : {}),
   });
   try {
-    const store = new MvccStore(medium, heldBytesMax, dependencies.randomSeed);
+    const store = new MvccStore(medium, {
+      ...dependencies.storeLimits,
+      ...(heldBytesMax === undefined ? {} : { heldBytesMax }),
+    });
     const lessor = new Lessor();
     const auth = new AuthStore(medium, new SimpleTokens(dependencies.authTokenTtlMs));
     const membership = new Membership(identity, medium);
     const applier = new Applier({ store, lessor, auth, members: membership, backend: medium });
-    const watchable = new WatchableStore(store, { clock });
+    const watchable = new WatchableStore(store, { clock, seed: dependencies.randomSeed });
     const parts = { medium, store, lessor, auth, applier, watchable, membership, clock };
     const startedMs = clock.monotonicMs();
-    const machine = await openMachine(parts, disk);
+    const machine = await openMachine({ ...parts, logger: dependencies.logger }, disk);
     const openLogOf = ({ clusterId, memberId, members }: ClusterIdentity): Promise<LogStorage> =>
       disk.openLog({
         clusterId,
@@ -130,7 +129,7 @@ async function open(
     dependencies.logger.info("data directory opened", {
       dir: disk.root,
       revision: store.revision,
-      keys: store.index.size,
+      keys: store.index.countLive({ start: "", end: undefined }),
       appliedIndex: machine.appliedIndex,
       logEntries: log.stored.entries.length,
       tookMs: Math.round(clock.monotonicMs() - startedMs),

@@ -49,6 +49,6 @@ export {
 } from "../gen/election.js";
 export { LockRequest, LockService } from "../gen/lock.js";
 export { simulateRebuilds } from "./simulate-rebuilds.js";
-export { collidingKeys } from "./colliding-keys.js";
-export { KeyTable } from "../mvcc/key-table.js";
+export { randomLimits, TINY_LIMITS } from "./tiny-limits.js";
+export { STORE_LIMITS } from "../mvcc/store-limits.js";
 export { HTTP_ROUTES, servedMethods } from "./routes.js";

@@ -1,7 +1,8 @@
 /**
  * Checks that a rebuilt state equals the one that was served. Two state machines apply the same
- * random requests. The first removes compacted versions in steps, and is reloaded from its database
- * at random moments. The second does neither. Both must give the same answers and serve the same
+ * random requests. The first has an index with tiny pages, removes compacted versions in steps, and
+ * is reloaded from its database at random moments. The second keeps everything in memory.
+ * Both must give the same answers and serve the same
  * state.
  *
  * No disk, network or Raft takes part, so a run takes a fraction of a second.
@@ -10,23 +11,23 @@ import { isDeepStrictEqual } from "node:util";
 import { crc32c, type Random, randomBelow, seededRandom } from "@sagong/base";
 import type { ApplyResult } from "../apply/applier.js";
 import { CompactionRequest } from "../gen/rpc.js";
-import { keyRange } from "../mvcc/key-index.js";
-import { collidingKeys } from "./colliding-keys.js";
+import { visitRetainedVersions } from "../mvcc/kept-versions.js";
+import { BEFORE_ALL } from "../mvcc/revision.js";
+import { keyRange } from "../mvcc/key-range.js";
+import { STORE_LIMITS } from "../mvcc/store-limits.js";
 import { RandomRequests, type Request } from "./random-requests.js";
 import { StateFixture } from "./state-fixture.js";
+import { randomLimits } from "./tiny-limits.js";
 
 const STEPS = 300;
-/** Few seeds, because the search for colliding keys is slow. */
-const HASH_SEEDS = 2;
 const ALL = keyRange("\0", "\0");
 
 /** Returns the first difference, or undefined if there is none. */
 export function simulateRebuilds(seed: number): string | undefined {
   const random = seededRandom(seed);
-  const hashSeed = randomBelow(random, HASH_SEEDS);
-  const requests = new RandomRequests(random, chooseKeys(random, hashSeed));
-  const reference = new StateFixture(undefined, hashSeed);
-  let rebuilt = new StateFixture(undefined, hashSeed);
+  const requests = new RandomRequests(random, chooseKeys(random));
+  const reference = new StateFixture(undefined, { ...STORE_LIMITS, recentChangesMax: Infinity });
+  let rebuilt = new StateFixture(undefined, randomLimits(random));
   for (let step = 1; step <= STEPS; step++) {
     const request =
       randomBelow(random, 25) === 0 ? randomCompaction(random, reference) : requests.next();
@@ -34,24 +35,42 @@ export function simulateRebuilds(seed: number): string | undefined {
       return `step ${step}: the answers to a request of kind ${request.kind} differ`;
     }
     if (randomBelow(random, 3) === 0) rebuilt.backend.commit();
-    if (randomBelow(random, 3) === 0) rebuilt.store.compactStep(1 + randomBelow(random, 40));
+    if (randomBelow(random, 3) === 0) {
+      rebuilt.backend.commit();
+      rebuilt.store.compactStep(1 + randomBelow(random, 200));
+    }
     if (randomBelow(random, 20) > 0 && step < STEPS) continue;
     const before = describeReadableState(rebuilt);
-    rebuilt = rebuilt.reopen();
+    rebuilt = rebuilt.reopen({ rebuilds: randomBelow(random, 4) === 0 });
     const expected = describeReadableState(reference);
     const difference =
       firstDifference(before, expected) ??
       firstDifference(describeReadableState(rebuilt), expected);
     if (difference !== undefined) return `step ${step}: ${difference}`;
   }
-  return undefined;
+  rebuilt.backend.commit();
+  rebuilt.cleanUp();
+  return findLeftovers(rebuilt);
 }
 
-function chooseKeys(random: Random, hashSeed: number): readonly string[] {
+/** After a clean-up, the blocks must hold exactly the versions that can still be read. */
+function findLeftovers({ store }: StateFixture): string | undefined {
+  store.log.flushToBackend();
+  let [stored, kept] = [0, 0];
+  const { directory } = store.log;
+  for (let entry = directory.after(BEFORE_ALL); entry; entry = directory.after(entry.first)) {
+    stored += entry.count - entry.dead;
+  }
+  for (const steps = visitRetainedVersions(store, store, () => kept++); !steps.next().done;);
+  store.verifyStep(Infinity);
+  return stored === kept ? undefined : `the blocks hold ${stored} versions, expected ${kept}`;
+}
+
+function chooseKeys(random: Random): readonly string[] {
   const long = "k".repeat(20_000);
   const odd = ["\0", "\0\0", "a", "a\0", "a\xff", "b", "\xff", "\xff\xff", long, `${long}k`];
   if (randomBelow(random, 2) === 0) return odd.filter(() => randomBelow(random, 3) > 0).concat("z");
-  return collidingKeys({ hashSeed, count: 100 + randomBelow(random, 100) });
+  return Array.from({ length: 100 + randomBelow(random, 100) }, (_, i) => `k/${i.toString(3)}`);
 }
 
 /** Compacts at one of the latest revisions. */
@@ -72,14 +91,17 @@ function describeReadableState(fixture: StateFixture): string[] {
   const name = (key: string): string => `${JSON.stringify(key.slice(-12))} (${key.length} bytes)`;
   for (let revision = kept.from; revision <= kept.to; revision++) {
     let sum = 0;
-    store.forEachAt(ALL, revision, (_key, history, at) => {
-      sum = crc32c(store.bytesAt(history, at), sum);
+    store.forEachAt(ALL, revision, (entry) => {
+      sum = crc32c(store.log.bytesAt(entry), sum);
     });
     lines.push(`keys at ${revision}: ${sum}`);
   }
-  store.forEachAt(ALL, store.revision, (key) => {
-    const { created, modified, version } = store.index.get(key) ?? {};
-    lines.push(`${name(key)}: created ${created}, modified ${modified}, version ${version}`);
+  store.forEachAt(ALL, store.revision, ({ key }) => {
+    const { created, main, version, lease } = store.index.find(key) ?? {};
+    const before = JSON.stringify(store.index.totalsOf({ start: "", end: key }));
+    lines.push(
+      `${name(key)}: ${created}, ${main}, version ${version}, lease ${lease}, after ${before}`,
+    );
   });
   const changes = store.changesBetween(ALL, kept);
   const ofSingleKeys = [...new Set(changes.map(({ key }) => key))].flatMap((key) =>

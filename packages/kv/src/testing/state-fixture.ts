@@ -16,13 +16,19 @@ import {
 } from "../gen/rpc.js";
 import { AppliedMark, InternalRequest, type Requester } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
-import { APPLIED_MARK_KEY } from "../mvcc/backend.js";
+import { APPLIED_MARK_KEY, type Pair } from "../mvcc/backend.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
 import { type HashResult, MvccStore } from "../mvcc/mvcc-store.js";
 import { StoreLoader } from "../mvcc/open-store.js";
+import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.js";
+import type { StoreLimits } from "../mvcc/store-limits.js";
+import { TINY_LIMITS } from "./tiny-limits.js";
 import { WatchableStore, type WatchableStoreOptions } from "../watch/watchable-store.js";
 
 export const text = (value: string): Uint8Array => encodeUtf8(value);
+
+/** Each request merges so few entries that several merges are under way at once. */
+const MERGED_ENTRIES = 7;
 
 export class StateFixture {
   readonly backend: MemoryBackend = new MemoryBackend();
@@ -36,25 +42,53 @@ export class StateFixture {
   /** If true, watchers are notified at the end of a batch instead of after each request. */
   isBatching = false;
 
-  constructor(watch: WatchableStoreOptions = { clock: new VirtualClock() }, hashSeed = 0) {
-    this.store = new MvccStore(this.backend, undefined, hashSeed);
+  constructor(
+    watch: WatchableStoreOptions = { clock: new VirtualClock() },
+    limits: Partial<StoreLimits> = TINY_LIMITS,
+  ) {
+    this.store = new MvccStore(this.backend, limits);
     this.applier = new Applier(this);
     this.watchable = new WatchableStore(this.store, watch);
   }
 
-  /** Returns the keys and leases that a restart would load from the database now. */
-  reopen(): StateFixture {
-    const { revision, compactRevision, index } = this.store;
+  /** Returns the pairs of the database, with an applied mark for the current state. */
+  pairsWithMark(): readonly Pair[] {
+    const { revision, compactRevision } = this.store;
     const mark = AppliedMark.create({ revision, compactRevision, leasesCheck: this.lessor.check });
     this.backend.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));
-    const pairs = this.backend.pairs();
-    const next = new StateFixture(undefined, index.hashSeed);
-    for (const [key, value] of pairs) next.backend.put(key, value);
-    next.backend.commit();
-    const loader = new StoreLoader(next.store, next.lessor);
-    loader.load(pairs);
-    loader.finish();
+    return this.backend.pairs();
+  }
+
+  /**
+   * Returns the keys and leases that a restart would load from the database now. With `rebuilds`,
+   * the restart builds the index from the blocks.
+   */
+  reopen({ rebuilds = false }: { readonly rebuilds?: boolean } = {}): StateFixture {
+    const pairs = this.pairsWithMark();
+    const next = new StateFixture(undefined, this.store.limits);
+    for (const [file, bytes] of this.backend.indexFiles.sealed) {
+      next.backend.indexFiles.sealed.set(file, bytes);
+    }
+    next.load(pairs, { rebuilds });
     return next;
+  }
+
+  /** Fills an empty fixture from the pairs of a database, like load-state.ts. */
+  load(pairs: readonly Pair[], { rebuilds }: { readonly rebuilds: boolean }): void {
+    const { backend, store, lessor } = this;
+    for (const [key, value] of pairs) backend.put(key, value);
+    backend.commit();
+    const loader = new StoreLoader(backend, lessor, store.limits);
+    loader.load(pairs);
+    let data = rebuilds ? undefined : loader.openIndex();
+    if (!data) {
+      const builder = new IndexBuilder(backend, loader, store.limits);
+      builder.prepare(pairs.filter(([key]) => PREPARED_SPACES.includes(key[0] ?? 0)));
+      builder.addBlocks(backend.pairs());
+      data = builder.finish();
+    }
+    loader.finish(data.index.leasedKeys());
+    store.restoreState(loader.mark, { data, isVerified: false });
   }
 
   apply(request: InternalRequest["request"], term = 1, requester?: Requester): ApplyResult {
@@ -64,6 +98,11 @@ export class StateFixture {
       this.watchable.notify(result.changes, result.revision);
     }
     if (!this.isBatching) this.watchable.flush();
+    if (this.store.index.wantsCheckpoint) {
+      this.backend.commit();
+      this.store.afterCommit();
+    }
+    this.store.index.runSet.mergeStep(MERGED_ENTRIES);
     if ("error" in result) return result;
     const { response } = result;
     if (!("responses" in response) && !("prevKvs" in response)) return result;

@@ -21,7 +21,7 @@ interface UpkeepDependencies extends StateOnHeap {
   readonly config: Pick<StoreConfig, "quotaBackendBytes" | "autoCompaction">;
   readonly memberId: bigint;
   readonly medium: Pick<StateMedium, "sizeBytes">;
-  readonly store: Pick<MvccStore, "revision" | "compactRevision"> & StateOnHeap["store"];
+  readonly store: Pick<MvccStore, "revision" | "compactRevision">;
   readonly applier: Pick<Applier, "declarations">;
   readonly membership: Pick<Membership, "isRemoved" | "confState">;
   readonly channels: Pick<PeerChannels, "to">;
@@ -46,8 +46,8 @@ export interface Upkeep {
 }
 
 /**
- * Maximum quota that etcd recommends. A larger store takes long to open and to send to a member
- * that has lost its data.
+ * Maximum quota that etcd recommends. A larger store takes long to send to a member that has
+ * lost its data.
  */
 const QUOTA_BYTES_ADVISED = 8 * 1024 ** 3;
 

@@ -11,7 +11,7 @@
  */
 import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
-import { contains } from "../mvcc/key-index.js";
+import { contains } from "../mvcc/key-range.js";
 import { EventBlock, type PreviousBytes } from "./event-block.js";
 import { NO_DELETE, NO_PUT, PREV_KV, type Watcher } from "./watcher.js";
 import { WatchIndex } from "./watch-index.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { contains, type KeyRange } from "../mvcc/key-index.js";
+import { contains, type KeyRange } from "../mvcc/key-range.js";
 import { IntervalTree } from "./interval-tree.js";
 
 const name = (range: KeyRange): string => `${range.start}:${range.end ?? "∞"}`;

@@ -5,10 +5,11 @@
  * older changes, a watcher of only a few keys reads the history of those keys by itself. Other
  * watchers read all changes in cohorts. A watcher with a full sink waits until the sink has room.
  */
-import { isSingleKey, type KeyRange } from "../mvcc/key-index.js";
+import { isSingleKey, type KeyRange } from "../mvcc/key-range.js";
 import type { Change } from "../mvcc/change.js";
 import { changesOfKeys } from "../mvcc/changes-of-keys.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { AFTER_ALL } from "../mvcc/revision.js";
 import { changesFor, Cohort, type CohortServices } from "./cohort.js";
 import { EventBlock } from "./event-block.js";
 import { bytesOf, type RecentChanges } from "./recent-changes.js";
@@ -137,8 +138,9 @@ export class UnsyncedWatchers {
   #hasFewKeys(range: KeyRange): boolean {
     if (isSingleKey(range)) return true;
     const { store, limits } = this.#dependencies;
+    if (!store.isReadable) return false;
     let count = 0;
-    store.index.forEach(range, () => ++count > limits.aloneKeys);
+    store.index.forEach(range, AFTER_ALL, () => ++count > limits.aloneKeys);
     return count <= limits.aloneKeys;
   }
 

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
-import { contains } from "../mvcc/key-index.js";
+import { contains } from "../mvcc/key-range.js";
 import { WatchIndex } from "./watch-index.js";
 import { Watcher, type WatchSink } from "./watcher.js";
 

@@ -4,7 +4,7 @@
  * only once.
  */
 import type { Change } from "../mvcc/change.js";
-import { isSingleKey, type KeyRange } from "../mvcc/key-index.js";
+import { isSingleKey, type KeyRange } from "../mvcc/key-range.js";
 import { IntervalTree } from "./interval-tree.js";
 import type { Watcher } from "./watcher.js";
 

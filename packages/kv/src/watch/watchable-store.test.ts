@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import { EventType } from "../gen/kv.js";
 import type { Event } from "../gen/kv.js";
 import { DeleteRangeRequest, PutRequest, TxnRequest, WatchResponse } from "../gen/rpc.js";
-import { contains } from "../mvcc/key-index.js";
+import { contains } from "../mvcc/key-range.js";
 import { StateFixture } from "../testing/state-fixture.js";
 import type { EventBlock } from "./event-block.js";
 import { Watcher, type WatcherOptions, type WatchSink } from "./watcher.js";

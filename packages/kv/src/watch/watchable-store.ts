@@ -26,6 +26,8 @@ import type { Watcher, WatchSink } from "./watcher.js";
 import { DEFAULT_WATCH_LIMITS, type WatchLimits } from "./watch-limits.js";
 
 export interface WatchableStoreOptions {
+  /** Shapes the tree of watched ranges. Clients must not know it. Default: 0. */
+  readonly seed?: number | undefined;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly limits?: WatchLimits;
 }
@@ -56,13 +58,16 @@ export class WatchableStore {
     return this.#clock.monotonicMs() >= this.#turnEndMs;
   };
 
-  constructor(store: MvccStore, { clock, limits = DEFAULT_WATCH_LIMITS }: WatchableStoreOptions) {
+  constructor(
+    store: MvccStore,
+    { clock, seed = 0, limits = DEFAULT_WATCH_LIMITS }: WatchableStoreOptions,
+  ) {
     this.#store = store;
     this.#clock = clock;
     this.#limits = limits;
     this.#recent = new RecentChanges(limits.recentBytes);
     const cohorts: CohortServices = {
-      seed: store.index.hashSeed,
+      seed,
       previous: (change) => store.previousKvBytes(change),
       offer: (watcher, block) => this.#offer(watcher, block),
       onRefused: (watcher) => this.#unsynced.stall(watcher),

@@ -1,5 +1,5 @@
 /** A single watch: its options, its progress, and the sink for its events. */
-import type { KeyRange } from "../mvcc/key-index.js";
+import type { KeyRange } from "../mvcc/key-range.js";
 import type { Cohort } from "./cohort.js";
 import type { EventBlock } from "./event-block.js";
 import type { WatchGroup } from "./watch-index.js";

@@ -79,7 +79,9 @@ export class RebuiltStates {
     const digests = state.digests();
     const known = this.#byIndex.get(state.index);
     if (!known) return void this.#byIndex.set(state.index, { who, digests });
-    const parts = Object.keys(digests).filter((part) => digests[part] !== known.digests[part]);
+    const parts = Object.keys(digests).filter(
+      (part) => part in known.digests && digests[part] !== known.digests[part],
+    );
     if (parts.length === 0) return undefined;
     const text = `At index ${state.index}, the ${parts.join(" and ")} of ${who} differ from those of ${known.who}`;
     return { guarantee: "rebuilt-as-served", text };

@@ -7,6 +7,7 @@ import type {
   DatabaseIterator,
   Databases,
   DatabaseSnapshot,
+  KeyBounds,
 } from "@sagong/kv/parts";
 import type { DiskArea, DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DURATIONS } from "./disk-operations.js";
@@ -164,8 +165,8 @@ class OpenDatabase implements Database {
     };
   }
 
-  iterator(): DatabaseIterator {
-    return this.#iterate(this.#sortedPairs());
+  iterator(bounds?: KeyBounds): DatabaseIterator {
+    return this.#iterate(this.#sortedPairs(), bounds);
   }
 
   snapshot(): DatabaseSnapshot {
@@ -173,7 +174,7 @@ class OpenDatabase implements Database {
     const index = new Map(pairs);
     return {
       getSync: (key) => index.get(keyToString(key)),
-      iterator: () => this.#iterate(pairs),
+      iterator: (bounds) => this.#iterate(pairs, bounds),
       close: async () => {},
     };
   }
@@ -258,7 +259,12 @@ class OpenDatabase implements Database {
     return [...this.#database.pairs()].toSorted(([a], [b]) => compareText(a, b));
   }
 
-  #iterate(pairs: readonly (readonly [string, Uint8Array])[]): DatabaseIterator {
+  #iterate(
+    all: readonly (readonly [string, Uint8Array])[],
+    { gte, lt }: KeyBounds = {},
+  ): DatabaseIterator {
+    const [from, to] = [gte ? keyToString(gte) : "", lt && keyToString(lt)];
+    const pairs = all.filter(([name]) => name >= from && (to === undefined || name < to));
     let at = 0;
     const next = (size: number): [Uint8Array, Uint8Array][] => {
       this.#checkReads();

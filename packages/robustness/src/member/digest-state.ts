@@ -3,7 +3,13 @@
  * cleanup runs at its own pace on every member.
  */
 import { decodeUtf8 } from "@sagong/base";
-import { lastEntryWithData, type OpenState, type RunningMember } from "@sagong/kv/parts";
+import {
+  BackendError,
+  isDamage,
+  lastEntryWithData,
+  type OpenState,
+  type RunningMember,
+} from "@sagong/kv/parts";
 import type { ServedState } from "../check/rebuilt-states.js";
 import { Digest } from "../trace/digest.js";
 import type { AppliedDigest } from "./simulated-member.js";
@@ -21,7 +27,6 @@ export function digestFullState(state: OpenState): AppliedDigest | undefined {
   let step = steps.next();
   while (!step.done) step = steps.next();
   digest.addUint32(step.value.hash);
-  digest.number(store.index.size);
   for (const part of Object.values(digestServedState(state))) digest.text(part);
   for (const { id, name, clientUrls } of membership.list()) {
     digest.text(`${id} ${name} ${clientUrls.join(" ")}`);
@@ -43,9 +48,15 @@ export function servedStateOf({ state, raft }: RunningMember): ServedState | und
   };
 }
 
-/** Reads nothing from the disk, so it also works during disk faults. */
 function digestServedState(state: OpenState): Record<string, string> {
-  return { keys: digestKeys(state), leases: digestLeases(state), users: digestUsers(state) };
+  const inMemory = { leases: digestLeases(state), users: digestUsers(state) };
+  try {
+    return { keys: digestKeys(state), ...inMemory };
+  } catch (error) {
+    // The keys are on disk. During a disk fault, only the other parts are compared.
+    if (error instanceof BackendError || isDamage(error)) return inMemory;
+    throw error;
+  }
 }
 
 /**
@@ -58,14 +69,14 @@ function digestKeys({ store }: OpenState): string {
   digest.number(store.revision);
   digest.number(store.compactRevision);
   digest.number(store.index.countLive(all));
-  store.index.forEach(all, (key, history) => {
-    if (history.isDeleted) return;
+  store.forEachAt(all, store.revision, ({ key, created, version, main, sub }) => {
+    const found = store.index.find(key);
     digest.text(key);
-    digest.addUint32(store.index.get(key) === history ? 1 : 0);
-    digest.number(history.created);
-    digest.number(history.version);
-    digest.number(history.modified);
-    digest.number(history.subAt(history.count - 1));
+    digest.addUint32(found?.main === main && found.sub === sub ? 1 : 0);
+    digest.number(created);
+    digest.number(version);
+    digest.number(main);
+    digest.number(sub);
   });
   return digest.value();
 }

@@ -4,6 +4,7 @@
  */
 import { errorText, type Random, randomBelow, type Timer } from "@sagong/base";
 import { deriveIdentity } from "@sagong/kv/parts";
+import { randomLimits } from "@sagong/kv/testing";
 import type { IdleFollowerLimits, LogStorage, RaftStatus, RaftView } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
 import type { ServedState } from "../check/rebuilt-states.js";
@@ -140,6 +141,7 @@ export class Machine implements SimulatedMember {
       randomSeed: world.chance(`member ${name}`).nextUint32(),
       segmentBytes: SEGMENT_BYTES,
       heldBytesMax: randomBelow(world.chance(`held by ${name}`), HELD_BYTES_MAX),
+      storeLimits: randomLimits(world.chance(`limits of ${name}`)),
       idleFollowers: randomIdleFollowerLimits(world.chance(`sparing of ${name}`)),
       aroundLog: this.#options.aroundLog,
       onLogLine: () => this.#pauseIfLogBlocked(process),

@@ -19,6 +19,7 @@ import {
   hasIdentity,
   identityOf,
   type MemberIdentity,
+  type StoreLimits,
 } from "@sagong/kv/parts";
 import { type LogStorage, RpcTransport, type IdleFollowerLimits } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
@@ -41,6 +42,7 @@ export interface MemberProcessOptions {
   readonly randomSeed: number;
   readonly segmentBytes: number;
   readonly heldBytesMax: number;
+  readonly storeLimits: StoreLimits;
   /** If set, appends are delayed with these limits, and the member reports that no client uses it. */
   readonly idleFollowers: IdleFollowerLimits | undefined;
   readonly aroundLog: ((log: LogStorage) => LogStorage) | undefined;
@@ -91,7 +93,7 @@ export class MemberProcess {
 
   /** Resolves when the member serves. Rejects if it refuses to start. Never settles if it is killed. */
   async start(onFatal: () => void): Promise<void> {
-    const { config, randomSeed, segmentBytes, heldBytesMax } = this.#options;
+    const { config, randomSeed, segmentBytes, heldBytesMax, storeLimits } = this.#options;
     const { aroundLog, idleFollowers } = this.#options;
     const clock = this.#options.clock.of(this.gate);
     const logger = this.#logger;
@@ -134,6 +136,7 @@ export class MemberProcess {
       isServing: () => this.#fatal === undefined && !this.#isClosing,
       segmentBytes,
       heldBytesMax,
+      storeLimits,
       ...(idleFollowers ? { idleFollowers, isIdle: () => true } : {}),
       ...(aroundLog ? { aroundLog } : {}),
     });

@@ -193,9 +193,9 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/mvcc/mvcc-store.ts",
     edits: [
       {
-        find: "restoreState({ revision, compactRevision }) {\n        this.#revision = revision;",
+        find: "restoreState({ revision, compactRevision }, { data, isVerified }) {\n        this.#revision = revision;",
         replace:
-          "restoreState({ revision, compactRevision }) {\n        this.#revision = compactRevision > 0 ? compactRevision : revision;",
+          "restoreState({ revision, compactRevision }, { data, isVerified }) {\n        this.#revision = compactRevision > 0 ? compactRevision : revision;",
       },
     ],
     expects: ["linearizable", "members-equal", "no-crash", "members-equal-hash", "liveness"],
@@ -206,11 +206,11 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     class: "etcd #18089",
     mistake:
       "a compaction at the revision of a deletion removes it if the key was written again later",
-    file: "packages/kv/src/mvcc/key-history.ts",
+    file: "packages/kv/src/mvcc/clean-up.ts",
     edits: [
       {
-        find: "if (this.mainAt(at) === revision)",
-        replace: "if (this.mainAt(at) === revision && at + 1 === this.count)",
+        find: "if (head.version === 0 && main < target)",
+        replace: "if (head.version === 0 && (main < target || index.find(key).main > main))",
       },
     ],
     expects: ["watch-reliable", "watch-resumable", "members-equal-hash"],
@@ -230,11 +230,11 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     name: "compaction-drops-its-own-delete",
     class: "etcd #19179",
     mistake: "a compaction at the revision of a deletion removes it if the key stays deleted",
-    file: "packages/kv/src/mvcc/key-history.ts",
+    file: "packages/kv/src/mvcc/clean-up.ts",
     edits: [
       {
-        find: "if (this.mainAt(at) === revision)",
-        replace: "if (this.mainAt(at) === revision && at + 1 < this.count)",
+        find: "if (head.version === 0 && main < target)",
+        replace: "if (head.version === 0 && (main < target || index.find(key).main === main))",
       },
     ],
     expects: ["watch-reliable", "watch-resumable", "members-equal-hash"],

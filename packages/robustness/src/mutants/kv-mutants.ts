@@ -176,13 +176,8 @@ export const KV_MUTANTS: readonly Mutant[] = [
     name: "compaction-takes-one-too-many",
     class: "own: off by one",
     mistake: "a compaction also deletes the versions that are current at its revision",
-    file: `${KV}/mvcc/key-history.ts`,
-    edits: [
-      {
-        find: "keepFrom(revision) {\n        const at = this.positionAt(revision);",
-        replace: "keepFrom(revision) {\n        const at = this.positionAt(revision + 1);",
-      },
-    ],
+    file: `${KV}/mvcc/clean-up.ts`,
+    edits: [{ find: "if (main > target)", replace: "if (main > target + 1)" }],
     expects: ["linearizable", "watch-reliable", "watch-prev-kv", "members-equal-hash"],
     hints: { seed: 6 },
   },
@@ -205,27 +200,21 @@ export const KV_MUTANTS: readonly Mutant[] = [
     class: "own: hash",
     mistake: "the hash includes compacted versions that are not removed yet",
     file: `${KV}/mvcc/kept-versions.ts`,
-    edits: [{ find: "return at >= history.keepFrom(compactRevision);", replace: "return true;" }],
+    edits: [
+      {
+        find: "return kept !== undefined && compareRevisions(kept, revision) === 0;",
+        replace: "return true;",
+      },
+    ],
     expects: ["members-equal-hash"],
     hints: { seed: 6, members: 3, faults: ["crash-in-compaction"] },
   },
   {
-    name: "unwritten-block-evicted",
+    name: "first-waiting-block-not-found",
     class: "own: cache",
-    mistake: "the cache evicts a block that was not written yet",
+    mistake: "a version is searched only in the last block that was not written yet",
     file: `${KV}/mvcc/version-log.ts`,
-    edits: [
-      {
-        find: "const leaving = this.#pending.slice(0, count);",
-        replace: "const leaving = this.#pending.splice(0, count);",
-      },
-      { find: "        this.#pending.splice(0, count);\n", replace: "" },
-      {
-        find: "this.smallBlocks++;\n        }",
-        replace: "this.smallBlocks++;\n            this.#count(entry);\n        }",
-      },
-      { find: "for (const entry of leaving)\n            this.#count(entry);", replace: "" },
-    ],
+    edits: [{ find: "this.#pending[count - 1]?.block", replace: "this.#pending.at(-1)?.block" }],
     expects: ["no-crash", "liveness"],
     hints: { members: 1, safetyMs: 11_000, schedule: LARGE_BLOCKS_AT_ONCE, profile: CONTENDED },
   },
@@ -247,13 +236,8 @@ export const KV_MUTANTS: readonly Mutant[] = [
     name: "restart-orders-by-main-revision",
     class: "own: rebuild",
     mistake: "a restart takes a transaction's first change of a key for its last one",
-    file: `${KV}/mvcc/key-history.ts`,
-    edits: [
-      {
-        find: "if (main < this.#main || (main === this.#main && sub < unsigned(this.#sub)))",
-        replace: "if (main <= this.#main)",
-      },
-    ],
+    file: `${KV}/mvcc/open-store.ts`,
+    edits: [{ find: "last = main;", replace: "if (main === last) return;\n last = main;" }],
     expects: ["rebuilt-as-served", "linearizable"],
     hints: { faults: ["process"] },
   },

@@ -114,8 +114,8 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     file: `${KV}/mvcc/open-store.ts`,
     edits: [
       {
-        find: "head.version === 0 ? 0n : head.lease",
-        replace: "0n",
+        find: "this.#lessor.attach(key, lease);",
+        replace: ";",
       },
     ],
     expects: [

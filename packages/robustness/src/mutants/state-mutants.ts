@@ -6,27 +6,54 @@ const IN_ONE_STATE = { simulation: "state", expects: ["rebuilt-as-served"] } as 
 
 export const STATE_MUTANTS: readonly Mutant[] = [
   {
-    name: "growing-table-drops-keys",
-    class: "own: rebuild",
-    mistake: "a key is forgotten if it finds no slot when its hash table grows",
-    file: `${MVCC}/key-table.ts`,
-    edits: [
-      {
-        find: "if (history)\n                this.#place(table, history);",
-        replace: "if (history) takeSlot(table.slots, history);",
-      },
-    ],
+    name: "filter-misses-a-continued-key",
+    class: "own: index",
+    mistake: "a key whose history continues in the next branch is missing in that branch's filter",
+    file: `${MVCC}/keys/run-writer.ts`,
+    edits: [{ find: "if (isNewKey || this.#hashes.length === 0)", replace: "if (isNewKey)" }],
     ...IN_ONE_STATE,
-    hints: { seed: 8 },
+    hints: {},
+  },
+  {
+    name: "merge-drops-a-hiding-deletion",
+    class: "own: index",
+    mistake: "a merge drops a deletion although an older run still has the key",
+    file: `${MVCC}/keys/run-merge.ts`,
+    edits: [{ find: "held.version === 0 && !held.existedBefore", replace: "held.version === 0" }],
+    ...IN_ONE_STATE,
+    hints: {},
+  },
+  {
+    name: "merge-miscounts-keys",
+    class: "own: index",
+    mistake: "a key is no longer counted after a merge has dropped the change that created it",
+    file: `${MVCC}/keys/run-merge.ts`,
+    edits: [{ find: "if (existedBefore !== next.existedBefore)", replace: "if (false)" }],
+    ...IN_ONE_STATE,
+    hints: {},
   },
   {
     name: "compaction-splits-its-own-revision",
     class: "own: rebuild",
     mistake:
       "a compaction keeps only the last change of a key in the revision at which it compacts",
-    file: `${MVCC}/key-history.ts`,
-    edits: [{ find: "return this.positionAt(revision - 1) + 1;", replace: "return at;" }],
+    file: `${MVCC}/clean-up.ts`,
+    edits: [{ find: "previous && previous.main < target", replace: "previous" }],
     ...IN_ONE_STATE,
-    hints: { seed: 19 },
+    hints: {},
+  },
+  {
+    name: "compaction-skips-the-last-one",
+    class: "own: compaction",
+    mistake: "a compaction does not visit the revision of the previous one, and so leaves garbage",
+    file: `${MVCC}/clean-up.ts`,
+    edits: [
+      {
+        find: "main: this.cleanedRevision, sub: 0",
+        replace: "main: this.cleanedRevision + 1, sub: 0",
+      },
+    ],
+    ...IN_ONE_STATE,
+    hints: {},
   },
 ];

@@ -226,7 +226,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       {
         find: "this.#hasWritten = true;",
         replace:
-          "this.#hasWritten = true;\n        if (this.#census) await this.#files.removeDead(this.#census.live);",
+          "this.#hasWritten = true;\n        if (!this.#uncounted) await this.#files.removeDead(this.#live);",
       },
     ],
     expects: ["no-crash", "liveness"],
@@ -245,8 +245,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: "missing-blocks-not-noticed",
     class: "own: disk",
     mistake: "a database that has lost versions below the compacted revision is accepted",
-    file: "packages/kv/src/mvcc/open-store.ts",
-    edits: [{ find: "this.#blocksSum === undefined || this.#blocksSum === sum", replace: "true" }],
+    file: "packages/kv/src/mvcc/index-builder.ts",
+    edits: [{ find: "this.#expected && this.#expected.sum !== check.sum", replace: "false" }],
     expects: ["watch-true", "linearizable", "members-equal-hash", "no-acknowledged-write-lost"],
     hints: {
       members: 3,
@@ -266,7 +266,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         find: "this.#backend.put(blockKey(main, sub, KIND_DEAD), list);",
         replace: "",
       },
-      { find: "this.#log.check.change(by);", replace: "" },
     ],
     expects: ["members-equal", "members-equal-hash", "linearizable", "no-crash"],
     hints: { faults: ["crash-in-compaction", "kill-all", "overload"] },

@@ -76,8 +76,8 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     file: `${KV}/mvcc/mvcc-store.ts`,
     edits: [
       {
-        find: "const at = history ? history.positionAt(revision - 1) : -1;",
-        replace: "const at = history ? history.positionAt(revision) : -1;",
+        find: "findExisting(key, endOf(revision - 1))",
+        replace: "findExisting(key, endOf(revision))",
       },
     ],
     expects: ["watch-prev-kv"],

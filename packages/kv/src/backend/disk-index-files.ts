@@ -1,0 +1,214 @@
+/**
+ * The files of the key index, beside LevelDB's own files. Appended bytes wait in memory until the
+ * backend's next write, and can be read from there.
+ *
+ *     append ─▶ waiting ──write──▶ in the file ──seal, write──▶ synced ──remove, synced batch──▶ gone
+ *
+ * X1 a sealed file and its name are on disk before the batch that refers to it is written.
+ * X2 a file is removed only after the batch that stops referring to it has been synced.
+ * X3 no file is removed while a snapshot reads it.
+ */
+import { errorText } from "@sagong/base";
+import type { IndexFiles, Pair } from "../mvcc/backend.js";
+import { BackendError } from "./backend-error.js";
+import type { DatabaseFile, DatabaseFiles } from "./databases.js";
+import { PART_BYTES, toFileParts } from "./index-file-parts.js";
+
+const NAME = /^\d{16}\.keys$/;
+/** A long file is synced while it grows, so that its last sync is short. */
+const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
+const SNAPSHOT_READ_BYTES = 64 * PART_BYTES;
+
+interface IndexFile {
+  readonly number: number;
+  /** Undefined until the first write. */
+  handle: DatabaseFile | undefined;
+  /** The chunks after the first `writtenBytes` of the file. */
+  readonly waiting: Uint8Array[];
+  writtenBytes: number;
+  syncedBytes: number;
+  sizeBytes: number;
+  state: "growing" | "sealed" | "synced";
+  /** "ordered" means that the batch without this file is on its way to the database. */
+  removal: "none" | "wanted" | "ordered" | "safe";
+  pins: number;
+}
+
+export class DiskIndexFiles implements IndexFiles {
+  readonly #folder: DatabaseFiles;
+  readonly #files = new Map<number, IndexFile>();
+  /** Size of the chunks that are only in memory. */
+  waitingBytes = 0;
+
+  private constructor(folder: DatabaseFiles) {
+    this.#folder = folder;
+  }
+
+  static async open(folder: DatabaseFiles): Promise<DiskIndexFiles> {
+    const files = new DiskIndexFiles(folder);
+    try {
+      for (const name of await folder.list()) {
+        if (NAME.test(name)) files.#add(Number.parseInt(name, 10), await folder.open(name));
+      }
+    } catch (error) {
+      await files.close();
+      throw error;
+    }
+    return files;
+  }
+
+  #add(number: number, handle?: DatabaseFile): IndexFile {
+    const sizeBytes = handle?.sizeBytes ?? 0;
+    const sizes = { sizeBytes, writtenBytes: sizeBytes, syncedBytes: sizeBytes };
+    const state = handle ? "synced" : "growing";
+    const file: IndexFile = {
+      number,
+      handle,
+      waiting: [],
+      ...sizes,
+      state,
+      removal: "none",
+      pins: 0,
+    };
+    this.#files.set(number, file);
+    return file;
+  }
+
+  list(): readonly number[] {
+    return [...this.#files.keys()];
+  }
+
+  sizeOf(number: number): number {
+    return this.#files.get(number)?.sizeBytes ?? 0;
+  }
+
+  get sizeBytes(): number {
+    return [...this.#files.values()].reduce((sum, file) => sum + file.writtenBytes, 0);
+  }
+
+  append(number: number, bytes: Uint8Array): void {
+    const file = this.#files.get(number) ?? this.#add(number);
+    file.waiting.push(bytes);
+    file.sizeBytes += bytes.length;
+    this.waitingBytes += bytes.length;
+  }
+
+  seal(number: number): void {
+    const file = this.#files.get(number);
+    if (file?.state === "growing") file.state = "sealed";
+  }
+
+  remove(number: number): void {
+    const file = this.#files.get(number);
+    if (file?.removal === "none") file.removal = "wanted";
+  }
+
+  /** Returns fewer bytes if the file is too short. Throws `BackendError` if it cannot be read. */
+  read(number: number, { offset, length }: { offset: number; length: number }): Uint8Array {
+    const file = this.#files.get(number);
+    if (!file)
+      throw new BackendError(`index file ${nameOf(number)} is missing`, { isDamage: true });
+    if (file.handle && offset < file.writtenBytes) {
+      const bytes = new Uint8Array(length);
+      try {
+        const count = file.handle.readSync(bytes, offset);
+        return count === length ? bytes : bytes.subarray(0, count);
+      } catch (error) {
+        const why = `Cannot read index file ${nameOf(number)}: ${errorText(error)}`;
+        throw new BackendError(why, { cause: error });
+      }
+    }
+    let at = offset - file.writtenBytes;
+    for (const chunk of file.waiting) {
+      // A copy, because a cached page must not keep its whole chunk in memory.
+      if (at < chunk.length) return new Uint8Array(chunk.subarray(at, at + length));
+      at -= chunk.length;
+    }
+    return new Uint8Array(0);
+  }
+
+  // ── Writing: one call at a time ──────────────────────────────────────────────────────────────
+
+  get hasWork(): boolean {
+    if (this.waitingBytes > 0) return true;
+    for (const { state, removal } of this.#files.values()) {
+      if (state === "sealed" || removal === "wanted") return true;
+    }
+    return false;
+  }
+
+  /** Whether a file waits for the next synced batch (X2). */
+  get wantsSync(): boolean {
+    return [...this.#files.values()].some(({ removal }) => removal === "ordered");
+  }
+
+  /** Writes what has happened so far. Call it in the turn in which the next batch is closed. */
+  async write(): Promise<void> {
+    const work = [...this.#files.values()].map((file) => {
+      if (file.removal === "wanted") file.removal = "ordered";
+      return { file, chunks: [...file.waiting], isSealed: file.state === "sealed" };
+    });
+    for (const { file, chunks, isSealed } of work) {
+      if (chunks.length > 0) await this.#writeChunks(file, chunks);
+      if (!isSealed && file.writtenBytes - file.syncedBytes < UNSYNCED_BYTES_MAX) continue;
+      await file.handle?.sync();
+      file.syncedBytes = file.writtenBytes;
+    }
+    const sealed = work.filter(({ isSealed }) => isSealed);
+    if (sealed.length > 0) await this.#folder.syncNames();
+    for (const { file } of sealed) file.state = "synced";
+  }
+
+  async #writeChunks(file: IndexFile, chunks: readonly Uint8Array[]): Promise<void> {
+    file.handle ??= await this.#folder.create(nameOf(file.number), { isReadSoon: true });
+    await file.handle.write(chunks, file.writtenBytes);
+    for (const { length } of file.waiting.splice(0, chunks.length)) {
+      file.writtenBytes += length;
+      this.waitingBytes -= length;
+    }
+  }
+
+  /** Call it after a synced batch. */
+  async removeObsolete(): Promise<void> {
+    for (const file of this.#files.values()) {
+      if (file.removal === "ordered") file.removal = "safe";
+      if (file.removal !== "safe" || file.pins > 0) continue;
+      this.#files.delete(file.number);
+      await file.handle?.close();
+      await this.#folder.remove(nameOf(file.number));
+    }
+  }
+
+  /** Keeps all files that LevelDB may refer to now, until the snapshot is closed. */
+  openSnapshot(): { readonly pairs: AsyncIterable<readonly Pair[]>; close(): void } {
+    const files = [...this.#files.values()]
+      .filter(({ state, removal }) => state === "synced" && removal !== "safe")
+      .toSorted((a, b) => a.number - b.number);
+    for (const file of files) file.pins++;
+    return {
+      pairs: readParts(files),
+      close: () => {
+        for (const file of files.splice(0)) file.pins--;
+      },
+    };
+  }
+
+  async close(): Promise<void> {
+    for (const { handle } of this.#files.values()) await handle?.close();
+    this.#files.clear();
+  }
+}
+
+async function* readParts(files: readonly IndexFile[]): AsyncGenerator<readonly Pair[]> {
+  for (const { number, handle, sizeBytes } of files) {
+    for (let offset = 0; handle && offset < sizeBytes; offset += SNAPSHOT_READ_BYTES) {
+      const bytes = new Uint8Array(Math.min(SNAPSHOT_READ_BYTES, sizeBytes - offset));
+      const count = await handle.read([bytes], offset);
+      yield toFileParts(number, offset, bytes.subarray(0, count));
+    }
+  }
+}
+
+function nameOf(number: number): string {
+  return `${String(number).padStart(16, "0")}.keys`;
+}

@@ -1,0 +1,119 @@
+/**
+ * Removes the versions that a compaction has superseded. It walks only the revisions since the last
+ * compaction. Each version there supersedes the previous one of its key, and a deletion also
+ * supersedes itself. So the cost depends on what has changed, and not on the size of the store.
+ *
+ *     walk and mark ─▶ sweep the blocks ─▶ record the cleaned revision ─▶ walk on
+ *
+ * A compaction keeps all changes from its revision on, so that a watch that begins there reports
+ * each of them (etcd issues 18089 and 19179). If a key did not change in that revision, the
+ * compaction also keeps the put that is current there.
+ */
+import type { Backend } from "./backend.js";
+import { toBinaryString } from "./binary-string.js";
+import { BlockCleaner } from "./block-cleaner.js";
+import type { BlockEntry } from "./directory-page.js";
+import { compareRevisions, endOf, type Revision } from "./revision.js";
+import type { StoredData } from "./stored-data.js";
+import { VersionHead } from "./version-bytes.js";
+
+interface Walk {
+  /** The revision of the compaction. */
+  readonly target: number;
+  /** All earlier versions have been visited. Undefined at the end of the walk. */
+  next: Revision | undefined;
+}
+
+/** Cost of a block that need not be read, relative to a version. */
+const SKIP_COST = 0.5;
+
+export class CleanUp {
+  readonly #data: StoredData;
+  readonly #backend: Backend;
+  readonly #cleaner: BlockCleaner;
+  #walk: Walk | undefined;
+
+  constructor(data: StoredData, backend: Backend) {
+    this.#data = data;
+    this.#backend = backend;
+    this.#cleaner = new BlockCleaner(data.log, backend);
+  }
+
+  /** Versions that a compaction at this revision supersedes take no space in the blocks. */
+  get cleanedRevision(): number {
+    return this.#data.index.runSet.cleanedRevision;
+  }
+
+  get hasSmallBlocks(): boolean {
+    return this.#cleaner.isSweeping || this.#cleaner.wantsMerge;
+  }
+
+  /**
+   * Does about as much work as copying `versionsMax` versions. Returns the number of removed
+   * versions. All versions must be committed, and no reader may need a revision before the compacted one.
+   */
+  step(
+    versionsMax: number,
+    state: { readonly revision: number; readonly compactRevision: number },
+  ): number {
+    const cleaner = this.#cleaner;
+    if (!cleaner.isSweeping && !this.#walk && this.cleanedRevision < state.compactRevision) {
+      this.#beginWalk(state);
+    }
+    const walk = this.#walk;
+    if (walk?.next && !cleaner.isSweeping && !cleaner.isFull) {
+      this.#continueWalk(walk, versionsMax);
+      return 0;
+    }
+    if (!cleaner.sweep(versionsMax)) return 0;
+    const removed = cleaner.removedVersions;
+    cleaner.removedVersions = 0;
+    if (!walk) return removed;
+    this.#data.index.runSet.markCleaned(walk.next ? walk.next.main - 1 : walk.target, removed);
+    if (!walk.next) this.#walk = undefined;
+    return removed;
+  }
+
+  #beginWalk({ revision, compactRevision }: { revision: number; compactRevision: number }): void {
+    // A start reads the revisions after the last checkpoint from the blocks, so those must stay whole.
+    if (this.#data.indexedRevision < compactRevision) this.#data.checkpoint(revision);
+    // The blocks need their own batch: if a sweep fails, the applied mark may still be written, and
+    // the mark depends on those blocks.
+    this.#data.log.flushToBackend();
+    this.#backend.commit();
+    this.#walk = { target: compactRevision, next: { main: this.cleanedRevision, sub: 0 } };
+  }
+
+  #continueWalk(walk: Walk, versionsMax: number): void {
+    const { directory } = this.#data.log;
+    for (let cost = 0; walk.next && cost < versionsMax;) {
+      const from = walk.next;
+      const entry = directory.find(from) ?? directory.after(from);
+      const isDue = entry?.supersedes === true && entry.first.main <= walk.target;
+      if (isDue) this.#markSuperseded(entry, from, walk.target);
+      cost += isDue ? entry.count : SKIP_COST;
+      const next = entry && directory.after(entry.first)?.first;
+      walk.next = next && next.main <= walk.target ? next : undefined;
+    }
+  }
+
+  #markSuperseded(entry: BlockEntry, from: Revision, target: number): void {
+    const { log, index } = this.#data;
+    const block = log.heldBlock(entry) ?? log.read(entry);
+    const head = new VersionHead(block.bytes);
+    for (let i = 0; i < block.count; i++) {
+      const revision = block.revisionAt(i);
+      const { main, sub } = revision;
+      if (main > target) return;
+      if (compareRevisions(revision, from) < 0) continue;
+      block.check(i);
+      head.read(block.startAt(i), block.endAt(i));
+      // The previous change of a created key is a deletion, which supersedes itself.
+      if (head.version === 1) continue;
+      const key = toBinaryString(block.bytes, head.keyStart, head.keyEnd);
+      const previous = index.find(key, sub > 0 ? { main, sub: sub - 1 } : endOf(main - 1));
+      if (previous && previous.main < target) this.#cleaner.markDead(previous);
+      if (head.version === 0 && main < target) this.#cleaner.markDead(revision);
+    }
+  }
+}

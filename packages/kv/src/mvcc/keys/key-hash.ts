@@ -1,0 +1,34 @@
+/** Hashes keys for the filters of the index. The filters are stored, so the hash must never change. */
+
+const PRIME = 0x01000193; // The prime of FNV.
+
+/**
+ * The result is a small integer,
+ * so it needs no object of its own. Four independent chains are faster than one, because each
+ * multiplication must wait for the previous one in its chain.
+ */
+export function hashOfText(key: string): number {
+  const { length } = key;
+  let a = length;
+  let b = 1;
+  let c = 2;
+  let d = 3;
+  let i = 0;
+  for (const end = length - 3; i < end; i += 4) {
+    a = Math.imul(a ^ key.charCodeAt(i), PRIME);
+    b = Math.imul(b ^ key.charCodeAt(i + 1), PRIME);
+    c = Math.imul(c ^ key.charCodeAt(i + 2), PRIME);
+    d = Math.imul(d ^ key.charCodeAt(i + 3), PRIME);
+  }
+  for (; i < length; i++) a = Math.imul(a ^ key.charCodeAt(i), PRIME);
+  return combineHashes(a, b, c, d);
+}
+
+// oxlint-disable-next-line max-params -- four numbers that have no names
+function combineHashes(a: number, b: number, c: number, d: number): number {
+  let hash = Math.imul(a ^ (b >>> 15), 0x2c1b3c6d) ^ Math.imul(c ^ (d >>> 13), 0x297a2d39);
+  // Spreads the last characters over all bits.
+  hash = Math.imul(hash ^ (hash >>> 15) ^ d, 0x2c1b3c6d) ^ b;
+  hash = Math.imul(hash ^ (hash >>> 13), 0x297a2d39);
+  return (hash ^ (hash >>> 16)) >>> 1;
+}

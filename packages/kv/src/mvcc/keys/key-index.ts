@@ -1,0 +1,195 @@
+/**
+ * All changes of all keys, sorted by key and revision. Recent changes are in memory. Older ones are
+ * in runs on disk, which are read through a cache of fixed size (docs/decisions/0030).
+ *
+ *     add ─▶ recent keys ──checkpoint──▶ new run ──merges──▶ larger runs
+ *
+ * I1 each source holds the changes of one period, and the periods do not overlap. So the newest
+ *    source that knows a key has its latest change.
+ * I2 a lookup is right for every revision from the cleaned one on. Merges drop older entries.
+ */
+import type { IndexFiles } from "../backend.js";
+import { isSingleKey, type KeyRange } from "../key-range.js";
+import { AFTER_ALL, BEFORE_ALL, compareRevisions, endOf, type Revision } from "../revision.js";
+import type { StoreLimits } from "../store-limits.js";
+import { CursorQueue } from "./cursor-queue.js";
+import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.js";
+import { hashOfText } from "./key-hash.js";
+import { RecentKeys } from "./recent-keys.js";
+import { RunSet } from "./run-set.js";
+
+/** Gets a key and its last change, which is undefined if the key came later. Returns true to stop. */
+export type KeyVisitor = (key: string, entry: IndexEntry | undefined) => boolean | void;
+
+/** A cursor skips the rest of a longer history by a search. */
+const STEPPED_ENTRIES_MAX = 32;
+/** A checkpoint is also due if the recent keys are this long together. */
+const RECENT_KEY_BYTES_MAX = 2 * 1024 * 1024;
+
+export class KeyIndex {
+  readonly runSet: RunSet;
+  readonly #limits: StoreLimits;
+  #recent = new RecentKeys();
+  /** The last lookup in the runs, because a request often asks for the same key several times. */
+  #lastKey: string | undefined;
+  #lastEntry: IndexEntry | undefined;
+
+  constructor(files: IndexFiles, limits: StoreLimits) {
+    this.runSet = new RunSet(files, limits);
+    this.#limits = limits;
+  }
+
+  // ── Writing ──────────────────────────────────────────────────────────────────────────────────
+
+  /** The entry must be later than all others. */
+  add(entry: IndexEntry): void {
+    this.#recent.add(entry);
+  }
+
+  get wantsCheckpoint(): boolean {
+    const { size, keyBytes } = this.#recent;
+    return size >= this.#limits.recentChangesMax || keyBytes >= RECENT_KEY_BYTES_MAX;
+  }
+
+  /** Moves the recent changes into a run. */
+  checkpoint(): void {
+    this.runSet.add(this.#recent);
+    this.#recent = new RecentKeys();
+    this.#lastKey = undefined;
+  }
+
+  // ── Single keys ──────────────────────────────────────────────────────────────────────────────
+
+  /** Returns the key's last change up to a revision. The change may be a deletion. */
+  find(key: string, upTo: Revision = AFTER_ALL): IndexEntry | undefined {
+    const recent = this.#recent.find(key, upTo);
+    if (recent) return recent;
+    if (upTo.main < this.#recent.firstRevision - 1 || upTo.sub !== Infinity) {
+      return this.#findInRuns(key, upTo);
+    }
+    if (key !== this.#lastKey) {
+      this.#lastEntry = this.#findInRuns(key, AFTER_ALL);
+      this.#lastKey = key;
+    }
+    const latest = this.#lastEntry;
+    return !latest || latest.main <= upTo.main ? latest : this.#findInRuns(key, upTo);
+  }
+
+  /** Like `find`, but returns undefined if the key did not exist then. */
+  findExisting(key: string, upTo: Revision = AFTER_ALL): IndexEntry | undefined {
+    const entry = this.find(key, upTo);
+    return entry?.version === 0 ? undefined : entry;
+  }
+
+  #findInRuns(key: string, upTo: Revision): IndexEntry | undefined {
+    const { runs } = this.runSet;
+    if (runs.length === 0) return undefined;
+    const hash = hashOfText(key);
+    for (let i = runs.length - 1; i >= 0; i--) {
+      const run = runs[i] as EntrySource; // The index is in range.
+      const entry = run.firstRevision <= upTo.main ? run.find(key, upTo, hash) : undefined;
+      if (entry) return entry;
+    }
+    return undefined;
+  }
+
+  /** Returns the first change of a key in one revision. */
+  firstChangeIn(key: string, main: number): IndexEntry | undefined {
+    let first: IndexEntry | undefined;
+    for (let entry = this.find(key, endOf(main)); entry?.main === main;) {
+      first = entry;
+      entry = entry.sub > 0 ? this.find(key, { main, sub: entry.sub - 1 }) : undefined;
+    }
+    return first;
+  }
+
+  /** Yields the key's changes after a revision, in order. The index must not change meanwhile. */
+  *changesAfter(key: string, after: Revision): Generator<IndexEntry, undefined> {
+    for (const source of this.#sources()) {
+      if (source.lastRevision < after.main) continue;
+      if (!source.find(key, AFTER_ALL, hashOfText(key))) continue;
+      const cursor = source.openCursor();
+      for (cursor.seekAfter(key, after); cursor.entry?.key === key; cursor.next()) {
+        yield cursor.entry;
+      }
+    }
+    return undefined;
+  }
+
+  /** Returns the keys that are attached to a lease. */
+  leasedKeys(): ReadonlyMap<string, bigint> {
+    const leases = new Map<string, bigint>();
+    for (const source of this.#sources()) {
+      for (const entry of source.leasedEntries()) {
+        const latest = this.find(entry.key);
+        if (latest && compareRevisions(latest, entry) === 0) leases.set(entry.key, entry.lease);
+      }
+    }
+    return leases;
+  }
+
+  // ── Ranges ───────────────────────────────────────────────────────────────────────────────────
+
+  /** Returns the number of existing keys in a range. Counting all keys reads nothing from the disk. */
+  countLive(range: KeyRange): number {
+    return this.totalsOf(range).keys;
+  }
+
+  totalsOf(range: KeyRange): KeyTotals {
+    const { start, end } = range;
+    const totals = { keys: 0, keyBytes: 0 };
+    if (end !== undefined && end <= start) return totals;
+    if (!isSingleKey(range)) {
+      for (const source of this.#sources()) source.addTotals(totals, start, end);
+      return totals;
+    }
+    return this.findExisting(start) ? { keys: 1, keyBytes: start.length } : totals;
+  }
+
+  /**
+   * Visits the keys of a range in order, including deleted keys that the index still holds. `visit`
+   * must not change the index.
+   */
+  forEach(range: KeyRange, upTo: Revision, visit: KeyVisitor): void {
+    const { start, end } = range;
+    if (isSingleKey(range)) {
+      const entry = this.find(start, upTo);
+      if (entry) visit(start, entry);
+      return;
+    }
+    const sources = this.#sources().filter(({ firstRevision }) => firstRevision <= upTo.main);
+    const cursors = sources.map((source) => source.openCursor());
+    for (const cursor of cursors) cursor.seekAfter(start, BEFORE_ALL);
+    const queue = new CursorQueue(cursors);
+    for (let key = queue.first?.entry?.key; key !== undefined; key = queue.first?.entry?.key) {
+      if (end !== undefined && key >= end) return;
+      let found: IndexEntry | undefined;
+      // The cursors of one key come in the order of their periods.
+      for (let cursor = queue.first; cursor?.entry?.key === key; cursor = queue.first) {
+        found = passKey(cursor, key, upTo) ?? found;
+        queue.reorder();
+      }
+      if (visit(key, found) === true) return;
+    }
+  }
+
+  /** From the oldest. */
+  #sources(): readonly EntrySource[] {
+    return [...this.runSet.runs, this.#recent];
+  }
+}
+
+/** Moves the cursor past a key. Returns the key's last entry up to a revision. */
+function passKey(cursor: EntryCursor, key: string, upTo: Revision): IndexEntry | undefined {
+  let found: IndexEntry | undefined;
+  for (let steps = 0; cursor.entry?.key === key; steps++) {
+    if (steps === STEPPED_ENTRIES_MAX) {
+      found = cursor.seekAfter(key, upTo);
+      cursor.seekAfter(key, AFTER_ALL);
+      break;
+    }
+    if (compareRevisions(cursor.entry, upTo) <= 0) found = cursor.entry;
+    cursor.next();
+  }
+  return found;
+}

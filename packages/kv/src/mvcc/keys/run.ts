@@ -1,0 +1,162 @@
+/** Reads a run: the sorted entries of one period, in an immutable file (run-writer.ts). */
+import { assertDefined } from "@sagong/base";
+import type { IndexRun } from "../../gen/store.js";
+import { BEFORE_ALL, type Revision } from "../revision.js";
+import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.js";
+import { mayContain } from "./key-filter.js";
+import { LeafReader } from "./leaf-reader.js";
+import { type Branch, type PagePointer, type RunPages, toPagePointer } from "./run-pages.js";
+
+/** Serves all searches that end within one call. */
+const SHARED_READER = new LeafReader();
+
+export class Run implements EntrySource {
+  readonly record: IndexRun;
+  readonly file: number;
+  readonly firstRevision: number;
+  readonly lastRevision: number;
+  readonly pages: RunPages;
+  readonly #rootPointer: PagePointer;
+  #root: Branch | undefined;
+
+  constructor(record: IndexRun, pages: RunPages) {
+    this.record = record;
+    this.file = record.file;
+    this.firstRevision = record.firstRevision;
+    this.lastRevision = record.lastRevision;
+    this.pages = pages;
+    this.#rootPointer = toPagePointer(assertDefined(record.root, "a run has a root"));
+  }
+
+  get sizeBytes(): number {
+    return this.#rootPointer.offset + this.#rootPointer.length;
+  }
+
+  get root(): Branch {
+    this.#root ??= this.pages.branch(this.file, this.#rootPointer);
+    return this.#root;
+  }
+
+  find(key: string, upTo: Revision, hash: number): IndexEntry | undefined {
+    let branch = this.root;
+    while (branch.height > 1) {
+      branch = this.pages.branch(this.file, branch.childAt(branch.indexFor(key, upTo)));
+    }
+    if (!mayContain(branch.filter, hash)) return undefined;
+    SHARED_READER.open(this.pages.leaf(this.file, branch.childAt(branch.indexFor(key, upTo))));
+    return SHARED_READER.seekAfter(key, upTo);
+  }
+
+  openCursor(): EntryCursor {
+    return new RunCursor(this, (pointer) => this.pages.leaf(this.file, pointer));
+  }
+
+  /** Opens a cursor that will read all entries once. */
+  openScan(): EntryCursor {
+    const cursor = new RunCursor(this, (pointer) => this.pages.leafOnce(this.file, pointer));
+    cursor.seekAfter("", BEFORE_ALL);
+    return cursor;
+  }
+
+  addTotals(totals: KeyTotals, start: string, end: string | undefined): void {
+    if (end === undefined) {
+      totals.keys += this.#rootPointer.keys;
+      totals.keyBytes += this.#rootPointer.keyBytes;
+    } else this.#addTotalsBefore(totals, end, 1);
+    if (start !== "") this.#addTotalsBefore(totals, start, -1);
+  }
+
+  #addTotalsBefore(totals: KeyTotals, key: string, sign: number): void {
+    for (let branch = this.root; ;) {
+      const index = branch.indexFor(key, BEFORE_ALL);
+      for (let i = 0; i < index; i++) {
+        const { keys, keyBytes } = branch.childAt(i);
+        totals.keys += sign * keys;
+        totals.keyBytes += sign * keyBytes;
+      }
+      if (branch.height === 1) {
+        SHARED_READER.open(this.pages.leaf(this.file, branch.childAt(index)));
+        SHARED_READER.seekAfter(key, BEFORE_ALL);
+        return SHARED_READER.addTotalsBefore(totals, sign);
+      }
+      branch = this.pages.branch(this.file, branch.childAt(index));
+    }
+  }
+
+  /** Yields the entries that have a lease. Reads only the pages that lead to them. */
+  *leasedEntries(): Generator<IndexEntry> {
+    if (!this.#rootPointer.hasLeases) return;
+    const reader = new LeafReader();
+    for (const { pointer, isLeaf } of this.#pagesBelow(this.root, (one) => one.hasLeases)) {
+      if (!isLeaf) continue;
+      reader.open(this.pages.leafOnce(this.file, pointer));
+      for (let entry = reader.readNext(); entry; entry = reader.readNext()) {
+        if (entry.lease !== 0n) yield entry;
+      }
+    }
+  }
+
+  /** Reads each page from the file, and yields its size. Throws `DamagedDatabaseError`. */
+  *verify(): Generator<number, void> {
+    yield this.pages.read(this.file, this.#rootPointer).length;
+    for (const { pointer } of this.#pagesBelow(this.root, () => true)) {
+      yield this.pages.read(this.file, pointer).length;
+    }
+  }
+
+  *#pagesBelow(
+    branch: Branch,
+    isWanted: (pointer: PagePointer) => boolean,
+  ): Generator<{ readonly pointer: PagePointer; readonly isLeaf: boolean }> {
+    const isLeaf = branch.height === 1;
+    for (const pointer of branch.children.filter(isWanted)) {
+      yield { pointer, isLeaf };
+      if (!isLeaf) yield* this.#pagesBelow(this.pages.branch(this.file, pointer), isWanted);
+    }
+  }
+}
+
+class RunCursor implements EntryCursor {
+  readonly #run: Run;
+  readonly #readLeaf: (pointer: PagePointer) => Uint8Array;
+  readonly #reader = new LeafReader();
+  /** The branches above the current leaf, from the root. */
+  #path: { readonly branch: Branch; index: number }[] = [];
+  entry: IndexEntry | undefined;
+
+  constructor(run: Run, readLeaf: (pointer: PagePointer) => Uint8Array) {
+    this.#run = run;
+    this.#readLeaf = readLeaf;
+  }
+
+  seekAfter(key: string, upTo: Revision): IndexEntry | undefined {
+    this.#path = [];
+    this.#descend(this.#run.root, (branch) => branch.indexFor(key, upTo));
+    const found = this.#reader.seekAfter(key, upTo);
+    this.next();
+    return found;
+  }
+
+  next(): void {
+    this.entry = this.#reader.readNext() ?? this.#firstOfNextLeaf();
+  }
+
+  #firstOfNextLeaf(): IndexEntry | undefined {
+    for (let step = this.#path.pop(); step; step = this.#path.pop()) {
+      const { branch: parent, index } = step;
+      if (index + 1 === parent.children.length) continue;
+      this.#descend(parent, (branch) => (branch === parent ? index + 1 : 0));
+      return this.#reader.readNext();
+    }
+    return undefined;
+  }
+
+  #descend(from: Branch, choose: (branch: Branch) => number): void {
+    for (let branch = from; ;) {
+      const index = choose(branch);
+      this.#path.push({ branch, index });
+      if (branch.height === 1) return this.#reader.open(this.#readLeaf(branch.childAt(index)));
+      branch = this.#run.pages.branch(this.#run.file, branch.childAt(index));
+    }
+  }
+}

@@ -1,0 +1,30 @@
+/** The sizes of the store's caches and pages. Tests and the simulator make them tiny. */
+export interface StoreLimits {
+  /** Maximum size of the blocks of versions in memory. */
+  readonly heldBytesMax: number;
+  /** Maximum size of the index's pages in memory. */
+  readonly indexCacheBytes: number;
+  readonly directoryCacheBytes: number;
+  /** The index writes its recent changes to a run at this number. A start reads at most so many. */
+  readonly recentChangesMax: number;
+  readonly leafBytes: number;
+  /** Maximum number of children of a branch of the index. At least 2. */
+  readonly branchChildren: number;
+  /** Maximum number of blocks in a page of the directory. At least 2. */
+  readonly directoryPageBlocks: number;
+  /** A store up to this size is verified before it serves. A larger one is verified in the background. */
+  readonly verifiedAtStartBytes: number;
+}
+
+const MIB = 1024 * 1024;
+
+export const STORE_LIMITS: StoreLimits = {
+  heldBytesMax: 64 * MIB,
+  indexCacheBytes: 64 * MIB,
+  directoryCacheBytes: 8 * MIB,
+  recentChangesMax: 16_384,
+  leafBytes: 4_096,
+  branchChildren: 64,
+  directoryPageBlocks: 256,
+  verifiedAtStartBytes: 32 * MIB,
+};

@@ -1,0 +1,105 @@
+/**
+ * The blocks of versions together with what is derived from them: their directory and the key index.
+ * One record in the database is the root of the derived data.
+ *
+ * O1 the record and the directory's pages are in the same batch as the blocks that they describe.
+ * O2 the runs hold all changes up to `indexedRevision`, and the blocks hold all later changes.
+ * O3 the derived data can always be built again from the blocks (index-builder.ts).
+ */
+import { IndexRecord } from "../gen/store.js";
+import { type Backend, type DeferredWriter, INDEX_RECORD_KEY, type WritePair } from "./backend.js";
+import { sealValue } from "./checksummed-value.js";
+import { KeyIndex } from "./keys/key-index.js";
+import { BEFORE_ALL } from "./revision.js";
+import type { StoreLimits } from "./store-limits.js";
+import { VersionLog } from "./version-log.js";
+
+export const INDEX_FORMAT = 1;
+
+export class StoredData implements DeferredWriter {
+  readonly log: VersionLog;
+  readonly index: KeyIndex;
+  indexedRevision = 1;
+  /** Without trust, the record is deleted, so that the next start builds the derived data again. */
+  #isTrusted = true;
+  #isRecordStale = false;
+  #writtenChanges = 0;
+
+  constructor(backend: Backend, limits: StoreLimits) {
+    this.log = new VersionLog(backend, limits);
+    this.index = new KeyIndex(backend.indexFiles, limits);
+  }
+
+  setTrusted(isTrusted: boolean): void {
+    this.#isTrusted = isTrusted;
+    this.#isRecordStale = true;
+  }
+
+  /** Moves the recent changes into a run. They end at `revision`, and must all be committed. */
+  checkpoint(revision: number): void {
+    this.index.checkpoint();
+    this.indexedRevision = revision;
+  }
+
+  /**
+   * Reads all blocks up to a revision and all runs from the disk, and yields the size of each piece.
+   * The data may change between two pieces. Throws `DamagedDatabaseError`.
+   */
+  *verify(lastRevision: number): Generator<number, void> {
+    const { log, index } = this;
+    const { runs } = index.runSet;
+    let entry = log.directory.after(BEFORE_ALL);
+    for (; entry && entry.first.main <= lastRevision; entry = log.directory.after(entry.first)) {
+      const block = log.read(entry);
+      const dead = log.deadRevisionsOf(entry);
+      for (let i = 0, next = 0; i < block.count; i++) {
+        if (dead[next] === block.mainAt(i) && dead[next + 1] === block.subAt(i)) next += 2;
+        else block.check(i);
+      }
+      yield entry.bytes;
+    }
+    for (const run of runs) {
+      // A merge may replace the run. It verifies each page that it reads.
+      for (const pages = run.verify(); index.runSet.runs.includes(run);) {
+        const { done, value } = pages.next();
+        if (done) break;
+        yield value;
+      }
+    }
+  }
+
+  get waitingBytes(): number {
+    return this.log.waitingBytes;
+  }
+
+  get hasCommitted(): boolean {
+    const hasNewRuns = this.index.runSet.changes !== this.#writtenChanges;
+    const { hasCommitted, directory } = this.log;
+    return hasCommitted || directory.hasChanges || hasNewRuns || this.#isRecordStale;
+  }
+
+  onCommit(): void {
+    this.log.onCommit();
+  }
+
+  onWrite(write: WritePair): void {
+    if (!this.hasCommitted) return;
+    const { log, index, indexedRevision } = this;
+    log.onWrite(write);
+    log.directory.writeChanges(write);
+    const record = IndexRecord.encode({
+      format: INDEX_FORMAT,
+      blocksSum: log.check.sum,
+      directorySum: log.directory.sum,
+      indexedRevision,
+      ...index.runSet.record,
+    });
+    write(INDEX_RECORD_KEY, this.#isTrusted ? sealValue(INDEX_RECORD_KEY, record) : undefined);
+    this.#writtenChanges = index.runSet.changes;
+    this.#isRecordStale = false;
+  }
+
+  onReplaced(): void {
+    this.log.onReplaced();
+  }
+}

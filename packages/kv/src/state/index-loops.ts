@@ -1,0 +1,54 @@
+/** The background work on stored data that no request waits for: merges of the index, and verification. */
+import type { Clock, Logger } from "@sagong/base";
+import type { StateMedium } from "../backend/state-medium.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { BackgroundLoop, type StepOutcome } from "./background-loop.js";
+import type { KvStateMachine } from "./kv-state-machine.js";
+
+interface IndexLoopOptions {
+  readonly store: MvccStore;
+  readonly medium: Pick<StateMedium, "commit" | "backlogBytes">;
+  readonly machine: Pick<KvStateMachine, "replacement">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly defer: (callback: () => void) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** A slice merges this many entries, which takes about 2 ms. A pause for requests follows. */
+const MERGE_SLICE_ENTRIES = 5_000;
+const MERGE_PAUSE_MS = 4;
+/** Merges pause while this much data waits for the disk. */
+const BACKLOG_BYTES_MAX = 32 * 1024 * 1024;
+/** The verification reads 4 MiB per second, so that it takes little from the requests. */
+const VERIFY_SLICE_BYTES = 128 * 1024;
+const VERIFY_PAUSE_MS = 32;
+
+export function createMergeLoop(options: IndexLoopOptions): BackgroundLoop {
+  const { store, medium, machine, clock } = options;
+  let pausedMs = Number.NEGATIVE_INFINITY;
+  const step = (): StepOutcome => {
+    const { runSet } = store.index;
+    if (!runSet.isMerging) return "idle";
+    // Every applied entry wakes this loop, but the pause for requests must still be kept.
+    if (clock.monotonicMs() - pausedMs < MERGE_PAUSE_MS) return "later";
+    if (machine.replacement || medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
+    runSet.mergeStep(MERGE_SLICE_ENTRIES);
+    medium.commit();
+    pausedMs = clock.monotonicMs();
+    return "later";
+  };
+  return new BackgroundLoop({ ...options, pauseMs: MERGE_PAUSE_MS, step });
+}
+
+/** Reads the data that the start has not verified, once. Damage stops the member. */
+export function createVerifyLoop(options: IndexLoopOptions): BackgroundLoop {
+  const { store, machine, logger } = options;
+  const step = (): StepOutcome => {
+    if (store.isVerified) return "idle";
+    if (machine.replacement || !store.verifyStep(VERIFY_SLICE_BYTES)) return "later";
+    logger.info("all stored data verified");
+    return "idle";
+  };
+  return new BackgroundLoop({ ...options, pauseMs: VERIFY_PAUSE_MS, step });
+}

@@ -1,0 +1,27 @@
+import { type Random, randomBelow } from "@sagong/base";
+import type { StoreLimits } from "../mvcc/store-limits.js";
+
+/** With these limits, a few dozen writes lead to runs, merges, deep trees and evicted pages. */
+export const TINY_LIMITS: StoreLimits = {
+  heldBytesMax: 4_096,
+  indexCacheBytes: 4_096,
+  directoryCacheBytes: 256,
+  recentChangesMax: 16,
+  leafBytes: 200,
+  branchChildren: 3,
+  directoryPageBlocks: 4,
+  verifiedAtStartBytes: 0,
+};
+
+export function randomLimits(random: Random): StoreLimits {
+  return {
+    heldBytesMax: randomBelow(random, 100_000),
+    indexCacheBytes: randomBelow(random, 100_000),
+    directoryCacheBytes: randomBelow(random, 2_000),
+    recentChangesMax: 1 + randomBelow(random, 100),
+    leafBytes: 1 + randomBelow(random, 1_000),
+    branchChildren: 2 + randomBelow(random, 4),
+    directoryPageBlocks: 2 + randomBelow(random, 8),
+    verifiedAtStartBytes: randomBelow(random, 2) === 0 ? 0 : Infinity,
+  };
+}
