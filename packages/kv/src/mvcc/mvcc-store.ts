@@ -48,9 +48,11 @@ export interface HashResult {
 
 /** A checkpoint of the index is also due after this many bytes of values, because a start reads them. */
 const UNINDEXED_BYTES_MAX = 16 * 1024 * 1024;
-/** With more runs, the background merges are behind, and each write helps them. */
-const RUNS_MAX = 16;
-const MERGED_ENTRIES_PER_CHANGE = 16;
+/**
+ * Each change pays for this much of a merge. Under load, the background alone would fall behind, and
+ * every lookup would have to ask more runs.
+ */
+const MERGED_ENTRIES_PER_CHANGE = 12;
 
 export class MvccStore {
   readonly operations: OperationCounts = new OperationCounts();
@@ -276,13 +278,13 @@ export class MvccStore {
     this.#batchChanges = 0;
     const { runSet, wantsCheckpoint } = this.index;
     const isDue = wantsCheckpoint || this.#unindexedBytes >= UNINDEXED_BYTES_MAX;
-    const isBehind = runSet.isMerging && runSet.runs.length > RUNS_MAX;
+    const { isMerging } = runSet;
     if (isDue) {
       this.#data.checkpoint(this.#revision);
       this.#unindexedBytes = 0;
     }
-    if (isBehind) runSet.mergeStep(MERGED_ENTRIES_PER_CHANGE * changes);
-    if (isDue || isBehind) this.#backend.commit();
+    if (isMerging) runSet.mergeStep(MERGED_ENTRIES_PER_CHANGE * changes);
+    if (isDue || isMerging) this.#backend.commit();
   }
 
   /** Number of changes of the current transaction so far. */
