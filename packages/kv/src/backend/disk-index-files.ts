@@ -179,6 +179,12 @@ export class DiskIndexFiles implements IndexFiles {
     }
   }
 
+  async removeAll(): Promise<void> {
+    const numbers = this.list();
+    await this.close();
+    for (const number of numbers) await this.#folder.remove(nameOf(number));
+  }
+
   /** Keeps all files that LevelDB may refer to now, until the snapshot is closed. */
   openSnapshot(): { readonly pairs: AsyncIterable<readonly Pair[]>; close(): void } {
     const files = [...this.#files.values()]

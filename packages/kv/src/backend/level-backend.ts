@@ -389,7 +389,13 @@ export class LevelBackend implements StateMedium {
       // A write may still be running after an earlier failure.
       while (this.#pump) await this.#pump;
       await this.#count.stop();
-      await this.#folder.close();
+      // A damaged LevelDB accepts no write. Without its index, the next start checks everything.
+      const discardsIndex = isCorruptionError(this.#failed);
+      try {
+        if (discardsIndex) await this.#folder.indexFiles.removeAll();
+      } finally {
+        await this.#folder.close();
+      }
     }
   }
 

@@ -59,7 +59,7 @@ export const FEATURE_GATES: Readonly<Record<FeatureGate, FeatureGateSpec>> = {
   TxnModeWriteWithSharedBuffer: {
     default: true,
     formerly: "experimental-txn-mode-write-with-shared-buffer",
-    unused: "transactions always read from memory",
+    unused: "transactions copy no read buffer",
   },
 };
 

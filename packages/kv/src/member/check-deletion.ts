@@ -1,3 +1,4 @@
+import { compareText } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { DeleteRangeRequest, TxnRequest } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
@@ -30,14 +31,22 @@ export function checkDeletionsFit(
   // The totals of the whole store are known without a read.
   if (fitsDeletion(index.totalsOf({ start: "", end: undefined }), heap)) return;
   const sum = { keys: 0, keyBytes: 0 };
-  for (const { key, rangeEnd } of deletions) {
-    const totals = index.totalsOf(keyRange(toBinaryString(key), toBinaryString(rangeEnd)));
+  const ranges = deletions
+    .map(({ key, rangeEnd }) => keyRange(toBinaryString(key), toBinaryString(rangeEnd)))
+    .toSorted((a, b) => compareText(a.start, b.start));
+  /** All keys before this one have been counted. Undefined after the last key. */
+  let counted: string | undefined = "";
+  for (const { start, end } of ranges) {
+    if (counted === undefined) break;
+    const totals = index.totalsOf({ start: start > counted ? start : counted, end });
+    if (end === undefined || end > counted) counted = end;
     sum.keys += totals.keys;
     sum.keyBytes += totals.keyBytes;
   }
   if (fitsDeletion(sum, heap)) return;
   throw new RpcError(
     StatusCode.invalidArgument,
-    `range_end: the request would delete ${sum.keys} keys, expected no more than fit into a member's heap; delete them in several ranges`,
+    // The caller's rights are not checked yet, so the text does not tell the number of keys.
+    "range_end: the request would delete too many keys, expected no more than fit into a member's heap; delete them in several ranges",
   );
 }

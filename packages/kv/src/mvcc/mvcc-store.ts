@@ -57,7 +57,7 @@ const MERGED_ENTRIES_PER_CHANGE = 12;
 export class MvccStore {
   readonly operations: OperationCounts = new OperationCounts();
   readonly limits: StoreLimits;
-  /** False while a snapshot replaces the database. */
+  /** False while a snapshot replaces the database, and after an entry was applied only in part. */
   isReadable = true;
   readonly #backend: Backend;
   #data: StoredData;

@@ -7,12 +7,10 @@ import type { Clock, Logger } from "@sagong/base";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { BackgroundLoop, type StepOutcome } from "./background-loop.js";
-import type { KvStateMachine } from "./kv-state-machine.js";
 
 interface CompactionLoopOptions {
   readonly store: MvccStore;
   readonly medium: Pick<StateMedium, "commit" | "backlogBytes" | "reclaim">;
-  readonly machine: Pick<KvStateMachine, "replacement">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly defer: (callback: () => void) => void;
@@ -61,13 +59,12 @@ class CompactionWorker {
   }
 
   step(): StepOutcome {
-    const { store, medium, machine, clock } = this.#options;
+    const { store, medium, clock } = this.#options;
     if (!store.wantsCleanUp) return "idle";
     const nowMs = clock.monotonicMs();
     // Every applied entry wakes this loop, but the pause for requests must still be kept.
     if (nowMs - this.#pausedMs < PAUSE_MS) return "later";
-    // Nothing can be read while a snapshot replaces the database.
-    if (machine.replacement || store.isCleanUpHeld) return "later";
+    if (!store.isReadable || store.isCleanUpHeld) return "later";
     if (medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
     if (store.isCompacting) this.#startedMs ??= nowMs;
     let done = false;

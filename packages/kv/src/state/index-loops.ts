@@ -3,12 +3,10 @@ import type { Clock, Logger } from "@sagong/base";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { BackgroundLoop, type StepOutcome } from "./background-loop.js";
-import type { KvStateMachine } from "./kv-state-machine.js";
 
 interface IndexLoopOptions {
   readonly store: MvccStore;
   readonly medium: Pick<StateMedium, "commit" | "backlogBytes">;
-  readonly machine: Pick<KvStateMachine, "replacement">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly defer: (callback: () => void) => void;
@@ -25,14 +23,14 @@ const VERIFY_SLICE_BYTES = 128 * 1024;
 const VERIFY_PAUSE_MS = 32;
 
 export function createMergeLoop(options: IndexLoopOptions): BackgroundLoop {
-  const { store, medium, machine, clock } = options;
+  const { store, medium, clock } = options;
   let pausedMs = Number.NEGATIVE_INFINITY;
   const step = (): StepOutcome => {
     const { runSet } = store.index;
     if (!runSet.isMerging) return "idle";
     // Every applied entry wakes this loop, but the pause for requests must still be kept.
     if (clock.monotonicMs() - pausedMs < MERGE_PAUSE_MS) return "later";
-    if (machine.replacement || medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
+    if (!store.isReadable || medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
     runSet.mergeStep(MERGE_SLICE_ENTRIES);
     medium.commit();
     pausedMs = clock.monotonicMs();
@@ -43,10 +41,10 @@ export function createMergeLoop(options: IndexLoopOptions): BackgroundLoop {
 
 /** Reads the data that the start has not verified, once. Damage stops the member. */
 export function createVerifyLoop(options: IndexLoopOptions): BackgroundLoop {
-  const { store, machine, logger } = options;
+  const { store, logger } = options;
   const step = (): StepOutcome => {
     if (store.isVerified) return "idle";
-    if (machine.replacement || !store.verifyStep(VERIFY_SLICE_BYTES)) return "later";
+    if (!store.isReadable || !store.verifyStep(VERIFY_SLICE_BYTES)) return "later";
     logger.info("all stored data verified");
     return "idle";
   };

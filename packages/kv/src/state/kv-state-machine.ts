@@ -137,6 +137,16 @@ export class KvStateMachine implements StateMachine {
   }
 
   apply(entries: readonly Entry[]): void {
+    try {
+      this.#applyBatch(entries);
+    } catch (error) {
+      // Background work must not commit the part of the batch that was written (S1).
+      this.#parts.store.isReadable = false;
+      throw error;
+    }
+  }
+
+  #applyBatch(entries: readonly Entry[]): void {
     const { medium, store } = this.#parts;
     const nowMs = this.#parts.clock.monotonicMs();
     const batches: RequestBatch[] = [];
