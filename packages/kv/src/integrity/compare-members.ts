@@ -27,7 +27,7 @@ interface ComparedMembers {
   readonly memberId: bigint;
   readonly membership: Pick<Membership, "list">;
   readonly channels: Pick<PeerChannels, "to">;
-  readonly store: { readonly revision: number };
+  readonly store: { readonly revision: number; readonly log: { readonly bytes: number } };
   readonly hashState: (request: HashKVRequest) => Promise<HashKVResponse>;
   readonly servedAt: (comparisonId: number) => Promise<ServedChecksums>;
   /** Resolves when this member has applied all committed entries. Rejects if there is no leader. */
@@ -38,8 +38,14 @@ interface ComparedMembers {
   readonly logger: Logger;
 }
 
+const CALL_MS = 60_000;
+/** A member that reads less than 10 MB per second counts as silent. */
+const READ_BYTES_A_MS = 10_000;
+
 /** Each member reads its whole store to compute its hash. */
-const CALL = { timeoutMs: 60_000 };
+function callOptions({ store }: ComparedMembers): { readonly timeoutMs: number } {
+  return { timeoutMs: CALL_MS + Math.floor(store.log.bytes / READ_BYTES_A_MS) };
+}
 
 export async function compareMembers(members: ComparedMembers): Promise<Comparison> {
   const history = await compareHistories(members);
@@ -55,7 +61,7 @@ async function compareHistories(members: ComparedMembers): Promise<Comparison> {
   const { hashState, upToDate, store } = members;
   const { hashRevision: revision, compactRevision, hash } = await hashState({ revision: 0 });
   const round = await queryAllMembers(members, hash, async (channel) => {
-    const answer = await fetchHash(channel, revision, CALL);
+    const answer = await fetchHash(channel, revision, callOptions(members));
     if (answer.hashRevision === NO_SUCH_REVISION) return "behind";
     // After another compaction, the hash covers other versions.
     if (answer.compactRevision !== compactRevision) return undefined;
@@ -70,7 +76,7 @@ async function compareServedState(members: ComparedMembers): Promise<Comparison>
   await members.report({ comparisonId });
   const own = await members.servedAt(comparisonId);
   const round = await queryAllMembers(members, checksumsText(own), async (channel) =>
-    checksumsText(await fetchServedChecksums(channel, comparisonId, CALL)),
+    checksumsText(await fetchServedChecksums(channel, comparisonId, callOptions(members))),
   );
   return { subject: "keys, leases and users", revision: own.revision, ...round };
 }
