@@ -24,7 +24,7 @@ const DELETE_ALL: RequestOp = {
 describe("AnswerCursor", () => {
   it("returns each read's result as of its transaction, despite later writes and a compaction", () => {
     const fixture = createFilledFixture();
-    const reads = vi.spyOn(fixture.store, "bytesAt");
+    const reads = vi.spyOn(fixture.store.log, "bytesAt");
     const nested: RequestOp = {
       request: { kind: "requestTxn", value: TxnRequest.create({ success: [GET_ALL] }) },
     };

@@ -1,8 +1,10 @@
-import { decodeUtf8, equalBytes, VirtualClock } from "@sagong/base";
+import { assertDefined, decodeUtf8, equalBytes, VirtualClock } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc/message";
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
+import { Lessor } from "../lease/lessor.js";
+import { StoreLoader } from "../mvcc/open-store.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
 import { ChunkPool } from "./chunk-pool.js";
 import { openRange, type ReadableState } from "./range-cursor.js";
@@ -105,7 +107,7 @@ describe("openRange()", () => {
 
   it("loads no values for keys-only reads or counts at the current revision, even if filtered or sorted", () => {
     const fixture = createFilledFixture(600, 100);
-    const reads = vi.spyOn(fixture.store, "bytesAt");
+    const reads = vi.spyOn(fixture.store.log, "bytesAt");
     for (const sortTarget of [
       SortTarget.KEY,
       SortTarget.VERSION,
@@ -232,14 +234,14 @@ describe("RangeCursor", () => {
     const before = range(fixture.store, rangeRequest("key", ALL));
     const twin = createFilledFixture(2_000, 10);
     const response = runCursor(fixture, rangeRequest("key", ALL), () =>
-      fixture.store.replaceWith(twin.store),
+      installSnapshot(fixture, twin),
     );
     expect(response.kvs).toEqual(before.kvs);
     const ahead = createFilledFixture(2_000, 10);
     ahead.put("key", "ahead");
     ahead.compact(2_002);
     expect(() =>
-      runCursor(fixture, rangeRequest("key", ALL), () => fixture.store.replaceWith(ahead.store)),
+      runCursor(fixture, rangeRequest("key", ALL), () => installSnapshot(fixture, ahead)),
     ).toThrow("mvcc: required revision has been compacted");
     expect(fixture.store.isCleanUpHeld).toBe(false);
   });
@@ -268,3 +270,10 @@ describe("RangeCursor", () => {
     ]);
   });
 });
+
+/** Replaces the content of `fixture` by that of `source`. */
+function installSnapshot(fixture: StateFixture, source: StateFixture): void {
+  const loader = new StoreLoader(source.backend, new Lessor(), source.store.limits);
+  loader.load(source.pairsWithMark());
+  fixture.store.replaceWith(loader.mark, assertDefined(loader.openIndex(), "it has an index"));
+}

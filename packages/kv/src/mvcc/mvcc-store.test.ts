@@ -2,12 +2,8 @@ import { decodeUtf8 } from "@sagong/base";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { range } from "../apply/range.js";
-import { Lessor } from "../lease/lessor.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
-import { AppliedMark } from "../gen/store.js";
-import { APPLIED_MARK_KEY } from "./backend.js";
-import { MvccStore } from "./mvcc-store.js";
-import { StoreLoader } from "./open-store.js";
+import type { MvccStore } from "./mvcc-store.js";
 
 const ALL = { rangeEnd: text("\0") };
 
@@ -41,16 +37,6 @@ function applyOperation(fixture: StateFixture, { kind, ...args }: Step): void {
   else if (kind === "delete" && "end" in args) fixture.delete(args.key, args.end);
   else if (kind === "compact" && "back" in args)
     fixture.compact(fixture.store.revision - args.back);
-}
-
-/** The content of a real database, including the applied mark. */
-function pairsWithAppliedMark({
-  store,
-  backend,
-}: StateFixture): (readonly [Uint8Array, Uint8Array])[] {
-  const { revision, compactRevision } = store;
-  const mark = AppliedMark.encode(AppliedMark.create({ revision, compactRevision }));
-  return [[APPLIED_MARK_KEY, mark], ...backend.pairs()];
 }
 
 describe("MvccStore", () => {
@@ -118,16 +104,12 @@ describe("MvccStore", () => {
         }
         const hash = eager.hash();
         expect(lazy.hash()).toBe(hash);
-        const restarted = new MvccStore(eager.backend);
-        const loader = new StoreLoader(restarted, new Lessor());
-        loader.load(pairsWithAppliedMark(eager));
-        loader.finish();
-        expect(pairsAt(restarted, 0)).toEqual(pairsAt(eager.store, 0));
+        for (const rebuilds of [false, true]) {
+          const restarted = eager.reopen({ rebuilds });
+          expect(pairsAt(restarted.store, 0)).toEqual(pairsAt(eager.store, 0));
+          expect(restarted.hash()).toBe(hash);
+        }
         for (const [, kv] of eager.backend.pairs()) expect(kv.length).toBeGreaterThan(0);
-        const steps2 = restarted.hash(0);
-        let last = steps2.next();
-        while (!last.done) last = steps2.next();
-        expect(last.value.hash).toBe(hash);
       }),
       { numRuns: 60 },
     );
@@ -144,6 +126,6 @@ describe("MvccStore", () => {
     expect(changes.map(({ key: name, event }) => `${name}:${event.type}`)).toEqual(["a:1", "b:0"]);
     fixture.compact(4);
     fixture.cleanUp();
-    expect(fixture.store.index.get("a")).toBeUndefined();
+    expect(fixture.reopen({ rebuilds: true }).store.index.find("a")).toBeUndefined();
   });
 });

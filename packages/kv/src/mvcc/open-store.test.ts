@@ -2,29 +2,32 @@ import { decodeUtf8, fromHex } from "@sagong/base";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { range } from "../apply/range.js";
-import { MemoryBackend } from "../backend/memory-backend.js";
 import { AppliedMark } from "../gen/store.js";
-import { Lessor } from "../lease/lessor.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
 import { APPLIED_MARK_KEY, SPACE_BLOCK, SPACE_LEASE, SPACE_REVISION } from "./backend.js";
-import { MvccStore } from "./mvcc-store.js";
-import { StoreLoader } from "./open-store.js";
+import type { MvccStore } from "./mvcc-store.js";
 import { blockKey, revisionOfKey } from "./revision.js";
-import { RevisionRuns } from "./revision-runs.js";
 
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[];
 
 const ALL = { rangeEnd: text("\0") };
 
-function open(pairs: Pairs): { store: MvccStore; lessor: Lessor; backend: MemoryBackend } {
-  const backend = new MemoryBackend();
-  for (const [key, value] of pairs) backend.put(key, value);
-  backend.commit();
-  const [store, lessor] = [new MvccStore(backend), new Lessor()];
-  const loader = new StoreLoader(store, lessor);
-  loader.load(pairs);
-  loader.finish();
-  return { store, lessor, backend };
+/** Opens the pairs without the files of the index, so that the index is built from the blocks. */
+function open(pairs: Pairs): StateFixture {
+  const fixture = new StateFixture();
+  fixture.load(pairs, { rebuilds: true });
+  return fixture;
+}
+
+/** Returns a fixture that continues from the pairs and the files that a crash left. */
+function restart({ backend }: StateFixture, pairs: Pairs = backend.durablePairs()): StateFixture {
+  const fixture = new StateFixture();
+  for (const [file, bytes] of backend.indexFiles.sealed) {
+    fixture.backend.indexFiles.sealed.set(file, bytes);
+  }
+  fixture.load(pairs, { rebuilds: false });
+  fixture.backend.isGathering = true;
+  return fixture;
 }
 
 /** Every live pair at `revision`, as key=value@mod. */
@@ -72,9 +75,11 @@ describe("StoreLoader", () => {
     ["in the middle", 3, "revision 3 is missing, expected all from 2 to 6"],
     ["at the end", 6, "revision 6 is missing, expected all from 2 to 6"],
   ])("refuses a database that lacks a revision %s", (_where, revision, sentence) => {
-    const pairs = pairsWithAppliedMark(withFive());
+    const fixture = withFive();
+    const pairs = pairsWithAppliedMark(fixture);
     const lost = pairs.filter(([key]) => !isOf(key, revision));
     expect(() => open(lost)).toThrow(`Cannot read the database: ${sentence}`);
+    expect(() => restart(fixture, lost)).toThrow(`the value of revision ${revision}.0 is missing`);
     expect(() => open(pairs)).not.toThrow();
   });
 
@@ -85,6 +90,7 @@ describe("StoreLoader", () => {
     expect(() => open([...pairs, ...fixture.backend.pairs().slice(-1)])).toThrow(
       "Cannot read the database: it holds revision 7, expected none after 6",
     );
+    expect(() => restart(fixture)).toThrow("its index ends at revision 7, expected 6");
   });
 
   it("rejects a database that lacks a compacted block or a dead-version list", () => {
@@ -174,7 +180,7 @@ describe("StoreLoader", () => {
     const pairs = pairsWithAppliedMark(withFive()).map(([key, value]) => {
       return [isOf(key, 3) ? blockKey(4, 0) : isOf(key, 4) ? blockKey(3, 0) : key, value] as const;
     });
-    expect(() => open(pairs)).toThrow("the block at revision 4.0 is damaged: checksum");
+    expect(() => open(pairs)).toThrow("the block at revision 3.0 is damaged: checksum");
   });
 
   it("refuses a damaged list of dead versions", () => {
@@ -242,9 +248,8 @@ describe("a legacy database with one pair per version", () => {
       expect(hashOf(again)).toBe(hash);
       expect(pairsAt(again, 8)).toEqual(before[0]);
     }
-    // A single pair of the old layout may remain between blocks.
     const left = backend.durablePairs().filter(([key]) => key[0] === SPACE_REVISION);
-    expect(left.length).toBeLessThan(2);
+    expect(left).toEqual([]);
     expect(pairsAt(store, 10)).toEqual(before[1]);
   });
 
@@ -303,14 +308,15 @@ describe("a crash", () => {
         fixture.backend.write();
         for (const one of steps) {
           if (one === "write") fixture.backend.write();
-          else if (one === "restart") fixture = reopen(fixture.backend.durablePairs());
+          else if (one === "restart") fixture = restart(fixture);
           else if ("put" in one) fixture.put(one.put, "v".repeat(one.bytes));
           else if ("remove" in one) fixture.delete(one.remove, one.end);
           else if ("compact" in one) fixture.compact(fixture.store.revision - one.compact);
           else if ("cleanUp" in one) fixture.store.compactStep(one.cleanUp);
           writeAppliedMark(fixture);
           states.set(fixture.store.revision, pairsAt(fixture.store, 0));
-          const { store } = reopen(fixture.backend.durablePairs());
+          const { store } =
+            one === "write" ? open(fixture.backend.durablePairs()) : restart(fixture);
           for (let r = Math.max(1, store.compactRevision); r <= store.revision; r++) {
             expect(pairsAt(store, r)).toEqual(states.get(r));
           }
@@ -318,39 +324,11 @@ describe("a crash", () => {
           // is written.
           if (one !== "write") continue;
           fixture.backend.write();
-          const twin = reopen(fixture.backend.durablePairs());
+          const twin = restart(fixture);
           expect(twin.hash()).toBe(fixture.hash());
         }
       }),
       { numRuns: 60 },
-    );
-  });
-
-  /** Returns a fixture that continues from the pairs that a crash left. */
-  function reopen(pairs: Pairs): StateFixture {
-    const fixture = new StateFixture();
-    for (const [name, value] of pairs) fixture.backend.put(name, value);
-    fixture.backend.commit();
-    fixture.backend.isGathering = true;
-    const loader = new StoreLoader(fixture.store, fixture.lessor);
-    loader.load(pairs);
-    loader.finish();
-    return fixture;
-  }
-});
-
-describe("RevisionRuns", () => {
-  it("returns the highest missing revision, for any order of insertion", () => {
-    const revisions = fc.uniqueArray(fc.integer({ min: 1, max: 30 }));
-    fc.assert(
-      fc.property(revisions, fc.nat(30), fc.nat(30), (came, from, to) => {
-        const runs = new RevisionRuns();
-        for (const revision of came) runs.add(revision);
-        const missing: number[] = [];
-        for (let r = from; r <= to; r++) if (!came.includes(r)) missing.push(r);
-        expect(runs.findHighestMissing(from, to)).toBe(missing.at(-1));
-        expect(runs.last).toBe(Math.max(0, ...came));
-      }),
     );
   });
 });

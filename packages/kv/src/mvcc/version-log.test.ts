@@ -1,8 +1,12 @@
+import { assertDefined } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { MemoryBackend } from "../backend/memory-backend.js";
 import { KeyValue } from "../gen/kv.js";
 import { SPACE_BLOCK } from "./backend.js";
 import { BlockCleaner } from "./block-cleaner.js";
+import type { BlockEntry } from "./directory-page.js";
+import { BEFORE_ALL, type Revision } from "./revision.js";
+import { STORE_LIMITS } from "./store-limits.js";
 import { VersionBlock } from "./version-block.js";
 import { type Version, VersionHead, writeVersion } from "./version-bytes.js";
 import { VersionLog } from "./version-log.js";
@@ -16,11 +20,29 @@ const version = (main: number, valueBytes = 10, key = `key ${main}`): Version =>
   lease: 0n,
 });
 
-function setUp(heldBytesMax?: number): { backend: MemoryBackend; log: VersionLog } {
+const at = (main: number, sub = 0): Revision => ({ main, sub });
+
+function setUp(heldBytesMax = STORE_LIMITS.heldBytesMax): {
+  backend: MemoryBackend;
+  log: VersionLog;
+} {
   const backend = new MemoryBackend();
   backend.isGathering = true;
-  return { backend, log: new VersionLog(backend, heldBytesMax) };
+  const log = new VersionLog(backend, { ...STORE_LIMITS, heldBytesMax });
+  backend.join(log);
+  return { backend, log };
 }
+
+function entriesOf({ directory }: VersionLog): BlockEntry[] {
+  const entries: BlockEntry[] = [];
+  for (let entry = directory.after(BEFORE_ALL); entry; entry = directory.after(entry.first)) {
+    entries.push(entry);
+  }
+  return entries;
+}
+
+const entryAt = (log: VersionLog, index: number): BlockEntry =>
+  assertDefined(entriesOf(log)[index], "the block exists");
 
 /** Returns the written blocks and the written lists of dead versions. */
 function writtenPairs(backend: MemoryBackend): (readonly [Uint8Array, Uint8Array])[] {
@@ -75,11 +97,11 @@ describe("VersionLog", () => {
     const { backend, log } = setUp(1_000);
     for (let main = 2; main < 202; main++) log.append(version(main, 300), 0);
     backend.commit();
-    log.bytesAt(2, 0); // The first block was used, so eviction moves on to other blocks.
+    log.bytesAt(at(2)); // The first block was used, so eviction moves on to other blocks.
     backend.write();
     const mains = Array.from({ length: 200 }, (_, i) => i + 2);
     expect(writtenRevisions(backend).flat()).toEqual(mains);
-    expect(mains.map((main) => mainOf(log.bytesAt(main, 0)))).toEqual(mains);
+    expect(mains.map((main) => mainOf(log.bytesAt(at(main))))).toEqual(mains);
   });
 
   it("commits of one batch share a block of about 16 KiB", () => {
@@ -103,12 +125,12 @@ describe("VersionLog", () => {
       log.append(version(main, 1_000), 0);
       if (main % 7 === 0) backend.commit();
       if (main % 20 === 0) backend.write();
-      for (let r = 2; r <= main; r++) expect(mainOf(log.bytesAt(r, 0))).toBe(r);
+      for (let r = 2; r <= main; r++) expect(mainOf(log.bytesAt(at(r)))).toBe(r);
     }
-    for (let i = 0; i < log.firstPending; i++) log.release(log.directory.at(i));
-    for (let r = 2; r < 100; r++) expect(mainOf(log.bytesAt(r, 0))).toBe(r);
-    expect(() => log.bytesAt(100, 0)).toThrow("the value of revision 100.0 is missing");
-    expect(() => log.bytesAt(50, 1)).toThrow("the value of revision 50.1 is missing");
+    for (const entry of entriesOf(log)) log.release(entry);
+    for (let r = 2; r < 100; r++) expect(mainOf(log.bytesAt(at(r)))).toBe(r);
+    expect(() => log.bytesAt(at(100))).toThrow("the value of revision 100.0 is missing");
+    expect(() => log.bytesAt(at(50, 1))).toThrow("the value of revision 50.1 is missing");
   });
 
   it("passes only committed versions to the database", () => {
@@ -119,7 +141,7 @@ describe("VersionLog", () => {
     for (let sub = 0; sub < 4; sub++) log.append(version(6, 9_000, `key ${sub}`), sub);
     backend.write();
     expect(writtenRevisions(backend)).toEqual([[2, 3, 4, 5]]);
-    expect(mainOf(log.bytesAt(6, 3))).toBe(6);
+    expect(mainOf(log.bytesAt(at(6, 3)))).toBe(6);
     backend.commit();
     backend.write();
     expect(writtenRevisions(backend).flat()).toEqual([2, 3, 4, 5, 6, 6, 6, 6]);
@@ -132,7 +154,7 @@ describe("VersionLog", () => {
     backend.commit();
     backend.write();
     for (const [i, size] of sizes.entries()) {
-      expect(KeyValue.decode(log.bytesAt(i + 2, 0)).value).toHaveLength(size);
+      expect(KeyValue.decode(log.bytesAt(at(i + 2))).value).toHaveLength(size);
     }
   });
 
@@ -146,12 +168,12 @@ describe("VersionLog", () => {
     const damaged = Uint8Array.from(block);
     damaged[Math.floor(block.length / 5)] = 0x55;
     backend.put(key, damaged);
-    log.release(log.directory.at(0));
-    expect(mainOf(log.bytesAt(2, 0))).toBe(2);
-    expect(() => log.bytesAt(3, 0)).toThrow(
+    log.release(entryAt(log, 0));
+    expect(mainOf(log.bytesAt(at(2)))).toBe(2);
+    expect(() => log.bytesAt(at(3))).toThrow(
       /the block at revision 2\.0 is damaged: revision 3\.0 has checksum \w+, expected \w+/,
     );
-    expect(mainOf(log.bytesAt(4, 0))).toBe(4);
+    expect(mainOf(log.bytesAt(at(4)))).toBe(4);
   });
 
   it("stays within its memory budget, and reloads evicted blocks", () => {
@@ -162,19 +184,14 @@ describe("VersionLog", () => {
       backend.commit();
       backend.write();
     }
-    const countHeldBytes = (): number => {
-      let bytes = 0;
-      for (let i = 0; i < log.directory.size; i++)
-        bytes += log.directory.at(i).held?.byteLength ?? 0;
-      return bytes;
-    };
-    const isHeld = (main: number): boolean => log.directory.at(main - 2).held !== undefined;
+    const countHeldBytes = (): number =>
+      entriesOf(log).reduce((sum, entry) => sum + (log.heldBlock(entry)?.byteLength ?? 0), 0);
+    const isHeld = (main: number): boolean => log.heldBlock(entryAt(log, main - 2)) !== undefined;
     expect(countHeldBytes()).toBeLessThan(2_001 * kibibyte);
-    // A block that is read once does not evict others. A block that is read again does.
     expect([isHeld(2), isHeld(301)]).toEqual([false, true]);
-    for (let main = 2; main < 302; main++) expect(mainOf(log.bytesAt(main, 0))).toBe(main);
+    for (let main = 2; main < 302; main++) expect(mainOf(log.bytesAt(at(main)))).toBe(main);
     expect([isHeld(2), isHeld(301)]).toEqual([false, true]);
-    log.bytesAt(2, 0);
+    log.bytesAt(at(2));
     expect(isHeld(2)).toBe(true);
     expect(countHeldBytes()).toBeLessThan(2_001 * kibibyte);
     expect(countHeldBytes()).toBeGreaterThan(1_900 * kibibyte);
@@ -204,19 +221,19 @@ describe("BlockCleaner", () => {
   it("drops dead blocks, rewrites mostly dead blocks, and records dead versions for other blocks", () => {
     const { backend, log, cleaner } = createFilledLog(30);
     const [first = [], second = [], third = []] = writtenRevisions(backend);
-    for (const main of first) cleaner.markDead(main, 0);
-    for (const main of second.slice(2)) cleaner.markDead(main, 0);
-    cleaner.markDead(third[4] ?? 0, 0);
+    for (const main of first) cleaner.markDead(at(main));
+    for (const main of second.slice(2)) cleaner.markDead(at(main));
+    cleaner.markDead(at(third[4] ?? 0));
     sweep(cleaner, backend);
-    expect(cleaner.dyingCount).toBe(0);
+    expect(cleaner.removedVersions).toBe(first.length + second.length - 1);
     expect(writtenRevisions(backend)).toEqual([second.slice(0, 2), third]);
     expect(writtenPairs(backend)).toHaveLength(3);
-    expect(log.directory.at(1).dead).toBe(1);
+    expect(entryAt(log, 1).dead).toBe(1);
     for (const main of [...second.slice(0, 2), third[0] ?? 0]) {
-      expect(mainOf(log.bytesAt(main, 0))).toBe(main);
+      expect(mainOf(log.bytesAt(at(main)))).toBe(main);
     }
     // More versions die. The list of dead versions grows, and is removed together with its block.
-    for (const main of [third[3] ?? 0, ...third.slice(5)]) cleaner.markDead(main, 0);
+    for (const main of [third[3] ?? 0, ...third.slice(5)]) cleaner.markDead(at(main));
     sweep(cleaner, backend);
     expect(writtenRevisions(backend).flat()).toEqual([...second.slice(0, 2), ...third.slice(0, 3)]);
     expect(writtenPairs(backend).filter(([key]) => key.at(-1) === 0)).toEqual([]);
@@ -229,13 +246,13 @@ describe("BlockCleaner", () => {
     const damaged = Uint8Array.from(block);
     damaged[1_600 + 800] = 0x55;
     backend.put(key, damaged);
-    log.release(log.directory.at(0));
-    expect(mainOf(log.bytesAt(2, 0))).toBe(2); // The block is now cached, including its damage.
-    for (let main = 4; main < 12; main++) cleaner.markDead(main, 0);
+    log.release(entryAt(log, 0));
+    expect(mainOf(log.bytesAt(at(2)))).toBe(2); // The block is now cached, including its damage.
+    for (let main = 4; main < 12; main++) cleaner.markDead(at(main));
     sweep(cleaner, backend);
     expect(writtenRevisions(backend)).toEqual([[2, 3]]);
-    expect(mainOf(log.bytesAt(2, 0))).toBe(2);
-    expect(() => log.bytesAt(3, 0)).toThrow(/revision 3\.0 has checksum \w+, expected \w+/);
+    expect(mainOf(log.bytesAt(at(2)))).toBe(2);
+    expect(() => log.bytesAt(at(3))).toThrow(/revision 3\.0 has checksum \w+, expected \w+/);
   });
 
   it("merges the live versions from many small blocks, and copies them only once", () => {
@@ -254,6 +271,6 @@ describe("BlockCleaner", () => {
     expect(blocks.flat()).toEqual(Array.from({ length: 1_000 }, (_, i) => i + 2));
     expect(blocks.length).toBeLessThan(1_000 / 40 + 80);
     expect(sweeps).toBeLessThan(17);
-    for (let main = 2; main < 1_002; main++) expect(mainOf(log.bytesAt(main, 0))).toBe(main);
+    for (let main = 2; main < 1_002; main++) expect(mainOf(log.bytesAt(at(main)))).toBe(main);
   });
 });

@@ -1,18 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { LeaseRevocation } from "../gen/store.js";
 import { StateFixture } from "../testing/state-fixture.js";
-import { heapUseOf } from "./heap-use.js";
+import { fitsDeletion, type HeapUse, heapUseOf } from "./heap-use.js";
 
 const MEBIBYTE = 1024 * 1024;
 const COUNT = 200;
 
-function setup(): { fixture: StateFixture; usedBytes: () => number; compact: () => void } {
+function setup(): { fixture: StateFixture; usedBytes: () => number } {
   const fixture = new StateFixture();
-  const compact = (): void => {
-    fixture.compact(fixture.store.revision);
-    fixture.cleanUp();
-  };
-  return { fixture, usedBytes: heapUseOf(fixture, 1_024 * MEBIBYTE).usedBytes, compact };
+  return { fixture, usedBytes: heapUseOf(fixture, 1_024 * MEBIBYTE).usedBytes };
 }
 
 describe("heapUseOf()", () => {
@@ -21,14 +17,10 @@ describe("heapUseOf()", () => {
     expect(heapUseOf(new StateFixture(), 48 * MEBIBYTE).limitBytes).toBe(4 * MEBIBYTE);
   });
 
-  it("counts the history of a key until it is compacted", () => {
-    const { fixture, usedBytes, compact } = setup();
-    fixture.put("a", "");
-    const before = usedBytes();
-    for (let i = 0; i < COUNT; i++) fixture.put("a", "");
-    expect(usedBytes()).toBeGreaterThan(before + COUNT * 16);
-    compact();
-    expect(usedBytes()).toBe(before);
+  it("does not count keys without a lease, or their history", () => {
+    const { fixture, usedBytes } = setup();
+    for (let i = 0; i < COUNT; i++) fixture.put(`k${i % 20}`, "");
+    expect(usedBytes()).toBe(0);
   });
 
   it("counts leases until they are revoked", () => {
@@ -41,16 +33,29 @@ describe("heapUseOf()", () => {
     expect(usedBytes()).toBe(0);
   });
 
-  it("counts a deleted key at half its size after one compaction, and not at all after two", () => {
-    const { fixture, usedBytes, compact } = setup();
-    for (let i = 0; i < COUNT; i++) fixture.put(`k${i}`.padEnd(1_000), "");
-    const full = usedBytes();
-    fixture.delete("k", "l");
-    expect(usedBytes()).toBeGreaterThan(full);
-    compact();
-    expect(usedBytes() / full).toBeCloseTo(0.5, 1);
-    fixture.put("a", "");
-    compact();
-    expect(usedBytes() / full).toBeCloseTo(0, 1);
+  it("counts a leased key with its length, until it is deleted or leaves the lease", () => {
+    const { fixture, usedBytes } = setup();
+    fixture.grant(1n, 60);
+    const before = usedBytes();
+    for (const key of ["a", "b"]) fixture.put(key.padEnd(1_000), "", { lease: 1n });
+    expect(usedBytes()).toBeGreaterThan(before + 2 * 1_000);
+    expect(heapUseOf(fixture.reopen(), MEBIBYTE).usedBytes()).toBe(usedBytes());
+    fixture.delete("a", "b");
+    fixture.put("b".padEnd(1_000), "");
+    expect(usedBytes()).toBe(before);
+  });
+});
+
+describe("fitsDeletion()", () => {
+  const heap = (limitBytes: number): HeapUse => ({ limitBytes, usedBytes: () => 0 });
+
+  it("allows twice the limit for the keys and their overhead", () => {
+    expect(fitsDeletion({ keys: 10, keyBytes: 200 }, heap(2_500))).toBe(true);
+    expect(fitsDeletion({ keys: 10, keyBytes: 201 }, heap(2_500))).toBe(false);
+  });
+
+  it("allows at most ten million keys in any heap", () => {
+    expect(fitsDeletion({ keys: 10_000_000, keyBytes: 0 }, heap(Infinity))).toBe(true);
+    expect(fitsDeletion({ keys: 10_000_001, keyBytes: 0 }, heap(Infinity))).toBe(false);
   });
 });

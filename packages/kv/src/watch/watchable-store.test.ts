@@ -83,7 +83,7 @@ describe("WatchableStore", () => {
   });
 
   it("handles key ranges that are crafted to unbalance a tree with a known seed", () => {
-    const fixture = new StateFixture(undefined, 12_345);
+    const fixture = new StateFixture({ clock: new VirtualClock(), seed: 12_345 });
     // The priorities come from seed 0. With that seed, the ranges form a chain deep enough to
     // overflow the stack.
     let priority = 0x9e3779b9;

@@ -1,0 +1,67 @@
+import { StatusCode } from "@sagong/rpc";
+import { describe, expect, it } from "vitest";
+import { DeleteRangeRequest, type RequestOp, TxnRequest } from "../gen/rpc.js";
+import { StateFixture, text } from "../testing/state-fixture.js";
+import { checkDeletionsFit, rangeDeletionsIn } from "./check-deletion.js";
+
+const deletion = (key: string, rangeEnd = ""): DeleteRangeRequest =>
+  DeleteRangeRequest.create({ key: text(key), rangeEnd: text(rangeEnd) });
+const deleteOp = (value: DeleteRangeRequest): RequestOp => ({
+  request: { kind: "requestDeleteRange", value },
+});
+
+/** The store has ten keys each with the prefixes a, b and c. The heap has room to delete 15. */
+function setUp(): { fixture: StateFixture; check: (...all: DeleteRangeRequest[]) => () => void } {
+  const fixture = new StateFixture();
+  for (const prefix of "abc") for (let i = 0; i < 10; i++) fixture.put(`${prefix}${i}`, "");
+  const heap = { limitBytes: 3_700, usedBytes: () => 0 };
+  const { index } = fixture.store;
+  return {
+    fixture,
+    check:
+      (...all) =>
+      () =>
+        checkDeletionsFit(all, { index, heap }),
+  };
+}
+
+describe("rangeDeletionsIn()", () => {
+  it("finds the ranges in both branches and in nested transactions, and skips single keys", () => {
+    const [first, nested, last] = [deletion("a", "b"), deletion("c", "\0"), deletion("b", "c")];
+    const value = TxnRequest.create({ failure: [deleteOp(nested)] });
+    const success: RequestOp[] = [
+      deleteOp(first),
+      deleteOp(deletion("x")),
+      { request: { kind: "requestTxn", value } },
+    ];
+    const txn = TxnRequest.create({ success, failure: [deleteOp(last)] });
+    expect(rangeDeletionsIn(txn)).toEqual([first, nested, last]);
+  });
+});
+
+describe("checkDeletionsFit()", () => {
+  it("accepts a range that fits, and refuses one more key", () => {
+    const { check } = setUp();
+    expect(check(deletion("a", "b5"))).not.toThrow();
+    expect(check(deletion("a", "b6"))).toThrow(
+      expect.objectContaining({ code: StatusCode.invalidArgument }),
+    );
+    expect(check(deletion("\0", "\0"))).toThrow("range_end: the request would delete 30 keys");
+  });
+
+  it("adds up the ranges of one request", () => {
+    expect(setUp().check(deletion("a", "b"), deletion("c", "\0"))).toThrow("would delete 20 keys");
+  });
+
+  it("counts neither deleted keys nor a range that ends before its start", () => {
+    const { fixture, check } = setUp();
+    fixture.delete("a", "b");
+    expect(check(deletion("a", "c"), deletion("d", "a"))).not.toThrow();
+  });
+
+  it("counts a key once if several ranges contain it", () => {
+    const { check } = setUp();
+    expect(check(deletion("a", "b"), deletion("a", "b"), deletion("a5", "b2"))).not.toThrow();
+    expect(check(deletion("a", "c"), deletion("b", "\0"))).toThrow("would delete 30 keys");
+  });
+});
