@@ -1,6 +1,6 @@
 /**
- * Writes more keys than V8's heap can hold. The members refuse writes in time, and everything else
- * still works.
+ * Writes more keys than V8's heap can hold. Plain keys are on disk, so they are accepted. Leased keys
+ * are refused in time, and everything else still works.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { AlarmType, createEtcdClient, type EtcdClient, findShortage } from "@sagong/kv/client";
-import { PutRequest } from "@sagong/kv/testing";
+import { DeleteRangeRequest, PutRequest } from "@sagong/kv/testing";
 import { afterEach, expect, it } from "vitest";
 import { storeCluster, StoreProcess } from "../support/store-process.js";
 import { retryUntil } from "../support/until.js";
@@ -22,6 +22,7 @@ const SMALL_HEAP = {
 const SHORT_LOG = { "snapshot-count": 10, "snapshot-catchup-entries": 10 };
 const ALL_KEYS = { key: encodeUtf8("k"), rangeEnd: encodeUtf8("l") };
 const PUTS_PER_TXN = 128;
+const LEASE = 7n;
 
 let dir = "";
 let members: readonly StoreProcess[] = [];
@@ -33,7 +34,28 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("rejects long keys before the heap is full, and raises no alarm for collectable garbage", async () => {
+it("accepts plain keys beyond the heap's limit, and deletes them only in parts", async () => {
+  await start(1);
+  const [client] = clients as [EtcdClient];
+  // The keys take three times the limit.
+  const txns = 16;
+  for (let txn = 0; txn < txns; txn++) await putKeys(client, txn, 8_000, 0n);
+  expect(await readMetric("heap_bytes")).toBeLessThan(1_000);
+
+  const refusal = "the request would delete too many keys";
+  const value = DeleteRangeRequest.create(ALL_KEYS);
+  const deletion = { request: { kind: "requestDeleteRange" as const, value } };
+  await expect(client.deleteRange(ALL_KEYS)).rejects.toThrow(refusal);
+  await expect(client.txn({ success: [deletion] })).rejects.toThrow(refusal);
+  expect(await countKeys(client)).toBe(txns * PUTS_PER_TXN);
+
+  await client.deleteRange({ ...ALL_KEYS, rangeEnd: encodeUtf8("k2") });
+  await deleteAll(client);
+  expect(await countKeys(client)).toBe(0);
+  expect(members[0]?.output).not.toContain("no space");
+});
+
+it("rejects long leased keys before the heap is full, and raises no alarm for collectable garbage", async () => {
   await start(1);
   const [client] = clients as [EtcdClient];
   // Together, the rounds write nine times the limit.
@@ -44,11 +66,9 @@ it("rejects long keys before the heap is full, and raises no alarm for collectab
   expect(members[0]?.output).not.toContain("no space");
 
   await fill(client, 8_000);
-  const metrics = await (await fetch(`http://${members[0]?.endpoint}/metrics`)).text();
-  const valueOf = (name: string): number =>
-    Number(new RegExp(`^sagong_store_${name} (.*)$`, "m").exec(metrics)?.[1]);
-  expect(valueOf("heap_limit_bytes")).toBe(Math.floor((16 * 1024 * 1024) / 3));
-  expect(valueOf("heap_bytes")).toBeGreaterThan(valueOf("heap_limit_bytes"));
+  const limitBytes = await readMetric("heap_limit_bytes");
+  expect(limitBytes).toBe(Math.floor((16 * 1024 * 1024) / 3));
+  expect(await readMetric("heap_bytes")).toBeGreaterThan(limitBytes);
 });
 
 it("a member at its heap limit can restart, receive a snapshot and delete all keys", async () => {
@@ -57,7 +77,7 @@ it("a member at its heap limit can restart, receive a snapshot and delete all ke
   const behind = members[2] as StoreProcess;
   await fill(first, 16);
   const count = await retryUntil("the third has all keys", LIMIT_MS, () => countKeys(third));
-  expect(count).toBeGreaterThan(25_000);
+  expect(count).toBeGreaterThan(15_000);
 
   await behind.end("SIGTERM");
   for (let i = 0; i < 60; i++) {
@@ -81,9 +101,19 @@ async function start(count: number): Promise<void> {
   clients = members.map(({ endpoint }) =>
     createEtcdClient({ endpoints: [`http://${endpoint}`] }, { clock: realClock() }),
   );
+  const [first] = clients as [EtcdClient];
+  await retryUntil("the lease is granted", LIMIT_MS, async () => {
+    const { leases } = await first.leaseLeases();
+    if (leases.length === 0) await first.leaseGrant({ id: LEASE, ttl: 3_600 });
+  });
 }
 
-/** Adds keys until the store refuses them because its heap is nearly full. */
+async function readMetric(name: string): Promise<number> {
+  const metrics = await (await fetch(`http://${members[0]?.endpoint}/metrics`)).text();
+  return Number(new RegExp(`^sagong_store_${name} (.*)$`, "m").exec(metrics)?.[1]);
+}
+
+/** Adds leased keys until the store refuses them because its heap is nearly full. */
 async function fill(client: EtcdClient, keyBytes: number): Promise<void> {
   let txn = 0;
   const write = async (): Promise<void> => {
@@ -99,10 +129,15 @@ async function fill(client: EtcdClient, keyBytes: number): Promise<void> {
   expect(findShortage(await client.status())).toBe("heap");
 }
 
-function putKeys(client: EtcdClient, txn: number, keyBytes: number): Promise<unknown> {
+function putKeys(
+  client: EtcdClient,
+  txn: number,
+  keyBytes: number,
+  lease = LEASE,
+): Promise<unknown> {
   const success = Array.from({ length: PUTS_PER_TXN }, (_, i) => {
     const key = encodeUtf8(`k${txn}-${i}`.padEnd(keyBytes, "."));
-    return { request: { kind: "requestPut" as const, value: PutRequest.create({ key }) } };
+    return { request: { kind: "requestPut" as const, value: PutRequest.create({ key, lease }) } };
   });
   return client.txn({ success });
 }

@@ -235,8 +235,16 @@ describe("a member whose data differs from its peers'", () => {
 describe("a member with the same history as its peers but different served data", () => {
   const mistakes: Record<string, (state: KvStateMachineParts) => void> = {
     "has lost a key": ({ store }) => {
-      const history = store.index.get("key-1");
-      if (history) store.index.remove(history);
+      const entry = store.index.find("key-1");
+      if (!entry) throw new Error("no key");
+      // A deletion that only the index knows.
+      store.index.add({
+        ...entry,
+        sub: entry.sub + 1,
+        created: 0,
+        version: 0,
+        existedBefore: true,
+      });
     },
     "has lost the key of a lease": ({ lessor }) => lessor.attach("key-leased", 0n),
     "has lost a lease": ({ lessor }) => void lessor.revoke(7n),
@@ -244,7 +252,7 @@ describe("a member with the same history as its peers but different served data"
       void Object.assign(auth.user("ann") ?? {}, { roles: ["root"] }),
   };
   const servedStateOf = ({ store, lessor, auth }: KvStateMachineParts) => ({
-    keys: store.index.size,
+    keys: store.index.countLive({ start: "", end: undefined }),
     leases: lessor.all().map(({ id, keys }) => [id, [...keys]]),
     roles: auth.user("ann")?.roles,
   });

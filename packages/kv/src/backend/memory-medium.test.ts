@@ -28,8 +28,8 @@ describe("MemoryMedium", () => {
     put(from, "late", "3");
     const steps: string[] = [];
     await to.installSnapshot(snapshot.chunks, {
-      inspect: async (pairs) => {
-        for await (const some of pairs) steps.push(...some.map(([key]) => decodeUtf8(key)));
+      inspect: async (medium) => {
+        for await (const some of medium.scan()) steps.push(...some.map(([key]) => decodeUtf8(key)));
       },
       beforeSwap: () => steps.push("swap"),
     });

@@ -10,7 +10,6 @@ import { SPACE_AUTH } from "../mvcc/backend.js";
 import { AuthStore } from "../auth/auth-store.js";
 import { LevelBackend } from "../backend/level-backend.js";
 import { levelDatabases } from "../backend/level-databases.js";
-import { MemoryBackend } from "../backend/memory-backend.js";
 import type { Pair } from "../backend/state-medium.js";
 import { Membership } from "../cluster/membership.js";
 import {
@@ -23,7 +22,6 @@ import {
 import { InternalRequest, RequestBatch } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
 import { MvccStore } from "../mvcc/mvcc-store.js";
-import { StoreLoader } from "../mvcc/open-store.js";
 import { rangeRequest } from "../testing/state-fixture.js";
 import { WatchableStore } from "../watch/watchable-store.js";
 import { Watcher, type WatcherOptions, type WatchSink } from "../watch/watcher.js";
@@ -351,10 +349,14 @@ describe("KvStateMachine.apply()", () => {
     }
     expect(lost.size).toBeGreaterThan(kept.size);
     expect(found.size).toBe(kept.size);
-    const pairs = [...found].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, pair]) => pair);
-    const loader = new StoreLoader(new MvccStore(new MemoryBackend()), new Lessor());
-    loader.load(pairs);
-    expect(() => loader.finish()).toThrow("its blocks of versions are not those that were written");
+    const damaged = await openMachine("damaged");
+    for (const [key, value] of found.values()) damaged.medium.put(key, value);
+    damaged.medium.commit();
+    await damaged.medium.close();
+    open = open.filter((one) => one !== damaged);
+    await expect(openMachine("damaged")).rejects.toThrow(
+      "its blocks of versions are not those that were written",
+    );
   });
 });
 

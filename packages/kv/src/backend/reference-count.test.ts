@@ -1,0 +1,74 @@
+import { mkdtemp, readdir, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { VirtualClock } from "@sagong/base";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { blockKey } from "../mvcc/revision.js";
+import { DatabaseFolder } from "./database-folder.js";
+import { LevelBackend } from "./level-backend.js";
+import { levelDatabases } from "./level-databases.js";
+import { isCorruptionError } from "./open-folder.js";
+
+/** More than a start counts. */
+const BLOCKS = 6_000;
+const BLOCK = new Uint8Array(20).fill(1);
+let dir: string;
+
+beforeEach(async () => {
+  dir = await mkdtemp(`${tmpdir()}/sagong-count-`);
+});
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await rm(dir, { recursive: true, force: true });
+});
+
+async function open() {
+  const clock = new VirtualClock();
+  const failures: unknown[] = [];
+  const backend = await LevelBackend.open({
+    dir: `${dir}/store`,
+    clock,
+    databases: levelDatabases,
+    blockFiles: { blockBytesMin: BLOCK.length },
+    onError: (error) => failures.push(error),
+  });
+  return { backend, clock, failures };
+}
+
+async function filesOf(suffix: string): Promise<string[]> {
+  return (await readdir(`${dir}/store`)).filter((name) => name.endsWith(suffix));
+}
+
+async function fill(): Promise<void> {
+  const { backend } = await open();
+  for (let main = 0; main < BLOCKS; main++) backend.put(blockKey(main, 0), BLOCK);
+  backend.indexFiles.append(1, Uint8Array.of(1));
+  backend.indexFiles.seal(1);
+  backend.commit();
+  await backend.close();
+}
+
+describe("the count of references in the background", () => {
+  it("keeps a file whose live blocks are not counted yet", async () => {
+    await fill();
+    const { backend } = await open();
+    for (let main = 0; main < BLOCKS - 1; main++) backend.delete(blockKey(main, 0));
+    backend.commit();
+    await backend.close();
+    expect(await filesOf(".blocks")).toHaveLength(1);
+  });
+
+  it("reports damage, and discards the index, so that the next start checks all data", async () => {
+    await fill();
+    const { backend, clock, failures } = await open();
+    vi.spyOn(DatabaseFolder.prototype, "countReferences").mockRejectedValue(
+      new Error("Corruption: corrupted compressed block contents"),
+    );
+    await vi.waitFor(() => {
+      clock.advance(1_000);
+      expect(failures.map(isCorruptionError)).toEqual([true]);
+    });
+    expect(await filesOf(".keys")).toHaveLength(1);
+    await backend.close();
+    expect(await filesOf(".keys")).toEqual([]);
+  });
+});

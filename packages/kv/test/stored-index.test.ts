@@ -1,0 +1,306 @@
+/** Tests the key index in real folders: starts, snapshots, damaged files and a killed rebuild. */
+import { spawnSync } from "node:child_process";
+import { cp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { createLogger, decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { encodeProposals, type Entry } from "@sagong/raft";
+import { createMemoryChannel } from "@sagong/rpc";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { range } from "../src/apply/range.js";
+import { LevelBackend } from "../src/backend/level-backend.js";
+import type { ClusterIdentity } from "../src/cluster/identity.js";
+import type { StoreConfig } from "../src/config/store-config.js";
+import { nodeMemberDisk } from "../src/disk/node-member-disk.js";
+import { KvService, PutRequest, RangeRequest, TxnRequest } from "../src/gen/rpc.js";
+import { InternalRequest, RequestBatch } from "../src/gen/store.js";
+import { startMember } from "../src/member/member.js";
+import { createRaftTransport, findIdentity } from "../src/member/peer-connections.js";
+import { SPACE_BLOCK } from "../src/mvcc/backend.js";
+import { createMergeLoop } from "../src/state/index-loops.js";
+import { type OpenState, openState } from "../src/state/open-state.js";
+import { TINY_LIMITS } from "../src/testing/tiny-limits.js";
+import { clusterConfigs, temporaryDir } from "./member-cluster.js";
+
+const kv = KvService.methods;
+const BUILDING = "building the index from the stored versions";
+const KEYS_PER_TXN = 50;
+const KEYS = Array.from({ length: 500 }, (_, i) => `key-${String(i).padStart(3, "0")}`);
+const ALL_KEYS = RangeRequest.create({ key: encodeUtf8("key-"), rangeEnd: encodeUtf8("key.") });
+const IN_BACKGROUND = 0;
+const AT_START = Infinity;
+
+const clock = realClock();
+let messages: string[] = [];
+const logger = createLogger("info", ({ message }) => messages.push(message));
+let dir: Awaited<ReturnType<typeof temporaryDir>>;
+let config: StoreConfig;
+let identity: ClusterIdentity;
+let closers: (() => Promise<void>)[] = [];
+
+/** The values are so large that the keys fill many blocks. */
+const valueOf = (key: string): string => key.repeat(600);
+const putOf = (key: string): PutRequest =>
+  PutRequest.create({ key: encodeUtf8(key), value: encodeUtf8(valueOf(key)) });
+
+beforeAll(async () => {
+  dir = await temporaryDir();
+  [config] = (await clusterConfigs(dir.path, 1)) as [StoreConfig];
+  const peers = { config, tls: undefined, clock, logger, signal: undefined };
+  identity = await findIdentity(nodeMemberDisk(config.dataDir), peers);
+  const { channel } = await start();
+  for (let at = 0; at < KEYS.length; at += KEYS_PER_TXN) {
+    const success = KEYS.slice(at, at + KEYS_PER_TXN).map((key) => ({
+      request: { kind: "requestPut" as const, value: putOf(key) },
+    }));
+    await channel.unary(kv.txn, TxnRequest.create({ success }));
+  }
+  await closeAll();
+  await cp(config.dataDir, join(dir.path, "filled"), { recursive: true });
+});
+beforeEach(async () => {
+  await rm(config.dataDir, { recursive: true });
+  await cp(join(dir.path, "filled"), config.dataDir, { recursive: true });
+});
+afterEach(async () => {
+  await closeAll();
+  vi.restoreAllMocks();
+});
+afterAll(() => dir.remove());
+
+async function closeAll(): Promise<void> {
+  const all = closers.toReversed();
+  closers = [];
+  for (const close of all) await close();
+  messages = [];
+}
+
+/** Starts a single member without sockets. */
+async function start(verifiedAtStartBytes = AT_START) {
+  const failures: string[] = [];
+  const member = await startMember(config, {
+    identity,
+    disk: nodeMemberDisk(config.dataDir),
+    transport: createRaftTransport(identity, { config, tls: undefined, clock, logger }),
+    connectPeer: () => undefined,
+    clock,
+    logger,
+    randomSeed: 1,
+    afterCurrent: (callback) => process.nextTick(callback),
+    defer: setImmediate,
+    onFatal: (error) => failures.push(String(error)),
+    isServing: () => true,
+    storeLimits: { ...TINY_LIMITS, verifiedAtStartBytes },
+  });
+  const channel = createMemoryChannel(member.parts.services, { clock });
+  closers.push(
+    () => member.closeState(),
+    () => member.close(),
+    () => channel.close(),
+  );
+  return { state: member.state, channel, failures };
+}
+
+/** Opens a folder without raft and without background work. */
+async function open(verifiedAtStartBytes = AT_START, dataDir = config.dataDir): Promise<OpenState> {
+  const state = await openState({
+    disk: nodeMemberDisk(dataDir),
+    identity,
+    clock,
+    logger,
+    onFsync: () => {},
+    onStorageError: (error) => {
+      throw error;
+    },
+    storeLimits: { ...TINY_LIMITS, verifiedAtStartBytes },
+  });
+  closers.push(
+    () => state.medium.close(),
+    () => state.log.close(),
+  );
+  return state;
+}
+
+function expectAllKeys({ store }: OpenState): void {
+  const intact = range(store, ALL_KEYS).kvs.filter(
+    ({ key, value }) => decodeUtf8(value) === valueOf(decodeUtf8(key)),
+  );
+  expect(intact.map(({ key }) => decodeUtf8(key))).toEqual(KEYS);
+}
+
+async function indexFiles(dataDir = config.dataDir): Promise<string[]> {
+  const names = await readdir(dataDir, { recursive: true });
+  return names.filter((name) => name.endsWith(".keys")).map((name) => join(dataDir, name));
+}
+
+/** Changes the first page of each file. It holds the file's first key. */
+async function flipBytes(): Promise<void> {
+  for (const file of await indexFiles()) {
+    const bytes = await readFile(file);
+    bytes.writeUInt8(bytes.readUInt8(10) ^ 1, 10);
+    await writeFile(file, bytes, { flag: "r+" });
+  }
+}
+
+async function removeFiles(): Promise<void> {
+  for (const file of await indexFiles()) await rm(file);
+}
+
+/** Checks that the next start builds the index, and has all keys. */
+async function expectRebuild(verifiedAtStartBytes = IN_BACKGROUND): Promise<void> {
+  await closeAll();
+  expectAllKeys(await open(verifiedAtStartBytes));
+  expect(messages).toContain(BUILDING);
+}
+
+async function sendSnapshot(from: OpenState): Promise<OpenState> {
+  const dataDir = join(dir.path, "receiver");
+  await rm(dataDir, { recursive: true, force: true });
+  const to = await open(IN_BACKGROUND, dataDir);
+  const snapshot = await from.machine.openSnapshot();
+  const { index, term, confState, chunks } = snapshot;
+  await to.machine.installSnapshot({ index, term, confState }, chunks);
+  await snapshot.close();
+  return to;
+}
+
+/** Returns the entries that follow the applied ones, with one put in each. */
+function nextPuts({ machine }: OpenState, keys: readonly string[]): Entry[] {
+  return keys.map((key, i) => {
+    const requests = [InternalRequest.create({ request: { kind: "put", value: putOf(key) } })];
+    const data = encodeProposals([RequestBatch.encode(RequestBatch.create({ requests }))]);
+    return { index: machine.appliedIndex + 1 + i, term: machine.appliedTerm, kind: "normal", data };
+  });
+}
+
+describe("a start", () => {
+  it("reads only a few blocks of a large store, and all blocks of a small one", async () => {
+    const get = vi.spyOn(LevelBackend.prototype, "get");
+    const scan = vi.spyOn(LevelBackend.prototype, "scan");
+    const blockReads = (): number =>
+      get.mock.calls.filter(([key]) => key[0] === SPACE_BLOCK).length;
+    const state = await open(IN_BACKGROUND);
+    expect(blockReads()).toBeLessThanOrEqual(2);
+    expect(scan).toHaveBeenCalledOnce();
+    expect(scan.mock.calls[0]?.[0]?.lt?.[0]).toBeLessThanOrEqual(SPACE_BLOCK);
+    expectAllKeys(state);
+
+    await closeAll();
+    get.mockClear();
+    await open(AT_START);
+    expect(blockReads()).toBeGreaterThan(10);
+    expect(messages).not.toContain(BUILDING);
+  });
+
+  it("builds the index of a small store again if a byte is flipped", async () => {
+    await flipBytes();
+    await expectRebuild(AT_START);
+  });
+
+  it("builds the index once if its files are missing", async () => {
+    await removeFiles();
+    await expectRebuild();
+    await closeAll();
+    expectAllKeys(await open());
+    expect(messages).not.toContain(BUILDING);
+  });
+
+  it("has all keys after a process was killed while it built the index", async () => {
+    await removeFiles();
+    const built = new URL("../dist/", import.meta.url).href;
+    // The process writes its progress to the disk after each block, and kills itself after five.
+    const script = `
+      import { silentLogger as logger } from "@sagong/base";
+      import { realClock } from "@sagong/base/real";
+      import { LevelBackend } from "${built}backend/level-backend.js";
+      import { readRecordedIdentity } from "${built}cluster/data-dir.js";
+      import { nodeMemberDisk } from "${built}disk/node-member-disk.js";
+      import { openState } from "${built}state/open-state.js";
+      const { scan } = LevelBackend.prototype;
+      let blocks = 0;
+      LevelBackend.prototype.scan = async function* (bounds) {
+        if (bounds.gte?.[0] !== ${SPACE_BLOCK}) return yield* scan.call(this, bounds);
+        for await (const pairs of scan.call(this, bounds)) {
+          for (const pair of pairs) {
+            yield [pair];
+            await this.flush();
+            if (++blocks === 5) process.kill(process.pid, "SIGKILL");
+          }
+        }
+      };
+      const disk = nodeMemberDisk(process.argv[1]);
+      const identity = await readRecordedIdentity(disk);
+      const storeLimits = ${JSON.stringify(TINY_LIMITS)};
+      await openState({ disk, identity, clock: realClock(), logger, storeLimits });`;
+    const words = ["--input-type=module", "--eval", script, config.dataDir];
+    const cwd = new URL(".", import.meta.url);
+    const { signal, stderr } = spawnSync(process.execPath, words, { cwd, encoding: "utf8" });
+    expect({ signal, stderr }).toMatchObject({ signal: "SIGKILL" });
+    expect(await indexFiles()).not.toEqual([]);
+
+    const state = await open(IN_BACKGROUND);
+    expect(messages).toContain(BUILDING);
+    expectAllKeys(state);
+    expect(await indexFiles()).toHaveLength(state.store.index.runSet.runs.length);
+  });
+});
+
+describe("the receiver of a snapshot", () => {
+  it("uses the sender's index, and builds none", async () => {
+    const from = await open();
+    const to = await sendSnapshot(from);
+    expectAllKeys(to);
+    expect(to.store.index.runSet.record).toEqual(from.store.index.runSet.record);
+    expect(messages).not.toContain(BUILDING);
+  });
+
+  it("builds its own index if the sender's is damaged", async () => {
+    const from = await open();
+    await flipBytes();
+    expectAllKeys(await sendSnapshot(from));
+    expect(messages).toContain(BUILDING);
+  });
+});
+
+describe("damage that a running member finds", () => {
+  const stopped = [expect.stringContaining("is damaged")];
+
+  it("in the background stops it, and its next start builds the index", async () => {
+    await flipBytes();
+    const { failures } = await start(IN_BACKGROUND);
+    await expect.poll(() => failures.slice(0, 1)).toEqual(stopped);
+    expect(messages).not.toContain(BUILDING);
+    await expectRebuild();
+  });
+
+  it("in a client's read stops it, and its next start builds the index", async () => {
+    const { state, channel, failures } = await start();
+    await expect.poll(() => state.store.index.runSet.isMerging).toBe(false);
+    await state.medium.flush();
+    await channel.unary(kv.range, ALL_KEYS); // The last pages displace the first ones in the cache.
+    await flipBytes();
+    await expect(channel.unary(kv.range, ALL_KEYS)).rejects.toThrow(Error);
+    expect(failures.slice(0, 1)).toEqual(stopped);
+    await expectRebuild();
+  });
+
+  it("in the middle of a batch of entries leaves no part of the batch on disk", async () => {
+    const state = await open(IN_BACKGROUND);
+    const { machine, store, medium } = state;
+    for (let i = 0; !store.index.runSet.isMerging; i++) machine.apply(nextPuts(state, [`z${i}`]));
+    machine.apply(nextPuts(state, ["recent"]));
+    await medium.flush();
+    await flipBytes();
+    expect(() => machine.apply(nextPuts(state, ["recent", "key-000"]))).toThrow("is damaged");
+    store.distrustIndex();
+
+    // The background work goes on until the member is closed.
+    vi.spyOn(store.index.runSet, "mergeStep").mockReturnValue();
+    const defer = (step: () => void): void => step();
+    const merges = createMergeLoop({ ...state, clock, logger, defer, onError: () => {} });
+    merges.wake();
+    merges.close();
+
+    await expectRebuild();
+  });
+});
