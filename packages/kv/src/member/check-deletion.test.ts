@@ -46,11 +46,15 @@ describe("checkDeletionsFit()", () => {
     expect(check(deletion("a", "b6"))).toThrow(
       expect.objectContaining({ code: StatusCode.invalidArgument }),
     );
-    expect(check(deletion("\0", "\0"))).toThrow("range_end: the request would delete 30 keys");
+    expect(check(deletion("\0", "\0"))).toThrow(
+      "range_end: the request would delete too many keys",
+    );
   });
 
   it("adds up the ranges of one request", () => {
-    expect(setUp().check(deletion("a", "b"), deletion("c", "\0"))).toThrow("would delete 20 keys");
+    expect(setUp().check(deletion("a", "b"), deletion("c", "\0"))).toThrow(
+      "would delete too many keys",
+    );
   });
 
   it("counts neither deleted keys nor a range that ends before its start", () => {
@@ -62,6 +66,6 @@ describe("checkDeletionsFit()", () => {
   it("counts a key once if several ranges contain it", () => {
     const { check } = setUp();
     expect(check(deletion("a", "b"), deletion("a", "b"), deletion("a5", "b2"))).not.toThrow();
-    expect(check(deletion("a", "c"), deletion("b", "\0"))).toThrow("would delete 30 keys");
+    expect(check(deletion("a5", "b6"), deletion("a", "b"))).toThrow("would delete too many keys");
   });
 });
