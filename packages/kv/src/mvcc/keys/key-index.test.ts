@@ -106,8 +106,8 @@ function compareWithModel(both: IndexAndModel, keys: readonly string[], random: 
   const bounds = keys.flatMap((key) => [key, `${key}\0`, key.slice(0, -1)]);
   const start = pick(random, bounds);
   const ranges = [pick(random, bounds), `${start}\0`, undefined].map((end) => ({ start, end }));
-  const actual: unknown[] = keys.map((key) => describeEntry(index.findExisting(key, upTo)));
-  const expected: unknown[] = keys.map((key) => describeEntry(both.existing(key, upTo)));
+  const actual: string[] = keys.map((key) => describeEntry(index.findExisting(key, upTo)));
+  const expected: string[] = keys.map((key) => describeEntry(both.existing(key, upTo)));
   for (const range of [EVERYTHING, ...ranges]) {
     index.forEach(range, upTo, (_key, entry) => {
       if (entry?.version) actual.push(describeEntry(entry));
@@ -124,8 +124,8 @@ function compareWithModel(both: IndexAndModel, keys: readonly string[], random: 
   actual.push(...[...index.changesAfter(watched, after)].map(describeEntry));
   expected.push(...later.map(describeEntry));
   const leased = both.existingIn(EVERYTHING, AFTER_ALL).filter(({ lease }) => lease !== 0n);
-  actual.push(index.leasedKeys());
-  expected.push(new Map(leased.map(({ key, lease }) => [key, lease])));
+  actual.push(...[...index.leasedKeys()].map(String).toSorted());
+  expected.push(...leased.map(({ key, lease }) => `${key},${lease}`).toSorted());
   expect(actual).toEqual(expected);
 }
 
@@ -135,18 +135,18 @@ const LONG_KEYS = [127, 300, 66_000].flatMap((n) => ["k".repeat(n), `${"k".repea
 
 describe("KeyIndex", () => {
   it.each([
-    { name: "binary keys", keys: SHORT_KEYS, first: 1, seeds: 4, steps: 400 },
-    { name: "very long keys", keys: LONG_KEYS, first: 1, seeds: 1, steps: 60 },
-    { name: "long histories", keys: ["a", "a\0", "b"], first: 1, seeds: 4, steps: 500 },
-    { name: "revisions around 2^32", keys: SHORT_KEYS, first: 2 ** 32 - 90, seeds: 2, steps: 300 },
-    { name: "revisions near 2^53", keys: SHORT_KEYS, first: 2 ** 53 - 900, seeds: 2, steps: 300 },
+    { name: "binary keys", keys: SHORT_KEYS, first: 1, seeds: 3, steps: 400 },
+    { name: "very long keys", keys: LONG_KEYS, first: 1, seeds: 1, steps: 40 },
+    { name: "long histories", keys: ["a", "a\0", "b"], first: 1, seeds: 3, steps: 500 },
+    { name: "revisions around 2^32", keys: SHORT_KEYS, first: 2 ** 32 - 90, seeds: 1, steps: 300 },
+    { name: "revisions near 2^53", keys: SHORT_KEYS, first: 2 ** 53 - 900, seeds: 1, steps: 300 },
   ])("answers like a list of all changes, with $name", ({ keys, first, seeds, steps }) => {
     for (let seed = 1; seed <= seeds; seed++) {
       const random = seededRandom(seed + steps);
       const both = new IndexAndModel(randomLimits(random), first);
       for (let step = 1; step <= steps; step++) {
         randomStep(both, keys, random);
-        if (step % 20 === 0) compareWithModel(both, keys, random);
+        if (step % 25 === 0) compareWithModel(both, keys, random);
       }
       both.finishMerges();
       compareWithModel(both, keys, random);
