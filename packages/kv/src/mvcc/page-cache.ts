@@ -7,6 +7,8 @@ export interface CachedItem {
   /** The memory that the item takes. It must not change while the item is cached. */
   readonly cachedBytes: number;
   isUsed: boolean;
+  /** Called when the item has left the cache to make room. */
+  onEvicted?(): void;
 }
 
 export class PageCache<Key, Item extends CachedItem> {
@@ -58,6 +60,9 @@ export class PageCache<Key, Item extends CachedItem> {
     if (item.isUsed) {
       item.isUsed = false;
       this.#items.set(key, item);
-    } else this.#bytes -= item.cachedBytes;
+      return;
+    }
+    this.#bytes -= item.cachedBytes;
+    item.onEvicted?.();
   }
 }

@@ -9,7 +9,7 @@
 import { crc32c, EMPTY_BYTES } from "@sagong/base";
 import { IndexBranch, IndexChildren, IndexPagePointer, type IndexRun } from "../../gen/store.js";
 import type { IndexFiles } from "../backend.js";
-import { fromBinaryString } from "../binary-string.js";
+import { commonLength, fromBinaryString } from "../binary-string.js";
 import type { StoreLimits } from "../store-limits.js";
 import { type IndexEntry, keyCountChange } from "./index-entry.js";
 import { buildFilter } from "./key-filter.js";
@@ -147,11 +147,4 @@ export class RunWriter {
     this.#files.append(this.#file, this.#chunk.subarray(0, this.#chunkLength));
     this.#chunkLength = 0;
   }
-}
-
-function commonLength(a: string, b: string): number {
-  const end = Math.min(a.length, b.length);
-  let i = 0;
-  while (i < end && a.charCodeAt(i) === b.charCodeAt(i)) i++;
-  return i;
 }

@@ -2,10 +2,11 @@
 import { assertDefined } from "@sagong/base";
 import type { IndexRun } from "../../gen/store.js";
 import { BEFORE_ALL, type Revision } from "../revision.js";
+import { type Branch, type PagePointer, toPagePointer } from "./branch.js";
 import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.js";
 import { mayContain } from "./key-filter.js";
 import { LeafReader } from "./leaf-reader.js";
-import { type Branch, type PagePointer, type RunPages, toPagePointer } from "./run-pages.js";
+import type { RunPages } from "./run-pages.js";
 
 /** Serves all searches that end within one call. */
 const SHARED_READER = new LeafReader();
