@@ -64,7 +64,6 @@ export class MvccStore {
   #cleanUp: CleanUp;
   /** Reads the data that was not verified when it was loaded. */
   #verification: Iterator<number, void> | undefined;
-  #unindexedBytes = 0;
   #batchChanges = 0;
   #revision = 1;
   #compactRevision = 0;
@@ -253,7 +252,7 @@ export class MvccStore {
     const sub = this.#sub++;
     this.index.add({ key, main, sub, created, version, lease, existedBefore: version !== 1 });
     const place = this.log.append(pair, sub);
-    this.#unindexedBytes += pair.value.length;
+    this.#data.unindexedBytes += pair.value.length;
     this.#batchChanges++;
     const change = new StoredChange(key, { type: changeType(version), revision: main }, place);
     // Most transactions have one change. An array that grows from zero would get space for seventeen.
@@ -277,12 +276,9 @@ export class MvccStore {
     const changes = this.#batchChanges;
     this.#batchChanges = 0;
     const { runSet, wantsCheckpoint } = this.index;
-    const isDue = wantsCheckpoint || this.#unindexedBytes >= UNINDEXED_BYTES_MAX;
+    const isDue = wantsCheckpoint || this.#data.unindexedBytes >= UNINDEXED_BYTES_MAX;
     const { isMerging } = runSet;
-    if (isDue) {
-      this.#data.checkpoint(this.#revision);
-      this.#unindexedBytes = 0;
-    }
+    if (isDue) this.#data.checkpoint(this.#revision);
     if (isMerging) runSet.mergeStep(MERGED_ENTRIES_PER_CHANGE * changes);
     if (isDue || isMerging) this.#backend.commit();
   }

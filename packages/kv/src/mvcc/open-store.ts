@@ -95,13 +95,15 @@ export class StoreLoader {
   }
 
   /** Adds the changes after the last checkpoint to the index. No compaction has touched them. */
-  #replay({ log, index, indexedRevision }: StoredData): void {
+  #replay(data: StoredData): void {
+    const { log, index, indexedRevision } = data;
     let last = indexedRevision;
     log.forEachBetween({ from: last + 1, to: Infinity }, ({ main, sub }, { source, position }) => {
       if (main > last + 1) throw new DamagedDatabaseError(`revision ${last + 1} is missing`);
       last = main;
       const head = new VersionHead(source.at(position));
       head.read(0, head.bytes.length);
+      data.unindexedBytes += head.valueEnd - head.valueStart;
       const { createRevision: created, version, lease } = head;
       const key = toBinaryString(head.bytes, head.keyStart, head.keyEnd);
       index.add({ key, main, sub, created, version, lease, existedBefore: version !== 1 });

@@ -20,6 +20,8 @@ export class StoredData implements DeferredWriter {
   readonly log: VersionLog;
   readonly index: KeyIndex;
   indexedRevision = 1;
+  /** The size of the values after that revision. */
+  unindexedBytes = 0;
   /** Without trust, the record is deleted, so that the next start builds the derived data again. */
   #isTrusted = true;
   #isRecordStale = false;
@@ -39,6 +41,7 @@ export class StoredData implements DeferredWriter {
   checkpoint(revision: number): void {
     this.index.checkpoint();
     this.indexedRevision = revision;
+    this.unindexedBytes = 0;
   }
 
   /**

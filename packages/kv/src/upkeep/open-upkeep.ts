@@ -21,7 +21,7 @@ interface UpkeepDependencies extends StateOnHeap {
   readonly config: Pick<StoreConfig, "quotaBackendBytes" | "autoCompaction">;
   readonly memberId: bigint;
   readonly medium: Pick<StateMedium, "sizeBytes">;
-  readonly store: Pick<MvccStore, "revision" | "compactRevision">;
+  readonly store: Pick<MvccStore, "revision" | "compactRevision" | "index">;
   readonly applier: Pick<Applier, "declarations">;
   readonly membership: Pick<Membership, "isRemoved" | "confState">;
   readonly channels: Pick<PeerChannels, "to">;
@@ -63,6 +63,7 @@ export function openUpkeep(around: UpkeepDependencies): Upkeep {
     quotaBytes: quotaBackendBytes,
     sizeBytes: () => medium.sizeBytes(),
     heap: heapUseOf(around, around.heapBytes ?? Infinity),
+    countKeys: () => store.index.totalsOf({ start: "", end: undefined }),
     onLost: onFatal,
     onLook: () => alarm.onMeasured(),
     onDiskShort: () => raft.shrinkLog(),

@@ -20,6 +20,7 @@ import {
 import { DataDirError } from "../disk/data-dir-error.js";
 import type { Shortage } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
+import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { HeapUse } from "./heap-use.js";
 import { UnguardedQuota } from "./unguarded-quota.js";
 
@@ -30,6 +31,8 @@ interface QuotaOptions {
   /** Rejects with `DataDirError` if the member's folder no longer exists. */
   readonly room: () => Promise<DiskReserve>;
   readonly heap: HeapUse;
+  /** Counts all existing keys. */
+  readonly countKeys?: () => KeyTotals;
   /**
    * Called once if the folder no longer exists. Anything that the member wrote from then on would
    * be lost.
@@ -269,7 +272,8 @@ export class Quota {
     // still count.
     this.#admittedBytes -= countedBytes;
     this.#leftBytes = this.#measureRemainingBytes();
-    updatePlain({ sizeBytes: this.#measuredBytes, quotaBytes, room: this.#room });
+    const totals = this.#options.countKeys?.();
+    updatePlain({ sizeBytes: this.#measuredBytes, quotaBytes, room: this.#room, totals });
     // The alarm is raised even without a refused request, because other members may accept writes
     // that fit into their larger quotas.
     if (this.#leftBytes < 0) this.#raiseAlarm();

@@ -6,6 +6,7 @@
  */
 import { type DiskReserve, reserveBytesOf } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
+import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { HeapUse } from "./heap-use.js";
 
 export interface SpaceMeasurement {
@@ -13,10 +14,12 @@ export interface SpaceMeasurement {
   /** A negative value means that only the disk limits the size. */
   readonly quotaBytes: number;
   readonly room: DiskReserve;
+  /** All existing keys. Default: none. */
+  readonly totals?: KeyTotals | undefined;
 }
 
 const QUOTA_SHARE = 3 / 4;
-/** Share of the heap limit. Deleting all keys makes their heap state up to 70 % larger. */
+/** Share of the heap limit. */
 const HEAP_SHARE = 1 / 2;
 /**
  * Free disk space that must remain, as a multiple of the reserve. Below three reserves, a disk
@@ -28,6 +31,9 @@ const DISK_RESERVES = 4;
  * accept writes at once, and each byte is on disk more than once.
  */
 const STEP_SHARE = 1 / 8;
+/** A key may still be written to the index. Its deletion writes it to a block and to the index again. */
+const KEY_COPIES = 3;
+const KEY_OVERHEAD_BYTES = 50;
 
 export class UnguardedQuota {
   readonly #heap: HeapUse;
@@ -61,14 +67,15 @@ export class UnguardedQuota {
    */
   beginMeasurement(): (measured: SpaceMeasurement) => void {
     const [bytes, heapBytes] = [this.#admittedBytes, this.#admittedHeapBytes];
-    return ({ sizeBytes, quotaBytes, room }) => {
+    return ({ sizeBytes, quotaBytes, room, totals }) => {
       this.#admittedBytes -= bytes;
       this.#admittedHeapBytes -= heapBytes;
       const ofQuota = quotaBytes < 0 ? Infinity : quotaBytes * QUOTA_SHARE - sizeBytes;
       const ofDisk = room.freeBytes - DISK_RESERVES * reserveBytesOf(room);
-      // A deletion writes its key to disk again. The heap size of all keys is an upper bound for
-      // these writes.
-      this.#leftBytes = (Math.min(ofQuota, ofDisk) - this.#heap.usedBytes()) * STEP_SHARE;
+      const forDeletions = totals
+        ? KEY_COPIES * (totals.keyBytes + KEY_OVERHEAD_BYTES * totals.keys)
+        : 0;
+      this.#leftBytes = (Math.min(ofQuota, ofDisk) - forDeletions) * STEP_SHARE;
     };
   }
 

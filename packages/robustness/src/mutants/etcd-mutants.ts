@@ -93,7 +93,7 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/backend/level-backend.ts",
     edits: [
       {
-        find: "this.#late?.onWrite((key, value) => this.#waiting.add(key, value));",
+        find: "this.#late?.onWrite((key, value) => written.add(key, value));",
         replace: "this.#late?.onWrite((key, value) => this.#open.add(key, value));",
       },
     ],

@@ -135,8 +135,8 @@ export const KV_MUTANTS: readonly Mutant[] = [
     file: `${KV}/apply/txn.ts`,
     edits: [
       {
-        find: '(history?.modified ?? 0) - wanted("modRevision")',
-        replace: '(history?.created ?? 0) - wanted("modRevision")',
+        find: '(entry?.main ?? 0) - wanted("modRevision")',
+        replace: '(entry?.created ?? 0) - wanted("modRevision")',
       },
     ],
     expects: ["linearizable"],

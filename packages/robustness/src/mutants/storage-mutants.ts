@@ -263,7 +263,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/mvcc/block-cleaner.ts",
     edits: [
       {
-        find: "this.#backend.put(blockKey(main, sub, KIND_DEAD), list);",
+        find: "this.#backend.put(blockKey(first.main, first.sub, KIND_DEAD), list);",
         replace: "",
       },
     ],
