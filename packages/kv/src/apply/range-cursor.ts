@@ -289,8 +289,11 @@ export class RangeCursor {
   }
 
   #bytesAt(entry: IndexEntry): Uint8Array {
-    const bytes = this.#store.log.bytesAt(entry);
-    this.#stepBytes += bytes.length;
+    const { log } = this.#store;
+    const before = log.readBytes;
+    const bytes = log.bytesAt(entry);
+    // A block that is not in memory counts as a whole, because its read may wait for the disk.
+    this.#stepBytes += Math.max(bytes.length, log.readBytes - before);
     return bytes;
   }
 }

@@ -59,6 +59,9 @@ export class VersionLog implements DeferredWriter {
   /** The first revisions of the small blocks that were written since the last merge. */
   smallBlocks: Revision[] = [];
 
+  /** Size of all blocks that were read from the database so far. */
+  readBytes = 0;
+
   /** The owner must make the log, or a writer around it, join the backend. */
   constructor(backend: Backend, limits: StoreLimits = STORE_LIMITS) {
     this.#backend = backend;
@@ -206,6 +209,7 @@ export class VersionLog implements DeferredWriter {
   read({ first, checksum }: BlockEntry): VersionBlock {
     const bytes = this.#backend.get(blockKey(first.main, first.sub));
     if (bytes === undefined) throw missingValueError(first);
+    this.readBytes += bytes.length;
     const block = VersionBlock.read(bytes, first);
     if (block.checksum === checksum) return block;
     throw new DamagedDatabaseError(`the block at revision ${first.main}.${first.sub} is outdated`);

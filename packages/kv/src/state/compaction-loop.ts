@@ -21,9 +21,11 @@ interface CompactionLoopOptions {
   readonly onSlice: (tookMs: number) => void;
 }
 
-/** Maximum duration of a slice. A pause for requests follows. */
+/** The usual duration of a slice. A pause for requests follows. */
 const SLICE_MS = 4;
 const PAUSE_MS = 8;
+/** If requests make the pauses longer, the slices grow up to this limit. Otherwise the work might never end. */
+const SLICE_MS_MAX = 32;
 /** Number of keys and versions that are processed between two checks of the time. */
 const STEP_VERSIONS = 100;
 /**
@@ -66,10 +68,12 @@ class CompactionWorker {
     if (nowMs - this.#pausedMs < PAUSE_MS) return "later";
     if (!store.isReadable || store.isCleanUpHeld) return "later";
     if (medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
+    const shareMs = this.#startedMs === undefined ? 0 : (nowMs - this.#pausedMs) / 4;
+    const sliceMs = Math.min(Math.max(SLICE_MS, shareMs), SLICE_MS_MAX);
     if (store.isCompacting) this.#startedMs ??= nowMs;
     let done = false;
     do done = store.compactStep(STEP_VERSIONS);
-    while (!done && clock.monotonicMs() - nowMs < SLICE_MS);
+    while (!done && clock.monotonicMs() - nowMs < sliceMs);
     medium.commit();
     this.#pausedMs = clock.monotonicMs();
     if (this.#startedMs !== undefined) this.#options.onSlice(this.#pausedMs - nowMs);
