@@ -39,6 +39,8 @@ export class DiskIndexFiles implements IndexFiles {
   readonly #files = new Map<number, IndexFile>();
   /** Size of the chunks that are only in memory. */
   waitingBytes = 0;
+  /** Called between the disk's calls, so that a long series of them does not look like a hanging disk. */
+  onProgress: () => void = () => {};
 
   private constructor(folder: DatabaseFiles) {
     this.#folder = folder;
@@ -152,16 +154,21 @@ export class DiskIndexFiles implements IndexFiles {
       if (chunks.length > 0) await this.#writeChunks(file, chunks);
       if (!isSealed && file.writtenBytes - file.syncedBytes < UNSYNCED_BYTES_MAX) continue;
       await file.handle?.sync();
+      this.onProgress();
       file.syncedBytes = file.writtenBytes;
     }
     const sealed = work.filter(({ isSealed }) => isSealed);
-    if (sealed.length > 0) await this.#folder.syncNames();
+    if (sealed.length === 0) return;
+    await this.#folder.syncNames();
+    this.onProgress();
     for (const { file } of sealed) file.state = "synced";
   }
 
   async #writeChunks(file: IndexFile, chunks: readonly Uint8Array[]): Promise<void> {
     file.handle ??= await this.#folder.create(nameOf(file.number), { isReadSoon: true });
+    this.onProgress();
     await file.handle.write(chunks, file.writtenBytes);
+    this.onProgress();
     for (const { length } of file.waiting.splice(0, chunks.length)) {
       file.writtenBytes += length;
       this.waitingBytes -= length;
@@ -174,8 +181,10 @@ export class DiskIndexFiles implements IndexFiles {
       if (file.removal === "ordered") file.removal = "safe";
       if (file.removal !== "safe" || file.pins > 0) continue;
       this.#files.delete(file.number);
+      this.onProgress();
       await file.handle?.close();
       await this.#folder.remove(nameOf(file.number));
+      this.onProgress();
     }
   }
 

@@ -95,7 +95,8 @@ export class LevelBackend implements StateMedium {
   #late: DeferredWriter | undefined;
   #writeTimer: Timer | undefined;
   #pump: Promise<void> | undefined;
-  #writeStartedMs = 0;
+  /** The time when the current write began, or when it last made progress with the index's files. */
+  #progressMs = 0;
   #flushWanted = false;
   /** Blocks that the next write copies to a file with less garbage. */
   #moves: readonly BlockMove[] = [];
@@ -179,7 +180,7 @@ export class LevelBackend implements StateMedium {
   }
 
   get writingMs(): number {
-    return this.#pump ? this.#options.clock.monotonicMs() - this.#writeStartedMs : 0;
+    return this.#pump ? this.#options.clock.monotonicMs() - this.#progressMs : 0;
   }
 
   #hasWaiting(): boolean {
@@ -433,7 +434,11 @@ export class LevelBackend implements StateMedium {
     this.#waiting = this.#writing;
     this.#writing = written;
     const { clock, onWritten } = this.#options;
-    this.#writeStartedMs = clock.monotonicMs();
+    const startedMs = clock.monotonicMs();
+    this.#progressMs = startedMs;
+    folder.indexFiles.onProgress = () => {
+      this.#progressMs = clock.monotonicMs();
+    };
     try {
       this.#late?.onWrite((key, value) => written.add(key, value));
       await folder.stage(written, moves);
@@ -444,7 +449,7 @@ export class LevelBackend implements StateMedium {
       if (folder.mustSync && !sync) return;
       this.#unmergedBytes += folder.bufferBytes;
       await folder.write({ sync });
-      onWritten?.((clock.monotonicMs() - this.#writeStartedMs) / 1_000);
+      onWritten?.((clock.monotonicMs() - startedMs) / 1_000);
       this.#bufferedBytes = buffered;
       if (isFull && !this.#compaction) this.#beginNewLog();
     } catch (error) {

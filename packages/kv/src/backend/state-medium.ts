@@ -21,7 +21,7 @@ export interface StateMedium extends Backend {
   /** Resolves when all currently committed writes are on disk. */
   flush(): Promise<void>;
   readonly backlogBytes: number;
-  /** Milliseconds since the current write to the disk began; 0 if there is none. */
+  /** Milliseconds since the current write to the disk began or made progress; 0 if there is none. */
   readonly writingMs: number;
   sizeBytes(): Promise<number>;
   /** Frees the space of deleted pairs, concurrently with reads and writes. */

@@ -181,7 +181,10 @@ describe("Cluster", () => {
     };
     await expect(readAll()).rejects.toThrow("Cannot read the database");
     await world.runUntilTrue(() => !member.isRunning, world.nowMs + 20_000);
-    expect(member.failure).toMatchObject({ name: "BackendError" });
+    // The earlier flips may have hit the index, which a read meets first.
+    expect(String(member.failure)).toMatch(
+      /^(?:Backend|DamagedDatabase)Error: Cannot read the database/,
+    );
     await world.settle(member.start(), 5_000);
     const others = cluster.members.filter((one) => one !== member);
     const isFilled = (): boolean => {
