@@ -18,6 +18,7 @@ const MODULES = {
   "etcdserverpb/rpc.proto": "packages/kv/src/gen/rpc.ts",
   "v3lockpb/lock.proto": "packages/kv/src/gen/lock.ts",
   "v3electionpb/election.proto": "packages/kv/src/gen/election.ts",
+  "sagong/follow.proto": "packages/kv/src/gen/follow.ts",
   "sagong/store.proto": "packages/kv/src/gen/store.ts",
   "sagong/raft.proto": "packages/raft/src/gen/raft.ts",
   "sagong/object.proto": "packages/api/src/gen/grpc/object.ts",

@@ -17,6 +17,8 @@ const FILE_COST = 20_000;
 const PROCESS =
   /\/commands\/(?:start|store|apiserver|controller-manager|scheduler|dns|ingress|proxy|node)\.ts$/;
 const PROCESS_WEIGHT = 10;
+/** A merge never gives an entry a part of this length that it does not use, whatever other entries gain. */
+const UNUSED_LENGTH_MAX = 120_000;
 
 /** Matches a statement that imports names from another chunk. */
 const IMPORT = /^(?:import|export) [^"\n]+ from "(\.[^"]+)";$/gm;
@@ -144,7 +146,9 @@ function costOf(part, added) {
   let cost = 0;
   for (const { length, users: present } of withImports(added)) {
     for (const [entry, weight] of users) {
-      if (!present.has(entry)) cost += weight * (length + FILE_COST);
+      if (present.has(entry)) continue;
+      if (length > UNUSED_LENGTH_MAX) return Infinity;
+      cost += weight * (length + FILE_COST);
     }
   }
   for (const [, weight] of users) cost -= weight * FILE_COST;

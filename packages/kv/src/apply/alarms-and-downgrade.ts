@@ -15,7 +15,8 @@ import {
   DowngradeAction,
   type DowngradeRequest,
 } from "../gen/rpc.js";
-import type { AppliedMark, DamageReport, FollowState } from "../gen/store.js";
+import type { FollowState } from "../gen/follow.js";
+import type { AppliedMark, DamageReport } from "../gen/store.js";
 import type { RequestType } from "./request-types.js";
 
 export class AlarmsAndDowngrade {

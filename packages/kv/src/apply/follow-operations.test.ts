@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Event, EventType, KeyValue } from "../gen/kv.js";
-import { CopiedRecords, FollowState, type FollowStep, LeaseRecord } from "../gen/store.js";
+import { FollowState } from "../gen/follow.js";
+import { CopiedRecords, type FollowStep, LeaseRecord } from "../gen/store.js";
 import { StateFixture, text } from "../testing/state-fixture.js";
 
 type Step = NonNullable<FollowStep["step"]>;

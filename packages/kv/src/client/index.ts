@@ -18,7 +18,7 @@ export type { Credentials } from "./user-channel.js";
 export { leave, Queue, setValue, type JoinResult } from "./queue.js";
 // Messages of the client
 export { Permission, PermissionType } from "../gen/auth.js";
-export { FollowService, type FollowStatus } from "../gen/store.js";
+export { FollowService, type FollowStatus } from "../gen/follow.js";
 export { Event, EventType, KeyValue } from "../gen/kv.js";
 export {
   AlarmAction,

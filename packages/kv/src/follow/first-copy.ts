@@ -11,7 +11,8 @@ import { restoreMember } from "../backup/restore-member.js";
 import type { StoreContents } from "../backup/snapshot-contents.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
-import { FollowState, LeaseRecord } from "../gen/store.js";
+import { FollowState } from "../gen/follow.js";
+import { LeaseRecord } from "../gen/store.js";
 import type { EtcdSource } from "./etcd-source.js";
 
 interface FirstCopyDependencies {

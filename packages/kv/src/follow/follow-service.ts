@@ -1,7 +1,7 @@
 /** sagong.store.Follow, the service behind `sagong kv follow`. */
 import { implement, type ServiceImplementation } from "@sagong/rpc";
 import type { ResponseHeader } from "../gen/rpc.js";
-import { FollowService } from "../gen/store.js";
+import { FollowService } from "../gen/follow.js";
 import { compareWithSource } from "./compare-with-source.js";
 import { copyRecords } from "./copy-records.js";
 import { fenceSource } from "./fence-source.js";

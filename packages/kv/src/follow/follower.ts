@@ -16,7 +16,7 @@ import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
 import type { StartupGate } from "../consensus/startup-gate.js";
 import { StoreError } from "../errors/store-error.js";
-import type { FollowStatus } from "../gen/store.js";
+import type { FollowStatus } from "../gen/follow.js";
 import type { Copy, LocalState } from "./copy.js";
 import type { EtcdSource } from "./etcd-source.js";
 import { keepCurrent } from "./keep-current.js";

@@ -18,7 +18,7 @@ import {
   type RangeRequest,
   WatchService,
 } from "../gen/rpc.js";
-import { FollowService } from "../gen/store.js";
+import { FollowService } from "../gen/follow.js";
 
 const { put, deleteRange, txn, compact, leaseGrant, leaseRevoke } = REQUEST_TYPES;
 const { alarm, downgrade, auth } = REQUEST_TYPES;

@@ -11,7 +11,7 @@ import {
   MaintenanceService,
   WatchService,
 } from "../gen/rpc.js";
-import { FollowService } from "../gen/store.js";
+import { FollowService } from "../gen/follow.js";
 import { METHODS } from "../rpc/methods.js";
 
 export { HTTP_ROUTES } from "../http/http-handler.js";
