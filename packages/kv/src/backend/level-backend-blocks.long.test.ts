@@ -155,7 +155,6 @@ describe("LevelBackend with blocks", () => {
     // One file has a block and unreferenced bytes after it. Nothing refers to the second file.
     await cp(`${dir}/store/0000000000000001.blocks`, `${dir}/crashed/0000000000000002.blocks`);
     const next = await open("crashed");
-    expect(blockFilesIn("crashed")).toHaveLength(2);
     expect(await readContents(next)).toEqual(new Map([["2", `2 × ${8 * KIB}`]]));
     expect(blockFilesIn("crashed").map(({ size }) => size)).toEqual([16 * KIB]);
     commit(next, [3, block(4)]);

@@ -153,7 +153,7 @@ it("restores a requested time, and reports the available range if that time is n
   const atMs = periods.at(-1)?.toMs ?? 0;
   expect(await readRestoredState({ atMs })).toEqual(await readServedState(0));
   const leases = await withBackup(dir, {}, (contents) => Promise.resolve(contents.leases()));
-  expect(leases).toEqual([{ id, ttl: 500 }]);
+  expect(leases).toEqual([{ id, ttl: 500, remainingTtl: 0, checkpointTerm: 0 }]);
   await expect(readRestoredState({ atMs: atMs + 3_600_000 })).rejects.toThrow(
     /expected a time from 20.* to 20/,
   );
