@@ -30,10 +30,13 @@ export function simulateRebuilds(seed: number): string | undefined {
   let rebuilt = new StateFixture(undefined, randomLimits(random));
   for (let step = 1; step <= STEPS; step++) {
     const request =
-      randomBelow(random, 25) === 0 ? randomCompaction(random, reference) : requests.next();
+      randomBelow(random, 8) === 0 ? randomCompaction(random, reference) : requests.next();
     if (!isDeepStrictEqual(answerOf(rebuilt.apply(request)), answerOf(reference.apply(request)))) {
       return `step ${step}: the answers to a request of kind ${request.kind} differ`;
     }
+    const isCleaned = request.kind === "compact" && randomBelow(random, 2) === 0;
+    const leftovers = isCleaned ? findLeftovers(rebuilt) : undefined;
+    if (leftovers !== undefined) return `step ${step}: ${leftovers}`;
     if (randomBelow(random, 3) === 0) rebuilt.backend.commit();
     if (randomBelow(random, 3) === 0) {
       rebuilt.backend.commit();
@@ -48,13 +51,14 @@ export function simulateRebuilds(seed: number): string | undefined {
       firstDifference(describeReadableState(rebuilt), expected);
     if (difference !== undefined) return `step ${step}: ${difference}`;
   }
-  rebuilt.backend.commit();
-  rebuilt.cleanUp();
   return findLeftovers(rebuilt);
 }
 
 /** After a clean-up, the blocks must hold exactly the versions that can still be read. */
-function findLeftovers({ store }: StateFixture): string | undefined {
+function findLeftovers(fixture: StateFixture): string | undefined {
+  const { store, backend } = fixture;
+  backend.commit();
+  fixture.cleanUp(100);
   store.log.flushToBackend();
   let [stored, kept] = [0, 0];
   const { directory } = store.log;

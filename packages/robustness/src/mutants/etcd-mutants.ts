@@ -4,14 +4,7 @@
  * our code could contain. The faulty lines differ from etcd's, because the designs differ.
  */
 import type { Mutant } from "./mutant.js";
-import {
-  COMPACTED,
-  CONTENDED,
-  repeatInRounds,
-  SHORT_LOG,
-  spanAllRounds,
-  WATCHED,
-} from "./mutant-hints.js";
+import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds, WATCHED } from "./mutant-hints.js";
 
 const ROUNDS = { count: 6, everyMs: 3_500 };
 const SNAPSHOTS = repeatInRounds({ count: 4, everyMs: 5_000 }, [
@@ -213,8 +206,9 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
         replace: "if (head.version === 0 && (main < target || index.find(key).main > main))",
       },
     ],
-    expects: ["watch-reliable", "watch-resumable", "members-equal-hash"],
-    hints: { members: 1, schedule: [], profile: COMPACTED },
+    simulation: "state",
+    expects: ["rebuilt-as-served"],
+    hints: {},
   },
   {
     name: "txn-reads-unchecked-revision",
@@ -237,8 +231,9 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
         replace: "if (head.version === 0 && (main < target || index.find(key).main === main))",
       },
     ],
-    expects: ["watch-reliable", "watch-resumable", "members-equal-hash"],
-    hints: { seed: 12, members: 1, schedule: [], profile: COMPACTED },
+    simulation: "state",
+    expects: ["rebuilt-as-served"],
+    hints: {},
   },
   {
     name: "progress-before-future-start",

@@ -82,14 +82,3 @@ export const RARELY_CHANGED: TrafficProfile = {
 
 /** Many watches of a few keys. */
 export const WATCHED: TrafficProfile = { ...CONTENDED, name: "watched", watchClients: 8 };
-
-/**
- * Compacts constantly, often at the revision of a deletion, and starts watches at that revision.
- */
-export const COMPACTED: TrafficProfile = {
-  ...CONTENDED,
-  name: "compacted all the time",
-  weights: { ...CONTENDED.weights, get: 20, delete: 20, "old-revision": 10 },
-  watchClients: 24,
-  compactionMs: 250,
-};
