@@ -4,8 +4,8 @@
  *
  * F1 revision N is applied only at revision N − 1, and only if its events fit the keys.
  * F2 leases and users are applied only if no final copy of them was applied since they were read.
- *    So an answer from before the fence never replaces one from behind it. Users also never go back
- *    to an earlier auth revision.
+ *    A copy that was read before the fence therefore never replaces a later copy. Users also never
+ *    go back to an earlier auth revision.
  * F3 no step has an effect after the promotion.
  */
 import { unreachable } from "@sagong/base";

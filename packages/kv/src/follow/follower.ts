@@ -4,7 +4,7 @@
  * comparisons and the fence. In a store that follows no etcd, this class does nothing.
  *
  * A linearizable read includes every write that the source had acknowledged when the read arrived.
- * So a client may use the source and the store side by side.
+ * A client may therefore use the source and the store side by side.
  */
 import { setMaxListeners } from "node:events";
 import { errorText, type Logger } from "@sagong/base";

@@ -53,11 +53,6 @@ export class Lessor {
     return this.#keyBytes;
   }
 
-  /** Returns 0n if the key is attached to no lease. */
-  leaseOf(key: string): bigint {
-    return this.#leaseOfKey.get(key) ?? 0n;
-  }
-
   get(id: bigint): Lease | undefined {
     return this.#leases.get(id);
   }
