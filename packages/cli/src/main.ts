@@ -14,6 +14,7 @@ import { sagongHelp } from "./commands/help.js";
 import { unsupportedPlatformError } from "./commands/platform-obstacle.js";
 import { versionText } from "./commands/version.js";
 import type { Runnable } from "./daemon/run-together.js";
+import { limitStoreHeap } from "./daemon/store-heap.js";
 import { printBug, printError } from "./display/print-error.js";
 import { processOutput } from "./display/process-output.js";
 import { styleHelp } from "./display/style-help.js";
@@ -68,7 +69,8 @@ if (io.isErrTerminal) {
 if (isSupervised || DAEMONS.has(name)) {
   // Call this before the command is loaded, because loading modules creates most of the startup
   // garbage.
-  limitHeapGrowth(backgroundClock());
+  if (name === "store") limitStoreHeap(backgroundClock());
+  else limitHeapGrowth(backgroundClock());
 }
 // Tables of a large cluster create much garbage, and V8 would let the heap grow to four times its need.
 if (name === "console") setFlagsFromString("--heap-growing-percent=40");
