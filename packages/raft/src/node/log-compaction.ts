@@ -11,7 +11,7 @@
 import type { LogIndex } from "../core/types.js";
 import type { LogStorage } from "../storage/log-storage.js";
 import type { MemberHost } from "./member-host.js";
-import { LOG_BYTES } from "./raft-node-options.js";
+import { CATCH_UP_BYTES, SNAPSHOT_BYTES } from "./raft-node-options.js";
 
 /** Minimum time for which entries are kept if a snapshot is small. */
 const RECENT_MS = 60_000;
@@ -60,7 +60,7 @@ export class LogCompaction {
   #isDue(): boolean {
     const { log } = this.#host.raw.raft;
     const { snapshotCount, catchUpEntries } = this.#host.options;
-    const { snapshotBytes = LOG_BYTES, catchUpBytes = LOG_BYTES } = this.#host.options;
+    const { snapshotBytes = SNAPSHOT_BYTES, catchUpBytes = CATCH_UP_BYTES } = this.#host.options;
     const { index } = log.snapshot;
     return (
       log.applied - index >= snapshotCount + catchUpEntries ||
@@ -88,7 +88,7 @@ export class LogCompaction {
   async #compact(storage: LogStorage, durable: LogIndex, old: LogIndex): Promise<void> {
     const { raw, options } = this.#host;
     const { log } = raw.raft;
-    const { catchUpEntries, catchUpBytes = LOG_BYTES } = options;
+    const { catchUpEntries, catchUpBytes = CATCH_UP_BYTES } = options;
     const done = Math.min(durable, log.applied);
     const kept = Math.max(done - catchUpEntries, log.firstIndexWithinBytes(catchUpBytes), old);
     const index = Math.min(done, kept);

@@ -22,7 +22,7 @@ export interface RaftNodeOptions {
   readonly catchUpEntries: number;
   /**
    * Byte limits that correspond to `snapshotCount` and `catchUpEntries`. Whichever limit is reached
-   * first applies. Default: `LOG_BYTES` each.
+   * first applies. Defaults: `SNAPSHOT_BYTES` and `CATCH_UP_BYTES`.
    */
   readonly snapshotBytes?: number;
   readonly catchUpBytes?: number;
@@ -35,11 +35,12 @@ export interface RaftNodeOptions {
 }
 
 /**
- * The log is kept in memory between compactions, so a member needs up to twice this many bytes. A
- * follower may miss about 50,000 small puts without needing a snapshot. For comparison, etcd keeps
+ * A follower may miss about 50,000 small puts without needing a snapshot. For comparison, etcd keeps
  * 5,000 entries.
  */
-export const LOG_BYTES = 16_777_216;
+export const CATCH_UP_BYTES = 16_777_216;
+/** The log is kept in memory, and grows by this much between two compactions. */
+export const SNAPSHOT_BYTES = 4_194_304;
 
 /** Receives events for metrics. Its methods must not throw. */
 export interface RaftObserver {

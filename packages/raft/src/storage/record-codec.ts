@@ -18,6 +18,15 @@ export function entryToMessage(entry: Entry): LogEntry {
  * Throws `RangeError` if a counter is not a safe integer, or if the kind is unknown.
  */
 export function entryFromMessage(message: LogEntry): Entry {
+  return toOwnedEntry(entryViewOf(message));
+}
+
+export function toOwnedEntry({ index, term, kind, data }: Entry): Entry {
+  return { index, term, kind, data: toOwnedBytes(data) };
+}
+
+/** Like `entryFromMessage`, but never copies the data. */
+export function entryViewOf(message: LogEntry): Entry {
   if (message.type !== LogEntryType.NORMAL && message.type !== LogEntryType.CONF_CHANGE) {
     throw new RangeError(`entry ${message.index} has the unknown type ${message.type}`);
   }
@@ -25,7 +34,7 @@ export function entryFromMessage(message: LogEntry): Entry {
     index: checkTermOrIndex(message.index, "entry index"),
     term: checkTermOrIndex(message.term, "entry term"),
     kind: message.type === LogEntryType.CONF_CHANGE ? "conf-change" : "normal",
-    data: toOwnedBytes(message.data),
+    data: message.data,
   };
 }
 

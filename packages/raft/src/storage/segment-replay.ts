@@ -4,7 +4,12 @@ import type { Entry, HardState, LogIndex, SnapshotMetadata } from "../core/types
 import { LogRecord } from "../gen/raft.js";
 import { ENTRY_FORMAT } from "./entry-format.js";
 import { EMPTY_HARD_STATE, LogStorageError, mergeEntries, type StoredLog } from "./log-storage.js";
-import { entryFromMessage, hardStateFromMessage, snapshotFromMessage } from "./record-codec.js";
+import {
+  entryViewOf,
+  hardStateFromMessage,
+  snapshotFromMessage,
+  toOwnedEntry,
+} from "./record-codec.js";
 
 interface ReplayOptions {
   readonly dir: string;
@@ -47,7 +52,7 @@ export class SegmentReplay {
     if (record.identity) this.#checkIdentity(record.identity, path);
     if (record.hardState) this.#hardState = hardStateFromMessage(record.hardState);
     if (record.snapshot) this.#snapshot = snapshotFromMessage(record.snapshot);
-    const entries = record.entries.map(entryFromMessage);
+    const entries = record.entries.map(entryViewOf);
     this.#records.push({ entries, isReset: record.reset });
     return entries.at(-1)?.index ?? 0;
   }
@@ -69,7 +74,7 @@ export class SegmentReplay {
       }
       mergeEntries(entries, news, snapshot.index + 1);
     }
-    return { hardState, snapshot, entries };
+    return { hardState, snapshot, entries: entries.map(toOwnedEntry) };
   }
 
   #checkIdentity(identity: NonNullable<LogRecord["identity"]>, path: string): void {

@@ -47,8 +47,8 @@ interface Segment {
   maxIndex: LogIndex;
 }
 
-/** etcd's WAL segment size. */
-const SEGMENT_BYTES = 64 * 1024 * 1024;
+/** A start reads whole segments, including the entries that a compaction has dropped. */
+const SEGMENT_BYTES = 16 * 1024 * 1024;
 /**
  * An urgent compaction starts a new segment once the current one has at least this size, because
  * the last segment is never removed.
