@@ -47,6 +47,8 @@ export interface BlockFileLimits {
    * again.
    */
   readonly unsyncedBytesMax?: number;
+  /** Time after which the next write syncs the block files. */
+  readonly unsyncedMs?: number;
   readonly fileBytesMax?: number;
 }
 

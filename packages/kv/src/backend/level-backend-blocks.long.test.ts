@@ -35,7 +35,7 @@ async function open(at = "store", blockFiles: BlockFileLimits = {}): Promise<Lev
     clock: realClock(),
     databases: levelDatabases,
     onError: (error) => failures.push(error),
-    blockFiles,
+    blockFiles: { unsyncedMs: Infinity, ...blockFiles },
   });
   opened.push(backend);
   return backend;
@@ -143,6 +143,20 @@ describe("LevelBackend with blocks", () => {
       await vi.waitFor(() => expect(backend.backlogBytes).toBe(0), { interval: 5 });
       expect((await contentAfterCrash()).get("mark")).toBe(`${i}`);
     }
+  });
+
+  it("limits the time for which a stream of small writes stays unsynced", async () => {
+    const backend = await open("store", { unsyncedMs: 20 });
+    commit(backend, [2, block(2)]);
+    await vi.waitFor(
+      async () => {
+        commit(backend, ["mark", encodeUtf8("later")]);
+        await vi.waitFor(() => expect(backend.backlogBytes).toBe(0), { interval: 5, timeout: 200 });
+      },
+      { timeout: 10_000 },
+    );
+    const content = { mark: "later", "2": `2 × ${8 * KIB}` };
+    expect(Object.fromEntries(await contentAfterCrash())).toEqual(content);
   });
 
   it("removes files left over from a crash, and never appends to them", async () => {

@@ -42,7 +42,7 @@ async function* batches(pairs: readonly Pair[]): AsyncGenerator<readonly Pair[]>
 
 const pair = (key: string, value: string): Pair => [encodeUtf8(key), encodeUtf8(value)];
 const SNAPSHOT = [pair("new", "1"), pair("newer", "2")];
-const VALUE_BYTES = 64 * 1024;
+const VALUE_BYTES = 16 * 1024;
 const NO_STEPS = { inspect: async () => {}, beforeSwap: () => {} };
 
 beforeEach(async () => {
@@ -191,7 +191,7 @@ describe("LevelBackend", () => {
         logBytes += length * VALUE_BYTES;
         // An unsynced write is unsafe if LevelDB then begins a new log, because of its size or a
         // compaction.
-        if (!sync && (logBytes > 16 * 1024 * 1024 || compactions > 0)) unsafe++;
+        if (!sync && (logBytes > 4 * 1024 * 1024 || compactions > 0)) unsafe++;
       };
       return made;
     } as () => never); // The overload that is called here, with no argument.

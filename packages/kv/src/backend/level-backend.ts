@@ -68,6 +68,11 @@ export interface LevelBackendOptions extends OpenFolderOptions {
 const GATHER_MS = 50;
 const GATHER_BYTES = 512 * 1024;
 /**
+ * Batches that wait for a sync (L2) get it with the first write after this time. A start after a
+ * crash applies them again, which takes about as long as it took at first.
+ */
+const UNSYNCED_MS = 250;
+/**
  * Share of the free disk space that copied blocks may use before the old files are removed. Three
  * members may share one disk and copy at the same time.
  */
@@ -98,6 +103,8 @@ export class LevelBackend implements StateMedium {
   /** The time when the current write began, or when it last made progress with the index's files. */
   #progressMs = 0;
   #flushWanted = false;
+  /** The time since which batches have been waiting for a sync. */
+  #unsyncedSinceMs: number | undefined;
   /** Blocks that the next write copies to a file with less garbage. */
   #moves: readonly BlockMove[] = [];
   /** Upper limit of the bytes in LevelDB's buffer, and therefore in its current log. */
@@ -445,8 +452,12 @@ export class LevelBackend implements StateMedium {
       this.#writing.clear();
       const buffered = this.#bufferedBytes + folder.bufferBytes;
       const isFull = buffered >= bufferedBytesMax(this.#options);
-      const sync = flush || isFull || this.#compaction !== undefined || folder.wantsSync;
+      const { unsyncedMs = UNSYNCED_MS } = this.#options.blockFiles ?? {};
+      this.#unsyncedSinceMs ??= startedMs;
+      const isDue = folder.wantsSync || startedMs - this.#unsyncedSinceMs >= unsyncedMs;
+      const sync = flush || isFull || this.#compaction !== undefined || isDue;
       if (folder.mustSync && !sync) return;
+      this.#unsyncedSinceMs = undefined;
       this.#unmergedBytes += folder.bufferBytes;
       await folder.write({ sync });
       onWritten?.((clock.monotonicMs() - startedMs) / 1_000);

@@ -17,12 +17,12 @@ import { decodeSnapshot } from "./snapshot-format.js";
 export interface OpenFolderOptions extends DatabaseLocation {
   /**
    * Maximum bytes that are written before LevelDB must sort them into a table and begin a new log.
-   * Default: 16 MiB.
+   * Default: 4 MiB.
    */
   readonly bufferedBytesMax?: number;
 }
 
-const BUFFERED_BYTES_MAX = 16 * 1024 * 1024;
+const BUFFERED_BYTES_MAX = 4 * 1024 * 1024;
 /** A start counts this many batches of references. Those of a larger store are counted later. */
 const COUNTS_AT_START = 4;
 /** LevelDB's messages about files that have changed or disappeared since it wrote them. */

@@ -267,8 +267,8 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/backend/level-backend.ts",
     edits: [
       {
-        find: "const sync = flush || isFull || this.#compaction !== undefined || folder.wantsSync;",
-        replace: "const sync = flush || folder.wantsSync;",
+        find: "const sync = flush || isFull || this.#compaction !== undefined || isDue;",
+        replace: "const sync = flush || isDue;",
       },
     ],
     expects: ["no-crash", "members-equal", "liveness"],
