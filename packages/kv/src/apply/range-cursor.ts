@@ -291,7 +291,7 @@ export class RangeCursor {
   #bytesAt(entry: IndexEntry): Uint8Array {
     const { log } = this.#store;
     const before = log.readBytes;
-    const bytes = log.bytesAt(entry);
+    const bytes = log.bytesAt(entry, "range");
     // A block that is not in memory counts as a whole, because its read may wait for the disk.
     this.#stepBytes += Math.max(bytes.length, log.readBytes - before);
     return bytes;

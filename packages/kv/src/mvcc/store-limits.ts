@@ -19,8 +19,8 @@ export interface StoreLimits {
 const MIB = 1024 * 1024;
 
 export const STORE_LIMITS: StoreLimits = {
-  heldBytesMax: 64 * MIB,
-  indexCacheBytes: 64 * MIB,
+  heldBytesMax: 48 * MIB,
+  indexCacheBytes: 48 * MIB,
   directoryCacheBytes: 8 * MIB,
   recentChangesMax: 16_384,
   leafBytes: 4_096,

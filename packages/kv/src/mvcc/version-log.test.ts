@@ -187,12 +187,15 @@ describe("VersionLog", () => {
     const countHeldBytes = (): number =>
       entriesOf(log).reduce((sum, entry) => sum + (log.heldBlock(entry)?.byteLength ?? 0), 0);
     const isHeld = (main: number): boolean => log.heldBlock(entryAt(log, main - 2)) !== undefined;
-    expect(countHeldBytes()).toBeLessThan(2_001 * kibibyte);
-    expect([isHeld(2), isHeld(301)]).toEqual([false, true]);
+    // Writes and their reads fill only a sixth of the cache.
     for (let main = 2; main < 302; main++) expect(mainOf(log.bytesAt(at(main)))).toBe(main);
+    expect(countHeldBytes()).toBeLessThan(334 * kibibyte);
     expect([isHeld(2), isHeld(301)]).toEqual([false, true]);
-    log.bytesAt(at(2));
-    expect(isHeld(2)).toBe(true);
+    for (let main = 2; main < 202; main++) log.bytesAt(at(main), "range");
+    expect([isHeld(2), isHeld(201), isHeld(301)]).toEqual([false, true, true]);
+    // They do not displace the blocks of ranges.
+    for (let main = 2; main < 100; main++) log.bytesAt(at(main));
+    expect([isHeld(99), isHeld(201)]).toEqual([true, true]);
     expect(countHeldBytes()).toBeLessThan(2_001 * kibibyte);
     expect(countHeldBytes()).toBeGreaterThan(1_900 * kibibyte);
   });

@@ -11,13 +11,13 @@
  */
 import { assert } from "@sagong/base";
 import type { Backend, DeferredWriter, WritePair } from "./backend.js";
+import { BlockCache, type BlockUse } from "./block-cache.js";
 import { BlockCopier } from "./block-copier.js";
 import { BlockDirectory } from "./block-directory.js";
 import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.js";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
 import { deadListChecksum, decodeDeadList, type Revisions } from "./dead-list.js";
 import type { BlockEntry } from "./directory-page.js";
-import { type CachedItem, PageCache } from "./page-cache.js";
 import { blockKey, compareRevisions, KIND_DEAD, type Revision } from "./revision.js";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
 import { BLOCK_BYTES, BlockArena, openBlockFor, UnfinishedBlock } from "./unfinished-block.js";
@@ -26,8 +26,6 @@ import { type Version, versionBytesMax } from "./version-bytes.js";
 
 /** Smaller blocks are merged with their neighbours. */
 export const SMALL_BYTES: number = BLOCK_BYTES / 2;
-/** Approximate memory overhead of a held block. */
-const HELD_OVERHEAD_BYTES = 300;
 
 /** The position of a version. Its bytes can be read from `source` without another lookup. */
 export interface VersionLocation {
@@ -48,8 +46,7 @@ export class VersionLog implements DeferredWriter {
   readonly #arena: BlockArena = new BlockArena();
   /** The arena for blocks of copied versions. The other arena may have an open block. */
   readonly copies: BlockArena = new BlockArena();
-  /** The key is the block's checksum as a small integer. Blocks with equal keys replace each other. */
-  readonly #held: PageCache<number, CachedItem & { readonly block: VersionBlock }>;
+  readonly #held: BlockCache;
   /** Blocks that were not handed over yet, in order. Only the last one may be open. */
   #pending: PendingBlock[] = [];
   /** Number of pending blocks with committed versions, and the number of committed versions in the last of them. */
@@ -66,7 +63,7 @@ export class VersionLog implements DeferredWriter {
   constructor(backend: Backend, limits: StoreLimits = STORE_LIMITS) {
     this.#backend = backend;
     this.directory = new BlockDirectory(backend, limits);
-    this.#held = new PageCache(limits.heldBytesMax);
+    this.#held = new BlockCache(limits.heldBytesMax);
   }
 
   /** Size of all blocks, including the pending ones. */
@@ -157,13 +154,13 @@ export class VersionLog implements DeferredWriter {
   // ── Reading ──────────────────────────────────────────────────────────────────────────────────
 
   /** Returns the stored bytes of a version that must exist. Throws `DamagedDatabaseError` if it does not. */
-  bytesAt(revision: Revision): Uint8Array {
-    const { source, position } = this.locationOf(revision);
+  bytesAt(revision: Revision, use: BlockUse = "change"): Uint8Array {
+    const { source, position } = this.locationOf(revision, use);
     return source.at(position);
   }
 
-  locationOf(revision: Revision): VersionLocation {
-    const source = this.#pendingAt(revision) ?? this.#storedAt(revision);
+  locationOf(revision: Revision, use: BlockUse = "change"): VersionLocation {
+    const source = this.#pendingAt(revision) ?? this.#storedAt(revision, use);
     const position = source?.find(revision.main, revision.sub) ?? -1;
     if (!source || position < 0) throw missingValueError(revision);
     return { source, position };
@@ -186,23 +183,22 @@ export class VersionLog implements DeferredWriter {
     return low;
   }
 
-  #storedAt(revision: Revision): VersionSource | undefined {
+  #storedAt(revision: Revision, use: BlockUse): VersionSource | undefined {
     const entry = this.directory.find(revision);
-    return entry && this.#load(entry);
+    return entry && this.#load(entry, use);
   }
 
   /** Returns a block. If necessary, reads it and holds it in memory for a while. */
-  #load(entry: BlockEntry): VersionBlock {
+  #load(entry: BlockEntry, use: BlockUse = "change"): VersionBlock {
     const held = this.heldBlock(entry);
     if (held) return held;
     const block = this.read(entry);
-    this.hold(block);
+    this.#held.add(block, use);
     return block;
   }
 
-  heldBlock({ checksum, first }: BlockEntry): VersionBlock | undefined {
-    const block = this.#held.get(checksum | 0)?.block;
-    return block && compareRevisions(block.first, first) === 0 ? block : undefined;
+  heldBlock(entry: BlockEntry): VersionBlock | undefined {
+    return this.#held.get(entry);
   }
 
   /** Reads a block from the database. Throws `DamagedDatabaseError`. */
@@ -229,12 +225,11 @@ export class VersionLog implements DeferredWriter {
 
   /** Holds a block that the database has, or that was added to its batch. */
   hold(block: VersionBlock): void {
-    const cachedBytes = block.byteLength + HELD_OVERHEAD_BYTES;
-    this.#held.set(block.checksum | 0, { block, cachedBytes, isUsed: false });
+    this.#held.add(block, "change");
   }
 
-  release({ checksum }: BlockEntry): void {
-    this.#held.delete(checksum | 0);
+  release(entry: BlockEntry): void {
+    this.#held.delete(entry);
   }
 
   /**

@@ -15,8 +15,8 @@ export interface WatchLimits {
 }
 
 export const DEFAULT_WATCH_LIMITS: WatchLimits = {
-  // The store holds most of these bytes anyway.
-  recentBytes: 16 * 1024 * 1024,
+  // The cache of blocks holds most of these bytes anyway.
+  recentBytes: 8 * 1024 * 1024,
   sliceBytes: 128 * 1024,
   // The same value as in etcd.
   sliceRevisions: 1_000,
