@@ -24,6 +24,7 @@ import type { HardState, LogIndex, LogPosition, NodeId } from "../core/types.js"
 import { CommitNotices } from "./commit-notices.js";
 import { DelayedAppends } from "./delayed-appends.js";
 import { DelayedApplies } from "./delayed-applies.js";
+import { DelayedHeartbeats } from "./delayed-heartbeats.js";
 import { DiskWatch } from "./disk-watch.js";
 import { FirstElection } from "./first-election.js";
 import { SnapshotTransfers } from "./snapshot-traffic.js";
@@ -71,6 +72,7 @@ class Node implements RaftNode, MemberHost {
   readonly #notices: CommitNotices;
   readonly #held: DelayedAppends;
   readonly #delayedApplies: DelayedApplies;
+  readonly #heartbeats: DelayedHeartbeats;
   readonly #snapshots: SnapshotTransfers;
   readonly #compaction: LogCompaction;
   readonly #firstElection = new FirstElection(this);
@@ -106,6 +108,9 @@ class Node implements RaftNode, MemberHost {
     const { heldMs } = this.raw.raft.config.idleFollowers;
     this.#notices = new CommitNotices(clock, { idleMs: heldMs, onDue: pass });
     this.#held = new DelayedAppends(clock, heldMs, () => this.#releaseHeldAppends());
+    this.#heartbeats = new DelayedHeartbeats(clock, (messages) =>
+      this.guard(() => this.dependencies.transport.send(messages)),
+    );
     this.#delayedApplies = new DelayedApplies(clock, () => this.#applyGuarded());
     this.#snapshots = new SnapshotTransfers(this);
     this.#compaction = new LogCompaction(this);
@@ -379,11 +384,12 @@ class Node implements RaftNode, MemberHost {
   /** Sends messages. Returns true if there were any. */
   #dispatch(messages: readonly Message[]): boolean {
     if (messages.length === 0) return false;
-    let outgoing = messages;
-    if (messages.some(({ kind }) => kind === "snapshot")) {
-      outgoing = messages.filter(({ kind }) => kind !== "snapshot");
-      for (const message of messages)
-        if (message.kind === "snapshot") this.#snapshots.send(message);
+    const outgoing: Message[] = [];
+    for (const message of messages) {
+      if (message.kind === "snapshot") this.#snapshots.send(message);
+      else if (message.kind !== "heartbeat" || !this.#heartbeats.tryDelay(message)) {
+        outgoing.push(message);
+      }
     }
     if (outgoing.length > 0) this.dependencies.transport.send(outgoing);
     return true;
@@ -401,6 +407,9 @@ class Node implements RaftNode, MemberHost {
       // Drop the append. The leader sends the entries again, as after a lost message.
       if (message.kind === "append" && this.#diskWatch.isStateFull) return;
       if (message.kind === "heartbeat") this.raw.raft.isIdle = this.#isIdle();
+      if (message.kind === "heartbeat-response") {
+        this.#heartbeats.onResponse(message, this.raw.raft.configuration);
+      }
       this.raw.step(message);
     });
     this.#wakeSoon();
@@ -481,6 +490,7 @@ class Node implements RaftNode, MemberHost {
     this.#notices.stop();
     this.#held.stop();
     this.#delayedApplies.stop();
+    this.#heartbeats.stop();
     this.#closing.abort(error);
     this.#reads.rejectAll(new ReadIndexRefusedError("this member is closed", { cause: error }));
     this.#proposals.clear();
