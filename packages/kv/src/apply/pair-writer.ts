@@ -12,6 +12,7 @@ const FIRST_CHUNK_BYTES = 4 * 1024;
 const COPIED_BYTES_MAX = 16 * 1024;
 /** Maximum length of a tag and a length field. */
 const FIELD_BYTES_MAX = 6;
+const LENGTH_SCRATCH = new Uint8Array(FIELD_BYTES_MAX);
 const NO_CHUNK = new Uint8Array(0);
 
 export class PairWriter {
@@ -36,6 +37,7 @@ export class PairWriter {
 
   /** Adds stored bytes, which never change. */
   add(tag: number, pair: Uint8Array): void {
+    if (this.isForOnePair) return this.#addOnlyPair(tag, pair);
     if (pair.length <= COPIED_BYTES_MAX) return this.addCopy(tag, pair);
     this.#open(tag, pair.length, 0);
     this.#endChunk();
@@ -62,6 +64,16 @@ export class PairWriter {
     const [pool, lent] = [this.#pool, this.#lent];
     if (pool === undefined || lent.length === 0) return new EncodedMessage(parts);
     return new EncodedMessage(parts, () => pool.release(lent.splice(0)));
+  }
+
+  /** Needs no array buffer, because V8 keeps an array as small as the field's head on its heap. */
+  #addOnlyPair(tag: number, pair: Uint8Array): void {
+    const head = new Uint8Array(writeVarint(pair.length, LENGTH_SCRATCH, 1));
+    head[0] = tag;
+    writeVarint(pair.length, head, 1);
+    this.#endChunk();
+    this.#parts.push(head, pair);
+    this.byteLength += head.length + pair.length;
   }
 
   /**

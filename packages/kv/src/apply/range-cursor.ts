@@ -127,7 +127,7 @@ export class RangeCursor {
     this.#loads = store.loads;
     const isPresent = upTo.sub === Infinity && store.isCurrentRevision(upTo.main);
     this.#knownCount =
-      isPresent && !isSingleKey(this.#range)
+      isPresent && request.rangeEnd.length > 0 && !isSingleKey(this.#range)
         ? index.countLive(this.#range) + (this.#rest ? index.countLive(this.#rest) : 0)
         : undefined;
   }
@@ -227,6 +227,7 @@ export class RangeCursor {
     const range = start === this.#range.start ? this.#range : { ...this.#range, start };
     this.#next = undefined;
     if (this.#hasEnough) return;
+    if (this.#request.rangeEnd.length === 0) return this.#visitOnlyKey(start);
     this.#store.index.forEach(range, this.#upTo, (key, entry) => {
       if (!this.#tryCountKey()) {
         this.#next = key;
@@ -240,6 +241,12 @@ export class RangeCursor {
     this.#range = this.#rest;
     this.#rest = undefined;
     this.#next = this.#range.start;
+  }
+
+  /** The short path for the most frequent request. */
+  #visitOnlyKey(key: string): void {
+    const entry = this.#store.index.findExisting(key, this.#upTo);
+    if (entry && this.#count++ < this.#fetch) this.#filterAndCollect(entry);
   }
 
   #filterAndCollect(entry: IndexEntry): void {
