@@ -1,5 +1,6 @@
 /** A cluster of members on simulated machines, in one network of one world. */
 import type { LogStorage } from "@sagong/raft";
+import { MOSTLY_IN_FILES } from "../disk/block-places.js";
 import { SimulatedDisk } from "../disk/simulated-disk.js";
 import { Network } from "../network/network.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
@@ -11,6 +12,8 @@ export interface ClusterOptions {
   /** Number of members. */
   readonly members: number;
   readonly flags?: MemberFlags;
+  /** Smaller blocks are stored in LevelDB, and larger ones in files. */
+  readonly blockBytesMin?: number;
   /** Wraps each member's log storage, to observe it. */
   readonly aroundLog?: (log: LogStorage, nodeId: bigint) => LogStorage;
 }
@@ -20,22 +23,16 @@ export interface ClusterOptions {
  * tables and LevelDB's log.
  */
 const DATABASE_BUFFER_BYTES = 64 * 1024;
-/**
- * These limits are small too. Most blocks then go into files, and files are often created and
- * removed.
- */
-const BLOCK_FILES = {
-  blockBytesMin: 128,
-  unsyncedBytesMax: 8 * 1024,
-  fileBytesMax: 16 * 1024,
-};
+/** These limits are small too, so files are often created and removed. */
+const BLOCK_FILES = { unsyncedBytesMax: 8 * 1024, fileBytesMax: 16 * 1024 };
 
 export class Cluster implements SimulatedCluster {
   readonly world: SimulatedWorld;
   readonly network: Network;
   readonly members: readonly Machine[];
 
-  constructor({ world, members, flags = {}, aroundLog }: ClusterOptions) {
+  constructor(options: ClusterOptions) {
+    const { world, members, flags = {}, blockBytesMin = MOSTLY_IN_FILES, aroundLog } = options;
     this.world = world;
     this.network = new Network(world);
     const names = Array.from({ length: members }, (_, i) => `m${i + 1}`);
@@ -49,7 +46,7 @@ export class Cluster implements SimulatedCluster {
           world,
           name,
           databaseBufferBytes: DATABASE_BUFFER_BYTES,
-          blockFiles: BLOCK_FILES,
+          blockFiles: { ...BLOCK_FILES, blockBytesMin },
         }),
         flags,
         ...(aroundLog ? { aroundLog: (log) => aroundLog(log, machine.nodeId) } : {}),

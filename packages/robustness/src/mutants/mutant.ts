@@ -66,6 +66,8 @@ export interface MutantHints {
   readonly schedule?: readonly ScheduledFault[];
   readonly profile?: TrafficProfile;
   readonly flags?: MemberFlags;
+  /** Smaller blocks are stored in LevelDB. Default: most blocks are in files. */
+  readonly blockBytesMin?: number;
   /** The workload of a simulated control plane (`rollout/workloads`). */
   readonly workload?: string;
   /** The first seed to try. It has caught the mutant before. */

@@ -1,4 +1,5 @@
 /** Mistakes in the data on disk: the log's files, the database, snapshots, and recovery. */
+import { MOSTLY_IN_LEVELDB } from "../disk/block-places.js";
 import type { TrafficProfile } from "../traffic/traffic-profile.js";
 import type { Mutant } from "./mutant.js";
 import { RARELY_CHANGED, repeatInRounds, spanAllRounds } from "./mutant-hints.js";
@@ -247,13 +248,14 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     mistake: "a database that has lost versions below the compacted revision is accepted",
     file: "packages/kv/src/mvcc/index-builder.ts",
     edits: [{ find: "this.#expected && this.#expected.sum !== check.sum", replace: "false" }],
-    expects: ["watch-true", "linearizable", "members-equal-hash", "no-acknowledged-write-lost"],
+    expects: ["rebuilt-as-served", "watch-true", "linearizable", "members-equal-hash"],
     hints: {
       members: 3,
       safetyMs: 20_000,
       schedule: LIES_AFTER_LIES,
+      blockBytesMin: MOSTLY_IN_LEVELDB,
       profile: RARELY_CHANGED,
-      seed: 100,
+      seed: 102,
     },
   },
   {

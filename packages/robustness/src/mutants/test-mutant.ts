@@ -7,6 +7,7 @@
  */
 import { errorText } from "@sagong/base";
 import type { Violation } from "../history/history.js";
+import { MOSTLY_IN_FILES } from "../disk/block-places.js";
 import type { Mutant, MutantHints, SimulationName } from "./mutant.js";
 
 /** A series of simulator runs. */
@@ -80,7 +81,7 @@ export async function testMutant(mutant: Mutant, run: Run, limits: SearchLimits)
   const { simulation = "store" } = mutant;
   const request = {
     simulation,
-    options: { safetyMs: SAFETY_MS, ...options },
+    options: { safetyMs: SAFETY_MS, blockBytesMin: MOSTLY_IN_FILES, ...options },
     budgetMs: limits.budgetMs,
   };
   const ask = (who: string | undefined, seeds: readonly number[]): Promise<readonly SeedRun[]> =>

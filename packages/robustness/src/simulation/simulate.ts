@@ -18,6 +18,7 @@ import { FaultInjector } from "../faults/fault-injector.js";
 import type { ScheduledFault } from "../faults/fault.js";
 import { planSchedule } from "../faults/plan-schedule.js";
 import type { History, Outcome, Violation } from "../history/history.js";
+import { MOSTLY_IN_FILES, MOSTLY_IN_LEVELDB } from "../disk/block-places.js";
 import { Cluster } from "../member/cluster.js";
 import type { Machine } from "../member/machine.js";
 import type { MemberFlags } from "../member/simulated-member.js";
@@ -41,6 +42,13 @@ const SAFETY_MS = 240_000;
 const START_MS = 10_000;
 /** Cluster sizes to pick from. Most runs get three members. */
 const SIZES = [1, 3, 3, 3, 3, 3, 3, 3, 3, 5] as const;
+/** Some runs need blocks in LevelDB, because a damaged file would hide the loss of a batch. */
+const BLOCK_PLACES = [
+  MOSTLY_IN_FILES,
+  MOSTLY_IN_FILES,
+  MOSTLY_IN_FILES,
+  MOSTLY_IN_LEVELDB,
+] as const;
 /**
  * Time for the restarts that end faults. Members restart one after the other, each within ten
  * seconds.
@@ -98,6 +106,7 @@ class SimulationRun {
       world: this.#world,
       members,
       flags: { ...chooseFlags(this.#world.chance("flags")), ...options.flags },
+      blockBytesMin: options.blockBytesMin ?? oneOf(this.#world.chance("blocks"), BLOCK_PLACES),
       aroundLog: (log, nodeId) => this.#invariants.watch(nodeId, log),
     });
     const machines = this.#cluster.members;

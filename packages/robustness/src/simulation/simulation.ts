@@ -19,6 +19,8 @@ export interface SimulateOptions {
   readonly profile?: TrafficProfile;
   /** Flags for all members. By default they are derived from the seed. */
   readonly flags?: MemberFlags;
+  /** Smaller blocks are stored in LevelDB. By default it is derived from the seed. */
+  readonly blockBytesMin?: number;
   /** Number of final events to keep. The digest still covers all events. */
   readonly keepEvents?: number;
 }
