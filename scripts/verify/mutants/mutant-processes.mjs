@@ -9,8 +9,8 @@ import { fileURLToPath } from "node:url";
  * @typedef {import("../../../packages/robustness/dist/mutants/test-mutant.js").SeedRun} SeedRun
  */
 
-/** Timeout of a run, which normally takes seconds. */
-const RUN_MS_MAX = 120_000;
+/** Minimum timeout of a run, which normally takes seconds. A larger `--minutes` raises it. */
+const RUN_TIMEOUT_MS = 120_000;
 const CHILD = fileURLToPath(new URL("run-seeds.mjs", import.meta.url));
 /** Number of characters that are kept of a process' stderr for its error message. */
 const STDERR_MAX = 4_000;
@@ -54,7 +54,7 @@ function runInProcess(request) {
     const timer = setTimeout(() => {
       hangs = true;
       child.kill("SIGKILL");
-    }, RUN_MS_MAX);
+    }, timeoutMsOf(request));
     child.stderr.setEncoding("utf8").on("data", (chunk) => {
       stderr = (stderr + chunk).slice(-STDERR_MAX);
     });
@@ -80,11 +80,17 @@ function runInProcess(request) {
  * @param {{ hangs: boolean, stderr: string }} end
  * @returns {SeedRun}
  */
-function failedRunResult({ seeds }, runs, { hangs, stderr }) {
-  const why = hangs ? `it did not end in ${RUN_MS_MAX / 1000} s` : `it died: ${stderr.trim()}`;
+function failedRunResult(request, runs, { hangs, stderr }) {
+  const seconds = timeoutMsOf(request) / 1000;
+  const why = hangs ? `it did not end in ${seconds} s` : `it died: ${stderr.trim()}`;
   return {
-    seed: seeds[runs.length] ?? 0,
+    seed: request.seeds[runs.length] ?? 0,
     violations: [{ guarantee: "run-ends", text: `the run broke off: ${why}` }],
     digest: "",
   };
+}
+
+/** @param {RunRequest} request */
+function timeoutMsOf({ budgetMs }) {
+  return Math.max(RUN_TIMEOUT_MS, budgetMs);
 }
