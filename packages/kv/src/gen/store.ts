@@ -686,6 +686,7 @@ export interface AppliedMark {
   readonly alarms: readonly AlarmMember[];
   readonly downgradeTarget: string;
   readonly damaged: readonly bigint[];
+  readonly firstCheckpointTerm: number;
   readonly follow: FollowState | undefined;
 }
 
@@ -700,6 +701,7 @@ function createAppliedMark(fields: Partial<AppliedMark> = {}): AppliedMark {
     alarms: fields.alarms ?? [],
     downgradeTarget: fields.downgradeTarget ?? "",
     damaged: fields.damaged ?? [],
+    firstCheckpointTerm: fields.firstCheckpointTerm ?? 0,
     follow: fields.follow,
   };
 }
@@ -714,6 +716,7 @@ function writeAppliedMark(message: AppliedMark, writer: Writer): void {
   for (const item of message.alarms) { writer.uint32(58); writer.message(AlarmMember, item); }
   if (message.downgradeTarget !== "") { writer.uint32(66); writer.string(message.downgradeTarget); }
   if (message.damaged.length > 0) { writer.uint32(74); writer.packed(() => { for (const item of message.damaged) writer.uint64Big(item); }); }
+  if (message.firstCheckpointTerm !== 0) { writer.uint32(80); writer.uint64(message.firstCheckpointTerm); }
   if (message.follow !== undefined) { writer.uint32(122); writer.message(FollowState, message.follow); }
 }
 
@@ -727,6 +730,7 @@ function readAppliedMark(reader: Reader, end: number): AppliedMark {
   const alarms_: AlarmMember[] = [];
   let downgradeTarget_: string = "";
   const damaged_: bigint[] = [];
+  let firstCheckpointTerm_: number = 0;
   let follow_: FollowState | undefined = undefined;
   while (reader.position < end) {
     const tag = reader.tag();
@@ -741,11 +745,12 @@ function readAppliedMark(reader: Reader, end: number): AppliedMark {
       case 66: downgradeTarget_ = reader.string(); break;
       case 72: damaged_.push(reader.uint64Big()); break;
       case 74: reader.packed(() => { damaged_.push(reader.uint64Big()); }); break;
+      case 80: firstCheckpointTerm_ = reader.uint64(); break;
       case 122: follow_ = reader.message(FollowState); break;
       default: reader.skip(tag);
     }
   }
-  return { index: index_, term: term_, revision: revision_, compactRevision: compactRevision_, leasesCheck: leasesCheck_, authCheck: authCheck_, alarms: alarms_, downgradeTarget: downgradeTarget_, damaged: damaged_, follow: follow_ };
+  return { index: index_, term: term_, revision: revision_, compactRevision: compactRevision_, leasesCheck: leasesCheck_, authCheck: authCheck_, alarms: alarms_, downgradeTarget: downgradeTarget_, damaged: damaged_, firstCheckpointTerm: firstCheckpointTerm_, follow: follow_ };
 }
 
 export const AppliedMark: MessageType<AppliedMark> = messageType("sagong.store.AppliedMark", {

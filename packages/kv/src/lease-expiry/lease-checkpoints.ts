@@ -7,6 +7,8 @@
  * P2 a checkpoint counts only for the direct successor of the leader that wrote it. A leader in
  *    between may have renewed the lease without P1, because its gate is off or its release is
  *    older. So each new leader writes the checkpoints again.
+ * P3 a release without checkpoints keeps their records, but ignores their removal. So a member
+ *    that loads a database of such a release drops the checkpoints of all terms up to then.
  */
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { LeaseCheckpoint } from "../gen/store.js";

@@ -30,6 +30,8 @@ export class Lessor {
   #check = 0;
   /** The applied index of the database from which leases were loaded. */
   loadedIndex = 0;
+  /** Stored checkpoints of earlier terms do not count (P3 in lease-expiry/lease-checkpoints.ts). */
+  firstCheckpointTerm = 1;
 
   /**
    * A checksum of all ids and TTLs, independent of their order. Never 0. It is stored in the
@@ -171,6 +173,13 @@ export class Lessor {
       .map(({ id }) => id);
   }
 
+  dropCheckpointsBefore(term: number): void {
+    this.firstCheckpointTerm = term;
+    for (const lease of this.#leases.values()) {
+      if (lease.checkpoint && lease.checkpoint.term < term) lease.checkpoint = undefined;
+    }
+  }
+
   /** Takes over the loaded content of `other`, which must not be used afterwards. */
   adopt(other: Lessor): void {
     this.#leases = other.#leases;
@@ -178,6 +187,7 @@ export class Lessor {
     this.#keyBytes = other.#keyBytes;
     this.#check = other.#check;
     this.loadedIndex = other.loadedIndex;
+    this.firstCheckpointTerm = other.firstCheckpointTerm;
   }
 }
 

@@ -115,7 +115,7 @@ export class StoreLoader {
 
   /** Completes the leases. `leasedKeys` are the keys that the index attaches to them. */
   finish(leasedKeys: ReadonlyMap<string, bigint>): void {
-    const { leasesCheck, index } = this.mark;
+    const { leasesCheck, index, term, firstCheckpointTerm } = this.mark;
     // A batch that only grants or revokes a lease contains no block, so no other check finds its loss.
     if (leasesCheck !== 0 && leasesCheck !== this.#lessor.check) {
       throw new DamagedDatabaseError(
@@ -123,6 +123,7 @@ export class StoreLoader {
       );
     }
     this.#lessor.loadedIndex = index;
+    this.#lessor.dropCheckpointsBefore(firstCheckpointTerm || term + 1);
     for (const [key, lease] of leasedKeys) this.#lessor.attach(key, lease);
   }
 }

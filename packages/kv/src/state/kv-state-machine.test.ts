@@ -360,6 +360,35 @@ describe("KvStateMachine.apply()", () => {
   });
 });
 
+describe("lease checkpoints", () => {
+  it("do not count after a release without them has applied entries of their term", async () => {
+    let opened = await openMachine("one");
+    const restart = async (): Promise<unknown> => {
+      await opened.medium.close();
+      open = [];
+      opened = await openMachine("one");
+      return opened.lessor.get(1n)?.checkpoint;
+    };
+    const checkpoint = (index: number, term: number): Entry => {
+      const checkpoints = [{ id: 1n, remainingTtl: 5 }];
+      const value = { id: 0n, expiredInTerm: term, checkpoints, checkpointIndex: index - 1 };
+      return { ...entry(index, { kind: "leaseRevoke", value }), term };
+    };
+    const grant = LeaseGrantRequest.create({ id: 1n, ttl: 600 });
+    opened.machine.apply([entry(1, { kind: "leaseGrant", value: grant }), checkpoint(2, 1)]);
+    expect(await restart()).toEqual({ remainingSeconds: 5, term: 1 });
+
+    // The applied mark of such a release has no first term.
+    opened.lessor.firstCheckpointTerm = 0;
+    opened.machine.apply([put(3, "a")]);
+    expect(await restart()).toBeUndefined();
+    opened.machine.apply([put(4, "a")]);
+    expect(await restart()).toBeUndefined();
+    opened.machine.apply([checkpoint(5, 2)]);
+    expect(await restart()).toEqual({ remainingSeconds: 5, term: 2 });
+  });
+});
+
 describe("users and roles", () => {
   const user = (index: number, name: string): Entry =>
     entry(index, {

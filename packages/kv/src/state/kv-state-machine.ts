@@ -178,6 +178,7 @@ export class KvStateMachine implements StateMachine {
       revision,
       compactRevision,
       leasesCheck: this.#parts.lessor.check,
+      firstCheckpointTerm: this.#parts.lessor.firstCheckpointTerm,
       authCheck: this.#parts.auth.check,
       alarms: declarations.alarms,
       downgradeTarget: declarations.downgradeTarget,
