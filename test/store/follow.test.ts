@@ -2,7 +2,7 @@
  * `sagong store --follow` beside a real etcd with TLS and users, under generated writes. The tests
  * are the steps of one move, and run in order. `TEST_ETCD` names another program than Debian's.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encodeUtf8, randomBelow, seededRandom } from "@sagong/base";
@@ -73,7 +73,10 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
 
   it("continues after both sides were killed, and copies compactions and new users", async () => {
     await Promise.all([writeRandomly(40), first.end("SIGKILL")]);
+    const download = join(first.dataDir, "followed.db.part");
+    writeFileSync(download, "the download of a killed member");
     await first.start();
+    expect(existsSync(download)).toBe(false);
     await expectSameKeys(copy);
     await etcd.restart();
     await retryUntil("etcd is connected", LIMIT_MS, () => addUser(source, "alice"));
@@ -103,6 +106,15 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
     expect(outcome.stderr).toContain("not promoted, and etcd accepts writes again");
     await writeRandomly(10);
     expect((await kv(first, "follow", "status")).stdout).toMatch(/^following https:/);
+  });
+
+  it("does not claim that etcd accepts writes while the fence of an earlier promotion stays", async () => {
+    const interrupted = { memberId: 1n };
+    await copy.call(FollowService.methods.fence, interrupted);
+    const outcome = await kv(first, "follow", "promote", "--", "false");
+    expect(outcome.stderr).toMatch(/etcd still refuses writes .*another CORRUPT alarm/);
+    await copy.call(FollowService.methods.unfence, interrupted);
+    await writeRandomly(1);
   });
 
   // A store accepts a third member only after the second has been connected for some seconds.

@@ -40,6 +40,12 @@ export interface FollowResponse {
   readonly outcome: FollowOutcome;
 }
 
+/**
+ * One small request to the source may delete many keys, and each of them is an event. Raft refuses
+ * proposals above 64 MiB.
+ */
+export const FOLLOW_STEP_BYTES_MAX: number = 63 * 1024 * 1024;
+
 export function applyFollowStep(
   state: ReplicatedState,
   { step }: FollowStep,

@@ -48,7 +48,11 @@ import type { Lessor } from "../lease/lessor.js";
 import type { Backend } from "../mvcc/backend.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
-import { applyFollowStep, type FollowResponse } from "./follow-operations.js";
+import {
+  applyFollowStep,
+  FOLLOW_STEP_BYTES_MAX,
+  type FollowResponse,
+} from "./follow-operations.js";
 import type { KeyOperations } from "./key-operations.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ChecksumRecords } from "./served-records.js";
@@ -294,8 +298,7 @@ export const REQUEST_TYPES: {
     changesData: true,
     // The member asks the quota before it proposes a revision (follow/replay-revisions.ts).
     costBytes: needsNoSpace,
-    // One small request to the source may delete a million keys, and each of them is an event.
-    bytesMax: 256 * 1024 * 1024,
+    bytesMax: FOLLOW_STEP_BYTES_MAX,
     apply: applyFollowStep,
   },
 };

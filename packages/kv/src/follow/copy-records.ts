@@ -30,6 +30,7 @@ export async function copyRecords(
     if (depth !== "final" && !users && granted.length + revoked.length === 0) return;
     const value = { basedOn, granted, revoked, users, isFinal: depth === "final" };
     if ((await copy.propose({ kind: "records", value })) === "applied") return;
+    if (!copy.declarations.isFollowing) throw new Error("the store was promoted in the meantime");
   }
   throw new Error(`a promotion disturbed ${ATTEMPTS_MAX} attempts to copy leases and users`);
 }

@@ -24,6 +24,7 @@ import {
 } from "../gen/rpc.js";
 import type { AuthState, CopiedUsers } from "../gen/store.js";
 import { describeUsers, type UserDescription } from "./describe-users.js";
+import { RESPONSE_BYTES_MAX, watchAllKeys } from "./watch-all-keys.js";
 
 /** A key that hardly exists, for requests whose header or error is of interest. */
 const PROBE_KEY = new Uint8Array(1);
@@ -62,6 +63,7 @@ export class EtcdSource {
     this.#client = createEtcdClient(
       {
         endpoints: urls,
+        maxResponseBytes: RESPONSE_BYTES_MAX,
         user: user === undefined ? undefined : { name: user, password: password ?? "" },
         ...((caFile ?? certFile) === undefined ? {} : { tls }),
       },
@@ -77,10 +79,7 @@ export class EtcdSource {
 
   /** Yields whole revisions of all keys. Continues after a broken connection. */
   watchFrom(startRevision: number, signal: AbortSignal): AsyncIterable<WatchBatch> {
-    const all = { key: PROBE_KEY, rangeEnd: PROBE_KEY };
-    // etcd before 3.4.34 and 3.5.16 may omit deletions from a watch that starts at the compacted
-    // revision. With `repeatsLast`, the first new revision of a resumed watch is always later.
-    return this.#client.watch({ ...all, startRevision, fragment: true, repeatsLast: true, signal });
+    return watchAllKeys(this.#client, startRevision, signal);
   }
 
   /** The source's compacted revision, if it is later than `known`. Otherwise `known`. */
@@ -202,10 +201,24 @@ export class EtcdSource {
     const action = isOn ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE;
     const request = AlarmRequest.create({ action, memberId, alarm: AlarmType.CORRUPT });
     await this.#client.call(MaintenanceService.methods.alarm, request);
-    // The write below proves the fence. It has no effect, because no lease has this random id.
-    if (isOn && !(await isRefused(this.#client.leaseRevoke(memberId), "corrupt"))) {
-      throw new Error("it accepts writes in spite of the alarm");
-    }
+    // The write below proves the result. It has no effect, because no lease has this random id.
+    const isFenced = await isRefused(this.#client.leaseRevoke(memberId), "corrupt").catch(
+      (error: unknown) => {
+        if (hasReason(error, "leaseNotFound")) return false;
+        throw error;
+      },
+    );
+    if (isFenced === isOn) return;
+    throw new Error(
+      isOn
+        ? "it accepts writes in spite of the alarm"
+        : "it has another CORRUPT alarm, perhaps of an interrupted promotion",
+    );
+  }
+
+  /** Removes the download of a member that was killed. Call it before the first download. */
+  async removeLeftovers(): Promise<void> {
+    for (const suffix of ["", ".part"]) await rm(this.#snapshotPath + suffix, { force: true });
   }
 
   close(): Promise<void> {

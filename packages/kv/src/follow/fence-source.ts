@@ -8,7 +8,7 @@ import { compareWithSource } from "./compare-with-source.js";
 import { copyRecords } from "./copy-records.js";
 import type { Copy } from "./copy.js";
 
-/** Returns the source's last revision. After a failure, the source accepts writes again. */
+/** Returns the source's last revision. After a failure, its alarm is disarmed. */
 export async function fenceSource(
   copy: Copy,
   alarmId: bigint,
@@ -25,6 +25,8 @@ export async function fenceSource(
     signal.throwIfAborted();
     return revision;
   } catch (error) {
+    // Another promotion has finished, so etcd must stay fenced.
+    if (!copy.declarations.isFollowing) throw error;
     await copy.source.setFence(alarmId, false).catch((why: unknown) => {
       throw new Error(
         `${errorText(error)}; etcd may still refuse writes (${errorText(why)}): run \`etcdctl alarm disarm\` there`,

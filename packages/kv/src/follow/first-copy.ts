@@ -21,7 +21,7 @@ interface FirstCopyDependencies {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Does nothing if the member has data, or gets it from the other members. */
+/** Copies nothing if the member has data, or gets it from the other members. */
 export async function makeFirstCopy(
   config: StoreConfig,
   source: EtcdSource,
@@ -29,6 +29,7 @@ export async function makeFirstCopy(
 ): Promise<void> {
   const { dataDir, initialCluster, initialClusterState } = config;
   const [member, copy] = [join(dataDir, "member"), join(dataDir, "first-copy")];
+  await source.removeLeftovers();
   if (existsSync(member) || initialClusterState === "existing") return;
   if (initialCluster.length > 1) {
     throw new DataDirError(

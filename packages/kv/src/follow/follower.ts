@@ -10,13 +10,13 @@ import { setMaxListeners } from "node:events";
 import { errorText, type Logger } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { idText } from "../cluster/identity.js";
 import { AppliedWaiters } from "../consensus/applied-waiters.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
 import type { StartupGate } from "../consensus/startup-gate.js";
 import { StoreError } from "../errors/store-error.js";
 import type { FollowStatus } from "../gen/follow.js";
+import { checkClusterId } from "./check-source.js";
 import type { Copy, LocalState } from "./copy.js";
 import type { EtcdSource } from "./etcd-source.js";
 import { keepCurrent } from "./keep-current.js";
@@ -198,15 +198,10 @@ export class Follower {
   }
 
   async #readRevision(source: EtcdSource, signal: AbortSignal): Promise<number> {
-    const { store, declarations } = this.#parts;
-    const own = store.revision;
-    const { clusterId, revision } = await source.header(signal);
-    const copied = declarations.follow?.clusterId ?? clusterId;
-    if (clusterId !== copied) {
-      throw new LostSourceError(
-        `etcd's cluster id is ${idText(clusterId)}, expected ${idText(copied)}`,
-      );
-    }
+    const own = this.#parts.store.revision;
+    const header = await source.header(signal);
+    checkClusterId(this.#parts, header);
+    const { revision } = header;
     if (revision < own) {
       throw new LostSourceError(`etcd went back to revision ${revision}, expected at least ${own}`);
     }

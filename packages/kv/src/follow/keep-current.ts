@@ -25,8 +25,12 @@ interface KeepCurrentOptions {
 
 const POLL_MS = 2_000;
 const REPLAY_RETRY_MS = 200;
-/** The watch is opened again if the source is ahead and no revision has arrived for this time. */
+/**
+ * The watch is opened again if the source is ahead and no revision has arrived for this time. The
+ * time then doubles, because a large revision may need longer.
+ */
 const STALL_MS = 15_000;
+const STALL_MS_MAX = 16 * 60_000;
 const REPLAY = "copy revisions";
 
 /** Resolves after `signal` is aborted. Never rejects. */
@@ -35,16 +39,17 @@ export async function keepCurrent(copy: Copy, options: KeepCurrentOptions): Prom
   const { signal, logger, compareIntervalMs, problems } = options;
   let replay = new AbortController();
   signal.addEventListener("abort", () => replay.abort(signal.reason), { once: true });
-  let progress = { revision: 0, atMs: 0 };
+  let progress = { revision: 0, atMs: 0, stallMs: STALL_MS };
   const poll = async (): Promise<void> => {
     const own = store.revision;
     const isBehind = (await copy.sourceRevision(signal)) > own;
     const nowMs = clock.monotonicMs();
     if (!isBehind || store.revision > progress.revision) {
-      progress = { revision: store.revision, atMs: nowMs };
+      progress = { revision: store.revision, atMs: nowMs, stallMs: STALL_MS };
       problems.delete(REPLAY);
-    } else if (nowMs - progress.atMs > STALL_MS) {
-      progress = { revision: store.revision, atMs: nowMs };
+    } else if (nowMs - progress.atMs > progress.stallMs) {
+      const stallMs = Math.min(2 * progress.stallMs, STALL_MS_MAX);
+      progress = { revision: store.revision, atMs: nowMs, stallMs };
       replay.abort(new Error(`etcd has sent no revision after ${store.revision}`));
     }
     await copyCompaction(copy, await source.compactRevision(store.compactRevision, signal));

@@ -5,7 +5,8 @@ export class LostSourceError extends Error {
   constructor(reason: string) {
     super(
       `the store can no longer follow its etcd: ${reason}; ` +
-        `to make a new copy, delete the data directories of all members and start again`,
+        `to make a new copy, start all members with empty data directories; ` +
+        `if etcd has lost its data, keep this copy: start without --follow, and run \`sagong kv follow promote --force\``,
     );
   }
 }

@@ -4,11 +4,14 @@
  * (apply/follow-operations.ts), so after any failure the caller simply starts again.
  */
 import { setMaxListeners } from "node:events";
+import { FOLLOW_STEP_BYTES_MAX } from "../apply/follow-operations.js";
 import { putCostBytes } from "../apply/space-cost.js";
 import { CompactedError } from "../client/etcd-client.js";
+import { StoreError } from "../errors/store-error.js";
 import { type Event, EventType } from "../gen/kv.js";
 import { PutRequest } from "../gen/rpc.js";
 import { type CopiedRevision, LeaseRecord } from "../gen/store.js";
+import { checkClusterId, checkRepeatedRevision } from "./check-source.js";
 import type { Copy } from "./copy.js";
 import { LostSourceError } from "./lost-source-error.js";
 
@@ -33,7 +36,15 @@ export async function replayRevisions(copy: Copy, stop: AbortController): Promis
   let pendingBytes = 0;
   try {
     for await (const batch of source.watchFrom(last, signal)) {
+      if (batch.header) checkClusterId(copy, batch.header);
       const known = last;
+      // Each new connection begins with the last revision of the one before.
+      const repeated = batch.events.filter((event) => revisionOf(event) === known);
+      if (repeated.length > 0) {
+        await Promise.all(applied);
+        signal.throwIfAborted();
+        checkRepeatedRevision(copy, known, repeated);
+      }
       const events = batch.events.filter((event) => revisionOf(event) > known);
       last = checkSequence(events, last);
       const costBytes = costBytesOf(events);
@@ -77,7 +88,12 @@ function revisionOf({ kv }: Event): number {
 }
 
 async function proposeRevision(copy: Copy, value: CopiedRevision): Promise<void> {
-  const outcome = await copy.propose({ kind: "revision", value });
+  const outcome = await copy.propose({ kind: "revision", value }).catch((error: unknown) => {
+    if (!(error instanceof StoreError && error.code === "requestTooLarge")) throw error;
+    throw new LostSourceError(
+      `etcd's revision ${value.revision} has more than ${FOLLOW_STEP_BYTES_MAX} bytes of changes`,
+    );
+  });
   if (outcome === "stale") throw new Error(`revision ${value.revision} came out of order`);
   if (outcome === "differs") {
     throw new LostSourceError(`etcd's revision ${value.revision} does not fit the store's keys`);

@@ -5,6 +5,7 @@
 import { errorText, randomId, seededRandom } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
 import { FollowService, type FollowStatus } from "@sagong/kv/client";
+import { RpcError, StatusCode } from "@sagong/rpc";
 import type { Command as Program } from "commander";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { runProgram } from "../run-program.js";
@@ -95,7 +96,15 @@ async function promote(
 async function fence(session: Session, command: readonly string[]): Promise<number> {
   const client = await session.client();
   const alarm = { memberId: randomId(seededRandom(randomSeed())) };
-  const { header } = await client.call(methods.fence, alarm, longCall(session));
+  const { header } = await client
+    .call(methods.fence, alarm, longCall(session))
+    .catch((error: unknown) => {
+      if (!(error instanceof RpcError) || error.code !== StatusCode.unavailable) throw error;
+      throw new KvError(
+        KV_EXIT.failure,
+        `${errorText(error)}; etcd may refuse writes now: run the command again, or \`etcdctl alarm disarm\` there`,
+      );
+    });
   if (!header) throw new KvError(KV_EXIT.failure, "the store did not report etcd's last revision");
   const failure = command.length > 0 ? await runProgram(session, command, {}) : undefined;
   if (!failure) return header.revision;
