@@ -23,6 +23,18 @@ describe("applyFollowStep()", () => {
     expect([state.store.revision, state.lessor.size]).toEqual([1, 0]);
   });
 
+  it("deletes a range only if it has as many keys as the source has deleted", () => {
+    const state = createCopy();
+    outcomeOf(state, revision(2, put("a", 1), put("b", 1), put("c", 1)));
+    const outcomes = [3, 2].map((count) => {
+      const range = { key: text("a"), rangeEnd: text("c"), count };
+      const value = { revision: 3, events: [], leases: [], deletion: range };
+      return outcomeOf(state, { kind: "revision", value });
+    });
+    expect(outcomes).toEqual(["differs", "applied"]);
+    expect([...(state.lessor.get(LEASE.id)?.keys ?? [])]).toEqual(["c"]);
+  });
+
   it("keeps a revoked lease until the source's deletion of its keys arrives", () => {
     const state = createCopy();
     outcomeOf(state, revision(2, put("a", 1)));
@@ -71,7 +83,10 @@ function outcomeOf(state: StateFixture, step: Step): string | undefined {
 }
 
 function revision(number: number, ...events: readonly Event[]): Step {
-  return { kind: "revision", value: { revision: number, events, leases: [LEASE] } };
+  return {
+    kind: "revision",
+    value: { revision: number, events, leases: [LEASE], deletion: undefined },
+  };
 }
 
 function records(value: Partial<CopiedRecords>): Step {

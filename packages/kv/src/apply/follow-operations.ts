@@ -18,6 +18,7 @@ import {
 } from "../gen/rpc.js";
 import {
   type AuthState,
+  type CopiedDeletion,
   type CopiedRecords,
   type CopiedRevision,
   type FollowStep,
@@ -25,6 +26,8 @@ import {
   LeaseRevocation,
 } from "../gen/store.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
+import { keyRange } from "../mvcc/key-range.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ApplyContext, ReplicatedState } from "./request-types.js";
 
@@ -40,10 +43,7 @@ export interface FollowResponse {
   readonly outcome: FollowOutcome;
 }
 
-/**
- * One small request to the source may delete many keys, and each of them is an event. Raft refuses
- * proposals above 64 MiB.
- */
+/** A revoked lease may have many keys, and each is an event. Raft refuses proposals above 64 MiB. */
 export const FOLLOW_STEP_BYTES_MAX: number = 63 * 1024 * 1024;
 
 export function applyFollowStep(
@@ -53,6 +53,14 @@ export function applyFollowStep(
 ): FollowResponse {
   if (!step) throw new Error("A log entry holds a copied change that this version does not know");
   return { header: undefined, outcome: applyStep(state, step, context) };
+}
+
+/** Whether the range has as many keys as the source has deleted. */
+export function fitsRange(
+  { index }: Pick<MvccStore, "index">,
+  { key, rangeEnd, count }: CopiedDeletion,
+): boolean {
+  return index.countLive(keyRange(toBinaryString(key), toBinaryString(rangeEnd))) === count;
 }
 
 function applyStep(
@@ -87,12 +95,17 @@ function applyStep(
 
 function applyRevision(
   state: ReplicatedState,
-  { revision, events, leases }: CopiedRevision,
+  { revision, events, leases, deletion }: CopiedRevision,
   context: ApplyContext,
 ): FollowOutcome {
   const { store, lessor, keys } = state;
   if (revision <= store.revision) return "applied";
   if (revision > store.revision + 1) return "stale";
+  if (deletion) {
+    if (!fitsRange(store, deletion)) return "differs";
+    keys.deleteRange(DeleteRangeRequest.create({ key: deletion.key, rangeEnd: deletion.rangeEnd }));
+    return "applied";
+  }
   if (!fitsKeys(state, events)) return "differs";
   for (const lease of leases) if (!lessor.get(lease.id)) grant(state, lease, context);
   for (const { type, kv = KeyValue.create() } of events) {

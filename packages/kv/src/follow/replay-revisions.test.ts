@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { WatchBatch } from "../client/etcd-client.js";
 import { StoreError } from "../errors/store-error.js";
 import { FollowState } from "../gen/follow.js";
-import { Event, KeyValue } from "../gen/kv.js";
+import { Event, EventType, KeyValue } from "../gen/kv.js";
 import { ResponseHeader } from "../gen/rpc.js";
 import { StateFixture } from "../testing/state-fixture.js";
 import type { Copy } from "./copy.js";
@@ -31,6 +31,27 @@ describe("replayRevisions()", () => {
     expect(store.revision).toBe(2);
   });
 
+  it.each([
+    { kept: 0, proposedEvents: 0 },
+    { kept: 500, proposedEvents: 1_000 },
+  ])("proposes a large deletion as a range only if it spares no key inside: %j", async (row) => {
+    const keys = Array.from({ length: 1_001 }, (_, i) => `k${1_000 + i}`);
+    const creation = batchOf(2, ...keys);
+    const modRevision = creation.revision + 1;
+    const deletions = keys
+      .toSpliced(row.kept, 1)
+      .map((key) => KeyValue.create({ key: encodeUtf8(key), modRevision }))
+      .map((kv) => Event.create({ type: EventType.DELETE, kv }));
+    const events = [...creation.events, ...deletions];
+    const { store, replayed, eventCounts } = replay([
+      { ...creation, revision: modRevision, events },
+    ]);
+    await replayed;
+    expect(eventCounts.at(-1)).toBe(row.proposedEvents);
+    expect(store.revision).toBe(modRevision);
+    expect(keys.filter((key) => store.get(key))).toEqual([keys[row.kept]]);
+  });
+
   it("gives the copy up if a revision is too large for the log", async () => {
     const { replayed } = replay([batchOf(2, "a")], new StoreError("requestTooLarge"));
     await expect(replayed).rejects.toMatchObject({
@@ -55,8 +76,10 @@ function replay(batches: readonly WatchBatch[], refusal?: Error) {
   const { store, lessor } = fixture;
   const { declarations } = fixture.applier;
   declarations.follow = FollowState.create({ clusterId: COPIED });
+  const eventCounts: number[] = [];
   const propose: Copy["propose"] = async (step) => {
     if (refusal) throw refusal;
+    if (step.kind === "revision") eventCounts.push(step.value.events.length);
     fixture.apply({ kind: "follow", value: { step } });
     return "applied";
   };
@@ -67,8 +90,13 @@ function replay(batches: readonly WatchBatch[], refusal?: Error) {
     propose,
     quota: { admit: () => {} },
     source: { watchFrom: () => batches, leaseTtls: async () => new Map() },
+    waitForRevision: async (revision: number) => expect(store.revision).toBe(revision),
     sourceRevision: async () => store.revision,
   };
   // The replay uses only these parts.
-  return { store, replayed: replayRevisions(copy as unknown as Copy, new AbortController()) };
+  return {
+    store,
+    eventCounts,
+    replayed: replayRevisions(copy as unknown as Copy, new AbortController()),
+  };
 }

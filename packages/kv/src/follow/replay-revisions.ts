@@ -14,6 +14,7 @@ import { type CopiedRevision, LeaseRecord } from "../gen/store.js";
 import { checkClusterId, checkRepeatedRevision } from "./check-source.js";
 import type { Copy } from "./copy.js";
 import { LostSourceError } from "./lost-source-error.js";
+import { SHORTENED_EVENTS_MIN, shortenDeletion } from "./shorten-deletion.js";
 
 /** Limits of the watch responses that have arrived but are not applied yet. */
 const PENDING_BATCHES_MAX = 500;
@@ -50,7 +51,7 @@ export async function replayRevisions(copy: Copy, stop: AbortController): Promis
       const costBytes = costBytesOf(events);
       copy.quota.admit(costBytes);
       const proposals = Promise.all([readLeases(copy, events, signal), proposed]).then(([leases]) =>
-        groupByRevision(events, leases).map((revision) => proposeRevision(copy, revision)),
+        proposeInOrder(copy, groupByRevision(events, leases), fail),
       );
       proposed = proposals;
       applied.push(proposals.then((all) => Promise.all(all)).catch(fail));
@@ -85,6 +86,22 @@ function checkSequence(events: readonly Event[], before: number): number {
 
 function revisionOf({ kv }: Event): number {
   return kv?.modRevision ?? 0;
+}
+
+/** Resolves when all are proposed, with a promise for each one that resolves when it has ended. */
+async function proposeInOrder(
+  copy: Copy,
+  revisions: readonly CopiedRevision[],
+  onFailure: (error: unknown) => void,
+): Promise<readonly Promise<void>[]> {
+  const ends: Promise<void>[] = [];
+  for (const one of revisions) {
+    const isLarge = one.events.length >= SHORTENED_EVENTS_MIN;
+    ends.push(
+      proposeRevision(copy, isLarge ? await shortenDeletion(copy, one) : one).catch(onFailure),
+    );
+  }
+  return ends;
 }
 
 async function proposeRevision(copy: Copy, value: CopiedRevision): Promise<void> {
@@ -131,7 +148,8 @@ function groupByRevision(
   }
   return [...groups].map(([revision, events]) => {
     const ids = new Set(events.map(({ kv }) => kv?.lease ?? 0n));
-    return { revision, events, leases: [...ids].flatMap((id) => leases.get(id) ?? []) };
+    const used = [...ids].flatMap((id) => leases.get(id) ?? []);
+    return { revision, events, leases: used, deletion: undefined };
   });
 }
 

@@ -1394,6 +1394,7 @@ export interface CopiedRevision {
   readonly revision: number;
   readonly events: readonly Event[];
   readonly leases: readonly LeaseRecord[];
+  readonly deletion: CopiedDeletion | undefined;
 }
 
 function createCopiedRevision(fields: Partial<CopiedRevision> = {}): CopiedRevision {
@@ -1401,6 +1402,7 @@ function createCopiedRevision(fields: Partial<CopiedRevision> = {}): CopiedRevis
     revision: fields.revision ?? 0,
     events: fields.events ?? [],
     leases: fields.leases ?? [],
+    deletion: fields.deletion,
   };
 }
 
@@ -1408,28 +1410,73 @@ function writeCopiedRevision(message: CopiedRevision, writer: Writer): void {
   if (message.revision !== 0) { writer.uint32(8); writer.int64(message.revision); }
   for (const item of message.events) { writer.uint32(18); writer.message(Event, item); }
   for (const item of message.leases) { writer.uint32(26); writer.message(LeaseRecord, item); }
+  if (message.deletion !== undefined) { writer.uint32(34); writer.message(CopiedDeletion, message.deletion); }
 }
 
 function readCopiedRevision(reader: Reader, end: number): CopiedRevision {
   let revision_: number = 0;
   const events_: Event[] = [];
   const leases_: LeaseRecord[] = [];
+  let deletion_: CopiedDeletion | undefined = undefined;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
       case 8: revision_ = reader.int64(); break;
       case 18: events_.push(reader.message(Event)); break;
       case 26: leases_.push(reader.message(LeaseRecord)); break;
+      case 34: deletion_ = reader.message(CopiedDeletion); break;
       default: reader.skip(tag);
     }
   }
-  return { revision: revision_, events: events_, leases: leases_ };
+  return { revision: revision_, events: events_, leases: leases_, deletion: deletion_ };
 }
 
 export const CopiedRevision: MessageType<CopiedRevision> = messageType("sagong.store.CopiedRevision", {
   create: createCopiedRevision,
   write: writeCopiedRevision,
   read: readCopiedRevision,
+});
+
+export interface CopiedDeletion {
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+  readonly count: number;
+}
+
+function createCopiedDeletion(fields: Partial<CopiedDeletion> = {}): CopiedDeletion {
+  return {
+    key: fields.key ?? EMPTY_BYTES,
+    rangeEnd: fields.rangeEnd ?? EMPTY_BYTES,
+    count: fields.count ?? 0,
+  };
+}
+
+function writeCopiedDeletion(message: CopiedDeletion, writer: Writer): void {
+  if (message.key.length > 0) { writer.uint32(10); writer.bytes(message.key); }
+  if (message.rangeEnd.length > 0) { writer.uint32(18); writer.bytes(message.rangeEnd); }
+  if (message.count !== 0) { writer.uint32(24); writer.int64(message.count); }
+}
+
+function readCopiedDeletion(reader: Reader, end: number): CopiedDeletion {
+  let key_: Uint8Array = EMPTY_BYTES;
+  let rangeEnd_: Uint8Array = EMPTY_BYTES;
+  let count_: number = 0;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: key_ = reader.bytes(); break;
+      case 18: rangeEnd_ = reader.bytes(); break;
+      case 24: count_ = reader.int64(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { key: key_, rangeEnd: rangeEnd_, count: count_ };
+}
+
+export const CopiedDeletion: MessageType<CopiedDeletion> = messageType("sagong.store.CopiedDeletion", {
+  create: createCopiedDeletion,
+  write: writeCopiedDeletion,
+  read: readCopiedDeletion,
 });
 
 export interface CopiedRecords {
