@@ -6,15 +6,15 @@ import { GATES_BY_FLAG } from "./feature-gates.js";
 import type { FlagSpec, GivenFlags, UnusedFlag } from "./flag-group.js";
 import { type FlagKind, SWITCH } from "./flag-kinds.js";
 import { UNSUPPORTED } from "./flags/unsupported.js";
-import { AUTH, type AuthFlags } from "./flags/auth.js";
-import { CLUSTERING, type ClusteringFlags } from "./flags/clustering.js";
-import { EXPERIMENTAL, type ExperimentalFlags } from "./flags/experimental.js";
-import { FOLLOW, type FollowFlags } from "./flags/follow.js";
-import { LOGGING, type LoggingFlags } from "./flags/logging.js";
-import { MAINTENANCE, type MaintenanceFlags } from "./flags/maintenance.js";
-import { MEMBER, type MemberFlags } from "./flags/member.js";
-import { SECURITY, type SecurityFlags } from "./flags/security.js";
-import type { StoreConfig } from "./store-config.js";
+import type { AuthFlags } from "./flags/auth.js";
+import type { ClusteringFlags } from "./flags/clustering.js";
+import type { ExperimentalFlags } from "./flags/experimental.js";
+import type { FollowFlags } from "./flags/follow.js";
+import type { LoggingFlags } from "./flags/logging.js";
+import type { MaintenanceFlags } from "./flags/maintenance.js";
+import type { MemberFlags } from "./flags/member.js";
+import type { SecurityFlags } from "./flags/security.js";
+import { CONFIG_GROUPS, type StoreConfig } from "./store-config.js";
 
 /** The value of every flag, by the flag's name. */
 export interface StoreFlags
@@ -37,17 +37,7 @@ interface TitledFlags {
 }
 
 /** Listed in the order shown by `--help`. */
-export const FLAG_GROUPS: readonly TitledFlags[] = [
-  MEMBER,
-  CLUSTERING,
-  SECURITY,
-  AUTH,
-  LOGGING,
-  MAINTENANCE,
-  FOLLOW,
-  EXPERIMENTAL,
-  UNSUPPORTED,
-];
+export const FLAG_GROUPS: readonly TitledFlags[] = [...CONFIG_GROUPS, UNSUPPORTED];
 
 export const STORE_FLAGS: ReadonlyMap<string, FlagSpec> = new Map(
   FLAG_GROUPS.flatMap(({ flags }) => Object.entries(flags)),
@@ -74,16 +64,10 @@ export const FLAG_KINDS: ReadonlyMap<string, FlagKind<unknown>> = new Map([
 
 /** Throws `ConfigError`. */
 export function buildConfig(flags: StoreFlags, isGiven: GivenFlags<StoreFlags>): StoreConfig {
-  return {
-    ...MEMBER.read(flags, isGiven),
-    ...CLUSTERING.read(flags, isGiven),
-    ...SECURITY.read(flags, isGiven),
-    ...AUTH.read(flags, isGiven),
-    ...LOGGING.read(flags, isGiven),
-    ...MAINTENANCE.read(flags, isGiven),
-    ...FOLLOW.read(flags, isGiven),
-    ...EXPERIMENTAL.read(flags, isGiven),
-  };
+  const config: Partial<StoreConfig> = {};
+  for (const group of CONFIG_GROUPS) Object.assign(config, group.read(flags, isGiven));
+  // `StoreConfig` consists of the parts that the groups return.
+  return config as StoreConfig;
 }
 
 export function environmentName(flag: string): string {

@@ -3,6 +3,8 @@
  * limits. `loadStoreConfig` creates it from flags and environment. Programs and tests may write it
  * by hand and check it with `checkStoreConfig`. Each part is defined in `flags/`, beside its flags.
  */
+import type { FlagGroup } from "./flag-group.js";
+import type { StoreFlags } from "./flag-table.js";
 import { AUTH, type AuthConfig } from "./flags/auth.js";
 import { CLUSTERING, type ClusteringConfig } from "./flags/clustering.js";
 import { EXPERIMENTAL, type ExperimentalConfig } from "./flags/experimental.js";
@@ -27,18 +29,23 @@ export interface StoreConfig
     FollowConfig,
     ExperimentalConfig {}
 
+/** Each group defines a part of `StoreConfig`. Listed in the order shown by `--help`. */
+export const CONFIG_GROUPS: readonly ConfigGroup[] = [
+  MEMBER,
+  CLUSTERING,
+  SECURITY,
+  AUTH,
+  LOGGING,
+  MAINTENANCE,
+  FOLLOW,
+  EXPERIMENTAL,
+];
+
+type ConfigGroup = FlagGroup<Record<never, never>, Partial<StoreConfig>, StoreFlags, StoreConfig>;
+
 /** Returns the first error in `config` as one sentence, or undefined if a member can be started with it. */
 export function checkStoreConfig(config: StoreConfig): string | undefined {
-  for (const group of [
-    MEMBER,
-    CLUSTERING,
-    SECURITY,
-    AUTH,
-    LOGGING,
-    MAINTENANCE,
-    FOLLOW,
-    EXPERIMENTAL,
-  ]) {
+  for (const group of CONFIG_GROUPS) {
     const wrong = group.check?.(config);
     if (wrong !== undefined) return wrong;
   }
