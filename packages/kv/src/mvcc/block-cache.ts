@@ -1,9 +1,11 @@
 /**
- * The blocks of versions that are in memory. They are in two parts:
+ * The blocks of versions that are in memory. They are in three parts:
  *
- * - A small part has the blocks that were written, or read for a write or a watcher. These are
- *   rarely needed for long.
- * - A large part has the blocks that ranges have read. Writes neither fill nor displace it.
+ * - `changes` has the blocks that were written, or read for a write or a watcher. These are rarely
+ *   needed for long.
+ * - `readOnce` has the last few blocks that ranges have read. In a large store, most of them are not
+ *   read again. They leave while they are young, so that V8 frees them at once.
+ * - `readAgain` has most of the space. A block enters it when ranges have had to read it twice.
  */
 import type { BlockEntry } from "./directory-page.js";
 import { type CachedItem, PageCache } from "./page-cache.js";
@@ -19,32 +21,47 @@ interface CachedBlock extends CachedItem {
 /** Approximate memory overhead of a cached block. */
 const OVERHEAD_BYTES = 300;
 const CHANGES_SHARE = 1 / 6;
+const READ_ONCE_SHARE = 1 / 96;
 
+/** The key of a block is its checksum as a small integer. Blocks with equal keys replace each other. */
 export class BlockCache {
-  /** The key is the block's checksum as a small integer. Blocks with equal keys replace each other. */
-  readonly #parts: Readonly<Record<BlockUse, PageCache<number, CachedBlock>>>;
+  readonly #changes: PageCache<number, CachedBlock>;
+  readonly #readOnce: PageCache<number, CachedBlock>;
+  readonly #readAgain: PageCache<number, CachedBlock>;
+  /** The keys of the blocks that ranges have read once. It lists as many as `#readAgain` could hold. */
+  readonly #candidates: PageCache<number, CachedItem>;
 
   constructor(bytesMax: number) {
-    this.#parts = {
-      change: new PageCache(CHANGES_SHARE * bytesMax),
-      range: new PageCache((1 - CHANGES_SHARE) * bytesMax),
-    };
+    const readAgainBytes = (1 - CHANGES_SHARE - READ_ONCE_SHARE) * bytesMax;
+    this.#changes = new PageCache(CHANGES_SHARE * bytesMax);
+    this.#readOnce = new PageCache(READ_ONCE_SHARE * bytesMax);
+    this.#readAgain = new PageCache(readAgainBytes);
+    this.#candidates = new PageCache(readAgainBytes);
   }
 
   get({ checksum, first }: BlockEntry): VersionBlock | undefined {
-    const { change, range } = this.#parts;
-    const block = (range.get(checksum | 0) ?? change.get(checksum | 0))?.block;
-    return block && compareRevisions(block.first, first) === 0 ? block : undefined;
+    const key = checksum | 0;
+    const item = this.#readAgain.get(key) ?? this.#changes.get(key) ?? this.#readOnce.get(key);
+    return item && compareRevisions(item.block.first, first) === 0 ? item.block : undefined;
   }
 
   add(block: VersionBlock, use: BlockUse): void {
+    const key = block.checksum | 0;
     const cachedBytes = block.byteLength + OVERHEAD_BYTES;
+    const item = { block, cachedBytes, isUsed: false };
     this.delete(block);
-    this.#parts[use].set(block.checksum | 0, { block, cachedBytes, isUsed: false });
+    if (use === "change") return this.#changes.set(key, item);
+    if (this.#candidates.get(key)) {
+      this.#candidates.delete(key);
+      return this.#readAgain.set(key, item);
+    }
+    this.#candidates.set(key, { cachedBytes, isUsed: false });
+    this.#readOnce.set(key, item);
   }
 
   delete({ checksum }: Pick<BlockEntry, "checksum">): void {
-    this.#parts.change.delete(checksum | 0);
-    this.#parts.range.delete(checksum | 0);
+    this.#changes.delete(checksum | 0);
+    this.#readOnce.delete(checksum | 0);
+    this.#readAgain.delete(checksum | 0);
   }
 }

@@ -191,9 +191,14 @@ describe("VersionLog", () => {
     for (let main = 2; main < 302; main++) expect(mainOf(log.bytesAt(at(main)))).toBe(main);
     expect(countHeldBytes()).toBeLessThan(334 * kibibyte);
     expect([isHeld(2), isHeld(301)]).toEqual([false, true]);
+    // A range's block stays only if it has been read twice.
     for (let main = 2; main < 202; main++) log.bytesAt(at(main), "range");
+    expect([isHeld(200), isHeld(201)]).toEqual([false, true]);
+    for (let main = 2; main < 202; main++) {
+      for (const read of [main, main + 1, main]) log.bytesAt(at(read), "range");
+    }
     expect([isHeld(2), isHeld(201), isHeld(301)]).toEqual([false, true, true]);
-    // They do not displace the blocks of ranges.
+    // Writes do not displace the blocks of ranges.
     for (let main = 2; main < 100; main++) log.bytesAt(at(main));
     expect([isHeld(99), isHeld(201)]).toEqual([true, true]);
     expect(countHeldBytes()).toBeLessThan(2_001 * kibibyte);
