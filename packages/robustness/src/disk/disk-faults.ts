@@ -42,6 +42,8 @@ export class DiskFaults {
   ignoresFolderSyncs = false;
   /** Factor by which all operations are slower. */
   slowdown = 1;
+  /** Whether the slowdown applies only to reads, as on a disk with a write cache. */
+  slowsOnlyReads = false;
   /** The end of the last operation that began while the disk was slow. */
   slowUntilMs = 0;
   /** No operation ends before this simulated time. */
@@ -86,6 +88,7 @@ export class DiskFaults {
     this.failsSyncsOnce = false;
     this.ignoresFolderSyncs = false;
     this.slowdown = 1;
+    this.slowsOnlyReads = false;
     this.stalledUntilMs = 0;
     this.hungUntilMs.log = this.hungUntilMs.database = 0;
     this.tearing = "sectors";

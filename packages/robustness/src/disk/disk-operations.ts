@@ -102,9 +102,11 @@ export class DiskOperations {
     this.#underway = new Set();
   }
 
-  #durationMs({ takes: [minMs, maxMs], bytes = 0 }: DiskCall<unknown>): number {
+  #durationMs({ takes, bytes = 0 }: DiskCall<unknown>): number {
+    const [minMs, maxMs] = takes;
     const ms = minMs + randomFraction(this.#pace) * (maxMs - minMs) + bytes / BYTES_PER_MS;
     const faults = this.#faults;
+    if (faults.slowsOnlyReads && takes !== DURATIONS.read) return ms;
     const slowedMs = ms * faults.slowdown;
     if (slowedMs > ms)
       faults.slowUntilMs = Math.max(faults.slowUntilMs, this.#world.nowMs + slowedMs);

@@ -106,8 +106,10 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     apply: (context, planned) => {
       const { faults } = context.member(numberParameter(planned, "member")).disk;
       faults.slowdown = numberParameter(planned, "times");
+      faults.slowsOnlyReads = isParameterSet(planned, "onlyReads");
       return () => {
         faults.slowdown = 1;
+        faults.slowsOnlyReads = false;
       };
     },
   },

@@ -28,6 +28,17 @@ const KILLED_ON_A_SLOW_DISK = [
   ]),
 ];
 
+/** Writes overtake the reads of a background job. The next start checks what was written. */
+const KILLED_AFTER_SLOW_READS = repeatInRounds(ROUNDS, [
+  {
+    fault: "slow-disk",
+    atMs: 0,
+    durationMs: 4_000,
+    parameters: { member: 0, times: 1_000, onlyReads: true },
+  },
+  { fault: "kill-all", atMs: 4_400, durationMs: 50 },
+]);
+
 /** Block files are filled, and their live data is copied, several times per run. */
 const OFTEN_CHANGED: TrafficProfile = { ...RARELY_CHANGED, name: "often changed", thinkMs: 15 };
 
@@ -240,7 +251,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     file: `${BACKEND}/database-folder.ts`,
     edits: [{ find: "if (present && isSameReference(present, from))", replace: "if (from)" }],
     expects: ["no-crash", "members-equal", "liveness"],
-    hints: { seed: 10, members: 1, profile: OFTEN_CHANGED, schedule: KILLED_ON_A_SLOW_DISK },
+    hints: { members: 1, profile: OFTEN_CHANGED, schedule: KILLED_AFTER_SLOW_READS },
   },
   {
     name: "missing-blocks-not-noticed",
