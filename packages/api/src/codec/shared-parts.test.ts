@@ -44,6 +44,14 @@ test("values with the same hash keep their types", () => {
     expect(parts.share({ part: { value } })).toStrictEqual({ part: { value } });
 });
 
+test("a new version shares its unchanged parts with the previous one, however large they are", () => {
+  const parts = new SharedParts();
+  const version = (phase: string) => ({ spec: { text: "x".repeat(10_000) }, status: { phase } });
+  const first = parts.share(version("Pending"));
+  expect(parts.share(version("Running"), first).spec).toBe(first.spec);
+  expect(parts.share(version("Pending"), first)).toBe(first);
+});
+
 test("the JSON of similar objects stays the same, with its order of fields", () => {
   const parts = new SharedParts();
   const { value } = fc.letrec((tie) => ({
@@ -51,12 +59,16 @@ test("the JSON of similar objects stays the same, with its order of fields", () 
       { maxDepth: 3 },
       fc.constantFrom(0, 1, true, null, "", "Aa", "BB"),
       fc.array(tie("value"), { maxLength: 2 }),
-      fc.dictionary(fc.constantFrom("Aa", "BB", "fieldsV1"), tie("value"), { maxKeys: 3 }),
+      fc.dictionary(fc.constantFrom("Aa", "BB", "fieldsV1", "__proto__", "length"), tie("value"), {
+        maxKeys: 3,
+      }),
     ),
   }));
   fc.assert(
-    fc.property(value, (spec) => {
-      expect(JSON.stringify(parts.share({ spec }))).toBe(JSON.stringify({ spec }));
+    fc.property(value, value, (spec, next) => {
+      const first = parts.share({ spec });
+      const second = parts.share({ spec: next }, first);
+      expect(JSON.stringify([first, second])).toBe(JSON.stringify([{ spec }, { spec: next }]));
     }),
     { numRuns: 2_000 },
   );

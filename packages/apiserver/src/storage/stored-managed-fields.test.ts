@@ -26,11 +26,16 @@ it("managed fields round-trip, and are stored in a fraction of their JSON size",
   expect(fields?.length).toBeLessThan(JSON.stringify(entryOf(100)).length / 3);
 });
 
-it("a stored field set does not retain a larger buffer than it needs", () => {
-  const [[, , , , fields] = []] = new StoredManagedFields().toStored([entryOf(100)]);
-  expect(fields).toBeInstanceOf(Uint8Array);
-  const { buffer, length } = fields as Uint8Array;
-  expect(buffer.byteLength).toBe(length);
+it("field sets that differ in one field share the others", () => {
+  const codec = new StoredManagedFields();
+  const [one, other] = ["10.0.0.1", "10.0.0.2"].map((ip) => {
+    const fieldsV1 = { "f:conditions": entryOf(20).fieldsV1, "f:podIPs": { [ip]: {} } };
+    const stored = new StoredManagedFields().toStored([{ ...entryOf(1), fieldsV1 }]);
+    return codec.fromStored(stored)[0]?.fieldsV1;
+  });
+  expect(other).not.toEqual(one);
+  expect(other?.["f:conditions"]).toBeDefined();
+  expect(other?.["f:conditions"]).toBe(one?.["f:conditions"]);
 });
 
 it("equal field sets share memory until they have been unused for a long time", () => {

@@ -3,14 +3,15 @@
  * and a hundred small objects per pod in memory. Each set of fields is JSON text, compressed with
  * deflate. Pods of the same template have the same sets, which are compressed only once and shared.
  */
-import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { deflateRawSync, inflateRawSync, type ZlibOptions } from "node:zlib";
+import { SharedParts } from "@sagong/api/codec";
 import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 
 /**
  * Maximum size of the cached texts in each of the cache's two generations. A pod has about 2,000
  * characters.
  */
-const LIMIT_CHARACTERS = 8 * 1024 * 1024;
+const LIMIT_CHARACTERS = 1024 * 1024;
 /**
  * Maximum size of the compressed keys in the cache of decoded sets. A set needs about ten times the
  * memory of its key.
@@ -18,6 +19,8 @@ const LIMIT_CHARACTERS = 8 * 1024 * 1024;
 const LIMIT_COMPRESSED_CHARACTERS = 1024 * 1024;
 /** Minimum length for compression. Shorter texts would not become smaller. */
 const DEFLATED_FROM_CHARACTERS = 128;
+/** zlib allocates and clears 270 KiB per call by default. Most sets are shorter than this window. */
+const DEFLATE_OPTIONS: ZlibOptions = { windowBits: 12, memLevel: 4, chunkSize: 1024 };
 
 type FieldSet = Readonly<Record<string, unknown>>;
 /** Short sets are stored as text. */
@@ -33,15 +36,25 @@ export type StoredManager = readonly [
   subresource?: string,
 ];
 
+/**
+ * A stored set in memory: its text, or `DEFLATED` and one character per byte. A string needs 200
+ * bytes less than an array with its own buffer, and each running pod has its own set.
+ */
+type SetKey = string;
+/** The text of a set never begins with this character. */
+const DEFLATED = "\0";
+
 export class StoredManagedFields {
-  readonly #stored = new WeakMap<FieldSet, StoredSet>();
-  readonly #deflated = new GenerationalCache<Uint8Array>(LIMIT_CHARACTERS);
+  readonly #keys = new WeakMap<FieldSet, SetKey>();
+  readonly #deflated = new GenerationalCache<SetKey>(LIMIT_CHARACTERS);
   readonly #sets = new GenerationalCache<FieldSet>(LIMIT_COMPRESSED_CHARACTERS);
+  /** The sets of two running pods differ only in the pods' addresses. */
+  #sharedParts: SharedParts | undefined;
 
   toStored(entries: readonly ManagedFieldsEntry[]): readonly StoredManager[] {
     return entries.map(
       ({ manager, operation, apiVersion, time, fieldsV1 = {}, subresource }): StoredManager => {
-        const fields = this.#encodeFieldSet(fieldsV1);
+        const fields = storedSetOf(this.#keys.get(fieldsV1) ?? this.#encodeFieldSet(fieldsV1));
         const entry = [manager, operation, apiVersion, time, fields] as const;
         return subresource ? [...entry, subresource] : entry;
       },
@@ -60,35 +73,43 @@ export class StoredManagedFields {
     }));
   }
 
-  #encodeFieldSet(set: FieldSet): StoredSet {
-    const known = this.#stored.get(set);
-    if (known !== undefined) return known;
+  #encodeFieldSet(set: FieldSet): SetKey {
     const text = JSON.stringify(set);
-    const stored =
+    const key =
       text.length < DEFLATED_FROM_CHARACTERS
         ? text
-        : // A copy, because zlib returns a part of a buffer of 16 KiB.
-          this.#deflated.get(text, () => new Uint8Array(deflateRawSync(text)));
-    this.#stored.set(set, stored);
+        : this.#deflated.get(text, () => keyOf(deflateRawSync(text, DEFLATE_OPTIONS)));
+    this.#keys.set(set, key);
     // The server reads its own write at once, and need not parse the set again.
-    this.#sets.get(keyOf(stored), () => set);
-    return stored;
+    this.#sets.get(key, () => this.#remember(set, key));
+    return key;
   }
 
   /** Decodes a set. Equal bytes return the same cached value, so it must not be modified. */
   #decodeFieldSet(stored: StoredSet): FieldSet {
-    return this.#sets.get(keyOf(stored), () => {
+    const key = keyOf(stored);
+    return this.#sets.get(key, () => {
       const text = typeof stored === "string" ? stored : inflateRawSync(stored).toString("utf8");
-      const set = JSON.parse(text) as FieldSet; // Written by `#encodeFieldSet`.
-      // Copy the bytes, because the given bytes are part of a larger message.
-      this.#stored.set(set, typeof stored === "string" ? stored : Uint8Array.from(stored));
-      return set;
+      return this.#remember(JSON.parse(text) as FieldSet, key); // Written by `#encodeFieldSet`.
     });
+  }
+
+  #remember(set: FieldSet, key: SetKey): FieldSet {
+    const shared = (this.#sharedParts ??= new SharedParts()).share(set);
+    this.#keys.set(shared, key);
+    return shared;
   }
 }
 
-function keyOf(stored: StoredSet): string {
-  return typeof stored === "string" ? stored : Buffer.from(stored).toString("latin1");
+function keyOf(stored: StoredSet): SetKey {
+  if (typeof stored === "string") return stored;
+  const bytes = Buffer.allocUnsafe(DEFLATED.length + stored.length);
+  bytes.set(stored, bytes.write(DEFLATED));
+  return bytes.toString("latin1");
+}
+
+function storedSetOf(key: SetKey): StoredSet {
+  return key.startsWith(DEFLATED) ? Buffer.from(key, "latin1").subarray(DEFLATED.length) : key;
 }
 
 /** A cache with two generations: recently used values, and older ones. */

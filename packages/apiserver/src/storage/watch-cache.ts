@@ -332,7 +332,7 @@ export class WatchCache {
     const before = this.#objects.get(key);
     if (!before) this.#keys.add(key);
     const whole = complete ? complete(object, before?.object) : object;
-    const shared = sharedParts?.share(whole) ?? whole;
+    const shared = sharedParts?.share(whole, before?.object) ?? whole;
     const cached = new CachedObject({ object: shared, version, bytes }, this.#encodings);
     this.#objects.set(key, cached);
     return cached;

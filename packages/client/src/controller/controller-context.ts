@@ -4,10 +4,10 @@
  */
 import type { KubeObject, Resource } from "@sagong/api";
 import type { ControllerAccount } from "@sagong/api/access";
-import { SharedParts } from "@sagong/api/codec";
 import { timeText } from "@sagong/api/meta";
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
 import { Informer, type InformerOptions } from "../informer/informer.js";
+import { SharedObjects } from "../informer/shared-objects.js";
 import type { ObjectClient } from "../object-client.js";
 import type { ComponentDependencies } from "./component.js";
 import type { WorkQueueDependencies } from "./work-queue.js";
@@ -21,9 +21,12 @@ interface SharedControllerState {
 }
 
 interface ContextDependencies extends ComponentDependencies {
-  /** Users' code may modify the objects that it reads, so their pods do not share parts. */
+  /** Users' code may modify the objects that it reads, so these do not share parts. */
   readonly runsUserCode?: boolean;
 }
+
+/** Resources of the core group with thousands of similar objects. */
+const NUMEROUS: ReadonlySet<string> = new Set(["pods", "nodes"]);
 
 export class ControllerContext {
   readonly client: ObjectClient;
@@ -72,9 +75,10 @@ export class ControllerContext {
     const known = informers.get(key);
     if (known) return known as unknown as Informer<T>; // The key contains the resource, so the type is correct.
     const { clock, logger } = this;
-    const isPods = resource.group === "" && resource.resource === "pods";
-    const sharedParts = isPods && !this.#parts.runsUserCode ? new SharedParts() : undefined;
-    const dependencies = { client: reader, clock, logger, sharedParts };
+    const isShared = resource.group === "" && NUMEROUS.has(resource.resource);
+    const sharedObjects =
+      isShared && !this.#parts.runsUserCode ? SharedObjects.ofProcess() : undefined;
+    const dependencies = { client: reader, clock, logger, sharedObjects };
     const informer = new Informer({ resource, ...selection }, dependencies).start();
     informers.set(key, informer as unknown as Informer<KubeObject>); // The map stores informers of all types.
     return informer;

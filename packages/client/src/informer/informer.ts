@@ -17,7 +17,6 @@ import {
   type Stored,
   type WatchEvent,
 } from "@sagong/api";
-import type { SharedParts } from "@sagong/api/codec";
 import {
   Backoff,
   type BackoffPolicy,
@@ -31,6 +30,7 @@ import {
 import { INITIAL_EVENTS_END, type ObjectClient } from "../object-client.js";
 import type { IndexDefinition, ObjectIndex } from "./object-index.js";
 import { ObjectStore } from "./object-store.js";
+import type { SharedObjects } from "./shared-objects.js";
 
 export interface InformerOptions<T extends KubeObject> {
   readonly resource: Resource<T>;
@@ -55,7 +55,7 @@ export interface InformerDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Saves memory if the resource has many similar objects. Readers must not modify them. */
-  readonly sharedParts?: SharedParts | undefined;
+  readonly sharedObjects?: SharedObjects | undefined;
 }
 
 /**
@@ -222,9 +222,10 @@ export class Informer<T extends KubeObject> {
     for await (const event of this.#watch({ sendInitialEvents: true })) {
       if (signal.aborted) return;
       if (complete) this.#handleEvent(event);
-      else if (event.type !== "BOOKMARK")
-        fresh.set(keyText(keyOf(event.object)), this.#share(event.object));
-      else if (event.object.metadata.annotations?.[INITIAL_EVENTS_END] === "true") {
+      else if (event.type !== "BOOKMARK") {
+        const key = keyText(keyOf(event.object));
+        fresh.set(key, this.#share(key, event.object));
+      } else if (event.object.metadata.annotations?.[INITIAL_EVENTS_END] === "true") {
         complete = true;
         this.#version = event.object.metadata.resourceVersion;
         this.#replace(fresh);
@@ -260,15 +261,15 @@ export class Informer<T extends KubeObject> {
     this.#version = event.object.metadata.resourceVersion ?? this.#version;
     if (event.type === "BOOKMARK") return this.#wakeVersionWaiters();
     const key = keyText(keyOf(event.object));
-    const now = event.type === "DELETED" ? undefined : this.#share(event.object);
+    const now = event.type === "DELETED" ? undefined : this.#share(key, event.object);
     const before = this.#objects.change(key, now);
     if (now) this.#notifyChange(now, before);
     else if (before) this.#notify(undefined, before, before);
     this.#wakeVersionWaiters();
   }
 
-  #share(object: Stored<T>): Stored<T> {
-    return this.#dependencies.sharedParts?.share(object) ?? object;
+  #share(key: string, object: Stored<T>): Stored<T> {
+    return this.#dependencies.sharedObjects?.share(object, this.#objects.get(key)) ?? object;
   }
 
   #replace(fresh: Map<string, Stored<T>>): void {

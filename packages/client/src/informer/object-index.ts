@@ -9,17 +9,25 @@ export interface IndexDefinition<T> {
   readonly keysOf: (object: T) => readonly string[];
 }
 
+/** The only object with a key. Most addresses have one object, and a `Map` needs five times the memory. */
+interface OnlyObject<T> {
+  readonly name: string;
+  readonly object: T;
+}
+
 export class ObjectIndex<T> {
   readonly #keysOf: IndexDefinition<T>["keysOf"];
   /** Objects by key, then by their `namespace/name`. */
-  readonly #found = new Map<string, Map<string, T>>();
+  readonly #found = new Map<string, Map<string, T> | OnlyObject<T>>();
 
   constructor({ keysOf }: IndexDefinition<T>) {
     this.#keysOf = keysOf;
   }
 
   get(key: string): T[] {
-    return [...(this.#found.get(key)?.values() ?? [])];
+    const found = this.#found.get(key);
+    if (found instanceof Map) return [...found.values()];
+    return found ? [found.object] : [];
   }
 
   has(key: string): boolean {
@@ -36,16 +44,22 @@ export class ObjectIndex<T> {
    */
   change(name: string, now: T | undefined, before: T | undefined): void {
     const keys = now === undefined ? [] : this.#keysOf(now);
-    for (const key of before === undefined ? [] : this.#keysOf(before)) {
-      if (keys.includes(key)) continue;
-      const found = this.#found.get(key);
-      found?.delete(name);
-      if (found?.size === 0) this.#found.delete(key);
-    }
-    if (now === undefined) return;
-    for (const key of keys) {
-      const found = this.#found.get(key) ?? new Map<string, T>();
-      this.#found.set(key, found.set(name, now));
-    }
+    for (const key of before === undefined ? [] : this.#keysOf(before))
+      if (!keys.includes(key)) this.#remove(key, name);
+    if (now !== undefined) for (const key of keys) this.#add(key, name, now);
+  }
+
+  #add(key: string, name: string, object: T): void {
+    const found = this.#found.get(key);
+    if (found instanceof Map) found.set(name, object);
+    else if (!found || found.name === name)
+      this.#found.set(key, { name: found?.name ?? name, object });
+    else this.#found.set(key, new Map<string, T>().set(found.name, found.object).set(name, object));
+  }
+
+  #remove(key: string, name: string): void {
+    const found = this.#found.get(key);
+    if (found instanceof Map) found.delete(name);
+    if (found instanceof Map ? found.size === 0 : found?.name === name) this.#found.delete(key);
   }
 }

@@ -1,0 +1,40 @@
+/**
+ * Lets the informers of one process share their objects. The scheduler and the controllers each
+ * watch all pods, and receive each version at about the same time. The second informer then gets
+ * the first one's object. Objects are compared completely, so informers of different clusters may
+ * share this table. Pure.
+ */
+import type { KubeObject } from "@sagong/api";
+import { SharedParts } from "@sagong/api/codec";
+
+/** Number of store revisions by which one informer may lag behind another. A power of two. */
+const SLOTS = 4_096;
+/** Larger objects are not remembered, so that the table retains little of deleted objects. */
+const MAX_CHARACTERS = 16_384;
+
+let ofProcess: WeakRef<SharedObjects> | undefined;
+
+export class SharedObjects {
+  readonly #parts = new SharedParts();
+  /** Recent objects by their version. */
+  readonly #recent: (KubeObject | undefined)[] = Array.from({ length: SLOTS });
+
+  /** The table of this process. It is freed with the last informer that uses it. */
+  static ofProcess(): SharedObjects {
+    const table = ofProcess?.deref() ?? new SharedObjects();
+    ofProcess = new WeakRef(table);
+    return table;
+  }
+
+  /** Returns an equal object, which nobody may modify. `previous` is its last cached version. */
+  share<T extends KubeObject>(object: T, previous: T | undefined): T {
+    const { uid, resourceVersion } = object.metadata;
+    const slot = Number(resourceVersion) & (SLOTS - 1);
+    const recent = this.#recent[slot];
+    const isTwin =
+      recent?.metadata.resourceVersion === resourceVersion && recent?.metadata.uid === uid;
+    const shared = this.#parts.share<KubeObject>(object, isTwin ? recent : previous);
+    if (this.#parts.lastCharacters <= MAX_CHARACTERS) this.#recent[slot] = shared;
+    return shared as T; // It equals the object.
+  }
+}
