@@ -22,11 +22,27 @@ const SLICE_MS = 10;
 const LONG_STEP_MS = 30;
 const REST_SHARE = 0.1;
 
-export class TimeSliceScheduler {
+/** Number of batched writes that start in each slice, however many other requests wait. */
+const BATCHED_PER_SLICE = 4;
+
+export interface Turns {
+  /** Lets other requests run between the steps of long work. */
+  readonly pause: Pause;
+  /**
+   * Called before a write of a batch starts. Controllers send thousands of these at once. If all
+   * started, each step of any other request would wait behind them. So they start only as fast as
+   * the server finishes its other work.
+   */
+  readonly pauseBatched: Pause;
+}
+
+export class TimeSliceScheduler implements Turns {
   readonly #clock: Pick<Clock, "monotonicMs" | "schedule">;
   readonly #cpuMs: () => number;
   /** Paused callers, first in, first out. The in-flight request limits bound their number. */
   readonly #waiters: (() => void)[] = [];
+  /** Batched writes that have not started, first in, first out. */
+  readonly #batched: (() => void)[] = [];
   /** Start of the current slice. Undefined between slices. */
   #startMs: number | undefined;
   #startCpuMs = 0;
@@ -46,6 +62,11 @@ export class TimeSliceScheduler {
     if (spentMs < SLICE_MS) return undefined;
     this.#schedule(spentMs);
     return new Promise((resolve) => this.#waiters.push(resolve));
+  };
+
+  readonly pauseBatched: Pause = () => {
+    this.#schedule(0);
+    return new Promise((resolve) => this.#batched.push(resolve));
   };
 
   #startSlice(): void {
@@ -70,6 +91,7 @@ export class TimeSliceScheduler {
     this.#isScheduled = true;
     const start = (): void => {
       this.#isScheduled = false;
+      this.#waiters.push(...this.#batched.splice(0, BATCHED_PER_SLICE));
       this.#startSlice();
       this.#resume();
     };
@@ -82,12 +104,13 @@ export class TimeSliceScheduler {
 
   /** Resumes one waiter after another until the time slice is used up. */
   #resume(): void {
-    this.#waiters.shift()?.();
+    (this.#waiters.shift() ?? this.#batched.shift())?.();
     afterMicrotasks(() => {
       const spentMs = this.#spentMs();
-      if (this.#waiters.length > 0 && spentMs < SLICE_MS) return this.#resume();
+      const hasWaiters = this.#waiters.length + this.#batched.length > 0;
+      if (hasWaiters && spentMs < SLICE_MS) return this.#resume();
       this.#startMs = undefined;
-      if (this.#waiters.length > 0) this.#schedule(spentMs);
+      if (hasWaiters) this.#schedule(spentMs);
     });
   }
 }

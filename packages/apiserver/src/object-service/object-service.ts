@@ -54,6 +54,8 @@ import {
   type ServerCall,
   type ServiceImplementation,
 } from "@sagong/rpc";
+import type { Turns } from "../limits/turns.js";
+import { EventEncodings } from "./event-encodings.js";
 import { splitListResponse } from "./list-parts.js";
 import {
   conditionOf,
@@ -67,7 +69,7 @@ import {
 } from "./read-request.js";
 import { WatchBatches } from "./watch-batches.js";
 import { streamResponsesWhenReady } from "./write-answers.js";
-import { WriteLimiter } from "./write-window.js";
+import { callEndedError, WriteLimiter } from "./write-window.js";
 
 export interface ObjectServiceOptions {
   /**
@@ -92,11 +94,13 @@ const RETRY_AFTER_SECONDS = 1;
  */
 const UNKNOWN_OBJECT_BYTES = 64 * 1024;
 
+const NO_TURNS: Turns = { pause: NO_PAUSE, pauseBatched: NO_PAUSE };
+
 export function createObjectService(
   options: ObjectServiceOptions,
-  { logger, pause = NO_PAUSE }: { readonly logger: Logger; readonly pause?: Pause },
+  { logger, turns = NO_TURNS }: { readonly logger: Logger; readonly turns?: Turns },
 ): ServiceImplementation {
-  const server = new ObjectServer(options, logger, pause);
+  const server = new ObjectServer(options, logger, turns);
   return implement(ObjectService, {
     get: (request, call) =>
       server.handleUnary(call, (client) => server.get(request, client), isLeaseWrite(request)),
@@ -119,11 +123,14 @@ class ObjectServer {
   readonly #options: ObjectServiceOptions;
   readonly #logger: Logger;
   readonly #pause: Pause;
+  readonly #pauseBatched: Pause;
+  readonly #encodings = new EventEncodings();
   #calls = 0;
   #watches = 0;
 
-  constructor(options: ObjectServiceOptions, logger: Logger, pause: Pause) {
-    this.#pause = pause;
+  constructor(options: ObjectServiceOptions, logger: Logger, turns: Turns) {
+    this.#pause = turns.pause;
+    this.#pauseBatched = turns.pauseBatched;
     this.#options = options;
     this.#logger = logger;
   }
@@ -227,6 +234,7 @@ class ObjectServer {
       return new WatchBatches(start, {
         signal: call.signal,
         keepsObjects: request.keepsObjects,
+        encode: this.#encodings.encode,
         onEnd: () => this.#watches--,
         refusal: (error) => this.#toRpcError(error),
       });
@@ -337,7 +345,8 @@ class ObjectServer {
   ): Promise<WriteObjectAnswer> {
     try {
       const client = await this.#clientOf(call);
-      await this.#pause();
+      await this.#pauseBatched();
+      if (call.signal.aborted) throw callEndedError();
       const { bytes, run } = this.#prepare(write, client);
       await window.enter(index, bytes);
       return WriteObjectAnswer.create({ index, object: (await run()).object });

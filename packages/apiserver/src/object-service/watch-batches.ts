@@ -3,7 +3,7 @@
  * buffer is limited, and the back-end watch waits while the buffer is full. This lets the back end
  * notice slow clients and disconnect them.
  */
-import type { WatchEvent } from "@sagong/api";
+import type { KubeObject, WatchEvent } from "@sagong/api";
 import { ObjectEvent, ObjectEventType, WatchObjectsBatch } from "@sagong/api/gen/grpc/object";
 import { toNameBytes, toObjectBytes } from "@sagong/client/grpc";
 import type { RpcError } from "@sagong/rpc";
@@ -18,6 +18,8 @@ export interface WatchBatchesOptions {
    * Whether the client caches the objects. Delete events then contain only the object's identity.
    */
   readonly keepsObjects?: boolean;
+  /** Encodes an object. Default: each watch encodes it again. */
+  readonly encode?: (object: KubeObject) => Uint8Array;
   /** Called once after the back end's watch has ended. */
   readonly onEnd: () => void;
   /** Converts an error of the back end for the client. */
@@ -96,10 +98,11 @@ export class WatchBatches implements AsyncIterableIterator<WatchObjectsBatch> {
   /** Never rejects: errors of the back end are thrown to the reader, after all events. */
   async #pump(start: StartWatch): Promise<void> {
     const { signal } = this.#abort;
+    const { encode = toObjectBytes } = this.#options;
     try {
       for await (const { type, object } of await start(signal)) {
         const isNamed = type === "DELETED" && this.#options.keepsObjects;
-        const bytes = isNamed ? toNameBytes(object) : toObjectBytes(object);
+        const bytes = isNamed ? toNameBytes(object) : encode(object);
         this.#events.push(ObjectEvent.create({ type: ObjectEventType[type], object: bytes }));
         this.#bytes += bytes.length;
         this.#wakeReader();

@@ -88,7 +88,11 @@ export class WriteLimiter {
   #rejectWaiters(): void {
     for (const { reject } of this.#waiters.splice(0)) {
       this.#addRunning(1);
-      reject(new ApiError("Timeout", "the call has ended before this write could start"));
+      reject(callEndedError());
     }
   }
+}
+
+export function callEndedError(): ApiError {
+  return new ApiError("Timeout", "the call has ended before this write could start");
 }

@@ -1,9 +1,9 @@
 /** Serves the object service with mutual TLS. Connections without a certificate of the cluster are refused. */
-import type { Pause } from "@sagong/api";
 import { MAX_CALL_BYTES } from "@sagong/api/limits";
 import { type Clock, hostAndPort, type Logger } from "@sagong/base";
 import type { ClusterPki, KeyPair } from "@sagong/client/pki";
 import { createHealthService, createServer } from "@sagong/rpc";
+import type { Turns } from "../limits/turns.js";
 import {
   createObjectService,
   type ObjectServiceOptions,
@@ -24,13 +24,13 @@ export async function serveObjectService(
     readonly current: () => KeyPair;
     readonly clock: Clock;
     readonly logger: Logger;
-    readonly pause: Pause;
+    readonly turns: Turns;
   },
 ): Promise<RunningObjectService | undefined> {
   const { objectPort, objectHost = options.bindAddress } = options;
   if (objectPort === undefined) return undefined;
-  const { pki, current, clock, logger, pause } = dependencies;
-  const service = createObjectService(backEnd, { logger, pause });
+  const { pki, current, clock, logger, turns } = dependencies;
+  const service = createObjectService(backEnd, { logger, turns });
   const server = createServer({
     transport: options.transport,
     services: [service, createHealthService(() => true, { clock })],

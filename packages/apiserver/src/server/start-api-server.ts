@@ -55,8 +55,8 @@ export async function startApiServer(
   const opened = new Closers();
   try {
     const metrics = new MetricsRegistry();
-    const { pause } = new TimeSliceScheduler(dependencies.clock);
-    const parts = { ...dependencies, newUid: randomUUID, metrics, opened, pause };
+    const { pause, pauseBatched } = new TimeSliceScheduler(dependencies.clock);
+    const parts = { ...dependencies, newUid: randomUUID, metrics, opened, pause, pauseBatched };
     return await openApiServer(options, parts);
   } catch (error) {
     await opened.close();

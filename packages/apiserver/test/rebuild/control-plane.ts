@@ -167,7 +167,7 @@ async function openServer({ name, link, clock, dir }: ServerSettings): Promise<T
   const opened = new Closers();
   const metrics = new MetricsRegistry();
   const random = seededRandom(1);
-  const { pause } = new TimeSliceScheduler(clock);
+  const { pause, pauseBatched } = new TimeSliceScheduler(clock);
   const dependencies = {
     clock,
     random,
@@ -176,6 +176,7 @@ async function openServer({ name, link, clock, dir }: ServerSettings): Promise<T
     metrics,
     opened,
     pause,
+    pauseBatched,
   };
   const storage = await openStorage(options, dependencies);
   const nodeClient = { ...pairs.admin, ca: pki.ca, kubelets: { ca: undefined } };

@@ -1,5 +1,5 @@
-import type { Pause } from "@sagong/api";
 import type { MetricsRegistry } from "@sagong/base";
+import type { Turns } from "../../limits/turns.js";
 import type { StartApiServerDependencies } from "../api-server-options.js";
 
 /**
@@ -20,10 +20,8 @@ export class Closers {
 }
 
 /** Dependencies of every part. */
-export interface PartDependencies extends StartApiServerDependencies {
+export interface PartDependencies extends StartApiServerDependencies, Turns {
   readonly newUid: () => string;
   readonly metrics: MetricsRegistry;
-  /** Lets other requests run between the steps of long work. */
-  readonly pause: Pause;
   readonly opened: Closers;
 }

@@ -74,7 +74,7 @@ export async function openListeners(
       current,
       clock,
       logger,
-      pause: dependencies.pause,
+      turns: dependencies,
     },
   );
   const closeObjects = (): unknown =>
