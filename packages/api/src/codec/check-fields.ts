@@ -95,9 +95,14 @@ class FieldChecker {
     const occurrences = this.#occurrences.get(value);
     const seen = occurrences && new Set<string>();
     for (const [key, inner] of occurrences ?? Object.entries(value)) {
-      const path = place.path === "" ? key : `${place.path}.${key}`;
       // The table is a plain object, so inherited properties such as `toString` must not count as fields.
       const field = Object.hasOwn(facts.fields, key) ? facts.fields[key] : undefined;
+      // Most values are strings and bools, which need no path.
+      if (!seen && isPlainValue(inner, field?.type)) {
+        result[key] = inner;
+        continue;
+      }
+      const path = place.path === "" ? key : `${place.path}.${key}`;
       if (seen?.has(key)) {
         // A duplicate unknown field is only reported as unknown.
         if (field) this.#strictErrors.push(`duplicate field "${path}"`);
@@ -154,7 +159,7 @@ class FieldChecker {
   }
 
   #checkScalar(name: string, value: unknown, place: FieldContext): unknown {
-    if (name === typeof value) return value; // Most values are strings and bools.
+    if (name === typeof value) return value;
     const [kind, format] = name.split(":");
     switch (kind) {
       case "string":
@@ -218,6 +223,11 @@ class FieldChecker {
     }
     return value;
   }
+}
+
+function isPlainValue(value: unknown, type: TypeRef | undefined): boolean {
+  if (typeof value === "string") return type === "string";
+  return typeof value === "boolean" && type === "boolean";
 }
 
 function checkQuantity(text: string, { path }: FieldContext): void {

@@ -73,9 +73,16 @@ const COMMON: ReadonlyMap<string, string> = new Map([
   ["DeleteOptions", "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions"],
 ]);
 
+interface KindType {
+  readonly group: string;
+  readonly version: string;
+  readonly name: string;
+}
+
 export class Schema {
   readonly facts: SchemaFacts;
-  readonly #byKind = new Map<string, string>();
+  /** By the kind's name. Each write needs a dozen lookups, and a combined key would cost more than the lookup. */
+  readonly #byKind = new Map<string, KindType[]>();
   readonly #towards = new Map<ReadonlySet<string> | undefined, Map<string, FieldTypes>>();
 
   constructor(facts: SchemaFacts, types: SchemaFacts["types"] = facts.types) {
@@ -89,8 +96,9 @@ export class Schema {
     this.#towards.clear();
     for (const [name, { gvk }] of types) {
       for (const [group, version, kind] of gvk ?? []) {
-        const key = `${group}/${version}/${kind}`;
-        if (!this.#byKind.has(key)) this.#byKind.set(key, name);
+        const known = this.#byKind.get(kind) ?? [];
+        known.push({ group, version, name });
+        this.#byKind.set(kind, known);
       }
     }
   }
@@ -139,6 +147,9 @@ export class Schema {
     readonly version: string;
     readonly kind: string;
   }): string | undefined {
-    return this.#byKind.get(`${kind.group}/${kind.version}/${kind.kind}`) ?? COMMON.get(kind.kind);
+    const { group, version } = kind;
+    const types = this.#byKind.get(kind.kind);
+    const found = types?.find((one) => one.group === group && one.version === version);
+    return found?.name ?? COMMON.get(kind.kind);
   }
 }

@@ -36,14 +36,17 @@ export function normalizeZeroValues<T extends object>(
 }
 
 function withoutEmptyFields(fields: Fields, message: Tree): Tree {
-  const empty = Object.entries(message).filter(([key, value]) => {
+  let empty: Set<string> | undefined;
+  for (const key in message) {
+    const value = message[key];
+    // Most values are texts or numbers that are not zero.
+    if (value === undefined || (value && typeof value !== "object")) continue;
     const field = Object.hasOwn(fields, key) ? fields[key] : undefined;
-    if (!field || field.required || field.keepsZero || value === undefined) return false;
-    return isEmpty(field.type, value);
-  });
-  if (empty.length === 0) return message;
-  const names = new Set(empty.map(([key]) => key));
-  return Object.fromEntries(Object.entries(message).filter(([key]) => !names.has(key)));
+    if (field && !field.required && !field.keepsZero && isEmpty(field.type, value))
+      (empty ??= new Set()).add(key);
+  }
+  if (!empty) return message;
+  return Object.fromEntries(Object.entries(message).filter(([key]) => !empty.has(key)));
 }
 
 /**

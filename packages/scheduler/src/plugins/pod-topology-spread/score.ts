@@ -95,7 +95,8 @@ function weighDomains(
 ): WeightedConstraint {
   const { topologyKey } = constraint;
   const domainOf = ({ node }: CandidateNode): string => node.metadata.labels?.[topologyKey] ?? "";
-  const domains = new Map(scored.map((node) => [domainOf(node), 0]));
+  const domains = new Map<string, number>();
+  for (const node of scored) domains.set(domainOf(node), 0);
   const weight = weightOf(domains.size);
   const counts = new LayeredCounts();
   for (const one of countedClasses(pod, constraint, cluster)) {
@@ -120,9 +121,12 @@ function weightOf(domains: number): number {
 
 /** Reverses the scores, so that the smallest becomes the best. Ignored nodes get 0. */
 function normalizeReversed(scores: readonly number[]): readonly number[] {
-  const known = scores.filter((score) => score !== IGNORED);
-  const least = known.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY);
-  const most = known.reduce((a, b) => Math.max(a, b), 0);
+  let [least, most] = [Number.POSITIVE_INFINITY, 0];
+  for (const score of scores) {
+    if (score === IGNORED) continue;
+    least = Math.min(least, score);
+    most = Math.max(most, score);
+  }
   return scores.map((score) => {
     if (score === IGNORED) return 0;
     return most === 0 ? MAX_SCORE : Math.floor((MAX_SCORE * (most + least - score)) / most);
