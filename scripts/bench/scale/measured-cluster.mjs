@@ -10,6 +10,8 @@ import { cpuMicros } from "../shared/clusters.mjs";
 /** @typedef {{ node: string, nodes: number, portOffset: number }} ClusterOptions */
 
 const READY = "The cluster is ready";
+/** The largest quota that etcd recommends. The history of 150,000 new pods exceeds the default. */
+const QUOTA_BYTES = 8 * 1024 ** 3;
 
 export class MeasuredCluster {
   #child;
@@ -23,6 +25,7 @@ export class MeasuredCluster {
     const words = ["start", ...flags, `--simulated-nodes=${nodes}`];
     this.#child = spawn(node, [`${root}packages/cli/bin/sagong.mjs`, ...words], {
       stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, ETCD_QUOTA_BACKEND_BYTES: String(QUOTA_BYTES) },
     });
     this.#exited = once(this.#child, "exit");
   }

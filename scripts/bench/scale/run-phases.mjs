@@ -19,8 +19,9 @@ import { WriteProber } from "./write-prober.mjs";
  * @typedef {Record<string, number>} ByProcess
  */
 
-const SAMPLE_MS = 1_000;
-const SAMPLES_PER_PROGRESS_LINE = 15;
+/** The kernel walks all pages of a process for a sample, which takes CPU time from the cluster. */
+const SAMPLE_MS = 3_000;
+const SAMPLES_PER_PROGRESS_LINE = 5;
 const UPDATED_SHARE = 0.1;
 
 /** @param {Options} options */

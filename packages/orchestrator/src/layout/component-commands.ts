@@ -34,14 +34,15 @@ export const POD_SHUTDOWN_MS = 8_000;
  * Node.js flags for components that hold thousands of objects. V8 collects young objects whenever
  * 16 MB are full, and copies those that are still in use: requests in progress, and objects that
  * the next version replaces. With a larger young generation most of them are no longer in use by
- * then. Placing a pod takes a sixth less CPU.
+ * then. With 64 MB, placing a pod took a sixth less CPU, but the process needed 60 MB more than
+ * with 32 MB.
  *
  * V8 uses the additional memory only as needed. It starts with 4 MB instead of 1 MB: an idle API
  * server needs 1 MB more, but pauses less often for collections during its first requests.
  */
 export const OBJECT_HOLDER_FLAGS: readonly string[] = [
   "--min-semi-space-size=4",
-  "--max-semi-space-size=64",
+  "--max-semi-space-size=32",
 ];
 
 /**
