@@ -19,6 +19,7 @@ import {
   PutRequest,
   type RequestOp,
 } from "@sagong/kv/client";
+import { StatusCode } from "@sagong/rpc";
 import { afterAll, describe, expect, it } from "vitest";
 import { EtcdProcess } from "../support/etcd-process.js";
 import { REPEATS_ALL } from "../support/repetitions.js";
@@ -99,6 +100,28 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
     late.spawn();
     expect(await late.exited).toBe(1);
     expect(late.output).toContain(`etcd has compacted its history up to revision ${revision}`);
+  });
+
+  it("names the flags for a login if etcd requires one", async () => {
+    const flags = { follow: `http://${etcd.endpoint}` };
+    const [member] = await storeCluster(join(dir, "anonymous"), { count: 1, flags });
+    member?.spawn();
+    expect(await member?.exited).toBe(1);
+    expect(member?.output).toContain("expected --follow-user and --follow-password-file");
+  });
+
+  it("refuses to compare or promote while etcd is down, without retries, and names --force", async () => {
+    await etcd.restart(async () => {
+      const [compared, promoted, fenced] = await Promise.all([
+        kv(first, "follow", "compare"),
+        kv(first, "follow", "promote"),
+        copy.call(FollowService.methods.fence, { memberId: 1n }).catch((error: unknown) => error),
+      ]);
+      expect(compared.stderr).toContain("the store cannot reach the etcd at https:");
+      expect(promoted.stderr).toMatch(/cannot ask the etcd at https:.*add --force/);
+      expect(fenced).toMatchObject({ code: StatusCode.failedPrecondition });
+    });
+    await retryUntil("etcd is connected", LIMIT_MS, () => expectSameKeys(copy));
   });
 
   it("lets etcd accept writes again if the command of a promotion fails", async () => {

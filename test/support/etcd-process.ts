@@ -43,9 +43,13 @@ export class EtcdProcess {
   }
 
   /** Kills etcd, and starts it again with the same data and ports. */
-  async restart(): Promise<void> {
+  async restart(whileDown?: () => Promise<void>): Promise<void> {
     await this.#end("SIGKILL");
-    await this.#spawn();
+    try {
+      await whileDown?.();
+    } finally {
+      await this.#spawn();
+    }
   }
 
   async #spawn(): Promise<void> {

@@ -9,6 +9,7 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import { makeFolders, syncFolder } from "@sagong/base/real";
 import { restoreMember } from "../backup/restore-member.js";
 import type { StoreContents } from "../backup/snapshot-contents.js";
+import { EtcdError } from "../client/etcd-error.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
 import { FollowState } from "../gen/follow.js";
@@ -53,7 +54,11 @@ export async function makeFirstCopy(
     logger.info("copied a snapshot of the followed etcd", { revision, versions });
   } catch (error) {
     signal?.throwIfAborted();
-    throw new Error(`Cannot copy the etcd at ${from}: ${errorText(error)}`, { cause: error });
+    const needsLogin = error instanceof EtcdError && error.reason === "userEmpty";
+    const why = needsLogin
+      ? "it requires a login, expected --follow-user and --follow-password-file"
+      : errorText(error);
+    throw new Error(`Cannot copy the etcd at ${from}: ${why}`, { cause: error });
   }
 }
 

@@ -1,9 +1,10 @@
 /** sagong.store.Follow, the service behind `sagong kv follow`. */
-import { implement, type ServiceImplementation } from "@sagong/rpc";
+import { implement, RpcError, type ServiceImplementation, StatusCode } from "@sagong/rpc";
 import type { ResponseHeader } from "../gen/rpc.js";
 import { FollowService } from "../gen/follow.js";
 import { compareWithSource } from "./compare-with-source.js";
 import { copyRecords } from "./copy-records.js";
+import type { Copy } from "./copy.js";
 import { fenceSource } from "./fence-source.js";
 import type { Follower } from "./follower.js";
 
@@ -16,22 +17,39 @@ export function createFollowService(
       ...(await follower.status(signal)),
       header: header(),
     }),
-    compare: async (_request, { signal }) => {
-      const copy = await follower.currentCopy();
-      const { revision, hash } = await compareWithSource(copy, signal);
-      await copyRecords(copy, "everything", signal);
-      return { header: header(), revision, hash };
-    },
-    fence: async ({ memberId }, { signal }) => ({
-      header: header(await fenceSource(await follower.currentCopy(), memberId, signal)),
-    }),
-    unfence: async ({ memberId }) => {
-      await (await follower.currentCopy()).source.setFence(memberId, false);
-      return { header: header() };
-    },
+    compare: (_request, { signal }) =>
+      askSource(follower, async (copy) => {
+        const { revision, hash } = await compareWithSource(copy, signal);
+        await copyRecords(copy, "everything", signal);
+        return { header: header(), revision, hash };
+      }),
+    fence: ({ memberId }, { signal }) =>
+      askSource(follower, async (copy) => ({
+        header: header(await fenceSource(copy, memberId, signal)),
+      })),
+    unfence: ({ memberId }) =>
+      askSource(follower, async ({ source }) => {
+        await source.setFence(memberId, false);
+        return { header: header() };
+      }),
     promote: async ({ revision }, { signal }) => {
       await follower.promote(revision);
       return { ...(await follower.status(signal)), header: header() };
     },
   });
+}
+
+/**
+ * Clients retry after the status Unavailable, because it says that this member cannot be reached.
+ * So an unavailable source gets another status.
+ */
+async function askSource<T>(follower: Follower, ask: (copy: Copy) => Promise<T>): Promise<T> {
+  const copy = await follower.currentCopy();
+  try {
+    return await ask(copy);
+  } catch (error) {
+    if (!(error instanceof RpcError) || error.code !== StatusCode.unavailable) throw error;
+    const message = `the store cannot reach the etcd at ${copy.source.urls.join(",")}: ${error.message}`;
+    throw new RpcError(StatusCode.failedPrecondition, message, { cause: error });
+  }
 }

@@ -43,7 +43,10 @@ export function addFollowCommands(program: Program, withSession: WithSession): v
     usage: "[-- <command> [arguments]]",
     examples: ["follow promote", "follow promote -- ./stop-etcd.sh"],
     addFlags: (command) =>
-      command.option("--force", "do not ask etcd; writes that the store has not copied are lost"),
+      command.option(
+        "--force",
+        "for an etcd that has stopped; writes that the store has not copied are lost",
+      ),
     run: (session, words, { force = false }) => promote(session, words, force),
   });
 }
@@ -78,6 +81,12 @@ async function promote(
   const before = await client.call(methods.status, {}, longCall(session));
   if (!before.state) throw new KvError(KV_EXIT.failure, "the store does not follow an etcd");
   if (before.state.promotedAt > 0) return printStatus(before, print);
+  if (!isForced && before.sourceRevision === 0) {
+    throw new KvError(
+      KV_EXIT.failure,
+      `the store cannot ask the etcd at ${before.sourceUrls.join(",")}: ${before.problem}; if etcd has stopped for good, add --force`,
+    );
+  }
   const revision = isForced ? 0 : await fence(session, command);
   // The fence stays after a failure, because the store may have been promoted all the same.
   const after = await client
@@ -113,7 +122,7 @@ async function fence(session: Session, command: readonly string[]): Promise<numb
     () => "etcd accepts writes again",
     (error: unknown) =>
       `etcd still refuses writes (${errorText(error)}): run \`etcdctl alarm disarm\` there, ` +
-      `or, if it has stopped, \`sagong kv follow promote --force\``,
+      `or, if it has stopped, \`sagong kv follow promote --force\`: the store has all its writes`,
   );
   throw new KvError(
     KV_EXIT.failure,
