@@ -35,6 +35,6 @@ export class SharedObjects {
       recent?.metadata.resourceVersion === resourceVersion && recent?.metadata.uid === uid;
     const shared = this.#parts.share<KubeObject>(object, isTwin ? recent : previous);
     if (this.#parts.lastCharacters <= MAX_CHARACTERS) this.#recent[slot] = shared;
-    return shared as T; // It equals the object.
+    return shared as T; // The result equals the object.
   }
 }
