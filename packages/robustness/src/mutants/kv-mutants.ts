@@ -224,9 +224,10 @@ export const KV_MUTANTS: readonly Mutant[] = [
     mistake: "writes are accepted although the store is larger than its quota",
     file: `${KV}/upkeep/space-quota.ts`,
     edits: [
+      { find: "Infinity : quotaBytes - this.#measuredBytes;", replace: "Infinity : Infinity;" },
       {
-        find: "if (!this.#shut && bytes <= this.#leftBytes) {",
-        replace: "if (!this.#shut) {",
+        find: "this.#measuredBytes, quotaBytes, room:",
+        replace: "this.#measuredBytes, quotaBytes: -1, room:",
       },
     ],
     expects: ["quota-kept"],
