@@ -63,9 +63,9 @@ export class History {
   }
 
   /** The function that archives changes before a compaction. Undefined if nothing is recorded. */
-  get record(): ((restMs: number) => Promise<void>) | undefined {
+  get record(): ((restMs: number, signal?: AbortSignal) => Promise<void>) | undefined {
     const recorder = this.#recorder;
-    return recorder && ((restMs) => recorder.recordIfDue(restMs));
+    return recorder && ((restMs, signal) => recorder.recordIfDue(restMs, signal));
   }
 
   async close(): Promise<void> {

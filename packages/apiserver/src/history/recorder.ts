@@ -64,7 +64,8 @@ const MAX_NOTES_KEYS = 100;
 /** Revision of an empty store. */
 const FIRST_REVISION = 1;
 const CALL_LIMIT_MS = 10_000;
-const TURN_LIMIT_MS = 120_000;
+/** Maximum wait for the next changes. A whole recording can take much longer on a busy server. */
+const STALL_LIMIT_MS = 120_000;
 
 export class Recorder {
   readonly #keptMs: number;
@@ -89,8 +90,11 @@ export class Recorder {
       await this.recordIfDue();
   }
 
-  /** Records all changes so far. Does nothing if another server did so less than `restMs` ago. */
-  async recordIfDue(restMs = 0): Promise<void> {
+  /**
+   * Records all changes so far. Does nothing if another server did so less than `restMs` ago. After
+   * an abort, the next call continues behind the last written part.
+   */
+  async recordIfDue(restMs = 0, signal?: AbortSignal): Promise<void> {
     const { store, clock, notes } = this.#dependencies;
     await notes.flush();
     const ms = clock.wallMs();
@@ -102,10 +106,10 @@ export class Recorder {
     if (known && known.state.recorded >= now) return; // Another server has already recorded these changes.
     try {
       const after = known?.state.recorded ?? 0;
-      await this.#record(known, { after, now, ms });
+      await this.#record(known, { after, now, ms, signal });
     } catch (error) {
       if (!(error instanceof CompactedError)) throw error;
-      await this.#startNewRecord(known, { after: error.compactRevision, now, ms });
+      await this.#startNewRecord(known, { after: error.compactRevision, now, ms, signal });
     }
     await this.#deletePartsBefore(ms - this.#keptMs);
   }
@@ -125,8 +129,9 @@ export class Recorder {
     if (begun) await this.#record(begun, span);
   }
 
-  async #record(known: StoredState | undefined, { after, now, ms }: RevisionSpan): Promise<void> {
-    const { store } = this.#dependencies;
+  async #record(known: StoredState | undefined, span: RevisionSpan): Promise<void> {
+    const { store, clock } = this.#dependencies;
+    const { after, now, ms, signal } = span;
     const ending = new AbortController();
     const key = encodeUtf8(`${STORE_ROOT}/`);
     const watch = store.watch({
@@ -138,9 +143,6 @@ export class Recorder {
       fragment: true,
       signal: ending.signal,
     });
-    const limit = this.#dependencies.clock.schedule(TURN_LIMIT_MS, () =>
-      ending.abort(new Error("the store did not report its changes in time")),
-    );
     const from = known?.state ?? {
       since: after,
       sinceMs: await this.#firstRevisionTimeMs({ after, ms }),
@@ -148,8 +150,16 @@ export class Recorder {
     let state: StoredState | undefined = known;
     let changes: RecordedChange[] = [];
     let bytes = 0;
+    const stop = (): void => ending.abort(signal?.reason);
+    const giveUp = (): void =>
+      ending.abort(new Error("the store did not report its changes in time"));
+    let limit = clock.schedule(STALL_LIMIT_MS, giveUp);
+    signal?.addEventListener("abort", stop);
     try {
+      signal?.throwIfAborted();
       for await (const { revision, events } of watch) {
+        limit.cancel();
+        limit = clock.schedule(STALL_LIMIT_MS, giveUp);
         for (const event of events) {
           const change = recordedChange(event, { after, now });
           if (!change) continue;
@@ -166,6 +176,7 @@ export class Recorder {
       throw ending.signal.reason;
     } finally {
       limit.cancel();
+      signal?.removeEventListener("abort", stop);
       ending.abort(new Error("recorded"));
     }
   }
@@ -263,6 +274,7 @@ interface RevisionSpan {
   readonly after: number;
   readonly now: number;
   readonly ms: number;
+  readonly signal?: AbortSignal | undefined;
 }
 
 function recordedChange(

@@ -116,6 +116,25 @@ describe("Compactor", () => {
     expect(rests).toEqual(Array.from({ length: 4 }, () => INTERVAL_MS / 2));
     await compactor.close();
   });
+
+  it("waits for a recording that outlasts its interval, and ends it on close", async () => {
+    const clock = new VirtualClock();
+    const fake = fakeStore();
+    let recordings = 0;
+    const record = (_restMs: number, signal: AbortSignal): Promise<void> =>
+      new Promise((resolve, reject) => {
+        if (++recordings === 1) resolve();
+        signal.addEventListener("abort", () => reject(new Error("aborted")));
+      });
+    const around = { store: fake.store, clock, logger: silentLogger, record };
+    const compactor = new Compactor(INTERVAL_MS, around);
+    for (let i = 0; i < 6; i++) await advanceTime(clock);
+    await compactor.close();
+    expect({ recordings, compactions: fake.compactions }).toEqual({
+      recordings: 2,
+      compactions: [],
+    });
+  });
 });
 
 describe("Compactor with a full store", () => {

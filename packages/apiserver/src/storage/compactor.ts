@@ -20,7 +20,7 @@ export interface CompactorDependencies {
    * Archives the history before it is compacted. Does nothing if another server has archived it
    * within the last `restMs`.
    */
-  readonly record?: ((restMs: number) => Promise<void>) | undefined;
+  readonly record?: ((restMs: number, signal: AbortSignal) => Promise<void>) | undefined;
 }
 
 /** Any key works, because only the revision in the response's header is needed. */
@@ -43,6 +43,9 @@ export class Compactor {
   #failedRecords = 0;
   #spaceTimer: Timer | undefined;
   #wasFull = false;
+  /** Whether the work of an interval is running. After a burst of writes, it can outlast the interval. */
+  #isRunning = false;
+  readonly #closing = new AbortController();
 
   /**
    * An interval of 0 disables compaction. Another program must then compact, or the store grows
@@ -63,13 +66,19 @@ export class Compactor {
   async close(): Promise<void> {
     this.#timer?.cancel();
     this.#spaceTimer?.cancel();
+    this.#closing.abort(new Error("the server is stopping"));
     await this.#tasks.settled();
   }
 
   #schedule(): void {
     const intervalMs = this.#intervalMs || RECORD_INTERVAL_MS;
     this.#timer = this.#dependencies.clock.schedule(intervalMs, () => {
-      this.#tasks.run("compact", () => this.#runInterval(intervalMs));
+      if (!this.#isRunning) {
+        this.#isRunning = true;
+        this.#tasks.run("compact", () =>
+          this.#runInterval(intervalMs).finally(() => (this.#isRunning = false)),
+        );
+      }
       this.#schedule();
     });
   }
@@ -106,8 +115,9 @@ export class Compactor {
 
   async #runInterval(intervalMs: number): Promise<void> {
     const { store, record } = this.#dependencies;
-    if (record) await this.#recordHistory(() => record(intervalMs / 2));
-    if (this.#intervalMs === 0) return;
+    const { signal } = this.#closing;
+    if (record) await this.#recordHistory(() => record(intervalMs / 2, signal));
+    if (this.#intervalMs === 0 || signal.aborted) return;
     const { header } = await store.range({ key: PROBE }, { timeoutMs: CALL_LIMIT_MS });
     const past = this.#previousRevision;
     this.#previousRevision = header?.revision;
@@ -131,6 +141,7 @@ export class Compactor {
       await record();
       this.#failedRecords = 0;
     } catch (error) {
+      if (this.#closing.signal.aborted) return; // The next server continues the record.
       if (++this.#failedRecords < MAX_FAILED_RECORDS) throw error;
       const { logger } = this.#dependencies;
       logger.warn("compacting changes that were not recorded", { error: errorText(error) });
