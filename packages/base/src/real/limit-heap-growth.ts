@@ -41,6 +41,9 @@ const EARLY_COLLECTION_PERCENT = 20;
 const LARGE_HEAP_BYTES = 400 * 1024 * 1024;
 const LARGE_GROWTH_PERCENT = 30;
 
+/** Whether V8 can count array buffers as a part of the heap's growth. */
+const CAN_COUNT_BUFFERS = Number.parseInt(process.versions.node, 10) >= 24;
+
 /** The process whose heap is controlled: its CPU time, and the switch for its heap. */
 export interface HeapControl {
   /** CPU time of the process so far. */
@@ -63,7 +66,12 @@ const THIS_PROCESS: HeapControl = {
     setFlagsFromString(`--incremental-marking-soft-trigger=${percent}`);
   },
   heapBytes: () => getHeapStatistics().used_heap_size,
-  setGrowthPercent: (percent) => setFlagsFromString(`--heap-growing-percent=${percent}`),
+  setGrowthPercent: (percent) => {
+    setFlagsFromString(`--heap-growing-percent=${percent}`);
+    // V8 would also mark the whole heap after each 64 MB of array buffers. The cost of a request
+    // would then grow with the heap.
+    if (CAN_COUNT_BUFFERS) setFlagsFromString("--external-memory-accounted-in-global-limit");
+  },
 };
 
 /**
