@@ -73,8 +73,8 @@ export const ROLLOUT_MUTANTS: readonly Mutant[] = [
     file: "packages/api/src/types/normalize-zero-values.ts",
     edits: [
       {
-        find: "field.keepsZero ||",
-        replace: '(field.keepsZero && !["maxSurge", "maxUnavailable"].includes(key)) ||',
+        find: "!field.keepsZero &&",
+        replace: '(!field.keepsZero || ["maxSurge", "maxUnavailable"].includes(key)) &&',
       },
     ],
     expects: ["rollout-as-asked"],
