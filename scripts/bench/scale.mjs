@@ -12,7 +12,7 @@ it idle. Reports times, the latency of writes, CPU time and memory. Needs Linux.
   --nodes N        number of simulated nodes (default 5000)
   --pods N         number of pods, at most 100 per node (default 150000)
   --idle N         seconds of the idle phase (default 30)
-  --limit N        seconds after which a phase fails (default 900)
+  --limit N        seconds after which a phase fails (default 3600)
   --node FILE      Node.js for the cluster, such as .tools/node-26/bin/node (default: this one)
   --port-offset N  number to add to every port (default 29000)
   --json FILE      writes the record, such as docs/bench/scale.json`;
@@ -23,7 +23,7 @@ const { flags } = readCommandLine(HELP, {
   nodes: { type: "whole", default: 5_000 },
   pods: { type: "whole", default: 150_000 },
   idle: { type: "whole", default: 30 },
-  limit: { type: "whole", default: 900 },
+  limit: { type: "whole", default: 3_600 },
   node: { type: "string", default: process.execPath },
   "port-offset": { type: "whole", default: 29_000, min: 0 },
   json: { type: "string" },

@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { describe, expect, it } from "vitest";
-import { chartSvg, ratioText } from "./chart.mjs";
+import { ratioText } from "../shared/ratio-chart.mjs";
+import { chartSvg } from "./chart.mjs";
 import { readRecord, recordText, reportText } from "./report.mjs";
 import { compareGenerators, summarize } from "./summary.mjs";
 

@@ -3,9 +3,12 @@
 import { readFileSync } from "node:fs";
 import { cellsOf, COLUMNS, failuresOf } from "../../bench/limits/result-table.mjs";
 import { reportOf } from "../../bench/scale/report.mjs";
+import { reportText as sizeReport } from "../../bench/size/report.mjs";
+import { chartSvg } from "../../bench/store/chart.mjs";
 import { readRecord } from "../../bench/store/report.mjs";
 import { root } from "../../lib/prepare.mjs";
 import { table } from "./markdown.mjs";
+import { summaryChartSvg } from "./summary-chart.mjs";
 
 /** @typedef {import("../../bench/store/report.mjs").Record} StoreRecord */
 /** @typedef {import("../../bench/api/beside-kube-apiserver.mjs").ApiRecord} ApiRecord */
@@ -13,66 +16,43 @@ import { table } from "./markdown.mjs";
 /** Returns the text of each section by its name. */
 export function figureSections() {
   const store = readRecord(`${root}docs/bench/store.json`);
-  const current = readRecord(`${root}docs/bench/store-current.json`);
-  const api = readJson("api-current");
   return {
-    "current-releases": currentReleases(current, api),
-    "api-run": apiRun(api),
+    "api-run": apiRun(readJson("api")),
     "store-run": storeRun(store),
     "store-three-members": storeTable(store, 3),
-    "store-one-member": storeTable(store, 1),
     "store-load-generator": loadGeneratorTable(store),
+    size: sizeRun(readJson("size")),
     scale: reportOf(readJson("scale")),
     limits: limitsResults(readJson("limits")),
   };
 }
 
-/**
- * @param {StoreRecord} store
- * @param {ApiRecord & { caveat?: string }} api
- */
-function currentReleases({ machine, options, rows }, api) {
-  const peer = `etcd ${machine.etcd}`;
-  const storeRows = rows
-    .filter(({ isFirst }) => isFirst)
-    .map(({ title, ratios }) => ({ load: title, peer, ratio: ratios["etcd"] ?? NaN }));
-  const apiRows = api.rows.map(({ load, perSecond }) => ({
-    load,
-    peer: api.peer,
-    ratio: perSecond.ratio,
-  }));
-  const cells = [...storeRows, ...apiRows].map((row) => [
-    row.load,
-    row.peer,
-    `${row.ratio.toFixed(1)} ×`,
+/** Returns the text of each chart by its path. */
+export function chartFiles() {
+  const store = readRecord(`${root}docs/bench/store.json`);
+  return new Map([
+    ["docs/bench/store.svg", chartSvg(store.rows, store.machine)],
+    ["docs/bench/summary.svg", summaryChartSvg(store, readJson("api"))],
   ]);
-  const apiRuns = api.rounds > 1 ? `medians of ${api.rounds} rounds at` : "one round at";
-  return [
-    table(["load", "compared with", "Sagong's rate:"], cells),
-    `Measured on two shared cores. The store's rows are medians of ${options.rounds} rounds with three members, at commit ${machine.commit}.
-The API server's rows are ${apiRuns} commit ${api.machine.commit}, on Node ${api.machine.node}.
-With ${formatRounded(api.pods)} pods, all processes of Sagong need ${formatRounded(api.memoryMiB.sagong)} MiB, and those of the originals ${formatRounded(api.memoryMiB.peer)} MiB.`,
-    ...(api.caveat === undefined ? [] : [api.caveat]),
-  ].join("\n\n");
 }
 
 /** @param {ApiRecord} record */
-function apiRun({ rows }) {
-  const both = (/** @type {{ sagong: number, peer: number }} */ { sagong, peer }) =>
-    `${formatRounded(sagong)} / ${formatRounded(peer)}`;
+function apiRun({ machine, peer, rounds, pods, rows, memoryMiB }) {
+  const both = (/** @type {{ sagong: number, peer: number }} */ figure) =>
+    `${formatRounded(figure.sagong)} / ${formatRounded(figure.peer)}`;
   const cells = rows.map(({ load, perSecond, cpuMicros, clientCores }) => [
     load,
     both(perSecond),
+    formatRounded(perSecond.ratio),
     both(cpuMicros),
     `${clientCores.sagong.toFixed(2)} / ${clientCores.peer.toFixed(2)}`,
   ]);
-  const head = [
-    "Sagong / kube-apiserver",
-    "per second:",
-    "CPU µs, all processes:",
-    "client's cores:",
-  ];
-  return table(head, cells);
+  const head = ["per second:", "ratio:", "CPU µs, all processes:", "client's cores:"];
+  return [
+    `Commit ${machine.commit} on Node ${machine.node}, beside **${peer}**. The figures are medians of ${rounds} rounds.`,
+    table(["Sagong / kube-apiserver", ...head], cells),
+    `With ${formatRounded(pods)} pods, all processes of Sagong need ${formatRounded(memoryMiB.sagong)} MiB, and those of the originals ${formatRounded(memoryMiB.peer)} MiB.`,
+  ].join("\n\n");
 }
 
 /** @param {StoreRecord} record */
@@ -108,6 +88,20 @@ function loadGeneratorTable({ generators }) {
   const loads = [...new Set(generators.map(({ load }) => load))];
   const cells = loads.map((load) => [load, ratioOf(load, "sagong"), ratioOf(load, "etcd")]);
   return table(["load@in flight", "on Sagong:", "on etcd:"], cells);
+}
+
+/**
+ * @param {{
+ *   machine: StoreRecord["machine"],
+ *   options: { keys: number, valueBytes: number, rounds: number },
+ *   results: Parameters<typeof sizeReport>[0],
+ * }} record
+ */
+function sizeRun({ machine, options, results }) {
+  return [
+    `Commit ${machine.commit} on ${machineText(machine)}. The member has ${formatRounded(options.keys)} keys with values of ${options.valueBytes} bytes. Starts are medians of ${options.rounds}.`,
+    `\`\`\`text\n${sizeReport(results)}\n\`\`\``,
+  ].join("\n\n");
 }
 
 /** @param {import("../../bench/limits/result-table.mjs").LimitsRecord} record */

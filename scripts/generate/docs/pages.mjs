@@ -5,16 +5,12 @@ import { format } from "oxfmt";
 import { storeFlagsPage } from "../../../packages/kv/dist/config/store-flags-page.js";
 import { root } from "../../lib/prepare.mjs";
 import { commandsPage } from "./commands-page.mjs";
-import { figureSections } from "./figures.mjs";
+import { chartFiles, figureSections } from "./figures.mjs";
 import { libraryPages } from "./library-pages.mjs";
 import { withSections } from "./markdown.mjs";
 import { mutantsPage } from "./mutants-page.mjs";
 
-const PAGES_WITH_FIGURES = [
-  "README.md",
-  "docs/reference/performance.md",
-  "docs/reference/limits.md",
-];
+const PAGES_WITH_FIGURES = ["docs/reference/performance.md", "docs/reference/limits.md"];
 
 /** Returns path → formatted text, and writes nothing. */
 export async function docPages() {
@@ -31,7 +27,7 @@ export async function docPages() {
     if (errors[0]) throw new Error(`Cannot format ${path}: ${errors[0].message}`);
     pages.set(path, code);
   }
-  return pages;
+  return new Map([...pages, ...chartFiles()]);
 }
 
 /** @param {string} path */
