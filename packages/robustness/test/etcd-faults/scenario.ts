@@ -169,10 +169,11 @@ export class Scenario {
       return members.every((one) => one.failure || one.appliedDigest()?.index === index);
     });
     for (const member of members) deepStrictEqual(member.failure, undefined);
-    for (const member of members) {
+    // All digests come first, because the leader may apply an entry of its own during a read.
+    for (const member of members)
       deepStrictEqual(member.appliedDigest(), this.leader.appliedDigest());
+    for (const member of members)
       deepStrictEqual((await this.get(member, "key")).revision, revision);
-    }
   }
 
   #countSnapshots({ name }: Machine): number {
