@@ -41,7 +41,7 @@ export function createFollowService(
 
 /**
  * Clients retry after the status Unavailable, because it says that this member cannot be reached.
- * So an unavailable source gets another status.
+ * An unavailable source therefore gets the status FailedPrecondition.
  */
 async function askSource<T>(follower: Follower, ask: (copy: Copy) => Promise<T>): Promise<T> {
   const copy = await follower.currentCopy();
