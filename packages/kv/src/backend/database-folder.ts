@@ -148,26 +148,34 @@ export class DatabaseFolder {
   }
 
   /**
-   * Opens a snapshot of LevelDB's current content. Its files are kept until the snapshot is
-   * closed.
+   * Opens a snapshot of LevelDB's current content, with the values that `keys` have in it. Its files
+   * are kept until the snapshot is closed.
    */
-  openSnapshot(): {
-    get(key: Uint8Array): Uint8Array | undefined;
+  openSnapshot(keys: readonly Uint8Array[]): {
+    readonly values: readonly (Uint8Array | undefined)[];
     readonly pairs: AsyncIterable<readonly Pair[]>;
     close(): Promise<void>;
   } {
-    const unpin = this.#files.pin();
     const snapshot = this.db.snapshot();
-    // An earlier release may have stored parts of index files as pairs. They are outdated.
-    const iterator = snapshot.iterator({ lt: Uint8Array.of(SPACE_INDEX_FILE) });
+    let values: readonly (Uint8Array | undefined)[];
+    let iterator: DatabaseIterator;
+    let released: Promise<void>;
+    try {
+      values = keys.map((key) => snapshot.getSync(key));
+      // An earlier release may have stored parts of index files as pairs. They are outdated.
+      iterator = snapshot.iterator({ lt: Uint8Array.of(SPACE_INDEX_FILE) });
+    } finally {
+      released = snapshot.close();
+    }
+    const unpin = this.#files.pin();
     const index = this.indexFiles.openSnapshot();
     return {
-      get: (key) => snapshot.getSync(key),
+      values,
       pairs: inTurn(this.#resolveReferences(pairsOf(iterator)), index.pairs),
       close: async () => {
         try {
           await iterator.close();
-          await snapshot.close();
+          await released;
         } finally {
           unpin();
           index.close();

@@ -89,7 +89,10 @@ export interface DatabaseIterator {
   close(): Promise<void>;
 }
 
-/** The state of the database when the snapshot was created. */
+/**
+ * The state of the database when the snapshot was created. Close it before the next `await` (see
+ * level-versions.ts). Its iterators continue after that.
+ */
 export interface DatabaseSnapshot extends DatabaseReader {
   close(): Promise<void>;
 }

@@ -237,10 +237,11 @@ export class LevelBackend implements StateMedium {
     close(): Promise<void>;
   }> {
     await this.flush();
-    const snapshot = this.#folder.openSnapshot();
+    const snapshot = this.#folder.openSnapshot([APPLIED_MARK_KEY, GROUP_KEY]);
+    const [mark, group] = snapshot.values;
     return {
-      mark: snapshot.get(APPLIED_MARK_KEY),
-      group: snapshot.get(GROUP_KEY),
+      mark,
+      group,
       chunks: encodeSnapshot(snapshot.pairs),
       close: () => snapshot.close(),
     };

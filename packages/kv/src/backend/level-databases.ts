@@ -14,6 +14,13 @@ import type {
 } from "./databases.js";
 
 import { endOfValidLog } from "./level-log.js";
+import {
+  forLastingIterators,
+  type Level,
+  mayHaveSplitKeys,
+  mergeTables,
+  recordOpening,
+} from "./level-versions.js";
 import { nodeDatabaseFiles } from "./node-database-files.js";
 
 const require = createRequire(import.meta.url);
@@ -41,13 +48,22 @@ async function openDatabase(
   await mkdir(dir, { recursive: true, mode: 0o700 });
   await truncateLog(dir);
   const { ClassicLevel } = loadLibrary();
-  const db = new ClassicLevel<Uint8Array, Uint8Array>(dir, {
-    keyEncoding: "view",
-    valueEncoding: "view",
-    writeBufferSize: writeBufferBytes,
-    cacheSize: BLOCK_CACHE_BYTES,
-  });
+  const create = (): Level =>
+    new ClassicLevel(dir, {
+      keyEncoding: "view",
+      valueEncoding: "view",
+      writeBufferSize: writeBufferBytes,
+      cacheSize: BLOCK_CACHE_BYTES,
+    });
+  if (await mayHaveSplitKeys(dir)) await mergeTables(create());
+  const db = create();
   await db.open();
+  try {
+    await recordOpening(dir);
+  } catch (error) {
+    await db.close();
+    throw error;
+  }
   return new LevelDatabase(db);
 }
 
@@ -106,9 +122,9 @@ async function runWithLock(dir: string, action: () => Promise<void>): Promise<vo
 }
 
 class LevelDatabase implements Database {
-  readonly #db: Library.ClassicLevel<Uint8Array, Uint8Array>;
+  readonly #db: Level;
 
-  constructor(db: Library.ClassicLevel<Uint8Array, Uint8Array>) {
+  constructor(db: Level) {
     this.#db = db;
   }
 
@@ -117,7 +133,13 @@ class LevelDatabase implements Database {
   }
 
   iterator(bounds?: KeyBounds): DatabaseIterator {
-    return this.#db.iterator({ ...ITERATOR, ...bounds });
+    const snapshot = this.snapshot();
+    const iterator = snapshot.iterator(bounds);
+    const released = snapshot.close();
+    return {
+      nextv: (size) => iterator.nextv(size),
+      close: () => released.finally(() => iterator.close()),
+    };
   }
 
   batch(): DatabaseBatch {
@@ -128,7 +150,8 @@ class LevelDatabase implements Database {
     const snapshot = this.#db.snapshot();
     return {
       getSync: (key) => this.#db.getSync(key, { snapshot }),
-      iterator: (bounds) => this.#db.iterator({ ...ITERATOR, ...bounds, snapshot }),
+      iterator: (bounds) =>
+        this.#db.iterator({ ...ITERATOR, ...bounds, snapshot: forLastingIterators(snapshot) }),
       close: () => snapshot.close(),
     };
   }

@@ -131,6 +131,19 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await database.close();
     });
 
+    test("an iterator continues after its snapshot is closed", async ({ databases, dir }) => {
+      const database = await databases.open(dir, OPTIONS);
+      await put(database, "a", "1");
+      const snapshot = database.snapshot();
+      const iterator = snapshot.iterator();
+      await snapshot.close();
+      await put(database, "a", "2");
+      await database.compactRange(encodeUtf8("a"), encodeUtf8("z"));
+      expect((await iterator.nextv(9)).map(([, value]) => decodeUtf8(value))).toEqual(["1"]);
+      await iterator.close();
+      await database.close();
+    });
+
     test("the caller can reuse buffers that it passed to a batch", async ({ databases, dir }) => {
       const database = await databases.open(dir, OPTIONS);
       const value = encodeUtf8("1");
