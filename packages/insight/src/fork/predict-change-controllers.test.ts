@@ -12,7 +12,7 @@ import {
   JOBS,
   type KubeObject,
 } from "@sagong/api";
-import { describe, expect } from "vitest";
+import { describe, expect, it } from "vitest";
 import { put, recreate, remove } from "./changes.js";
 import { drain } from "./drain.js";
 import { isComplete } from "./predict-change.js";
