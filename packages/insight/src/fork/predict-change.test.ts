@@ -13,6 +13,7 @@ import {
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { addNode, put, remove, removeNode, scale } from "./changes.js";
+import type { ClusterCopy } from "./copy-cluster.js";
 import { drain } from "./drain.js";
 import { isComplete } from "./predict-change.js";
 import {
@@ -22,7 +23,6 @@ import {
   withWaitingReason,
   budget,
   clusterWith,
-  createSlowReader,
   outcomeOf,
   objectOf,
   service,
@@ -30,6 +30,17 @@ import {
   CONTAINERS,
   namesOf,
 } from "./testing/small-cluster.js";
+
+/** Simulates a server with slow responses. The copy itself contains no config maps. */
+function createSlowReader(cluster: ClusterCopy): ClusterCopy["read"] {
+  const maps = cluster.objects.find(({ resource }) => resource.resource === "configmaps");
+  return async (question) => {
+    await new Promise((resolve) => setTimeout(resolve, 30));
+    const name = question.kind === "object" ? question.key.name : "";
+    const items = (maps?.items ?? []).filter(({ metadata }) => metadata.name === name);
+    return { kind: "objects", items };
+  };
+}
 
 describe("predictChange()", () => {
   it("says that running pods keep their old variables, unless they are replaced", async () => {

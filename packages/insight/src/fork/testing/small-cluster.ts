@@ -70,17 +70,6 @@ export async function clusterWith(
   return { objects: copied, wallMs: fork.clock.wallMs(), unseen: [], read };
 }
 
-/** Simulates a server with slow responses. The copy itself contains no config maps. */
-export function createSlowReader(cluster: ClusterCopy): ClusterCopy["read"] {
-  const maps = cluster.objects.find(({ resource }) => resource.resource === "configmaps");
-  return async (question) => {
-    await new Promise((resolve) => setTimeout(resolve, 30));
-    const name = question.kind === "object" ? question.key.name : "";
-    const items = (maps?.items ?? []).filter(({ metadata }) => metadata.name === name);
-    return { kind: "objects", items };
-  };
-}
-
 export async function outcomeOf(
   cluster: ClusterCopy,
   ...changes: readonly Change[]
