@@ -20,7 +20,7 @@ const MIB = 1024 * 1024;
 
 export const STORE_LIMITS: StoreLimits = {
   heldBytesMax: 48 * MIB,
-  indexCacheBytes: 96 * MIB,
+  indexCacheBytes: 64 * MIB,
   directoryCacheBytes: 8 * MIB,
   recentChangesMax: 16_384,
   leafBytes: 4_096,
