@@ -1,4 +1,4 @@
-import { join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { quoteIfNeeded } from "@sagong/base";
 import { Option } from "commander";
 import type { Io } from "./terminal.js";
@@ -9,6 +9,9 @@ export const CLUSTER_FOLDER = "./.sagong";
 
 /** Folder of a project with the access to its servers. It is never part of an image or of manifests. */
 export const DEPLOY_FOLDER = ".sagong-deploy";
+
+/** Names of the folders with private keys. No image and no mounted copy contains them. */
+export const CREDENTIAL_FOLDERS: readonly string[] = [basename(CLUSTER_FOLDER), DEPLOY_FOLDER];
 
 /** Option for the data folder of a cluster that exists. The value is `flags.dataDir`. */
 export function clusterFolderOption(): Option {

@@ -1,4 +1,6 @@
 /** The command `sagong image build-from-folder`. */
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import {
   buildImage,
   familiarName,
@@ -10,9 +12,10 @@ import {
 import { InvalidArgumentError } from "commander";
 import { toArgumentParser } from "../daemon/registry-flags.js";
 import type { Command } from "../terminal.js";
-import { checkContext } from "./check-context.js";
+import { withBuildFolder } from "./run-builder.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 import { splitCommand } from "./split-command.js";
+import { withoutCredentials } from "./without-credentials.js";
 
 interface Flags {
   readonly from?: string;
@@ -68,12 +71,10 @@ export const buildFromFolderCommand: Command = imageSubcommand<Flags>({
       ),
   run: async ({ store, io }, [folder = "", name = ""], flags) => {
     const { from, at, entrypoint, cmd, env, label, expose, workdir, user, platform } = flags;
-    checkContext(folder, []);
     const found = from === undefined ? undefined : (await findImages(store, from))[0];
     const base =
       found && (await store.openImage(found.target, platform ?? hostPlatform(), found.name));
-    const image = await buildImage(store, name, {
-      folder,
+    const settings = {
       at,
       base,
       platform,
@@ -88,7 +89,16 @@ export const buildFromFolderCommand: Command = imageSubcommand<Flags>({
         ), // `pairs` has checked the format.
         ExposedPorts: Object.fromEntries(expose.map((port) => [port, {}])),
       },
-    });
+    };
+    // This command needs no builder, so it also runs on systems without /var/tmp.
+    const image = await withBuildFolder(
+      { env: { TMPDIR: tmpdir(), ...io.env } },
+      async (temporary) => {
+        const copy = join(temporary, "context");
+        const safe = await withoutCredentials(folder, { copy, signal: io.signal });
+        return buildImage(store, name, { ...settings, folder: safe });
+      },
+    );
     io.out(`Built ${familiarName(image.name)}, ${shortDigest(image.target.digest)}\n`);
   },
 });

@@ -68,6 +68,19 @@ describe("sagong image build", () => {
     expect(built.err).toContain("--image=shop:latest --image-pull-policy=IfNotPresent\n");
   });
 
+  it.each([".sagong", ".sagong-deploy"])("omits %s, as does build-from-folder", async (name) => {
+    const shop = join(dir, "Shop");
+    writeFileSync(join(shop, "Dockerfile"), "FROM scratch");
+    writeFileSync(join(shop, ".dockerignore"), "Dockerfile\n*.log");
+    writeFileSync(join(shop, "a.log"), "");
+    const clean = await type("build-from-folder", shop, "shop:1");
+    mkdirSync(join(shop, name));
+    writeFileSync(join(shop, name, "key"), "");
+    expect(await type("build-from-folder", shop, "shop:1")).toEqual(clean);
+    installFakeBuilder("docker", 'for last; do :; done; /bin/ls -A "$last"; exit 1');
+    expect((await type("build", shop)).err).toBe(".dockerignore\nDockerfile\n");
+  });
+
   it("exits with the builder's exit code", async () => {
     installFakeBuilder("podman", "echo 'no such stage' >&2; exit 125");
     expect(await type("build", dir)).toEqual({ code: 125, out: "", err: "no such stage\n" });

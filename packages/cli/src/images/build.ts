@@ -1,5 +1,6 @@
 /** `sagong image build`, with docker's flags. */
-import { basename, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, join, relative, resolve } from "node:path";
 import {
   familiarName,
   ImageError,
@@ -16,10 +17,10 @@ import { readContainerRecord } from "../in-container/container-record.js";
 import { collectUnsplit } from "../objects/session/kubectl-flags.js";
 import { EXIT_OK, type Io } from "../terminal.js";
 import { type BuilderName, BUILDERS } from "./builders.js";
-import { checkContext } from "./check-context.js";
-import { findBuilder, runBuilder } from "./run-builder.js";
+import { findBuilder, runBuilder, withBuildFolder } from "./run-builder.js";
 import { imageSubcommand } from "./run-image-command.js";
-import { ignoreFiles } from "./services/build-files.js";
+import { readPatterns } from "./services/build-files.js";
+import { withoutCredentials } from "./without-credentials.js";
 
 interface Flags {
   readonly tag: readonly string[];
@@ -65,13 +66,16 @@ export function buildCommand(args: readonly string[], io: Io): Promise<number> {
           ).choices(Object.keys(BUILDERS)),
         ),
     run: async ({ store, clock }, [context = "."], { tag, buildArg: buildArgs, ...flags }) => {
-      const dockerfile = flags.file === undefined ? undefined : resolve(flags.file);
-      checkContext(context, ignoreFiles({ context, dockerfile, dockerfileText: undefined }));
       const builder = flags.builder ?? findBuilder(io);
       const tags = tag.length > 0 ? tag : [imageNameFromFolder(context)];
       const say = (line: string): void => io.err(`${line}\n`);
-      const request = { ...flags, context, tags, buildArgs };
-      const built = await runBuilder(store, builder, request, { ...io, say });
+      const ignored = unneededPatterns(builder, context, flags.file);
+      const built = await withBuildFolder(io, async (folder) => {
+        const copy = join(folder, "context");
+        const safe = await withoutCredentials(context, { copy, ignored, signal: io.signal });
+        const request = { ...flags, context: safe, tags, buildArgs };
+        return runBuilder(store, builder, request, { ...io, say });
+      });
       if (typeof built === "number") return built;
       const name = familiarName(built.name);
       io.out(`Built ${name}, ${shortDigest(built.target.digest)}\n`);
@@ -91,6 +95,26 @@ export function buildCommand(args: readonly string[], io: Io): Promise<number> {
     },
   });
   return run(args, io);
+}
+
+/** The patterns that the builder reads, with exceptions for the files that control the build. */
+function unneededPatterns(
+  builder: BuilderName,
+  context: string,
+  file: string | undefined,
+): readonly string[] {
+  const isDocker = builder === "docker";
+  const names = isDocker ? ["Dockerfile", "dockerfile"] : ["Containerfile", "Dockerfile"];
+  const paths =
+    file === undefined ? names.map((name) => join(context, name)) : [file, join(context, file)];
+  const dockerfile = paths.find(existsSync) ?? join(context, "Dockerfile");
+  const ignoreFiles = [
+    `${dockerfile}.dockerignore`,
+    ...(isDocker ? [] : [`${dockerfile}.containerignore`, join(context, ".containerignore")]),
+    join(context, ".dockerignore"),
+  ];
+  const kept = [dockerfile, ...ignoreFiles].map((path) => `!${relative(context, path)}`);
+  return [...readPatterns(ignoreFiles), ...kept];
 }
 
 function imageNameFromFolder(context: string): string {

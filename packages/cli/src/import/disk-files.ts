@@ -6,7 +6,7 @@ import { dirname, join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { decodeManifest, ObjectError } from "@sagong/client/objects";
 import { ImportError, parseSourceDocuments, type SourceFiles } from "@sagong/compose";
-import { DEPLOY_FOLDER } from "../cluster-folder.js";
+import { CREDENTIAL_FOLDERS } from "../cluster-folder.js";
 
 /** Maximum size of a source file. Larger files are not written by people. */
 const MAX_SOURCE_BYTES = 8 * 1024 * 1024;
@@ -45,10 +45,10 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
       return found.isFile() ? "file" : found.isDirectory() ? "folder" : "other";
     },
     accessOf: (path) => (process.platform === "linux" ? statSync(path) : undefined),
-    // A mounted project folder must not bring the access to its servers into a ConfigMap.
+    // A mounted project folder must not bring private keys into a ConfigMap.
     namesIn: (folder) =>
       readdirSync(folder)
-        .filter((name) => name !== DEPLOY_FOLDER)
+        .filter((name) => !CREDENTIAL_FOLDERS.includes(name))
         .toSorted(),
     bytes: (path) => (statSync(path).size > MAX_DATA_BYTES ? undefined : readFileSync(path)),
   };

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { type Build, isRemoteContext } from "@sagong/compose";
-import { DEPLOY_FOLDER } from "../../cluster-folder.js";
+import { CREDENTIAL_FOLDERS } from "../../cluster-folder.js";
 import { patternLines } from "../file-patterns.js";
 
 type BuildFiles = Pick<Build, "context" | "dockerfile" | "dockerfileText">;
@@ -37,13 +37,21 @@ export function ignoreFiles(build: BuildFiles): readonly string[] {
  * changes all the time and contains private keys, and the access to a project's servers.
  */
 export function ignoredPatterns(build: BuildFiles, dataDir: string): readonly string[] {
-  const text = readText(ignoreFiles(build).find(existsSync)) ?? "";
-  return [...patternLines(text), ...dataDirPatterns(build.context, dataDir), `**/${DEPLOY_FOLDER}`];
+  return [...readPatterns(ignoreFiles(build)), ...credentialPatterns(build.context, dataDir)];
 }
 
-export function dataDirPatterns(context: string, dataDir: string): readonly string[] {
-  if (!dataDir.startsWith(`${context}/`)) return [];
-  return [relative(context, dataDir).replaceAll(/[!#*?[\\]/g, String.raw`\$&`)];
+/** Reads the first of the files that exists. */
+export function readPatterns(files: readonly string[]): readonly string[] {
+  return patternLines(readText(files.find(existsSync)) ?? "");
+}
+
+export function credentialPatterns(
+  context: string,
+  dataDir: string | undefined,
+): readonly string[] {
+  const usual = CREDENTIAL_FOLDERS.map((name) => `**/${name}`);
+  if (!dataDir?.startsWith(`${context}/`)) return usual;
+  return [relative(context, dataDir).replaceAll(/[!#*?[\\]/g, String.raw`\$&`), ...usual];
 }
 
 function readText(path: string | undefined): string | undefined {

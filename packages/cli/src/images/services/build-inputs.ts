@@ -10,7 +10,7 @@ import type { NamedImage } from "@sagong/node/images";
 import type { Io } from "../../terminal.js";
 import { FilePatterns } from "../file-patterns.js";
 import { IMAGE_CONTEXT, isSameImage } from "./base-images.js";
-import { dataDirPatterns, ignoredPatterns } from "./build-files.js";
+import { credentialPatterns, ignoredPatterns } from "./build-files.js";
 import { parseGitContext, readGitVersion } from "./git-context.js";
 import { type PlannedBuild, settingsText } from "./plan-builds.js";
 import {
@@ -64,7 +64,8 @@ export async function readInputs(
     if (git || context.startsWith(IMAGE_CONTEXT)) continue;
     if (isRemoteContext(context)) return undefined;
     // Builders differ in what they ignore in additional contexts, so all files there count.
-    const ignored = at === 0 ? ignoredPatterns(build, dataDir) : dataDirPatterns(context, dataDir);
+    const ignored =
+      at === 0 ? ignoredPatterns(build, dataDir) : credentialPatterns(context, dataDir);
     const found = scanContext(context, new FilePatterns(ignored));
     files = files.concat(found.map((file) => ({ ...file, name: `${at}/${file.name}` })));
   }

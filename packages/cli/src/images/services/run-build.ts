@@ -10,7 +10,9 @@ import { errStyleOf } from "../../display/style.js";
 import { CommandError } from "../../objects/session/errors.js";
 import { EXIT_FAILURE, type Io } from "../../terminal.js";
 import { builderEnvironment, findBuilder, runBuilder, withBuildFolder } from "../run-builder.js";
-import { dockerfilePath, ignoredPatterns, readDockerfile } from "./build-files.js";
+import { withoutCredentials } from "../without-credentials.js";
+import { hasBindMounts } from "./base-images.js";
+import { dockerfilePath, ignoredPatterns, readDockerfile, readPatterns } from "./build-files.js";
 import { BuildOutput } from "./build-output.js";
 import { buildFlags, type BuilderTraits, ignoredKeys } from "./build-request.js";
 import { checkOut, parseGitContext } from "./git-context.js";
@@ -91,19 +93,46 @@ async function buildInFolder(
   const dockerfile = readDockerfile(build);
   if (isLocal && dockerfile === undefined)
     throw new Error(`${dockerfilePath(build)} does not exist`);
-  const { flags, variables, ...settings } = buildFlags(build, dockerfile, traits);
-  // Docker has no flag for the patterns. It reads them from a file beside the Dockerfile.
+  const safe = await withSafeContexts(build, { folder, isDocker }, { io, dataDir });
+  const { flags, variables, ...settings } = buildFlags(safe, dockerfile, traits);
+  // Docker has no flag for the patterns. BuildKit reads them from a file beside the Dockerfile.
   const [copy, patterns] = [join(folder, "Dockerfile"), join(folder, "Dockerfile.dockerignore")];
   if (dockerfile !== undefined) await writeFile(copy, dockerfile);
   if (isLocal) await writeFile(patterns, ignoredPatterns(build, dataDir).join("\n"));
   const request = {
     ...settings,
-    context,
+    context: safe.context,
     tags,
     file: dockerfile === undefined ? build.dockerfile : copy,
     flags: [...flags, ...(isLocal && !isDocker ? ["--ignorefile", patterns] : [])],
   };
   return runBuilder(store, builder, request, { ...io, say, env: { ...io.env, ...variables } });
+}
+
+/** Replaces each context in which the builder could read credentials by a copy in `folder`. */
+async function withSafeContexts(
+  build: Build,
+  { folder, isDocker }: { readonly folder: string; readonly isDocker: boolean },
+  { io: { signal }, dataDir }: Pick<BuildContext, "io" | "dataDir">,
+): Promise<Build> {
+  const ownPatterns = (context: string): readonly string[] =>
+    readPatterns([join(context, ".dockerignore")]);
+  const contexts: Record<string, string> = {};
+  for (const [at, [name, one]] of Object.entries(build.contexts).entries()) {
+    const copy = join(folder, `context-${at}`);
+    contexts[name] = await withoutCredentials(one, {
+      copy,
+      ignored: ownPatterns(one),
+      dataDir,
+      signal,
+    });
+  }
+  const ignored = ignoredPatterns(build, dataDir);
+  const applied = isDocker ? ownPatterns(build.context) : ignored;
+  // The program `docker` may be podman, so bind mounts count for all builders.
+  const enforced = hasBindMounts(readDockerfile(build) ?? "") ? [] : applied;
+  const options = { copy: join(folder, "context"), ignored, enforced, dataDir, signal };
+  return { ...build, context: await withoutCredentials(build.context, options), contexts };
 }
 
 /** Replaces Git repositories by folders, because buildah accepts only some of Docker's addresses. */

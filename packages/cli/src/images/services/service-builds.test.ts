@@ -147,7 +147,7 @@ it("builds only after one of the build's inputs has changed", async () => {
     expect({ name, count: (await build(WEB)).length }).toEqual({ name, count });
   }
   expect(readFileSync(join(dir, "patterns"), "utf8")).toMatch(
-    /^\*\.log\n[^]*\n\.sagong\n\*\*\/\.sagong-deploy$/,
+    /^\*\.log\n[^]*\n\.sagong\n\*\*\/\.sagong\n\*\*\/\.sagong-deploy$/,
   );
   expect(await build(WEB, { isForced: true })).toHaveLength(1);
   expect(await build("services: {web: {build: {args: [A=1]}}}")).toHaveLength(1);
@@ -270,3 +270,21 @@ services:
     );
   },
 );
+
+it.each([
+  ["docker", "COPY . .", "."],
+  ["buildah", "RUN --mount=type=bind,target=/src make", "."],
+  ["podman", "COPY --from=all . .", "{context: web, additional_contexts: {all: .}}"],
+])("gives %s no folder with credentials for %s", async (builder, step, settings) => {
+  install(builder);
+  for (const folder of ["shop", "shop/web"]) write(`${folder}/Dockerfile`, `FROM scratch\n${step}`);
+  write("shop/.sagong/pki/ca.key", "");
+  write("shop/.sagong-deploy/kubeconfig", "");
+  write("during", 'for one in $all; do [ ! -d "${one#*=}" ] || ls -AR "${one#*=}"; done >received');
+  const compose = `services: {web: {build: ${settings}}}`;
+  await build(compose);
+  const received = readFileSync(join(dir, "received"), "utf8");
+  expect(received).toContain("a.txt");
+  expect(received).not.toMatch(/ca\.key|kubeconfig/);
+  expect(await build(compose)).toEqual([]);
+});
