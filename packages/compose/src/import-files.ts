@@ -10,6 +10,7 @@ import { readMarathon } from "./marathon/read-marathon.js";
 import { dropInvalidSettings } from "./manifests/fit-workload.js";
 import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.js";
 import { productionWorkloads } from "./production/production-workloads.js";
+import { withSecretCommands } from "./production/secret-commands.js";
 import { ImportError } from "./source/import-error.js";
 import { type Remark, Remarks } from "./source/remarks.js";
 import type { SourceFiles } from "./source/source-files.js";
@@ -85,7 +86,9 @@ export function importFiles(choice: ImportOptions): ImportResult {
   }
   const complete =
     production && loaded
-      ? productionWorkloads(read, production, { files, remarks })
+      ? productionWorkloads(read, production, { files, remarks }).map((workload) =>
+          withSecretCommands(workload, loaded, remarks),
+        )
       : withAddresses(read);
   const workloads = complete.map((workload) => dropInvalidSettings(workload, remarks));
   return {

@@ -90,6 +90,8 @@ export type PodSettings = Partial<Omit<PodSpec, "containers" | "volumes">>;
 export interface Variable extends EnvVar {
   /** Whether the value belongs in a Secret. */
   readonly isSecret?: boolean;
+  /** Whether the value is a word of the command, which then refers to this variable. */
+  readonly isArgument?: boolean;
 }
 
 export interface WorkloadNetwork {

@@ -18,11 +18,13 @@ import { parseDotenv } from "./dotenv.js";
 import { variableOf, type Variables } from "./interpolate.js";
 import { PAIR_FIELDS } from "./merge-trees.js";
 import { shellWords } from "./shell-words.js";
+import type { Substitutions } from "./substitutions.js";
 
 interface CompletionContext {
   readonly files: SourceFiles;
   readonly remarks: Remarks;
   readonly variables: Variables;
+  readonly substitutions: Substitutions;
   /** Names of the services that run. */
   readonly active: ReadonlySet<string>;
 }
@@ -35,17 +37,25 @@ export function completeService(
   path: string,
   around: CompletionContext,
 ): SourceMap {
-  const { remarks, variables } = around;
+  const { remarks, variables, substitutions } = around;
   const pairs = withPairMaps(merged, { field: "services.*", path, remarks });
   const service = mapEntries(pairs, (value, key) => {
     const at = memberPath(path, key);
     if (value === null && !NULLABLE.test(key))
       remarks.addWarning(at, "is empty, which Compose refuses: remove it");
     if (value === null || key === "label_file") return undefined;
-    if (key === "command" || key === "entrypoint")
-      return typeof value === "string" ? shellWords(value, at, remarks) : value;
+    if ((key === "command" || key === "entrypoint") && typeof value === "string") {
+      const words = shellWords(value, at, remarks);
+      substitutions.addWords(key, value, words);
+      return words;
+    }
     if (key === "environment" && isSourceMap(value))
-      return mapEntries(value, (given, name) => given ?? variableOf(variables, name) ?? null);
+      return mapEntries(value, (given, name) => {
+        if (given !== null) return given;
+        const found = variableOf(variables, name);
+        substitutions.addVariable(name, found);
+        return found ?? null;
+      });
     return key === "devices" && isSourceList(value) ? lastOfEachDevice(value) : value;
   });
   const fields = new Fields({ ...pairs, ...service }, path, remarks);

@@ -11,6 +11,7 @@ import { completeService } from "./complete-service.js";
 import type { Variables } from "./interpolate.js";
 import { FileMerger } from "./merge-files.js";
 import { projectName } from "./project-name.js";
+import type { Substitutions } from "./substitutions.js";
 
 export interface ComposeInput extends FileSelection {
   /** Enabled profiles; `*` enables all. If the list is empty, `COMPOSE_PROFILES` is used. */
@@ -26,6 +27,7 @@ export interface ComposeProject {
   /** The files that were merged. */
   readonly files: readonly string[];
   readonly variables: Variables;
+  readonly substitutions: Substitutions;
   /** The services without a profile, or with an enabled one. */
   readonly services: SourceMap;
   /** The other services. Their short forms and env files are not resolved. */
@@ -53,12 +55,14 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
   const fields = new Fields(all, "services", remarks);
   const profiles = enabledProfiles(input.profiles, variables);
   const active = new Set(fields.keys.filter((key) => isActive(fields.fields(key), profiles)));
-  const around = { files, remarks, variables, active };
+  const { substitutions } = merger;
+  const around = { files, remarks, variables, substitutions, active };
   const project: ComposeProject = {
     name,
     folder,
     files: paths,
     variables,
+    substitutions,
     services: mapEntries(all, (service, key) =>
       active.has(key) ? completeService(asMap(service), fields.at(key), around) : undefined,
     ),

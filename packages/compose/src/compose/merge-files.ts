@@ -22,6 +22,7 @@ import { interpolateTree, type Variables } from "./interpolate.js";
 import { mergeMaps, pathsBelow, withoutPaths } from "./merge-trees.js";
 import { withProjectDefaults } from "./project-defaults.js";
 import { findRepeatedValues } from "./repeated-values.js";
+import { Substitutions } from "./substitutions.js";
 import { readUnquotedValues } from "./unquoted-values.js";
 
 /** Maximum number of files that one project reads. A file that is included twice counts twice. */
@@ -62,6 +63,7 @@ const REPEATED_VALUE =
   "goes back to an earlier value of its chain of extends, which counts here: Compose 5.5 keeps the value in between";
 
 export class FileMerger {
+  readonly substitutions: Substitutions = new Substitutions();
   readonly #files: SourceFiles;
   readonly #remarks: Remarks;
   readonly #documents = new Map<string, readonly SourceDocument[]>();
@@ -104,7 +106,7 @@ export class FileMerger {
         project = mergeMaps(withoutPaths(project, replaced), { ...file, services }, []);
       }
     }
-    return withProjectDefaults(project, around);
+    return withProjectDefaults(project, { ...around, substitutions: this.substitutions });
   }
 
   /** The documents of a file, with substituted variables and in canonical form. */
@@ -120,6 +122,7 @@ export class FileMerger {
       if (!isSourceMap(document.tree)) throw new ImportError(`${path} has no map with services`);
       const written = readUnquotedValues(document, remarks);
       const filled = asMap(interpolateTree(written, variables, { path: "", remarks, inserted }));
+      this.substitutions.add("", written, filled);
       const tree = canonicalFile(filled, { path: "", folder, files, remarks });
       return { tree, replaced: document.replaced };
     });

@@ -11,10 +11,12 @@ import {
   type SourceTree,
 } from "../source/source-tree.js";
 import { variableOf, type Variables } from "./interpolate.js";
+import type { Substitutions } from "./substitutions.js";
 
 interface ProjectContext {
   readonly folder: string;
   readonly variables: Variables;
+  readonly substitutions: Substitutions;
 }
 
 export function withProjectDefaults(project: SourceMap, place: ProjectContext): SourceMap {
@@ -29,11 +31,16 @@ export function withProjectDefaults(project: SourceMap, place: ProjectContext): 
   );
 }
 
-function withServiceDefaults(service: SourceMap, { folder, variables }: ProjectContext): SourceMap {
+function withServiceDefaults(
+  service: SourceMap,
+  { folder, variables, substitutions }: ProjectContext,
+): SourceMap {
   const withValue = (item: SourceTree): SourceTree => {
     if (typeof item !== "string") return item;
     const value = variableOf(variables, item);
-    return value === undefined ? item : `${item}=${value}`;
+    if (value === undefined) return item;
+    substitutions.addVariable(item, value);
+    return `${item}=${value}`;
   };
   return mapEntries(service, (value, key) => {
     if (key === "build" && isSourceMap(value))

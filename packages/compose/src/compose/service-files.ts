@@ -3,6 +3,7 @@ import { parseIdOrName } from "@sagong/api/types";
 import { dataKey, readDataFiles } from "../source/data-files.js";
 import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
 import { dnsLabel } from "../source/object-names.js";
+import { isEnvFileName } from "../source/secret-values.js";
 import type { FileAccess } from "../source/source-files.js";
 import { entryOf } from "../source/source-tree.js";
 import type { DataSet, Mount, Storage } from "../workload.js";
@@ -108,17 +109,28 @@ function modeOf(reference: Fields): number | undefined {
   return Number.parseInt(digits, 8);
 }
 
+/** Whether the content of a config comes from variables or from an env file. */
+function hasVariables(data: Fields, { substitutions }: ComposeContext["project"]): boolean {
+  const content = data.text("content");
+  if (content === undefined) return isEnvFileName(dataKey(data.text("file") ?? ""));
+  return data.text("environment") !== undefined || substitutions.has("content", content);
+}
+
 function projectData(
   source: string,
   data: Fields,
   part: Part,
-  { project, files, remarks, live, ...names }: ComposeContext,
+  { project, files, remarks, live, production, ...names }: ComposeContext,
 ): DataSet {
   const at = data.path;
   const external = externalName(data);
-  const isSecret = part === "secrets";
+  const isSecretConfig =
+    part === "configs" && production !== undefined && hasVariables(data, project);
+  const isSecret = part === "secrets" || isSecretConfig;
   const registry = isSecret ? names.secrets : names.configMaps;
-  const name = registry.take(dnsLabel(external || (data.text("name") ?? source), "data"), at);
+  const wanted = external || (data.text("name") ?? source);
+  // The suffix leaves the name to an external secret, which cannot be renamed.
+  const name = registry.take(dnsLabel(isSecretConfig ? `${wanted}-config` : wanted, "data"), at);
   const command = `kubectl create ${isSecret ? "secret generic" : "configmap"} ${name} --from-file=${dataKey(source)}=FILE`;
   const file = data.text("file");
   const variable = data.text("environment");

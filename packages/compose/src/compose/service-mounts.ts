@@ -11,6 +11,7 @@ import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import { dnsLabel } from "../source/object-names.js";
 import { sizeQuantity } from "../source/quantities.js";
+import { isEnvFileName } from "../source/secret-values.js";
 import type { Mount, Storage } from "../workload.js";
 import { entriesOf } from "./canonical-service.js";
 import type { ComposeContext, NamedService } from "./compose-context.js";
@@ -198,7 +199,7 @@ function storageForBind(
   source: string,
   { at, isReadOnly, isOfProject, built, ...context }: BindOptions,
 ): Pick<Mount, "storage" | "subPath"> | undefined {
-  const { files, remarks, configMaps, claims, live, production } = context;
+  const { files, remarks, configMaps, secrets, claims, live, production } = context;
   const kind = files.kindOf(source);
   const host = (type?: string): Storage => ({
     kind: "direct",
@@ -244,7 +245,8 @@ function storageForBind(
     );
     return { storage: host() };
   }
-  const set = dataSetOf(source, found, { names: configMaps, isSecret: false });
+  const isSecret = production !== undefined && Object.keys(found.entries).some(isEnvFileName);
+  const set = dataSetOf(source, found, { names: isSecret ? secrets : configMaps, isSecret });
   if (!production) {
     remarks.addNote(
       at,

@@ -1,6 +1,6 @@
 /**
  * Converts `environment` and `env_file`: single variables of a container, or sets that several
- * containers share.
+ * containers share. On servers, only values that the compose file spells out can be plain.
  */
 import { type Fields, memberPath } from "../source/fields.js";
 import { dataKey } from "../source/data-files.js";
@@ -37,10 +37,17 @@ export function variablesOf(
       );
     }
   }
+  const { substitutions } = context.project;
+  const isFromOutside = (name: string, value: string): boolean =>
+    own[name] !== value ||
+    substitutions.has(name, value) ||
+    substitutions.has("environment", `${name}=${value}`);
   const variables = [...single].map(([name, value]) => ({
     name,
     value,
-    isSecret: isSecretValue(name, value),
+    isSecret:
+      isSecretValue(name, value) ||
+      (context.production !== undefined && isFromOutside(name, value)),
   }));
   return { variables, variableSets };
 }
@@ -49,10 +56,12 @@ export function variablesOf(
 function dataSetsOf(
   path: string,
   variables: ReadonlyMap<string, string>,
-  { configMaps, secrets }: ComposeContext,
+  { configMaps, secrets, production }: ComposeContext,
 ): readonly DataSet[] {
   return [false, true].flatMap((isSecret) => {
-    const found = [...variables].filter(([name, value]) => isSecretValue(name, value) === isSecret);
+    const found = [...variables].filter(
+      ([name, value]) => (production !== undefined || isSecretValue(name, value)) === isSecret,
+    );
     if (found.length === 0) return [];
     // Services share a set only if the file has the same values for them.
     const owner = JSON.stringify([path, found]);

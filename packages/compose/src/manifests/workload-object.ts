@@ -204,7 +204,11 @@ function containerOf(workload: Workload, { secretName }: WorkloadDependencies): 
     ...variableSets.flatMap(({ entries = {} }) => Object.keys(entries)),
   ]);
   const literal = (text: string): string => escapeVariableReferences(text, known);
-  const env = variables.map(({ isSecret, value, ...variable }): EnvVar => {
+  const argument = (word: string): string => {
+    const variable = variables.find(({ isArgument, value }) => isArgument && value === word);
+    return variable ? `$(${variable.name})` : literal(word);
+  };
+  const env = variables.map(({ isSecret, isArgument: _isArgument, value, ...variable }): EnvVar => {
     if (isSecret) {
       return {
         ...variable,
@@ -217,8 +221,8 @@ function containerOf(workload: Workload, { secretName }: WorkloadDependencies): 
     name,
     ...(image === undefined ? {} : { image }),
     ...(imagePullPolicy === undefined ? {} : { imagePullPolicy }),
-    ...(command ? { command: command.map(literal) } : {}),
-    ...(args ? { args: args.map(literal) } : {}),
+    ...(command ? { command: command.map(argument) } : {}),
+    ...(args ? { args: args.map(argument) } : {}),
     ...(workingDir === undefined ? {} : { workingDir }),
     ...(ports.length > 0 ? { ports: containerPorts(workload) } : {}),
     ...(variableSets.length > 0

@@ -9,3 +9,8 @@ export function isSecretValue(name: string, value: string): boolean {
   // Excludes boolean settings such as MYSQL_ALLOW_EMPTY_PASSWORD.
   return SECRET_NAME.test(name) && !/^(?:|yes|no|true|false|on|off|0|1)$/i.test(value);
 }
+
+/** Matches names such as `.env`, `.env.production` and `api.env`. */
+export function isEnvFileName(name: string): boolean {
+  return /\.env(?:$|\.)/.test(name);
+}

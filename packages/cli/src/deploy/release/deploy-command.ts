@@ -216,6 +216,7 @@ async function draftRelease(
       images,
       versions: configVersions(objects, number, current?.content),
       services,
+      hasSecretVariables: true,
     },
   };
   const warnings = [...project.warnings, ...remarks.map((text) => `Warning: ${text}`)];

@@ -30,6 +30,11 @@ export const NO_CONTENT: ReleaseContent = { objects: [], images: {}, versions: {
 const DETAILS_MAX = 12;
 /** Shorter secret values also occur in other settings by chance. */
 const SECRET_LENGTH_MIN = 4;
+/** Free text that may have the value of a Compose variable, and cannot refer to a Secret. */
+const UNPROTECTED_FIELD =
+  /^(?:readinessProbe(?:$|\.exec)|lifecycle|(?:spec\.template\.)?metadata\.(?:labels|annotations))/;
+/** The fields that also have such values in a release without `hasSecretVariables`. */
+const VARIABLE_FIELD = /^(?:env|command|args|data|binaryData)\b/;
 
 export function describeChanges(before: ReleaseContent, after: ReleaseContent): readonly Change[] {
   const old = new Map(before.objects.map((object) => [objectId(object), object]));
@@ -39,7 +44,9 @@ export function describeChanges(before: ReleaseContent, after: ReleaseContent): 
     const [title, was] = [titleOf(object, after), old.get(objectId(object))];
     const images = imageLines(object, was ? before : NO_CONTENT, after);
     if (!was) return [{ sign: "+", title, details: images }];
-    const fields = changedFields(was, object).map((change) => fieldLine(change, secrets));
+    const fields = changedFields(was, object).map((change) =>
+      fieldLine(change, secrets, [before, after]),
+    );
     const more = fields.length - DETAILS_MAX;
     const details = [
       ...images,
@@ -88,11 +95,21 @@ function restartLines(
 }
 
 /** Hides a setting that contains a secret's value, such as a password in a command. */
-function fieldLine(change: FieldChange, secrets: readonly string[]): string {
+function fieldLine(
+  change: FieldChange,
+  secrets: readonly string[],
+  contents: readonly ReleaseContent[],
+): string {
   const text = writeJson([change.before, change.after]);
   const hasSecret = secrets.some((secret) => text.includes(JSON.stringify(secret).slice(1, -1)));
   const field = change.field.replace(/^spec\.template\.spec\.(?:containers\[[^\]]*\]\.)?/, "");
-  return fieldChangeText({ ...change, field, ...(hasSecret ? { isHidden: true } : {}) });
+  const isHidden = hasSecret || contents.some((content) => mayHaveVariable(field, content));
+  return fieldChangeText({ ...change, field, ...(isHidden ? { isHidden } : {}) });
+}
+
+function mayHaveVariable(field: string, { services, hasSecretVariables }: ReleaseContent): boolean {
+  if (Object.keys(services).length === 0) return false;
+  return UNPROTECTED_FIELD.test(field) || (!hasSecretVariables && VARIABLE_FIELD.test(field));
 }
 
 /** The values of all Secrets, as text. Long ones come first, because they may contain others. */

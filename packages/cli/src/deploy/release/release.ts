@@ -21,6 +21,8 @@ export interface ReleaseContent {
   readonly versions: Readonly<Record<string, number>>;
   /** The Compose service of each workload. Empty for other projects. */
   readonly services: Readonly<Record<string, string>>;
+  /** Missing in releases of older versions, which kept Compose variables in ConfigMaps and pod specs. */
+  readonly hasSecretVariables?: boolean;
 }
 
 export interface ReleasedImage {
