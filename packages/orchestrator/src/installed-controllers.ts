@@ -7,6 +7,7 @@ import { NAMESPACES } from "@sagong/api";
 import { type Clock, createLogger, delay, seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { loadKubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import type { Controller, Duration } from "@sagong/operator";
 import {
@@ -66,7 +67,11 @@ export class InstalledControllers {
       await cluster.ready(`customresourcedefinition/${kind.definition.metadata.name}`);
     }
     const path = cluster.kubeconfig;
-    const config = loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") });
+    const config = loadKubeconfig({
+      path,
+      context: KUBECONFIG_CONTEXT,
+      readFile: (file) => readFileSync(file, "utf8"),
+    });
     const impersonated = {
       name: `system:serviceaccount:${ACCOUNT}:${ACCOUNT}`,
       groups: [

@@ -60,7 +60,7 @@ async function runStoreOnlyConsole(flags: ConsoleFlags, io: Io): Promise<number>
 }
 
 function hasKubeconfig({ kubeconfig, context }: ConsoleFlags, { env }: Io): boolean {
-  if (kubeconfig !== undefined) return true; // An error in this file is the user's concern.
+  if (kubeconfig !== undefined || context !== undefined) return true; // An error in this choice is the user's concern.
   try {
     findKubeconfig({ kubeconfig, context, env });
     return true;

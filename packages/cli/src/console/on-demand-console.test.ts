@@ -49,7 +49,13 @@ it("listenForConsole() starts the console on the first request, and accepts the 
   expect(first).toEqual(second);
   const [code, words, pid] = first;
   expect(new URL(awaited.address).hash).toBe(`#code=${code}`);
-  expect(words).toEqual(["console", "--no-open", "--port=0", "--kubeconfig=/a/kubeconfig"]);
+  expect(words).toEqual([
+    "console",
+    "--no-open",
+    "--port=0",
+    "--kubeconfig=/a/kubeconfig",
+    "--context=sagong",
+  ]);
 
   process.kill(pid);
   // The sign-in code is valid only once, so a second process does not get it.

@@ -9,6 +9,7 @@ import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { errorText, hasCode } from "@sagong/base";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import type { Io } from "../terminal.js";
 
 /**
@@ -109,7 +110,12 @@ class ConsoleProcess {
   async #start(): Promise<number> {
     const { program, env, err } = this.#io;
     const [node, ...words] = program;
-    const place = ["--no-open", "--port=0", `--kubeconfig=${this.#kubeconfig}`];
+    const place = [
+      "--no-open",
+      "--port=0",
+      `--kubeconfig=${this.#kubeconfig}`,
+      `--context=${KUBECONFIG_CONTEXT}`,
+    ];
     const child = spawn(node, [...words, "console", ...place], {
       // A supervised process ends whenever this process ends, for any reason.
       env: { ...env, SAGONG_SUPERVISED: "1", [FIRST_CODE]: this.#code },

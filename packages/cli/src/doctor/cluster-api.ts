@@ -1,6 +1,7 @@
 /** Requests to the API server of a data folder's cluster. */
 import { join } from "node:path";
 import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/types";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
 
@@ -15,7 +16,7 @@ export async function readFromCluster(
 ): Promise<unknown> {
   const kubeconfig = join(dataDir, "kubeconfig");
   const connection = new RestConnection(
-    findKubeconfig({ kubeconfig, context: undefined, env: {} }),
+    findKubeconfig({ kubeconfig, context: KUBECONFIG_CONTEXT, env: {} }),
   );
   const late = new AbortController();
   const limit = clock.schedule(limitMs, () => late.abort());

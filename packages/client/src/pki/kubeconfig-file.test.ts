@@ -71,6 +71,12 @@ users:
     expect(readFileSync(path, "utf8")).toBe(text);
   });
 
+  it("keeps a current context that another file defines", () => {
+    writeFileSync(path, "current-context: staging\n");
+    renew(1);
+    expect(parse(readFileSync(path, "utf8"))["current-context"]).toBe("staging");
+  });
+
   it("keeps the settings in a file with CR line endings", () => {
     writeFileSync(path, "clusters: []\rpreferences: {colors: true}\r");
     renew(1);

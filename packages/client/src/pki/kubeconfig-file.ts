@@ -86,10 +86,8 @@ function updateKubeconfigText(text: string, file: KubeconfigFile): string {
   } else {
     context.set("context", document.createNode(contexts.context));
   }
-  const current = document.get("current-context");
-  if (!entriesIn(document, "contexts").some((one) => one.get("name") === current)) {
-    document.set("current-context", KUBECONFIG_CONTEXT);
-  }
+  // The current context may be defined in another file of $KUBECONFIG.
+  if (!document.get("current-context")) document.set("current-context", KUBECONFIG_CONTEXT);
   return document.toString({ lineWidth: 0 });
 }
 

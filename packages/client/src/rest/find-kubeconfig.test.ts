@@ -1,16 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { findKubeconfig } from "./find-kubeconfig.js";
 
 const startFolder = process.cwd();
 let home: string;
-const config = (name: string): string =>
+const config = (name: string, user: object = { token: "t" }): string =>
   JSON.stringify({
     "current-context": name,
-    contexts: [{ name, context: { cluster: "c", user: "u" } }],
-    clusters: [{ name: "c", cluster: { server: `https://${name}` } }],
-    users: [{ name: "u", user: { token: "t" } }],
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    clusters: [{ name, cluster: { server: `https://${name}` } }],
+    users: [{ name, user }],
   });
 
 beforeAll(() => {
@@ -40,10 +40,38 @@ describe("findKubeconfig()", () => {
     expect(serverOf({})).toBe("https://home");
   });
 
-  it("picks the first listed file that exists and contains the context", () => {
+  it("merges the listed files that exist, and uses the first current context", () => {
     const KUBECONFIG = `${home}/none:${home}/a:${home}/b`;
     expect(serverOf({ KUBECONFIG })).toBe("https://a");
     expect(serverOf({ KUBECONFIG, context: "b" })).toBe("https://b");
+  });
+
+  it("fails when the current context is unusable, although a later file is usable", () => {
+    writeFileSync("cloud", config("cloud", { exec: { command: "sign-in" } }));
+    expect(() => serverOf({ KUBECONFIG: "cloud:a" })).toThrow(
+      'kubeconfig cloud: user of context "cloud" signs in by exec',
+    );
+    expect(serverOf({ KUBECONFIG: "a:cloud" })).toBe("https://a");
+  });
+
+  it("combines entries of several files, and resolves paths from each entry's file", () => {
+    mkdirSync("team");
+    writeFileSync("team/users", "users: [{name: b, user: {tokenFile: token}}]");
+    writeFileSync("current", "current-context: b");
+    const env = { KUBECONFIG: "current:team/users:a:b" };
+    expect(findKubeconfig({ kubeconfig: undefined, context: undefined, env })).toMatchObject({
+      path: "b",
+      server: "https://b",
+      token: undefined,
+      tokenFile: `${process.cwd()}/team/token`,
+    });
+  });
+
+  it("fails when the kubeconfig of this folder's cluster is unreadable", () => {
+    mkdirSync(".sagong");
+    onTestFinished(() => rmSync(".sagong", { recursive: true }));
+    symlinkSync("kubeconfig", ".sagong/kubeconfig"); // Unlike missing permissions, a loop also stops root.
+    expect(() => serverOf({})).toThrow("Cannot use kubeconfig .sagong/kubeconfig: ELOOP");
   });
 
   it("falls back to the pod's service account, and reads its token per request", () => {

@@ -1,12 +1,13 @@
 /**
  * Finds the cluster for a command or program, in kubectl's order: the given kubeconfig,
  * $KUBECONFIG, ./.sagong/kubeconfig, ~/.kube/config. If none exists and the program runs in a pod,
- * that pod's cluster is used.
+ * that pod's cluster is used. An error ends the search, because the next place has another cluster.
  */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { accessSync, existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { hasCode } from "@sagong/base";
 import { inClusterConfig } from "./in-cluster-config.js";
-import { type Kubeconfig, KubeconfigError, loadKubeconfig } from "./kubeconfig.js";
+import { type Kubeconfig, KubeconfigError, loadMergedKubeconfig } from "./kubeconfig.js";
 
 export interface KubeconfigChoice {
   /** Path of the file. Undefined: determined by the environment. */
@@ -20,22 +21,12 @@ export interface KubeconfigChoice {
 /** `sagong deploy` writes this file. It leads to production, so only the user may choose it. */
 const SERVERS_KUBECONFIG = ".sagong-deploy/kubeconfig";
 
-/**
- * Throws `KubeconfigError`. If $KUBECONFIG names several files, the first one with the context is
- * used. Unlike kubectl, this does not combine clusters from one file with users from another.
- */
+/** Merges the files of $KUBECONFIG, as kubectl does. Throws `KubeconfigError`. */
 export function findKubeconfig(choice: KubeconfigChoice): Kubeconfig {
   const { context } = choice;
-  let refusal: KubeconfigError | undefined;
-  for (const path of kubeconfigPaths(choice)) {
-    try {
-      return loadKubeconfig({ path, context, readFile: (file) => readFileSync(file, "utf8") });
-    } catch (error) {
-      if (!(error instanceof KubeconfigError)) throw error;
-      refusal ??= error;
-    }
-  }
-  if (refusal) throw refusal;
+  const paths = kubeconfigPaths(choice);
+  if (paths.length > 0)
+    return loadMergedKubeconfig(paths, { context, readFile: (file) => readFileSync(file, "utf8") });
   const own = context === undefined ? inClusterConfig(choice.env, choice.accountFolder) : undefined;
   if (own) return own;
   const advice = existsSync(SERVERS_KUBECONFIG)
@@ -52,9 +43,10 @@ export function kubeconfigPaths({
   env,
 }: Pick<KubeconfigChoice, "kubeconfig" | "env">): readonly string[] {
   if (kubeconfig !== undefined) return [kubeconfig];
-  const named = (env["KUBECONFIG"] ?? "").split(":").filter((path) => path !== "");
-  if (named.length > 0) {
-    const existing = named.filter((path) => existsSync(path));
+  const list = env["KUBECONFIG"] ?? "";
+  if (list !== "") {
+    const named = list.split(":").filter((path) => path !== "");
+    const existing = named.filter(mayExist);
     return existing.length > 0 ? existing : named.slice(0, 1); // The error names this file.
   }
   const home = env["HOME"];
@@ -62,5 +54,16 @@ export function kubeconfigPaths({
     join(".sagong", "kubeconfig"),
     ...(home === undefined ? [] : [join(home, ".kube", "config")]),
   ];
-  return usual.filter((path) => existsSync(path)).slice(0, 1);
+  // A place counts only if its folder is visible: the working folder may belong to another user.
+  return usual.filter((path) => existsSync(`${dirname(path)}/`) && mayExist(path)).slice(0, 1);
+}
+
+/** Unlike `existsSync`, this is true in a folder without permission. Reading then reports the error. */
+function mayExist(path: string): boolean {
+  try {
+    accessSync(path);
+    return true;
+  } catch (error) {
+    return !hasCode(error, "ENOENT");
+  }
 }

@@ -1,6 +1,6 @@
 /**
  * Reads the parts of a kubeconfig that a connection needs. Pure except for `readFile`. Relative
- * paths in the file refer to its folder.
+ * paths in a file refer to that file's folder.
  */
 import { dirname, resolve } from "node:path";
 import type { User } from "@sagong/api";
@@ -14,7 +14,7 @@ import { errorText, isRecord } from "@sagong/base";
 export const OBJECTS_EXTENSION = "sagong.dev/objects";
 
 export interface Kubeconfig {
-  /** Path of the file. */
+  /** Path of the file that names the server. */
   readonly path?: string;
   readonly server: string;
   /** URL of the gRPC object service. Undefined if the file does not name one, for example for other API servers. */
@@ -47,84 +47,104 @@ export interface KubeconfigSource {
 
 /** Throws `KubeconfigError`. */
 export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
-  const file = parseFile(source);
-  const contextName = source.context ?? nonEmptyString(file["current-context"]);
-  if (!contextName) throw kubeconfigError(source, "current-context is not set");
-  const context = findNamedEntry(source, {
-    file,
-    list: "contexts",
-    item: "context",
-    name: contextName,
-  });
-  const cluster = findNamedEntry(source, {
-    file,
-    list: "clusters",
-    item: "cluster",
-    name: nonEmptyString(context["cluster"]) ?? "",
-  });
-  const user = findNamedEntry(source, {
-    file,
-    list: "users",
-    item: "user",
-    name: nonEmptyString(context["user"]) ?? "",
-  });
+  return loadMergedKubeconfig([source.path], source);
+}
+
+/**
+ * Merges files by kubectl's rules. The first `current-context` counts. Each context, cluster and
+ * user comes whole from the first file that has its name. Throws `KubeconfigError`.
+ */
+export function loadMergedKubeconfig(
+  paths: readonly string[],
+  { readFile, context: chosen }: Omit<KubeconfigSource, "path">,
+): Kubeconfig {
+  const files = paths.map((path) => parseFile({ path, readFile }));
+  const contextName = chosen ?? files.map((file) => nameIn(file, "current-context")).find(Boolean);
+  if (!contextName) throw mergeError(files, "current-context is not set");
+  const context = findNamedEntry(files, "context", contextName);
+  const { source: clusterSource, fields: cluster } = findNamedEntry(
+    files,
+    "cluster",
+    nameIn(context, "cluster"),
+  );
+  const { source: userSource, fields: user } = findNamedEntry(
+    files,
+    "user",
+    nameIn(context, "user"),
+  );
   const server = nonEmptyString(cluster["server"]);
-  if (!server) throw kubeconfigError(source, `cluster of context "${contextName}" has no server`);
+  if (!server)
+    throw kubeconfigError(clusterSource, `cluster of context "${contextName}" has no server`);
   for (const unsupported of ["exec", "auth-provider"]) {
     if (user[unsupported] !== undefined) {
       throw kubeconfigError(
-        source,
+        userSource,
         `user of context "${contextName}" signs in by ${unsupported}: expected a client certificate or a token`,
       );
     }
   }
-  const impersonated = impersonatedUserOf(source, user);
+  const impersonated = impersonatedUserOf(userSource, user);
   return {
-    path: source.path,
+    path: clusterSource.path,
     server: server.replace(/\/+$/, ""),
     // The object service identifies clients only by their certificates.
     objectServer: impersonated ? undefined : objectServerOf(cluster),
-    namespace: nonEmptyString(context["namespace"]) ?? "default",
-    caData: dataOf(source, cluster, "certificate-authority"),
+    namespace: nameIn(context, "namespace") || "default",
+    caData: dataOf(clusterSource, cluster, "certificate-authority"),
     skipTlsVerify: cluster["insecure-skip-tls-verify"] === true,
     tlsServerName: nonEmptyString(cluster["tls-server-name"]),
-    certData: dataOf(source, user, "client-certificate"),
-    keyData: dataOf(source, user, "client-key"),
+    certData: dataOf(userSource, user, "client-certificate"),
+    keyData: dataOf(userSource, user, "client-key"),
     token: nonEmptyString(user["token"]),
-    tokenFile: pathOf(source, user["tokenFile"]),
+    tokenFile: pathOf(userSource, user["tokenFile"]),
     impersonated,
   };
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function parseFile(source: KubeconfigSource): Fields {
+/** A whole file, or one of its entries. */
+interface Section {
+  readonly source: KubeconfigSource;
+  readonly fields: Fields;
+}
+
+function parseFile(source: KubeconfigSource): Section {
   let value: unknown;
   try {
-    value = parseKubernetesYaml(source.readFile(source.path));
+    value = parseKubernetesYaml(source.readFile(source.path)) ?? {};
   } catch (error) {
     throw kubeconfigError(source, errorText(error));
   }
   if (!isRecord(value)) throw kubeconfigError(source, "it is not a YAML mapping");
-  return value;
+  return { source, fields: value };
 }
 
 function findNamedEntry(
-  source: KubeconfigSource,
-  place: {
-    readonly file: Fields;
-    readonly list: string;
-    readonly item: string;
-    readonly name: string;
-  },
-): Fields {
-  const entries = place.file[place.list];
-  const found = (Array.isArray(entries) ? entries : []).find(
-    (entry: unknown) => isRecord(entry) && entry["name"] === place.name,
-  ) as Fields | undefined; // `isRecord` was true for this entry.
-  const item = found?.[place.item];
-  if (!isRecord(item)) throw kubeconfigError(source, `${place.list} has no "${place.name}"`);
-  return item;
+  files: readonly Section[],
+  item: "context" | "cluster" | "user",
+  name: string,
+): Section {
+  const list = `${item}s`;
+  for (const { source, fields: file } of files) {
+    const entries = file[list] ?? [];
+    if (!Array.isArray(entries) || !entries.every(isRecord))
+      throw kubeconfigError(source, `${list}: expected a list of mappings`);
+    const [entry, duplicate] = entries.filter((one) => one["name"] === name);
+    if (!entry) continue;
+    if (duplicate) throw kubeconfigError(source, `${list} has "${name}" more than once`);
+    const fields = entry[item];
+    if (!isRecord(fields)) throw kubeconfigError(source, `${list}: "${name}" has no ${item}`);
+    return { source, fields };
+  }
+  throw mergeError(files, `${list} has no "${name}"`);
+}
+
+/** Empty if the field is not set. A wrong type is an error, because a default would select another target. */
+function nameIn({ source, fields }: Section, field: string): string {
+  const name = fields[field] ?? "";
+  if (typeof name === "string") return name;
+  throw kubeconfigError(source, `${field}: expected a text, found a value of type ${typeof name}`);
 }
 
 function impersonatedUserOf(source: KubeconfigSource, user: Fields): User | undefined {
@@ -173,7 +193,11 @@ function pathOf(source: KubeconfigSource, value: unknown): string | undefined {
   return path === undefined ? undefined : resolve(dirname(source.path), path);
 }
 
-function kubeconfigError(source: KubeconfigSource, what: string): KubeconfigError {
+function mergeError(files: readonly Section[], what: string): KubeconfigError {
+  return kubeconfigError({ path: files.map(({ source }) => source.path).join(":") }, what);
+}
+
+function kubeconfigError(source: Pick<KubeconfigSource, "path">, what: string): KubeconfigError {
   return new KubeconfigError(`Cannot use kubeconfig ${source.path}: ${what}`);
 }
 

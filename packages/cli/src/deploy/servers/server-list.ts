@@ -4,7 +4,7 @@
  */
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorText, isRecord } from "@sagong/base";
+import { errorText, hasCode, isRecord } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
 import { DEPLOY_FOLDER } from "../../cluster-folder.js";
 import { CommandError } from "../../objects/session/errors.js";
@@ -27,10 +27,10 @@ export const SERVER_LIST: string = `${DEPLOY_FOLDER}/servers.json`;
 /** Returns an empty list if the project has none. Throws `CommandError`. */
 export function readServerList(project: string): ServerList {
   const path = join(project, SERVER_LIST);
-  if (!existsSync(path)) return { servers: [] };
   try {
     return parseServerList(JSON.parse(readFileSync(path, "utf8")));
   } catch (error) {
+    if (hasCode(error, "ENOENT")) return { servers: [] };
     throw new CommandError(
       `cannot read ${path}: ${errorText(error)}; correct it, or delete it and name the servers again`,
     );

@@ -1,7 +1,7 @@
 /** Connects to the cluster of a project. */
 import { setMaxListeners } from "node:events";
 import { join } from "node:path";
-import { writeKubeconfig } from "@sagong/client/pki";
+import { KUBECONFIG_CONTEXT, writeKubeconfig } from "@sagong/client/pki";
 import { findKubeconfig, type Kubeconfig, RestConnection } from "@sagong/client/rest";
 import { CommandError } from "../../objects/session/errors.js";
 import { openSession, type Session } from "../../objects/session/session.js";
@@ -42,12 +42,19 @@ export function writeProjectKubeconfig({ dataDir, namespace }: ProjectLocation):
   if (namespace === FIRST_NAMESPACE) return shared;
   const { server, caData: ca, certData: cert, keyData: key } = clusterConfig(dataDir);
   if (ca === undefined || cert === undefined || key === undefined)
-    throw new CommandError(`${shared}: expected a current context with a client certificate`);
+    throw new CommandError(
+      `${shared}: expected the context ${KUBECONFIG_CONTEXT} with a client certificate`,
+    );
   const path = projectFile(dataDir, namespace, "kubeconfig");
   writeKubeconfig(path, { server, ca, user: "kubernetes-admin", pair: { cert, key }, namespace });
   return path;
 }
 
+/** Ignores the file's current context, which the user may have set to another cluster. */
 function clusterConfig(dataDir: string): Kubeconfig {
-  return findKubeconfig({ kubeconfig: join(dataDir, "kubeconfig"), context: undefined, env: {} });
+  return findKubeconfig({
+    kubeconfig: join(dataDir, "kubeconfig"),
+    context: KUBECONFIG_CONTEXT,
+    env: {},
+  });
 }
