@@ -98,6 +98,9 @@ async function openSite({ isEnabled = true } = {}) {
         expect([status, headers.location]).toEqual([308, url.replace("http:", "https:")]);
       }),
     ordersOf: (host: string) => pebble.orders.filter((hosts) => hosts.includes(host)),
+    /** The status of each request that has started the host's challenge. */
+    startsOf: (host: string) =>
+      pebble.challenges.starts.filter((one) => one.host === host).map(({ status }) => status),
     close: async () => {
       await manager.close();
       await pebble.close();
@@ -160,6 +163,15 @@ describe.skipIf(!findTool("pebble"))("certificates by ACME", () => {
       expect(site.ordersOf("shop.test")).toEqual(["shop.test", "shop.test,www.shop.test"]);
     });
 
+    it("waits for the running check when a start gets a conflict", async () => {
+      site.pebble.challenges.hostWithLostAnswer = "b.conflict.test";
+      const hosts = ["a.conflict.test", "b.conflict.test", "c.conflict.test"];
+      await site.ask("conflict", hosts);
+      await site.trusted("a.conflict.test");
+      expect(hosts.map(site.startsOf)).toEqual([[200], [200, 409], [200]]);
+      expect(site.ordersOf("a.conflict.test")).toHaveLength(1);
+    });
+
     it.each([
       ["closed", { [`${NGINX}/server-snippet`]: "deny all;" }],
       ["office", { [`${NGINX}/whitelist-source-range`]: "10.0.0.0/8" }],
@@ -193,6 +205,7 @@ describe.skipIf(!findTool("pebble"))("certificates by ACME", () => {
       await site.pebble.setAddress("lost.test", "127.0.0.2");
       await site.ask("lost", ["lost.test"]);
       expect(await site.event("lost", "could not verify lost.test")).toContain("next try at");
+      expect(site.startsOf("lost.test")).toEqual([200]);
       await site.pebble.setAddress("lost.test", "127.0.0.1");
       const metadata = { annotations: { "sagong.dev/acme-retry": "1" } };
       await site.client.patch(
@@ -237,9 +250,10 @@ describe.skipIf(!findTool("pebble"))("certificates by ACME", () => {
   });
 
   it("continues an order after a restart at each of its steps", async () => {
-    for (const [i, step] of ["/chalZ/", "/finalize-order/", "/certZ/"].entries()) {
+    for (const [i, step] of ["/chalZ/", "/my-order/", "/finalize-order/", "/certZ/"].entries()) {
       let isHeld = false;
-      site.pebble.intercept = (path) => (isHeld ||= path.startsWith(step));
+      const isDue = () => i === 0 || site.startsOf("resumed.test").length > 0;
+      site.pebble.intercept = (path) => (isHeld ||= isDue() && path.startsWith(step));
       if (i === 0) await site.ask("resumed", ["resumed.test"]);
       await waitFor(() => expect(isHeld).toBe(true));
       await site.restart();
@@ -247,6 +261,7 @@ describe.skipIf(!findTool("pebble"))("certificates by ACME", () => {
     site.pebble.intercept = () => false;
     await site.trusted("resumed.test");
     expect(site.ordersOf("resumed.test")).toHaveLength(1);
+    expect(site.startsOf("resumed.test")).toEqual([200]);
   });
 
   it("obeys the Retry-After of a rate limit, also after a restart", async () => {

@@ -1,6 +1,7 @@
 /**
  * Pebble, the test server of Let's Encrypt, on loopback ports. Its DNS server leads every name to
- * 127.0.0.1. A proxy in front of it lets a test count, hold and answer requests.
+ * 127.0.0.1. A proxy in front of it lets a test count, hold and answer requests. The proxy also
+ * makes challenges behave as they do at Let's Encrypt.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -11,6 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { vi } from "vitest";
+import { BoulderChallenges } from "./boulder-challenges.js";
 
 export interface Pebble {
   /** The keys `server` and `ca` for configmap/acme. */
@@ -19,6 +21,7 @@ export interface Pebble {
   readonly root: string;
   /** The hosts of each order that the authority or `intercept` has answered, except for bad nonces. */
   readonly orders: string[];
+  readonly challenges: BoulderChallenges;
   /** Returns true if it takes the request, which then does not reach the authority. */
   intercept: (path: string, response: ServerResponse) => boolean;
   setAddress(host: string, address: string): Promise<void>;
@@ -70,6 +73,7 @@ export async function startPebble(httpPort: number): Promise<Pebble> {
     settings: { server: `https://${HOST}:${proxyPort}/dir`, ca },
     root: await vi.waitFor(readRoot, { timeout: 60_000, interval: 100 }),
     orders: [],
+    challenges: new BoulderChallenges(),
     intercept: () => false,
     setAddress: async (host, address) => {
       const post = (path: string, body: object): Promise<unknown> =>
@@ -112,9 +116,17 @@ async function forward(
     if (path === "/order-plz" && response.statusCode !== 400) pebble.orders.push(hostsOf(body));
   });
   if (pebble.intercept(path, response)) return;
+  const refusal = pebble.challenges.refuseSecondStart(path);
+  if (refusal) {
+    response.writeHead(refusal.status).end(refusal.text);
+    return;
+  }
   const sent = request({ host: HOST, port, method, path, headers, ca }).end(body);
   const [answer] = (await once(sent, "response")) as [IncomingMessage];
-  answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+  const original = { status: answer.statusCode ?? 502, text: (await answer.toArray()).join("") };
+  const { status, text } = pebble.challenges.rewrite(path, original);
+  delete answer.headers["content-length"];
+  response.writeHead(status, answer.headers).end(text);
 }
 
 function hostsOf(body: string): string {

@@ -26,11 +26,17 @@ export class AcmeError extends Error {
   readonly isTransient: boolean;
   /** End of the wait that the authority asks for. */
   readonly retryAtMs: number | undefined;
+  /** The type of the authority's problem document, without its prefix: `rateLimited`. */
+  readonly problemType: string | undefined;
 
-  constructor(message: string, more: Partial<Pick<AcmeError, "isTransient" | "retryAtMs">> = {}) {
+  constructor(
+    message: string,
+    more: Partial<Pick<AcmeError, "isTransient" | "retryAtMs" | "problemType">> = {},
+  ) {
     super(message.slice(0, MESSAGE_LENGTH_MAX));
     this.isTransient = more.isTransient ?? false;
     this.retryAtMs = more.retryAtMs;
+    this.problemType = more.problemType;
   }
 }
 
@@ -116,10 +122,11 @@ export class AcmeClient {
     const nowMs = this.#dependencies.clock.wallMs();
     const after = headers["retry-after"] ?? "";
     const askedMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - nowMs;
-    const isLimited = status === 429 || problemTypeOf(json) === "rateLimited";
+    const problemType = problemTypeOf(json);
+    const isLimited = status === 429 || problemType === "rateLimited";
     const waitMs = askedMs > 0 ? Math.min(askedMs, LIMITED_MS_MAX) : isLimited ? LIMITED_MS : 0;
-    if (waitMs > 0) throw new AcmeError(message, { retryAtMs: nowMs + waitMs });
-    throw new AcmeError(message, { isTransient: status >= 500 });
+    if (waitMs > 0) throw new AcmeError(message, { problemType, retryAtMs: nowMs + waitMs });
+    throw new AcmeError(message, { problemType, isTransient: status >= 500 });
   }
 
   async #send(method: string, url: string, body?: string): Promise<AcmeResponse> {

@@ -16,6 +16,12 @@ export interface DownloadedCertificate {
   readonly notAfterMs: number;
 }
 
+export interface OrderTask {
+  readonly hosts: readonly string[];
+  /** Stores the order's progress for the next step. */
+  readonly save: (order: OpenOrder) => Promise<void>;
+}
+
 interface Authorization {
   readonly host: string;
   readonly status: unknown;
@@ -44,17 +50,24 @@ export async function createOrder(acme: AcmeClient, hosts: readonly string[]): P
  */
 export async function advanceOrder(
   acme: AcmeClient,
-  { url, privateKey }: OpenOrder,
-  hosts: readonly string[],
+  open: OpenOrder,
+  { hosts, save }: OrderTask,
 ): Promise<DownloadedCertificate | undefined> {
+  const { url, privateKey } = open;
   const { json: order } = await acme.post(url);
   switch (order["status"]) {
-    case "pending":
+    case "pending": {
+      const started = new Set(open.startedChallenges);
       for (const { status, challenge } of await readAuthorizations(acme, order)) {
-        if (status === "pending" && challenge["status"] === "pending")
-          await acme.post(String(challenge["url"]), {});
+        const challengeUrl = String(challenge["url"]);
+        const isPending = status === "pending" && challenge["status"] === "pending";
+        if (!isPending || started.has(challengeUrl)) continue;
+        await startChallenge(acme, challengeUrl);
+        started.add(challengeUrl);
+        await save({ ...open, startedChallenges: [...started] });
       }
       return undefined;
+    }
     case "ready":
       await acme.post(String(order["finalize"]), { csr: requestFor(hosts, privateKey) });
       return undefined;
@@ -66,6 +79,18 @@ export async function advanceOrder(
     }
     default:
       throw new AcmeError(await explainFailure(acme, order));
+  }
+}
+
+/**
+ * A start is repeated only after a lost answer or a crash. Let's Encrypt then answers `conflict`,
+ * which means that the check is in progress.
+ */
+async function startChallenge(acme: AcmeClient, url: string): Promise<void> {
+  try {
+    await acme.post(url, {});
+  } catch (error) {
+    if (!(error instanceof AcmeError) || error.problemType !== "conflict") throw error;
   }
 }
 

@@ -115,11 +115,10 @@ export class CertificateIssuer {
     await task.store.publishChallenges();
     const ageMs = clock.wallMs() - attempt.startedMs;
     try {
-      const certificate = await advanceOrder(
-        await this.#openSession(task),
-        order,
-        task.wanted.hosts,
-      );
+      const certificate = await advanceOrder(await this.#openSession(task), order, {
+        hosts: task.wanted.hosts,
+        save: (changed) => task.store.saveAttempt(task.key, { ...attempt, order: changed }),
+      });
       if (certificate && (await this.#storeCertificate(task, open, certificate))) return 0;
       if (!certificate && ageMs > ORDER_MS_MAX)
         throw new AcmeError("the authority did not finish the order in 15 minutes");

@@ -27,6 +27,8 @@ export interface OpenOrder {
   readonly privateKey: string;
   /** Answers to the order's challenges, by host. */
   readonly answers: Readonly<Record<string, string>>;
+  /** URLs of the started challenges. Let's Encrypt reports them as `pending` until their checks end. */
+  readonly startedChallenges?: readonly string[];
 }
 
 export interface CertificateFacts {
