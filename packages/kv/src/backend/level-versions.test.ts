@@ -39,9 +39,9 @@ async function openPlainly() {
   return db;
 }
 
-async function writeRound(db: Writer, round: number) {
+async function writeRound(db: Writer, round: number, keys = KEYS) {
   const batch = db.batch();
-  for (const key of KEYS) batch.put(key, Buffer.concat([Uint8Array.of(round), FILLING]));
+  for (const key of keys) batch.put(key, Buffer.concat([Uint8Array.of(round), FILLING]));
   await batch.write();
 }
 
@@ -59,8 +59,8 @@ async function overwriteAndMerge(db: Writer) {
   await db.compactRange(FIRST, LAST);
 }
 
-const roundsOf = (get: (key: Uint8Array) => Uint8Array | undefined) =>
-  KEYS.map((key) => get(key)?.[0]);
+const roundsOf = (get: (key: Uint8Array) => Uint8Array | undefined, keys = KEYS) =>
+  keys.map((key) => get(key)?.[0]);
 const LATEST = KEYS.map(() => ROUNDS);
 
 /** Returns the number of keys that end one table and begin the next of the same level, from level 1 on. */
@@ -140,19 +140,21 @@ describe("a database of an earlier release", () => {
   });
 
   it("returns the latest values, although newer tables lie below older ones", async () => {
+    // Level 1 must stay below 10 MiB. Above that, LevelDB moves more tables in the background.
+    const keys = KEYS.slice(0, 3);
     const db = await openPlainly();
     await prepareLevels(db, KEYS.slice(0, 1));
     await prepareLevels(db, KEYS.slice(0, 1));
     const iterator = db.iterator();
-    for (let round = 1; round <= ROUNDS; round++) await writeRound(db, round);
-    // This moves only the first tables of level 1 to level 2.
+    for (let round = 1; round <= ROUNDS; round++) await writeRound(db, round, keys);
+    // This moves two tables to level 2. Rounds 1 and 2 of the second key stay in level 1.
     await db.compactRange(KEYS[0]!, KEYS[0]!);
     await iterator.close();
-    expect(roundsOf((key) => db.getSync(key))).not.toEqual(LATEST);
     await db.close();
+    expect((await inspect()).rounds.slice(0, keys.length)).toEqual([ROUNDS, 2, ROUNDS]);
 
     const repaired = await open();
-    expect(roundsOf((key) => repaired.getSync(key))).toEqual(LATEST);
+    expect(roundsOf((key) => repaired.getSync(key), keys)).toEqual([ROUNDS, ROUNDS, ROUNDS]);
     await repaired.close();
   });
 
