@@ -100,11 +100,6 @@ export interface ControllerSettings {
    * cluster must not contact an authority.
    */
   readonly ordersCertificates?: boolean | undefined;
-  /**
-   * Whether added ServiceCIDRs get their status and finalizer. Default: no, because another watch
-   * would change the runs of the simulator's known seeds.
-   */
-  readonly managesServiceCidrs?: boolean | undefined;
 }
 
 export interface ControllerDependencies {
@@ -203,9 +198,7 @@ export function deferredControllers(
         ]
       : []),
     ...(serves(VOLUME_ATTACHMENTS, VOLUME_SNAPSHOTS) ? driverControllers(settings, parts) : []),
-    ...(settings.managesServiceCidrs && serves(SERVICE_CIDRS)
-      ? [new ServiceCidrController(context)]
-      : []),
+    ...(serves(SERVICE_CIDRS) ? [new ServiceCidrController(context)] : []),
     ...identityControllers(settings, context),
     ...(settings.ordersCertificates && serves(INGRESSES, INGRESS_CLASSES)
       ? [new AcmeStarter(context, { hasGateways: serves(GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES) })]

@@ -62,7 +62,6 @@ export const controllerManagerCommand: Command = (args, io) =>
             ...optionsOf(flags, caOfServer),
             openNodeClient,
             ordersCertificates: true,
-            managesServiceCidrs: true,
           },
           dependencies,
         );

@@ -35,7 +35,6 @@ export async function startControllers(
   const signingKey = options.authentication?.serviceAccounts?.signingKey;
   const settings = {
     identity: "envtest",
-    managesServiceCidrs: true,
     rootCa: () => api.pki.ca,
     signing: { authority: () => api.pki.authority },
     openTokenKey: () =>

@@ -30,7 +30,6 @@ const ALL_SETTINGS: Required<Parameters<typeof immediateControllers>[0]> = {
   openNodeClient: unused,
   openTokenKey: unused,
   ordersCertificates: true,
-  managesServiceCidrs: true,
 };
 
 /** Resources that the components of a fork watch, although the copy lacks their objects. */

@@ -78,7 +78,6 @@ export function createCopyControllers(
 ): readonly Controller[] {
   const settings = {
     nodeLifecycle: NODE_LIFECYCLE,
-    managesServiceCidrs: true,
     ...(rootCa !== undefined && { rootCa: () => rootCa }),
   };
   const parts = { context, recorder: () => events };

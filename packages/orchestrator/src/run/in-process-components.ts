@@ -216,7 +216,6 @@ export function runControllers(
           return { ...pair, ca: api.pki.ca };
         },
         ordersCertificates: layout.isKept, // Temporary clusters have no ingress.
-        managesServiceCidrs: true,
         nodeRanges: nodeRanges(layout),
         loadBalancerPool: proxyMode === "none" ? undefined : loadBalancerIps.split(","),
       },

@@ -188,6 +188,17 @@ const MISTAKES: readonly Mistake[] = [
     expects: ["lost-node-replaced"],
     workload: "lost-node",
   },
+  {
+    name: "range-ignores-its-services",
+    class: "own: services",
+    mistake: "a deleted ServiceCIDR is removed although a service has an address in it",
+    file: `${CONTROLLERS}/service-cidr/reconciler.ts`,
+    find: "services: this.#services.list()",
+    replace: "services: []",
+    expects: ["range-outlives-services"],
+    workload: "service-cidr",
+    seed: 3,
+  },
 ];
 
 export const WORKLOAD_MUTANTS: readonly Mutant[] = MISTAKES.map(

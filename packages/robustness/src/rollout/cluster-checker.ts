@@ -44,7 +44,8 @@ export class ClusterChecker implements RequestObserver {
   }
 
   onChange({ key, before, after }: StoreChange): void {
-    if (before && !after) this.#gone.set(before.metadata.uid ?? "", this.#world.nowMs);
+    // Records of allocated addresses have no uid, and own nothing.
+    if (before?.metadata.uid && !after) this.#gone.set(before.metadata.uid, this.#world.nowMs);
     if (!before && after) this.#checkOwner(key, after);
     // The cast is safe, because the key prefix determines the type.
     if (key.startsWith("/pods/") && before && after) this.#checkNode(before as Pod, after as Pod);

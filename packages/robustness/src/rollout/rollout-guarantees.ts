@@ -43,6 +43,8 @@ const ROLLOUT_GUARANTEES = {
   // Nodes
   "lost-node-replaced": "Taints: pods leave an unreachable node after their tolerationSeconds",
   "no-eviction-in-silence": "Node controller: while all zones are unhealthy nothing is evicted",
+  // Services
+  "range-outlives-services": "KEP-1880: a ServiceCIDR stays while addresses depend on it",
 } as const;
 
 export type RolloutGuarantee = keyof typeof ROLLOUT_GUARANTEES;

@@ -75,8 +75,13 @@ export class SimulatedUser {
   async #perform(request: UserRequest): Promise<void> {
     switch (request.verb) {
       case "create": {
-        const { resource, object } = request;
-        return this.#checkAnswer(object, await this.#client.create(resource, object));
+        const { resource, object, mayBeInvalid } = request;
+        try {
+          return this.#checkAnswer(object, await this.#client.create(resource, object));
+        } catch (error) {
+          if (mayBeInvalid && isApiError(error, "Invalid")) return;
+          throw error;
+        }
       }
       case "patch": {
         const { resource, name, patch } = request;

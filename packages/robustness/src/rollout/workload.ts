@@ -17,7 +17,13 @@ import type { ViolationLog } from "./violation-log.js";
 
 /** A user's request, as plain data: a plan can be printed, shortened and run again. */
 export type UserRequest =
-  | { readonly verb: "create"; readonly resource: Resource; readonly object: KubeObject }
+  | {
+      readonly verb: "create";
+      readonly resource: Resource;
+      readonly object: KubeObject;
+      /** Whether the user gives up if the answer is Invalid. Default: that answer fails the run. */
+      readonly mayBeInvalid?: boolean;
+    }
   /** A merge patch. */
   | {
       readonly verb: "patch";

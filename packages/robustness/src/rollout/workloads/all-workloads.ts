@@ -9,6 +9,7 @@ import { CONTROLLER_RESTART } from "./controller-restart.js";
 import { JOB } from "./job.js";
 import { LOST_NODE } from "./lost-node.js";
 import { OWNER_DELETION } from "./owner-deletion.js";
+import { SERVICE_CIDR } from "./service-cidr.js";
 import { UNREACHABLE_NODES } from "./unreachable-nodes.js";
 import { STATEFUL_SET } from "./stateful-set.js";
 
@@ -24,6 +25,7 @@ export const WORKLOADS: readonly Workload[] = [
   OWNER_DELETION,
   LOST_NODE,
   UNREACHABLE_NODES,
+  SERVICE_CIDR,
 ];
 
 /** Finds a workload by its name. Default: Deployments. Throws if it does not exist. */
