@@ -186,12 +186,12 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await page.getByRole("link", { name: /^web-/ }).first().click();
     await page.getByRole("tab", { name: "Terminal" }).click();
     await page.getByRole("button", { name: "Open a shell in main" }).click();
-    await run("echo $((6*7))", "42");
+    await run("echo old $((6*7))", "old 42");
     await kubectl(["rollout", "restart", "deployment/web"]);
     await kubectl(["rollout", "status", "deployment/web", "--timeout=60s"]);
     await shellText("Press Enter for a new shell in web").first().waitFor();
     await page.keyboard.press("Enter");
-    await run("echo $((6*8))", "48");
+    await run("echo new $((6*8))", "new 48");
     await page.getByRole("button", { name: "End this shell" }).click();
   });
 
@@ -205,13 +205,17 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await kubectl(["wait", "--for=delete", "pod/stubborn", "--timeout=60s"]);
   });
 
-  it("keeps a shell, with its output, while the page's connection is interrupted", async () => {
+  it("keeps a shell, with its input and output, while the page's connection is interrupted", async () => {
     const own = await openConsole(cluster.kubeconfig);
     const { port: target } = new URL(own.address);
-    const sockets = new Set<Socket>();
+    /** The two halves of the page's WebSocket. */
+    let link: { readonly toPage: Socket; readonly toConsole: Socket } | undefined;
     const proxy = createServer((socket) => {
       const other = connect(Number(target), "127.0.0.1");
-      for (const one of [socket, other]) sockets.add(one.on("error", () => {}));
+      for (const one of [socket, other]) one.on("error", () => {});
+      socket.on("data", (bytes: Buffer) => {
+        if (bytes.includes("GET /stream ")) link = { toPage: socket, toConsole: other };
+      });
       socket.pipe(other).pipe(socket);
     });
     const tab = await (await browser.newContext()).newPage();
@@ -223,11 +227,24 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
       await tab.getByRole("link", { name: "web", exact: true }).click();
       await tab.getByRole("tab", { name: "Terminal" }).click();
       await tab.getByRole("button", { name: "Open a shell in main" }).click();
-      await run("here=$((6*7)); echo $here", "42", tab);
-      await tab.keyboard.type("sleep 1; echo after $here\n");
-      for (const socket of sockets) socket.destroy();
-      await shellText("after 42", tab).first().waitFor();
-      await run("echo $((here+1))", "43", tab);
+      await run("here=$((6*7)); echo before $here", "before 42", tab);
+      // The first command arrives, and its output is lost.
+      let lost = "";
+      link?.toConsole
+        .unpipe()
+        .on("data", (bytes: Buffer) => {
+          lost += String(bytes);
+        })
+        .resume();
+      await tab.keyboard.type("here=$((here+1)); echo unseen $here\n");
+      await expect.poll(() => lost).toContain("unseen 43");
+      // The second command is partly lost on its way, and partly typed without a connection.
+      link?.toPage.unpipe();
+      await tab.keyboard.type("echo af");
+      link?.toPage.destroy();
+      link?.toConsole.destroy();
+      await run("ter $here", "after 43", tab);
+      await shellText("unseen 43", tab).first().waitFor();
     } finally {
       await tab.close();
       proxy.close();

@@ -21,8 +21,9 @@ export type StreamRequest = { readonly id: number; readonly at?: number | undefi
     | { readonly kind: "keys"; readonly range: KeyRange }
     /** Opens a shell, or continues one. */
     | ({ readonly kind: "terminal" } & ShellRequest)
-    /** Typed text for a shell, and the size of its terminal. */
-    | { readonly kind: "input"; readonly text: string }
+    /** Typed text for a shell. `index` counts a shell's inputs from 0. Default: the next one. */
+    | { readonly kind: "input"; readonly text: string; readonly index?: number }
+    /** The size of a shell's terminal. */
     | { readonly kind: "size"; readonly columns: number; readonly rows: number }
     | { readonly kind: "close" }
   );

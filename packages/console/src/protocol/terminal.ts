@@ -18,7 +18,14 @@ export interface ShellPosition {
 }
 
 export type ShellUpdate =
-  | { readonly kind: "started"; readonly pod: string; readonly container: string }
+  /** Also sent after each interruption. `inputs` is the number of inputs that have arrived. */
+  | {
+      readonly kind: "started";
+      readonly pod: string;
+      readonly container: string;
+      readonly position: ShellPosition;
+      readonly inputs: number;
+    }
   /** `position` is the position in the output after this text. */
   | { readonly kind: "output"; readonly text: string; readonly position: ShellPosition }
   /** `next`: where a new shell can be opened. The pod may have been replaced. */

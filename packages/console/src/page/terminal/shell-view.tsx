@@ -56,6 +56,14 @@ export function ShellView({ choice, isVisible }: ShellViewProps): JSX.Element {
   );
 }
 
+/** A keystroke, or a pasted text. */
+interface ShellInput {
+  readonly text: string;
+  readonly index: number;
+}
+
+const MAX_KEPT_INPUTS = 1_000;
+
 /** Connects a terminal to successive shells. */
 class ShellConnection {
   readonly #terminal: PodTerminal;
@@ -64,6 +72,10 @@ class ShellConnection {
   #size: readonly [columns: number, rows: number];
   /** The object in which to open the next shell. Undefined while a shell is open. */
   #next: ObjectLocation | undefined;
+  /** The latest inputs. An interruption may lose some, which are then sent again. */
+  #inputs: ShellInput[] = [];
+  /** Input waits until the shell can be resumed. Otherwise a second shell could run it again. */
+  #isStarted = false;
 
   constructor({ place, container }: ShellTab, terminal: PodTerminal) {
     this.#terminal = terminal;
@@ -73,7 +85,7 @@ class ShellConnection {
   }
 
   type(text: string): void {
-    if (!this.#next) return this.#part.sendOnce((id) => ({ kind: "input", id, text }));
+    if (!this.#next) return this.#addInput(text);
     if (text !== "\r") return;
     this.#part.close();
     this.#terminal.write("\r\n");
@@ -92,36 +104,49 @@ class ShellConnection {
   #open(place: ObjectLocation): SubscriptionHandle {
     this.#next = undefined;
     const container = this.#container;
-    const part = openSubscription(
+    this.#isStarted = false;
+    this.#inputs = [];
+    return openSubscription(
       (id) => ({ kind: "terminal", id, place, container }),
       (update) => {
         if (update.kind === "terminal") this.#take(update.update, place);
       },
     );
-    const [columns, rows] = this.#size;
-    part.sendOnce((id) => ({ kind: "size", id, columns, rows }));
-    return part;
+  }
+
+  #addInput(text: string): void {
+    const input = { text, index: (this.#inputs.at(-1)?.index ?? -1) + 1 };
+    if (this.#inputs.push(input) > MAX_KEPT_INPUTS) this.#inputs.shift();
+    if (this.#isStarted) this.#sendInput(input);
+  }
+
+  #sendInput(input: ShellInput): void {
+    this.#part.sendOnce((id) => ({ kind: "input", id, ...input }));
   }
 
   #take(update: ShellUpdate, place: ObjectLocation): void {
-    switch (update.kind) {
-      case "started":
-        break;
-      case "output": {
-        const { text, position: resumed } = update;
-        this.#terminal.write(text);
-        const container = this.#container;
-        // After an interruption, the shell goes on from here.
-        this.#part.repeat((id) => ({ kind: "terminal", id, place, container, resumed }));
-        break;
-      }
-      case "ended": {
-        const { message, next } = update;
-        this.#next = next;
-        this.#part.close();
-        this.#terminal.write(`\r\n[${message}. Press Enter for a new shell in ${next.name}.]\r\n`);
-        break;
-      }
-    }
+    if (update.kind === "ended") return this.#end(update.message, update.next);
+    const container = this.#container;
+    // After an interruption, the shell goes on from here.
+    this.#part.repeat((id) => ({
+      kind: "terminal",
+      id,
+      place,
+      container,
+      resumed: update.position,
+    }));
+    if (update.kind === "output") return this.#terminal.write(update.text);
+    const missing = this.#inputs.filter(({ index }) => index >= update.inputs);
+    if (missing[0] && missing[0].index > update.inputs)
+      return this.#end("too much was typed without a connection", place);
+    this.#isStarted = true;
+    this.resize(...this.#size);
+    for (const input of missing) this.#sendInput(input);
+  }
+
+  #end(message: string, next: ObjectLocation): void {
+    this.#next = next;
+    this.#part.close();
+    this.#terminal.write(`\r\n[${message}. Press Enter for a new shell in ${next.name}.]\r\n`);
   }
 }

@@ -23,7 +23,7 @@ export class OpenTerminal {
   change(request: StreamRequest): void {
     void this.#shell.then((shell) => {
       if (request.kind === "size") shell?.resize(request);
-      else if (request.kind === "input") shell?.write(request.text);
+      else if (request.kind === "input") shell?.write(request.text, request.index);
     });
   }
 

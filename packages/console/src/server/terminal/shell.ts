@@ -33,6 +33,8 @@ export class Shell {
   readonly #options: ShellOptions;
   readonly #closing = new AbortController();
   readonly #typed: Uint8Array[] = [];
+  /** Number of accepted inputs. */
+  #inputs = 0;
   #wake: (() => void) | undefined;
   #size: TerminalSize | undefined;
   #sendSize: ((size: TerminalSize) => void) | undefined;
@@ -68,7 +70,10 @@ export class Shell {
     return true;
   }
 
-  write(text: string): void {
+  /** Ignores an input that is repeated or follows a gap. The page fills gaps after `started`. */
+  write(text: string, index: number = this.#inputs): void {
+    if (index !== this.#inputs) return;
+    this.#inputs++;
     this.#typed.push(new TextEncoder().encode(text));
     this.#wake?.();
   }
@@ -120,8 +125,9 @@ export class Shell {
   /** Sends output to one page until another page replaces it or the shell ends. */
   async #send(listener: ShellListener, received: number): Promise<void> {
     const { name: shell, source } = this.#options;
-    await listener({ kind: "started", pod: source.pod, container: source.container });
+    const { pod, container } = source;
     let position: ShellPosition = { shell, received };
+    await listener({ kind: "started", pod, container, position, inputs: this.#inputs });
     while (this.#listener === listener) {
       const start = Math.max(0, position.received - this.#dropped);
       const text = this.#kept.slice(start, start + MAX_SENT);
