@@ -41,3 +41,16 @@ it("the list of the slowest files names only files that exist", () => {
   expect(listed.length).toBeGreaterThan(0);
   expect(listed.filter((path) => !testFiles.includes(path))).toEqual([]);
 });
+
+it("no test returns before its first check", () => {
+  // The body's indentation is captured, so that returns of nested functions do not count.
+  const earlyReturn =
+    /^ *(?:it|test)\b(?:.*\(\n.*,\n)?.*=> \{\n(?=( +))(?:(?!.*expect)\1.*\n|\n)*?\1if \(.*\) return;/gm;
+  const faults = testFiles.flatMap(
+    (path) =>
+      readFileSync(join(root, path), "utf8")
+        .match(earlyReturn)
+        ?.map((text) => `${path}: ${text}`) ?? [],
+  );
+  expect(faults, "such a test counts as passed: call skip() with the reason").toEqual([]);
+});

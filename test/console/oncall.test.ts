@@ -235,8 +235,10 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await shop.waitForRollouts("api", "web");
   });
 
-  it("shows which machine has a full disk, what it blocks, and when it recovers", async () => {
-    if (!hasDisk) return;
+  it("shows which machine has a full disk, what it blocks, and when it recovers", async ({
+    skip,
+  }) => {
+    skip(!hasDisk, "skipped: needs root");
     const { page, cluster } = small;
     fillDisk(cluster.dataDir, 60 * MEBIBYTE);
     const incidents = await small.openOverviewSection("Incidents");

@@ -31,11 +31,11 @@ afterEach(async () => {
 });
 
 describe.skipIf(!hasTools)("the disk of sagong start", () => {
-  it.each([[[]], [["--single"]]])(
+  it.for([[[]], [["--single"]]])(
     "%j: reports that it is full, rejects writes, and recovers automatically",
-    async (args) => {
+    async ([args], { skip }) => {
       cluster = new LocalCluster(PORT_OFFSET, args);
-      if (!mountSmallDisk(cluster.dataDir)) return;
+      skip(!mountSmallDisk(cluster.dataDir), "skipped: needs root");
       await cluster.start();
       const { kubectl, etcdctl } = clients(cluster);
       expect((await etcdctl(["put", "a", "b"])).stdout).toBe("OK\n");
@@ -109,9 +109,9 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
     });
   });
 
-  it("is rejected with a clear error if it is read-only", async () => {
+  it("is rejected with a clear error if it is read-only", async ({ skip }) => {
     cluster = new LocalCluster(PORT_OFFSET, ["--single"]);
-    if (!mountSmallDisk(cluster.dataDir, "ro")) return;
+    skip(!mountSmallDisk(cluster.dataDir, "ro"), "skipped: needs root");
     await expect(cluster.start()).rejects.toThrow(
       `sagong start: Cannot write to ${cluster.dataDir}: it is read-only; make it writable, or choose another folder`,
     );

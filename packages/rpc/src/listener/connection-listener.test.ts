@@ -204,7 +204,6 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
   });
 
   it("uses the client's current certificate for each new connection", async () => {
-    if (transport === "grpc-js") return; // grpc-js keeps the credentials that it was created with.
     let current = OURS;
     const tls = { ...SERVER_TLS, clientCa: `${OURS.cert}${STRANGER.cert}` };
     const first = await serve(tls);
