@@ -11,6 +11,7 @@ export {
   type Timer,
   VirtualClock,
 } from "./clock.js";
+export { reportSlowWait } from "./report-slow-wait.js";
 export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";
 export { type Random, randomBelow, randomFraction, randomId, seededRandom } from "./random.js";
 // Bytes

@@ -1,7 +1,7 @@
 /** A small HTTP server that closes its connections when it is closed. */
 import { once } from "node:events";
 import type { Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 
 export interface ListeningServer {
   readonly port: number;
@@ -20,6 +20,11 @@ export async function listen(
   server: Server,
   { host, port }: ListenAddress,
 ): Promise<ListeningServer> {
+  // `closeAllConnections()` misses upgraded connections, and those in their TLS handshake.
+  const sockets = new Set<Socket>();
+  server.on("connection", (socket) => {
+    sockets.add(socket.once("close", () => sockets.delete(socket)));
+  });
   server.listen(port, host);
   await once(server, "listening");
   return {
@@ -28,6 +33,7 @@ export async function listen(
       const closed = once(server, "close");
       server.close();
       server.closeAllConnections();
+      for (const socket of sockets) socket.destroy();
       await closed;
     },
   };

@@ -16,7 +16,7 @@ import { join, resolve } from "node:path";
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodCheckResult } from "@sagong/api/types";
-import { errorText, MetricsRegistry, TaskGroup } from "@sagong/base";
+import { errorText, MetricsRegistry, reportSlowWait, TaskGroup } from "@sagong/base";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
 import { makeTraversable } from "./folder-access.js";
 import { Heartbeat } from "./node-status/heartbeat.js";
@@ -29,6 +29,7 @@ import { openPods } from "./pods/open-pods.js";
 import { unmountVolumes } from "./pods/unmount-volumes.js";
 import type { AgentServer, AgentServerOptions } from "./server/agent-server.js";
 import { openServer } from "./server/open-server.js";
+import { abandonRequestsOn } from "./shutdown/abandon-requests.js";
 import { announceShutdown } from "./shutdown/announce-shutdown.js";
 import { shutDownContainers } from "./shutdown/shut-down-containers.js";
 import { withRuntimeMetrics } from "./stats/measure-runtime.js";
@@ -48,6 +49,8 @@ export interface NodeAgent {
 
 /** Maximum share of the shutdown grace period that is spent on announcing the shutdown. */
 const ANNOUNCEMENT_SHARE = 1 / 4;
+/** Time for the last requests to the API server. It begins after the announcement. */
+const REQUESTS_LIMIT_MS = 2_000;
 
 export async function startNodeAgent(
   options: NodeAgentOptions,
@@ -72,6 +75,7 @@ class Agent implements NodeAgent {
   readonly #podCheck: PodCheck;
   readonly #tasks: TaskGroup;
   readonly #closing = new AbortController();
+  readonly #requests = new AbortController();
   #tls: AgentServerOptions["tls"];
   #pods: NodePods | undefined;
   #heartbeat: Heartbeat | undefined;
@@ -79,10 +83,12 @@ class Agent implements NodeAgent {
 
   constructor(
     options: NodeAgentOptions,
-    dependencies: NodeAgentDependencies & { readonly metrics: MetricsRegistry },
+    given: NodeAgentDependencies & { readonly metrics: MetricsRegistry },
     /** The runtime without the wrapper that records metrics. */
     plainRuntime: NodeAgentDependencies["runtime"],
   ) {
+    const client = abandonRequestsOn(this.#requests.signal, given.client);
+    const dependencies = { ...given, client };
     this.#options = options;
     this.#dependencies = dependencies;
     this.#tls = options.tls;
@@ -174,33 +180,41 @@ class Agent implements NodeAgent {
     const podCheck = this.#podCheck.close();
     const endAtMs = clock.monotonicMs() + shutdownGraceMs;
     if (shutdownGraceMs > 0) await this.#announceShutdown(shutdownGraceMs);
+    const giveUp = (): void => this.#requests.abort(new Error("the node agent is stopping"));
+    const limit = clock.schedule(REQUESTS_LIMIT_MS, giveUp);
+    const waitFor = <T>(step: string, work: Promise<T> | T): Promise<T> =>
+      reportSlowWait(work, clock, (waitedMs) =>
+        logger.warn("shutdown is still waiting", { step, waitedMs }),
+      );
     const informers = [parts.assignedPods, parts.services, parts.nodes];
-    await Promise.all(informers.map((one) => one.close()));
-    await parts.backups.close();
-    await parts.storage.close();
-    await parts.images.close();
-    await parts.evictions.close();
-    await this.#heartbeat?.close();
-    await podCheck;
+    await waitFor("informers", Promise.all(informers.map((one) => one.close())));
+    await waitFor("backups", parts.backups.close());
+    await waitFor("storage", parts.storage.close());
+    await waitFor("images", parts.images.close());
+    await waitFor("evictions", parts.evictions.close());
+    await waitFor("heartbeat", this.#heartbeat?.close());
+    await waitFor("pod check", podCheck);
     if (shutdownGraceMs > 0) {
       const graceMs = Math.max(1, endAtMs - clock.monotonicMs());
-      await shutDownContainers(
-        this.#currentPods,
-        { graceMs, criticalMs, dataDir },
-        this.#dependencies,
+      const options = { graceMs, criticalMs, dataDir };
+      await waitFor(
+        "containers",
+        shutDownContainers(this.#currentPods, options, this.#dependencies),
       );
     }
-    const isLeft = (await runtime.listContainers()).some(({ phase }) => phase === "running");
-    await runtime.close();
-    await parts.network?.close({ isLeft });
-    await pods; // A running action may still mount a volume.
-    if (!isLeft && shutdownGraceMs > 0) await unmountVolumes(dataDir, logger);
-    await parts.keptLogs.close();
-    await parts.devices.close();
-    await parts.statuses.close();
-    await parts.events.close();
-    await this.#server?.close();
-    await this.#tasks.settled();
+    const containers = await waitFor("container list", runtime.listContainers());
+    const isLeft = containers.some(({ phase }) => phase === "running");
+    await waitFor("runtime", runtime.close());
+    await waitFor("network", parts.network?.close({ isLeft }));
+    await waitFor("pod workers", pods); // A running action may still mount a volume.
+    if (!isLeft && shutdownGraceMs > 0) await waitFor("unmounts", unmountVolumes(dataDir, logger));
+    await waitFor("kept logs", parts.keptLogs.close());
+    await waitFor("devices", parts.devices.close());
+    await waitFor("pod statuses", parts.statuses.close());
+    await waitFor("events", parts.events.close());
+    await waitFor("server", this.#server?.close());
+    await waitFor("background tasks", this.#tasks.settled());
+    limit.cancel();
   }
 
   /** The pods that are on this node now, the newest last. */

@@ -143,7 +143,8 @@ export class MachineTasks {
     const annotations = { [NOTES.machine]: machineId };
     const labels = isControlPlane ? { [CONTROL_PLANE_LABEL]: "" } : {};
     const patch = { metadata: { annotations, labels } };
-    await this.#dependencies.client.patch(NODES, { name }, patch, { type: "merge" });
+    const { signal } = this.#closing;
+    await this.#dependencies.client.patch(NODES, { name }, patch, { type: "merge", signal });
   }
 
   async #handleRequests(node: Node): Promise<void> {
@@ -199,7 +200,7 @@ export class MachineTasks {
   async #annotate(
     { metadata: { name = "" } }: Node,
     changed: Readonly<Partial<Record<Note, string>>>,
-    signal?: AbortSignal,
+    signal: AbortSignal = this.#closing.signal,
   ): Promise<void> {
     const options = { type: "merge", signal } as const;
     await this.#dependencies.client.patch(NODES, { name }, annotationsPatch(changed), options);

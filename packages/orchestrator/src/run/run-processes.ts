@@ -1,6 +1,6 @@
 /** Runs a local cluster whose components are processes. */
 import { availableParallelism } from "node:os";
-import { formatCount, errorText } from "@sagong/base";
+import { formatCount, errorText, reportSlowWait } from "@sagong/base";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import { checkPorts, ingressPortWarnings } from "../layout/check-ports.js";
 import { readMachineRecord, recordSuccessfulStart } from "../layout/cluster-record.js";
@@ -65,18 +65,20 @@ export async function runProcesses(
     say,
     publishCa: (ca) => publishCa(layout, { clock, ca }),
   });
+  const waitFor = (step: string, work: Promise<void> | undefined): Promise<void> =>
+    reportSlowWait(work, clock, () => say(`Still waiting for ${step} to stop`));
   const close = async (): Promise<void> => {
     closing.abort();
-    await endRenewal();
-    await simulated?.close();
-    await namespace?.localhost.endWatches();
+    await waitFor("the certificate renewal", endRenewal());
+    await waitFor("the simulated nodes", simulated?.close());
+    await waitFor("the port relays", namespace?.localhost.endWatches());
     const order = stopOrder(layout);
     // Without a majority of the machines, nothing can be stored, and each component would wait in
     // vain.
     const isLost = layout.machine !== undefined && !(await hasLeader(layout, clock));
     await supervisor.stop(isLost ? [order.flat()] : order);
-    await companion?.close();
-    await namespace?.close();
+    await waitFor("the machine's services", companion?.close());
+    await waitFor("the network namespace", namespace?.close());
   };
   try {
     const leave = (): Promise<void> => supervisor.stopAndDetach(stopOrder(layout));

@@ -5,7 +5,7 @@
  * there are no connections.
  */
 import { EVENTS, isApiError, SERVICES } from "@sagong/api";
-import type { Service } from "@sagong/api/gen/core-v1";
+import type { Event, Service } from "@sagong/api/gen/core-v1";
 import { SERVICE_IN_USE, USE_REPORT_MS } from "@sagong/api/types";
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
 import { type ControllerContext, referenceTo } from "@sagong/client/controller";
@@ -36,7 +36,7 @@ export class UsageReporter {
   readonly #tasks: TaskGroup;
   #next: { readonly atMs: number; readonly timer: Timer } | undefined;
   #lastMs = Number.NEGATIVE_INFINITY;
-  #isClosed = false;
+  readonly #closing = new AbortController();
 
   constructor(context: ControllerContext, parts: UsageReporterParts) {
     this.#context = context;
@@ -48,7 +48,7 @@ export class UsageReporter {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#closing.abort(new Error("closed"));
     this.#next?.timer.cancel();
     await this.#tasks.settled();
   }
@@ -57,7 +57,7 @@ export class UsageReporter {
   #schedule(delayMs: number): void {
     const { clock } = this.#context;
     const atMs = clock.monotonicMs() + Math.max(0, delayMs);
-    if (this.#isClosed || (this.#next && this.#next.atMs <= atMs)) return;
+    if (this.#closing.signal.aborted || (this.#next && this.#next.atMs <= atMs)) return;
     this.#next?.timer.cancel();
     const timer = clock.schedule(Math.max(0, delayMs), () => {
       this.#next = undefined;
@@ -74,6 +74,7 @@ export class UsageReporter {
       await Promise.all(used.map((service) => this.#writeUsageEvent(service)));
       if (traffic.hasConnections) this.#schedule(USE_REPORT_MS);
     } catch (error) {
+      if (this.#closing.signal.aborted) return;
       this.#warnNotReported(error);
       this.#schedule(RETRY_MS);
     }
@@ -81,6 +82,7 @@ export class UsageReporter {
 
   async #writeUsageEvent(service: Service): Promise<void> {
     const { client } = this.#context;
+    const { signal } = this.#closing;
     const { namespace, name = "", uid = "" } = service.metadata;
     const lastTimestamp = this.#context.nowText();
     const known = this.#written.get(uid);
@@ -88,7 +90,10 @@ export class UsageReporter {
       known.count++;
       const patch = { count: known.count, lastTimestamp };
       try {
-        await client.patch(EVENTS, { namespace, name: known.name }, patch, { type: "merge" });
+        await client.patch(EVENTS, { namespace, name: known.name }, patch, {
+          type: "merge",
+          signal,
+        });
         return;
       } catch (error) {
         if (!isApiError(error, "NotFound")) throw error; // The Event has expired and is created again.
@@ -96,7 +101,7 @@ export class UsageReporter {
     }
     const stamp = this.#context.random.nextUint32().toString(16);
     const event = { name: `${name}.in-use.${stamp}`, firstTimestamp: lastTimestamp, count: 1 };
-    await client.create(EVENTS, {
+    const object: Event = {
       metadata: { namespace, name: event.name },
       involvedObject: referenceTo(SERVICES, service),
       type: "Normal",
@@ -108,7 +113,8 @@ export class UsageReporter {
       source: { component: COMPONENT, host: this.#parts.nodeName },
       reportingComponent: COMPONENT,
       reportingInstance: this.#parts.nodeName,
-    });
+    };
+    await client.create(EVENTS, object, { signal });
     this.#written.set(uid, event);
   }
 

@@ -3,7 +3,6 @@
  * into pods through it. Clients need a certificate of the cluster's CA or a token of the cluster, and
  * permission for their request (`agent-access.ts`).
  */
-import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -19,7 +18,7 @@ import {
   type RunIdentity,
   type StatsSummary,
 } from "@sagong/client/agent";
-import { type FlagTexts, ZPages } from "@sagong/client/controller";
+import { type FlagTexts, listen, type ListeningServer, ZPages } from "@sagong/client/controller";
 import { UPGRADE_HEAD_BYTES_MAX } from "@sagong/rpc";
 import type { PodRequest } from "../find-pod.js";
 import { parseLogQuery, parseRunQuery } from "../logs/log-query.js";
@@ -100,6 +99,7 @@ export class AgentServer {
   readonly #dependencies: AgentServerDependencies;
   readonly #health = new HealthMetrics();
   readonly #zpages: ZPages;
+  #listening: ListeningServer | undefined;
 
   private constructor(
     server: Server,
@@ -144,8 +144,7 @@ export class AgentServer {
         (error: unknown) => refuse(socket, 500, errorText(error)),
       );
     });
-    server.listen(options.port, options.host);
-    await once(server, "listening");
+    self.#listening = await listen(server, options);
     return self;
   }
 
@@ -160,11 +159,8 @@ export class AgentServer {
   }
 
   async close(): Promise<void> {
-    this.#server.closeAllConnections();
     this.#dependencies.streams.close();
-    const closed = once(this.#server, "close");
-    this.#server.close();
-    await closed;
+    await this.#listening?.close();
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
