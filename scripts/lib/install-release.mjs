@@ -20,7 +20,7 @@ import { pathToFileURL } from "node:url";
 import { install, root } from "./prepare.mjs";
 
 /** The commits of the releases. test/support/tools.ts has the same list. */
-const COMMITS = ["9b27a4f2", "ade8ad53"];
+const COMMITS = ["9b27a4f2", "ade8ad53", "5074c7942"];
 const SHIPPED = ["package.json", "bin", "dist"];
 
 /** Builds each release in `.tools/released/COMMIT` if it is missing. @param {string} tools */
@@ -84,17 +84,23 @@ async function bundle(commit, folder) {
   unpackCommit(commit, folder);
   /** @param {string} path */
   const load = (path) => import(pathToFileURL(join(folder, path)).href);
-  // Only later releases have a web console. Its page reads a style sheet from this folder.
-  if (existsSync(join(folder, "scripts/lib/build-page.mjs"))) {
-    symlinkSync(`${root}node_modules/@xterm`, join(folder, "node_modules/@xterm"));
-    await (await load("scripts/lib/build-page.mjs")).buildPage();
+  const hasBuildFolder = existsSync(join(folder, "scripts/build"));
+  const page = `scripts/${hasBuildFolder ? "build" : "lib"}/build-page.mjs`;
+  // Only later releases have a web console. Its page reads style sheets from these folders.
+  if (existsSync(join(folder, page))) {
+    for (const name of ["@xterm", "uplot"]) {
+      symlinkSync(`${root}node_modules/${name}`, join(folder, "node_modules", name));
+    }
+    await (await load(page)).buildPage();
   }
-  const { bundlePrograms } = await load("scripts/bundle/bundle-programs.mjs");
-  const { shareShapes } = await load("scripts/lib/shared-shapes.mjs");
+  const scripts = hasBuildFolder ? "scripts/build" : "scripts";
+  const { bundlePrograms } = await load(`${scripts}/bundle/bundle-programs.mjs`);
   const { dependencies, peerDependencies } = JSON.parse(
     readFileSync(join(folder, "package.json"), "utf8"),
   );
   const external = Object.keys({ ...dependencies, ...peerDependencies });
   await bundlePrograms({ root: `${folder}/`, folder: join(folder, "dist"), external });
+  if (hasBuildFolder) return; // Its bundler includes the next step.
+  const { shareShapes } = await load("scripts/lib/shared-shapes.mjs");
   shareShapes(join(folder, "dist"));
 }

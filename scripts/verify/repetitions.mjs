@@ -8,13 +8,16 @@ const HELP = `npm run verify -- repetitions
 
   Runs what the long suites leave out, because it repeats their checks: the scenarios with each
   version of kubectl, ten kills of a leader, three members that follow an etcd, more seeds of the
-  API server's rebuilds, and each Compose project both with and without root. Needs \`npm run tools\`.`;
+  API server's rebuilds, each Compose project both with and without root, and rolling upgrades from
+  each release. Needs \`npm run tools\`.`;
 
 const FILES = [
   "test/kubernetes/scenarios.test.ts",
   "test/compose/compose.test.ts",
   "test/store/chaos.test.ts",
   "test/store/follow.test.ts",
+  "test/store/mixed-versions.test.ts",
+  "test/machines/mixed-planes.test.ts",
   "packages/apiserver/test/rebuild/rebuild.long.test.ts",
 ];
 

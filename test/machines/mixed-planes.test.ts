@@ -1,5 +1,5 @@
 /**
- * A control plane with a machine of the last released version and one of this version, while clients
+ * A control plane with a machine of a released version and one of this version, while clients
  * write. Then the first machine is upgraded, and the second one goes back to the released version.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,21 +9,22 @@ import { connectCluster } from "@sagong/orchestrator/client";
 import { afterEach, describe, expect, it } from "vitest";
 import { ObjectLoad } from "./support/object-load.js";
 import { ControlPlaneMachine } from "./support/plane-machine.js";
+import { UPGRADED_RELEASES } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { spreadDeployment } from "./support/spread-deployment.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findRelease, findTool, run } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 
-const RELEASE = findRelease("9b27a4f2") ?? "";
 const CURRENT = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const LIMIT_MS = 100_000;
 const TEST_MS = 600_000;
 const REPLICAS = 2;
 
-describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
-  "a control plane with machines of two versions",
-  () => {
+describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
+  "a control plane with machines of this version and of %s",
+  (commit) => {
+    const release = findRelease(commit) ?? "";
     const dir = mkdtempSync(join(tmpdir(), "sagong-planes-"));
     let store: StoreProcess | undefined;
     let machines: readonly ControlPlaneMachine[] = [];
@@ -33,7 +34,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
       rmSync(dir, { recursive: true, force: true });
     });
 
-    it(
+    it.skipIf(release === "")(
       "rejects no write, loses no object and keeps all pods running",
       async () => {
         [store] = await storeCluster(dir, { count: 1 });
@@ -41,7 +42,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         const storeUrl = `http://${store?.endpoint}`;
         machines = await ControlPlaneMachine.create(2, { storeUrl, dir });
         const [a, b] = machines as readonly [ControlPlaneMachine, ControlPlaneMachine]; // Two were created.
-        await a.start(RELEASE, [b]);
+        await a.start(release, [b]);
         await b.start(CURRENT, [a]);
         const client = connectCluster({ kubeconfig: a.kubeconfig });
         // The balancer cuts the connections of a server that is too busy with its start to answer.
@@ -54,7 +55,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         let replicas = REPLICAS;
         for (const [machine, program] of [
           [a, CURRENT],
-          [b, RELEASE],
+          [b, release],
         ] as const) {
           await machine.upgradeTo(program);
           // All components have to work together for another pod.

@@ -30,6 +30,11 @@ const isMissing = !hasTools || FOLDERS.some(({ folder }) => folder === "");
 const TEN_YEARS = "87600h";
 const ALL_KEYS = ["get", "--prefix", "", "-w", "json"];
 
+/** Whether `commit` is the release `first` or a later one. */
+function isSince(first: (typeof RELEASES)[number], commit: string): boolean {
+  return RELEASES.slice(RELEASES.indexOf(first)).some((one) => one === commit);
+}
+
 async function unpack(archive: string, into: string): Promise<void> {
   const { code, stderr } = await run("tar", ["-xzf", archive, "-C", into]);
   if (code !== 0) throw new Error(stderr);
@@ -86,7 +91,7 @@ describe.skipIf(isMissing).each(FOLDERS)(
       type Hashed = { hash?: number; hashkv?: { hash: number } };
       const record = readRecord<Hashed>(folder, "store-keys.json");
       await etcdctl(ALL_KEYS); // Waits until the log is applied.
-      const hash = await (commit === "ade8ad53" ? hashForClients() : hashForMembers());
+      const hash = await (isSince("ade8ad53", commit) ? hashForClients() : hashForMembers());
       expect(hash).toBe(record.hash ?? record.hashkv?.hash);
     });
 
@@ -163,7 +168,7 @@ describe.skipIf(isMissing).each(FOLDERS)(
       expect(files.map((name) => readFileSync(`${volumes}/${name}/f`, "utf8"))).toEqual(["kept\n"]);
     });
 
-    it.runIf(commit === "ade8ad53")(
+    it.runIf(isSince("ade8ad53", commit))(
       "keeps its history, and keeps large integers exact",
       async () => {
         const { stdout } = await cluster.kubectl([
@@ -178,6 +183,17 @@ describe.skipIf(isMissing).each(FOLDERS)(
         expect(stdout).toContain("9007199254740993");
         const history = await cluster.sagong(["history", "configmap/settings", "-n", "shop"]);
         expect(history.stdout).toMatch(/red → green.*green → blue/s);
+      },
+    );
+
+    it.runIf(isSince("5074c7942", commit))(
+      "rolls a project back to its first release",
+      async () => {
+        const version = ["get", "configmap/page", "-n", "blog", "-o", "jsonpath={.data.version}"];
+        expect((await cluster.kubectl(version)).stdout).toBe("2");
+        const { code, stdout, stderr } = await cluster.sagong(["rollback", "-p", "blog", "--yes"]);
+        expect(code, `${stdout}${stderr}`).toBe(0);
+        expect((await cluster.kubectl(version)).stdout).toBe("1");
       },
     );
 

@@ -9,8 +9,9 @@ import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { afterEach, describe, expect, it } from "vitest";
+import { UPGRADED_RELEASES } from "../support/repetitions.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findRelease, RELEASES } from "../support/tools.js";
+import { findRelease } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { WriteLoad } from "./support/write-load.js";
 
@@ -19,7 +20,7 @@ const TEST_MS = 600_000;
 /** Members compare their data each second, and stop all writes if it differs. */
 const COMPARES = { "corrupt-check-time": "1s", "feature-gates": "InitialCorruptCheck=true" };
 
-describe.each(RELEASES)("a store with members of this version and of %s", (commit) => {
+describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s", (commit) => {
   const release = findRelease(commit) ?? "";
   let root = "";
   let members: readonly StoreProcess[] = [];

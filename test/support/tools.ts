@@ -48,7 +48,7 @@ export function findModule(name: keyof typeof MODULES): string | undefined {
 }
 
 /** The commits of the releases, oldest first. */
-export const RELEASES = ["9b27a4f2", "ade8ad53"] as const;
+export const RELEASES = ["9b27a4f2", "ade8ad53", "5074c7942"] as const;
 
 /**
  * Program of a released version; undefined if it is not installed. A missing release does not fail
