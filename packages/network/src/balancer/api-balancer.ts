@@ -5,14 +5,15 @@
  *
  * The health of each server is checked periodically. If a server does not respond, its connections
  * are closed and the clients connect again. A machine that has lost power would never close these
- * connections itself.
+ * connections itself. A server that is slow or stops in order keeps them, because a client cannot
+ * know whether a write on a closed connection was applied.
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { type Clock, hostAndPort, type Logger, sleep } from "@sagong/base";
 import { startDeadline } from "@sagong/client/objects";
 import { firstAnsweringServer } from "./first-answering-server.js";
-import { isServerReady } from "./server-health.js";
+import { checkServerHealth, type ServerHealth } from "./server-health.js";
 
 export interface ApiBalancerOptions {
   readonly host: string;
@@ -33,6 +34,8 @@ interface Backend {
   readonly url: string;
   readonly sockets: Set<Socket>;
   failures: number;
+  /** Result of the last check. */
+  health?: ServerHealth;
 }
 
 /**
@@ -43,7 +46,17 @@ interface Backend {
 export const SERVER_NAME = "kubernetes";
 
 const CHECK_MS = 2_000;
-const CONNECT_MS = 1_500;
+/** The TLS handshake timeout of kubectl. Other servers are tried meanwhile. */
+const CONNECT_MS = 10_000;
+/** Time for a removed server's running requests. A server leaves the list before it stops. */
+const DRAIN_MS = 10_000;
+/** TCP keepalive ends idle connections that a restarted machine no longer knows. */
+const SOCKET_OPTIONS = {
+  allowHalfOpen: true,
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: 10_000,
+} as const;
 /**
  * Number of failed checks after which a server counts as down. A single late response may only mean
  * that the machine is busy.
@@ -56,6 +69,8 @@ export class ApiBalancer {
   readonly #server: Server;
   readonly #closing = new AbortController();
   readonly #checked: Promise<void>;
+  /** Removed servers, with the time at which their connections are closed. */
+  readonly #draining = new Map<Backend, number>();
   #backends: readonly Backend[] = [];
 
   private constructor(options: ApiBalancerOptions, dependencies: BalancerDependencies) {
@@ -91,20 +106,22 @@ export class ApiBalancer {
 
   /**
    * Replaces the list of servers, the preferred one first. Connections to removed servers are
-   * closed.
+   * closed after `DRAIN_MS`.
    */
   setServers(urls: readonly string[]): void {
-    const before = this.#backends;
+    const before = [...this.#backends, ...this.#draining.keys()];
+    const endMs = this.#dependencies.clock.monotonicMs() + DRAIN_MS;
+    for (const backend of this.#backends) this.#draining.set(backend, endMs);
     this.#backends = urls.map(
       (url) =>
         before.find((one) => one.url === url) ?? { url, sockets: new Set<Socket>(), failures: 0 },
     );
-    for (const backend of before) if (!this.#backends.includes(backend)) closeConnections(backend);
+    for (const backend of this.#backends) this.#draining.delete(backend);
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
-    for (const backend of this.#backends) closeConnections(backend);
+    for (const backend of [...this.#backends, ...this.#draining.keys()]) closeConnections(backend);
     if (this.#server.listening) {
       this.#server.close();
       await once(this.#server, "close");
@@ -134,7 +151,7 @@ export class ApiBalancer {
     if (signal.aborted) return undefined;
     const limit = startDeadline(this.#dependencies.clock, { ms: CONNECT_MS, signal });
     const host = hostname.replace(/^\[|\]$/g, "");
-    const socket = connect({ host, port: Number(port || 443), allowHalfOpen: true, noDelay: true });
+    const socket = connect({ host, port: Number(port || 443), ...SOCKET_OPTIONS });
     try {
       await once(socket, "connect", { signal: limit.signal });
       socket.on("error", () => socket.destroy());
@@ -154,10 +171,21 @@ export class ApiBalancer {
     const { signal } = this.#closing;
     while (!signal.aborted) {
       await Promise.all(this.#backends.map((backend) => this.#checkServer(backend)));
-      // Connections are only closed if another server works. Otherwise a slow server is better than
-      // none.
-      if (!this.#backends.every(isDown)) this.#backends.filter(isDown).forEach(closeConnections);
+      this.#closeLostConnections();
       await sleep(clock, CHECK_MS, signal);
+    }
+  }
+
+  #closeLostConnections(): void {
+    for (const [backend, endMs] of this.#draining) {
+      if (this.#dependencies.clock.monotonicMs() < endMs) continue;
+      closeConnections(backend);
+      this.#draining.delete(backend);
+    }
+    // A failing server is better than none.
+    if (!this.#backends.some(({ health }) => health === "ready")) return;
+    for (const backend of this.#backends) {
+      if (isDown(backend) && backend.health === "failing") closeConnections(backend);
     }
   }
 
@@ -165,13 +193,14 @@ export class ApiBalancer {
     const { clock, logger } = this.#dependencies;
     const { signal } = this.#closing;
     const wasDown = isDown(backend);
-    const isReady = await isServerReady(backend.url, {
+    backend.health = await checkServerHealth(backend.url, {
       ca: this.#options.ca(),
       servername: SERVER_NAME,
       clock,
       signal,
     });
     if (signal.aborted) return;
+    const isReady = backend.health === "ready";
     backend.failures = isReady ? 0 : backend.failures + 1;
     if (isDown(backend) === wasDown) return;
     logger.info(isReady ? "API server answers" : "API server does not answer", {

@@ -1,10 +1,16 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
-import type { Clock } from "@sagong/base";
+import { type Clock, hasCode } from "@sagong/base";
 import { startDeadline } from "@sagong/client/objects";
 
-const ANSWER_MS = 2_000;
+/** The kernel accepts a connection at once, even if the server is busy. */
+const CONNECT_MS = 2_000;
+/** A server may pause for seconds, for example to collect a large heap. */
+const ANSWER_MS = 8_000;
+
+/** `closed`: the machine works, but the server has closed its port or has not opened it yet. */
+export type ServerHealth = "ready" | "closed" | "failing";
 
 export interface HealthCheckOptions {
   readonly ca: string;
@@ -15,21 +21,29 @@ export interface HealthCheckOptions {
 }
 
 /** Whether the API server at `url` reports that it and its store are ready. Never rejects. */
-export async function isServerReady(
+export async function isServerReady(url: string, options: HealthCheckOptions): Promise<boolean> {
+  return (await checkServerHealth(url, options)) === "ready";
+}
+
+/** Never rejects. */
+export async function checkServerHealth(
   url: string,
   { clock, signal, ...tls }: HealthCheckOptions,
-): Promise<boolean> {
+): Promise<ServerHealth> {
   const limit = startDeadline(clock, { ms: ANSWER_MS, signal });
   const asked = request(`${url}/readyz`, { ...tls, agent: false, signal: limit.signal });
+  const connecting = clock.schedule(CONNECT_MS, () => asked.destroy(new Error("unreachable")));
+  asked.once("socket", (socket) => socket.once("connect", () => connecting.cancel()));
   asked.end();
   try {
     const [answer] = (await once(asked, "response")) as [IncomingMessage]; // The type of this event's argument.
     answer.resume();
     await once(answer, "end", { signal: limit.signal });
-    return answer.statusCode === 200;
-  } catch {
-    return false; // The server is not usable, whatever the error is.
+    return answer.statusCode === 200 ? "ready" : "failing";
+  } catch (error) {
+    return hasCode(error, "ECONNREFUSED") ? "closed" : "failing";
   } finally {
+    connecting.cancel();
     limit.cancel();
     asked.on("error", () => {});
     asked.destroy();
