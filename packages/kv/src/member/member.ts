@@ -276,6 +276,8 @@ function assembleMember(
         try {
           await raft.transferLeadership(id);
           logger.info("leadership handed over", { to });
+          // A peer that is paused has not heard from the new leader yet.
+          await parts.pingVoters();
           await delay(clock, PASS_ON_MS);
         } catch (error) {
           logger.info("leadership not handed over", { to, error: errorText(error) });

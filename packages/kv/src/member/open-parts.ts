@@ -15,6 +15,7 @@ import { type Integrity, openIntegrity } from "../integrity/open-integrity.js";
 import { SlowRequestLog } from "../rpc/slow-request-log.js";
 import type { KvApi } from "../rpc/store-api.js";
 import { openUpkeep, type Upkeep } from "../upkeep/open-upkeep.js";
+import { pingVoters } from "../upkeep/peer-space.js";
 import { type MaintenanceRequests, ALARM_NAMES } from "./maintenance-requests.js";
 import { GuardedKeyAccess } from "./guarded-key-access.js";
 import { type BackgroundTasks, openBackground } from "./open-background.js";
@@ -36,6 +37,8 @@ export interface MemberParts extends Services {
   publish(clientUrls: readonly string[]): void;
   /** Called when the member was removed: clients that write must use other members. */
   leave(): void;
+  /** Waits for an answer from each other voter, for at most two election timeouts. Never rejects. */
+  pingVoters(): Promise<void>;
   /** Makes waiting requests fail and stops all timers. Raft and the state remain open. */
   close(): Promise<void>;
 }
@@ -98,6 +101,8 @@ export function openParts(context: MemberContext): MemberParts {
     },
     publish: (clientUrls) => membership.publish(clientUrls),
     leave: () => consensus.proposals.leave(),
+    pingVoters: () =>
+      pingVoters({ ...context, ...state, memberId, channels }, 2 * config.electionTimeoutMs),
     close: async () => {
       const stopped = new StoreError("stopped");
       closing.abort(stopped);

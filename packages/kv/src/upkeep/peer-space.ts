@@ -46,12 +46,22 @@ export async function majorityHasSpace(asker: PeerSpaceDependencies): Promise<bo
   return answers.filter(Boolean).length >= majorityOf(voters.length);
 }
 
+/**
+ * Resolves when each other voter has answered a call, has refused it, or has been silent for
+ * `timeoutMs`. The question about space serves as a ping, because it is cheap and has no effect.
+ */
+export async function pingVoters(asker: PeerSpaceDependencies, timeoutMs: number): Promise<void> {
+  const others = asker.membership.confState.voters.filter((id) => id !== asker.memberId);
+  await Promise.all(others.map((id) => peerHasSpace(id, asker, timeoutMs)));
+}
+
 async function peerHasSpace(
   id: bigint,
   { channels, logger }: PeerSpaceDependencies,
+  timeoutMs: number = ASK_TIMEOUT_MS,
 ): Promise<boolean> {
   try {
-    const options = { timeoutMs: ASK_TIMEOUT_MS };
+    const options = { timeoutMs };
     const answer = await channels.to(id)?.unary(SpaceService.methods.ask, {}, options);
     return answer?.hasSpace === true;
   } catch (error) {
