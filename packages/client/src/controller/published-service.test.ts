@@ -1,7 +1,7 @@
 import { ENDPOINT_SLICES, NAMESPACES, NODES, SERVICES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { PublishedService } from "./published-service.js";
 
 const STATUS = { type: "merge", subresource: "status" } as const;
@@ -156,6 +156,38 @@ it("withdraw() points the service to the other nodes, and waits for the proxies"
   await cluster.elapse(10_000);
   await withdrawn;
   expect(await listReadiness()).toEqual([true, false]);
+});
+
+/** Withdraws while connections arrive for `usedMs`. Returns the duration of the withdrawal. */
+async function withdrawWhileUsed(usedMs: number): Promise<number> {
+  const { clock } = cluster;
+  const startMs = clock.monotonicMs();
+  for (let ms = 100; ms < usedMs; ms += 500) clock.schedule(ms, () => service.recordUse());
+  const endMs = service.withdraw().then(() => clock.monotonicMs());
+  await cluster.elapse(20_000);
+  return (await endMs) - startMs;
+}
+
+it.each([
+  [2_500, 5_000],
+  [20_000, 7_000],
+])("withdraw() with connections for %i ms takes %i ms", async (usedMs, expectedMs) => {
+  await openOnNodes();
+  expect(await withdrawWhileUsed(usedMs)).toBe(expectedMs);
+});
+
+it("withdraw() waits for the API server while connections arrive", async () => {
+  await openOnNodes();
+  const patch = vi.spyOn(cluster.client, "patch").mockRejectedValue(new Error("no connection"));
+  cluster.clock.schedule(5_000, () => patch.mockRestore());
+  await withdrawWhileUsed(5_000);
+  expect(await listReadiness()).toEqual([true, false]);
+});
+
+it("withdraw() gives up early if there is no API server and no connection", async () => {
+  await openOnNodes();
+  vi.spyOn(cluster.client, "patch").mockRejectedValue(new Error("no connection"));
+  expect(await withdrawWhileUsed(0)).toBe(2_000);
 });
 
 it("withdraw() keeps the last remaining endpoint, and returns without waiting", async () => {

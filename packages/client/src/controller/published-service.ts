@@ -6,6 +6,7 @@
  */
 import {
   ENDPOINT_SLICES,
+  ifFound,
   isApiError,
   keyOf,
   keyText,
@@ -18,7 +19,7 @@ import type { Node, Service, ServicePort, ServiceSpec } from "@sagong/api/gen/co
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import { isReady } from "@sagong/api/types";
-import { delay, errorText } from "@sagong/base";
+import { errorText, sleep } from "@sagong/base";
 import type { Informer } from "../informer/informer.js";
 import type { Controller, ControllerContext } from "./controller-context.js";
 import { createIfMissing } from "./create-and-delete.js";
@@ -62,11 +63,14 @@ export interface PublishedAddress {
  */
 const OTHERS_MS = 5_000;
 /**
- * Timeout of the write that withdraws an endpoint. A component must be able to stop even if no API
- * server answers.
+ * A withdrawal ends after this time without a new connection. A component must be able to stop even
+ * if no API server answers.
  */
-const WITHDRAW_MS = 2_000;
-/** Time allowed for the service proxies on all nodes to notice a withdrawn endpoint. */
+const QUIET_MS = 2_000;
+/** Maximum duration of a withdrawal. DNS and ingress together have 15 s to stop. */
+const WITHDRAW_MS = 7_000;
+const WITHDRAW_RETRY_MS = 200;
+/** Minimum time for the service proxies on all nodes to notice a withdrawn endpoint. */
 const PROXIES_MS = 1_000;
 const WITHDRAWN = { ready: false, serving: true, terminating: true } as const;
 const MANAGED_BY = "component.sagong.dev";
@@ -83,6 +87,7 @@ export class PublishedService implements Controller {
   readonly #key: string;
   #place: PublishedAddress | undefined;
   #hasStarted = false;
+  #wasUsed = false;
   /**
    * Resolves when the service is published for the first time, or when the first attempt has
    * failed.
@@ -137,34 +142,62 @@ export class PublishedService implements Controller {
     if (this.#hasStarted) this.#queue.add(this.#key);
   }
 
+  /** Call it for each new connection or query that may have come through the service. */
+  recordUse(): void {
+    this.#wasUsed = true;
+  }
+
   /**
    * Removes this component's endpoint, so that new connections go to other nodes, and stops this
    * controller. Call it while the component still accepts connections. If the endpoint is the only
-   * one, it stays.
+   * one, it stays. Waits until no more connections arrive, because the API server and the service
+   * proxies may be slow.
    */
   async withdraw(): Promise<void> {
     if (!this.#hasStarted || this.#place === undefined || this.service === undefined) return;
     const own = sliceOf(this.service, this.#options, this.#place);
     if (this.#otherNodesSlices(own).length === 0) return;
     void this.close(); // Prevents further writes. The owner awaits `close`.
-    const { client, clock, logger } = this.#context;
-    const endpoints = own.endpoints?.map((endpoint) => ({ ...endpoint, conditions: WITHDRAWN }));
-    const late = new AbortController();
-    const timer = clock.schedule(WITHDRAW_MS, () => late.abort(new Error("no answer in time")));
-    try {
-      const options = { type: "merge", signal: late.signal } as const;
-      await client.patch(ENDPOINT_SLICES, keyOf(own), { endpoints }, options);
-    } catch (error) {
-      const fields = { service: this.#key, error: errorText(error) };
-      return logger.warn("cannot withdraw the endpoint: some connections may fail", fields);
-    } finally {
-      timer.cancel();
-    }
-    await delay(clock, PROXIES_MS);
+    const endMs = this.#context.clock.monotonicMs() + WITHDRAW_MS;
+    const writing = new AbortController();
+    const written = this.#writeWithdrawal(own, writing.signal);
+    await Promise.race([written, this.#waitUntilUnused(QUIET_MS, endMs, writing.signal)]);
+    writing.abort(new Error("no answer in time"));
+    if (await written) await this.#waitUntilUnused(PROXIES_MS, endMs);
   }
 
   close(): Promise<void> {
     return this.#queue.close();
+  }
+
+  /** Retries until `signal` is aborted. Returns whether the write has succeeded. */
+  async #writeWithdrawal(own: EndpointSlice, signal: AbortSignal): Promise<boolean> {
+    const { client, clock, logger } = this.#context;
+    const endpoints = own.endpoints?.map((endpoint) => ({ ...endpoint, conditions: WITHDRAWN }));
+    const options = { type: "merge", signal } as const;
+    let why = "";
+    while (!signal.aborted) {
+      try {
+        await ifFound(client.patch(ENDPOINT_SLICES, keyOf(own), { endpoints }, options));
+        return true;
+      } catch (error) {
+        why = errorText(error);
+      }
+      await sleep(clock, WITHDRAW_RETRY_MS, signal);
+    }
+    const fields = { service: this.#key, error: why };
+    logger.warn("cannot withdraw the endpoint: some connections may fail", fields);
+    return false;
+  }
+
+  /** Waits for `firstMs`, and then as long as connections arrive, but not beyond `endMs`. */
+  async #waitUntilUnused(firstMs: number, endMs: number, signal?: AbortSignal): Promise<void> {
+    const { clock } = this.#context;
+    for (let ms = firstMs; clock.monotonicMs() < endMs; ms = QUIET_MS) {
+      this.#wasUsed = false;
+      await sleep(clock, Math.min(ms, endMs - clock.monotonicMs()), signal);
+      if (!this.#wasUsed || signal?.aborted) return;
+    }
   }
 
   async #reconcile(): Promise<void> {

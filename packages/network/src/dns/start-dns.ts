@@ -92,16 +92,19 @@ export async function startDns(
     isStranger: (sender) => isStranger(sender, isOfCluster),
     ...around,
   });
+  const service = published.clusterIp === undefined ? undefined : dnsService(context, published);
   const listener = await DnsListener.open(
     listen,
-    (message, protocol, from) => responder.answer(message, protocol, from),
+    (message, protocol, from) => {
+      service?.recordUse();
+      return responder.answer(message, protocol, from);
+    },
     { logger },
   ).catch(async (error: unknown) => {
     await context.close();
     throw error;
   });
   const metricsServer = metricsAt && (await metrics.serve(metricsAt, { logger }));
-  const service = published.clusterIp === undefined ? undefined : dnsService(context, published);
   const { host: address, port } = listener.address;
   service?.setAddress({ address, ports: { dns: port, "dns-tcp": port } });
   const synced = context.waitForSync().then(() => {

@@ -106,6 +106,9 @@ export async function startIngress(
     synced,
     close: async () => {
       closing.abort(new Error("closed"));
+      for (const port of server.openPorts) {
+        if (!port.isPublic) port.server.on("connection", () => service.recordUse());
+      }
       await service.withdraw();
       await Promise.all([workers?.close(), server.close(graceMs)]);
       await status.close();
