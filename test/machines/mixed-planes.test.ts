@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectCluster } from "@sagong/orchestrator/client";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { ObjectLoad } from "./support/object-load.js";
 import { ControlPlaneMachine } from "./support/plane-machine.js";
 import { UPGRADED_RELEASES } from "../support/repetitions.js";
@@ -45,13 +45,11 @@ describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
         await a.start(release, [b]);
         await b.start(CURRENT, [a]);
         const client = connectCluster({ kubeconfig: a.kubeconfig });
-        // The balancer cuts the connections of a server that is too busy with its start to answer.
-        await retryUntil("the Deployment is applied", LIMIT_MS, () =>
-          client.apply([spreadDeployment(REPLICAS, { command: ["sleep", "infinity"] })]),
-        );
+        await client.apply([spreadDeployment(REPLICAS, { command: ["sleep", "infinity"] })]);
         const before = await waitForRunningPods(a, REPLICAS);
 
         const load = new ObjectLoad(machines.map(({ kubeconfig }) => kubeconfig));
+        onTestFinished(async () => void (await load.stop()));
         let replicas = REPLICAS;
         for (const [machine, program] of [
           [a, CURRENT],
@@ -66,9 +64,7 @@ describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
         const { acknowledged, failures, repeated, longestGapMs } = await load.stop();
         const figures = `${acknowledged.length} writes acknowledged, ${repeated} after a retry, ${failures.length} failed`;
         console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
-        // The report of a retried test would truncate an assertion's values, so this throws a plain
-        // error.
-        if (failures.length > 0) throw new Error(`Writes have failed: ${failures.join("\n")}`);
+        expect(failures, `Errors:\n${failures.join("\n")}`).toEqual([]);
         const maps = await client.configMaps.list();
         await client.close();
         const found = new Set(maps.map(({ metadata }) => metadata.name));

@@ -28,7 +28,8 @@ const OBJECTS = {
   items: [
     spreadDeployment(NAMES.length, {
       command: [process.execPath, "-e", SERVER],
-      readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 1 },
+      // With the default of one second, a busy machine could take all pods out of the service.
+      readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 1, timeoutSeconds: 10 },
     }),
     {
       apiVersion: "v1",
@@ -91,6 +92,21 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
     );
   }
 
+  /** Rejects until the proxy and the ingress of each machine have learned of the ready pods. */
+  async function findWorkingUrls(): Promise<Readonly<Record<"service" | "ingress", string>>> {
+    const address = await plane.kubectl("a", "get service web -o jsonpath={.spec.clusterIP}");
+    const entry = await plane.kubectl(
+      "a",
+      "get service -n kube-system sagong-ingress -o jsonpath={.status.loadBalancer.ingress[0].ip}",
+    );
+    const urls = { service: `http://${address}/`, ingress: `http://${entry}/` };
+    for (const [name, host] of Object.entries(ADDRESSES)) {
+      const all = `${urls.service} ${urls.ingress} http://${host}:10080/`;
+      await plane.machine(name).runOrThrow(`curl -sSf --fail-early --max-time 5 ${all}`);
+    }
+    return urls;
+  }
+
   /** Starts clients on a machine. Returns the function that ends them and resolves with their results. */
   function startClients(
     name: string,
@@ -125,12 +141,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
           `get pods -o jsonpath='{range .items[*]}{.metadata.name} {.status.containerStatuses[0].state.running.startedAt}{"\\n"}{end}'`,
         );
       const before = await pods();
-      const address = await plane.kubectl("a", "get service web -o jsonpath={.spec.clusterIP}");
-      const entry = await plane.kubectl(
-        "a",
-        "get service -n kube-system sagong-ingress -o jsonpath={.status.loadBalancer.ingress[0].ip}",
-      );
-      const urls = { service: `http://${address}/`, ingress: `http://${entry}/` };
+      const urls = await retryUntil("all routes work", WAIT_MS, findWorkingUrls);
       const clients = ["a", "b"].map((name) => startClients(name, urls));
       for (const name of NAMES) install(name, "new");
       const words = ["sh", "-c", `${SAGONG} upgrade --data-dir ${plane.folder("a")}`];
@@ -148,7 +159,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
           console.log(
             `${client}: ${done} done, ${repeated} repeated, ${longestGapMs} ms at most without one`,
           );
-          expect([client, failures]).toEqual([client, []]);
+          expect(failures, `Errors:\n${failures.join("\n")}`).toEqual([]);
           expect(done).toBeGreaterThan(0);
         }
       }

@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import { afterEach, describe, expect, it } from "vitest";
+import { MaintenanceService } from "@sagong/kv/testing";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { UPGRADED_RELEASES } from "../support/repetitions.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findRelease } from "../support/tools.js";
@@ -19,6 +20,8 @@ const LIMIT_MS = 100_000;
 const TEST_MS = 600_000;
 /** Members compare their data each second, and stop all writes if it differs. */
 const COMPARES = { "corrupt-check-time": "1s", "feature-gates": "InitialCorruptCheck=true" };
+/** An unplanned election may fail a write. A pause of a busy machine must not start one. */
+const PATIENT = { "election-timeout": 5_000 };
 
 describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s", (commit) => {
   const release = findRelease(commit) ?? "";
@@ -33,16 +36,18 @@ describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s
     "neither loses nor rejects a write during an upgrade and a downgrade",
     async () => {
       root = mkdtempSync(join(tmpdir(), "sagong-versions-"));
-      members = await storeCluster(root, { count: 3, flags: COMPARES });
+      members = await storeCluster(root, { count: 3, flags: { ...COMPARES, ...PATIENT } });
       const current = members.map(({ program }) => program);
       for (const member of members) member.program = release;
       await Promise.all(members.map((member) => member.start()));
       for (const member of members) await waitUntilHealthy(member);
 
       const load = new WriteLoad(members.map(({ endpoint }) => endpoint));
+      onTestFinished(async () => void (await load.stop()));
       let output = "";
       for (const programs of [current, members.map(() => release)]) {
         for (const [i, member] of members.entries()) {
+          if (member.program === release) await moveLeaderAway(member, members);
           await member.end("SIGTERM");
           output += member.output;
           member.program = programs[i] ?? "";
@@ -53,7 +58,7 @@ describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s
       const { acknowledged, failures, longestGapMs } = await load.stop();
       const figures = `${acknowledged.length} writes acknowledged, ${failures.length} failed`;
       console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
-      expect(failures).toEqual([]);
+      expect(failures, `Errors:\n${[...new Set(failures)].join("\n")}`).toEqual([]);
       for (const member of members) expect(await findMissingKeys(member, acknowledged)).toEqual([]);
       expect(output).toContain("compared");
       expect(output).not.toContain("differ");
@@ -61,6 +66,24 @@ describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s
     TEST_MS,
   );
 });
+
+/**
+ * Resolves when all members follow a leader other than `member`. Releases up to 5074c7942 stop 100 ms
+ * after their hand-over, so a write that a slow follower forwards later would time out.
+ */
+async function moveLeaderAway(
+  member: StoreProcess,
+  members: readonly StoreProcess[],
+): Promise<void> {
+  const client = clientOf(member.endpoint);
+  await retryUntil(`${member.name} does not lead`, LIMIT_MS, async () => {
+    const { header, leader } = await client.status();
+    if (leader !== header?.memberId) return;
+    const targetId = (await client.memberList()).members.find(({ id }) => id !== leader)?.id ?? 0n;
+    await client.call(MaintenanceService.methods.moveLeader, { targetId });
+  }).finally(() => client.close());
+  for (const one of members) await waitUntilHealthy(one);
+}
 
 /**
  * Resolves when the member answers a linearizable read, which is what `etcdctl endpoint health`
