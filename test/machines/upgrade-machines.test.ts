@@ -3,6 +3,7 @@
  * program of each machine first, as npm does.
  */
 import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -114,7 +115,8 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
   ): () => Promise<string> {
     const folder = plane.folder(name);
     const options = {
-      name,
+      // If the test is repeated in this cluster, the objects of its last run still exist.
+      name: `${name}-${randomUUID()}`,
       kubeconfig: `${folder}/kubeconfig`,
       kubectl,
       endpoints: Object.values(ADDRESSES).map((address) => `https://${address}:2379`),
