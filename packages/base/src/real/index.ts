@@ -7,6 +7,7 @@ export { isLogDraining, streamLogger, type StreamLoggerOptions } from "./stream-
 export { RotatingLogFile, type LogFileOptions, type LogFileRotation } from "./rotating-log-file.js";
 export { heapLimitBytes } from "./heap-limit.js";
 export { limitHeapGrowth } from "./limit-heap-growth.js";
+export { logStalls } from "./log-stalls.js";
 export { installCommand } from "./install-command.js";
 export { findExecutable, isExecutable, toolFolders, envWithToolPath } from "./find-executable.js";
 export { exitWithNpm } from "./exit-with-npm.js";

@@ -4,7 +4,13 @@
  * start or stops by itself, 2 for invalid settings.
  */
 import { errorText } from "@sagong/base";
-import { backgroundClock, controlGcPace, randomSeed, realClock } from "@sagong/base/real";
+import {
+  backgroundClock,
+  controlGcPace,
+  logStalls,
+  randomSeed,
+  realClock,
+} from "@sagong/base/real";
 import {
   ETCD_API_VERSION,
   loadStoreSettings,
@@ -68,6 +74,7 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
   // etcd notifies systemd when it is ready, over a type of socket that Node.js does not support.
   if (io.env["NOTIFY_SOCKET"]) logger.warn(SYSTEMD_WAITS);
   const stopPacing = controlGcPace(backgroundClock());
+  const stopStallLog = logStalls(logger);
   let fatal: unknown;
   try {
     const { signal } = io;
@@ -97,6 +104,7 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
     return EXIT_FAILURE;
   } finally {
     stopPacing();
+    stopStallLog();
     await log.close();
   }
   return fatal === undefined ? EXIT_OK : EXIT_FAILURE;

@@ -7,7 +7,7 @@ import {
   type Random,
   seededRandom,
 } from "@sagong/base";
-import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
+import { logStalls, randomSeed, realClock, streamLogger } from "@sagong/base/real";
 import { aborted } from "../aborted.js";
 import { printError } from "../display/print-error.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
@@ -47,8 +47,10 @@ export function createDaemonDependencies(logLevel: LogLevel, io: Io): DaemonDepe
  * error and returns its exit code.
  */
 export async function runDaemon(daemon: Daemon, io: Io): Promise<number> {
+  const dependencies = createDaemonDependencies(daemon.logLevel, io);
+  const stopStallLog = logStalls(dependencies.logger);
   try {
-    const running = await daemon.start(createDaemonDependencies(daemon.logLevel, io));
+    const running = await daemon.start(dependencies);
     try {
       await Promise.race([aborted(io.signal), ...(running.lost ? [running.lost] : [])]);
     } finally {
@@ -58,5 +60,7 @@ export async function runDaemon(daemon: Daemon, io: Io): Promise<number> {
   } catch (error) {
     printError(io, `sagong ${daemon.name}: ${errorText(error)}`);
     return daemon.exitCodeOf?.(error) ?? EXIT_FAILURE;
+  } finally {
+    stopStallLog();
   }
 }

@@ -27,6 +27,9 @@ import { isNew, type OpenState, openState } from "../state/open-state.js";
 import { type MemberParts, openParts } from "./open-parts.js";
 import type { MemberDependencies } from "./surroundings.js";
 
+/** etcd warns of a sync from the same duration on. */
+const SLOW_SYNC_SECONDS = 1;
+
 /**
  * Time for which a former leader forwards proposals to its successor after a transfer. Peers keep
  * sending proposals here until they hear from the new leader. A lost proposal would make its client
@@ -146,6 +149,8 @@ function openStateWithMetrics(
     onFsync: (seconds, bytes) => {
       metrics.walFsyncSeconds.observe(seconds);
       metrics.walWriteBytes.increment(bytes);
+      if (seconds >= SLOW_SYNC_SECONDS)
+        around.logger.warn("slow fdatasync", { took: `${Math.round(seconds * 1_000)}ms`, bytes });
     },
     onWritten: (seconds) => metrics.backendCommitSeconds.observe(seconds),
     authTokenTtlMs,

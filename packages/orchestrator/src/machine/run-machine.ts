@@ -5,7 +5,7 @@
  */
 import { join } from "node:path";
 import { delay, seededRandom } from "@sagong/base";
-import { randomSeed, streamLogger } from "@sagong/base/real";
+import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
 import { ApiBalancer, startServerDiscovery, readServers } from "@sagong/network/balancer";
 import { saveBackup } from "../backup/save-backup.js";
@@ -169,9 +169,11 @@ async function startMachineServices(
   // The machine may have been removed while it was off. Check for a removal before announcing this
   // machine to the others.
   if (others.length > 0) await Promise.race([tasks.checked, delay(clock, FIRST_CHECK_MS)]);
+  const stopStallLog = logStalls(logger);
   return {
     tasks,
     close: async () => {
+      stopStallLog();
       closing.abort(new Error("closed"));
       await endWatch();
       await tasks.close();

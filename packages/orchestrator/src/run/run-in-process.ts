@@ -6,7 +6,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { seededRandom } from "@sagong/base";
-import { randomSeed, streamLogger } from "@sagong/base/real";
+import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import type { NodeAgent } from "@sagong/node";
 import type { Channel } from "@sagong/rpc";
@@ -65,7 +65,12 @@ export async function runSingle(
     random: seededRandom(randomSeed()),
     logger: streamLogger({ level: "info", clock, write: (text) => log.write(text) }),
   };
-  const parts: Closable[] = [log];
+  const stopStallLog = logStalls(around.logger);
+  const closeLog = (): Promise<void> => {
+    stopStallLog();
+    return log.close();
+  };
+  const parts: Closable[] = [{ close: closeLog }];
   const { say } = progress;
   // Components stop in the reverse order of their start: node agents end their pods while the API
   // server can still store their status.
