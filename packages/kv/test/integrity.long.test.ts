@@ -2,10 +2,9 @@
  * Tests that a member with damaged data recovers it from its peers, whether the damage is on disk
  * or silent. No other member is changed.
  */
-import { randomInt } from "node:crypto";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createLogger, encodeUtf8, type LogRecord, silentLogger } from "@sagong/base";
+import { createLogger, encodeUtf8, type LogRecord, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { readRecordedIdentity } from "../src/cluster/data-dir.js";
@@ -122,11 +121,12 @@ async function addDivergentWrite({ dataDir }: StoreConfig): Promise<void> {
 
 /** Overwrites some bytes in each file of the database. */
 async function damageDatabase({ dataDir }: StoreConfig): Promise<void> {
+  const random = seededRandom(1);
   const store = join(dataDir, "member", "store");
   for (const name of await readdir(store)) {
     const bytes = await readFile(join(store, name));
     for (let i = 0; i < 20 && bytes.length > 0; i++) {
-      const at = randomInt(bytes.length);
+      const at = random.nextUint32() % bytes.length;
       bytes[at] = (bytes[at] ?? 0) ^ 0xff;
     }
     await writeFile(join(store, name), bytes);

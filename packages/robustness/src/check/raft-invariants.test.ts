@@ -15,6 +15,7 @@ class FakeMember implements RaftView {
   snapshot = { index: 0, term: 0, confState: { voters: [] } };
   committed = 0;
   applied = 0;
+  readCount = 0;
   configuration: RaftView["configuration"] = { voters: [1n, 2n, 3n] };
 
   constructor(id: number) {
@@ -28,7 +29,10 @@ class FakeMember implements RaftView {
       committed,
       applied,
       lastIndex: snapshot.index + entries.length,
-      entryAt: (index) => entries[index - snapshot.index - 1],
+      entryAt: (index) => {
+        this.readCount++;
+        return entries[index - snapshot.index - 1];
+      },
     };
   }
 
@@ -359,9 +363,8 @@ describe("RaftInvariants", () => {
       a.commit(b.log.lastIndex);
       expect(invariants.observe([a, b, c])).toBeUndefined();
     }
-    const startedMs = performance.now();
-    for (let i = 0; i < 100_000; i++) invariants.observe([a, b, c]);
-    // This takes about 20 ms. Checking the whole logs each time would take minutes.
-    expect(performance.now() - startedMs).toBeLessThan(2_000);
+    a.readCount = 0;
+    invariants.observe([a, b, c]);
+    expect(a.readCount).toBeLessThan(10);
   });
 });

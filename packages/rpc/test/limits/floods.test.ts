@@ -137,9 +137,9 @@ describe("HPACK bombs", () => {
 
   it("a 50 KB block that expands to 200 MB gets 431 without expansion (CVE-2016-6581)", () => {
     const client = new RawClient().open();
-    const before = performance.now();
+    const before = process.cpuUsage();
     client.sendRaw(concatBytes(bomb(REQUEST_BLOCK)));
-    expect(performance.now() - before).toBeLessThan(1_000);
+    expect(process.cpuUsage(before).user / 1_000).toBeLessThan(1_000);
     expect(client.fields(client.frames[0])).toEqual([":status: 431"]);
     expect(client.eventKinds).toEqual([]);
     expect(client.connection.isClosed).toBe(false);
