@@ -14,6 +14,7 @@ const alias = [
 ];
 
 const PACKAGE_TEST = "test/package/package.test.ts";
+const KEEP_LOGS = "test/support/keep-logs.ts";
 
 const besideSource = (suffix: string): string[] => [
   `packages/*/{src,test}/**/*${suffix}.ts`,
@@ -53,8 +54,6 @@ export default defineConfig({
     server: { deps: { external: [BUILT_MODULES] } },
     sequence: { sequencer: SlowestFirst },
     setupFiles: ["test/support/same-working-folder.ts"],
-    // One slow moment among thousands refuses no change; the run names the tests that needed it.
-    retry: process.env["CI"] === "true" ? 1 : 0,
     projects: [
       {
         extends: true,
@@ -90,7 +89,7 @@ export default defineConfig({
           exclude: [PACKAGE_TEST],
           ...longSettings,
           env: cheapProcesses,
-          setupFiles: ["test/console/support/fail-on-logged-errors.ts"],
+          setupFiles: [KEEP_LOGS, "test/console/support/fail-on-logged-errors.ts"],
           // Many attempts start a program.
           expect: { poll: { interval: 400, timeout: 20_000 } },
           pool: hasOwnNetworks ? ownNetworkPool : "forks",
@@ -104,6 +103,7 @@ export default defineConfig({
           // Packs, and installs from npm. Therefore it stays in the machine's network.
           name: "package",
           include: [PACKAGE_TEST],
+          setupFiles: [KEEP_LOGS],
           ...longSettings,
           testTimeout: 600_000,
           hookTimeout: 600_000,

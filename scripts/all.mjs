@@ -55,4 +55,4 @@ if (code !== 0) {
 if (flags["no-tests"]) process.exit(0);
 console.log("── tests");
 const outcomes = [await runTests(QUICK_TESTS), await runTests(LONG_TESTS)];
-process.exitCode = outcomes.includes(false) ? 1 : 0;
+process.exitCode = outcomes.every(({ hasPassed }) => hasPassed) ? 0 : 1;

@@ -5,10 +5,10 @@
  * `npm test -- packages/raft`.
  */
 import { prepare } from "./lib/prepare.mjs";
-import { LONG_TESTS, QUICK_TESTS, runTests } from "./test/run-tests.mjs";
+import { runTests, selectSuite } from "./test/run-tests.mjs";
 
 const given = process.argv.slice(2);
 const words = given.filter((word) => word !== "--long");
-const selected = { words: given.includes("--long") ? [...LONG_TESTS.words, ...words] : words };
 prepare();
-process.exitCode = (await runTests(given.length === 0 ? QUICK_TESTS : selected)) ? 0 : 1;
+const { hasPassed } = await runTests(selectSuite(words, given.includes("--long")));
+process.exitCode = hasPassed ? 0 : 1;

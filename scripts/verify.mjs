@@ -8,6 +8,7 @@ await runNamedScript("verify", {
   "simulate-rollout": "the control plane in virtual time, with each kind of workload",
   "simulate-mutants": "the simulator itself: it must find each known mistake",
   repetitions: "tests of the long suites with more versions of kubectl, rounds and seeds",
+  flakes: "chosen tests many times, under load and shuffled, with a ranking of the failures",
   chaos: "real members with network, process, clock and disk faults (Linux, root)",
   fuzz: "our parsers with generated and damaged input",
   "stress-port": "the store's port with floods, half-open connections and bad messages",

@@ -5,6 +5,7 @@
  */
 import { connectCluster, connectStore, type StoreClient } from "@sagong/orchestrator/client";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import "./support/keep-logs.js";
 import { LocalCluster } from "./support/local-cluster.js";
 import { run } from "./support/tools.js";
 import { retryUntil } from "./support/until.js";

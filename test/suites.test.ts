@@ -54,3 +54,12 @@ it("no test returns before its first check", () => {
   );
   expect(faults, "such a test counts as passed: call skip() with the reason").toEqual([]);
 });
+
+it("no test is retried, or takes its seed from the clock", () => {
+  const faults = [...testFiles, "vitest.config.ts"].flatMap((path) => {
+    const pattern = /\bretr[y]: (?:\d|process|\{ count)|Date\.now\(\) %/;
+    const [text] = pattern.exec(readFileSync(join(root, path), "utf8")) ?? [];
+    return text === undefined ? [] : `${path}: ${text}`;
+  });
+  expect(faults).toEqual([]);
+});

@@ -10,46 +10,57 @@ const ERROR_LENGTH_MAX = 300;
  * @property {string} path
  * @property {number} seconds
  * @property {number} passed
- * @property {number} failed Failed tests, imports and hooks.
  * @property {number} skipped
- * @property {readonly string[]} failures One line per failed test, import or hook.
- * @property {readonly string[]} retried One line per test that passed only at its second try.
+ * @property {readonly Failure[]} failures Failed imports, hooks and tests, and unfinished tests.
  */
-
+/** @typedef {{ readonly name: string, readonly message: string }} Failure */
 /** @typedef {import("vitest/node").Reporter} Reporter */
 
 /** @implements {Reporter} */
 export default class ResultReporter {
-  /** @param {readonly import("vitest/node").TestModule[]} modules */
-  onTestRunEnd(modules) {
-    writeFileSync(process.env["TEST_RESULTS"] ?? "", JSON.stringify(modules.map(resultOf)));
+  /**
+   * @param {readonly import("vitest/node").TestModule[]} modules
+   * @param {readonly { message: string }[]} unhandledErrors
+   */
+  onTestRunEnd(modules, unhandledErrors) {
+    const results = [
+      ...modules.map(resultOf),
+      ...unhandledErrors.map(({ message }) => failedRun("unhandled error", message)),
+    ];
+    writeFileSync(process.env["TEST_RESULTS"] ?? "", JSON.stringify(results));
   }
+}
+
+/**
+ * Returns the result of a failure that belongs to no test.
+ * @param {string} name @param {string} message @returns {FileResult}
+ */
+export function failedRun(name, message) {
+  return { path: name, seconds: 0, passed: 0, skipped: 0, failures: [toFailure(name, message)] };
 }
 
 /** @param {import("vitest/node").TestModule} module @returns {FileResult} */
 function resultOf(module) {
   const path = module.relativeModuleId;
-  const tests = [...module.children.allTests()];
-  const passed = tests.filter((test) => test.result().state === "passed");
-  const failed = tests.filter((test) => test.result().state === "failed");
-  /** @param {import("vitest/node").TestCase} test */
-  const describe = (test) =>
-    `${path} > ${test.fullName}: ${toOneLine(test.result().errors?.at(-1)?.message ?? "")}`;
+  const testsIn = (/** @type {import("vitest/node").TestState} */ state) => [
+    ...module.children.allTests(state),
+  ];
   const setupErrors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
   return {
     path,
     seconds: module.diagnostic().duration / 1000,
-    passed: passed.length,
-    failed: failed.length + setupErrors.length,
-    skipped: tests.length - passed.length - failed.length,
+    passed: testsIn("passed").length,
+    skipped: testsIn("skipped").length,
     failures: [
-      ...failed.map(describe),
-      ...setupErrors.map(({ message }) => `${path}: ${toOneLine(message)}`),
+      ...setupErrors.map(({ message }) => toFailure(path, message)),
+      ...[...testsIn("failed"), ...testsIn("pending")].map((test) =>
+        toFailure(`${path} > ${test.fullName}`, test.result().errors?.[0]?.message),
+      ),
     ],
-    retried: passed.filter((test) => test.diagnostic()?.flaky).map(describe),
   };
 }
 
-function toOneLine(/** @type {string} */ text) {
-  return text.slice(0, ERROR_LENGTH_MAX).replaceAll(/\s+/g, " ");
+/** @param {string} name @param {string} message @returns {Failure} */
+function toFailure(name, message = "did not finish") {
+  return { name, message: message.slice(0, ERROR_LENGTH_MAX).replaceAll(/\s+/g, " ") };
 }

@@ -2,18 +2,23 @@
 /** Runs tests on the built code with vitest, and prints a short report. The caller builds first. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { bundleProgram } from "../build/bundled-program.mjs";
 import { root } from "../lib/prepare.mjs";
 import { formatReport } from "./format-report.mjs";
+import { recordLoad } from "./record-load.mjs";
+import { failedRun } from "./result-reporter.mjs";
+import { shareCpuEqually } from "./share-cpu.mjs";
 import { linkStandardPrograms } from "./standard-programs.mjs";
-
-/**
- * Maximum number of failed files that CI retries. A brief slowdown cannot explain more failures
- * than this.
- */
-const RETRIED_FILES_MAX = 6;
 
 /**
  * @typedef {object} Suite
@@ -21,9 +26,16 @@ const RETRIED_FILES_MAX = 6;
  * @property {boolean} [isQuiet] whether vitest prints only failures
  * @property {boolean} [hasOnlyStandardPrograms]
  * @property {string} [title] printed before the run
- * @property {string} [notRun] printed in the report
+ * @property {string | undefined} [notRun] printed in the report
+ * @property {string} [seed] Default: `$TEST_SEED`, or 1.
  */
-/** @typedef {{ hasPassed: boolean, files: readonly import("./result-reporter.mjs").FileResult[] }} Run */
+/**
+ * @typedef {object} Run
+ * @property {boolean} hasPassed
+ * @property {readonly import("./result-reporter.mjs").FileResult[]} files
+ * @property {string} seed
+ * @property {string | undefined} logs the folder that a failed run keeps
+ */
 
 /** @type {Suite} */
 export const QUICK_TESTS = {
@@ -39,50 +51,48 @@ simulations, chaos and comparisons: npm run verify lists them`,
 /** @type {Suite} */
 export const LONG_TESTS = { words: ["--project=package", "--project=system", "--project=long"] };
 
-/** Resolves with whether all tests have passed. @param {Suite} suite */
+/** @param {readonly string[]} words vitest's arguments @param {boolean} isLong @returns {Suite} */
+export function selectSuite(words, isLong) {
+  if (isLong) return { words: [...LONG_TESTS.words, ...words] };
+  return words.length === 0 ? QUICK_TESTS : { words };
+}
+
+/** Runs each test once. @param {Suite} suite @returns {Promise<Run>} */
 export async function runTests(suite) {
   // Tests start the bundled program, as users do. Its processes start in half the time.
   await bundleProgram();
-  const startedMs = performance.now();
+  shareCpuEqually();
   if (suite.title !== undefined) console.log(suite.title);
-  const first = await runVitest(suite);
-  const { hasPassed, files } = process.env["CI"] === "true" ? await retry(suite, first) : first;
+  const { seed = process.env["TEST_SEED"] ?? "1", notRun } = suite;
+  const folder = mkdtempSync(`${tmpdir()}/sagong-test-`);
+  chmodSync(folder, 0o755); // Pods of root run as another user, who must find the programs.
+  mkdirSync(`${folder}/logs`, 0o700);
+  const startedMs = performance.now();
+  const stopRecording = recordLoad(`${folder}/logs/load.log`);
+  const { code, files } = await runVitest({ ...suite, seed }, folder).finally(stopRecording);
   const seconds = (performance.now() - startedMs) / 1000;
-  console.log(formatReport(files, { seconds, notRun: suite.notRun }));
-  return hasPassed;
+  const hasPassed = code === 0 && files.every(({ failures }) => failures.length === 0);
+  const logs = hasPassed ? undefined : `${folder}/logs`;
+  const report = formatReport(files, { seconds, notRun, seed, logs });
+  console.log(report);
+  if (hasPassed) rmSync(folder, { recursive: true, force: true });
+  else writeFileSync(`${logs}/report.txt`, `${report}\n`);
+  return { hasPassed, files, seed, logs };
 }
 
 /**
- * Runs the failed files once more. A brief slowdown can fail a file's setup, not only a single
- * test.
  * @param {Suite} suite
- * @param {Run} first
- * @returns {Promise<Run>}
+ * @param {string} folder
+ * @returns {Promise<{ code: number | null, files: Run["files"] }>}
  */
-async function retry(suite, first) {
-  const failed = first.files.filter(({ failures }) => failures.length > 0);
-  if (failed.length === 0 || failed.length > RETRIED_FILES_MAX) return first;
-  const paths = failed.map(({ path }) => path);
-  console.log(`\nTried again, whole: ${paths.join(", ")}`);
-  const projects = suite.words.filter((word) => word.startsWith("--project="));
-  const second = await runVitest({ ...suite, words: [...projects, ...paths] });
-  const again = second.files.map((file) => {
-    const before = failed.find(({ path }) => path === file.path)?.failures ?? [];
-    return file.failures.length > 0 ? file : { ...file, retried: before };
-  });
-  const others = first.files.filter((file) => !failed.includes(file));
-  return { hasPassed: second.hasPassed, files: [...others, ...again] };
-}
-
-/** @param {Suite} suite @returns {Promise<Run>} */
-async function runVitest({ words, isQuiet = false, hasOnlyStandardPrograms = false }) {
-  const folder = mkdtempSync(`${tmpdir()}/sagong-test-`);
-  chmodSync(folder, 0o755); // Pods of root run as another user, who must find the programs.
+async function runVitest({ words, seed, isQuiet, hasOnlyStandardPrograms }, folder) {
   const results = `${folder}/results.json`;
   const env = {
     ...process.env,
     TEST_BUILT_CODE: "true",
+    TEST_LOGS: `${folder}/logs`,
     TEST_RESULTS: results,
+    TEST_SEED: seed,
     ...(hasOnlyStandardPrograms ? { PATH: linkStandardPrograms(`${folder}/bin`) } : {}),
   };
   const args = [
@@ -92,14 +102,8 @@ async function runVitest({ words, isQuiet = false, hasOnlyStandardPrograms = fal
     `--reporter=${root}scripts/test/result-reporter.mjs`,
     ...words,
   ];
-  try {
-    const child = spawn(process.execPath, args, { cwd: root, env, stdio: "inherit" });
-    const [code] = await once(child, "exit");
-    if (existsSync(results))
-      return { hasPassed: code === 0, files: JSON.parse(readFileSync(results, "utf8")) };
-    console.error("The test runner left no results");
-    return { hasPassed: false, files: [] };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  const child = spawn(process.execPath, args, { cwd: root, env, stdio: "inherit" });
+  const [code, signal] = await once(child, "exit");
+  if (existsSync(results)) return { code, files: JSON.parse(readFileSync(results, "utf8")) };
+  return { code, files: [failedRun("vitest", `ended with ${signal ?? code} and left no results`)] };
 }

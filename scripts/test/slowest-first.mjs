@@ -1,5 +1,6 @@
 // @ts-check
 /** Starts the slowest test files first, so that all workers end at about the same time. */
+import { createHash } from "node:crypto";
 import { relative } from "node:path";
 import { BaseSequencer } from "vitest/node";
 
@@ -49,6 +50,9 @@ const SLOWEST = [
 /** A worker is replaced when the project changes, so each project's files stay together. */
 const PROJECTS = ["unit", "package", "system", "long"];
 
+/** `npm run verify -- flakes --shuffle` asks for a random order in each project. */
+const shuffleSeed = process.env["TEST_SHUFFLE"] === "true" ? process.env["TEST_SEED"] : undefined;
+
 export class SlowestFirst extends BaseSequencer {
   /**
    * @override
@@ -58,7 +62,10 @@ export class SlowestFirst extends BaseSequencer {
     const projectOf = (/** @type {typeof files[number]} */ file) =>
       PROJECTS.indexOf(file.project.name);
     const rankOf = (/** @type {typeof files[number]} */ file) => {
-      const rank = SLOWEST.indexOf(relative(this.ctx.config.root, file.moduleId));
+      const path = relative(this.ctx.config.root, file.moduleId);
+      if (shuffleSeed !== undefined)
+        return createHash("sha256").update(`${shuffleSeed} ${path}`).digest().readUInt32BE();
+      const rank = SLOWEST.indexOf(path);
       return rank === -1 ? SLOWEST.length : rank;
     };
     return (await super.sort(files)).toSorted(

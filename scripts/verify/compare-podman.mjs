@@ -17,4 +17,4 @@ prepare();
 process.env["COMPOSE_ENGINE"] = "podman";
 const filter = projects.length > 0 ? [`--testNamePattern=${projects.join("|")}`] : [];
 const words = ["--project=system", "test/compose/compose.test.ts", ...filter];
-process.exitCode = (await runTests({ words })) ? 0 : 1;
+process.exitCode = (await runTests({ words })).hasPassed ? 0 : 1;

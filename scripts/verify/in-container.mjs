@@ -13,4 +13,4 @@ readCommandLine(HELP, {});
 prepare();
 process.env["IN_CONTAINER"] = "true";
 const words = ["--project=system", "test/machines/in-container.test.ts"];
-process.exitCode = (await runTests({ words })) ? 0 : 1;
+process.exitCode = (await runTests({ words })).hasPassed ? 0 : 1;

@@ -25,4 +25,4 @@ readCommandLine(HELP, {});
 prepare();
 process.env["TEST_REPEATS_ALL"] = "true";
 process.env["REBUILD_SEEDS"] ??= "1-8";
-process.exitCode = (await runTests({ words: [...LONG_TESTS.words, ...FILES] })) ? 0 : 1;
+process.exitCode = (await runTests({ words: [...LONG_TESTS.words, ...FILES] })).hasPassed ? 0 : 1;

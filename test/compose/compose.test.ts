@@ -23,8 +23,7 @@ const STEP_FUNCTIONS = readFileSync(join(SUITE_FOLDER, "steps.sh"), "utf8");
 /** Kubernetes terms that a Compose user should not have to read. */
 const FOREIGN_WORDS = /replica ?set|\b(?:deployment|statefulset|job)\//i;
 
-// A second attempt would find the containers and files of the first.
-const options = { timeout: LIMIT_MS + 20_000, retry: 0 };
+const options = { timeout: LIMIT_MS + 20_000 };
 
 describe.skipIf(!canRun).each(["as root", "without root"])(`${engineName} %s`, (user) => {
   let computer: TestComputer;

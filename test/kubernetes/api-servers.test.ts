@@ -3,7 +3,7 @@
  * server take effect at the other servers. When one server is killed, clients of the other servers
  * do not notice.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,6 +15,7 @@ import { findTool } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { type SecuredEtcd, startSecuredEtcd } from "./support/secured-etcd.js";
 import { SAGONG } from "../support/sagong-program.js";
+import { spawnDaemon } from "../support/spawn-daemon.js";
 
 const LIMIT_MS = 60_000;
 const hasTools = (["etcd", "etcdctl", "openssl"] as const).every((name) => findTool(name));
@@ -46,7 +47,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
         `--kubeconfig=${kubeconfig}`,
       ];
       const start = (): ChildProcess =>
-        spawn(process.execPath, [SAGONG, "apiserver", ...flags], { stdio: "ignore" });
+        spawnDaemon(process.execPath, [SAGONG, "apiserver", ...flags]);
       const process_ = start();
       await retryUntil("its kubeconfig is there", LIMIT_MS, async () => readFileSync(kubeconfig));
       const server = { start, process: process_, client: connectCluster({ kubeconfig }) };

@@ -2,7 +2,7 @@
  * Follows docs/operate/monitoring.md as a user would, with a real Prometheus. Tests the page's
  * commands and scrape configuration, the alerts, and the series that public dashboards select.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname } from "node:path";
@@ -14,6 +14,7 @@ import { LocalCluster } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool, run } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
+import { spawnDaemon } from "../support/spawn-daemon.js";
 
 const PORT_OFFSET = 4_000;
 /** The port offset that the page's command uses. */
@@ -36,7 +37,7 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
     const [port] = await freePorts(1);
     url = `http://127.0.0.1:${port}`;
     const args = ["--config.file=prometheus.yml", `--web.listen-address=127.0.0.1:${port}`];
-    server = spawn(prometheus ?? "", args, { cwd: folder, stdio: "ignore" });
+    server = spawnDaemon(prometheus ?? "", args, { cwd: folder });
   });
   afterAll(async () => {
     if (server?.kill()) await once(server, "exit");

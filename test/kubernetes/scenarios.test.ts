@@ -4,7 +4,6 @@
  */
 import {
   copyFileSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -88,15 +87,11 @@ describe.skipIf(found.length === 0)("scenarios", () => {
     });
   });
 
-  /**
-   * Opens a shell with its own namespace and folder, which are new for each retry. `kubectl` is the
-   * program at `path`.
-   */
+  /** Opens a shell with its own namespace and folder. `kubectl` is the program at `path`. */
   async function openShell(
-    name: string,
+    namespace: string,
     path: string,
   ): Promise<(command: string) => Promise<{ readonly code: number; readonly stdout: string }>> {
-    const namespace = existsSync(join(root, name)) ? `${name}-again` : name;
     const home = join(root, namespace);
     mkdirSync(home);
     symlinkSync(path, join(home, "kubectl"));

@@ -1,5 +1,4 @@
 /** Builds images from a Dockerfile with `sagong image build`, and runs them in a test cluster. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,6 +10,7 @@ import { hasMachines, Machine } from "../support/machines.js";
 import { findTool, run } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
+import { spawnDaemon } from "../support/spawn-daemon.js";
 
 const DOCKERFILE = `FROM scratch
 COPY root /
@@ -60,7 +60,7 @@ it.skipIf(!canRun || !hasMachines())("buildah resolves FROM golang to docker.io"
   const mirror = "127.0.0.1:5000";
   const [enter = "", ...words] = machine.prefix;
   const serve = `exec ${sagong} registry --listen ${mirror} --data-dir ${dir}/mirror`;
-  const registry = spawn(enter, [...words, "sh", "-c", serve], { stdio: "ignore" });
+  const registry = spawnDaemon(enter, [...words, "sh", "-c", serve]);
   const ended = once(registry, "exit");
   onTestFinished(async () => {
     registry.kill();

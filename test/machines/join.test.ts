@@ -3,7 +3,7 @@
  * network namespaces. The tests cover who may join, how a pod on the new node is reached, and the
  * node's state after it stops, returns and is deleted.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,6 +12,7 @@ import { hasMachines, type Lan, type Machine, openLan } from "../support/machine
 import { findTool, type Outcome } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
+import { spawnDaemon } from "../support/spawn-daemon.js";
 
 const kubectlPath = findTool("kubectl");
 const WAIT_MS = 60_000;
@@ -31,7 +32,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
 
   function start(machine: Machine, line: string): ChildProcess {
     const [program, ...words] = [...machine.prefix, "sh", "-c", `exec ${sagong} ${line}`];
-    const child = spawn(program, words, { stdio: ["ignore", "ignore", "inherit"] });
+    const child = spawnDaemon(program, words);
     daemons.push(child);
     return child;
   }

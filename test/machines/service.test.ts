@@ -2,7 +2,6 @@
  * A machine as a systemd service, from `sagong init --service` to `sagong uninstall`. No systemd runs
  * here: the test starts the command of the unit itself. The machine is a network and mount namespace.
  */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,6 +10,7 @@ import { hasMachines, type Lan, type Machine, openLan } from "../support/machine
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
+import { spawnDaemon } from "../support/spawn-daemon.js";
 
 const SAGONG = `${process.execPath} ${repositoryRoot()}/packages/cli/bin/sagong.mjs`;
 const kubectl = findTool("kubectl");
@@ -53,7 +53,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong init --service"
       // Without special characters, systemd and the shell read the line alike.
       const command = /^ExecStart=(.*)$/m.exec(unit)?.[1] ?? "";
       const [program, ...args] = [...machine.prefix, "sh", "-c", `exec ${command}`];
-      const service = spawn(program, args, { stdio: "ignore" });
+      const service = spawnDaemon(program, args);
       const config = `${kubectl} --kubeconfig=${dataDir}/kubeconfig`;
       await retryUntil("a pod runs", WAIT_MS, async () => {
         await machine.runOrThrow(

@@ -3,7 +3,7 @@
  * with a volume claim, and a job that uses too much memory. The machine is a network namespace, and
  * each pod has its own address.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,6 +20,7 @@ import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
+import { spawnDaemon } from "../support/spawn-daemon.js";
 
 const MANIFEST = join(repositoryRoot(), "test/machines/support/shop.yaml");
 const WAIT_MS = 120_000;
@@ -39,7 +40,7 @@ describe.skipIf(!canRun)("a shop built from Debian's programs", { timeout: TEST_
 
   function start(...args: readonly string[]): void {
     const [program = "", ...words] = [...machine.prefix, process.execPath, SAGONG, ...args];
-    daemons.push(spawn(program, words, { stdio: ["ignore", "ignore", "inherit"] }));
+    daemons.push(spawnDaemon(program, words));
   }
 
   const sagong = (words: string): Promise<string> =>

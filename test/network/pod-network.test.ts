@@ -14,6 +14,7 @@ import { hasMachines, type Lan, type Machine, openLan } from "../support/machine
 import { findTool, type Outcome } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
+import { spawnDaemon } from "../support/spawn-daemon.js";
 
 const kubectlPath = findTool("kubectl");
 const WAIT_MS = 60_000;
@@ -43,7 +44,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
 
   function start(machine: Machine, ...args: readonly string[]): ChildProcess {
     const [program = "", ...words] = [...machine.prefix, process.execPath, SAGONG, ...args];
-    const child = spawn(program, words, { stdio: ["ignore", "inherit", "inherit"] });
+    const child = spawnDaemon(program, words);
     daemons.push(child);
     return child;
   }

@@ -4,7 +4,7 @@
  * machine is a network namespace. The table shows the expected pods over both IP families, for
  * every service proxy. Afterwards the first machine must be in its initial state.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,6 +16,7 @@ import { hasMachines, type Lan, type Machine, openLan } from "../support/machine
 import { findTool } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
+import { spawnDaemon } from "../support/spawn-daemon.js";
 
 const CLIENT = fileURLToPath(new URL("support/traffic-client.mjs", import.meta.url));
 const kubectlPath = findTool("kubectl");
@@ -100,7 +101,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
 
   function start(machine: Machine, ...args: readonly string[]): void {
     const [program = "", ...words] = [...machine.prefix, process.execPath, SAGONG, ...args];
-    daemons.push(spawn(program, words, { stdio: ["ignore", "ignore", "inherit"] }));
+    daemons.push(spawnDaemon(program, words));
   }
 
   async function stopAll(): Promise<void> {

@@ -12,6 +12,7 @@ import type { ChaosSummary } from "./chaos/report.js";
 import { isChaosPossible } from "./chaos/requirements.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { type Outcome, run } from "../support/tools.js";
+import { TEST_SEED } from "../support/test-seed.js";
 
 /** Faults during which the other members must acknowledge writes. */
 const PROGRESS_FAULTS = [
@@ -35,8 +36,6 @@ const FAULTS = [
 /** Timeout for a run that hangs. An idle machine needs a minute. */
 const LIMIT_MS = 600_000;
 
-const seed = Number(process.env["SAGONG_CHAOS_SEED"] ?? Date.now() % 1_000_000);
-
 describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_MS }, () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-chaos-test-"));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -46,7 +45,7 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
     faults: readonly string[],
   ): Promise<Outcome & { readonly summary: ChaosSummary }> {
     const json = join(folder, `${faults.length}.json`);
-    const flags = { rounds: 1, faults: faults.join(), json, seed };
+    const flags = { rounds: 1, faults: faults.join(), json, seed: TEST_SEED };
     const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
     const program = join(repositoryRoot(), "scripts/verify/chaos.mjs");
     const outcome = await run(process.execPath, [program, "--no-build", "--untimed", ...words], {

@@ -39,6 +39,7 @@ import { EventCollector, type KvEvent } from "./support/event-collector.js";
 import { REPEATS_ALL } from "../support/repetitions.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { retryUntil } from "../support/until.js";
+import { TEST_SEED } from "../support/test-seed.js";
 
 const KILLS = REPEATS_ALL ? 10 : 4;
 const CLIENTS = 12;
@@ -52,8 +53,6 @@ const NEXT_WRITE_LIMIT_MS = 10_000;
 const WAIT_LIMIT_MS = 20_000;
 /** Small values, so that returning members sometimes need a snapshot and not only the log. */
 const FLAGS = { "snapshot-count": 200, "snapshot-catchup-entries": 50, "log-level": "info" };
-
-const seed = Number(process.env["SAGONG_CHAOS_SEED"] ?? Date.now() % 1_000_000);
 
 describe("a store whose leader is killed repeatedly", () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-chaos-"));
@@ -76,7 +75,7 @@ describe("a store whose leader is killed repeatedly", () => {
   });
 
   it("returns no incorrect response, and recovers within seconds", async () => {
-    console.log(`chaos: seed ${seed} (SAGONG_CHAOS_SEED)`);
+    console.log(`chaos: seed ${TEST_SEED}`);
     const traffic = createTraffic(members);
     const watches = stores.map((store) => new EventCollector(store));
     traffic.start();
@@ -142,7 +141,7 @@ function snapshotsInstalledBy({ output }: StoreProcess): number {
 function createTraffic(members: readonly StoreProcess[]): Traffic {
   const surroundings = {
     clock: realClock(),
-    chance: (name: string) => seededRandom(seed + crc32c(encodeUtf8(name))),
+    chance: (name: string) => seededRandom(TEST_SEED + crc32c(encodeUtf8(name))),
     members: members.map(({ endpoint }) => endpoint),
     connect: (_client: string, endpoint: string) => connect({ endpoint }),
   };

@@ -2,13 +2,14 @@
  * A single member of the original etcd with its own ports and folder, as the reference for
  * comparisons.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { retryUntil } from "./until.js";
+import { spawnDaemon } from "./spawn-daemon.js";
 
 /** Much longer than necessary, for busy machines. */
 const READY_LIMIT_MS = 60_000;
@@ -54,7 +55,7 @@ export class EtcdProcess {
 
   async #spawn(): Promise<void> {
     const [program = "", ...args] = this.#command;
-    this.#child = spawn(program, args, { stdio: "ignore", env: { ...process.env, ...this.env } });
+    this.#child = spawnDaemon(program, args, { env: { ...process.env, ...this.env } });
     await retryUntil("etcd answers", READY_LIMIT_MS, async () => {
       const response = await fetch(`http://${this.endpoint}/health`);
       if (!response.ok) throw new Error(await response.text());

@@ -1,9 +1,9 @@
 /** Pebble, the test server of Let's Encrypt, and the site's DNS server. Both run on the laptop. */
-import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import type { Machine } from "../../support/machines.js";
 import { retryUntil } from "../../support/until.js";
 import { LAPTOP_ADDRESS } from "../support/test-server.js";
+import { spawnDaemon } from "../../support/spawn-daemon.js";
 
 export interface Authority {
   readonly acmeFlags: readonly string[];
@@ -39,7 +39,7 @@ export async function startAuthority(
     `pebble-challtestsrv -dns01=${LAPTOP_ADDRESS}:53 -management=127.0.0.1:8055 -defaultIPv4= -defaultIPv6= -http01= -https01= -tlsalpn01=`,
   ].map((line) => {
     const [program = "", ...words] = [...laptop.prefix, ...line.split(" ")];
-    return spawn(program, words, { stdio: "ignore" });
+    return spawnDaemon(program, words);
   });
   const close = (): void => children.forEach((child) => child.kill());
   const ask = (words: string): Promise<string> =>

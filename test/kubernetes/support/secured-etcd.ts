@@ -1,10 +1,11 @@
 /** The original etcd with TLS and users. The common name of a certificate identifies the user. */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { freePorts } from "@sagong/base/testing";
 import { writeSelfSignedCertificate } from "../../support/self-signed.js";
 import { findTool, run } from "../../support/tools.js";
 import { retryUntil } from "../../support/until.js";
+import { spawnDaemon } from "../../support/spawn-daemon.js";
 
 const LIMIT_MS = 60_000;
 
@@ -30,22 +31,18 @@ export async function startSecuredEtcd(
   const kube = await certificate("kube");
   const authorities = `${dir}/authorities.crt`;
   writeFileSync(authorities, [own, root, kube].map(({ cert }) => readFileSync(cert)).join(""));
-  const process = spawn(
-    findTool("etcd") ?? "etcd",
-    [
-      `--data-dir=${dir}/etcd`,
-      `--listen-client-urls=${endpoint}`,
-      `--advertise-client-urls=${endpoint}`,
-      `--listen-peer-urls=${peer}`,
-      `--initial-advertise-peer-urls=${peer}`,
-      `--initial-cluster=default=${peer}`,
-      "--client-cert-auth",
-      `--trusted-ca-file=${authorities}`,
-      `--cert-file=${own.cert}`,
-      `--key-file=${own.key}`,
-    ],
-    { stdio: "ignore" },
-  );
+  const process = spawnDaemon(findTool("etcd") ?? "etcd", [
+    `--data-dir=${dir}/etcd`,
+    `--listen-client-urls=${endpoint}`,
+    `--advertise-client-urls=${endpoint}`,
+    `--listen-peer-urls=${peer}`,
+    `--initial-advertise-peer-urls=${peer}`,
+    `--initial-cluster=default=${peer}`,
+    "--client-cert-auth",
+    `--trusted-ca-file=${authorities}`,
+    `--cert-file=${own.cert}`,
+    `--key-file=${own.key}`,
+  ]);
   const asRoot = [`--endpoints=${endpoint}`, `--cacert=${authorities}`];
   const ctl = async (line: string): Promise<void> => {
     const args = [...asRoot, `--cert=${root.cert}`, `--key=${root.key}`, ...line.split(" ")];

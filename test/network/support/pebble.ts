@@ -3,7 +3,7 @@
  * 127.0.0.1. A proxy in front of it lets a test count, hold and answer requests. The proxy also
  * makes challenges behave as they do at Let's Encrypt.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -13,6 +13,7 @@ import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { vi } from "vitest";
 import { BoulderChallenges } from "./boulder-challenges.js";
+import { spawnDaemon } from "../../support/spawn-daemon.js";
 
 export interface Pebble {
   /** The keys `server` and `ca` for configmap/acme. */
@@ -98,7 +99,7 @@ export async function startPebble(httpPort: number): Promise<Pebble> {
 /** Pebble refuses a fifth of all nonces here, and reuses half of the valid authorizations. */
 function start(program: string, args: readonly string[]): ChildProcess {
   const env = { PATH: process.env["PATH"], PEBBLE_VA_NOSLEEP: "1", PEBBLE_WFE_NONCEREJECT: "20" };
-  return spawn(program, args, { env, stdio: "ignore" });
+  return spawnDaemon(program, args, { env });
 }
 
 async function forward(

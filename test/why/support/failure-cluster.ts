@@ -2,7 +2,7 @@
  * A cluster with real containers, pod networks and two registries. node-1 takes all pods. node-2
  * and node-3 have taints.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request as forward, type Server } from "node:http";
@@ -16,6 +16,7 @@ import { retryUntil } from "../../support/until.js";
 import { pushImages } from "./images.js";
 import { PRIVATE_REGISTRY, REGISTRY, REGISTRY_LOGIN } from "./manifests.js";
 import { Site } from "./site.js";
+import { spawnDaemon } from "../../support/spawn-daemon.js";
 
 const WAIT_MS = 120_000;
 /** Without a default route, pods in the machine's network need this route to reach services. */
@@ -40,7 +41,7 @@ export class FailureCluster {
 
   async start(): Promise<void> {
     const words = ["registry", `--data-dir=${this.#folder}/registry`, "--log-level=error"];
-    this.#registry = spawn(process.execPath, [SAGONG, ...words], { stdio: "inherit" });
+    this.#registry = spawnDaemon(process.execPath, [SAGONG, ...words]);
     this.#privateRegistry.listen(portOf(PRIVATE_REGISTRY), "127.0.0.1");
     await Promise.all([this.#cluster.start(), pushImages(this.#folder)]);
     await run("ip", ["route", "replace", ...SERVICE_ROUTE]);
