@@ -46,6 +46,8 @@ export interface InputsRecord {
 }
 
 const ANNOTATION = "sagong.dev/build-inputs";
+/** Images without this version may contain credentials, so they never count as current. */
+const INPUTS_VERSION = "2";
 /** FAT has the coarsest file timestamps, in steps of two seconds. */
 const TIME_STEP_MS = 2_000;
 
@@ -56,7 +58,7 @@ export async function readInputs(
 ): Promise<BuildInputs | undefined> {
   if (!bases.isComplete && !isRemoteContext(build.context)) return undefined;
   const startMs = clock.wallMs();
-  const texts = [settingsText(build), dockerfile];
+  const texts = [INPUTS_VERSION, settingsText(build), dockerfile];
   let files: readonly ContextFile[] = [];
   for (const [at, context] of [build.context, ...Object.values(build.contexts)].entries()) {
     const git = parseGitContext(context);
