@@ -45,6 +45,12 @@ describe("renewKubeconfig()", () => {
     expect(said).toEqual([]);
   });
 
+  it("sets the namespace that the caller names", () => {
+    renew(1);
+    renewKubeconfig(path, { ...fileOf(1), namespace: "shop" }, { say: () => {} });
+    expect(load().namespace).toBe("shop");
+  });
+
   it("keeps the user's own contexts, users and current context unchanged", () => {
     const own = `apiVersion: v1
 clusters:

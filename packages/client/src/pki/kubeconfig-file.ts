@@ -78,11 +78,11 @@ function updateKubeconfigText(text: string, file: KubeconfigFile): string {
   );
   getOrAddEntry(document, "users", users.name).set("user", document.createNode(users.user));
   const context = getOrAddEntry(document, "contexts", contexts.name);
-  const { cluster, user } = contexts.context;
   const settings = context.get("context");
   if (isMap(settings)) {
-    settings.set("cluster", cluster); // Keeps the namespace that the user has set.
-    settings.set("user", user);
+    // Keeps the namespace that the user has set, unless the caller names one.
+    for (const [field, value] of Object.entries(contexts.context))
+      if (value !== undefined) settings.set(field, value);
   } else {
     context.set("context", document.createNode(contexts.context));
   }

@@ -105,9 +105,10 @@ async function openServers(
     const { ssh, access, nodes } = cluster;
     await pool.close(ssh);
     if (mayInstall) await prepareFailover(cluster, io);
-    for (const warning of listWarnings(cluster, list)) io.err(`Warning: ${warning}\n`);
+    const say = (warning: string): void => io.err(`Warning: ${warning}\n`);
+    for (const warning of listWarnings(cluster, list)) say(warning);
     const namespace = flags.namespace ?? choice.namespace ?? access.namespace;
-    const path = await rememberCluster(cluster, list, { folder, namespace });
+    const path = await rememberCluster(cluster, list, { folder, namespace, say });
     const signal = AbortSignal.any([io.signal, ssh.lost]);
     const target = await connect({ ...access, path }, choice, io, signal);
     return {

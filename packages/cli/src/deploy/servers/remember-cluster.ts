@@ -1,16 +1,22 @@
 /** Saves the access to a project's cluster, and says what its owner should know about the servers. */
 import { join } from "node:path";
 import { hostAndPort, SAGONG_VERSION } from "@sagong/base";
-import { writeKubeconfig } from "@sagong/client/pki";
+import { renewKubeconfig } from "@sagong/client/pki";
 import { compareVersions, removalCommand } from "./plan-servers.js";
 import { API_PORT, API_SERVER_NAME, type ReachedCluster } from "./reach-cluster.js";
 import { makeDeployFolder, type ServerList, writeServerList } from "./server-list.js";
+
+interface RememberOptions {
+  readonly folder: string;
+  readonly namespace: string;
+  readonly say: (sentence: string) => void;
+}
 
 /** Resolves with the path of the kubeconfig. Each call renews its certificate. */
 export async function rememberCluster(
   { destination, nodes, caHash, access, address, ssh }: ReachedCluster,
   list: ServerList,
-  { folder, namespace }: { readonly folder: string; readonly namespace: string },
+  { folder, namespace, say }: RememberOptions,
 ): Promise<string> {
   const servers = list.servers
     .filter(({ name }) => name === undefined || nodes.some((node) => node.name === name))
@@ -22,14 +28,15 @@ export async function rememberCluster(
   // The address in the cluster may belong to a network that this computer does not reach.
   const host = (await ssh.resolveHost()) ?? address;
   const { caData: ca = "", certData: cert = "", keyData: key = "" } = access;
-  writeKubeconfig(path, {
+  const file = {
     server: `https://${hostAndPort(host, API_PORT)}`,
     tlsServerName: API_SERVER_NAME,
     ca,
     user: "kubernetes-admin",
     pair: { cert, key },
     namespace,
-  });
+  };
+  renewKubeconfig(path, file, { say });
   return path;
 }
 
