@@ -63,17 +63,15 @@ export class ControlPlane {
     return `${this.#dir}/${name}`;
   }
 
-  /**
-   * Resolves with the command's output once it is ready. If a busy machine does not answer in time,
-   * the command exits with a message. Running the command again continues the work.
-   */
+  /** Resolves with the command's output once it is ready. */
   async start(name: string, line: string): Promise<string> {
-    let one = this.#spawn(name, line);
-    await retryUntil(`${name} is ready`, WAIT_MS, async () => {
-      if (one.output.includes("Ctrl-C stops")) return;
-      if (one.child.exitCode !== null) one = this.#spawn(name, line);
+    const one = this.#spawn(name, line);
+    const isReady = await retryUntil(`${name} is ready or ends`, WAIT_MS, async () => {
+      if (one.output.includes("Ctrl-C stops")) return true;
+      if (one.child.exitCode !== null) return false;
       throw new Error(one.output);
     });
+    if (!isReady) throw new Error(`${name} has ended:\n${one.output}`);
     return one.output;
   }
 
