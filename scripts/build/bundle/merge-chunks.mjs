@@ -17,6 +17,11 @@ const FILE_COST = 20_000;
 const PROCESS =
   /\/commands\/(?:start|store|apiserver|controller-manager|scheduler|dns|ingress|proxy|node)\.ts$/;
 const PROCESS_WEIGHT = 10;
+/** Scripts call this command in loops, so it counts as much as a process. */
+const KV = /\/kv-command\.ts$/;
+/** Every command loads this entry first, so its unused code costs most. */
+const MAIN = /\/cli\/src\/main\.ts$/;
+const MAIN_WEIGHT = 100;
 /** A merge never gives an entry a part of this length that it does not use, whatever other entries gain. */
 const UNUSED_LENGTH_MAX = 120_000;
 
@@ -227,8 +232,14 @@ function partsOf(chunks) {
   for (const part of parts.values()) {
     const [chunk] = part.chunks;
     if (!chunk || !isEntry(chunk)) continue;
-    const weight = PROCESS.test(chunk.facadeModuleId ?? "") ? PROCESS_WEIGHT : 1;
+    const weight = weightOf(chunk.facadeModuleId ?? "");
     for (const { users } of withImports(part)) users.set(chunk, weight);
   }
   return [...parts.values()];
+}
+
+/** @param {string} entry @returns {number} */
+function weightOf(entry) {
+  if (MAIN.test(entry)) return MAIN_WEIGHT;
+  return PROCESS.test(entry) || KV.test(entry) ? PROCESS_WEIGHT : 1;
 }
