@@ -121,7 +121,7 @@ it
   // Ages, and the times and folders of diff, differ between any two runs.
   const steady = (outcome: object): string =>
     JSON.stringify(outcome).replaceAll(
-      /\b(?:\d+[sm])+ +|sagong-diff-\w+|\d\d:\d\d:\d\d\.\d+/g,
+      /\b(?:\d+[sm])+\b *|sagong-diff-\w+|\d\d:\d\d:\d\d\.\d+/g,
       "_",
     );
   const released = await versionAt(RELEASE ?? "").type(line.split(" "), env);

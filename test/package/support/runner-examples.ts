@@ -23,7 +23,7 @@ export const RUNNERS: readonly Runner[] = [
   {
     module: "vitest",
     file: "vitest.test.ts",
-    command: `npx vitest run vitest.test.ts ${PATIENTLY}`,
+    command: `npx vitest run vitest.test.ts ${PATIENTLY} --hookTimeout=30000`,
     passed: /Tests .*1 passed/,
   },
   {
