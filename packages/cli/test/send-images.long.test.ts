@@ -17,6 +17,7 @@ import type { KeyPair } from "@sagong/client/pki";
 import { findKubeconfig, type Kubeconfig, RestConnection } from "@sagong/client/rest";
 import { type NodeAgent, startNodeAgent } from "@sagong/node";
 import { buildImage, hostPlatform, ImageStore, type Platform } from "@sagong/node/images";
+import { isReady } from "@sagong/api/types";
 import { openNodeRuntime } from "@sagong/node/runtime";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
@@ -56,7 +57,10 @@ describe.skipIf(missing !== undefined)(title, { timeout: 60_000 }, () => {
       { ...around, client: cluster.client, runtime },
     );
     agents.set(nodeName, agent);
-    await vi.waitFor(() => cluster.client.get(NODES, { name: nodeName }), WAIT);
+    // The agent creates its node first, and reports the status afterwards.
+    await vi.waitFor(async () => {
+      expect(isReady(await cluster.client.get(NODES, { name: nodeName }))).toBe(true);
+    }, WAIT);
   }
 
   async function removeNode(name: string): Promise<void> {
