@@ -1,5 +1,6 @@
 import { defineConfig } from "vitest/config";
 import { BUILT_MODULES, builtCodePlugin } from "./scripts/test/built-code.mjs";
+import { JOURNEYS } from "./scripts/test/journeys.mjs";
 import { canIsolateWorkers, ownNetworkPool } from "./scripts/test/own-network-pool.mjs";
 import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 
@@ -42,7 +43,17 @@ const unitSettings = {
 
 const hasOwnNetworks = canIsolateWorkers();
 /** The long suites share their workers. In one network, system tests would take each other's ports. */
-const longSettings = { sequence: { groupOrder: 1 }, maxWorkers: hasOwnNetworks ? 5 : 1 };
+const longSettings = { sequence: { groupOrder: 1 }, maxWorkers: hasOwnNetworks ? 4 : 1 };
+
+const systemSettings = {
+  env: cheapProcesses,
+  setupFiles: [KEEP_LOGS, "test/console/support/fail-on-logged-errors.ts"],
+  // Many attempts start a program.
+  expect: { poll: { interval: 400, timeout: 20_000 } },
+  pool: hasOwnNetworks ? ownNetworkPool : "forks",
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
+};
 
 export default defineConfig({
   plugins: isBuilt ? [builtCodePlugin()] : [],
@@ -86,15 +97,20 @@ export default defineConfig({
           // Real processes, sockets and clients.
           name: "system",
           include: ["test/*/**/*.test.ts"],
-          exclude: [PACKAGE_TEST],
+          exclude: [PACKAGE_TEST, ...JOURNEYS],
           ...longSettings,
-          env: cheapProcesses,
-          setupFiles: [KEEP_LOGS, "test/console/support/fail-on-logged-errors.ts"],
-          // Many attempts start a program.
-          expect: { poll: { interval: 400, timeout: 20_000 } },
-          pool: hasOwnNetworks ? ownNetworkPool : "forks",
-          testTimeout: 300_000,
-          hookTimeout: 300_000,
+          ...systemSettings,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "journeys",
+          include: JOURNEYS,
+          ...systemSettings,
+          sequence: { groupOrder: 2 },
+          // Each of these files needs about one processor.
+          maxWorkers: hasOwnNetworks ? 2 : 1,
         },
       },
       {

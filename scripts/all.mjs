@@ -15,7 +15,7 @@ import { LONG_TESTS, QUICK_TESTS, runTests } from "./test/run-tests.mjs";
 
 const HELP = `npm run all -- [flags]
 
-  Runs every check: build, types, lint, format, generated code and all tests.
+  Runs the checks of CI: build, types, lint, format, generated code, npm test and the long suites.
 
   --tools     also install the programs that the long suites use (Debian, root)
   --no-tests  end before the tests`;

@@ -1,7 +1,7 @@
 // @ts-check
 /**
  * `npm test`: installs, builds, and runs the tests that need neither root nor other programs.
- * `npm test -- --long` runs all other tests. Other arguments are passed to vitest, for example
+ * `npm test -- --long` runs the long suites. Other arguments are passed to vitest, for example
  * `npm test -- packages/raft`.
  */
 import { prepare } from "./lib/prepare.mjs";

@@ -7,6 +7,7 @@ await runNamedScript("verify", {
   "simulate-group": "Raft's core in groups whose members change",
   "simulate-rollout": "the control plane in virtual time, with each kind of workload",
   "simulate-mutants": "the simulator itself: it must find each known mistake",
+  journeys: "the system tests that are too slow for CI (Linux, root)",
   repetitions: "tests of the long suites with more versions of kubectl, rounds and seeds",
   flakes: "chosen tests many times, under load and shuffled, with a ranking of the failures",
   chaos: "real members with network, process, clock and disk faults (Linux, root)",

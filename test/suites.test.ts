@@ -35,9 +35,9 @@ it("tests that need root or other programs are in the long suites", () => {
   expect(faults).toEqual([]);
 });
 
-it("the list of the slowest files names only files that exist", () => {
-  const text = readFileSync(join(root, "scripts/test/slowest-first.mjs"), "utf8");
-  const listed = text.match(/test\/[\w/-]+\.test\.ts/g) ?? [];
+it.each(["slowest-first", "journeys"])("the list in %s.mjs names only files that exist", (name) => {
+  const text = readFileSync(join(root, `scripts/test/${name}.mjs`), "utf8");
+  const listed = text.match(/[\w./-]+\.test\.(?:ts|mjs)/g) ?? [];
   expect(listed.length).toBeGreaterThan(0);
   expect(listed.filter((path) => !testFiles.includes(path))).toEqual([]);
 });

@@ -45,15 +45,18 @@ export const QUICK_TESTS = {
   title: "Running the unit tests and the main job. This takes about four minutes on two cores.",
   notRun: `the long suites: *.long.test.* and the folders of test/. They are slow, or need root or other
 programs. To run them: npm run tools (once; Debian, root), then npm test -- --long
-simulations, chaos and comparisons: npm run verify lists them`,
+journeys, simulations, chaos and comparisons: npm run verify lists them`,
 };
 
 /** @type {Suite} */
-export const LONG_TESTS = { words: ["--project=package", "--project=system", "--project=long"] };
+export const LONG_TESTS = {
+  words: ["--project=package", "--project=system", "--project=long"],
+  notRun: "the slowest system tests: npm run verify -- journeys",
+};
 
 /** @param {readonly string[]} words vitest's arguments @param {boolean} isLong @returns {Suite} */
 export function selectSuite(words, isLong) {
-  if (isLong) return { words: [...LONG_TESTS.words, ...words] };
+  if (isLong) return { ...LONG_TESTS, words: [...LONG_TESTS.words, ...words] };
   return words.length === 0 ? QUICK_TESTS : { words };
 }
 

@@ -3,38 +3,19 @@
 import { createHash } from "node:crypto";
 import { relative } from "node:path";
 import { BaseSequencer } from "vitest/node";
+import { JOURNEYS } from "./journeys.mjs";
 
-/** The files that take longest in CI, slowest first. A fresh clone has no times of an earlier run. */
+/** The files that take longest, slowest first. A fresh clone has no times of an earlier run. */
 const SLOWEST = [
+  ...JOURNEYS,
   "test/main-job.test.ts",
   "test/package/package.test.ts",
-  "test/compose/compose.test.ts",
-  "test/kubernetes/scenarios.test.ts",
-  "test/matrix/matrix.test.ts",
-  "test/machines/control-plane.test.ts",
-  "test/kubernetes/cluster.test.ts",
-  "test/machines/restore.test.ts",
-  "test/network/without-root-networks.test.ts",
-  "test/network/service-traffic.test.ts",
   "test/store/chaos-network.test.ts",
   "test/machines/dev.test.ts",
-  "test/why/failures.test.ts",
-  "test/console/pods.test.ts",
-  "test/console/store.test.ts",
-  "test/console/oncall.test.ts",
-  "test/machines/upgrade-machines.test.ts",
-  "test/console/console.test.ts",
   "test/machines/mixed-planes.test.ts",
-  "test/kubernetes/cluster-disk.test.ts",
   "test/package/upgrade.test.ts",
   "test/store/members.test.ts",
-  "test/network/pod-network.test.ts",
-  "test/machines/shop.test.ts",
   "test/kubernetes/kubectl.test.ts",
-  "test/console/time.test.ts",
-  "test/store/patroni.test.ts",
-  "test/kubernetes/helm-workloads.test.ts",
-  "test/kubernetes/single.test.ts",
   "test/store/chaos.test.ts",
   "test/store/bad-disk.test.ts",
   "test/store/oracle.test.ts",
@@ -44,11 +25,14 @@ const SLOWEST = [
   "test/store/heap.test.ts",
   "test/kubernetes/helm.test.ts",
   "scripts/verify/mutants/mutant-processes.long.test.mjs",
+  "packages/robustness/src/simulation/simulate.long.test.ts",
+  "packages/orchestrator/test/cluster.long.test.ts",
+  "packages/cli/test/planted-text.long.test.ts",
   "packages/robustness/src/rollout/simulate-rollout.long.test.ts",
 ];
 
 /** A worker is replaced when the project changes, so each project's files stay together. */
-const PROJECTS = ["unit", "package", "system", "long"];
+const PROJECTS = ["unit", "package", "system", "long", "journeys"];
 
 /** `npm run verify -- flakes --shuffle` asks for a random order in each project. */
 const shuffleSeed = process.env["TEST_SHUFFLE"] === "true" ? process.env["TEST_SEED"] : undefined;

@@ -16,5 +16,5 @@ const { words: projects } = readCommandLine(HELP, {}, { mayHaveWords: true });
 prepare();
 process.env["COMPOSE_ENGINE"] = "podman";
 const filter = projects.length > 0 ? [`--testNamePattern=${projects.join("|")}`] : [];
-const words = ["--project=system", "test/compose/compose.test.ts", ...filter];
+const words = ["test/compose/compose.test.ts", ...filter];
 process.exitCode = (await runTests({ words })).hasPassed ? 0 : 1;

@@ -2,16 +2,17 @@
 /** `npm run verify -- repetitions`: runs tests of the long suites with more versions, rounds and seeds. */
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
-import { LONG_TESTS, runTests } from "../test/run-tests.mjs";
+import { runTests } from "../test/run-tests.mjs";
 
 const HELP = `npm run verify -- repetitions
 
   Runs what the long suites leave out, because it repeats their checks: the scenarios with each
   version of kubectl, ten kills of a leader, three members that follow an etcd, more seeds of the
-  API server's rebuilds, each Compose project both with and without root, and rolling upgrades from
-  each release. Needs \`npm run tools\`.`;
+  API server's rebuilds, each Compose project both with and without root, rolling upgrades from
+  each release, and each way to install the package. Needs \`npm run tools\`.`;
 
 const FILES = [
+  "test/package/package.test.ts",
   "test/kubernetes/scenarios.test.ts",
   "test/compose/compose.test.ts",
   "test/store/chaos.test.ts",
@@ -25,4 +26,4 @@ readCommandLine(HELP, {});
 prepare();
 process.env["TEST_REPEATS_ALL"] = "true";
 process.env["REBUILD_SEEDS"] ??= "1-8";
-process.exitCode = (await runTests({ words: [...LONG_TESTS.words, ...FILES] })).hasPassed ? 0 : 1;
+process.exitCode = (await runTests({ words: FILES })).hasPassed ? 0 : 1;

@@ -69,7 +69,7 @@ describe.skipIf(!canRun).each(["as root", "without root"])(`${engineName} %s`, (
   }
 });
 
-/** A project costs several seconds of CPU. In CI the two users therefore take turns. */
+/** A project costs several seconds of CPU. The two users therefore take turns. */
 function projectsOf(user: string): readonly Project[] {
   const turn = user === "as root" ? 0 : 1;
   const runsAll = REPEATS_ALL || engineName === "podman";

@@ -12,7 +12,7 @@ export const DIMENSIONS = {
 export type Dimension = keyof typeof DIMENSIONS;
 export type Row = { readonly [Name in Dimension]: (typeof DIMENSIONS)[Name][number] };
 
-/** The rows of CI. docs/reference/platforms.md has the same table. */
+/** The rows of matrix.test.ts. docs/reference/platforms.md has the same table. */
 export const ROWS: readonly Row[] = [
   "24,debian,root,host,open,far",
   "20,debian,root,pods,drop,near",

@@ -12,6 +12,7 @@ import { BareRoot, hasBareRoots } from "./support/bare-root.js";
 import { findScriptLoadDifferences } from "./support/differences-as-scripts.js";
 import { loadedBytes } from "./support/loaded-bytes.js";
 import { LocalCluster } from "../support/local-cluster.js";
+import { REPEATS_ALL } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { installRunners, runExample, RUNNERS } from "./support/runner-examples.js";
 import { FreshInstall } from "./support/stranger.js";
@@ -105,20 +106,23 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
     }
   });
 
-  it("from a tarball: every test runner starts clusters, and leaves nothing behind", async () => {
-    const user = new FreshInstall();
-    try {
-      await user.install(join(folder, packed.filename));
-      await installRunners(user);
-      for (const runner of RUNNERS) expect(await runExample(user, runner)).toMatch(runner.passed);
-      // Files of jest do not count.
-      expect(user.leftovers().filter((name) => name.startsWith("sagong"))).toEqual([]);
-    } finally {
-      user.remove();
-    }
-  });
+  it.runIf(REPEATS_ALL)(
+    "from a tarball: every test runner starts clusters, and leaves nothing behind",
+    async () => {
+      const user = new FreshInstall();
+      try {
+        await user.install(join(folder, packed.filename));
+        await installRunners(user);
+        for (const runner of RUNNERS) expect(await runExample(user, runner)).toMatch(runner.passed);
+        // Files of jest do not count.
+        expect(user.leftovers().filter((name) => name.startsWith("sagong"))).toEqual([]);
+      } finally {
+        user.remove();
+      }
+    },
+  );
 
-  it("from a git URL: runs a deployment", async () => {
+  it.runIf(REPEATS_ALL)("from a git URL: runs a deployment", async () => {
     const clone = mkdtempSync(join(folder, "clone-"));
     // npm would pack and copy the whole history.
     const words = ["clone", "--quiet", "--bare", "--depth=1", `file://${root}`, clone];
