@@ -14,3 +14,9 @@ it("freePorts() returns distinct free ports that outgoing connections do not use
   await Promise.all(servers.map((server) => once(server, "listening")));
   await Promise.all(servers.map((server) => once(server.close(), "close")));
 });
+
+it("freePorts() does not return a port again before its program can listen", async () => {
+  const ports = new Set<number>();
+  for (let call = 0; call < 50; call++) for (const port of await freePorts(10)) ports.add(port);
+  expect(ports.size).toBe(500);
+});
