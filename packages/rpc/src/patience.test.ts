@@ -82,9 +82,16 @@ async function channelOver(
 describe.each(TRANSPORTS)("a channel over %s", (transport) => {
   it("drops a silent connection and fails its call after the configured timeout", async () => {
     const { relay, channel } = await channelOver(transport);
-    const watch = channel.serverStream(HealthService.methods.watch, HealthCheckRequest.create({}));
-    const answers = watch[Symbol.asyncIterator]();
-    await answers.next();
+    // The short timeouts also apply to the first connection, which may be slower.
+    const answers = await vi.waitFor(async () => {
+      const watch = channel.serverStream(
+        HealthService.methods.watch,
+        HealthCheckRequest.create({}),
+      );
+      const opened = watch[Symbol.asyncIterator]();
+      await opened.next();
+      return opened;
+    });
     relay.swallow(true);
     const startedMs = performance.now();
     await expect(answers.next()).rejects.toMatchObject({ code: StatusCode.unavailable });
