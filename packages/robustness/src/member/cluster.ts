@@ -14,6 +14,8 @@ export interface ClusterOptions {
   readonly flags?: MemberFlags;
   /** Smaller blocks are stored in LevelDB, and larger ones in files. */
   readonly blockBytesMin?: number;
+  /** Whether leaders delay appends to idle followers as real members do. Default: by chance. */
+  readonly hasDefaultDelays?: boolean;
   /** Wraps each member's log storage, to observe it. */
   readonly aroundLog?: (log: LogStorage, nodeId: bigint) => LogStorage;
 }
@@ -49,6 +51,7 @@ export class Cluster implements SimulatedCluster {
           blockFiles: { ...BLOCK_FILES, blockBytesMin },
         }),
         flags,
+        hasDefaultDelays: options.hasDefaultDelays ?? false,
         ...(aroundLog ? { aroundLog: (log) => aroundLog(log, machine.nodeId) } : {}),
       });
       return machine;

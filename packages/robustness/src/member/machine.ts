@@ -25,6 +25,7 @@ export interface MachineOptions {
   readonly network: Network;
   readonly disk: SimulatedDisk;
   readonly flags: MemberFlags;
+  readonly hasDefaultDelays?: boolean;
   readonly aroundLog?: (log: LogStorage) => LogStorage;
 }
 
@@ -142,7 +143,9 @@ export class Machine implements SimulatedMember {
       segmentBytes: SEGMENT_BYTES,
       heldBytesMax: randomBelow(world.chance(`held by ${name}`), HELD_BYTES_MAX),
       storeLimits: randomLimits(world.chance(`limits of ${name}`)),
-      idleFollowers: randomIdleFollowerLimits(world.chance(`sparing of ${name}`)),
+      idleFollowers: this.#options.hasDefaultDelays
+        ? undefined
+        : randomIdleFollowerLimits(world.chance(`sparing of ${name}`)),
       aroundLog: this.#options.aroundLog,
       onLogLine: () => this.#pauseIfLogBlocked(process),
     });

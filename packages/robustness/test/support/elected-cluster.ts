@@ -1,5 +1,5 @@
 /** A simulated cluster of three members that has elected a leader, for scenarios. */
-import { Cluster } from "../../src/member/cluster.js";
+import { Cluster, type ClusterOptions } from "../../src/member/cluster.js";
 import type { Machine } from "../../src/member/machine.js";
 import { SimulatedWorld } from "../../src/world/simulated-world.js";
 
@@ -17,9 +17,11 @@ export interface ElectedCluster {
   readonly isolate: (member: Machine) => void;
 }
 
-export async function startElectedCluster(): Promise<ElectedCluster> {
+export async function startElectedCluster(
+  options: Partial<ClusterOptions> = {},
+): Promise<ElectedCluster> {
   const world = new SimulatedWorld(1);
-  const cluster = new Cluster({ world, members: 3 });
+  const cluster = new Cluster({ world, members: 3, ...options });
   await world.settle(cluster.start(), LIMIT_MS);
   await world.runUntil(world.nowMs + 6_000); // Members count as healthy after five seconds.
   const { leader, members, network } = cluster;
