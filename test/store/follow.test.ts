@@ -173,8 +173,7 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
     await connect(first.endpoint, "alice", "new").status();
 
     const key = encodeUtf8("after");
-    const { id: lease } = await copy.leaseGrant({ ttl: 1 });
-    const written = (await copy.put({ key, lease })).header?.revision ?? 0;
+    const written = await putWithShortLease(copy, { key }, 1);
     const seen = new Set<number>();
     for await (const { events } of watch) {
       for (const { kv: pair } of events) seen.add(pair?.modRevision ?? 0);
@@ -266,6 +265,23 @@ async function expectSameKeys(client: EtcdClient): Promise<void> {
   expect((await client.range({ ...ALL, revision: header?.revision ?? 0 })).kvs).toEqual(kvs);
 }
 
+/** Returns the revision of the put. Grants another lease if the TTL has passed before the put. */
+async function putWithShortLease(
+  client: EtcdClient,
+  request: Partial<PutRequest>,
+  ttl: number,
+): Promise<number> {
+  for (;;) {
+    const endMs = performance.now() + ttl * 1_000;
+    const { id: lease } = await client.leaseGrant({ ttl });
+    try {
+      return (await client.put({ ...request, lease })).header?.revision ?? 0;
+    } catch (error) {
+      if (performance.now() < endMs || !String(error).includes("lease not found")) throw error;
+    }
+  }
+}
+
 /** Writes to etcd, and returns its revision. */
 async function writeRandomly(count: number): Promise<number> {
   for (let i = 0; i < count; i++) {
@@ -281,9 +297,10 @@ async function writeRandomly(count: number): Promise<number> {
     if (choice === 0) await source.deleteRange(range);
     else if (choice === 1) await source.txn({ success: [put(7), deletion, put(4)] });
     else if (choice === 2) await source.put({ key: keyAt(0), value });
+    else if (choice === 3) await putWithShortLease(source, { key: keyAt(0), value }, 2);
     else {
-      // The lease expires soon, or lives long, or is revoked at once.
-      const { id: lease } = await source.leaseGrant({ ttl: choice === 3 ? 2 : 600 });
+      // The lease lives long, or is revoked at once.
+      const { id: lease } = await source.leaseGrant({ ttl: 600 });
       await source.put({ key: keyAt(0), value, lease });
       if (choice === 5) await source.leaseRevoke(lease);
     }

@@ -86,12 +86,13 @@ describe("a cluster of three", () => {
     const { id } = await channel.unary(lease.leaseGrant, { id: 0n, ttl: 30 });
     const keepAlive = channel.duplex(lease.leaseKeepAlive);
     const answers = keepAlive.responses[Symbol.asyncIterator]();
+    const startMs = performance.now();
     await keepAlive.send({ id });
     expect((await answers.next()).value).toMatchObject({ id, ttl: 30 });
     keepAlive.cancel();
     await answers.next().catch(() => {});
     const times = await channel.unary(lease.leaseTimeToLive, { id, keys: false });
-    expect(times.ttl).toBeGreaterThanOrEqual(28);
+    expect(times.ttl).toBeGreaterThanOrEqual(30 - Math.ceil((performance.now() - startMs) / 1_000));
     expect(times.ttl).toBeLessThanOrEqual(30);
   });
 

@@ -81,12 +81,19 @@ describe.skipIf(!isInstalled && !inCi)("etcdctl (skipped: needs etcd-client)", (
   });
 
   it("lease", async () => {
+    const startMs = performance.now();
     const granted = await etcdctl("lease", "grant", "100");
     const id = /lease ([0-9a-f]{16}) granted with TTL\(100s\)/.exec(granted)?.[1] ?? "";
     await etcdctl("put", "leased", "x", "--lease", id);
-    expect(await etcdctl("lease", "timetolive", id, "--keys")).toMatch(
-      /granted with TTL\(100s\), remaining\((99|100)s\), attached keys\(\[leased\]\)/,
+    const times = await etcdctl("lease", "timetolive", id, "--keys");
+    expect(times).toMatch(
+      /granted with TTL\(100s\), remaining\(\d+s\), attached keys\(\[leased\]\)/,
     );
+    const remaining = Number(/remaining\((\d+)s/.exec(times)?.[1]);
+    expect(remaining).toBeGreaterThanOrEqual(
+      100 - Math.ceil((performance.now() - startMs) / 1_000),
+    );
+    expect(remaining).toBeLessThanOrEqual(100);
     expect(await etcdctl("lease", "list")).toContain(id);
     expect(await etcdctl("lease", "keep-alive", "--once", id)).toContain(
       "keepalived with TTL(100)",

@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Logger, silentLogger } from "@sagong/base";
+import { type Clock, type Logger, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
 import { type RunningStore, startStore, STORE_DEFAULTS, type StoreConfig } from "@sagong/kv";
@@ -68,9 +68,13 @@ export interface TestMember {
 
 export async function startMember(
   config: StoreConfig,
-  { seed = 1, logger = silentLogger }: { seed?: number; logger?: Logger } = {},
+  {
+    seed = 1,
+    logger = silentLogger,
+    clock = realClock(),
+  }: { seed?: number; logger?: Logger; clock?: Clock } = {},
 ): Promise<TestMember> {
-  const store = await startStore(config, { clock: realClock(), logger, randomSeed: seed });
+  const store = await startStore(config, { clock, logger, randomSeed: seed });
   const channel = createChannel({ endpoint: store.clientUrls[0] ?? "" });
   return { config, store, channel };
 }

@@ -2,8 +2,9 @@
  * Tests what clients see from one in-process member, over in-memory channels and over real sockets.
  */
 import { encodeUtf8, decodeUtf8 } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
 import { type Channel, type DuplexCall, RpcError, StatusCode } from "@sagong/rpc";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import {
   AlarmRequest,
   CompactionRequest,
@@ -36,12 +37,15 @@ import {
 const bytes = encodeUtf8;
 let dir: Awaited<ReturnType<typeof temporaryDir>>;
 let member: TestMember;
+/** While this is set, the member's time stands still, so no lease expires. Its timers still run. */
+let frozenMs: number | undefined;
 
 beforeAll(async () => {
   dir = await temporaryDir();
   const [config] = await clusterConfigs(dir.path, 1);
   if (!config) throw new Error("no config");
-  member = await startMember(config);
+  const clock = { ...realClock(), monotonicMs: () => frozenMs ?? performance.now() };
+  member = await startMember(config, { clock });
 });
 
 afterAll(async () => {
@@ -177,6 +181,8 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
 
   it("leases can be renewed and queried, and their keys are deleted with them", async () => {
     const lease = LeaseService.methods;
+    frozenMs = performance.now();
+    onTestFinished(() => (frozenMs = undefined));
     const { id, ttl } = await channel.unary(lease.leaseGrant, { id: 0n, ttl: 1 });
     // 1.5 election timeouts of 400 ms, rounded up.
     expect(ttl).toBe(1);
@@ -193,6 +199,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     expect((await answers.next()).value).toMatchObject({ id: 999n, ttl: 0 });
     keepAlive.cancel();
     await answers.next().catch(() => {});
+    frozenMs = undefined;
     await eventually(
       async () => (await range(channel, name("leased"))).count === 0 || undefined,
       "the key of an expired lease is deleted",
