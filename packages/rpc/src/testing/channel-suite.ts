@@ -2,7 +2,7 @@
  * The tests that every transport must pass. They run for our own HTTP/2 and grpc-js over sockets,
  * in all combinations, and for the memory channel.
  */
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Channel } from "../channel.js";
 import { HealthCheckRequest } from "../gen/health.js";
 import type { ServiceImplementation } from "../handler.js";
@@ -42,6 +42,7 @@ export function channelSuite(
   };
   describe(name, () => {
     unaryTests(withChannel);
+    deadlineTests(withChannel);
     interruptionTests(withChannel);
     serverStreamTests(withChannel);
     clientStreamTests(withChannel);
@@ -155,39 +156,55 @@ function unaryTests(withChannel: WithChannel): void {
     }));
 }
 
-/** Calls that are not ended by their handler: deadlines, signals, a closed channel. */
-function interruptionTests(withChannel: WithChannel): void {
+/** Runs on fake timers. In real time, a deadline may pass before its call has reached the handler. */
+function deadlineTests(withChannel: WithChannel): void {
+  const options = { timeoutMs: 100 };
+  const withFakeTimers: WithChannel = (test) => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    // Closing needs real timers.
+    return withChannel((channel, server) =>
+      test(channel, server).finally(() => vi.useRealTimers()),
+    );
+  };
+  // Any other interval would advance the fake timers.
+  const until = (condition: () => boolean): Promise<void> =>
+    vi.waitFor(() => expect(condition()).toBe(true), { interval: 0 });
+  const expectExpiry = async (call: Promise<unknown>, hasArrived: () => boolean): Promise<void> => {
+    const failure = failureOf(call);
+    await until(hasArrived);
+    // Deadlines are rounded up by some milliseconds.
+    vi.advanceTimersByTime(options.timeoutMs + 10);
+    expect(await failure).toMatchObject({ code: StatusCode.deadlineExceeded });
+  };
+
   it("unary() ends at its deadline, and notifies the handler", () =>
-    withChannel(async (channel, { seen }) => {
-      // Connects first, so that the timeout only covers the call.
-      await channel.unary(unary, checkRequest(""));
-      await expect(
-        channel.unary(unary, checkRequest("hang"), { timeoutMs: 100 }),
-      ).rejects.toMatchObject({
-        code: StatusCode.deadlineExceeded,
-      });
-      await vi.waitFor(() => expect(seen.aborted).toBe(true));
+    withFakeTimers(async (channel, { seen }) => {
+      await expectExpiry(
+        channel.unary(unary, checkRequest("hang"), options),
+        () => seen.calls === 1,
+      );
+      await until(() => seen.aborted);
     }));
 
   it("streams end at their deadlines, and notify their handlers", () =>
-    withChannel(async (channel, { seen }) => {
-      // Connects first, so that the timeout only covers the calls.
-      await channel.unary(unary, checkRequest(""));
-      const options = { timeoutMs: 100 };
-      const late = { code: StatusCode.deadlineExceeded };
+    withFakeTimers(async (channel, { seen }) => {
       const responses = channel.serverStream(stream, checkRequest("hang"), options);
-      await expect(statusesOf(responses)).rejects.toMatchObject(late);
-      await vi.waitFor(() => expect(seen.aborted).toBe(true));
+      await expectExpiry(statusesOf(responses), () => seen.calls === 1);
+      await until(() => seen.aborted);
       const call = channel.duplex(duplex, options);
       await call.send(checkRequest("a"));
-      await expect(statusesOf(call.responses)).rejects.toMatchObject(late);
-      await vi.waitFor(() => expect(seen.ended).toBe(1));
+      await expectExpiry(statusesOf(call.responses), () => seen.read === 1);
+      await until(() => seen.ended === 1);
       const { requests, leave: leaveThem } = endlessRequests();
-      await expect(channel.clientStream(collect, requests, options)).rejects.toMatchObject(late);
+      await expectExpiry(channel.clientStream(collect, requests, options), () => seen.read > 1);
       leaveThem();
-      await vi.waitFor(() => expect(seen.ended).toBe(2));
+      await until(() => seen.ended === 2);
     }));
+}
 
+/** Calls that are not ended by their handler: signals, a closed channel. */
+function interruptionTests(withChannel: WithChannel): void {
   it("unary() ends when its signal is aborted, and notifies the handler", () =>
     withChannel(async (channel, { seen }) => {
       const controller = new AbortController();
