@@ -1,6 +1,8 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { CONFIG_MAPS, NODES, PODS, SECRETS } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
+import type { Clock } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
 import {
   type AgentCluster,
   conditionOf,
@@ -12,7 +14,7 @@ import {
   shellContainer,
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 
@@ -21,6 +23,9 @@ beforeAll(async () => {
   cluster = await openAgentCluster({ podCidr: "127.101.0.0/16" });
 });
 afterAll(() => cluster.close());
+
+/** A script that waits until the test creates the file. */
+const waitForFile = (path: string): string => `until [ -e ${path} ]; do sleep 0.02; done`;
 
 describe("the node agent", () => {
   it("registers its node as ready", async () => {
@@ -81,7 +86,9 @@ describe("the node agent", () => {
       "stdout F cm_color=blue",
       "stdout F 12 $(MINE) $(UNKNOWN)",
     ]);
-    expect(readFileSync(path, "utf8")).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z stdout F /);
+    expect(readFileSync(path, "utf8")).toMatch(
+      /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z stdout F /m,
+    );
     await eventually(async () => {
       const reasons = (await cluster.events("web")).map((text) => text.split(":")[0] ?? "");
       expect(reasons.toSorted()).toEqual(["Created", "ImageNotUnpacked", "Started"]);
@@ -89,12 +96,14 @@ describe("the node agent", () => {
   });
 
   it("serves the log in full, as a tail, by stream, and with follow", async () => {
-    const script = "echo one; echo two >&2; sleep 2; echo three";
+    const go = `${cluster.dataDir}/talk`;
+    const script = `echo one; echo two >&2; ${waitForFile(go)}; echo three`;
     await cluster.run("talker", [shellContainer("main", script)], { restartPolicy: "Never" });
     await cluster.until("talker", (pod) => expect(pod.status?.phase).toBe("Running"));
-    expect((await cluster.log("talker", "main", "?follow=true")).split("\n").toSorted()).toEqual(
-      ["", "one", "three", "two"].toSorted(),
+    const followed = await cluster.log("talker", "main", "?follow=true", () =>
+      writeFileSync(go, ""),
     );
+    expect(followed.split("\n").toSorted()).toEqual(["", "one", "three", "two"].toSorted());
     const last = "?stream=Stdout&tailLines=1"; // The order of the two streams is undefined.
     expect(await cluster.log("talker", "main", last)).toBe("three\n");
     expect(await cluster.log("talker", "main", "?stream=Stderr")).toBe("two\n");
@@ -144,8 +153,11 @@ describe("the node agent", () => {
 
   it("runs init containers in order, before the main containers", async () => {
     const mount = [{ name: "shared", mountPath: "/shared" }];
+    const go = `${cluster.dataDir}/initialize`;
     const note = (name: string): Container =>
-      shellContainer(name, `sleep 0.05; echo ${name} >> shared/order`, { volumeMounts: mount });
+      shellContainer(name, `${waitForFile(go)}; sleep 0.05; echo ${name} >> shared/order`, {
+        volumeMounts: mount,
+      });
     await cluster.run(
       "ordered",
       [shellContainer("main", `cat shared/order; ${FOREVER}`, { volumeMounts: mount })],
@@ -158,6 +170,7 @@ describe("the node agent", () => {
       expect(conditionOf(pod, "Initialized")).toBe("False");
       expect(statusOf(pod, "main").state?.waiting?.reason).toBe("PodInitializing");
     });
+    writeFileSync(go, "");
     const pod = await cluster.until("ordered", (now) => {
       expect(conditionOf(now, "Ready")).toBe("True");
     });
@@ -260,12 +273,22 @@ describe("the node agent", () => {
   });
 
   it("never marks a container ready if it exits at once, even after a restart", async () => {
-    const { metadata } = await cluster.run("brief", [{ name: "main", command: ["false"] }]);
+    // "At once" means within 250 ms. On this clock they never pass, however slowly `false` runs.
+    const nowMs = Date.now();
+    const real = realClock();
+    const clock: Clock = {
+      ...real,
+      wallMs: () => nowMs,
+      schedule: (ms, callback) => (ms < 250 ? real.schedule(ms, callback) : { cancel: () => {} }),
+    };
+    const own = await openAgentCluster({ podCidr: "127.115.0.0/16", clock });
+    onTestFinished(() => own.close());
+    const { metadata } = await own.run("brief", [{ name: "main", command: ["false"] }]);
     const { resourceVersion = "" } = metadata;
     const fieldSelector = "metadata.name=brief";
     const options = { namespace: "default", fieldSelector, resourceVersion };
     const seen: unknown[] = [];
-    for await (const { object } of cluster.client.watch(PODS, options)) {
+    for await (const { object } of own.client.watch(PODS, options)) {
       const { ready, restartCount, state } = object.status?.containerStatuses?.[0] ?? {};
       seen.push(ready);
       if (restartCount === 1 && state?.waiting?.reason === "CrashLoopBackOff") break;

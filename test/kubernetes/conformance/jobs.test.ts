@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, describe, expect, it } from "vitest";
 import type { AnyObject } from "./api.js";
@@ -108,6 +108,7 @@ describe.concurrent("jobs", () => {
     const path = await createJob(jobSpec(script, { backoffLimit: 0, podFailurePolicy }));
     await cluster.api.waitUntil(path, ({ status }) => {
       expect(status).toMatchObject({ ready: 1 });
+      expect(existsSync(`${folder}/evicted`)).toBe(true);
     });
     const [pod] = await podsOf(path);
     const { name, namespace } = pod?.metadata ?? {};

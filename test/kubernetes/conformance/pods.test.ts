@@ -74,10 +74,13 @@ describe.concurrent("pods", () => {
 
   // Kubernetes: Pods Extended (pod generation) Pod Generation custom-set generation on new pods and graceful delete
   it("a new pod always has generation 1, and its deletion increments it", async () => {
-    const command = ["sh", "-c", "trap '' TERM; while :; do sleep 0.1; done"];
+    const command = ["sh", "-c", "trap '' TERM; echo ready; while :; do sleep 0.1; done"];
     const path = await createPod(podSpec(command), { generation: 100 });
     expect((await cluster.api.get(path)).metadata.generation).toBe(1);
     await inPhase(path, "Running");
+    await retryUntil("the container ignores SIGTERM", WAIT_MS, async () => {
+      expect(await logOf(path)).toBe("ready\n");
+    });
     await cluster.api.remove(path, { gracePeriodSeconds: 60 });
     expect((await cluster.api.get(path)).metadata.generation).toBe(2);
     await cluster.api.remove(path, { gracePeriodSeconds: 0 });
@@ -120,7 +123,9 @@ describe.concurrent("pods", () => {
     const spec = { ephemeralContainers: [ephemeral("guest")] };
     await cluster.api.patch(`${path}/ephemeralcontainers`, { spec }, "strategic-merge-patch");
     await cluster.api.waitUntil<Pod>(path, (pod) => isRunning(pod, "guest"));
-    expect(await logOf(path, "?container=guest")).toBe("I am guest\n");
+    await retryUntil("the container has written its line", WAIT_MS, async () => {
+      expect(await logOf(path, "?container=guest")).toBe("I am guest\n");
+    });
   });
 
   // Kubernetes: Ephemeral Containers  should update the ephemeral containers in an existing pod
@@ -150,7 +155,13 @@ describe.concurrent("pods", () => {
         image: "none",
         command: ["node", "-e", HEALTH_SERVER],
         startupProbe: { tcpSocket: { port: 8090 }, periodSeconds: 1, failureThreshold: 60 },
-        livenessProbe: { grpc: { port: 8090, service }, periodSeconds: 1, failureThreshold: 1 },
+        // Only the answer may decide. With the default timeout, a pause of a second fails the probe.
+        livenessProbe: {
+          grpc: { port: 8090, service },
+          periodSeconds: 1,
+          timeoutSeconds: 3_600,
+          failureThreshold: 1,
+        },
       },
     ],
   });
