@@ -208,7 +208,12 @@ describe("a cluster for a test", () => {
     ["web", '"web" is not the name of an object: expected KIND/NAME or NAMESPACE/KIND/NAME'],
     ["ship/web", 'the server doesn\'t have a resource type "ship"'],
   ])("ready(%j) is rejected with a clear error", async (target, sentence) => {
-    await expect(cluster.ready(target, { timeoutMs: 1_000 })).rejects.toThrow(sentence);
+    const refusal = (): Promise<string> =>
+      cluster.ready(target, { timeoutMs: 1_000 }).then(() => "ready", String);
+    // The timeout also limits the first request.
+    let text = await refusal();
+    while (text.includes("the API server has not answered")) text = await refusal();
+    expect(text).toContain(sentence);
   });
 
   it("ready() does not wait for a pod that has ended", async () => {

@@ -3,7 +3,7 @@
  * waiting for them.
  */
 import { controller, kind } from "@sagong/operator";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { type Cluster, startCluster } from "../src/testing/index.js";
 
 const Site = kind({
@@ -67,8 +67,11 @@ it("settled() waits until the controllers have reconciled all objects", async ()
 
 it("settled() says why a controller fails", async () => {
   await cluster.apply(site("wrong", "secret"));
-  await expect(cluster.settled({ timeoutMs: 2_500 })).rejects.toThrow(
-    'read(): the controller does not read Secret: add "Secret" to reads',
+  // The reason is known only after the controller's first run.
+  await vi.waitFor(() =>
+    expect(cluster.settled({ timeoutMs: 100 })).rejects.toThrow(
+      'read(): the controller does not read Secret: add "Secret" to reads',
+    ),
   );
 });
 
