@@ -10,12 +10,16 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { assertDefined } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { importFiles } from "@sagong/compose";
+import { ImageStore } from "@sagong/node/images";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { diskFiles } from "../../import/disk-files.js";
 import { typeCommand } from "../../testing/type-command.js";
 import { imageCommand } from "../image-command.js";
+import { digestOf, recordOf, withRecord } from "./build-inputs.js";
+import { settingsText } from "./plan-builds.js";
 import { ServiceBuilds } from "./service-builds.js";
 
 let dir = "";
@@ -123,6 +127,29 @@ it("builds different images concurrently", async () => {
   // Each build waits for the start of the other one.
   write("during", 'while [ "$(wc -l <calls)" -lt 2 ]; do sleep 0.02; done');
   expect(await build("services: {a: {build: .}, b: {build: {target: b}}}")).toHaveLength(2);
+});
+
+it.each([
+  { action: "rebuilds", version: [], count: 1 },
+  { action: "reuses", version: ["2"], count: 0 },
+])("$action an image whose inputs have the version $version", async ({ version, count }) => {
+  await build(WEB);
+  const paths = [join(dir, "shop/compose.yaml")];
+  const { workloads } = importFiles({
+    paths,
+    files: diskFiles(undefined),
+    environment: {},
+    profiles: [],
+  });
+  const text = settingsText(assertDefined(workloads[0]?.build, "web has a build"));
+  // Earlier releases wrote no version, and their images may contain credentials.
+  const settings = digestOf([...version, text, "FROM scratch"]);
+  const store = await ImageStore.open(join(dir, "store"), realClock());
+  for (const image of await store.list()) {
+    const record = recordOf(image);
+    if (record) await store.name([image.name], withRecord(image.target, { ...record, settings }));
+  }
+  expect(await build(WEB)).toHaveLength(count);
 });
 
 it("builds only after one of the build's inputs has changed", async () => {
