@@ -321,35 +321,45 @@ describe("offerRelease()", () => {
     await run([CLAIM]);
     expect((await run(shop(), { releases: [] })).outcome).toContain("the plan is outdated");
   });
+});
 
-  it.each(["Ctrl-C", "kill"])(
-    "lets the next command clean up after %s at any write",
-    async (end) => {
-      const { run, namespace, states, expectServing } = newProject();
-      const app = (image: string) => [
-        testWorkload("Deployment", "api", { image, secret: "login" }),
-        testObject("Secret", "login", { stringData: { image } }),
-      ];
+describe.each(["Ctrl-C", "kill"])("a failing release that ends by %s", (end) => {
+  const { run, namespace, states, expectServing } = newProject();
+  const app = (image: string) => [
+    testWorkload("Deployment", "api", { image, secret: "login" }),
+    testObject("Secret", "login", { stringData: { image } }),
+  ];
+  const broken = [...app("crashes:2"), testWorkload("Deployment", "extra", { image: "extra:2" })];
+  beforeAll(async () => {
+    await run(app("api:1"));
+    await run(broken);
+  });
+
+  /** Returns false if the release has fewer writes. */
+  async function expectCleanUpAfter(last: number): Promise<boolean> {
+    const [stop, writes] = [new AbortController(), { count: 0 }];
+    const onWrite = (): void => (++writes.count === last ? stop.abort() : undefined);
+    await run(broken, { onWrite, [end === "kill" ? "signal" : "interrupt"]: stop.signal });
+    if (end === "kill") {
+      await ifFound(cluster.client.delete(LEASES, { namespace, name: LEASE_NAME }));
       await run(app("api:1"));
-      const broken = [
-        ...app("crashes:2"),
-        testWorkload("Deployment", "extra", { image: "extra:2" }),
-      ];
-      for (let last = 1, isEnded = true; isEnded; last++) {
-        const [stop, writes] = [new AbortController(), { count: 0 }];
-        const onWrite = (): void => (++writes.count === last ? stop.abort() : undefined);
-        await run(broken, { onWrite, [end === "kill" ? "signal" : "interrupt"]: stop.signal });
-        isEnded = stop.signal.aborted;
-        if (end === "kill") {
-          await ifFound(cluster.client.delete(LEASES, { namespace, name: LEASE_NAME }));
-          await run(app("api:1"));
-        }
-        expect((await run(app("api:1"))).text).toContain("Nothing has changed since release 1.");
-        await expectServing("api:1");
-      }
-      expect(new Set(await states())).toEqual(new Set(["succeeded", "failed"]));
+    }
+    expect((await run(app("api:1"))).text).toContain("Nothing has changed since release 1.");
+    await expectServing("api:1");
+    expect(new Set(await states())).toEqual(new Set(["succeeded", "failed"]));
+    return stop.signal.aborted;
+  }
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
+    "at write %i lets the next command clean up",
+    async (last) => {
+      expect(await expectCleanUpAfter(last)).toBe(true);
     },
   );
+
+  it("at any later write lets the next command clean up", async () => {
+    for (let last = 11; await expectCleanUpAfter(last);) last++;
+  });
 });
 
 describe("DeployLease", () => {
