@@ -47,7 +47,7 @@ export interface InputsRecord {
 
 const ANNOTATION = "sagong.dev/build-inputs";
 /** Images without this version may contain credentials, so they never count as current. */
-const INPUTS_VERSION = "2";
+export const INPUTS_VERSION = "2";
 /** FAT has the coarsest file timestamps, in steps of two seconds. */
 const TIME_STEP_MS = 2_000;
 

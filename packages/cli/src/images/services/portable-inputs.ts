@@ -4,7 +4,7 @@
  */
 import { type Build, isRemoteContext } from "@sagong/compose";
 import { addsDownloads, IMAGE_CONTEXT, isSameImage } from "./base-images.js";
-import { type BuilderImage, digestOf, idsOf } from "./build-inputs.js";
+import { type BuilderImage, digestOf, idsOf, INPUTS_VERSION } from "./build-inputs.js";
 import { type PlannedBuild, settingsText } from "./plan-builds.js";
 
 /** The inputs of a build, apart from the settings and the Dockerfile. */
@@ -40,7 +40,7 @@ export function portableInputs(planned: PlannedBuild, sources: BuildSources): st
     platform: build.platform ?? `linux/${process.arch}`,
   });
   const ignored = contexts.length > 0 ? sources.ignored : [];
-  return digestOf([settings, dockerfile, sources.content, ignored, versions]);
+  return digestOf([INPUTS_VERSION, settings, dockerfile, sources.content, ignored, versions]);
 }
 
 function wantsNewBuild({ isAlwaysBuilt, pullsBases, usesCache, uncachedStages }: Build): boolean {

@@ -152,6 +152,12 @@ it.each([
   expect(await build(WEB)).toHaveLength(count);
 });
 
+it("has other inputs than an earlier release, so that its image is replaced on the servers", async () => {
+  await build("services: {web: {build: ., platform: linux/amd64}}");
+  expect(inputs).toBeDefined();
+  expect(inputs).not.toBe("bc63091d4491f62625f86716ba2ee1a220c64d9a3a0633bb5ded80d05e61f9b5");
+});
+
 it("builds only after one of the build's inputs has changed", async () => {
   write("shop/.dockerignore", "*.log\n!keep.log\ncompose.yaml\nDockerfile\n");
   write("shop/Dockerfile", "FROM base");
