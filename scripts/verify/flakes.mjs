@@ -47,7 +47,9 @@ for (let seed = flags.seed; runs.length < flags.runs; seed++) {
     notRun: undefined,
   });
   if (run.files.every(({ passed, failures }) => passed + failures.length === 0))
-    exitWithUsageError("no test has run: expected a PATH and a --name that match some test");
+    exitWithUsageError(
+      "no test has run: expected a PATH and a --name (a regular expression) that match some test",
+    );
   runs.push(run);
 }
 console.log(`\n${formatRanking(runs)}`);

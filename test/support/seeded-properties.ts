@@ -2,4 +2,4 @@
 import fc from "fast-check";
 import { TEST_SEED } from "./test-seed.js";
 
-fc.configureGlobal({ seed: TEST_SEED });
+fc.configureGlobal({ seed: TEST_SEED, includeErrorInReport: true });
