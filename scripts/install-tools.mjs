@@ -4,6 +4,7 @@
  *
  * - etcd and etcdctl, curl, nghttp and h2load, Chromium, skopeo;
  * - ip, nft, conntrack and a C compiler for chaos and network tests;
+ * - mkfs.ext4, mkfs.xfs and xfs_io for full disks and power cuts;
  * - CNI plug-ins for pod networks, and pasta, slirp4netns and newuidmap for those without root;
  * - runc for containers, conmon for those that Sagong 0.1 has started, and busybox, nginx and
  *   PostgreSQL for images;
@@ -62,6 +63,7 @@ const DEBIAN = {
   ip: "iproute2",
   iptables: "iptables",
   "mkfs.ext4": "e2fsprogs",
+  "mkfs.xfs": "xfsprogs",
   newuidmap: "uidmap",
   nft: "nftables",
   nginx: "nginx",

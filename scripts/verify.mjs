@@ -11,6 +11,7 @@ await runNamedScript("verify", {
   repetitions: "tests of the long suites with more versions of kubectl, rounds and seeds",
   flakes: "chosen tests many times, under load and shuffled, with a ranking of the failures",
   chaos: "real members with network, process, clock and disk faults (Linux, root)",
+  disks: "real members on ext4 and XFS, with full disks and power cuts (Linux, root)",
   fuzz: "our parsers with generated and damaged input",
   "stress-port": "the store's port with floods, half-open connections and bad messages",
   "compare-compose": "generated or given Compose projects with docker-compose config and with us",

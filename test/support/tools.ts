@@ -4,9 +4,10 @@
  */
 import { execFile, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
+import { repositoryRoot } from "./repository-root.js";
 
-const TOOLS = fileURLToPath(new URL("../../.tools/", import.meta.url));
+const TOOLS = join(repositoryRoot(), ".tools/");
 const TIMEOUT_MS = 60_000;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
