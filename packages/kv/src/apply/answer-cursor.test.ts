@@ -10,6 +10,7 @@ import {
   type TxnResponse,
 } from "../gen/rpc.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
+import { runAll } from "../mvcc/steps.js";
 
 const COUNT = 600;
 const ALL = { key: text("k"), rangeEnd: text("l") };
@@ -29,7 +30,7 @@ describe("AnswerCursor", () => {
       request: { kind: "requestTxn", value: TxnRequest.create({ success: [GET_ALL] }) },
     };
     const success = [GET_ALL, put("j"), GET_ALL, DELETE_ALL, GET_ALL, put("k1"), nested];
-    const response = fixture.applier.keys.txn(TxnRequest.create({ success }));
+    const response = runAll(fixture.applier.keys.txn(TxnRequest.create({ success })));
     fixture.store.endTransaction();
     expect(reads).not.toHaveBeenCalled();
     fixture.compact(fixture.store.revision);
@@ -45,8 +46,8 @@ describe("AnswerCursor", () => {
 
   it("is not needed for a transaction that reads a few single keys", () => {
     const get: RequestOp = { request: { kind: "requestRange", value: rangeRequest("k1") } };
-    const { responses } = createFilledFixture().applier.keys.txn(
-      TxnRequest.create({ success: [put("j"), get] }),
+    const { responses } = runAll(
+      createFilledFixture().applier.keys.txn(TxnRequest.create({ success: [put("j"), get] })),
     );
     expect(responses.map(valuesIn)).toEqual([[], ["old"]]);
   });

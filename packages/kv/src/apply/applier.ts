@@ -7,6 +7,7 @@ import { Authorization } from "../auth/authorization.js";
 import { StoreError } from "../errors/store-error.js";
 import type { InternalRequest, Requester } from "../gen/store.js";
 import type { Change } from "../mvcc/change.js";
+import { isSteps, type Steps } from "../mvcc/steps.js";
 import { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
 import { KeyOperations } from "./key-operations.js";
 import {
@@ -45,29 +46,48 @@ export class Applier {
     this.#rights = new Authorization(auth, lessor);
   }
 
-  apply({ request, requester }: InternalRequest, context: ApplyContext): ApplyResult {
+  /** If the result is steps, the caller must run all of them before the next request. */
+  apply(
+    { request, requester }: InternalRequest,
+    context: ApplyContext,
+  ): ApplyResult | Steps<ApplyResult> {
     if (!request) throw new Error("A log entry holds no request that this version knows");
-    const { store } = this.#state;
     try {
-      const response = this.#run(request, requester, context);
-      const changes = store.endTransaction();
-      return { response, revision: store.revision, changes };
+      const work = this.#run(request, requester, context);
+      return isSteps<ApplyResponse>(work) ? this.#applyInSteps(work) : this.#accept(work);
     } catch (error) {
-      if (!(error instanceof StoreError)) throw error;
-      if (store.hasChanges) {
-        throw new Error(`A refused request left changes behind: ${error.message}`, {
-          cause: error,
-        });
-      }
-      return { error, revision: store.revision };
+      return this.#refuse(error);
     }
+  }
+
+  *#applyInSteps(steps: Steps<ApplyResponse>): Steps<ApplyResult> {
+    try {
+      return this.#accept(yield* steps);
+    } catch (error) {
+      return this.#refuse(error);
+    }
+  }
+
+  #accept(response: ApplyResponse): ApplyResult {
+    const { store } = this.#state;
+    const changes = store.endTransaction();
+    return { response, revision: store.revision, changes };
+  }
+
+  #refuse(error: unknown): ApplyResult {
+    const { store } = this.#state;
+    if (!(error instanceof StoreError)) throw error;
+    if (store.hasChanges) {
+      throw new Error(`A refused request left changes behind: ${error.message}`, { cause: error });
+    }
+    return { error, revision: store.revision };
   }
 
   #run<Kind extends RequestKind>(
     { kind, value }: { readonly kind: Kind; readonly value: Requests[Kind] },
     requester: Requester | undefined,
     context: ApplyContext,
-  ): Responses[Kind] {
+  ): Responses[Kind] | Steps<Responses[Kind]> {
     const type = REQUEST_TYPES[kind];
     const { auth, declarations } = this.#state;
     // An alarm is reported before a missing permission, as in etcd 3.6.

@@ -28,6 +28,7 @@ import {
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { keyRange } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { Steps } from "../mvcc/steps.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ApplyContext, ReplicatedState } from "./request-types.js";
 
@@ -46,13 +47,13 @@ export interface FollowResponse {
 /** A revoked lease may have many keys, and each is an event. Raft refuses proposals above 64 MiB. */
 export const FOLLOW_STEP_BYTES_MAX: number = 63 * 1024 * 1024;
 
-export function applyFollowStep(
+export function* applyFollowStep(
   state: ReplicatedState,
   { step }: FollowStep,
   context: ApplyContext,
-): FollowResponse {
+): Steps<FollowResponse> {
   if (!step) throw new Error("A log entry holds a copied change that this version does not know");
-  return { header: undefined, outcome: applyStep(state, step, context) };
+  return { header: undefined, outcome: yield* applyStep(state, step, context) };
 }
 
 /** Whether the range has as many keys as the source has deleted. */
@@ -63,20 +64,20 @@ export function fitsRange(
   return index.countLive(keyRange(toBinaryString(key), toBinaryString(rangeEnd))) === count;
 }
 
-function applyStep(
+function* applyStep(
   state: ReplicatedState,
   step: NonNullable<FollowStep["step"]>,
   context: ApplyContext,
-): FollowOutcome {
+): Steps<FollowOutcome> {
   const { store, declarations } = state;
   const { follow } = declarations;
   if (!follow || !declarations.isFollowing) return "stale";
   switch (step.kind) {
     case "revision":
-      return applyRevision(state, step.value, context);
+      return yield* applyRevision(state, step.value, context);
     case "records":
       if (step.value.basedOn !== follow.finalCopies) return "stale";
-      applyRecords(state, step.value, context);
+      yield* applyRecords(state, step.value, context);
       if (step.value.isFinal)
         declarations.follow = { ...follow, finalCopies: follow.finalCopies + 1 };
       return "applied";
@@ -93,31 +94,33 @@ function applyStep(
   }
 }
 
-function applyRevision(
+function* applyRevision(
   state: ReplicatedState,
   { revision, events, leases, deletion }: CopiedRevision,
   context: ApplyContext,
-): FollowOutcome {
+): Steps<FollowOutcome> {
   const { store, lessor, keys } = state;
   if (revision <= store.revision) return "applied";
   if (revision > store.revision + 1) return "stale";
   if (deletion) {
     if (!fitsRange(store, deletion)) return "differs";
-    keys.deleteRange(DeleteRangeRequest.create({ key: deletion.key, rangeEnd: deletion.rangeEnd }));
+    yield* keys.deleteRange(
+      DeleteRangeRequest.create({ key: deletion.key, rangeEnd: deletion.rangeEnd }),
+    );
     return "applied";
   }
-  if (!fitsKeys(state, events)) return "differs";
+  if (!(yield* fitsKeys(state, events))) return "differs";
   for (const lease of leases) if (!lessor.get(lease.id)) grant(state, lease, context);
   for (const { type, kv = KeyValue.create() } of events) {
     const { key, value, lease } = kv;
-    if (type === EventType.DELETE) keys.deleteRange(DeleteRangeRequest.create({ key }));
+    if (type === EventType.DELETE) yield* keys.deleteRange(DeleteRangeRequest.create({ key }));
     else keys.put(PutRequest.create({ key, value, lease }));
   }
   return "applied";
 }
 
 /** Whether each deletion has its key, and each put has the key's next version. */
-function fitsKeys({ store }: ReplicatedState, events: readonly Event[]): boolean {
+function* fitsKeys({ store }: ReplicatedState, events: readonly Event[]): Steps<boolean> {
   const versions = new Map<string, number>();
   for (const { type, kv } of events) {
     if (!kv) return false;
@@ -126,20 +129,21 @@ function fitsKeys({ store }: ReplicatedState, events: readonly Event[]): boolean
     const isDeletion = type === EventType.DELETE;
     if (isDeletion ? before === 0 : kv.version !== before + 1) return false;
     versions.set(key, isDeletion ? 0 : kv.version);
+    yield 1;
   }
   return events.length > 0;
 }
 
-function applyRecords(
+function* applyRecords(
   state: ReplicatedState,
   { granted, revoked, users }: CopiedRecords,
   context: ApplyContext,
-): void {
+): Steps<void> {
   const { lessor, auth } = state;
   for (const { id } of revoked) {
     // A lease with keys stays until the revision arrives in which the source deleted them.
     if (lessor.get(id)?.keys.size === 0)
-      revokeLease(state, LeaseRevocation.create({ id }), context);
+      yield* revokeLease(state, LeaseRevocation.create({ id }), context);
   }
   for (const lease of granted) {
     // A client of the source may have used the id again, with another TTL.

@@ -1,7 +1,8 @@
 /**
  * Puts, deletions and transactions as the log applies them. Each method makes every check that can
  * refuse the request before it changes anything, so a refused request has no effect. If a request
- * can read many pairs, its response is filled in later (postponed-reads.ts).
+ * can read many pairs, its response is filled in later (postponed-reads.ts). Ranges are deleted and
+ * compared in steps.
  */
 import { unreachable } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
@@ -22,8 +23,10 @@ import {
 import type { Lessor } from "../lease/lessor.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { keyRange } from "../mvcc/key-range.js";
-import type { IndexEntry } from "../mvcc/keys/index-entry.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { endOf } from "../mvcc/revision.js";
+import { scanKeys } from "../mvcc/scan-keys.js";
+import type { Steps } from "../mvcc/steps.js";
 import {
   isLargeDeletion,
   isLargeTxn,
@@ -49,41 +52,51 @@ export class KeyOperations {
     return this.#put(request);
   }
 
-  deleteRange(
+  *deleteRange(
     request: DeleteRangeRequest,
     postpones: boolean = isLargeDeletion(request),
-  ): PostponedResponse<DeleteRangeResponse> {
-    this.#store.operations.deletes++;
-    const keys = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
-    const found: IndexEntry[] = [];
-    this.#store.forEachAt(keys, this.#store.writeRevision, (entry) => {
-      found.push(entry);
+  ): Steps<PostponedResponse<DeleteRangeResponse>> {
+    const store = this.#store;
+    store.operations.deletes++;
+    const { start, end } = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
+    const postponed = request.prevKv && postpones ? postponeDeletedRead(store, request) : undefined;
+    const prevKvs: KeyValue[] = [];
+    const { changeCount } = store;
+    yield* scanKeys(store, { start, end, revision: this.#latestRevision }, (entry) => {
+      if (request.prevKv && !postpones) prevKvs.push(store.pairOf(entry));
+      store.delete(entry.key);
+      this.#lessor.attach(entry.key, 0n);
     });
-    const postponed =
-      request.prevKv && postpones ? postponeDeletedRead(this.#store, request) : undefined;
-    const prevKvs =
-      request.prevKv && !postpones ? found.map((entry) => this.#store.pairOf(entry)) : [];
-    for (const { key } of found) {
-      this.#store.delete(key);
-      this.#lessor.attach(key, 0n);
-    }
-    const response = DeleteRangeResponse.create({ deleted: found.length, prevKvs });
+    const deleted = store.changeCount - changeCount;
+    const response = DeleteRangeResponse.create({ deleted, prevKvs });
     return postponed ? { ...response, postponed } : response;
   }
 
-  txn(request: TxnRequest): TxnResponse {
-    if (isReadOnlyTxn(request)) return this.evaluateReadOnly(request);
-    const path = chooseTxnPath(this.#store, request);
+  *txn(request: TxnRequest): Steps<TxnResponse> {
+    if (isReadOnlyTxn(request)) return yield* this.evaluateReadOnly(request);
+    const path = yield* chooseTxnPath(this.#store, request);
     this.#checkTxn(request, path);
     const postpones = isLargeTxn(request);
-    return runTxn(request, path, (op) => this.#runOp(op, postpones));
+    return yield* runTxn(request, path, (op) => this.#runOp(op, postpones));
   }
 
-  /** Answers a read-only transaction from the current state, without the log. */
-  evaluateReadOnly(request: TxnRequest, options: Pick<RangeOptions, "hidden"> = {}): TxnResponse {
-    const path = chooseTxnPath(this.#store, request);
+  /**
+   * Answers a read-only transaction without the log, at the revision of its first step. The caller
+   * pins that revision during pauses.
+   */
+  *evaluateReadOnly(
+    request: TxnRequest,
+    { hidden }: Pick<RangeOptions, "hidden"> = {},
+  ): Steps<TxnResponse> {
+    const latest = this.#store.revision;
+    const path = yield* chooseTxnPath(this.#store, request);
     const postpones = isLargeTxn(request);
-    return runTxn(request, path, (op) => this.#runRead(op, postpones, options));
+    return yield* runTxn(request, path, (op) => this.#runRead(op, postpones, { latest, hidden }));
+  }
+
+  /** The revision that includes the earlier operations of the current transaction. */
+  get #latestRevision(): number {
+    return this.#store.hasChanges ? this.#store.writeRevision : this.#store.revision;
   }
 
   #checkPutLease({ lease }: PutRequest): void {
@@ -132,17 +145,17 @@ export class KeyOperations {
     }
   }
 
-  #runOp(op: NonNullable<RequestOp["request"]>, postpones: boolean): ResponseOp {
+  #runOp(
+    op: NonNullable<RequestOp["request"]>,
+    postpones: boolean,
+  ): ResponseOp | Steps<ResponseOp> {
     switch (op.kind) {
       case "requestRange":
         return answer("responseRange", this.#withHeader(this.#rangeInTxn(op.value, postpones)));
       case "requestPut":
         return answer("responsePut", this.#withHeader(this.#put(op.value)));
       case "requestDeleteRange":
-        return answer(
-          "responseDeleteRange",
-          this.#withHeader(this.deleteRange(op.value, postpones)),
-        );
+        return this.#runDeletion(op.value, postpones);
       case "requestTxn":
         throw new Error("A nested transaction is run by runTxn");
       default:
@@ -150,23 +163,30 @@ export class KeyOperations {
     }
   }
 
+  *#runDeletion(request: DeleteRangeRequest, postpones: boolean): Steps<ResponseOp> {
+    const response = yield* this.deleteRange(request, postpones);
+    return answer("responseDeleteRange", this.#withHeader(response));
+  }
+
   #runRead(
     op: NonNullable<RequestOp["request"]>,
     postpones: boolean,
-    options: RangeOptions,
+    { latest, hidden }: Required<RangeOptions>,
   ): ResponseOp {
     if (op.kind !== "requestRange") throw new Error(`A read-only transaction holds a ${op.kind}`);
+    if (op.value.revision > latest) throw new StoreError("futureRevision");
     const response = postpones
-      ? postponeRange(this.#store, op.value, options.hidden)
-      : range(this.#store, op.value, options);
-    return answer("responseRange", this.#withHeader(response));
+      ? postponeRange(this.#store, op.value, { upTo: endOf(latest), hidden })
+      : range(this.#store, op.value, { latest, hidden });
+    return answer("responseRange", this.#withHeader(response, latest));
   }
 
   /** Inside a transaction, a header holds only the revision after the operation. */
-  #withHeader<T extends { readonly header: ResponseHeader | undefined }>(response: T): T {
-    const { hasChanges, writeRevision, revision } = this.#store;
-    const header = ResponseHeader.create({ revision: hasChanges ? writeRevision : revision });
-    return { ...response, header };
+  #withHeader<T extends { readonly header: ResponseHeader | undefined }>(
+    response: T,
+    revision: number = this.#latestRevision,
+  ): T {
+    return { ...response, header: ResponseHeader.create({ revision }) };
   }
 
   /** A read of the latest revision sees the earlier writes of the transaction. */

@@ -1,5 +1,5 @@
 /**
- * Applying a request stops everything else on every member. So a request that can read many pairs
+ * Applying a request delays all later requests on every member. So a request that can read many pairs
  * does not read them while it is applied. Its response only records each read and the revision to
  * read at. The member that answers the client reads the pairs afterwards, in steps
  * (answer-cursor.ts).
@@ -12,8 +12,8 @@ import {
   type RequestOp,
   type TxnRequest,
 } from "../gen/rpc.js";
-import type { KeyRange } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { endOf } from "../mvcc/revision.js";
 import type { RangeRead } from "./range-cursor.js";
 
 /**
@@ -35,18 +35,15 @@ export function isLargeTxn(request: TxnRequest): boolean {
   return keysReadMax(request) > IMMEDIATE_KEYS_MAX;
 }
 
-/** Throws `StoreError` if the revision cannot be read. */
+/** `latest` applies if the request names no revision. Throws `StoreError` if the revision cannot be read. */
 export function postponeRange(
   store: MvccStore,
   request: RangeRequest,
-  hidden?: KeyRange,
+  latest: Omit<RangeRead, "request"> = { upTo: lastChange(store) },
 ): PostponedResponse<RangeResponse> {
   store.operations.ranges++;
-  const upTo =
-    request.revision > 0 || !store.hasChanges
-      ? { main: store.readRevision(request.revision), sub: Infinity }
-      : lastChange(store);
-  return { ...RangeResponse.create(), postponed: { request, upTo, hidden } };
+  const upTo = request.revision > 0 ? endOf(store.readRevision(request.revision)) : latest.upTo;
+  return { ...RangeResponse.create(), postponed: { request, upTo, hidden: latest.hidden } };
 }
 
 /** Returns a postponed read of the pairs that a deletion is about to remove. */
@@ -54,12 +51,11 @@ export function postponeDeletedRead(
   store: MvccStore,
   { key, rangeEnd }: DeleteRangeRequest,
 ): RangeRead {
-  const upTo = store.hasChanges ? lastChange(store) : { main: store.revision, sub: Infinity };
-  return { request: RangeRequest.create({ key, rangeEnd }), upTo };
+  return { request: RangeRequest.create({ key, rangeEnd }), upTo: lastChange(store) };
 }
 
-function lastChange({ writeRevision, changeCount }: MvccStore): RangeRead["upTo"] {
-  return { main: writeRevision, sub: changeCount - 1 };
+function lastChange({ revision, writeRevision, changeCount }: MvccStore): RangeRead["upTo"] {
+  return changeCount === 0 ? endOf(revision) : { main: writeRevision, sub: changeCount - 1 };
 }
 
 function keysReadMax({ success, failure }: TxnRequest): number {

@@ -47,6 +47,7 @@ import {
 import type { Lessor } from "../lease/lessor.js";
 import type { Backend } from "../mvcc/backend.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { Steps } from "../mvcc/steps.js";
 import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
 import {
   applyFollowStep,
@@ -132,8 +133,15 @@ export interface RequestType<Request, Response> {
   readonly bytesMax?: number;
   /** The part of `costBytes` that is on the heap. Default: all of `costBytes`. */
   readonly heapBytes?: (request: Request) => number;
-  /** Throws `StoreError` before it changes anything if the request is refused. */
-  readonly apply: (state: ReplicatedState, request: Request, context: ApplyContext) => Response;
+  /**
+   * Throws `StoreError` before it changes anything if the request is refused. Returns steps if the
+   * work can be long.
+   */
+  readonly apply: (
+    state: ReplicatedState,
+    request: Request,
+    context: ApplyContext,
+  ) => Response | Steps<Response>;
 }
 
 const OPEN: MethodAccess = { needs: "per-request", isOpen: true, alsoOn: [] };

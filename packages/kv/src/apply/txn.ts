@@ -18,6 +18,9 @@ import { toBinaryString } from "../mvcc/binary-string.js";
 import { keyRange } from "../mvcc/key-range.js";
 import type { IndexEntry } from "../mvcc/keys/index-entry.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { endOf } from "../mvcc/revision.js";
+import { scanKeys } from "../mvcc/scan-keys.js";
+import { isSteps, type Steps } from "../mvcc/steps.js";
 
 /**
  * The branch chosen for a transaction. Also holds the paths of the transactions nested in that
@@ -30,14 +33,22 @@ export interface TxnPath {
 
 const NONE_NESTED: ReadonlyMap<number, TxnPath> = new Map();
 
-export function chooseTxnPath(store: MvccStore, request: TxnRequest): TxnPath {
-  const succeeded = request.compare.every((compare) => evaluateCompare(store, compare));
+export function* chooseTxnPath(store: MvccStore, request: TxnRequest): Steps<TxnPath> {
+  const { revision } = store;
+  let succeeded = true;
+  for (const compare of request.compare) {
+    succeeded =
+      compare.rangeEnd.length === 0
+        ? compareKey(store, compare, revision)
+        : yield* compareRange(store, compare, revision);
+    if (!succeeded) break;
+  }
   const ops = succeeded ? request.success : request.failure;
   if (!ops.some(({ request: op }) => op?.kind === "requestTxn"))
     return { succeeded, nested: NONE_NESTED };
   const nested = new Map<number, TxnPath>();
   for (const [i, { request: op }] of ops.entries())
-    if (op?.kind === "requestTxn") nested.set(i, chooseTxnPath(store, op.value));
+    if (op?.kind === "requestTxn") nested.set(i, yield* chooseTxnPath(store, op.value));
   return { succeeded, nested };
 }
 
@@ -59,19 +70,22 @@ function chosenOps(request: TxnRequest, path: TxnPath): readonly RequestOp[] {
 }
 
 /** Runs the chosen branch. `run` executes every operation that is not a nested transaction. */
-export function runTxn(
+export function* runTxn(
   request: TxnRequest,
   path: TxnPath,
-  run: (op: NonNullable<RequestOp["request"]>) => ResponseOp,
-): TxnResponse {
-  const responses = chosenOps(request, path).map(({ request: op }, i): ResponseOp => {
-    const inner = path.nested.get(i);
+  run: (op: NonNullable<RequestOp["request"]>) => ResponseOp | Steps<ResponseOp>,
+): Steps<TxnResponse> {
+  const responses: ResponseOp[] = [];
+  for (const { request: op } of chosenOps(request, path)) {
+    const inner = path.nested.get(responses.length);
     if (op?.kind === "requestTxn" && inner) {
-      return { response: { kind: "responseTxn", value: runTxn(op.value, inner, run) } };
+      const value = yield* runTxn(op.value, inner, run);
+      responses.push({ response: { kind: "responseTxn", value } });
+    } else {
+      const work = op ? run(op) : { response: undefined };
+      responses.push(isSteps(work) ? yield* work : work);
     }
-    if (op === undefined) return { response: undefined };
-    return run(op);
-  });
+  }
   // etcd leaves the header of a nested transaction empty. The member fills in the header of the
   // outermost one.
   return TxnResponse.create({
@@ -96,18 +110,20 @@ export function isSerializableTxn({ success, failure }: TxnRequest): boolean {
   );
 }
 
+function compareKey(store: MvccStore, compare: Compare, revision: number): boolean {
+  const entry = store.index.findExisting(toBinaryString(compare.key), endOf(revision));
+  return evaluateCompareOn(store, compare, entry);
+}
+
 /**
  * Whether all keys of the range satisfy the comparison. If the range contains no key, the
  * comparison is evaluated for a missing key.
  */
-function evaluateCompare(store: MvccStore, compare: Compare): boolean {
-  const key = toBinaryString(compare.key);
-  if (compare.rangeEnd.length === 0)
-    return evaluateCompareOn(store, compare, store.index.findExisting(key));
+function* compareRange(store: MvccStore, compare: Compare, revision: number): Steps<boolean> {
   let all = true;
   let any = false;
-  const keys = keyRange(key, toBinaryString(compare.rangeEnd));
-  store.forEachAt(keys, store.revision, (entry) => {
+  const keys = keyRange(toBinaryString(compare.key), toBinaryString(compare.rangeEnd));
+  yield* scanKeys(store, { ...keys, revision }, (entry) => {
     any = true;
     all = evaluateCompareOn(store, compare, entry);
     return !all;

@@ -48,6 +48,7 @@ export async function forceNewCluster(
   try {
     const { entries } = await matchLogWithState({ storage: log, stateMachine: machine });
     machine.apply(entries);
+    while (machine.isPaused) machine.resume();
     membership.forceSingleMember(identity.memberId);
     medium.commit();
     const index = await machine.flush();

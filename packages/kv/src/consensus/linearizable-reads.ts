@@ -28,11 +28,13 @@ interface LinearizableReadsOptions {
   readonly afterCurrent: (callback: () => void) => void;
 }
 
-/** A waiting read. Exactly one method is called, once and synchronously. It must not throw. */
+/** A waiting read. Either `readable` or `refused` is called, once and synchronously. No method may throw. */
 export interface ReadWaiter {
   /** The local state may be read now. */
   readable(): void;
   refused(error: unknown): void;
+  /** Called before the other methods if the round has ended, but its entries are not applied yet. */
+  confirmed?(): void;
 }
 
 /** Delay after which the same round is requested again (etcd's readIndexRetryTime). */
@@ -72,10 +74,14 @@ export class LinearizableReads {
     this.#options.afterCurrent(this.#begin);
   }
 
-  /** Resolves when the local state may be read. Rejects with `StoreError`. */
-  wait(): Promise<void> {
+  /**
+   * Resolves when the local state may be read. Rejects with `StoreError`. `isUnaffected` returns true
+   * if no committed entry can change the caller's answer. The read then does not wait for them.
+   */
+  wait(isUnaffected?: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.whenReadable({ readable: resolve, refused: reject });
+      const confirmed = (): void => (isUnaffected?.() ? resolve() : undefined);
+      this.whenReadable({ readable: resolve, refused: reject, confirmed });
     });
   }
 
@@ -104,6 +110,7 @@ export class LinearizableReads {
     try {
       const index = await this.#end(round);
       const { applied } = this.#options;
+      if (index > applied.appliedIndex) for (const reader of readers) reader.confirmed?.();
       if (index > applied.appliedIndex) await applied.waitWithTimeout(index, this.#options);
     } catch (error) {
       return refuse(readers, error);

@@ -62,10 +62,10 @@ export class LeaderConfirmation {
   }
 
   /** Waits for a linearizable read. The caller must check that this member still leads. */
-  async confirm(): Promise<void> {
+  async confirm(isUnaffected?: () => boolean): Promise<void> {
     const { reads, clock } = this.#options;
     const [beganMs, beganWallMs] = [clock.monotonicMs(), clock.wallMs()];
-    await reads.wait();
+    await reads.wait(isUnaffected);
     if (beganMs < this.#confirmedMs) return;
     this.#confirmedMs = beganMs;
     this.#confirmedWallMs = beganWallMs;

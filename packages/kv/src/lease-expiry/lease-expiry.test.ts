@@ -42,6 +42,8 @@ function setup(options: { revokeFails?: boolean } = {}) {
         return () => {};
       },
     },
+    isRevocationPending: () => false,
+    isBatchPaused: () => false,
     confirmation: {
       checkCurrent: () => leadership.isCurrent,
       confirm: async () => {

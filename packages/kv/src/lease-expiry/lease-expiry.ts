@@ -11,7 +11,8 @@
  * K3 a client is told that its lease does not exist only after a linearizable read, because a
  *    leader that lags behind in applying entries may not know the lease yet. A lease that has
  *    expired exists until its revocation is applied, because a new leader would renew it.
- * K4 a leader renews a lease only if its state is current (leader-confirmation.ts).
+ * K4 a leader renews a lease only if its state is current (leader-confirmation.ts), or if the
+ *    unapplied entries do not revoke the lease (pending-revocations.ts).
  */
 import { type Clock, compareText, errorText, type Logger, type Timer } from "@sagong/base";
 import type { RaftNode, RaftStatus } from "@sagong/raft";
@@ -26,12 +27,16 @@ interface LeaseExpiryOptions {
   readonly lessor: Lessor;
   readonly raft: Pick<RaftNode, "status" | "onLeaderChange">;
   readonly confirmation: Pick<LeaderConfirmation, "checkCurrent" | "confirm">;
-  readonly applied: Pick<AppliedWaiters, "waitFor">;
+  readonly applied: Pick<AppliedWaiters, "waitFor" | "appliedIndex">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly electionTimeoutMs: number;
   /** While this is true, no lease expires or is renewed. Call `resume` when it becomes false. */
   readonly isSuspended?: () => boolean;
+  /** Whether a revocation of the lease may be committed but not applied. */
+  readonly isRevocationPending: (id: bigint) => boolean;
+  /** Whether a batch of entries is applied only in part. */
+  readonly isBatchPaused: () => boolean;
   /** Returns the term of the last log entry before `term`. */
   readonly termBefore?: (term: number) => number;
   /** Starts the checkpoints of a term. Undefined if this member writes none. */
@@ -89,8 +94,9 @@ export class LeaseExpiry {
   }
 
   async #renewLater(id: bigint): Promise<number> {
-    const { clock, confirmation } = this.#options;
-    const term = await this.#whileLeading(confirmation.confirm());
+    const { clock, confirmation, lessor, isRevocationPending } = this.#options;
+    const survives = (): boolean => lessor.get(id) !== undefined && !isRevocationPending(id);
+    const term = await this.#whileLeading(confirmation.confirm(survives));
     const ttl = this.#renewNow(id, clock.monotonicMs());
     if (ttl !== undefined) return await ttl;
     const revocation = this.#revokeIfExpired(id, term);
@@ -101,8 +107,12 @@ export class LeaseExpiry {
 
   /** Call it only if this member is primary. */
   async timesOf(id: bigint, options: { readonly withKeys: boolean }): Promise<LeaseTimes> {
-    const { lessor, confirmation } = this.#options;
+    const { lessor, confirmation, applied, isBatchPaused } = this.#options;
     await this.#whileLeading(confirmation.confirm());
+    // Leases have no history, so their keys would show half of a transaction.
+    while (options.withKeys && isBatchPaused()) {
+      await this.#whileLeading(applied.waitFor(applied.appliedIndex + 1));
+    }
     const lease = lessor.get(id);
     if (!lease) return { ttlSeconds: -1, grantedSeconds: 0, keys: [] };
     return {
@@ -202,7 +212,7 @@ export class LeaseExpiry {
     const { lessor, clock } = this.#options;
     this.#queue.length = 0;
     for (const id of lessor.listExpired(clock.monotonicMs(), REVOCATIONS_PER_CHECK)) {
-      if (!this.#pending.has(id)) this.#queue.push(id);
+      if (!this.#pending.has(id) && !this.#options.isRevocationPending(id)) this.#queue.push(id);
     }
     this.#startRevocations();
   }

@@ -50,6 +50,7 @@ import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
 import { streamRange, validateRangeStream } from "./range-stream.js";
+import { readTxn } from "./read-txn.js";
 import type { HeaderFactory } from "./response-headers.js";
 
 interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
@@ -129,11 +130,15 @@ export class KvRequests implements KvApi {
         this.#whenReadable(() => {
           const { auth, authenticator, authorization } = this.#parts.access;
           if (auth.isEnabled) authorization.checkTxn(authenticator.requesterOf(caller), request);
-          const response = {
-            ...applier.keys.evaluateReadOnly(request, { hidden }),
-            header: this.#parts.header(),
-          };
-          return isLargeTxn(request) ? this.#readPostponedPairs(response, caller) : response;
+          const header = this.#parts.header();
+          return readTxn<TxnAnswer>(this.#parts, {
+            steps: applier.keys.evaluateReadOnly(request, { hidden }),
+            signal: caller?.signal,
+            answer: (evaluated) => {
+              const response = { ...evaluated, header };
+              return isLargeTxn(request) ? this.#readPostponedPairs(response, caller) : response;
+            },
+          });
         });
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }

@@ -9,6 +9,7 @@ import { LeaderLeases, LocalLeases } from "../lease-expiry/ask-leader.js";
 import { LeaderConfirmation } from "../lease-expiry/leader-confirmation.js";
 import { LeaseCheckpoints } from "../lease-expiry/lease-checkpoints.js";
 import { LeaseExpiry } from "../lease-expiry/lease-expiry.js";
+import { PendingRevocations } from "../lease-expiry/pending-revocations.js";
 import {
   createPeerLeaseService,
   type PeerLeases,
@@ -46,6 +47,7 @@ export function openLeases(
       checkpointIndex,
     });
   };
+  const revocations = new PendingRevocations(raft);
   const expiry = new LeaseExpiry({
     lessor: state.lessor,
     raft,
@@ -56,6 +58,8 @@ export function openLeases(
     electionTimeoutMs,
     // The leases of a followed etcd expire there.
     isSuspended: () => state.applier.declarations.isFollowing,
+    isRevocationPending: (id) => revocations.has(id),
+    isBatchPaused: () => state.machine.isPaused,
     termBefore: (term) => termBefore(raft, term),
     startCheckpoints:
       intervalMs === undefined

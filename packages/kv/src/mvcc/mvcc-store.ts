@@ -10,6 +10,8 @@
  * M3 the result of a compaction depends only on its revision, not on the time when it is carried
  *    out. So members at the same revisions have the same hash, even if their clean-ups have made
  *    different progress.
+ * M4 a transaction may pause. The index then has changes after currentRevision, so every reader
+ *    names its revision.
  */
 import { EMPTY_BYTES } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
@@ -53,11 +55,16 @@ const UNINDEXED_BYTES_MAX = 16 * 1024 * 1024;
  * every lookup would have to ask more runs.
  */
 const MERGED_ENTRIES_PER_CHANGE = 12;
+/** A transaction keeps the changes of this many slices for watchers. They read larger ones from the blocks. */
+const KEPT_SLICES_MAX = 16;
 
 export class MvccStore {
   readonly operations: OperationCounts = new OperationCounts();
   readonly limits: StoreLimits;
-  /** False while a snapshot replaces the database, and after an entry was applied only in part. */
+  /**
+   * Whether background work may use the database. False while a snapshot replaces it, and while a
+   * batch is applied only in part.
+   */
   isReadable = true;
   readonly #backend: Backend;
   #data: StoredData;
@@ -201,13 +208,19 @@ export class MvccStore {
     return changes;
   }
 
-  /** Returns all changes of one revision, in order. It must not have been compacted. */
-  changesAt(revision: number): Change[] {
+  /**
+   * Returns one slice of a revision's changes, in order. `next` is the `sub` of the following slice.
+   * The revision must not have been compacted.
+   */
+  changesAt(revision: number, sub = 0): { changes: Change[]; next: number | undefined } {
     const changes: Change[] = [];
-    this.log.forEachBetween({ from: revision, to: revision }, ({ main }, place) => {
-      changes.push(changeAt(main, place));
+    let next: number | undefined;
+    this.log.forEachBetween({ from: revision, sub, to: revision }, (at, place) => {
+      if (changes.length === this.limits.sliceKeys) next = at.sub;
+      else changes.push(changeAt(revision, place));
+      return next !== undefined;
     });
-    return changes;
+    return { changes, next };
   }
 
   /**
@@ -226,7 +239,7 @@ export class MvccStore {
     return this.log.bytesAt(previous);
   }
 
-  // ── Writing: one transaction at a time, all of it in one turn ────────────────────────────────
+  // ── Writing: one transaction at a time ───────────────────────────────────────────────────────
 
   /** The main revision of the current transaction. */
   get writeRevision(): number {
@@ -254,21 +267,39 @@ export class MvccStore {
     const place = this.log.append(pair, sub);
     this.#data.unindexedBytes += pair.value.length;
     this.#batchChanges++;
+    if (sub >= KEPT_SLICES_MAX * this.limits.sliceKeys) return;
     const change = new StoredChange(key, { type: changeType(version), revision: main }, place);
     // Most transactions have one change. An array that grows from zero would get space for seventeen.
     if (this.#changes.length === 0) this.#changes = [change];
     else this.#changes.push(change);
   }
 
-  /** Ends the transaction and returns its changes. A transaction without changes has no effect. */
+  /**
+   * Ends the transaction. Returns its changes, or an empty list if they were too many to keep. A
+   * transaction without changes has no effect.
+   */
   endTransaction(): readonly Change[] {
-    const changes = this.#changes;
-    if (changes.length > 0) {
+    const changes = this.#changes.length === this.#sub ? this.#changes : [];
+    if (this.hasChanges) {
       this.#revision++;
       this.#changes = [];
       this.#sub = 0;
     }
     return changes;
+  }
+
+  /** Call it when a batch of entries will go on in a later turn. */
+  pauseBatch(): void {
+    this.isReadable = false;
+    // The background merges these changes, in slices of its own.
+    this.#batchChanges = 0;
+    if (this.index.wantsCheckpoint) this.#data.spill();
+  }
+
+  /** Call it after the last entry of a batch, in the turn of its commit. */
+  endBatch(): void {
+    if (this.#data.hasSpilled) this.#data.checkpoint(this.#revision);
+    this.isReadable = true;
   }
 
   /** Does the index's work that cannot wait. Call it after each commit of applied entries. */

@@ -8,6 +8,8 @@ export class OperationCounts {
   ranges = 0;
   /** Number of transactions that write and have more than one operation. */
   txns = 0;
+  /** Number of keys in compared ranges, deleted ranges and revoked leases. */
+  visitedKeys = 0;
   leaseGrants = 0;
   leaseRevocations = 0;
   /** Number of versions that compactions have removed. */

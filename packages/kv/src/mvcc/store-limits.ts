@@ -7,6 +7,8 @@ export interface StoreLimits {
   readonly directoryCacheBytes: number;
   /** The index writes its recent changes to a run at this number. A start reads at most so many. */
   readonly recentChangesMax: number;
+  /** Number of keys that large requests may visit in one turn of the event loop. */
+  readonly sliceKeys: number;
   readonly leafBytes: number;
   /** Maximum number of children of a branch of the index. At least 2. */
   readonly branchChildren: number;
@@ -23,6 +25,7 @@ export const STORE_LIMITS: StoreLimits = {
   indexCacheBytes: 64 * MIB,
   directoryCacheBytes: 8 * MIB,
   recentChangesMax: 16_384,
+  sliceKeys: 2_000,
   leafBytes: 4_096,
   branchChildren: 64,
   directoryPageBlocks: 256,

@@ -5,6 +5,7 @@
  * O1 the record and the directory's pages are in the same batch as the blocks that they describe.
  * O2 the runs hold all changes up to `indexedRevision`, and the blocks hold all later changes.
  * O3 the derived data can always be built again from the blocks (index-builder.ts).
+ * O4 the record names no run with uncommitted changes.
  */
 import { IndexRecord } from "../gen/store.js";
 import { type Backend, type DeferredWriter, INDEX_RECORD_KEY, type WritePair } from "./backend.js";
@@ -26,6 +27,8 @@ export class StoredData implements DeferredWriter {
   #isTrusted = true;
   #isRecordStale = false;
   #writtenChanges = 0;
+  /** The runs before the first `spill` of a batch (O4). */
+  #committedRuns: KeyIndex["runSet"]["record"] | undefined;
 
   constructor(backend: Backend, limits: StoreLimits) {
     this.log = new VersionLog(backend, limits);
@@ -42,6 +45,20 @@ export class StoredData implements DeferredWriter {
     this.index.checkpoint();
     this.indexedRevision = revision;
     this.unindexedBytes = 0;
+    this.#committedRuns = undefined;
+  }
+
+  /**
+   * Moves uncommitted changes into a run, so that a large batch needs little heap. No merge may go on
+   * until the checkpoint at the batch's end.
+   */
+  spill(): void {
+    this.#committedRuns ??= this.index.runSet.record;
+    this.index.checkpoint();
+  }
+
+  get hasSpilled(): boolean {
+    return this.#committedRuns !== undefined;
   }
 
   /**
@@ -95,7 +112,7 @@ export class StoredData implements DeferredWriter {
       blocksSum: log.check.sum,
       directorySum: log.directory.sum,
       indexedRevision,
-      ...index.runSet.record,
+      ...(this.#committedRuns ?? index.runSet.record),
     });
     write(INDEX_RECORD_KEY, this.#isTrusted ? sealValue(INDEX_RECORD_KEY, record) : undefined);
     this.#writtenChanges = index.runSet.changes;

@@ -9,7 +9,6 @@
  * V1 exactly the committed versions are handed over. A block that contains more is split.
  * V2 the directory lists exactly the blocks that were handed over. Later blocks are pending.
  */
-import { assert } from "@sagong/base";
 import type { Backend, DeferredWriter, WritePair } from "./backend.js";
 import { BlockCache, type BlockUse } from "./block-cache.js";
 import { BlockCopier } from "./block-copier.js";
@@ -104,9 +103,9 @@ export class VersionLog implements DeferredWriter {
   }
 
   onWrite(write: WritePair): void {
+    if (this.#committedBlocks === 0) return;
+    this.#splitLastCommitted();
     const count = this.#committedBlocks;
-    if (count === 0) return;
-    this.#splitBlock(count - 1, this.#committedInLast);
     const leaving = this.#pending.slice(0, count).map((pending) => {
       if (pending.block instanceof UnfinishedBlock) pending.block = pending.block.finish();
       return { block: pending.block, entry: entryOf(pending.block, pending.supersedes) };
@@ -132,15 +131,19 @@ export class VersionLog implements DeferredWriter {
     this.onWrite((key, value) => value && this.#backend.put(key, value));
   }
 
-  /** Splits a block into its committed and uncommitted versions. An interrupted transaction leaves such a block. */
-  #splitBlock(index: number, count: number): void {
+  /** Splits a block into its committed and uncommitted versions. A paused batch leaves such a block. */
+  #splitLastCommitted(): void {
+    const index = this.#committedBlocks - 1;
+    const count = this.#committedInLast;
     const { block, supersedes } = this.#pending[index] as PendingBlock; // Committed blocks are pending.
     if (count === block.count) return;
+    // Watchers still read the block, so the arena must not use its memory again.
+    if (block instanceof UnfinishedBlock) block.finish();
     const arena = this.copies;
-    const parts = [
-      copyOf(block, { from: 0, to: count, arena }),
-      copyOf(block, { from: count, to: block.count, arena }),
-    ];
+    const committed = copyOf(block, { from: 0, to: count, arena });
+    const parts = [...committed, ...copyOf(block, { from: count, to: block.count, arena })];
+    this.#committedBlocks = index + committed.length;
+    this.#committedInLast = committed.at(-1)?.count ?? 0;
     for (const part of parts) this.#waitingBytes += part.byteLength;
     this.#waitingBytes -= block.byteLength;
     this.#pending.splice(index, 1, ...parts.map((part) => ({ block: part, supersedes })));
@@ -243,16 +246,20 @@ export class VersionLog implements DeferredWriter {
     return undefined;
   }
 
-  /** Calls `visit` for all versions from revision `from` to `to`, in order. None of them may be dead. */
+  /**
+   * Calls `visit` for all versions from revision `from`.`sub` to `to`, in order. None of them may be
+   * dead. `visit` returns true to stop.
+   */
   forEachBetween(
-    { from, to }: { readonly from: number; readonly to: number },
-    visit: (revision: Revision, place: VersionLocation) => void,
+    { from, sub = 0, to }: { readonly from: number; readonly sub?: number; readonly to: number },
+    visit: (revision: Revision, place: VersionLocation) => boolean | void,
   ): void {
-    for (const source of this.#blocksFrom({ main: from, sub: 0 }, (entry) => this.#load(entry))) {
-      for (let at = firstPositionFrom(source, from); at < source.count; at++) {
+    const first = { main: from, sub };
+    for (const source of this.#blocksFrom(first, (entry) => this.#load(entry))) {
+      for (let at = firstPositionFrom(source, first); at < source.count; at++) {
         const revision = source.revisionAt(at);
         if (revision.main > to) return;
-        visit(revision, { source, position: at });
+        if (visit(revision, { source, position: at }) === true) return;
       }
     }
   }
@@ -273,26 +280,24 @@ export class VersionLog implements DeferredWriter {
 }
 
 /** Returns the position of the first version at or after a revision. */
-function firstPositionFrom(source: VersionSource, main: number): number {
+function firstPositionFrom(source: VersionSource, first: Revision): number {
   let [low, high] = [0, source.count];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (source.revisionAt(middle).main < main) low = middle + 1;
+    if (compareRevisions(source.revisionAt(middle), first) < 0) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
-/** Returns a new block with the versions from `from` up to `to`. */
+/** Returns new blocks with the versions from `from` up to `to`. */
 function copyOf(
   source: VersionSource,
   { from, to, arena }: { readonly from: number; readonly to: number; readonly arena: BlockArena },
-): VersionBlock {
+): VersionBlock[] {
   const copier = new BlockCopier(arena);
   for (let i = from; i < to; i++) copier.add(source, i);
-  const [block] = copier.finish();
-  assert(block !== undefined, "A part of a block has no versions");
-  return block;
+  return copier.finish();
 }
 
 /** Returns the directory's entry for a block without dead versions. */

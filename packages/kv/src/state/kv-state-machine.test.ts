@@ -18,10 +18,15 @@ import {
   DeleteRangeRequest,
   LeaseGrantRequest,
   PutRequest,
+  Compare,
+  CompareResult,
+  TxnRequest,
 } from "../gen/rpc.js";
-import { InternalRequest, RequestBatch } from "../gen/store.js";
+import { InternalRequest, LeaseRevocation, RequestBatch } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
 import { MvccStore } from "../mvcc/mvcc-store.js";
+import { runAll } from "../mvcc/steps.js";
+import { TINY_LIMITS } from "../testing/tiny-limits.js";
 import { rangeRequest } from "../testing/state-fixture.js";
 import { WatchableStore } from "../watch/watchable-store.js";
 import { Watcher, type WatcherOptions, type WatchSink } from "../watch/watcher.js";
@@ -40,7 +45,7 @@ afterEach(async () => {
   await rm(dir, { recursive: true, force: true });
 });
 
-async function openMachine(name: string) {
+async function openMachine(name: string, limits = {}) {
   const clock = realClock();
   const fail = (error: unknown): never => {
     throw error;
@@ -51,7 +56,7 @@ async function openMachine(name: string) {
     databases: levelDatabases,
     onError: fail,
   });
-  const store = new MvccStore(medium);
+  const store = new MvccStore(medium, limits);
   const lessor = new Lessor();
   const auth = new AuthStore(medium);
   const membership = new Membership(IDENTITY, medium);
@@ -424,5 +429,80 @@ describe("users and roles", () => {
     expect(to.auth.userNames()).toEqual(["alice", "bob"]);
     expect(to.auth.check).toBe(from.auth.check);
     expect(to.auth.tokens.lookUpAndRenew("token", 1)).toBeUndefined();
+  });
+});
+
+const ALL = { key: encodeUtf8("key"), rangeEnd: encodeUtf8("kez") };
+const allExist = Compare.create({ ...ALL, result: CompareResult.GREATER });
+const deleteAll = DeleteRangeRequest.create(ALL);
+
+describe.each([
+  { kind: "deleteRange", value: deleteAll },
+  { kind: "leaseRevoke", value: LeaseRevocation.create({ id: 9n }) },
+  {
+    kind: "txn",
+    value: TxnRequest.create({
+      compare: [allExist],
+      success: [{ request: { kind: "requestDeleteRange", value: deleteAll } }],
+    }),
+  },
+] as const)("a $kind of many keys", (request) => {
+  const KEYS = 100;
+  const batch = [put(KEYS + 3, "same batch"), entry(KEYS + 4, request)];
+
+  async function openHalfApplied() {
+    const opened = await openMachine("a", TINY_LIMITS);
+    const { machine, store } = opened;
+    machine.apply([
+      entry(1, { kind: "leaseGrant", value: LeaseGrantRequest.create({ id: 9n, ttl: 60 }) }),
+      ...Array.from({ length: KEYS }, (_, i) => put(i + 2, `key ${i}`, { lease: 9n })),
+    ]);
+    machine.apply([put(KEYS + 2, "batch before")]);
+    const seen = watch(opened, { range: { start: "key", end: "kez" }, prevKv: true });
+    machine.apply(batch);
+    while (machine.isPaused && store.changeCount < KEYS / 2) machine.resume();
+    expect([machine.isPaused, machine.appliedIndex]).toEqual([true, KEYS + 2]);
+    return { ...opened, seen };
+  }
+
+  it("is hidden from reads, comparisons and watchers until its last slice", async () => {
+    const opened = await openHalfApplied();
+    const { machine, applier, watchable, seen } = opened;
+    await machine.flush();
+    expect(values(opened)).toHaveLength(KEYS);
+    const txn = TxnRequest.create({
+      compare: [
+        allExist,
+        Compare.create({ key: encodeUtf8("key 0"), result: CompareResult.GREATER }),
+      ],
+      success: [{ request: { kind: "requestRange", value: rangeRequest("key", ALL) } }],
+    });
+    expect(runAll(applier.keys.evaluateReadOnly(txn)).responses[0]?.response?.value).toMatchObject({
+      header: { revision: KEYS + 3 },
+      postponed: { upTo: { main: KEYS + 3 } },
+    });
+    const late = watch(opened, { range: { start: "key 0", end: "key 0\0" }, startRevision: 1 });
+    while (watchable.hasUnsynced) watchable.syncWatchers();
+    expect([seen.revisions, late.revisions]).toEqual([[], [2]]);
+
+    while (machine.isPaused) machine.resume();
+    while (watchable.hasUnsynced) watchable.syncWatchers();
+    expect(values(opened)).toEqual([]);
+    expect(seen.revisions).toEqual(Array.from({ length: KEYS }, () => KEYS + 4));
+    expect(late.revisions).toEqual([2, KEYS + 4]);
+  });
+
+  it("leaves nothing on the disk if the member stops halfway, and is applied again", async () => {
+    await openHalfApplied();
+    await open.pop()?.medium.close();
+    const again = await openMachine("a", TINY_LIMITS);
+    expect(again.store.index.countLive({ start: "", end: undefined })).toBe(KEYS + 1);
+    again.machine.apply(batch);
+    while (again.machine.isPaused) again.machine.resume();
+    await open.pop()?.medium.close();
+    const last = await openMachine("a", TINY_LIMITS);
+    expect(values(last)).toEqual([]);
+    // A rebuilt index would count as verified.
+    expect([again.store.isVerified, last.store.isVerified]).toEqual([false, false]);
   });
 });

@@ -3,7 +3,7 @@
  * backend, the watchers and the waiting proposals. It defines the order of these steps and writes
  * the applied mark. The applier defines the effect of a request.
  *
- *     entry ─▶ proposals ─▶ requests ─▶ apply ─▶ watchers    one at a time, synchronous
+ *     entry ─▶ proposals ─▶ requests ─▶ apply ─▶ watchers    one at a time
  *     batch done ─▶ applied mark ─▶ commit (one batch) ─▶ results to proposals ─▶ waiting reads
  *
  * S1 the applied mark is in the same backend batch as the data that it describes. So a replay after
@@ -11,8 +11,10 @@
  * S2 a proposal gets its result only after its batch was committed to the backend.
  * S3 an entry at or below the applied index is not applied again. An entry is applied as a whole:
  *    no backend batch ends within one.
+ * S4 a batch that visits many keys pauses after each slice. Meanwhile, the applied index stays that
+ *    of the previous batch, and no background work commits.
  */
-import { AssertionError, type Clock, type Logger } from "@sagong/base";
+import { assert, AssertionError, type Clock, type Logger } from "@sagong/base";
 import {
   type ConfState,
   type Entry,
@@ -22,7 +24,6 @@ import {
   type StateMachineSnapshot,
 } from "@sagong/raft";
 import type { Applier, ApplyResult } from "../apply/applier.js";
-import type { ApplyContext } from "../apply/request-types.js";
 import type { AuthStore } from "../auth/auth-store.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { Membership } from "../cluster/membership.js";
@@ -38,6 +39,7 @@ import { BLOCKS_CHECK_KEY } from "../mvcc/blocks-check.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { readMark } from "../mvcc/open-store.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
+import { isSteps, runSlice, type Steps } from "../mvcc/steps.js";
 import type { WatchableStore } from "../watch/watchable-store.js";
 import { type LoadedState, loadState } from "./load-state.js";
 
@@ -74,6 +76,13 @@ interface ApplyObserver {
   onApplied(index: number): void;
 }
 
+interface AppliedBatch {
+  readonly proposals: RequestBatch[];
+  /** The results of each proposal's requests. */
+  readonly results: ApplyResult[][];
+  readonly changes: MemberChange[];
+}
+
 /**
  * Maximum size of the data that waits for the backend. Above it, the member accepts no new requests
  * until the disk has caught up. Committed entries are still applied, because applying must be
@@ -90,6 +99,8 @@ export class KvStateMachine implements StateMachine {
   #index: number;
   #term: number;
   #replacement: Promise<void> | undefined;
+  /** The batch that is being applied. */
+  #batch: Steps<void> | undefined;
   #slowApplies = 0;
 
   private constructor(parts: KvStateMachineParts, mark: AppliedMark) {
@@ -136,40 +147,74 @@ export class KvStateMachine implements StateMachine {
     return this.#replacement;
   }
 
+  get isPaused(): boolean {
+    return this.#batch !== undefined;
+  }
+
   apply(entries: readonly Entry[]): void {
+    assert(!this.#batch, "Cannot apply entries while an earlier batch is paused");
+    this.#batch = this.#applyBatch(entries);
+    this.resume();
+  }
+
+  resume(): void {
+    const { store, watchable } = this.#parts;
     try {
-      this.#applyBatch(entries);
+      if (!this.#batch || runSlice(this.#batch, store.limits.sliceKeys).done) return;
+      store.pauseBatch();
+      watchable.flush();
     } catch (error) {
       // Background work must not commit the part of the batch that was written (S1).
-      this.#parts.store.isReadable = false;
+      store.isReadable = false;
+      this.#batch = undefined;
       throw error;
     }
   }
 
-  #applyBatch(entries: readonly Entry[]): void {
-    const { medium, store } = this.#parts;
-    const nowMs = this.#parts.clock.monotonicMs();
-    const batches: RequestBatch[] = [];
-    const results: ApplyResult[][] = [];
-    const changes: MemberChange[] = [];
+  *#applyBatch(entries: readonly Entry[]): Steps<void> {
+    const { store, applier, watchable, membership, clock } = this.#parts;
+    const startedMs = clock.monotonicMs();
+    const applied: AppliedBatch = { proposals: [], results: [], changes: [] };
+    let index = this.#index;
+    let term = this.#term;
     for (const entry of entries) {
-      if (entry.index <= this.#index) continue;
-      if (entry.index !== this.#index + 1) {
+      if (entry.index <= index) continue;
+      if (entry.index !== index + 1) {
         throw new AssertionError(
-          `Cannot apply entry ${entry.index}: ${this.#index} is applied, expected the next one`,
+          `Cannot apply entry ${entry.index}: ${index} is applied, expected the next one`,
         );
       }
-      this.#index = entry.index;
-      this.#term = entry.term;
-      if (entry.kind === "conf-change") changes.push(this.#parts.membership.applyChange(entry));
-      const context = { term: entry.term, index: entry.index, nowMs };
+      ({ index, term } = entry);
+      if (entry.kind === "conf-change") applied.changes.push(membership.applyChange(entry));
       // The entry with which a leader begins its term contains no proposals (Raft §8).
       for (const proposal of proposalsOf(entry)) {
         const batch = RequestBatch.decode(proposal);
-        batches.push(batch);
-        results.push(batch.requests.map((request) => this.#applyRequest(request, context)));
+        const results: ApplyResult[] = [];
+        for (const request of batch.requests) {
+          const nowMs = clock.monotonicMs();
+          const before = store.revision;
+          const work = applier.apply(request, { term, index, nowMs });
+          const result = isSteps(work) ? yield* work : work;
+          if ("changes" in result && result.revision > before) {
+            watchable.notify(result.changes, result.revision);
+          }
+          this.#observer?.onRequest?.(request, result, (clock.monotonicMs() - nowMs) / 1_000);
+          results.push(result);
+        }
+        applied.proposals.push(batch);
+        applied.results.push(results);
       }
     }
+    this.#index = index;
+    this.#term = term;
+    this.#batch = undefined;
+    this.#commitBatch(applied);
+    if (clock.monotonicMs() - startedMs > SLOW_APPLY_MS) this.#slowApplies++;
+  }
+
+  #commitBatch({ proposals, results, changes }: AppliedBatch): void {
+    const { medium, store } = this.#parts;
+    store.endBatch();
     const { revision, compactRevision } = store;
     const { declarations } = this.#parts.applier;
     const mark = {
@@ -189,23 +234,12 @@ export class KvStateMachine implements StateMachine {
     medium.put(BLOCKS_CHECK_KEY, store.log.check.encode());
     medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));
     medium.commit();
-    for (const [i, batch] of batches.entries()) this.#observer?.onResults(batch, results[i] ?? []);
+    for (const [i, batch] of proposals.entries())
+      this.#observer?.onResults(batch, results[i] ?? []);
     if (changes.length > 0) this.#observer?.onMembers(changes);
     this.#observer?.onApplied(this.#index);
     this.#parts.watchable.flush();
     store.afterCommit();
-    if (this.#parts.clock.monotonicMs() - nowMs > SLOW_APPLY_MS) this.#slowApplies++;
-  }
-
-  #applyRequest(internal: InternalRequest, context: ApplyContext): ApplyResult {
-    const { applier, watchable, clock } = this.#parts;
-    const startedMs = clock.monotonicMs();
-    const result = applier.apply(internal, context);
-    if ("changes" in result && result.changes.length > 0) {
-      watchable.notify(result.changes, result.revision);
-    }
-    this.#observer?.onRequest?.(internal, result, (clock.monotonicMs() - startedMs) / 1_000);
-    return result;
   }
 
   async flush(): Promise<number> {

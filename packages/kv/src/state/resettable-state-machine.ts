@@ -44,6 +44,7 @@ export class ResettableStateMachine implements StateMachine {
   #heldBytes = 0;
   /** The index immediately before the first waiting entry (point F in F1). */
   #floor: LogIndex = 0;
+  /** The last entry that raft has passed on. */
   #last: LogIndex = 0;
   /** Ensures that only one snapshot is installed at a time, whether it comes from raft or was requested here. */
   #installing: Promise<void> = Promise.resolve();
@@ -85,7 +86,7 @@ export class ResettableStateMachine implements StateMachine {
 
   /** Makes entries wait from now on, because they must not be applied to the current state. */
   holdEntries(): void {
-    if (!this.#held) this.#holdFrom(this.#machine.appliedIndex);
+    if (!this.#held) this.#holdFrom(Math.max(this.#machine.appliedIndex, this.#last));
   }
 
   #holdFrom(index: LogIndex): void {
@@ -94,8 +95,19 @@ export class ResettableStateMachine implements StateMachine {
     this.#last = index;
   }
 
+  get isPaused(): boolean {
+    return this.#machine.isPaused;
+  }
+
+  resume(): void {
+    this.#machine.resume();
+  }
+
   apply(entries: readonly Entry[]): void {
-    if (!this.#held) return this.#machine.apply(entries);
+    if (!this.#held) {
+      this.#last = entries.at(-1)?.index ?? this.#last;
+      return this.#machine.apply(entries);
+    }
     for (const entry of entries) {
       if (entry.index <= this.#last) continue;
       this.#held.push(entry);
@@ -146,6 +158,7 @@ export class ResettableStateMachine implements StateMachine {
     while (this.#held && this.#last < metadata.index && !this.#isClosed)
       await this.#waitForChange();
     return await this.#runExclusively(async () => {
+      await this.#finishBatch();
       if (!this.#held || this.#isClosed) return true;
       if (metadata.index < this.#floor) return false;
       await this.#machine.installSnapshot(metadata, chunks);
@@ -176,7 +189,15 @@ export class ResettableStateMachine implements StateMachine {
       this.#machine.apply(share);
       this.#held.splice(0, share.length);
       this.#heldBytes -= bytes;
+      await this.#finishBatch();
       this.#floor = this.#machine.appliedIndex;
+      await new Promise<void>((resolve) => this.#options.defer(resolve));
+    }
+  }
+
+  async #finishBatch(): Promise<void> {
+    while (this.isPaused && !this.#isClosed) {
+      this.resume();
       await new Promise<void>((resolve) => this.#options.defer(resolve));
     }
   }

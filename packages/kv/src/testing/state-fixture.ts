@@ -21,6 +21,7 @@ import { sealValue } from "../mvcc/checksummed-value.js";
 import { type HashResult, MvccStore } from "../mvcc/mvcc-store.js";
 import { StoreLoader } from "../mvcc/open-store.js";
 import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.js";
+import { isSteps, runAll } from "../mvcc/steps.js";
 import type { StoreLimits } from "../mvcc/store-limits.js";
 import { TINY_LIMITS } from "./tiny-limits.js";
 import { WatchableStore, type WatchableStoreOptions } from "../watch/watchable-store.js";
@@ -93,8 +94,10 @@ export class StateFixture {
 
   apply(request: InternalRequest["request"], term = 1, requester?: Requester): ApplyResult {
     const internal = InternalRequest.create({ request, requester });
-    const result = this.applier.apply(internal, { term, index: 1, nowMs: 0 });
-    if ("changes" in result && result.changes.length > 0) {
+    const before = this.store.revision;
+    const work = this.applier.apply(internal, { term, index: 1, nowMs: 0 });
+    const result = isSteps(work) ? runAll(work) : work;
+    if ("changes" in result && result.revision > before) {
       this.watchable.notify(result.changes, result.revision);
     }
     if (!this.isBatching) this.watchable.flush();

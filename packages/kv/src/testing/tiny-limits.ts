@@ -7,6 +7,7 @@ export const TINY_LIMITS: StoreLimits = {
   indexCacheBytes: 4_096,
   directoryCacheBytes: 256,
   recentChangesMax: 16,
+  sliceKeys: 4,
   leafBytes: 200,
   branchChildren: 3,
   directoryPageBlocks: 4,
@@ -23,5 +24,6 @@ export function randomLimits(random: Random): StoreLimits {
     branchChildren: 2 + randomBelow(random, 4),
     directoryPageBlocks: 2 + randomBelow(random, 8),
     verifiedAtStartBytes: randomBelow(random, 2) === 0 ? 0 : Infinity,
+    sliceKeys: 1 + randomBelow(random, 8),
   };
 }

@@ -12,13 +12,16 @@
 import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
 import { contains } from "../mvcc/key-range.js";
-import { EventBlock, type PreviousBytes } from "./event-block.js";
+import { runSlice, type Steps } from "../mvcc/steps.js";
+import { encodeEvents, EventBlock, type PreviousBytes } from "./event-block.js";
 import { NO_DELETE, NO_PUT, PREV_KV, type Watcher } from "./watcher.js";
 import { WatchIndex } from "./watch-index.js";
 
 export interface CohortServices {
   /** A random seed that is kept secret from clients (interval-tree.ts). */
   readonly seed: number;
+  /** Number of changes that are handled between two checks of the time. */
+  readonly sliceKeys: number;
   readonly previous: PreviousBytes;
   /** Offers the block to the watcher's sink. */
   readonly offer: (watcher: Watcher, block: EventBlock) => boolean;
@@ -42,6 +45,7 @@ export class Cohort {
   readonly #index: WatchIndex;
   #position: number;
   #jobs: DeliveryJob[] = [];
+  #preparation: Steps<void> | undefined;
   /** The last revision of the current slice. */
   #to: number | undefined;
   #visited = 0;
@@ -66,6 +70,11 @@ export class Cohort {
     return this.#to !== undefined;
   }
 
+  /** Whether the cohort still reads or encodes the changes of its slice. */
+  get isPreparing(): boolean {
+    return this.#preparation !== undefined;
+  }
+
   add(watcher: Watcher): void {
     this.#index.add(watcher);
     watcher.place = this;
@@ -88,8 +97,7 @@ export class Cohort {
       this.remove(watcher);
       watcher.from = Math.max(watcher.from, this.#position);
     }
-    this.#jobs = [];
-    this.#to = undefined;
+    this.skipTo(this.#position);
     return watchers;
   }
 
@@ -98,6 +106,8 @@ export class Cohort {
    * position.
    */
   skipTo(position: number): void {
+    if (this.#preparation) for (const group of this.#index.takeChangedGroups()) group.changes = [];
+    this.#preparation = undefined;
     this.#position = position;
     this.#jobs = [];
     this.#to = undefined;
@@ -105,8 +115,14 @@ export class Cohort {
 
   /** Begins a slice with the changes from the current position to revision `to`. `run` offers them. */
   begin(transactions: Iterable<readonly Change[]>, to: number): void {
+    this.#preparation = this.#prepare(transactions, to);
+    this.#to = to;
+  }
+
+  *#prepare(transactions: Iterable<readonly Change[]>, to: number): Steps<void> {
     for (const changes of transactions) {
       for (const change of changes) this.#index.collect(change);
+      yield changes.length;
     }
     for (const group of this.#index.takeChangedGroups()) {
       const { changes } = group;
@@ -119,7 +135,12 @@ export class Cohort {
         this.#jobs.push({ watchers, changes: wanted, variant, block: undefined });
       }
     }
-    this.#to = to;
+    for (const job of this.#jobs) {
+      if (job.changes.length <= this.#services.sliceKeys) continue;
+      const previous = (job.variant & PREV_KV) === 0 ? undefined : this.#services.previous;
+      const encoded = yield* encodeEvents(job.changes, previous);
+      job.block = new EventBlock(job.changes, { revision: to }, encoded);
+    }
   }
 
   /**
@@ -127,6 +148,10 @@ export class Cohort {
    * out first. `isTimeUp` may cause sinks to end watchers.
    */
   run(isTimeUp: () => boolean): boolean {
+    while (this.#preparation && !runSlice(this.#preparation, this.#services.sliceKeys).done) {
+      if (isTimeUp()) return false;
+    }
+    this.#preparation = undefined;
     const to = this.#to;
     if (to === undefined) return true;
     for (;;) {

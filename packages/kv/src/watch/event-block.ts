@@ -4,6 +4,7 @@
  */
 import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
+import { runAll, type Steps } from "../mvcc/steps.js";
 
 /** Field 11 of WatchResponse, a message. */
 const EVENTS_TAG = (11 << 3) | 2;
@@ -12,8 +13,12 @@ const TYPE_TAG = 1 << 3;
 const KV_TAG = (2 << 3) | 2;
 const PREV_KV_TAG = (3 << 3) | 2;
 
+const STEP_EVENTS = 250;
+
 /** Returns the wire form of the pair before a change, or undefined if the key did not exist. */
 export type PreviousBytes = (change: Change) => Uint8Array | undefined;
+
+type EncodedEvents = Pick<EventBlock, "bytes" | "starts">;
 
 export class EventBlock {
   /** The changes in order. There is at least one, and a revision is never split across blocks. */
@@ -27,22 +32,12 @@ export class EventBlock {
   constructor(
     changes: readonly Change[],
     { revision, previous }: { readonly revision: number; readonly previous?: PreviousBytes },
+    { bytes, starts }: EncodedEvents = runAll(encodeEvents(changes, previous)),
   ) {
     this.changes = changes;
     this.revision = revision;
-    const before = previous && changes.map(previous);
-    let length = 0;
-    const starts: number[] = [];
-    for (const [i, change] of changes.entries()) {
-      starts.push(length);
-      length += fieldBytes(eventBytes(change, before?.[i]));
-    }
     this.starts = starts;
-    this.bytes = new Uint8Array(length);
-    let offset = 0;
-    for (const [i, change] of changes.entries()) {
-      offset = writeEvent(this.bytes, offset, { change, previous: before?.[i] });
-    }
+    this.bytes = bytes;
   }
 
   /** The revision of the first event. */
@@ -64,6 +59,29 @@ export class EventBlock {
     parts.push(this.bytes.subarray(begin));
     return parts;
   }
+}
+
+export function* encodeEvents(
+  changes: readonly Change[],
+  previous: PreviousBytes | undefined,
+): Steps<EncodedEvents> {
+  const before: (Uint8Array | undefined)[] = [];
+  const starts: number[] = [];
+  let length = 0;
+  for (const change of changes) {
+    if (previous) before.push(previous(change));
+    starts.push(length);
+    length += fieldBytes(eventBytes(change, before.at(-1)));
+    if (starts.length % STEP_EVENTS === 0) yield STEP_EVENTS;
+  }
+  const bytes = new Uint8Array(length);
+  let offset = 0;
+  let count = 0;
+  for (const change of changes) {
+    offset = writeEvent(bytes, offset, { change, previous: before[count++] });
+    if (count % STEP_EVENTS === 0) yield STEP_EVENTS;
+  }
+  return { bytes, starts };
 }
 
 function eventBytes({ type, bytes }: Change, previous: Uint8Array | undefined): number {

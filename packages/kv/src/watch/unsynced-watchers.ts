@@ -166,6 +166,11 @@ export class UnsyncedWatchers {
     const { recent, store } = this.#dependencies;
     const { cohort, next } = this.#nextCohort((position) => !recent.has(position));
     if (!cohort) return false;
+    if (cohort.isPreparing && cohort.position < store.compactRevision) {
+      this.#removeCohort(cohort);
+      this.addWatchers(cohort.removeAll());
+      return true;
+    }
     if (!cohort.isBusy) {
       this.#waiting.delete(cohort.position);
       // Single-key watchers joined this cohort while its position was still within the recent
@@ -209,7 +214,11 @@ export class UnsyncedWatchers {
     let to = cohort.position - 1;
     let bytes = 0;
     while (to < end && bytes < limits.sliceBytes && transactions.length < limits.sliceRevisions) {
-      const changes = store.changesAt(++to);
+      const { changes, next } = store.changesAt(to + 1);
+      // A large revision gets a slice of its own, and is read in parts.
+      if (next !== undefined && transactions.length > 0) break;
+      to++;
+      if (next !== undefined) return cohort.begin(readInParts(store, to), to);
       transactions.push(changes);
       bytes += bytesOf(changes);
       if (transactions.length % REVISIONS_A_LOOK === 0 && isTimeUp()) break;
@@ -279,12 +288,21 @@ export class UnsyncedWatchers {
     let bytes = 0;
     for (const change of changesOfKeys(store, range, from)) {
       const { revision } = change;
+      if (revision > store.revision) break; // The transaction has not ended yet.
       if (bytes >= limits.sliceBytes && revision !== slice.at(-1)?.revision)
         return { slice, to: revision - 1 };
       slice.push(change);
       bytes += bytesOf([change]);
     }
     return { slice, to: store.revision };
+  }
+}
+
+function* readInParts(store: MvccStore, revision: number): Generator<readonly Change[]> {
+  for (let sub: number | undefined = 0; sub !== undefined;) {
+    const { changes, next } = store.changesAt(revision, sub);
+    yield changes;
+    sub = next;
   }
 }
 

@@ -68,6 +68,7 @@ export class WatchableStore {
     this.#recent = new RecentChanges(limits.recentBytes);
     const cohorts: CohortServices = {
       seed,
+      sliceKeys: store.limits.sliceKeys,
       previous: (change) => store.previousKvBytes(change),
       offer: (watcher, block) => this.#offer(watcher, block),
       onRefused: (watcher) => this.#unsynced.stall(watcher),
@@ -121,7 +122,10 @@ export class WatchableStore {
     else this.#onSynced.push(callback);
   }
 
-  /** Records the changes of a transaction immediately after it was applied. */
+  /**
+   * Records the changes of a transaction immediately after it was applied. An empty list means that
+   * watchers must read them from the store.
+   */
   notify(changes: readonly Change[], revision: number): void {
     if (this.#head.size === 0 && this.#unsynced.isEmpty) {
       // Without watchers, changes are not kept, because that would noticeably increase the garbage
@@ -129,6 +133,7 @@ export class WatchableStore {
       if (!this.#recent.isEmpty) this.#recent.clear();
       return;
     }
+    if (changes.length === 0) return this.#recent.clear();
     this.#unflushedBytes += this.#recent.append(changes, revision);
     if (this.#unflushedBytes >= this.#limits.sliceBytes) this.flush();
   }

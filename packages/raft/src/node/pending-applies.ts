@@ -6,7 +6,7 @@
 import type { Entry } from "../core/types.js";
 import type { StateMachine } from "./state-machine.js";
 
-/** Maximum bytes per turn: about 10 ms of small requests. An entry is applied as a whole, however large it is. */
+/** Maximum bytes per turn: about 10 ms of small requests. An entry is passed on as a whole, however large it is. */
 const TURN_BYTES = 262_144;
 
 export class PendingApplies {
@@ -33,7 +33,7 @@ export class PendingApplies {
   }
 
   get isEmpty(): boolean {
-    return this.#entries.length === 0;
+    return this.#entries.length === 0 && !this.#stateMachine.isPaused;
   }
 
   /** Whether a membership change waits to be applied. */
@@ -49,6 +49,10 @@ export class PendingApplies {
 
   /** Applies as many entries as one turn allows. The rest follow in later turns. */
   applyNow(): void {
+    if (this.#stateMachine.isPaused) {
+      if (!this.#isDeferred) this.#stateMachine.resume?.();
+      return this.applySoon();
+    }
     if (this.#entries.length === 0) return;
     let [count, bytes] = [0, 0];
     for (const { data } of this.#entries) {
@@ -69,17 +73,12 @@ export class PendingApplies {
    * the end of this turn.
    */
   applySoon(): void {
-    if (this.#entries.length === 0 || this.#isDeferred) return;
+    if (this.isEmpty || this.#isDeferred) return;
     this.#isDeferred = true;
     this.#defer(() => {
       this.#isDeferred = false;
       this.#onApplied();
     });
-  }
-
-  /** Applies everything. Used before a snapshot replaces the state machine. */
-  applyAll(): void {
-    while (this.#entries.length > 0) this.applyNow();
   }
 
   clear(): void {

@@ -144,8 +144,12 @@ export class SnapshotTransfers {
     const host = this.#host;
     if (host.isStopped) throw new Error("this member is closed");
     if (!host.raw.needsSnapshot(metadata)) throw new Error("the log has caught up in the meantime");
-    host.guard(() => host.applies.applyAll());
     this.#isInstalling = true;
+    host.applies.applySoon();
+    while (!host.applies.isEmpty) {
+      await new Promise<void>((resolve) => host.dependencies.defer(resolve));
+      host.closing.throwIfAborted();
+    }
     await host.disk.waitUntilIdle();
   }
 }

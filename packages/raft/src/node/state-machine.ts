@@ -22,6 +22,12 @@ export interface StateMachine {
    * refusals are results, not errors.
    */
   apply(entries: readonly Entry[]): void;
+  /**
+   * Whether `apply` has left work for later turns of the event loop. While this is true, the node
+   * calls `resume` once per turn, and passes on no entries.
+   */
+  readonly isPaused?: boolean;
+  resume?(): void;
   /** Makes everything that is applied durable. Resolves with the applied index that this covers. */
   flush(): Promise<LogIndex>;
   /** Opens a consistent snapshot at the current applied index. Later applies do not affect it. */

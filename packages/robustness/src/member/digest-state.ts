@@ -16,12 +16,11 @@ import type { AppliedDigest } from "./simulated-member.js";
 
 /**
  * A digest of everything: the served state, all stored versions with their bytes (like HashKV), and
- * the members' attributes. Undefined while a snapshot replaces the state, because nothing can be
- * read.
+ * the members' attributes. Undefined while a snapshot replaces the state, or a batch is paused.
  */
 export function digestFullState(state: OpenState): AppliedDigest | undefined {
   const { store, membership, machine } = state;
-  if (machine.replacement) return undefined;
+  if (machine.replacement || machine.isPaused) return undefined;
   const digest = new Digest();
   const steps = store.hash(0);
   let step = steps.next();
@@ -38,7 +37,8 @@ export function digestFullState(state: OpenState): AppliedDigest | undefined {
  * The in-memory state that the member serves requests from. Undefined while it is being replaced.
  */
 export function servedStateOf({ state, raft }: RunningMember): ServedState | undefined {
-  if (state.machine.replacement || state.refillable.isHeld) return undefined;
+  if (state.machine.replacement || state.machine.isPaused || state.refillable.isHeld)
+    return undefined;
   return {
     // Each restart adds an empty entry. Empty entries are ignored, so that the states before and
     // after a restart have the same index.

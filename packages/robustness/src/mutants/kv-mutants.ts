@@ -121,8 +121,8 @@ export const KV_MUTANTS: readonly Mutant[] = [
     file: `${KV}/apply/txn.ts`,
     edits: [
       {
-        find: "request.compare.every((compare) =>",
-        replace: "request.compare.some((compare) =>",
+        find: "if (!succeeded)",
+        replace: "if (succeeded)",
       },
     ],
     expects: ["linearizable"],
@@ -149,9 +149,9 @@ export const KV_MUTANTS: readonly Mutant[] = [
     file: `${KV}/apply/txn.ts`,
     edits: [
       {
-        find: "if (op === undefined)\n            return { response: undefined };",
+        find: "op ? run(op)",
         replace:
-          "if (op === undefined || (i > 0 && i === chosenOps(request, path).length - 1))\n            return { response: undefined };",
+          "op && (responses.length === 0 || responses.length < chosenOps(request, path).length - 1) ? run(op)",
       },
     ],
     expects: ["linearizable", "no-crash"],

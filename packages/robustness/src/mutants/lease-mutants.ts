@@ -153,13 +153,8 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     name: "revoked-lease-keeps-its-keys",
     class: "own: lease",
     mistake: "the last of a lease's keys outlives it",
-    file: `${KV}/lease/lessor.ts`,
-    edits: [
-      {
-        find: "return [...lease.keys].toSorted(compareText);",
-        replace: "return [...lease.keys].toSorted(compareText).slice(0, -1);",
-      },
-    ],
+    file: `${KV}/apply/lease-operations.ts`,
+    edits: [{ find: "if (store.index.findExisting(key))", replace: "if (sorted.size > 0)" }],
     expects: ["lease-not-outlived", "linearizable"],
     hints: {},
   },
