@@ -39,6 +39,7 @@ export const GUARANTEES = {
   "quota-kept": "A member that is larger than its quota takes no writes.",
   "progress-during-faults": "A healthy majority answers within three election timeouts.",
   "progress-after-heal": "Once faults are over, the store works again within a bounded time.",
+  "short-turns": "Large deletions, comparisons and revocations let other work in between.",
   "no-crash": "No member stops itself but for what was done to its disk.",
   // Raft (figure 3 of the paper)
   "raft-election-safety": "A term has at most one leader.",

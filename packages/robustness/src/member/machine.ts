@@ -265,6 +265,11 @@ export class Machine implements SimulatedMember {
     return this.#process?.gate.entered;
   }
 
+  /** The highest cost of one event in the current process. */
+  get longestWorkMs(): number {
+    return this.#process?.gate.longestWorkMs ?? 0;
+  }
+
   appliedDigest(): AppliedDigest | undefined {
     const state = this.#process?.composed?.state;
     return state && digestFullState(state);

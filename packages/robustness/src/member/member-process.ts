@@ -53,6 +53,8 @@ export interface MemberProcessOptions {
 /** Time for running calls to finish during a shutdown, as in the daemon. */
 const CLOSE_GRACE_MS = 3_000;
 const CLOSE_LOOK_MS = 100;
+/** The cost of one slice of a large request. Simulated slices are tiny, so each key stands for hundreds. */
+export const SLICE_MS = 2;
 
 export class MemberProcess {
   readonly gate: ProcessGate;
@@ -141,10 +143,21 @@ export class MemberProcess {
       ...(aroundLog ? { aroundLog } : {}),
     });
     this.#composed = composed;
+    this.#chargeVisitedKeys(composed);
     if (this.#fatal) throw this.#fatal.error;
     this.#host.listen("peer", [transport.service, ...composed.parts.peerServices]);
     this.#host.listen("client", composed.parts.services);
     composed.bootstrap?.start();
+  }
+
+  #chargeVisitedKeys({ state }: RunningMember): void {
+    const { operations, limits } = state.store;
+    let charged = operations.visitedKeys;
+    this.gate.takeWorkMs = () => {
+      const keys = operations.visitedKeys - charged;
+      charged += keys;
+      return SLICE_MS * Math.floor(keys / limits.sliceKeys);
+    };
   }
 
   /** Closes everything in the daemon's order. Never resolves if the process is killed in the meantime. */

@@ -20,4 +20,13 @@ export const PROGRESS_MUTANTS: readonly Mutant[] = [
     expects: ["progress-during-faults"],
     hints: { members: 3, safetyMs: 60_000, faults: ["disk-fills"] },
   },
+  {
+    name: "large-request-in-one-turn",
+    class: "own: progress during faults",
+    mistake: "a member deletes or compares a whole range before it handles anything else",
+    file: "packages/kv/src/mvcc/steps.ts",
+    edits: [{ find: "keys += step.value;", replace: "" }],
+    expects: ["short-turns"],
+    hints: { members: 3, safetyMs: 24_000, faults: ["overload", "kill-leader"] },
+  },
 ];

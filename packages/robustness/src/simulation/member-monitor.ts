@@ -8,6 +8,7 @@ import type { RaftInvariants } from "../check/raft-invariants.js";
 import { RebuiltStates } from "../check/rebuilt-states.js";
 import type { Violation } from "../history/history.js";
 import type { Machine } from "../member/machine.js";
+import { SLICE_MS } from "../member/member-process.js";
 import type { Trace, TraceRole } from "../trace/trace.js";
 
 interface ObservedMember {
@@ -17,6 +18,9 @@ interface ObservedMember {
   /** The machine's step counter at the last check. */
   steps: number | undefined;
 }
+
+/** Several requests can each run a slice in one turn. */
+const TURN_MS_MAX = 8 * SLICE_MS;
 
 export class MemberMonitor {
   readonly #invariants: RaftInvariants;
@@ -56,6 +60,7 @@ export class MemberMonitor {
       }
       views.push(view);
       this.#recordViolation(this.#rebuilt.observe(seen.member.name));
+      this.#recordViolation(checkTurns(seen.member));
       if (seen.role === view.role && seen.term === view.term) continue;
       seen.role = view.role;
       seen.term = view.term;
@@ -72,4 +77,10 @@ export class MemberMonitor {
   #recordViolation(violation: Violation | undefined): void {
     this.#stateViolation ??= violation;
   }
+}
+
+function checkTurns({ name, longestWorkMs }: Machine): Violation | undefined {
+  if (longestWorkMs <= TURN_MS_MAX) return undefined;
+  const text = `${name} worked for ${longestWorkMs} ms in one turn, expected at most ${TURN_MS_MAX}`;
+  return { guarantee: "short-turns", text };
 }

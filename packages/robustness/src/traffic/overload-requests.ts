@@ -22,7 +22,7 @@ const HUGE_SHARE = 0.25;
 const TOO_LARGE_KIB = 1_700;
 const LARGE_PAUSE_MS = 700;
 
-/** Sends `operations` puts at once, to all members. Resolves when all of them have ended. */
+/** Sends `operations` puts at once, to all members. Then deletes their keys in one request. */
 export async function sendBurst(
   run: TrafficRun,
   { name, operations }: { readonly name: string; readonly operations: number },
@@ -37,6 +37,7 @@ export async function sendBurst(
       await client.perform({ kind: "put", key: `burst/${i % KEYS}`, value });
     }),
   );
+  await clients[0]?.perform({ kind: "delete", key: "burst/", rangeEnd: "burst0" });
   await Promise.all(clients.map((client) => client.close()));
 }
 

@@ -5,6 +5,7 @@
  *
  * G1 the process only runs inside its gate, so a dead one never does anything again.
  * G2 events pass the gate in the order of their arrival, each as a separate event.
+ * G3 the work of an event costs time, during which later events wait.
  */
 import { assert, type Timer } from "@sagong/base";
 import type { World } from "./world.js";
@@ -15,6 +16,12 @@ export class ProcessGate {
   #isShut = false;
   #waiting: (() => void)[] = [];
   #entered = 0;
+  #enteredMs = 0;
+  #isBusy = false;
+  /** Returns the cost of the process's work since the last call. */
+  takeWorkMs: () => number = () => 0;
+  /** The highest cost of one event so far. */
+  longestWorkMs = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -37,8 +44,23 @@ export class ProcessGate {
   /** Whether the caller may enter now. If true, it has entered. Otherwise it may call `wait`. */
   tryEnter(): boolean {
     if (this.#isDead || this.#isShut) return false;
+    this.#chargeLastEvent();
+    if (this.#isBusy) return false;
     this.#entered++;
+    this.#enteredMs = this.#world.nowMs;
     return true;
+  }
+
+  #chargeLastEvent(): void {
+    const workMs = this.takeWorkMs();
+    this.longestWorkMs = Math.max(this.longestWorkMs, workMs);
+    const leftMs = this.#enteredMs + workMs - this.#world.nowMs;
+    if (leftMs <= 0) return;
+    this.#isBusy = true;
+    this.#world.after(leftMs, () => {
+      this.#isBusy = false;
+      this.#runNextWaiting();
+    });
   }
 
   /** Lets `callback` in when the process continues, or never. */
