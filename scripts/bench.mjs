@@ -5,6 +5,7 @@ import { runNamedScript } from "./lib/run-named.mjs";
 await runNamedScript("bench", {
   store: "the store beside etcd",
   size: "start time and memory of a store member with millions of keys (Linux)",
+  "large-requests": "whether a request over a million keys can hold up the store",
   client: "our client beside the npm package etcd3, on the same store",
   growth: "whether a store grows during an hour of overwrites",
   api: "the API server with writes, gets, lists and watches of many clients",
