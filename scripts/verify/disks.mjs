@@ -9,6 +9,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { bundleProgram } from "../build/bundled-program.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 
@@ -24,7 +25,7 @@ const HELP = `npm run verify -- disks [flags]
   --no-build       use the existing build
 
   A seed determines the disk, the load and the aim of the fault, but not the timing.
-  Exit code: 0 all runs passed; 1 a run failed; 2 the check could not start or finish.`;
+  Exit code: 0 all runs passed; 1 a run failed; 2 a requirement is missing, or the check was interrupted.`;
 
 const NAMESPACES = ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
 /** Set only inside the namespaces. */
@@ -41,7 +42,11 @@ const ownFolder = process.env[FOLDER_VARIABLE];
 process.exit(ownFolder === undefined ? await startInNamespaces() : await runInside(ownFolder));
 
 async function startInNamespaces() {
-  if (!flags["no-build"]) prepare();
+  if (!flags["no-build"]) {
+    prepare();
+    // A member starts from the bundle with a fraction of the CPU time.
+    await bundleProgram();
+  }
   // Imported after the build, which creates these modules.
   const { missingForDisks } = await import("../../test/dist/store/disks/loop-disk.js");
   const missing = missingForDisks();

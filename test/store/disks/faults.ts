@@ -29,16 +29,19 @@ const AIM_CHANGES_MAX = 8;
 
 async function fillByOwnWrites(trial: Trial): Promise<void> {
   const { store, disk, plan } = trial;
-  const roomBytes = MIB * pick(plan.random, [16, 24, 40, 64]);
+  const roomBytes = MIB * pick(plan.random, [12, 16, 24, 40]);
   await disk.occupy("ballast", bytesNeededToResume(disk.room) + roomBytes);
   await store.start();
   trial.step = "filling";
   await store.writeUntilFull(() => {
     trial.struck ??= isMerging(store.first) ? "during merge" : "during load";
   });
-  await restartOnFullDisk(trial);
-  trial.step = "deleting and compacting";
+  const restartsFirst = pick(plan.random, [true, true, false]);
+  await (restartsFirst ? restartOnFullDisk(trial) : store.verify());
+  trial.step = "deleting";
   await store.deleteAll();
+  if (!restartsFirst) await restartOnFullDisk(trial);
+  trial.step = "compacting";
   await store.compact();
   await checkWritable(trial);
 }

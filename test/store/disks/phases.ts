@@ -53,7 +53,7 @@ export function isMerging(member: StoreProcess): boolean {
 }
 
 async function beginLoad(scene: Scene): Promise<Activity> {
-  await startWithData(scene, 6 * MIB);
+  await startWithData(scene, 3 * MIB);
   return { progress: () => "during", errors: scene.store.tryToWrite(LOAD_BYTES_MAX) };
 }
 
@@ -74,14 +74,14 @@ async function beginMerge(scene: Scene): Promise<Activity> {
 async function beginSnapshot(scene: Scene): Promise<Activity> {
   const { store } = scene;
   const late = store.members.at(-1) ?? store.first;
-  await startWithData(scene, MIB);
+  await startWithData(scene, MIB / 2);
   await late.end("SIGTERM");
-  await store.write(3 * MIB);
+  await store.write(2 * MIB);
   const database = databaseOf(late);
   const oldInode = statSync(database).ino;
   return {
     errors: late.start().then(
-      () => store.tryToWrite(MIB / 2),
+      () => store.tryToWrite(MIB / 4),
       (error: unknown) => [error],
     ),
     progress: () => {
@@ -97,7 +97,7 @@ async function beginMigration(scene: Scene): Promise<Activity> {
   const release = findRelease("ade8ad53");
   if (release === undefined) throw new Error("the release ade8ad53 is not installed");
   member.program = release;
-  await startWithData(scene, 10 * MIB);
+  await startWithData(scene, 5 * MIB);
   await store.end(pick(plan.random, ["SIGTERM", "SIGKILL"]));
   member.program = SAGONG;
   const stoppedMs = statSync(databaseOf(member)).mtimeMs;
@@ -122,7 +122,7 @@ async function beginRestore(scene: Scene): Promise<Activity> {
   const { store, disk } = scene;
   const { dataDir, flags } = store.first;
   const backup = `${disk.path}.db`;
-  await startWithData(scene, 6 * MIB);
+  await startWithData(scene, 3 * MIB);
   await store.withClient(store.first, async (client) => {
     for await (const { blob } of client.snapshot()) appendFileSync(backup, blob);
   });

@@ -29,7 +29,7 @@ export function planTrial(kind: "fill" | "power cut", seed: number): Plan {
   const filler = seed % 4 < 2 ? "own writes" : "foreign file";
   const fault = kind === "fill" ? filler : kind;
   const aim = fault === "own writes" ? "load" : (PHASES[seed % PHASES.length] ?? "load");
-  const ext4Bytes = MIB * (fault === "own writes" ? pick(random, [32, 48, 64, 96]) : 200);
+  const ext4Bytes = MIB * (fault === "own writes" ? pick(random, [28, 48, 32, 96]) : 200);
   // Long keys with tiny values make the index large, and reach a merge with few requests.
   const hasLongKeys = aim === "merge" || pick(random, [true, false]);
   const shape = {

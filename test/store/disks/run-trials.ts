@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
+import { unmountDisk } from "../../support/small-disk.js";
 import { storeCluster } from "../../support/store-process.js";
 import { RUN_FAULT, type Trial } from "./faults.js";
 import { LoadedStore } from "./loaded-store.js";
@@ -72,7 +73,7 @@ async function runTrial(
     (error: unknown) => describeFailure(trial, error),
   );
   await store.end("SIGKILL");
-  await disk.unmount();
+  unmountDisk(disk.path);
   rmSync(folder, { recursive: true });
   return { title: `${plan.fault} ${trial.struck ?? "not reached"}`, failure };
 }
