@@ -25,6 +25,9 @@ const HELP = `npm run verify -- chaos [flags]
                  of the group progress has begun, for a busy machine
   --json FILE    write the figures and violations to FILE
   --html FILE    write a page about the run to FILE
+  --etcd-report DIR
+                 write the history and the committed log to DIR, for the validator of etcd 3.6;
+                 the clients then send only requests that its model has
   --no-build     use the existing build
   --keep         keep the history, trace, logs and data even without a violation
 

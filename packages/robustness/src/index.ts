@@ -21,6 +21,11 @@ export type { FaultGroup } from "./faults/fault.js";
 export type { RecordedRun } from "./report/recorded-run.js";
 export { renderHtml } from "./report/html.js";
 export { renderTable } from "./report/table.js";
+// Reports for etcd's validator
+export { CommittedLog } from "./etcd-report/committed-log.js";
+export { toEtcdOperations, toEtcdWatch } from "./etcd-report/etcd-history.js";
+export { ETCD_MODEL } from "./etcd-report/etcd-model.js";
+export { encodeEtcdWal } from "./etcd-report/etcd-wal.js";
 // The control plane in virtual time
 export { WORKLOADS } from "./rollout/workloads/all-workloads.js";
 export { simulateRollout } from "./rollout/simulate-rollout.js";

@@ -5,7 +5,13 @@
  */
 import { crc32c, encodeUtf8, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type KvRequest, Traffic, TRAFFIC_PROFILES, type TrafficProfile } from "@sagong/robustness";
+import {
+  ETCD_MODEL,
+  type KvRequest,
+  Traffic,
+  TRAFFIC_PROFILES,
+  type TrafficProfile,
+} from "@sagong/robustness";
 import type { ChaosCluster } from "./cluster.js";
 import type { ChaosMember } from "./member.js";
 
@@ -18,10 +24,18 @@ const COMPACTION_MS = 10_000;
 const SEEDS = 2 ** 20;
 const PROBE_TIMEOUT_MS = 2_000;
 const PROBE_RETRY_MS = 50;
+const FIRST_WRITE_TIMEOUT_MS = 30_000;
+
+interface ChaosTrafficOptions {
+  readonly seed: number;
+  readonly operationsPerSecond: number;
+  /** Whether the clients stay within the model of etcd's validator. */
+  readonly isForEtcd: boolean;
+}
 
 export function chaosTraffic(
   cluster: ChaosCluster,
-  { seed, operationsPerSecond }: { readonly seed: number; readonly operationsPerSecond: number },
+  { seed, operationsPerSecond, isForEtcd }: ChaosTrafficOptions,
 ): Traffic {
   const surroundings = {
     clock: realClock(),
@@ -30,7 +44,20 @@ export function chaosTraffic(
     connect: (_client: string, member: string) => cluster.channel(cluster.member(member)),
   };
   const profile = profileOf(cluster.members.length, operationsPerSecond);
-  return new Traffic(surroundings, { profile });
+  if (!isForEtcd) return new Traffic(surroundings, { profile });
+  return new Traffic({ ...surroundings, filter: ETCD_MODEL }, { profile: adaptToEtcd(profile) });
+}
+
+function adaptToEtcd(profile: TrafficProfile): TrafficProfile {
+  return {
+    ...profile,
+    leaseClients: 0,
+    lockClients: 0,
+    unusualClients: 0,
+    // The filter discards most transactions. Each deletion without an answer can double the
+    // validator's work.
+    weights: { ...profile.weights, txn: 30, "old-revision": 10, delete: 3 },
+  };
 }
 
 function profileOf(memberCount: number, operationsPerSecond: number): TrafficProfile {
@@ -49,6 +76,16 @@ function profileOf(memberCount: number, operationsPerSecond: number): TrafficPro
     lockClients: memberCount,
     compactionMs: COMPACTION_MS,
   };
+}
+
+/** etcd's validator needs the answer to the store's first write, so this write is alone and patient. */
+export async function makeFirstWrite(cluster: ChaosCluster, { recorder }: Traffic): Promise<void> {
+  const leader = await cluster.leader();
+  const asking = { client: "first", member: leader.name, channel: cluster.channel(leader) };
+  const request: KvRequest = { kind: "put", key: "first", value: "first" };
+  const outcome = await recorder.perform(asking, request, { timeoutMs: FIRST_WRITE_TIMEOUT_MS });
+  await asking.channel.close();
+  if (outcome.kind !== "answered") throw new Error(`Cannot make the first write: ${outcome.error}`);
 }
 
 /**

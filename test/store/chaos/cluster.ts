@@ -31,6 +31,7 @@ export interface ChaosClusterOptions {
 export interface MemberView {
   readonly isLeader: boolean;
   readonly term: number;
+  readonly commitIndex: number;
   /** The member that this member considers the leader. */
   readonly leaderId: bigint;
 }
@@ -119,7 +120,12 @@ export class ChaosCluster {
         options,
       );
       const isLeader = answer.leader !== 0n && answer.leader === answer.header?.memberId;
-      return { isLeader, term: answer.raftTerm, leaderId: answer.leader };
+      return {
+        isLeader,
+        term: answer.raftTerm,
+        commitIndex: answer.raftIndex,
+        leaderId: answer.leader,
+      };
     } catch {
       // A missing answer is valid here: the member is down, disconnected or busy.
       return undefined;

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { errorText } from "@sagong/base";
 import { renderHtml } from "@sagong/robustness";
+import { EtcdReport } from "./etcd-report.js";
 import { describeCatalogue, selectFaults } from "./faults/all-faults.js";
 import { streamProgress } from "./progress.js";
 import { historyLines, recordedRun, reportText, summaryOf } from "./report.js";
@@ -23,6 +24,7 @@ interface Flags {
   readonly faults: ChaosOptions["faults"];
   readonly json: string | undefined;
   readonly html: string | undefined;
+  readonly etcdReport: string | undefined;
   readonly keep: boolean;
   readonly untimed: boolean;
   readonly listsFaults: boolean;
@@ -34,6 +36,7 @@ async function main(): Promise<number> {
     console.log(describeCatalogue());
     return 0;
   }
+  const etcdReport = flags.etcdReport === undefined ? undefined : new EtcdReport(flags.etcdReport);
   const folder = mkdtempSync(join(tmpdir(), "sagong-chaos-"));
   const stopping = new AbortController();
   // Ctrl-C in a terminal reaches this process directly. When the parent exits, the IPC channel
@@ -54,6 +57,7 @@ async function main(): Promise<number> {
     isTimed: !flags.untimed,
     folder,
     keepsData: flags.keep,
+    etcdReport,
     signal: stopping.signal,
     progress,
   });
@@ -66,6 +70,7 @@ async function main(): Promise<number> {
   if (flags.html !== undefined) writeFileSync(flags.html, renderHtml(recordedRun(result)));
   if (stopping.signal.aborted) console.log("interrupted: this run says nothing");
   if (isKept) console.log(`history.jsonl, trace.json, run.html, members' logs and data: ${folder}`);
+  etcdReport?.write(result.history);
   return hasFailed ? 1 : stopping.signal.aborted ? 2 : 0;
 }
 
@@ -80,6 +85,7 @@ function readFlags(): Flags {
       rate: { type: "string", default: "150" },
       json: { type: "string" },
       html: { type: "string" },
+      "etcd-report": { type: "string" },
       keep: { type: "boolean", default: false },
       untimed: { type: "boolean", default: false },
       "list-faults": { type: "boolean", default: false },
@@ -96,6 +102,7 @@ function readFlags(): Flags {
     faults: selectFaults(faults.split(",").filter((word) => word !== "")),
     json,
     html,
+    etcdReport: values["etcd-report"],
     keep,
     untimed,
     listsFaults: values["list-faults"],

@@ -11,9 +11,10 @@
  */
 import { errorText, randomBelow, seededRandom } from "@sagong/base";
 import type { FinalState, History, TraceEvent, Traffic, Violation } from "@sagong/robustness";
-import { chaosTraffic, probeMembers } from "./chaos-traffic.js";
+import { chaosTraffic, makeFirstWrite, probeMembers } from "./chaos-traffic.js";
 import { checkChaosHistory, readFinalStates } from "./checks.js";
 import { ChaosCluster } from "./cluster.js";
+import type { EtcdReport } from "./etcd-report.js";
 import { Deck } from "./faults/deck.js";
 import { type ChaosFault, faultName, type FaultContext } from "./faults/fault.js";
 import { interruptibleWait } from "./interruptible-wait.js";
@@ -30,6 +31,10 @@ const DEFAULT_ELECTION_MS = 1_000;
 const END_LIMIT_MS = 60_000;
 /** Time without faults between a heal and the next fault. */
 const CALM_MS = [300, 1_500] as const;
+/** Runs for etcd's validator are short, and their members must still need snapshots. */
+const SHORT_LOG_FLAGS = { "snapshot-count": 30, "snapshot-catchup-entries": 10 };
+/** A run for etcd's validator goes on until this revision, so that a busy machine cannot empty it. */
+const REPORTED_REVISIONS_MIN = 100;
 
 export interface ChaosOptions {
   readonly seed: number;
@@ -52,6 +57,8 @@ export interface ChaosOptions {
   readonly folder: string;
   /** Whether the members' data stays in the folder even without a violation. */
   readonly keepsData: boolean;
+  /** Receives the members' logs. If it is set, the clients stay within etcd's model. */
+  readonly etcdReport: EtcdReport | undefined;
   readonly signal: AbortSignal;
   readonly progress: Progress;
 }
@@ -113,17 +120,23 @@ class ChaosRun {
   }
 
   async run(): Promise<ChaosResult> {
-    const { seed, memberCount, operationsPerSecond } = this.#options;
+    const { seed, memberCount, operationsPerSecond, etcdReport } = this.#options;
+    const isForEtcd = etcdReport !== undefined;
     const cluster = this.#cluster;
+    if (isForEtcd) {
+      for (const member of cluster.members) member.flags = { ...member.flags, ...SHORT_LOG_FLAGS };
+    }
     await cluster.start();
     this.#log.say(`${memberCount} members serve`);
     const monitor = new Monitor(cluster, this.#log);
-    const traffic = chaosTraffic(cluster, { seed, operationsPerSecond });
+    const traffic = chaosTraffic(cluster, { seed, operationsPerSecond, isForEtcd });
+    if (isForEtcd) await makeFirstWrite(cluster, traffic);
     traffic.start();
     let finalStates: readonly FinalState[] = [];
     try {
       await this.#injectFaultsUntilDone(traffic);
       finalStates = await this.#finishTraffic(traffic);
+      await etcdReport?.collectLogs(cluster, { isLast: true });
     } finally {
       await monitor.stop();
     }
@@ -161,9 +174,13 @@ class ChaosRun {
     const scene = this.#createFaultContext(traffic);
     await this.#waitForProgress(traffic, []);
     const untilMs = this.#log.nowMs() + durationMs;
+    const revisionsMin = this.#options.etcdReport ? REPORTED_REVISIONS_MIN : 0;
     const isOver = (): boolean =>
-      rounds === undefined ? this.#log.nowMs() >= untilMs : deck.rounds >= rounds;
+      rounds === undefined
+        ? this.#log.nowMs() >= untilMs && traffic.newestRevision >= revisionsMin
+        : deck.rounds >= rounds;
     do {
+      await this.#options.etcdReport?.collectLogs(this.#cluster, { isLast: false });
       await this.#injectAndHeal(deck.draw(), scene, traffic);
       await scene.hold(...CALM_MS);
     } while (!isOver() && !signal.aborted && this.#isWell);
@@ -173,6 +190,10 @@ class ChaosRun {
   #isPossible(fault: ChaosFault): boolean {
     const { membersMin = 1, needsMemoryLimits = false } = fault;
     if (membersMin > this.#options.memberCount) return false;
+    if (fault.isBeyondEtcdValidator && this.#options.etcdReport) {
+      this.#log.say(`skipped: ${faultName(fault)} cannot be judged by etcd's validator`);
+      return false;
+    }
     if (!needsMemoryLimits || this.#cluster.hasMemoryLimits) return true;
     this.#log.say(`skipped: ${faultName(fault)} needs memory cgroups`);
     return false;

@@ -39,7 +39,7 @@ export async function runCompactionClient(
 export async function compactOnce(client: TrafficClient): Promise<Outcome | undefined> {
   const { run } = client;
   const revision = await chooseRevision(client);
-  if (revision <= 0) return undefined;
+  if (revision <= 0 || !run.allows({ kind: "compact", revision })) return undefined;
   const outcome = await client.perform({ kind: "compact", revision });
   if (outcome.kind === "answered") {
     run.compactedRevision = Math.max(run.compactedRevision, revision);

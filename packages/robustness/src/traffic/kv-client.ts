@@ -31,7 +31,9 @@ export async function runKvClient({
   const known = new Map<string, number>();
   await client.pauseBetweenActions(profile.thinkMs);
   while (!run.isStopping) {
-    const outcome = await perform(nextKvRequest(client, profile, known));
+    const request = nextKvRequest(client, profile, known);
+    if (!run.allows(request)) continue;
+    const outcome = await perform(request);
     if (outcome.kind === "answered") rememberRevisions(known, outcome.response);
     await client.pauseBetweenActions(profile.thinkMs);
   }

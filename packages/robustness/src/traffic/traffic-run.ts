@@ -4,8 +4,9 @@
  * parameters, so that the same clients work in simulations and with real processes.
  */
 import type { Clock, Random } from "@sagong/base";
+import type { WatchCreateRequest } from "@sagong/kv/testing";
 import type { Channel } from "@sagong/rpc";
-import type { KvResponse, Violation } from "../history/history.js";
+import type { KvRequest, KvResponse, Violation } from "../history/history.js";
 import type { HistoryRecorder } from "../history/recording.js";
 import type { BusyPeriods } from "./busy-periods.js";
 import type { WatchStream } from "./watch-stream.js";
@@ -21,6 +22,14 @@ export interface TrafficDependencies {
    * closed at the end.
    */
   readonly connect: (client: string, member: string) => Channel;
+  /** Default: clients send everything that they draw. */
+  readonly filter?: TrafficFilter;
+}
+
+/** Restricts the key-value, compaction and watch clients. They discard what it does not allow. */
+export interface TrafficFilter {
+  readonly allowsRequest: (request: KvRequest, newestRevision: number) => boolean;
+  readonly allowsWatch: (request: WatchCreateRequest) => boolean;
 }
 
 export class TrafficRun {
@@ -70,6 +79,10 @@ export class TrafficRun {
   /** A value that nobody else writes (H2 in history.ts). Padded to `sizeBytes`. */
   uniqueValue(client: string, sizeBytes = 0): string {
     return `${client}.${++this.#values}`.padEnd(sizeBytes, "~");
+  }
+
+  allows(request: KvRequest): boolean {
+    return this.surroundings.filter?.allowsRequest(request, this.newestRevision) ?? true;
   }
 
   trackRevisions(response: KvResponse): void {

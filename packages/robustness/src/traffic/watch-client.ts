@@ -90,9 +90,11 @@ function nextRevision(watch: OpenWatch, random: TrafficClient["random"]): number
 }
 
 function newRequests(client: TrafficClient, { keys }: WatchClientOptions): WatchCreateRequest[] {
+  const { filter } = client.run.surroundings;
   const count = pickWeighted(client.random, { one: 6, two: 2, three: 1 });
   return Array.from({ length: { one: 1, two: 2, three: 3 }[count] }, () => {
-    const request = newRequest(client, { keys });
+    let request = newRequest(client, { keys });
+    while (filter && !filter.allowsWatch(request)) request = newRequest(client, { keys });
     client.run.watchedFromRevision = Math.max(
       client.run.watchedFromRevision,
       request.startRevision,

@@ -27,6 +27,8 @@ export interface ChaosFault {
    * violations, and runs only if selected by name.
    */
   readonly isFatal?: boolean;
+  /** Whether the fault sends requests that etcd's model lacks, or too many at once for its search. */
+  readonly isBeyondEtcdValidator?: boolean;
   /**
    * Runs the fault from its beginning to its end. Anything that it leaves broken (stopped
    * processes, cut links) is healed directly afterwards.

@@ -32,6 +32,7 @@ export const SERVICE_FAULTS: readonly ChaosFault[] = [
   {
     group: "service",
     name: "overload",
+    isBeyondEtcdValidator: true,
     strike: async ({ clients, random, hold, note }) => {
       const operations = BURST_LEAST + randomBelow(random, BURST_MORE);
       note(`${operations} writes at once`);
@@ -42,6 +43,7 @@ export const SERVICE_FAULTS: readonly ChaosFault[] = [
   {
     group: "storage-work",
     name: "large-requests",
+    isBeyondEtcdValidator: true,
     strike: async ({ clients, hold, note }) => {
       note("requests around the limit of their size");
       clients.sendLargeRequests(LASTS_MS);
