@@ -15,7 +15,14 @@
  *
  * `stage` and `write` must not be called concurrently.
  */
-import { type Pair, SPACE_BLOCK, SPACE_INDEX_FILE } from "../mvcc/backend.js";
+import {
+  INDEX_RECORD_KEY,
+  type Pair,
+  SPACE_BLOCK,
+  SPACE_DIRECTORY_PAGE,
+  SPACE_DIRECTORY_SUMMARY,
+  SPACE_INDEX_FILE,
+} from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { SMALL_BYTES } from "../mvcc/version-log.js";
 import { type BlockFiles, READ_BYTES_MAX } from "./block-files.js";
@@ -68,6 +75,9 @@ const BLOCK_KEYS: KeyBounds = {
   gte: Uint8Array.of(SPACE_BLOCK),
   lt: Uint8Array.of(SPACE_BLOCK + 1),
 };
+/** The key spaces of the index and the directory, which do not count towards the quota. */
+const DERIVED_SPACES = [SPACE_DIRECTORY_SUMMARY, SPACE_DIRECTORY_PAGE, SPACE_INDEX_FILE];
+const INDEX_RECORD_NAME = toBinaryString(INDEX_RECORD_KEY);
 /** A key that sorts after all other keys. */
 export const LAST_KEY: Uint8Array = new Uint8Array(32).fill(0xff);
 
@@ -82,6 +92,8 @@ export class DatabaseFolder {
   /** The references from before the first write that are not counted yet. Until then, no file is dead. */
   #uncounted: DatabaseIterator | undefined;
   #hasWritten = false;
+  /** Size of the derived pairs in LevelDB's log. */
+  #derivedLogBytes = 0;
 
   constructor(
     place: DatabaseLocation,
@@ -209,7 +221,7 @@ export class DatabaseFolder {
   // ── Writing ──────────────────────────────────────────────────────────────────────────────────
 
   get stagedBytes(): number {
-    return this.#staged.bytes + this.indexFiles.waitingBytes;
+    return this.#staged.bytes;
   }
 
   /** Maximum number of bytes that the next `write` adds to LevelDB's buffer. */
@@ -270,13 +282,16 @@ export class DatabaseFolder {
   async write({ sync }: { readonly sync: boolean }): Promise<void> {
     if (sync) await this.#files.sync();
     const batch = this.db.batch();
+    let derivedBytes = this.#staged.find(INDEX_RECORD_NAME)?.value?.length ?? 0;
     for (const { key, value } of this.#staged) {
+      if (DERIVED_SPACES.includes(key[0] ?? 0)) derivedBytes += key.length + (value?.length ?? 0);
       if (value === undefined) batch.del(key);
       else batch.put(key, value);
     }
     // LevelDB does not sync an empty batch.
     if (this.#staged.size === 0 && sync) batch.put(SYNC_KEY, SYNC_KEY);
     await batch.write({ sync });
+    this.#derivedLogBytes += derivedBytes;
     this.#staged.clear();
     if (sync) await this.indexFiles.removeObsolete();
     if (sync && !this.#uncounted) await this.#files.removeDead(this.#live);
@@ -284,10 +299,29 @@ export class DatabaseFolder {
 
   // ── Space ────────────────────────────────────────────────────────────────────────────────────
 
+  /** Size without the derived data. */
   async sizeBytes(): Promise<number> {
     const { databases, dir } = this.#place;
-    const ownBytes = (): number => this.#files.sizeBytes + this.indexFiles.sizeBytes;
-    return (await this.tableBytes()) + (await databases.logBytes(dir)) + ownBytes();
+    const [allBytes, ...derived] = await Promise.all([
+      this.tableBytes(),
+      ...DERIVED_SPACES.map((space) =>
+        this.db.approximateSize(Uint8Array.of(space), Uint8Array.of(space + 1)),
+      ),
+    ]);
+    const tableBytes = derived.reduce((rest, bytes) => rest - bytes, allBytes);
+    const logBytes = (await databases.logBytes(dir)) - this.#derivedLogBytes;
+    return Math.max(0, tableBytes) + Math.max(0, logBytes) + this.blockFileBytes;
+  }
+
+  get blockFileBytes(): number {
+    return this.#files.sizeBytes;
+  }
+
+  /** Moves LevelDB's log into a table, and merges the tables of the range. */
+  async compactRange(first: Uint8Array, last: Uint8Array): Promise<void> {
+    const movedBytes = this.#derivedLogBytes;
+    await this.db.compactRange(first, last);
+    this.#derivedLogBytes -= movedBytes;
   }
 
   tableBytes(): Promise<number> {

@@ -183,6 +183,11 @@ export class LevelBackend implements StateMedium {
    * accepting work when this exceeds a limit.
    */
   get backlogBytes(): number {
+    return this.#pendingBytes + this.#folder.indexFiles.waitingBytes;
+  }
+
+  /** The backlog without the index's files. */
+  get #pendingBytes(): number {
     return this.#waitingBytes() + this.#writing.bytes + this.#folder.stagedBytes;
   }
 
@@ -223,7 +228,7 @@ export class LevelBackend implements StateMedium {
 
   /** Approximate size of LevelDB's tables, its log, the block files and the waiting writes. */
   async sizeBytes(): Promise<number> {
-    return (await this.#folder.sizeBytes()) + this.backlogBytes;
+    return (await this.#folder.sizeBytes()) + this.#pendingBytes;
   }
 
   /**
@@ -377,7 +382,7 @@ export class LevelBackend implements StateMedium {
     const before = this.#compaction?.catch(() => {}) ?? Promise.resolve();
     const compaction = before
       .then(() => this.flush())
-      .then(() => this.#folder.db.compactRange(first, last))
+      .then(() => this.#folder.compactRange(first, last))
       .finally(() => {
         if (this.#compaction === compaction) this.#compaction = undefined;
       });

@@ -2,7 +2,7 @@
  * In-memory storage for the state machine, for members whose data need not outlive the process. A
  * block is written as soon as there are enough versions to fill it.
  */
-import { compareBytes, compareText, errorText, totalByteLength } from "@sagong/base";
+import { compareBytes, compareText, errorText } from "@sagong/base";
 import { SnapshotRefusedError } from "@sagong/raft";
 import { APPLIED_MARK_KEY, GROUP_KEY, type DeferredWriter } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
@@ -56,8 +56,7 @@ export class MemoryMedium implements StateMedium {
   }
 
   async sizeBytes(): Promise<number> {
-    const indexBytes = totalByteLength([...this.indexFiles.sealed.values()]);
-    return this.#bytes + indexBytes + (this.#late?.waitingBytes ?? 0);
+    return this.#bytes + (this.#late?.waitingBytes ?? 0);
   }
 
   async flush(): Promise<void> {

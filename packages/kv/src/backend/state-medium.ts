@@ -23,6 +23,7 @@ export interface StateMedium extends Backend {
   readonly backlogBytes: number;
   /** Milliseconds since the current write to the disk began or made progress; 0 if there is none. */
   readonly writingMs: number;
+  /** The size that counts towards the quota. The index is derived from the data, and does not count. */
   sizeBytes(): Promise<number>;
   /** Frees the space of deleted pairs, concurrently with reads and writes. */
   reclaim(): Promise<void>;

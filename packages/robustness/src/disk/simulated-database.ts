@@ -47,6 +47,8 @@ export class SimulatedDatabase {
   #liveBytes = 0;
   /** Bytes of replaced or deleted pairs that are still in tables. */
   #garbageBytes = 0;
+  /** Live bytes and garbage, by the first byte of the key. */
+  readonly #spaceBytes: number[] = [];
   /** The reason why the database cannot be opened. */
   damage: string | undefined;
   /** The reason why its tables cannot be read. */
@@ -67,6 +69,10 @@ export class SimulatedDatabase {
 
   get tableBytes(): number {
     return this.#liveBytes + this.#garbageBytes;
+  }
+
+  tableBytesOf(space: number): number {
+    return this.#spaceBytes[space] ?? 0;
   }
 
   get usedBytes(): number {
@@ -130,6 +136,13 @@ export class SimulatedDatabase {
   /** Removes replaced and deleted pairs from the tables. */
   collectGarbage(): void {
     this.#garbageBytes = 0;
+    this.#spaceBytes.length = 0;
+    for (const [key, value] of this.#pairs) this.#countInSpace(key, value);
+  }
+
+  #countInSpace(key: string, value: Uint8Array): void {
+    const space = key.charCodeAt(0);
+    this.#spaceBytes[space] = this.tableBytesOf(space) + pairBytes(key, value);
   }
 
   /** Opens the database after a crash (B2, B3). */
@@ -258,6 +271,7 @@ export class SimulatedDatabase {
     else {
       this.#pairs.set(key, value);
       this.#liveBytes += pairBytes(key, value);
+      this.#countInSpace(key, value);
     }
     return before;
   }

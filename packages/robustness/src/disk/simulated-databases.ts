@@ -179,7 +179,9 @@ class OpenDatabase implements Database {
     };
   }
 
-  approximateSize(): Promise<number> {
+  approximateSize(first: Uint8Array): Promise<number> {
+    // The store asks for all keys and for single key spaces together, so only one call takes time.
+    if (first[0] !== undefined) return Promise.resolve(this.#database.tableBytesOf(first[0]));
     const effect = (): number => this.#database.tableBytes;
     return this.#around.run({ takes: DURATIONS.names, effect });
   }
