@@ -330,14 +330,14 @@ describe("a full disk", () => {
       });
       expect(await member.end("SIGTERM")).toBe(0);
 
-      // Without free space the member does not start, and reports why.
+      // Without free space the member still starts, and serves reads.
       useRemainingSpace(join(disk, "rest"));
-      member.spawn();
-      expect(await member.exited).toBe(1);
-      expect(member.output).toMatch(/sagong store: .*(ENOSPC|No space left on device)/);
-      rmSync(join(disk, "rest"));
       await member.start();
-      await withChannel(member, (channel) => putNumber(channel, 0));
+      expect((await withChannel(member, keysOf)).length).toBeGreaterThan(50);
+      rmSync(join(disk, "rest"));
+      await retryUntil("a put is taken", LIMIT_MS, () =>
+        withChannel(member, (c) => putNumber(c, 0)),
+      );
       expect(await member.end("SIGTERM")).toBe(0);
     } finally {
       await Promise.all(running.map((member) => member.end("SIGKILL")));

@@ -28,6 +28,7 @@ export type {
   DatabaseSnapshot,
   KeyBounds,
 } from "./backend/databases.js";
+export { DiskBudget } from "./backend/disk-budget.js";
 export { LevelBackend } from "./backend/level-backend.js";
 // Identity
 export { findExistingCluster } from "./cluster/find-existing-cluster.js";

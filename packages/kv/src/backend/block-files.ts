@@ -180,13 +180,18 @@ export class BlockFiles {
   }
 
   /**
-   * Returns the files whose live blocks are worth copying, emptiest first. A file qualifies if more
-   * than half of it is dead, or if an earlier process left it almost empty. Ends the current file
-   * if it is mostly dead. The live blocks of all returned files total at most `bytesMax`.
+   * Returns the files whose live blocks are worth copying, emptiest first. A file qualifies if less
+   * than `liveShare` of it is live, or if an earlier process left it almost empty. Ends the current file
+   * if it qualifies. The live blocks of all returned files total at most `bytesMax`.
    */
-  findSparseFiles(live: LiveBytes, bytesMax: number = Infinity): ReadonlySet<number> {
+  findSparseFiles(
+    live: LiveBytes,
+    bytesMax: number = Infinity,
+    liveShare: number = 1 / 2,
+  ): ReadonlySet<number> {
     const current = this.#current;
-    if (current && 2 * live.of(current.number) < current.sizeBytes) this.#current = undefined;
+    if (current && live.of(current.number) < liveShare * current.sizeBytes)
+      this.#current = undefined;
     const sparse = new Set<number>();
     let leftBytes = bytesMax;
     const files = [...this.#files.values()].toSorted(
@@ -194,8 +199,8 @@ export class BlockFiles {
     );
     for (const one of files) {
       const bytes = live.of(one.number);
-      const fullBytes = Math.max(one.sizeBytes, this.#fileBytesMax);
-      if (one === this.#current || bytes === 0 || 2 * bytes >= fullBytes) continue;
+      const denseBytes = Math.max(liveShare * one.sizeBytes, this.#fileBytesMax / 2);
+      if (one === this.#current || bytes === 0 || bytes >= denseBytes) continue;
       if (bytes > leftBytes) break;
       leftBytes -= bytes;
       sparse.add(one.number);

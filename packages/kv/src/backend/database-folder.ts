@@ -12,9 +12,11 @@
  *    counts.
  * D3 a file is removed after the batch that removed the last reference to it has been synced.
  * D4 a copy replaces a block only if the block has not changed since it was copied.
+ * D5 LevelDB has a record of the index only if all runs in that record are on disk.
  *
  * `stage` and `write` must not be called concurrently.
  */
+import { totalByteLength } from "@sagong/base";
 import {
   INDEX_RECORD_KEY,
   type Pair,
@@ -34,6 +36,7 @@ import {
   referenceIn,
 } from "./block-reference.js";
 import type { Database, DatabaseIterator, Databases, KeyBounds } from "./databases.js";
+import type { DiskBudget } from "./disk-budget.js";
 import type { DiskIndexFiles } from "./disk-index-files.js";
 import { LiveBytes } from "./live-bytes.js";
 import type { Write } from "./pending-batch.js";
@@ -43,6 +46,8 @@ export interface DatabaseLocation {
   readonly dir: string;
   readonly databases: Databases;
   readonly blockFiles?: BlockFileLimits;
+  /** Default: the space is unlimited. */
+  readonly space?: DiskBudget | undefined;
 }
 
 /** Replaces the default limits. */
@@ -67,6 +72,8 @@ export interface BlockMove {
 }
 
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
+/** While puts are refused, a block file is copied if less than this share of it is live. */
+const SHORT_LIVE_SHARE = 7 / 8;
 /** Maximum number of pairs that one read of an iterator fetches. */
 const SCAN_PAIRS = 1_000;
 /** A key outside every key space. Written if only a sync is needed. */
@@ -94,6 +101,8 @@ export class DatabaseFolder {
   #hasWritten = false;
   /** Size of the derived pairs in LevelDB's log. */
   #derivedLogBytes = 0;
+  /** The latest record of the index, while it must not be written (D5). */
+  #withheld: Write | undefined;
 
   constructor(
     place: DatabaseLocation,
@@ -246,6 +255,7 @@ export class DatabaseFolder {
     const blocks = moves.map(({ bytes }) => bytes);
     for (const { key, value } of writes) if (value && this.#isLarge(key, value)) blocks.push(value);
     const references = blocks.length > 0 ? await this.#files.append(blocks) : [];
+    this.#place.space?.recordWrite(totalByteLength(blocks));
     let next = 0;
     // There is one reference for each block.
     const nextReference = (): Uint8Array => encodeReference(references[next++] as BlockReference);
@@ -258,6 +268,7 @@ export class DatabaseFolder {
       const { key, value } = write;
       this.#set(value && this.#isLarge(key, value) ? { key, value: nextReference() } : write);
     }
+    if (this.#withheld && !this.indexFiles.isIncomplete) this.#set(this.#withheld);
   }
 
   #isLarge(key: Uint8Array, { length }: Uint8Array): boolean {
@@ -268,7 +279,9 @@ export class DatabaseFolder {
     const { key, value } = write;
     const name = toBinaryString(key);
     if (isBlockKey(key)) this.#updateLiveBytes(name, write);
-    this.#staged.set(name, { key, value });
+    const isRecord = name === INDEX_RECORD_NAME;
+    if (isRecord) this.#withheld = this.indexFiles.isIncomplete ? { key, value } : undefined;
+    this.#staged.set(name, { key, value: isRecord && this.#withheld ? undefined : value });
   }
 
   #updateLiveBytes(name: string, { key, value }: Write): void {
@@ -281,6 +294,8 @@ export class DatabaseFolder {
   /** Writes the staged pairs to LevelDB. With `sync`, everything staged so far is on disk afterwards. */
   async write({ sync }: { readonly sync: boolean }): Promise<void> {
     if (sync) await this.#files.sync();
+    // LevelDB cannot repeat a failed write, so the ballast must go before it.
+    if (this.#place.space?.wantsMeasurement) await this.#place.space.measure();
     const batch = this.db.batch();
     let derivedBytes = this.#staged.find(INDEX_RECORD_NAME)?.value?.length ?? 0;
     for (const { key, value } of this.#staged) {
@@ -292,6 +307,7 @@ export class DatabaseFolder {
     if (this.#staged.size === 0 && sync) batch.put(SYNC_KEY, SYNC_KEY);
     await batch.write({ sync });
     this.#derivedLogBytes += derivedBytes;
+    this.#place.space?.recordWrite(this.#staged.bytes);
     this.#staged.clear();
     if (sync) await this.indexFiles.removeObsolete();
     if (sync && !this.#uncounted) await this.#files.removeDead(this.#live);
@@ -328,9 +344,11 @@ export class DatabaseFolder {
     return this.db.approximateSize(new Uint8Array(0), LAST_KEY);
   }
 
-  /** Returns files that are less than half live. Their live blocks total at most `bytesMax`. */
+  /** Returns files with much garbage. Their live blocks total at most `bytesMax`. */
   sparseFiles(bytesMax: number): ReadonlySet<number> {
-    return this.#uncounted ? new Set<number>() : this.#files.findSparseFiles(this.#live, bytesMax);
+    if (this.#uncounted) return new Set<number>();
+    const liveShare = this.#place.space?.isShort ? SHORT_LIVE_SHARE : undefined;
+    return this.#files.findSparseFiles(this.#live, bytesMax, liveShare);
   }
 
   /** Yields the live blocks of these files, in batches. */

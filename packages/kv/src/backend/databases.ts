@@ -20,7 +20,7 @@ export interface Databases {
   syncContents(dir: string): Promise<void>;
   /** Syncs the directory entries of `dir` and its sibling databases. */
   syncNames(dir: string): Promise<void>;
-  /** Sagong's files in an open database's folder. They are renamed and removed with the folder. */
+  /** Sagong's files in a database's folder. They are renamed and removed with the folder. */
   files(dir: string): DatabaseFiles;
 }
 

@@ -7,16 +7,20 @@
  * X1 a sealed file and its name are on disk before the batch that refers to it is written.
  * X2 a file is removed only after the batch that stops referring to it has been synced.
  * X3 no file is removed while a snapshot reads it.
+ * X4 the index never fills the disk. A file without room is held in memory until there is room.
+ *    Meanwhile the database has no record of the index (database-folder.ts), so a start builds it again.
  */
-import { errorText } from "@sagong/base";
+import { errorText, totalByteLength } from "@sagong/base";
 import type { IndexFiles, Pair } from "../mvcc/backend.js";
 import { BackendError } from "./backend-error.js";
 import type { DatabaseFile, DatabaseFiles } from "./databases.js";
+import type { DiskBudget } from "./disk-budget.js";
 import { PART_BYTES, toFileParts } from "./index-file-parts.js";
 
 const NAME = /^\d{16}\.keys$/;
 /** A long file is synced while it grows, so that its last sync is short. */
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
+const CHUNKS_PER_WRITE = 64;
 const SNAPSHOT_READ_BYTES = 64 * PART_BYTES;
 
 interface IndexFile {
@@ -32,22 +36,26 @@ interface IndexFile {
   /** "ordered" means that the batch without this file is on its way to the database. */
   removal: "none" | "wanted" | "ordered" | "safe";
   pins: number;
+  /** Whether the waiting chunks have found no room (X4). */
+  isHeld: boolean;
 }
 
 export class DiskIndexFiles implements IndexFiles {
+  readonly space: DiskBudget | undefined;
   readonly #folder: DatabaseFiles;
   readonly #files = new Map<number, IndexFile>();
-  /** Size of the chunks that are only in memory. */
+  /** Size of the chunks that wait for the next write. Held files do not count. */
   waitingBytes = 0;
   /** Called between the disk's calls, so that a long series of them does not look like a hanging disk. */
   onProgress: () => void = () => {};
 
-  private constructor(folder: DatabaseFiles) {
+  private constructor(folder: DatabaseFiles, space: DiskBudget | undefined) {
+    this.space = space;
     this.#folder = folder;
   }
 
-  static async open(folder: DatabaseFiles): Promise<DiskIndexFiles> {
-    const files = new DiskIndexFiles(folder);
+  static async open(folder: DatabaseFiles, space?: DiskBudget): Promise<DiskIndexFiles> {
+    const files = new DiskIndexFiles(folder, space);
     try {
       for (const name of await folder.list()) {
         if (NAME.test(name)) files.#add(Number.parseInt(name, 10), await folder.open(name));
@@ -71,6 +79,7 @@ export class DiskIndexFiles implements IndexFiles {
       state,
       removal: "none",
       pins: 0,
+      isHeld: false,
     };
     this.#files.set(number, file);
     return file;
@@ -88,11 +97,24 @@ export class DiskIndexFiles implements IndexFiles {
     return [...this.#files.values()].reduce((sum, file) => sum + file.writtenBytes, 0);
   }
 
+  get heldBytes(): number {
+    const held = [...this.#files.values()].filter(({ isHeld }) => isHeld);
+    return held.reduce((sum, file) => sum + file.sizeBytes - file.writtenBytes, 0);
+  }
+
+  /** Whether a run of the current batch is not on disk (X4). */
+  get isIncomplete(): boolean {
+    for (const { isHeld, state, removal } of this.#files.values()) {
+      if (isHeld && state === "sealed" && (removal === "none" || removal === "wanted")) return true;
+    }
+    return false;
+  }
+
   append(number: number, bytes: Uint8Array): void {
     const file = this.#files.get(number) ?? this.#add(number);
     file.waiting.push(bytes);
     file.sizeBytes += bytes.length;
-    this.waitingBytes += bytes.length;
+    if (!file.isHeld) this.waitingBytes += bytes.length;
   }
 
   seal(number: number): void {
@@ -133,8 +155,9 @@ export class DiskIndexFiles implements IndexFiles {
 
   get hasWork(): boolean {
     if (this.waitingBytes > 0) return true;
-    for (const { state, removal } of this.#files.values()) {
-      if (state === "sealed" || removal === "wanted") return true;
+    for (const file of this.#files.values()) {
+      if (file.removal === "wanted") return true;
+      if (file.isHeld ? this.#mayResume(file) : file.state === "sealed") return true;
     }
     return false;
   }
@@ -151,23 +174,43 @@ export class DiskIndexFiles implements IndexFiles {
       return { file, chunks: [...file.waiting], isSealed: file.state === "sealed" };
     });
     for (const { file, chunks, isSealed } of work) {
-      if (chunks.length > 0) await this.#writeChunks(file, chunks);
+      if (file.isHeld && this.#mayResume(file)) this.#setHeld(file, false);
+      while (chunks.length > 0 && !file.isHeld) {
+        await this.#writeChunks(file, chunks.splice(0, CHUNKS_PER_WRITE));
+      }
+      if (file.isHeld) continue;
       if (!isSealed && file.writtenBytes - file.syncedBytes < UNSYNCED_BYTES_MAX) continue;
       await file.handle?.sync();
       this.onProgress();
       file.syncedBytes = file.writtenBytes;
     }
-    const sealed = work.filter(({ isSealed }) => isSealed);
+    const sealed = work.filter(({ file, isSealed }) => isSealed && !file.isHeld);
     if (sealed.length === 0) return;
     await this.#folder.syncNames();
     this.onProgress();
     for (const { file } of sealed) file.state = "synced";
   }
 
+  #fits(bytes: number): boolean {
+    return bytes <= (this.space?.indexBytesMax ?? Infinity);
+  }
+
+  #mayResume(file: IndexFile): boolean {
+    return file.removal === "none" && this.#fits(file.sizeBytes - file.writtenBytes);
+  }
+
+  #setHeld(file: IndexFile, isHeld: boolean): void {
+    file.isHeld = isHeld;
+    this.waitingBytes += (isHeld ? -1 : 1) * (file.sizeBytes - file.writtenBytes);
+  }
+
   async #writeChunks(file: IndexFile, chunks: readonly Uint8Array[]): Promise<void> {
+    const bytes = totalByteLength(chunks);
+    if (!this.#fits(bytes)) return this.#setHeld(file, true);
     file.handle ??= await this.#folder.create(nameOf(file.number), { isReadSoon: true });
     this.onProgress();
     await file.handle.write(chunks, file.writtenBytes);
+    this.space?.recordWrite(bytes);
     this.onProgress();
     for (const { length } of file.waiting.splice(0, chunks.length)) {
       file.writtenBytes += length;

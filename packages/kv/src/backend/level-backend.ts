@@ -31,6 +31,7 @@ import {
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { BackendError } from "./backend-error.js";
 import { type BlockMove, type DatabaseFolder, LAST_KEY } from "./database-folder.js";
+import type { DiskBudget } from "./disk-budget.js";
 import { ReferenceCount } from "./reference-count.js";
 import { encodeSnapshot } from "./snapshot-format.js";
 import {
@@ -38,6 +39,7 @@ import {
   finishSwap,
   type OpenFolderOptions,
   isCorruptionError,
+  makeRoomToOpen,
   openFolder,
   quarantine,
   removeQuarantined,
@@ -56,8 +58,6 @@ export interface LevelBackendOptions extends OpenFolderOptions {
    * until a snapshot has been installed.
    */
   readonly startsAnew?: boolean | undefined;
-  /** Returns the free space on the disk. Default: unlimited. */
-  readonly freeBytes?: (() => Promise<number>) | undefined;
 }
 
 /**
@@ -72,11 +72,6 @@ const GATHER_BYTES = 512 * 1024;
  * crash applies them again, which takes about as long as it took at first.
  */
 const UNSYNCED_MS = 250;
-/**
- * Share of the free disk space that copied blocks may use before the old files are removed. Three
- * members may share one disk and copy at the same time.
- */
-const COPY_SHARE = 1 / 4;
 /**
  * LevelDB's tables are merged as a whole only if they are small, or if the writes since the last
  * time amount to this share of them. Otherwise each compaction would cost as much as the store is large.
@@ -132,6 +127,10 @@ export class LevelBackend implements StateMedium {
     });
   }
 
+  get space(): DiskBudget | undefined {
+    return this.#options.space;
+  }
+
   get indexFiles(): IndexFiles {
     return this.#folder.indexFiles;
   }
@@ -139,8 +138,17 @@ export class LevelBackend implements StateMedium {
   /** Rejects with `BackendError` if the database is damaged or another process has it open. */
   static async open(options: LevelBackendOptions): Promise<LevelBackend> {
     await finishSwap(options);
+    await makeRoomToOpen(options);
     if (options.startsAnew) await quarantine(options);
-    return new LevelBackend(options, await openFolder(options));
+    const backend = new LevelBackend(options, await openFolder(options));
+    const user = {
+      pendingBytes: () => backend.#pendingBytes,
+      heldBytes: () => backend.#folder.indexFiles.heldBytes,
+      indexBytes: () => backend.#folder.indexFiles.sizeBytes,
+      onUpdate: () => backend.#scheduleWrite(),
+    };
+    options.space?.attach(user, backend.#folder.blockFileBytes);
+    return backend;
   }
 
   /** Throws `BackendError` if the database cannot be read. */
@@ -267,6 +275,7 @@ export class LevelBackend implements StateMedium {
       await LevelBackend.#inspect(place, steps);
       await this.flush();
     } catch (error) {
+      await this.#options.databases.remove(fresh);
       throw new SnapshotRefusedError(`Cannot take the image: ${errorText(error)}`, {
         cause: error,
       });
@@ -288,7 +297,7 @@ export class LevelBackend implements StateMedium {
       await steps.inspect(snapshot);
       await snapshot.flush();
     } finally {
-      await snapshot.close();
+      await snapshot.#close();
     }
     await place.databases.syncContents(place.dir);
   }
@@ -324,11 +333,20 @@ export class LevelBackend implements StateMedium {
     await this.#moveLiveBlocks();
     if (this.#isSwapping || this.#isClosing) return;
     const tableBytes = await this.#folder.tableBytes();
+    const roomBytes = await this.#measureCureBytes();
     if (this.#isSwapping || this.#isClosing) return;
-    if (tableBytes > SMALL_TABLE_BYTES && this.#unmergedBytes < REWRITTEN_SHARE * tableBytes)
-      return;
+    const isCheap =
+      tableBytes <= SMALL_TABLE_BYTES || this.#unmergedBytes >= REWRITTEN_SHARE * tableBytes;
+    if (!isCheap && !this.space?.isShort) return;
+    // LevelDB merges a few tables at a time, and each has about the size of its buffer.
+    if (roomBytes < Math.min(tableBytes, 2 * bufferedBytesMax(this.#options))) return;
     this.#unmergedBytes = 0;
     await this.#compact(Uint8Array.of(0), LAST_KEY);
+  }
+
+  async #measureCureBytes(): Promise<number> {
+    await this.space?.measure();
+    return this.space?.cureBytesMax ?? Infinity;
   }
 
   /** Copies the live blocks out of block files with much garbage. The files are removed after the next sync. */
@@ -347,15 +365,14 @@ export class LevelBackend implements StateMedium {
    * Each round copies only as much as fits on the disk, and then frees space for the next round.
    */
   async #moveBlocksInRounds(): Promise<void> {
-    const { freeBytes = async () => Infinity } = this.#options;
     // The first flush includes the most recent deletions. Later ones remove the emptied files.
     await this.flush();
     let left = this.#folder.sparseFiles(Infinity).size;
     while (left > 0 && !this.#isSwapping && !this.#isClosing) {
-      const files = this.#folder.sparseFiles(COPY_SHARE * (await freeBytes()));
+      const files = this.#folder.sparseFiles(await this.#measureCureBytes());
       if (files.size === 0) return;
       for await (const moves of this.#folder.readLiveBlocks(files)) {
-        if (!(await this.#move(moves))) return;
+        if (this.space?.isExhausted || !(await this.#move(moves))) return;
       }
       await this.flush();
       left -= files.size;
@@ -391,6 +408,11 @@ export class LevelBackend implements StateMedium {
   }
 
   async close(): Promise<void> {
+    const released = this.space?.close();
+    await this.#close().finally(() => released);
+  }
+
+  async #close(): Promise<void> {
     this.#isClosing = true;
     try {
       // Errors of the move and of the compaction go to the callers that started them.
@@ -431,11 +453,18 @@ export class LevelBackend implements StateMedium {
     this.#writeTimer?.cancel();
     this.#writeTimer = undefined;
     if (!this.#hasWaiting() && !this.#flushWanted && this.#moves.length === 0) return;
-    this.#pump = this.#write().finally(() => {
+    const write = this.space?.wantsMeasurement ? this.#measureAndWrite() : this.#write();
+    this.#pump = write.finally(() => {
       this.#pump = undefined;
       if (this.#flushWanted) this.#start();
       else this.#scheduleWrite();
     });
+  }
+
+  async #measureAndWrite(): Promise<void> {
+    this.#progressMs = this.#options.clock.monotonicMs();
+    await this.space?.measure().catch((error: unknown) => this.#fail(error));
+    if (!this.#failed) await this.#write();
   }
 
   async #write(): Promise<void> {

@@ -12,6 +12,7 @@ import { DatabaseFolder, type DatabaseLocation } from "./database-folder.js";
 import type { Database } from "./databases.js";
 import { DiskIndexFiles } from "./disk-index-files.js";
 import { takeFileParts } from "./index-file-parts.js";
+import { retryWhenFull } from "./retry-when-full.js";
 import { decodeSnapshot } from "./snapshot-format.js";
 
 export interface OpenFolderOptions extends DatabaseLocation {
@@ -22,7 +23,7 @@ export interface OpenFolderOptions extends DatabaseLocation {
   readonly bufferedBytesMax?: number;
 }
 
-const BUFFERED_BYTES_MAX = 4 * 1024 * 1024;
+export const BUFFERED_BYTES_MAX: number = 4 * 1024 * 1024;
 /** A start counts this many batches of references. Those of a larger store are counted later. */
 const COUNTS_AT_START = 4;
 /** LevelDB's messages about files that have changed or disappeared since it wrote them. */
@@ -48,6 +49,16 @@ export async function openFolder(place: OpenFolderOptions): Promise<DatabaseFold
   }
 }
 
+/** Frees space for LevelDB, which writes when it opens. The last resort is the index, which can be built again. */
+export async function makeRoomToOpen({ dir, databases, space }: OpenFolderOptions): Promise<void> {
+  await space?.prepareStart();
+  if (!space?.isExhausted || !(await databases.exists(dir))) return;
+  const files = databases.files(dir);
+  await (await DiskIndexFiles.open(files)).removeAll();
+  await files.syncNames();
+  await space.measure();
+}
+
 /** Whether `error` or one of its causes reports damaged or missing files. */
 export function isCorruptionError(error: unknown): boolean {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
@@ -58,16 +69,17 @@ export function isCorruptionError(error: unknown): boolean {
 }
 
 async function open(place: OpenFolderOptions): Promise<DatabaseFolder> {
-  const { dir, databases, blockFiles } = place;
+  const { dir, databases, blockFiles, space } = place;
   // LevelDB would start a new log on its own at this limit, so the limit is set too high to be
   // reached (L4).
   const db: Database = await databases.open(dir, { writeBufferBytes: 2 * bufferedBytesMax(place) });
   const opened: { close(): Promise<void> }[] = [db];
   try {
+    const own = retryWhenFull(databases.files(dir), async () => space?.releaseBallast());
     // Our files are opened after the database, because opening the database locks the folder.
-    const files = await BlockFiles.open(databases.files(dir), blockFiles?.fileBytesMax);
+    const files = await BlockFiles.open(own, blockFiles?.fileBytesMax);
     opened.unshift(files);
-    const indexFiles = await DiskIndexFiles.open(databases.files(dir));
+    const indexFiles = await DiskIndexFiles.open(own, space);
     opened.unshift(indexFiles);
     const folder = new DatabaseFolder(place, { db, files, indexFiles });
     for (let i = 0; i < COUNTS_AT_START && !(await folder.countReferences()); i++);
@@ -88,6 +100,10 @@ export async function writeSnapshot(
   const folder = await openFolder(place);
   try {
     for await (const batch of decodeSnapshot(chunks)) {
+      if (place.space?.wantsMeasurement) await place.space.measure();
+      if (place.space?.mayCopy === false) {
+        throw new Error("the disk is full, expected room for the snapshot beside the current data");
+      }
       const pairs = takeFileParts(batch, folder.indexFiles);
       await folder.stage(pairs.map(([key, value]) => ({ key, value })));
       await folder.write({ sync: false });

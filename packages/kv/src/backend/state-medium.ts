@@ -5,6 +5,7 @@
  */
 import type { Backend, Pair } from "../mvcc/backend.js";
 import type { KeyBounds } from "./databases.js";
+import type { DiskBudget } from "./disk-budget.js";
 
 export type { KeyBounds, Pair };
 
@@ -16,6 +17,7 @@ export interface SnapshotInstallHooks {
 }
 
 export interface StateMedium extends Backend {
+  readonly space?: DiskBudget | undefined;
   /** Yields the pairs in the order of their keys. Only flushed writes are sure to be among them. */
   scan(bounds?: KeyBounds): AsyncIterable<readonly Pair[]>;
   /** Resolves when all currently committed writes are on disk. */

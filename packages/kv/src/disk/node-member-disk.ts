@@ -5,21 +5,24 @@
  *     <data-dir>/member/store/          the backend (LevelDB, files of blocks); its LOCK is the
  *                                       directory's lock
  *     <data-dir>/member/log/            raft's log
+ *     <data-dir>/member/ballast-*       space that is released when the disk is full
  *     <data-dir>/member/replaced-N.db   a state that differed from the majority's
  *
  * Two processes would destroy the directory. Therefore the backend is opened first, because LevelDB
  * locks its folder. This is an advisory lock on the open file. The kernel releases it when the
  * process ends for any reason.
  */
-import { open, readdir, readFile, rename, stat } from "node:fs/promises";
+import { open, readdir, readFile, rename, stat, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type DiskReserve, errorText, hasCode } from "@sagong/base";
+import { errorText, hasCode } from "@sagong/base";
 import { makeFolders, diskSpace, syncFolder } from "@sagong/base/real";
 import { nodeLogFiles } from "@sagong/raft";
 import { BackendError } from "../backend/backend-error.js";
 import { FILE_BYTES_MAX } from "../backend/block-files.js";
+import { DiskBudget, type DiskMeasurement } from "../backend/disk-budget.js";
 import { LevelBackend } from "../backend/level-backend.js";
 import { levelDatabases } from "../backend/level-databases.js";
+import { BUFFERED_BYTES_MAX } from "../backend/open-folder.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import { DataDirError } from "./data-dir-error.js";
 import { saveReplacedState } from "./save-replaced-state.js";
@@ -31,6 +34,10 @@ import { fileLogMethods, type MediumOptions, type MemberDisk } from "./member-di
  * removed, and the copy must fit into a small disk's reserve.
  */
 const BLOCK_FILE_SHARE = 1 / 64;
+/** Maximum share of the disk for LevelDB's log. LevelDB's own merges must fit into the reserve. */
+const BUFFER_SHARE = 1 / 256;
+/** ext4 reports up to 2 % of its blocks, and at most this many, as free although even root cannot use them. */
+const INTERNAL_BLOCKS_MAX = 4_096;
 
 /**
  * `walDir` is a separate location for the log. `mayBlock` tells whether short log writes may block
@@ -110,7 +117,11 @@ async function openMedium(
     return await LevelBackend.open({
       ...options,
       blockFiles: { fileBytesMax },
-      freeBytes: async () => (await measureDiskSpace(dir.root, [])).freeBytes,
+      bufferedBytesMax: Math.min(BUFFERED_BYTES_MAX, Math.ceil(BUFFER_SHARE * totalBytes)),
+      space: new DiskBudget(
+        () => measureDiskSpace(dir.root, []),
+        levelDatabases.files(dirname(dir.storeDir)),
+      ),
       dir: dir.storeDir,
       databases: levelDatabases,
     });
@@ -128,10 +139,13 @@ async function openMedium(
  * The folders in `needed` have existed since startup. If one was removed, the process could still
  * write to its open files, but that data would be lost.
  */
-async function measureDiskSpace(root: string, needed: readonly string[]): Promise<DiskReserve> {
+async function measureDiskSpace(root: string, needed: readonly string[]): Promise<DiskMeasurement> {
   try {
-    const [room] = await Promise.all([diskSpace(root), ...needed.map(requireExists)]);
-    return room;
+    const [room] = await Promise.all([statfs(root), ...needed.map(requireExists)]);
+    const { bavail, bfree, blocks, bsize } = room;
+    const rootBlocks = bfree - bavail - Math.min(INTERNAL_BLOCKS_MAX, Math.ceil(blocks / 40));
+    const privilegedBytes = process.geteuid?.() === 0 ? Math.max(0, rootBlocks) * bsize : 0;
+    return { freeBytes: bavail * bsize, totalBytes: blocks * bsize, privilegedBytes };
   } catch (error) {
     if (!hasCode(error, "ENOENT")) throw error;
     throw new DataDirError(

@@ -1,8 +1,10 @@
 import { compareText } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
+import { type DiskBudget, tombstoneBytesOf } from "../backend/disk-budget.js";
 import type { DeleteRangeRequest, TxnRequest } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { keyRange } from "../mvcc/key-range.js";
+import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { KeyIndex } from "../mvcc/keys/key-index.js";
 import { fitsDeletion, type HeapUse } from "../upkeep/heap-use.js";
 
@@ -30,6 +32,38 @@ export function checkDeletionsFit(
 ): void {
   // The totals of the whole store are known without a read.
   if (fitsDeletion(index.totalsOf({ start: "", end: undefined }), heap)) return;
+  if (fitsDeletion(totalsOf(deletions, index), heap)) return;
+  throw new RpcError(
+    StatusCode.invalidArgument,
+    // The caller's rights are not checked yet, so the text does not tell the number of keys.
+    "range_end: the request would delete too many keys, expected no more than fit into a member's heap; delete them in several ranges",
+  );
+}
+
+/**
+ * Calls `write` if the disk has room for the tombstones. Puts leave that room, so a deletion is
+ * refused only if something else has filled the disk.
+ */
+export function deleteIfDiskHasRoom<T>(
+  deletions: readonly DeleteRangeRequest[],
+  { index, space }: { readonly index: KeyIndex; readonly space: DiskBudget | undefined },
+  write: () => PromiseLike<T>,
+): PromiseLike<T> {
+  if (!space || space.isAmple(tombstoneBytesOf(index.totalsOf({ start: "", end: undefined })))) {
+    return write();
+  }
+  const bytes = tombstoneBytesOf(totalsOf(deletions, index));
+  return space.measure().then(() => {
+    if (bytes <= space.cureBytesMax) return space.keepFor(bytes, write);
+    throw new RpcError(
+      StatusCode.invalidArgument,
+      "range_end: the request would delete too many keys, expected no more than the member's disk can record; delete them in several ranges, and compact after each",
+    );
+  });
+}
+
+/** Counts each key once, even if the ranges overlap. */
+function totalsOf(deletions: readonly DeleteRangeRequest[], index: KeyIndex): KeyTotals {
   const sum = { keys: 0, keyBytes: 0 };
   const ranges = deletions
     .map(({ key, rangeEnd }) => keyRange(toBinaryString(key), toBinaryString(rangeEnd)))
@@ -43,10 +77,5 @@ export function checkDeletionsFit(
     sum.keys += totals.keys;
     sum.keyBytes += totals.keyBytes;
   }
-  if (fitsDeletion(sum, heap)) return;
-  throw new RpcError(
-    StatusCode.invalidArgument,
-    // The caller's rights are not checked yet, so the text does not tell the number of keys.
-    "range_end: the request would delete too many keys, expected no more than fit into a member's heap; delete them in several ranges",
-  );
+  return sum;
 }

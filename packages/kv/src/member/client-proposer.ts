@@ -6,12 +6,15 @@ import {
   type Responses,
 } from "../apply/request-types.js";
 import type { Authenticator, Caller } from "../authentication/authenticator.js";
+import type { DiskBudget } from "../backend/disk-budget.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
+import { StoreError } from "../errors/store-error.js";
 import type { Quota } from "../upkeep/space-quota.js";
 
 interface ClientProposerParts {
   readonly log: RequestProposer;
   readonly quota: Pick<Quota, "admit" | "admitPlain">;
+  readonly space?: Pick<DiskBudget, "isExhausted"> | undefined;
   readonly authenticator: Authenticator;
   /**
    * Whether the caller has no access to guarded keys. Such callers may fill only a part of the
@@ -23,12 +26,14 @@ interface ClientProposerParts {
 export class ClientProposer {
   readonly #log: RequestProposer;
   readonly #quota: ClientProposerParts["quota"];
+  readonly #space: ClientProposerParts["space"];
   readonly #authenticator: Authenticator;
   readonly #isPlain: ClientProposerParts["isPlain"];
 
-  constructor({ log, quota, authenticator, isPlain }: ClientProposerParts) {
+  constructor({ log, quota, space, authenticator, isPlain }: ClientProposerParts) {
     this.#log = log;
     this.#quota = quota;
+    this.#space = space;
     this.#authenticator = authenticator;
     this.#isPlain = isPlain;
   }
@@ -41,6 +46,9 @@ export class ClientProposer {
     encoded?: Uint8Array,
   ): PromiseLike<Responses[Kind]> {
     const requester = this.#authenticator.requesterIfEnabled(caller);
+    // Many small deletions must not take the room that their compaction needs.
+    const mayDelete = kind === "deleteRange" || kind === "txn" || kind === "leaseRevoke";
+    if (mayDelete && this.#space?.isExhausted) throw new StoreError("noSpace");
     const { costBytes, heapBytes = costBytes } = REQUEST_TYPES[kind];
     if (this.#isPlain(caller)) this.#quota.admitPlain(costBytes(request), heapBytes(request));
     else this.#quota.admit(costBytes(request));

@@ -25,6 +25,7 @@ import {
 } from "../apply/validate-request.js";
 import type { Access } from "../authentication/access.js";
 import type { Caller } from "../authentication/authenticator.js";
+import type { StateMedium } from "../backend/state-medium.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import { PendingRead } from "../consensus/pending-read.js";
 import { StoreError } from "../errors/store-error.js";
@@ -45,7 +46,7 @@ import type { KeyRange } from "../mvcc/key-range.js";
 import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
 import type { BackgroundLoop } from "../state/background-loop.js";
 import type { HeapUse } from "../upkeep/heap-use.js";
-import { checkDeletionsFit, rangeDeletionsIn } from "./check-deletion.js";
+import { checkDeletionsFit, deleteIfDiskHasRoom, rangeDeletionsIn } from "./check-deletion.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
@@ -56,6 +57,7 @@ import type { HeaderFactory } from "./response-headers.js";
 interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
   readonly maxTxnOps: number;
   readonly heap: HeapUse;
+  readonly medium: Pick<StateMedium, "space">;
   readonly header: HeaderFactory;
   readonly applier: Pick<Applier, "keys">;
   readonly log: ClientProposer;
@@ -151,11 +153,11 @@ export class KvRequests implements KvApi {
     deletions: readonly DeleteRangeRequest[],
     write: () => PromiseLike<T>,
   ): PromiseLike<T> {
-    const { store, heap } = this.#parts;
+    const { store, heap, medium } = this.#parts;
     const replacement = this.#parts.replacement();
     if (replacement) return replacement.then(() => this.#whenDeletable(deletions, write));
     checkDeletionsFit(deletions, { index: store.index, heap });
-    return write();
+    return deleteIfDiskHasRoom(deletions, { index: store.index, space: medium.space }, write);
   }
 
   #writeTxn(

@@ -44,6 +44,7 @@ export function openRequests(
   const log = new ClientProposer({
     log: consensus.log,
     quota: upkeep.quota,
+    space: state.medium.space,
     authenticator: access.authenticator,
     isPlain: (caller) => parts.guard?.keysForbiddenTo(caller) !== undefined,
   });

@@ -12,17 +12,30 @@ export interface Backend {
   /** Makes `writer` add its own writes to every batch from now on. Replaces the previous writer. */
   join(writer: DeferredWriter): void;
   readonly indexFiles: IndexFiles;
+  /** Undefined if the space is unlimited. */
+  readonly space?: BackendSpace | undefined;
+}
+
+/** The disk space for work that can be left undone (backend/disk-budget.ts). */
+export interface BackendSpace {
+  /** Whether puts are refused, so that even a little garbage is worth removing. */
+  readonly isShort: boolean;
+  /** Whether there is room for more copies of blocks. */
+  readonly mayCopy: boolean;
+  /** Maximum size of the runs of one merge. */
+  readonly mergeBytesMax: number;
 }
 
 /** The files of the key index. Each file is written once, from its beginning to its end. */
 export interface IndexFiles {
+  readonly space?: BackendSpace | undefined;
   /** The numbers of all files, including those that are being written or removed. */
   list(): readonly number[];
   /** Returns 0 for a missing file. */
   sizeOf(file: number): number;
   /** Creates the file if necessary. The bytes must not change afterwards. */
   append(file: number, bytes: Uint8Array): void;
-  /** Ends the file. It reaches the disk before the next batch does. */
+  /** Ends the file. It reaches the disk before a record that refers to it. */
   seal(file: number): void;
   /** Reads from a sealed file. The bytes must have been appended in one call. */
   read(file: number, place: { readonly offset: number; readonly length: number }): Uint8Array;

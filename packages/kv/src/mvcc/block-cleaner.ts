@@ -135,6 +135,10 @@ export class BlockCleaner {
     return { dying, places: places.toSorted((a, b) => compareRevisions(b, a)) };
   }
 
+  get #mayCopy(): boolean {
+    return this.#backend.space?.mayCopy ?? true;
+  }
+
   /** Returns the cost. */
   #recordDead({ first, revisions }: DyingVersions): number {
     const entry = this.#directory.find(first);
@@ -144,7 +148,8 @@ export class BlockCleaner {
     const count = dead.length / 2;
     if (count === entry.dead) return BLOCK_COST;
     let cost = BLOCK_COST;
-    if (2 * count > entry.count) cost += this.#rewrite([{ entry, dead }]);
+    const hasRoom = count === entry.count || this.#mayCopy;
+    if (2 * count > entry.count && hasRoom) cost += this.#rewrite([{ entry, dead }]);
     else {
       const list = encodeDeadList(first, dead);
       const listChecksum = deadListChecksum(list);
@@ -192,7 +197,7 @@ export class BlockCleaner {
       entry = directory.after(entry.first);
     }
     const isWorth = run.length >= 2 && (bytes >= SMALL_BYTES || run.length >= RUN_BLOCKS_MIN);
-    if (!isWorth) return run.length;
+    if (!isWorth || !this.#mayCopy) return run.length;
     return this.#rewrite(run.map((one) => ({ entry: one, dead: this.#log.deadRevisionsOf(one) })));
   }
 

@@ -70,8 +70,15 @@ export class CleanUp {
     cleaner.removedVersions = 0;
     if (!walk) return removed;
     this.#data.index.runSet.markCleaned(walk.next ? walk.next.main - 1 : walk.target, removed);
-    if (!walk.next) this.#walk = undefined;
+    if (!walk.next) this.#endWalk();
     return removed;
+  }
+
+  #endWalk(): void {
+    this.#walk = undefined;
+    if (!this.#backend.space?.isShort) return;
+    const { index } = this.#data;
+    index.runSet.mergeToFreeSpace(index.countLive({ start: "", end: undefined }));
   }
 
   #beginWalk({ revision, compactRevision }: { revision: number; compactRevision: number }): void {

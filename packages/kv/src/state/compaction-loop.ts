@@ -10,7 +10,7 @@ import { BackgroundLoop, type StepOutcome } from "./background-loop.js";
 
 interface CompactionLoopOptions {
   readonly store: MvccStore;
-  readonly medium: Pick<StateMedium, "commit" | "backlogBytes" | "reclaim">;
+  readonly medium: Pick<StateMedium, "commit" | "backlogBytes" | "reclaim" | "space">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly defer: (callback: () => void) => void;
@@ -55,6 +55,8 @@ class CompactionWorker {
   #reclaiming = false;
   /** A compaction has finished since the running `reclaim` began. */
   #reclaimsAgain = false;
+  /** Whether the last slice began with room for copies of blocks. */
+  #hadRoom = true;
 
   constructor(options: CompactionLoopOptions) {
     this.#options = options;
@@ -68,17 +70,26 @@ class CompactionWorker {
     if (nowMs - this.#pausedMs < PAUSE_MS) return "later";
     if (!store.isReadable || store.isCleanUpHeld) return "later";
     if (medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
+    // The originals of the copies are freed first. If that makes no room, the work goes on without copies.
+    const hasRoom = this.#hasRoom;
+    if (this.#hadRoom && !hasRoom) this.#reclaim();
+    this.#hadRoom = hasRoom;
+    if (!hasRoom && this.#reclaiming) return "later";
     const shareMs = this.#startedMs === undefined ? 0 : (nowMs - this.#pausedMs) / 4;
     const sliceMs = Math.min(Math.max(SLICE_MS, shareMs), SLICE_MS_MAX);
     if (store.isCompacting) this.#startedMs ??= nowMs;
     let done = false;
     do done = store.compactStep(STEP_VERSIONS);
-    while (!done && clock.monotonicMs() - nowMs < sliceMs);
+    while (!done && this.#hasRoom === hasRoom && clock.monotonicMs() - nowMs < sliceMs);
     medium.commit();
     this.#pausedMs = clock.monotonicMs();
     if (this.#startedMs !== undefined) this.#options.onSlice(this.#pausedMs - nowMs);
     if (this.#startedMs !== undefined && !store.isCompacting) this.#onFinished(this.#startedMs);
     return done ? "idle" : "later";
+  }
+
+  get #hasRoom(): boolean {
+    return this.#options.medium.space?.mayCopy ?? true;
   }
 
   #onFinished(startedMs: number): void {

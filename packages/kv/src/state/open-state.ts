@@ -119,6 +119,7 @@ async function open(
         initial: { index: 0, term: 0, confState: { voters: members.map(({ id }) => id) } },
         nowMs: () => clock.monotonicMs(),
         onFsync,
+        grantBytes: medium.space?.grantLogBytes.bind(medium.space),
         ...(segmentBytes === undefined ? {} : { segmentBytes }),
       });
     const refused = await readRefusedIdentity(disk, identity);

@@ -1,5 +1,5 @@
 /** Connects the components that limit the size of the store: the quota, its alarm, and automatic compaction. */
-import type { Clock, DiskReserve, Logger } from "@sagong/base";
+import { type Clock, type DiskReserve, errorText, type Logger } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import type { ServiceImplementation } from "@sagong/rpc";
 import type { Applier } from "../apply/applier.js";
@@ -8,6 +8,7 @@ import type { PeerChannels } from "../cluster/peer-channels.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
+import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { ResettableStateMachine } from "../state/resettable-state-machine.js";
 import { AutoCompactor } from "./auto-compactor.js";
@@ -20,7 +21,7 @@ interface UpkeepDependencies extends StateOnHeap {
   readonly heapBytes?: number;
   readonly config: Pick<StoreConfig, "quotaBackendBytes" | "autoCompaction">;
   readonly memberId: bigint;
-  readonly medium: Pick<StateMedium, "sizeBytes">;
+  readonly medium: Pick<StateMedium, "sizeBytes" | "space" | "reclaim">;
   readonly store: Pick<MvccStore, "revision" | "compactRevision" | "index">;
   readonly applier: Pick<Applier, "declarations">;
   readonly membership: Pick<Membership, "isRemoved" | "confState">;
@@ -52,22 +53,13 @@ export interface Upkeep {
 const QUOTA_BYTES_ADVISED = 8 * 1024 ** 3;
 
 export function openUpkeep(around: UpkeepDependencies): Upkeep {
-  const { config, medium, store, raft, refillable, applier, log, onFatal } = around;
+  const { config, store, raft, refillable, applier, log } = around;
   const { quotaBackendBytes } = config;
   if (quotaBackendBytes > QUOTA_BYTES_ADVISED) {
     const fields = { quotaBytes: quotaBackendBytes, advisedBytes: QUOTA_BYTES_ADVISED };
     around.logger.warn("quota exceeds the recommended maximum value", fields);
   }
-  const quota = new Quota({
-    ...around,
-    quotaBytes: quotaBackendBytes,
-    sizeBytes: () => medium.sizeBytes(),
-    heap: heapUseOf(around, around.heapBytes ?? Infinity),
-    countKeys: () => store.index.totalsOf({ start: "", end: undefined }),
-    onLost: onFatal,
-    onLook: () => alarm.onMeasured(),
-    onDiskShort: () => raft.shrinkLog(),
-  });
+  const quota = createQuota(around, () => alarm.onMeasured());
   const alarm = new SpaceAlarmPublisher({
     ...around,
     quota,
@@ -109,4 +101,42 @@ export function openUpkeep(around: UpkeepDependencies): Upkeep {
       quota.close();
     },
   };
+}
+
+/** Connects the quota with the budget of the disk. */
+function createQuota(around: UpkeepDependencies, onLook: () => void): Quota {
+  const { config, medium, store, raft, membership, logger, onFatal } = around;
+  const { space } = medium;
+  const countKeys = (): KeyTotals => store.index.totalsOf({ start: "", end: undefined });
+  // The previous process may have ended between a compaction and the removal of its garbage.
+  let mayHaveGarbage = store.compactRevision > 0;
+  const quota: Quota = new Quota({
+    ...around,
+    quotaBytes: config.quotaBackendBytes,
+    sizeBytes: () => medium.sizeBytes(),
+    room: async () => {
+      const [room] = await Promise.all([around.room(), space?.measure()]);
+      return space?.update(countKeys(), membership.confState.voters.length) ?? room;
+    },
+    heap: heapUseOf(around, around.heapBytes ?? Infinity),
+    countKeys,
+    isCompacted: () => store.compactRevision === store.revision,
+    onLost: onFatal,
+    onLook: () => {
+      onLook();
+      if (!space) return;
+      space.isShort = quota.isAlarmed;
+      space.restoreBallast().catch((error: unknown) => {
+        logger.warn("failed to write a ballast file", { error: errorText(error) });
+      });
+      if (!quota.isAlarmed || !mayHaveGarbage) return;
+      mayHaveGarbage = false;
+      medium.reclaim().catch(onFatal);
+    },
+    onDiskShort: () => {
+      // Shrinking begins with writes, which must not fail.
+      if (!space?.isExhausted) raft.shrinkLog();
+    },
+  });
+  return quota;
 }

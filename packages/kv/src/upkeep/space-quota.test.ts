@@ -9,7 +9,7 @@ const GIBIBYTE = 1024 ** 3;
 
 async function setup(quotaBytes: number, size = 0) {
   const clock = new VirtualClock();
-  const state = { size, freeBytes: 100 * GIBIBYTE, heapBytes: 0 };
+  const state = { size, freeBytes: 100 * GIBIBYTE, heapBytes: 0, keys: 1 };
   const failures: unknown[] = [];
   const quota = new Quota({
     quotaBytes,
@@ -19,6 +19,8 @@ async function setup(quotaBytes: number, size = 0) {
       return { freeBytes: state.freeBytes, totalBytes: 200 * GIBIBYTE };
     },
     heap: { usedBytes: () => state.heapBytes, limitBytes: 1_000 },
+    countKeys: () => ({ keys: state.keys, keyBytes: state.keys }),
+    isCompacted: () => true,
     onLost: (error) => failures.push(error),
     clock,
     logger: silentLogger,
@@ -75,6 +77,14 @@ describe("Quota", () => {
     expect(quota.isAlarmed).toBe(false);
     quota.setAlarmOfAll(false);
     quota.admit(1);
+  });
+
+  it("accepts a put if only the tombstones of the compacted revision fill the store", async () => {
+    const { quota, state, measure } = await setup(1_000, 990);
+    expect(() => quota.admit(100)).toThrow("space exceeded");
+    state.keys = 0;
+    await measure();
+    quota.admit(100);
   });
 
   it("has no limit when the quota is negative", async () => {

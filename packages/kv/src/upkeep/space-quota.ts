@@ -24,15 +24,23 @@ import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { HeapUse } from "./heap-use.js";
 import { UnguardedQuota } from "./unguarded-quota.js";
 
+/** The disk space for puts (backend/disk-budget.ts). */
+interface PutRoom extends DiskReserve {
+  /** Space that an empty store would not need, besides its own size. Default: 0. */
+  readonly derivedBytes?: number;
+}
+
 interface QuotaOptions {
   /** A negative value means that only the disk limits the size. */
   readonly quotaBytes: number;
   readonly sizeBytes: () => Promise<number>;
   /** Rejects with `DataDirError` if the member's folder no longer exists. */
-  readonly room: () => Promise<DiskReserve>;
+  readonly room: () => Promise<PutRoom>;
   readonly heap: HeapUse;
   /** Counts all existing keys. */
   readonly countKeys?: () => KeyTotals;
+  /** Whether the store is compacted at its current revision. */
+  readonly isCompacted?: () => boolean;
   /**
    * Called once if the folder no longer exists. Anything that the member wrote from then on would
    * be lost.
@@ -60,17 +68,16 @@ const DISK_BYTES_PER_BYTE = 8;
  * clear the alarm.
  */
 const SHORT_TIMES = 2;
-/**
- * Minimum free space for a clean-up. A clean-up begins with writes, which could otherwise fail and
- * stop the member.
- */
-const FREEING_BYTES_MIN = 1024 * 1024;
+/** A store that holds only the tombstones of its last revision counts as at most this share of the quota. */
+const EMPTIED_SHARE = 0.9;
 
 export class Quota {
   readonly #options: QuotaOptions;
   readonly #plain: UnguardedQuota;
   #measuredBytes = 0;
-  #room: DiskReserve = { freeBytes: Infinity, totalBytes: Infinity };
+  /** The part of the size that counts towards the quota. */
+  #chargedBytes = 0;
+  #room: PutRoom = { freeBytes: Infinity, totalBytes: Infinity };
   /**
    * Bytes that may be accepted until the next measurement, and bytes accepted since the last
    * measurement.
@@ -130,8 +137,13 @@ export class Quota {
   get shortage(): Shortage | undefined {
     if (!this.#shut) return undefined;
     if (this.#isHeapShort) return "heap";
-    const freeIfEmpty = this.#room.freeBytes + this.#measuredBytes;
-    return this.#isDiskShort && freeIfEmpty >= bytesNeededToResume(this.#room) ? "disk" : undefined;
+    return this.#isDiskShort && this.#freeIfEmpty >= bytesNeededToResume(this.#room)
+      ? "disk"
+      : undefined;
+  }
+
+  get #freeIfEmpty(): number {
+    return this.#room.freeBytes + this.#measuredBytes + (this.#room.derivedBytes ?? 0);
   }
 
   get #isHeapShort(): boolean {
@@ -190,7 +202,7 @@ export class Quota {
   #refuse(costBytes: number): void {
     const { quotaBytes } = this.#options;
     if (quotaBytes >= 0 && costBytes > quotaBytes * CLEAR_SHARE) return;
-    if (this.#diskBytesFor(costBytes) > this.#room.freeBytes + this.#measuredBytes) return;
+    if (this.#diskBytesFor(costBytes) > this.#freeIfEmpty) return;
     this.#refusedBytes = Math.max(this.#refusedBytes, costBytes);
     this.#raiseAlarm();
   }
@@ -203,7 +215,7 @@ export class Quota {
   /** Returns a negative number if less than the disk's reserve is free. */
   #measureRemainingBytes(): number {
     const { quotaBytes } = this.#options;
-    const ofQuota = quotaBytes < 0 ? Infinity : quotaBytes - this.#measuredBytes;
+    const ofQuota = quotaBytes < 0 ? Infinity : quotaBytes - this.#chargedBytes;
     const ofDisk = this.#room.freeBytes - reserveBytesOf(this.#room);
     return Math.min(ofQuota, ofDisk / DISK_BYTES_PER_BYTE);
   }
@@ -228,7 +240,7 @@ export class Quota {
 
   get #fitsQuota(): boolean {
     const { quotaBytes } = this.#options;
-    return quotaBytes < 0 || this.#measuredBytes + this.#refusedBytes <= quotaBytes * CLEAR_SHARE;
+    return quotaBytes < 0 || this.#chargedBytes + this.#refusedBytes <= quotaBytes * CLEAR_SHARE;
   }
 
   get #fitsDisk(): boolean {
@@ -271,8 +283,12 @@ export class Quota {
     // The measurement may not include requests that were accepted while it was running, so they
     // still count.
     this.#admittedBytes -= countedBytes;
-    this.#leftBytes = this.#measureRemainingBytes();
     const totals = this.#options.countKeys?.();
+    // Only a compaction at a later revision frees the last tombstones, and that revision needs a put.
+    const isEmptied = totals?.keys === 0 && this.#options.isCompacted?.() === true;
+    const emptiedBytes = Math.max(0, EMPTIED_SHARE * quotaBytes - this.#refusedBytes);
+    this.#chargedBytes = Math.min(this.#measuredBytes, isEmptied ? emptiedBytes : Infinity);
+    this.#leftBytes = this.#measureRemainingBytes();
     updatePlain({ sizeBytes: this.#measuredBytes, quotaBytes, room: this.#room, totals });
     // The alarm is raised even without a refused request, because other members may accept writes
     // that fit into their larger quotas.
@@ -286,7 +302,7 @@ export class Quota {
       });
     }
     this.#options.onLook?.();
-    if (this.#isDiskShort && this.#room.freeBytes >= FREEING_BYTES_MIN && !this.#closed) {
+    if (this.#isDiskShort && !this.#closed) {
       this.#options.onDiskShort?.();
     }
   }

@@ -5,6 +5,7 @@
  * for them. The decision is made before a request enters the log, and has no effect on apply.
  */
 import { type DiskReserve, reserveBytesOf } from "@sagong/base";
+import { tombstoneBytesOf } from "../backend/disk-budget.js";
 import { StoreError } from "../errors/store-error.js";
 import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { HeapUse } from "./heap-use.js";
@@ -31,9 +32,6 @@ const DISK_RESERVES = 4;
  * accept writes at once, and each byte is on disk more than once.
  */
 const STEP_SHARE = 1 / 8;
-/** A key may still be written to the index. Its deletion writes it to a block and to the index again. */
-const KEY_COPIES = 3;
-const KEY_OVERHEAD_BYTES = 50;
 
 export class UnguardedQuota {
   readonly #heap: HeapUse;
@@ -72,10 +70,8 @@ export class UnguardedQuota {
       this.#admittedHeapBytes -= heapBytes;
       const ofQuota = quotaBytes < 0 ? Infinity : quotaBytes * QUOTA_SHARE - sizeBytes;
       const ofDisk = room.freeBytes - DISK_RESERVES * reserveBytesOf(room);
-      const forDeletions = totals
-        ? KEY_COPIES * (totals.keyBytes + KEY_OVERHEAD_BYTES * totals.keys)
-        : 0;
-      this.#leftBytes = (Math.min(ofQuota, ofDisk) - forDeletions) * STEP_SHARE;
+      const forDeletions = totals ? tombstoneBytesOf(totals) : 0;
+      this.#leftBytes = Math.min(ofQuota - forDeletions, ofDisk) * STEP_SHARE;
     };
   }
 

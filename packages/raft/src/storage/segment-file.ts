@@ -18,10 +18,13 @@ interface SegmentFileOptions {
   readonly name: string;
   /** Zeros are written ahead up to this size. Records may go beyond it. */
   readonly sizeBytes: number;
+  readonly grantBytes?: ((wantedBytes: number) => Promise<number>) | undefined;
 }
 
 /** Bytes written ahead at a time: 5 ms for a disk that writes 1 GB/s. */
 const STEP_BYTES = 4 * 1024 * 1024;
+/** A granted step is rounded up to whole pages. */
+const PAGE_BYTES = 4_096;
 const NO_ROOM = ["ENOSPC", "EDQUOT", "EFBIG"] as const;
 
 export class SegmentFile {
@@ -29,11 +32,15 @@ export class SegmentFile {
   #sizeBytes: number;
   readonly #file: LogFile;
   #stepBytes: number = STEP_BYTES;
+  readonly #grantBytes: SegmentFileOptions["grantBytes"];
+  /** Size of the last step. It is smaller on a nearly full disk. */
+  #grantedBytes = PAGE_BYTES;
   #end: number;
   #preparedTo: number;
   #preparing: Promise<void> | undefined;
 
-  private constructor(file: LogFile, at: { readonly end: number; readonly sizeBytes: number }) {
+  private constructor(file: LogFile, at: SegmentFileOptions & { readonly end: number }) {
+    this.#grantBytes = at.grantBytes;
     this.#file = file;
     this.#sizeBytes = at.sizeBytes;
     this.#end = at.end;
@@ -42,10 +49,13 @@ export class SegmentFile {
 
   /** `stepBytes` is the number of zeros that are written ahead at a time. */
   static async create(
-    { files, name, sizeBytes }: SegmentFileOptions,
+    options: SegmentFileOptions,
     stepBytes: number = STEP_BYTES,
   ): Promise<SegmentFile> {
-    const segment = new SegmentFile(await files.create(name), { end: 0, sizeBytes });
+    const segment = new SegmentFile(await options.files.create(options.name), {
+      ...options,
+      end: 0,
+    });
     segment.#stepBytes = stepBytes;
     return segment;
   }
@@ -56,11 +66,11 @@ export class SegmentFile {
    * the cache.
    */
   static async open(options: SegmentFileOptions, end: number): Promise<SegmentFile> {
-    const { files, name, sizeBytes } = options;
+    const { files, name } = options;
     const file = await files.open(name);
     try {
       await file.sync();
-      return new SegmentFile(file, { end, sizeBytes });
+      return new SegmentFile(file, { ...options, end });
     } catch (error) {
       await file.close();
       throw error;
@@ -81,7 +91,7 @@ export class SegmentFile {
     await this.#file.writeDurably(parts, this.#end);
     this.#end = end;
     const isLow =
-      this.#preparedTo - end < this.#stepBytes / 2 && this.#preparedTo < this.#sizeBytes;
+      this.#preparedTo - end < this.#grantedBytes / 2 && this.#preparedTo < this.#sizeBytes;
     // The append that needs the room will report the failure.
     if (isLow) this.#preallocate().catch(() => {});
   }
@@ -94,9 +104,11 @@ export class SegmentFile {
   /** Prepares more zeros. A full disk is no failure (Z3). After any other failure the promise stays rejected. */
   #preallocate(): Promise<void> {
     this.#preparing ??= this.#writeZeros()
-      .catch((error: unknown) => {
+      .catch(async (error: unknown) => {
         if (!NO_ROOM.some((code) => hasCode(error, code))) throw error;
         this.#sizeBytes = 0;
+        // The owner of the disk notices that it is full, and may free some space for the records.
+        await this.#grantBytes?.(0);
       })
       .then(() => {
         this.#preparing = undefined;
@@ -106,7 +118,10 @@ export class SegmentFile {
 
   async #writeZeros(): Promise<void> {
     const from = Math.max(this.#preparedTo, this.#end);
-    const to = Math.min(this.#sizeBytes, from + this.#stepBytes);
+    const wanted = Math.min(this.#stepBytes, this.#sizeBytes - from);
+    const granted = this.#grantBytes ? await this.#grantBytes(wanted) : wanted;
+    this.#grantedBytes = PAGE_BYTES * Math.max(1, Math.ceil(granted / PAGE_BYTES));
+    const to = from + Math.min(wanted, this.#grantedBytes);
     await this.#file.writeZeros(to - from, from);
     await this.#file.sync();
     this.#preparedTo = to;

@@ -34,6 +34,8 @@ export interface WriteAheadLogOptions {
   /** The snapshot mark for a new log. */
   readonly initial: SnapshotMetadata;
   readonly segmentBytes?: number;
+  /** Returns how many of the wanted zeros may be written ahead of the records. Default: all. */
+  readonly grantBytes?: ((wantedBytes: number) => Promise<number>) | undefined;
   /** Reports the duration and the size in bytes of each synced write, for metrics. */
   readonly onFsync?: (seconds: number, bytes: number) => void;
   /** Milliseconds of a monotonic clock, for `onFsync`. */
@@ -107,7 +109,7 @@ export class WriteAheadLog implements LogStorage {
     const last = segments.at(-1);
     const sizeBytes = options.segmentBytes ?? SEGMENT_BYTES;
     const file = last
-      ? await SegmentFile.open({ files, name: last.name, sizeBytes }, end)
+      ? await SegmentFile.open({ ...options, name: last.name, sizeBytes }, end)
       : undefined;
     await files.sync();
     const storage = new WriteAheadLog(options, segments, log, file);
@@ -189,7 +191,7 @@ export class WriteAheadLog implements LogStorage {
     const sequence = (this.#segments.at(-1)?.sequence ?? 0) + 1;
     const name = `${String(sequence).padStart(16, "0")}.wal`;
     const { files, clusterId, memberId, segmentBytes: sizeBytes = SEGMENT_BYTES } = this.#options;
-    this.#file = await SegmentFile.create({ files, name, sizeBytes }, stepBytes);
+    this.#file = await SegmentFile.create({ ...this.#options, name, sizeBytes }, stepBytes);
     this.#segments.push({ name, sequence, maxIndex: 0 });
     await this.#write(
       encodeLogRecord({

@@ -8,6 +8,7 @@ import {
   type BlockFileLimits,
   type Databases,
   DataDirError,
+  DiskBudget,
   LevelBackend,
   fileLogMethods,
   type LogOptions,
@@ -20,6 +21,7 @@ import type { DiskDevice, DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DURATIONS } from "./disk-operations.js";
 import type { DiskCapacity } from "./disk-room.js";
 import type { FolderEntries } from "./folder-names.js";
+import { SimulatedDatabaseFiles } from "./simulated-database-files.js";
 import { SimulatedDatabase } from "./simulated-database.js";
 import { type MemberItem, SimulatedDatabases } from "./simulated-databases.js";
 import { SimulatedFile } from "./simulated-file.js";
@@ -40,6 +42,7 @@ export interface Mount {
   readonly random: Random;
   readonly member: FolderEntries<MemberItem>;
   readonly log: FolderEntries<SimulatedFile>;
+  readonly ballast: FolderEntries<SimulatedFile>;
   readonly noteWrite: (how: "done" | "failed") => void;
   readonly takeMisdirection: () => boolean;
   readonly run: <T>(call: DiskCall<T>, device?: DiskDevice) => Promise<T>;
@@ -77,13 +80,19 @@ export class MountedDisk implements MemberDisk {
   }
 
   async openMedium({ clock, onError, startsAnew }: MediumOptions): Promise<StateMedium> {
-    const { databaseBufferBytes: bytes, blockFiles } = this.#mount;
+    const { databaseBufferBytes: bytes, blockFiles, ballast } = this.#mount;
+    const files = new SimulatedDatabaseFiles(ballast, {
+      ...this.#mount,
+      area: "database",
+      dir: this.root,
+    });
     return await LevelBackend.open({
       dir: STORE,
       databases: this.databases,
       clock,
       onError,
       startsAnew,
+      space: new DiskBudget(() => this.diskSpace(), files),
       ...(bytes === undefined ? {} : { bufferedBytesMax: bytes }),
       ...(blockFiles && { blockFiles }),
     });

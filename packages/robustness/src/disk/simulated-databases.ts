@@ -110,7 +110,7 @@ export class SimulatedDatabases implements Databases {
 
   files(dir: string): DatabaseFiles {
     const database = this.#find(dir);
-    if (!database?.isOpen) throw new SystemError("ENOENT", `open '${dir}'`);
+    if (!database) throw new SystemError("ENOENT", `open '${dir}'`);
     return new SimulatedDatabaseFiles(database.files, { ...this.#around, area: areaOf(dir), dir });
   }
 

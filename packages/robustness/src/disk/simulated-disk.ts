@@ -52,6 +52,8 @@ export class SimulatedDisk {
   readonly #room: DiskCapacity;
   readonly #member = new FolderEntries<MemberItem>();
   readonly #log = new FolderEntries<SimulatedFile>();
+  /** The content of these files does not matter, so crashes leave them unchanged. */
+  readonly #ballast = new FolderEntries<SimulatedFile>();
   #mounted: { isDead: boolean } | undefined;
   #misdirectsNext = false;
   #writesAfterFailure = 0;
@@ -75,6 +77,7 @@ export class SimulatedDisk {
 
   get usedBytes(): number {
     let bytes = 0;
+    for (const [, file] of this.#ballast.items()) bytes += file.sizeBytes;
     for (const [, file] of this.#log.items()) bytes += file.sizeBytes;
     for (const [, item] of this.#member.items()) {
       bytes += item instanceof SimulatedFile ? item.sizeBytes : item.usedBytes;
@@ -104,6 +107,7 @@ export class SimulatedDisk {
       random: this.#fate,
       member: this.#member,
       log: this.#log,
+      ballast: this.#ballast,
       noteWrite: (how) => {
         if (how === "failed") hasFailed = true;
         else if (hasFailed) this.#writesAfterFailure++;
@@ -185,6 +189,7 @@ export class SimulatedDisk {
   wipe(): void {
     assert(!this.#mounted, "a disk is wiped between two processes");
     this.#log.clear();
+    this.#ballast.clear();
     this.#member.clear();
   }
 

@@ -224,7 +224,7 @@ export const KV_MUTANTS: readonly Mutant[] = [
     mistake: "writes are accepted although the store is larger than its quota",
     file: `${KV}/upkeep/space-quota.ts`,
     edits: [
-      { find: "Infinity : quotaBytes - this.#measuredBytes;", replace: "Infinity : Infinity;" },
+      { find: "Infinity : quotaBytes - this.#chargedBytes;", replace: "Infinity : Infinity;" },
       {
         find: "this.#measuredBytes, quotaBytes, room:",
         replace: "this.#measuredBytes, quotaBytes: -1, room:",

@@ -86,6 +86,16 @@ export class RunSet {
     this.#planMerge();
   }
 
+  /** Merges all runs if a quarter of their entries may be dead. A crash can lose the exact number. */
+  mergeToFreeSpace(liveKeys: number): void {
+    const entries = this.#entries;
+    if (4 * (entries - liveKeys) >= entries) this.markCleaned(this.#cleanedRevision, entries);
+  }
+
+  get #entries(): number {
+    return this.#runs.reduce((sum, { record }) => sum + record.entries, 0);
+  }
+
   get isMerging(): boolean {
     return this.#merges.length > 0;
   }
@@ -109,16 +119,24 @@ export class RunSet {
   }
 
   #planMerge(): void {
-    const entries = this.#runs.reduce((sum, { record }) => sum + record.entries, 0);
+    const entries = this.#entries;
     const isMostlyDead = !this.isMerging && entries > 0 && 2 * this.#deadEntries >= entries;
     const lastBusy = this.#merges.at(-1)?.merge.inputs.at(-1);
     const free = this.#runs.slice(lastBusy ? this.#runs.indexOf(lastBusy) + 1 : 0);
     // Small runs count as full ones, so that they are merged soon.
-    const sizes = free.map(({ record }) => Math.max(record.entries, this.#limits.recentChangesMax));
+    const sizes = this.#newestThatFit(free).map(({ record }) =>
+      Math.max(record.entries, this.#limits.recentChangesMax),
+    );
+    // A merge of dead entries frees space. Without room, its result stays in memory until it has.
     const count = isMostlyDead ? free.length : countRunsToMerge(sizes);
     if (count === 0) return;
     const merge = new RunMerge(free.slice(-count), this.#createWriter(), this.#cleanedRevision);
     this.#merges.push({ merge, obsolete: isMostlyDead ? this.#deadEntries : undefined });
+  }
+
+  #newestThatFit(runs: readonly Run[]): readonly Run[] {
+    let leftBytes = this.#files.space?.mergeBytesMax ?? Infinity;
+    return runs.slice(runs.findLastIndex(({ sizeBytes }) => (leftBytes -= sizeBytes) < 0) + 1);
   }
 
   #createWriter(): RunWriter {

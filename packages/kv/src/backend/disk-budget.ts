@@ -1,0 +1,210 @@
+/**
+ * Divides the free space of a member's disk among its writers. A failed write stops the member, so
+ * each writer asks first. The less a write is needed to free space, the earlier it is refused:
+ *
+ *     writer                 leaves free                otherwise
+ *     puts                   tombstones + 1 reserve     the alarm NOSPACE (upkeep/space-quota.ts)
+ *     merges of runs         tombstones + 2 reserves    fewer runs are merged, or none
+ *     files of the index     tombstones + 1/2 reserve   they stay in memory
+ *     clean-up, snapshots    1/4 reserve                no block is rewritten; the snapshot is refused
+ *     deletions, moves       1/16 reserve or more       refused before the log; the move ends
+ *     the log, its entries   nothing                    the ballast is released
+ *
+ * "Tombstones" is the space that a deletion of all keys would write.
+ */
+import { type DiskReserve, reserveBytesOf } from "@sagong/base";
+import type { BackendSpace } from "../mvcc/backend.js";
+import type { KeyTotals } from "../mvcc/keys/index-entry.js";
+import { Ballast } from "./ballast.js";
+import type { DatabaseFiles } from "./databases.js";
+
+export interface DiskMeasurement extends DiskReserve {
+  /** Space in addition to `freeBytes` that the file system keeps for root, if this process is root. */
+  readonly privilegedBytes?: number;
+}
+
+/** The database, as the budget sees it. */
+interface BudgetUser {
+  /** Size of the applied data that is not written yet, without the index. */
+  pendingBytes(): number;
+  /** Size of the index's files that stay in memory for lack of space. */
+  heldBytes(): number;
+  indexBytes(): number;
+  /** Called about once per second. */
+  onUpdate(): void;
+}
+
+/** Size of a tombstone without its key, plus the entry of the deleted version in a dead list. */
+const TOMBSTONE_OVERHEAD_BYTES = 40;
+/** Up to this many members may share a disk, and each of them writes the same data. */
+const SHARERS_MAX = 3;
+/** With this much free space, writes rely on the periodic measurement. */
+const ROOMY_BYTES = 1024 * 1024 * 1024;
+/** On a roomy disk, the ballast is written after this many updates. Short-lived stores need none. */
+const BALLAST_UPDATES = 60;
+/** Deleted keys leave the count before all members have written their tombstones, so it fades slowly. */
+const FADING = 0.9;
+
+export function tombstoneBytesOf({ keys, keyBytes }: KeyTotals): number {
+  return keyBytes + TOMBSTONE_OVERHEAD_BYTES * keys;
+}
+
+export class DiskBudget implements BackendSpace {
+  /** Whether this member has raised the alarm NOSPACE. */
+  isShort = false;
+  readonly #measureDisk: () => Promise<DiskMeasurement>;
+  readonly #ballast: Ballast;
+  #disk: DiskMeasurement = { freeBytes: Infinity, totalBytes: Infinity };
+  #user: BudgetUser | undefined;
+  #sharers = 1;
+  /** Bytes written since the last measurement began. */
+  #writtenBytes = 0;
+  /** Tombstones of the deletions that are on their way through the log. */
+  #promisedBytes = 0;
+  #tombstoneBytes = 0;
+  #updates = 0;
+  #measuring: Promise<void> | undefined;
+
+  /** The ballast is stored in `folder`. */
+  constructor(measureDisk: () => Promise<DiskMeasurement>, folder: DatabaseFiles) {
+    this.#measureDisk = measureDisk;
+    this.#ballast = new Ballast(folder);
+  }
+
+  /** Call it before LevelDB opens, because opening writes. */
+  async prepareStart(): Promise<void> {
+    await this.measure();
+    if (this.#freeReserves < 1 / 8 && (await this.#ballast.release("start"))) await this.measure();
+  }
+
+  /** The keys are not counted yet, so `dataBytes` stands in for their tombstones until the first update. */
+  attach(user: BudgetUser, dataBytes: number): void {
+    this.#user = user;
+    this.#tombstoneBytes = dataBytes;
+  }
+
+  close(): Promise<void> {
+    return this.#ballast.close();
+  }
+
+  // ── Measuring ────────────────────────────────────────────────────────────────────────────────
+
+  /** Whether a writer should call `measure` first. Other programs may fill the disk at any time. */
+  get wantsMeasurement(): boolean {
+    return !this.isAmple(0);
+  }
+
+  /** Releases the ballast if the disk is almost full. */
+  measure(): Promise<void> {
+    return (this.#measuring ??= this.#measureAndRelease().finally(() => {
+      this.#measuring = undefined;
+    }));
+  }
+
+  async #measureAndRelease(): Promise<void> {
+    do {
+      const counted = this.#writtenBytes;
+      this.#disk = await this.#measureDisk();
+      this.#writtenBytes -= counted;
+    } while (!this.mayCopy && (await this.#ballast.release("work")));
+  }
+
+  /** Call it after a write has found the disk full. */
+  async releaseBallast(): Promise<void> {
+    await this.#ballast.release("work");
+    await this.measure();
+  }
+
+  recordWrite(bytes: number): void {
+    this.#writtenBytes += bytes;
+  }
+
+  /** Call it after each periodic measurement. Returns the space for puts, including the reserve. */
+  update(keys: KeyTotals, members: number): DiskReserve & { readonly derivedBytes: number } {
+    const tombstoneBytes = tombstoneBytesOf(keys);
+    const faded = this.#updates++ === 0 ? 0 : FADING * this.#tombstoneBytes;
+    this.#tombstoneBytes = Math.max(tombstoneBytes, faded);
+    this.#sharers = Math.min(Math.max(members, 1), SHARERS_MAX);
+    this.#user?.onUpdate();
+    const { totalBytes, privilegedBytes = 0 } = this.#disk;
+    const keptBytes = this.#sharers * tombstoneBytes + (this.#user?.heldBytes() ?? 0);
+    const freeBytes = this.#freeBytes - privilegedBytes - keptBytes;
+    return { totalBytes, freeBytes, derivedBytes: keptBytes + (this.#user?.indexBytes() ?? 0) };
+  }
+
+  /** Writes the missing ballast if the disk can spare the space. */
+  async restoreBallast(): Promise<void> {
+    if (this.#disk.totalBytes === Infinity) return;
+    if (!this.wantsMeasurement && this.#updates < BALLAST_UPDATES) return;
+    const reserveBytes = reserveBytesOf(this.#disk);
+    if (this.#freeReserves > 1 / 2) await this.#ballast.fill("start", reserveBytes / 8);
+    if (this.#spareBytes(2) > reserveBytes / 2)
+      await this.#ballast.fill("work", (3 * reserveBytes) / 8);
+  }
+
+  // ── The writers' shares ──────────────────────────────────────────────────────────────────────
+
+  /** Runs that are in memory can be merged there. */
+  get mergeBytesMax(): number {
+    return this.#spareBytes(2) + (this.#user?.heldBytes() ?? 0);
+  }
+
+  get indexBytesMax(): number {
+    return this.#spareBytes(1 / 2);
+  }
+
+  get mayCopy(): boolean {
+    return this.#freeReserves >= 1 / 4;
+  }
+
+  /** The limit for one step that frees space later: a deletion, a move of blocks, or a merge of tables. */
+  get cureBytesMax(): number {
+    const free = this.#freeReserves;
+    const reserves = Math.max(free - 1 / 4, (3 / 4) * (free - 1 / 16), 0);
+    return (reserves * reserveBytesOf(this.#disk)) / this.#sharers;
+  }
+
+  /** Whether the rest is needed for elections and compactions. */
+  get isExhausted(): boolean {
+    return this.#freeReserves < 1 / 16;
+  }
+
+  /** Whether `bytes` fit so easily that the writer needs no new measurement. */
+  isAmple(bytes: number): boolean {
+    return this.#freeBytes - this.#sharers * bytes >= ROOMY_BYTES;
+  }
+
+  /** Keeps `bytes` for a deletion until it has been applied. */
+  async keepFor<T>(bytes: number, deletion: () => PromiseLike<T>): Promise<T> {
+    this.#promisedBytes += bytes;
+    try {
+      return await deletion();
+    } finally {
+      this.#promisedBytes -= bytes;
+    }
+  }
+
+  /** Returns how many zeros raft's log may write ahead of its records. */
+  async grantLogBytes(wantedBytes: number): Promise<number> {
+    await this.measure();
+    const bytes = Math.min(wantedBytes, this.cureBytesMax / 16);
+    this.recordWrite(bytes);
+    return bytes;
+  }
+
+  #spareBytes(reserves: number): number {
+    const bytes = (this.#freeBytes - reserves * reserveBytesOf(this.#disk)) / this.#sharers;
+    return Math.max(0, bytes - this.#tombstoneBytes);
+  }
+
+  get #freeReserves(): number {
+    return this.#freeBytes / reserveBytesOf(this.#disk);
+  }
+
+  /** The space that is left once all accepted data is written. */
+  get #freeBytes(): number {
+    const { freeBytes, privilegedBytes = 0 } = this.#disk;
+    const dueBytes = this.#writtenBytes + this.#promisedBytes + (this.#user?.pendingBytes() ?? 0);
+    return freeBytes + privilegedBytes - this.#sharers * dueBytes;
+  }
+}
