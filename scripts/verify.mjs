@@ -5,6 +5,7 @@ import { runNamedScript } from "./lib/run-named.mjs";
 await runNamedScript("verify", {
   simulate: "the store in virtual time, with faults",
   "simulate-group": "Raft's core in groups whose members change",
+  "simulate-space": "members that fill small disks and quotas, and their cure, in virtual time",
   "simulate-rollout": "the control plane in virtual time, with each kind of workload",
   "simulate-mutants": "the simulator itself: it must find each known mistake",
   journeys: "the system tests that are too slow for CI (Linux, root)",

@@ -50,6 +50,10 @@ async function simulationOf() {
     return (await import("../../../packages/robustness/dist/mutants/simulate-group.js"))
       .simulateGroup;
   }
+  if (simulation === "space") {
+    return (await import("../../../packages/robustness/dist/simulation/simulate-space.js"))
+      .simulateSpace;
+  }
   if (simulation === "state") {
     return (await import("../../../packages/robustness/dist/mutants/simulate-state.js"))
       .simulateState;

@@ -1,4 +1,5 @@
 /** A cluster of members on simulated machines, in one network of one world. */
+import type { StoreLimits } from "@sagong/kv/parts";
 import type { LogStorage } from "@sagong/raft";
 import { MOSTLY_IN_FILES } from "../disk/block-places.js";
 import { SimulatedDisk } from "../disk/simulated-disk.js";
@@ -12,6 +13,8 @@ export interface ClusterOptions {
   /** Number of members. */
   readonly members: number;
   readonly flags?: MemberFlags;
+  /** Replaces some of the random limits. */
+  readonly storeLimits?: Partial<StoreLimits>;
   /** Smaller blocks are stored in LevelDB, and larger ones in files. */
   readonly blockBytesMin?: number;
   /** Whether leaders delay appends to idle followers as real members do. Default: by chance. */
@@ -51,6 +54,7 @@ export class Cluster implements SimulatedCluster {
           blockFiles: { ...BLOCK_FILES, blockBytesMin },
         }),
         flags,
+        storeLimits: options.storeLimits,
         hasDefaultDelays: options.hasDefaultDelays ?? false,
         ...(aroundLog ? { aroundLog: (log) => aroundLog(log, machine.nodeId) } : {}),
       });

@@ -3,7 +3,7 @@
  * the network), and the process that may run on it.
  */
 import { errorText, type Random, randomBelow, type Timer } from "@sagong/base";
-import { deriveIdentity } from "@sagong/kv/parts";
+import { deriveIdentity, type StoreLimits } from "@sagong/kv/parts";
 import { randomLimits } from "@sagong/kv/testing";
 import type { IdleFollowerLimits, LogStorage, RaftStatus, RaftView } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
@@ -25,6 +25,7 @@ export interface MachineOptions {
   readonly network: Network;
   readonly disk: SimulatedDisk;
   readonly flags: MemberFlags;
+  readonly storeLimits?: Partial<StoreLimits> | undefined;
   readonly hasDefaultDelays?: boolean;
   readonly aroundLog?: (log: LogStorage) => LogStorage;
 }
@@ -142,7 +143,10 @@ export class Machine implements SimulatedMember {
       randomSeed: world.chance(`member ${name}`).nextUint32(),
       segmentBytes: SEGMENT_BYTES,
       heldBytesMax: randomBelow(world.chance(`held by ${name}`), HELD_BYTES_MAX),
-      storeLimits: randomLimits(world.chance(`limits of ${name}`)),
+      storeLimits: {
+        ...randomLimits(world.chance(`limits of ${name}`)),
+        ...this.#options.storeLimits,
+      },
       idleFollowers: this.#options.hasDefaultDelays
         ? undefined
         : randomIdleFollowerLimits(world.chance(`sparing of ${name}`)),

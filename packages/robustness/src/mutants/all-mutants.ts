@@ -8,6 +8,7 @@ import type { Mutant } from "./mutant.js";
 import { PROGRESS_MUTANTS } from "./progress-mutants.js";
 import { RAFT_MUTANTS } from "./raft-mutants.js";
 import { ROLLOUT_MUTANTS } from "./rollout-mutants.js";
+import { SPACE_MUTANTS } from "./space-mutants.js";
 import { STATE_MUTANTS } from "./state-mutants.js";
 import { STORAGE_MUTANTS } from "./storage-mutants.js";
 import { WATCH_MUTANTS } from "./watch-mutants.js";
@@ -19,6 +20,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...PROGRESS_MUTANTS,
   ...MEMBERSHIP_MUTANTS,
   ...STORAGE_MUTANTS,
+  ...SPACE_MUTANTS,
   ...KV_MUTANTS,
   ...STATE_MUTANTS,
   ...WATCH_MUTANTS,

@@ -8,12 +8,14 @@ import type { Guarantee } from "../check/guarantees.js";
 import type { ScheduledFault } from "../faults/fault.js";
 import type { MemberFlags } from "../member/simulated-member.js";
 import type { RolloutGuarantee } from "../rollout/rollout-guarantees.js";
+import type { SpaceGuarantee } from "../simulation/simulate-space.js";
 import type { TrafficProfile } from "../traffic/traffic-profile.js";
 
 /** The guarantees of the checkers for histories and members, and those that a simulation checks itself. */
 export type CheckedGuarantee =
   | Guarantee
   | RolloutGuarantee
+  | SpaceGuarantee
   | "no-crash"
   | "liveness"
   | "progress-after-heal"
@@ -45,9 +47,10 @@ export interface Mutant {
 
 /**
  * `rollout` simulates the orchestrator (simulate-rollout.ts). `raft` simulates only raft's cores
- * (simulate-group.ts). `state` simulates one state machine (simulate-state.ts).
+ * (simulate-group.ts). `state` simulates one state machine (simulate-state.ts). `space` fills
+ * small disks (simulate-space.ts).
  */
-export type SimulationName = "store" | "rollout" | "raft" | "state";
+export type SimulationName = "store" | "rollout" | "raft" | "state" | "space";
 
 export interface Edit {
   /** Text to find in the compiled JavaScript, which has no types. Must occur exactly once. */

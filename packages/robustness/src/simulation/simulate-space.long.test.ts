@@ -1,0 +1,8 @@
+import { describe, expect, it } from "vitest";
+import { simulateSpace } from "./simulate-space.js";
+
+describe("simulateSpace()", () => {
+  it.each([14, 24, 29])("finds no violation with seed %i", async (seed) => {
+    expect((await simulateSpace({ seed })).violations).toEqual([]);
+  });
+});
