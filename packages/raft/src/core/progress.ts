@@ -41,6 +41,8 @@ export class Progress {
   isDelayed = false;
   /** In the snapshot state: the snapshot's index. */
   pendingSnapshot: LogIndex = 0;
+  /** True from the start of a snapshot until it fails, or the follower has all committed entries. */
+  isCatchingUp = false;
   readonly #limits: InflightLimits;
   #inflights: Inflight[] = [];
   #inflightBytes = 0;
@@ -64,6 +66,12 @@ export class Progress {
     }
   }
 
+  /** The follower is expected to need the entries after this index. */
+  get resumeIndex(): LogIndex {
+    if (this.state === "snapshot") return this.pendingSnapshot;
+    return this.state === "probe" ? this.next - 1 : this.match;
+  }
+
   becomeProbe(): void {
     // After a snapshot the follower has at least the snapshot's entries.
     const next =
@@ -80,6 +88,7 @@ export class Progress {
   becomeSnapshot(index: LogIndex): void {
     this.#resetState("snapshot");
     this.pendingSnapshot = index;
+    this.isCatchingUp = true;
   }
 
   onSent(lastIndex: LogIndex, bytes: number): void {

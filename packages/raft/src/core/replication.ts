@@ -176,6 +176,7 @@ export class Replication {
       return undefined;
     }
     const isNew = progress.maybeUpdate(message.index);
+    if (progress.match >= log.committed) progress.isCatchingUp = false;
     if (!isNew && progress.state !== "probe") {
       this.#sendAll(from, progress);
       return undefined;
@@ -265,7 +266,10 @@ export class Replication {
   reportSnapshot(to: NodeId, sent: boolean): void {
     const progress = this.progress.get(to);
     if (progress?.state !== "snapshot") return;
-    if (!sent) progress.pendingSnapshot = 0;
+    if (!sent) {
+      progress.pendingSnapshot = 0;
+      progress.isCatchingUp = false;
+    }
     progress.becomeProbe();
     // Wait for the follower's next answer before sending more, so that a failed peer is not
     // flooded.

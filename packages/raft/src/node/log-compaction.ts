@@ -7,6 +7,9 @@
  *
  * On a nearly full disk, all applied entries are dropped from the disk. They stay in memory for the
  * followers, because a snapshot would need much more space on their disks.
+ *
+ * A leader also keeps the entries after a snapshot in memory, until the follower has caught up.
+ * Otherwise a transfer that outlasts the log would be followed by another one, and so on.
  */
 import type { LogIndex } from "../core/types.js";
 import type { LogStorage } from "../storage/log-storage.js";
@@ -18,6 +21,9 @@ const RECENT_MS = 60_000;
 const SMALL_SNAPSHOT_BYTES = 64 * 1024 * 1024;
 /** Fewer bytes of old entries are not worth a compaction. */
 const OLD_BYTES_MIN = 1024 * 1024;
+/** Limits of the entries that are kept for a follower after its snapshot. */
+const HELD_BYTES_MAX = 256 * 1024 * 1024;
+const HELD_ENTRIES_MAX = 200_000;
 
 export class LogCompaction {
   readonly #host: MemberHost;
@@ -27,6 +33,8 @@ export class LogCompaction {
   #seen: LogIndex = 0;
   /** The last entry that `shrink` has dropped from the disk. */
   #shrunkTo: LogIndex = 0;
+  /** The index of the last compaction. Earlier entries are in memory only if a follower needs them. */
+  #compactedTo: LogIndex = 0;
 
   constructor(host: MemberHost) {
     this.#host = host;
@@ -35,6 +43,7 @@ export class LogCompaction {
   /** Starts a compaction if enough entries can be dropped. */
   maybeCompact(): void {
     if (this.#isRunning) return;
+    this.#releaseHeldEntries();
     const old = this.#findCompactionIndex();
     if (old === 0 && !this.#isDue()) return;
     this.#start((storage, durable) => this.#compact(storage, durable, old));
@@ -57,11 +66,36 @@ export class LogCompaction {
     });
   }
 
+  #releaseHeldEntries(): void {
+    const { log } = this.#host.raw.raft;
+    const index = this.#compactedTo;
+    if (index > log.snapshot.index && index <= this.#findHeldIndex()) log.compact(index);
+  }
+
+  /** Returns the index after which followers need entries to catch up from a snapshot, or Infinity. */
+  #findHeldIndex(): LogIndex {
+    const { log, replication } = this.#host.raw.raft;
+    const oldest = Math.max(
+      log.lastIndex - HELD_ENTRIES_MAX,
+      log.firstIndexWithinBytes(HELD_BYTES_MAX),
+    );
+    let held = Infinity;
+    for (const { isCatchingUp, resumeIndex } of replication.progress.values()) {
+      if (isCatchingUp && resumeIndex >= oldest) held = Math.min(held, resumeIndex);
+    }
+    return held;
+  }
+
+  /** The index after which the log would begin without the held entries. */
+  get #baseIndex(): LogIndex {
+    return Math.max(this.#compactedTo, this.#host.raw.raft.log.snapshot.index);
+  }
+
   #isDue(): boolean {
     const { log } = this.#host.raw.raft;
     const { snapshotCount, catchUpEntries } = this.#host.options;
     const { snapshotBytes = SNAPSHOT_BYTES, catchUpBytes = CATCH_UP_BYTES } = this.#host.options;
-    const { index } = log.snapshot;
+    const index = this.#baseIndex;
     return (
       log.applied - index >= snapshotCount + catchUpEntries ||
       log.bytesIn(index, log.applied) >= snapshotBytes + catchUpBytes
@@ -80,8 +114,8 @@ export class LogCompaction {
     const { log } = this.#host.raw.raft;
     const old = this.#seen;
     this.#seen = log.applied;
-    if (old <= log.snapshot.index) return 0;
-    const bytes = log.bytesIn(log.snapshot.index, old);
+    if (old <= this.#baseIndex) return 0;
+    const bytes = log.bytesIn(this.#baseIndex, old);
     return bytes >= OLD_BYTES_MIN && snapshotBytes() <= SMALL_SNAPSHOT_BYTES ? old : 0;
   }
 
@@ -93,12 +127,13 @@ export class LogCompaction {
     const kept = Math.max(done - catchUpEntries, log.firstIndexWithinBytes(catchUpBytes), old);
     const index = Math.min(done, kept);
     const term = log.termAt(index);
-    if (term === undefined || index <= log.snapshot.index) return;
+    if (term === undefined || index <= this.#baseIndex) return;
     // The mark on disk must not move backwards: the entries before it are gone.
     if (index > this.#shrunkTo) {
       await storage.compact({ index, term, confState: log.confStateAt(index) });
     }
-    log.compact(index);
+    this.#compactedTo = index;
+    log.compact(Math.min(index, this.#findHeldIndex()));
   }
 
   async #shrink(storage: LogStorage, durable: LogIndex): Promise<void> {

@@ -3,6 +3,7 @@
  */
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
+import type { RaftLog } from "../core/log.js";
 import type { Message } from "../core/message.js";
 import type { Entry, LogIndex, SnapshotMetadata, Term } from "../core/types.js";
 import type { LogStorage, StoredLog } from "../storage/log-storage.js";
@@ -384,32 +385,111 @@ describe("a member that receives a snapshot", () => {
   });
 });
 
-describe("a leader that sends a snapshot", () => {
-  it("labels the snapshot with its term as leader, even after it has stepped down", async () => {
-    const log = { entries: entries(11, 20, 4), snapshot: { index: 10, term: 4, confState } };
-    const { node, machine, transport, clock } = await start(log, {
-      applied: { index: 20, term: 4 },
+/** Starts the leader of term 6. Its log is compacted at 10, and its state is at 20. */
+async function startLeader(): Promise<Fixture> {
+  const log = { entries: entries(11, 20, 4), snapshot: { index: 10, term: 4, confState } };
+  const fixture = await start(log, {
+    applied: { index: 20, term: 4 },
+  });
+  const { node, transport, clock } = fixture;
+  const sentKinds = (): string[] => transport.sent.map(({ kind }) => kind);
+  clock.advance(300);
+  await vi.waitFor(() => expect(sentKinds()).toContain("pre-vote"));
+  const reply = { from: 2n, to: 1n, term: 6, granted: true } as const;
+  transport.receiver.receive({ ...reply, kind: "pre-vote-response" });
+  await vi.waitFor(() => expect(sentKinds()).toContain("vote"));
+  transport.receiver.receive({ ...reply, kind: "vote-response" });
+  await vi.waitFor(() => expect(node.status().role).toBe("leader"));
+  return fixture;
+}
+
+function appendResponse(from: bigint, index: LogIndex, rejected = false): Message {
+  return {
+    kind: "append-response",
+    from,
+    to: 1n,
+    term: 6,
+    index,
+    rejected,
+    hintIndex: 0,
+    hintTerm: 0,
+  };
+}
+
+/** Commits entries with member 2 up to `index`, and waits for a compaction on disk. */
+async function commitUpTo({ node, transport, storage }: Fixture, index: LogIndex): Promise<void> {
+  while (node.status().lastIndex < index) {
+    const next = node.status().lastIndex + 1;
+    node.propose(new Uint8Array(1));
+    await vi.waitFor(() => expect(storage.stored.entries.at(-1)?.index).toBe(next), {
+      interval: 1,
     });
-    const sentKinds = (): string[] => transport.sent.map(({ kind }) => kind);
-    clock.advance(300);
-    await vi.waitFor(() => expect(sentKinds()).toContain("pre-vote"));
-    const reply = { from: 2n, to: 1n, term: 6, granted: true } as const;
-    transport.receiver.receive({ ...reply, kind: "pre-vote-response" });
-    await vi.waitFor(() => expect(sentKinds()).toContain("vote"));
-    transport.receiver.receive({ ...reply, kind: "vote-response" });
-    await vi.waitFor(() => expect(node.status().role).toBe("leader"));
+    transport.receiver.receive(appendResponse(2n, next));
+  }
+  await vi.waitFor(() => expect(storage.stored.snapshot.index).toBeGreaterThan(index - 15));
+}
+
+describe("a leader that sends a snapshot", () => {
+  async function startTransfer() {
+    const fixture = await startLeader();
+    const { node, transport } = fixture;
+    const end = await new Promise<(error?: Error) => void>((began) => {
+      transport.sendSnapshot = () =>
+        new Promise((resolve, reject) => began((error) => (error ? reject(error) : resolve())));
+      transport.receiver.receive(appendResponse(3n, 20, true));
+    });
+    transport.receiver.receive(appendResponse(2n, 21));
+    await commitUpTo(fixture, 40);
+    const { log } = node.inspect();
+    expect(log.snapshot.index).toBe(20);
+    return { ...fixture, log, end };
+  }
+
+  it("keeps the later entries in memory until the follower has caught up", async () => {
+    const fixture = await startTransfer();
+    const { node, transport, log, end } = fixture;
+    end();
+    await commitUpTo(fixture, 60);
+    expect(log.snapshot.index).toBe(20);
+    transport.receiver.receive(appendResponse(3n, 30));
+    await commitUpTo(fixture, 80);
+    expect(log.snapshot.index).toBe(30);
+    transport.receiver.receive(appendResponse(3n, 80));
+    await commitUpTo(fixture, 100);
+    expect(log.snapshot.index).toBeGreaterThan(80);
+    await node.close();
+  });
+
+  it("drops the later entries if the transfer fails", async () => {
+    const { node, log, end } = await startTransfer();
+    end(new Error("cut"));
+    await vi.waitFor(() => expect(log.snapshot.index).toBeGreaterThan(20));
+    await node.close();
+  });
+
+  it.each([
+    { count: 200_000, bytes: 0 },
+    { count: 256, bytes: 1024 * 1024 },
+  ])("drops the later entries if they exceed the limit: %j", async ({ count, bytes }) => {
+    const { node, transport, log, end } = await startTransfer();
+    // Proposals would take too long. These entries share their data.
+    const data = new Uint8Array(bytes);
+    const last = entry(40, 6);
+    (log as RaftLog).append(
+      Array.from({ length: count }, (_, i) => ({ ...last, index: 41 + i, data })),
+    );
+    (log as RaftLog).stableTo(40 + count, 6);
+    transport.receiver.receive(appendResponse(2n, 40));
+    await vi.waitFor(() => expect(log.snapshot.index).toBeGreaterThan(20));
+    end();
+    await node.close();
+  });
+
+  it("labels the snapshot with its term as leader, even after it has stepped down", async () => {
+    const { node, machine, transport } = await startLeader();
     let open: () => void = () => {};
     machine.gate = new Promise((resolve) => (open = resolve));
-    transport.receiver.receive({
-      kind: "append-response",
-      from: 3n,
-      to: 1n,
-      term: 6,
-      index: 20,
-      rejected: true,
-      hintIndex: 0,
-      hintTerm: 0,
-    });
+    transport.receiver.receive(appendResponse(3n, 20, true));
     await new Promise((resolve) => setImmediate(resolve));
     const heartbeat = {
       kind: "heartbeat",

@@ -38,6 +38,7 @@ export const GUARANTEES = {
   "rights-kept": "No request succeeds that the rights committed before it do not allow.",
   "quota-kept": "A member that is larger than its quota takes no writes.",
   "progress-during-faults": "A healthy majority answers within three election timeouts.",
+  "one-snapshot-suffices": "After a snapshot, a member catches up from the log of the same leader.",
   "progress-after-heal": "Once faults are over, the store works again within a bounded time.",
   "short-turns": "Large deletions, comparisons and revocations let other work in between.",
   "no-crash": "No member stops itself but for what was done to its disk.",

@@ -1,4 +1,5 @@
-/** Mistakes that let one troubled member stop a healthy majority. */
+/** Mistakes that let one troubled member stop a healthy majority, or keep it from catching up. */
+import { CONTENDED, SHORT_LOG } from "./mutant-hints.js";
 import type { Mutant } from "./mutant.js";
 
 export const PROGRESS_MUTANTS: readonly Mutant[] = [
@@ -28,5 +29,20 @@ export const PROGRESS_MUTANTS: readonly Mutant[] = [
     edits: [{ find: "keys += step.value;", replace: "" }],
     expects: ["short-turns"],
     hints: { members: 3, safetyMs: 24_000, faults: ["overload", "kill-leader"] },
+  },
+  {
+    name: "log-compacted-behind-snapshot",
+    class: "own: progress during faults",
+    mistake: "a leader drops the entries after a snapshot while it sends the snapshot",
+    file: "packages/raft/src/core/progress.ts",
+    edits: [{ find: "this.isCatchingUp = true;", replace: "" }],
+    expects: ["one-snapshot-suffices"],
+    hints: {
+      members: 3,
+      safetyMs: 30_000,
+      faults: ["blackhole-until-snapshot", "slow-disk", "slow-link"],
+      flags: SHORT_LOG,
+      profile: CONTENDED,
+    },
   },
 ];

@@ -6,6 +6,7 @@
 import type { RaftView } from "@sagong/raft";
 import type { RaftInvariants } from "../check/raft-invariants.js";
 import { RebuiltStates } from "../check/rebuilt-states.js";
+import { RepeatedSnapshots } from "../check/repeated-snapshots.js";
 import type { Violation } from "../history/history.js";
 import type { Machine } from "../member/machine.js";
 import { SLICE_MS } from "../member/member-process.js";
@@ -27,6 +28,7 @@ export class MemberMonitor {
   readonly #trace: Trace;
   readonly #seen: readonly ObservedMember[];
   readonly #rebuilt: RebuiltStates;
+  readonly #snapshots = new RepeatedSnapshots();
   /** A state violation that has not been reported yet. */
   #stateViolation: Violation | undefined;
   #onLeader: () => void = () => {};
@@ -47,7 +49,7 @@ export class MemberMonitor {
   }
 
   /** Returns the first violation. */
-  checkMembers(): Violation | undefined {
+  checkMembers(nowMs: number): Violation | undefined {
     const views: RaftView[] = [];
     for (const seen of this.#seen) {
       const { steps } = seen.member;
@@ -61,6 +63,7 @@ export class MemberMonitor {
       views.push(view);
       this.#recordViolation(this.#rebuilt.observe(seen.member.name));
       this.#recordViolation(checkTurns(seen.member));
+      this.#recordViolation(this.#snapshots.observe(seen.member.name, view, nowMs));
       if (seen.role === view.role && seen.term === view.term) continue;
       seen.role = view.role;
       seen.term = view.term;

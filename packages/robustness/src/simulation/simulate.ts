@@ -124,7 +124,7 @@ class SimulationRun {
     const watch = new MemberMonitor(members, this.#invariants, world.trace);
     watch.onLeader(() => this.#unsettled.add(world.nowMs));
     world.onSettled(() => {
-      const violation = watch.checkMembers();
+      const violation = watch.checkMembers(world.nowMs);
       if (violation) this.#recordViolation(violation);
     });
     await world.settle(this.#cluster.start(), START_MS);
