@@ -91,6 +91,21 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
     expect((await kv(first, "follow", "compare")).stdout).toContain("have the same keys");
   });
 
+  it("continues if etcd was compacted at the first revision that the store lacks", async () => {
+    // An expiry would make another revision.
+    for (const { id } of (await source.leaseLeases()).leases) {
+      await source.leaseRevoke(id).catch((error: unknown) => {
+        if (!String(error).includes("lease not found")) throw error;
+      });
+    }
+    await expectSameKeys(copy);
+    await first.end("SIGKILL");
+    const { header } = await source.put({ key: encodeUtf8("next") });
+    await source.compact({ revision: header?.revision ?? 0, physical: true });
+    await first.start();
+    await expectSameKeys(copy);
+  });
+
   it("stops with an explanation if etcd has compacted revisions that it lacks", async () => {
     const late = await startFollower("late");
     await late.end("SIGKILL");

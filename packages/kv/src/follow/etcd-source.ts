@@ -24,7 +24,7 @@ import {
 } from "../gen/rpc.js";
 import type { AuthState, CopiedUsers } from "../gen/store.js";
 import { describeUsers, type UserDescription } from "./describe-users.js";
-import { RESPONSE_BYTES_MAX, watchAllKeys } from "./watch-all-keys.js";
+import { ALL, RESPONSE_BYTES_MAX, watchAllKeys } from "./watch-all-keys.js";
 
 /** A key that hardly exists, for requests whose header or error is of interest. */
 const PROBE_KEY = new Uint8Array(1);
@@ -75,6 +75,14 @@ export class EtcdSource {
   async header(signal: AbortSignal | undefined): Promise<ResponseHeader> {
     const { header } = await this.#client.range({ key: PROBE_KEY, countOnly: true }, { signal });
     return header ?? ResponseHeader.create();
+  }
+
+  async version(signal: AbortSignal): Promise<string> {
+    return (await this.#client.status({ signal })).version;
+  }
+
+  async countKeys(revision: number, signal: AbortSignal): Promise<number> {
+    return (await this.#client.range({ ...ALL, revision, countOnly: true }, { signal })).count;
   }
 
   /** Yields whole revisions of all keys. Continues after a broken connection. */

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import type { WatchBatch } from "../client/etcd-client.js";
+import { CompactedError, type WatchBatch } from "../client/etcd-client.js";
 import { StoreError } from "../errors/store-error.js";
 import { FollowState } from "../gen/follow.js";
 import { Event, EventType, KeyValue } from "../gen/kv.js";
@@ -53,11 +53,49 @@ describe("replayRevisions()", () => {
   });
 
   it("gives the copy up if a revision is too large for the log", async () => {
-    const { replayed } = replay([batchOf(2, "a")], new StoreError("requestTooLarge"));
+    const { replayed } = replay([batchOf(2, "a")], { refusal: new StoreError("requestTooLarge") });
     await expect(replayed).rejects.toMatchObject({
       name: "LostSourceError",
       message: expect.stringContaining("revision 2 has more than"),
     });
+  });
+});
+
+describe("replayRevisions() after a compaction at the next revision", () => {
+  const put = batchOf(3, "b").events;
+  const kv = KeyValue.create({ key: encodeUtf8("a"), modRevision: 3 });
+  const deletion = [Event.create({ type: EventType.DELETE, kv })];
+
+  function replayCompacted(row: { events: readonly Event[]; count: number; version: string }) {
+    const source = {
+      countKeys: async () => row.count,
+      version: async () => row.version,
+      *watchFrom(revision: number) {
+        if (revision === 1) yield batchOf(2, "a");
+        if (revision < 3) throw new CompactedError(3);
+        if (row.events.length > 0) yield { ...batchOf(3, "b"), events: row.events };
+      },
+    };
+    return replay([], { source });
+  }
+
+  it.each([
+    { events: put, count: 2, version: "3.4.23" },
+    { events: deletion, count: 0, version: "3.4.34" },
+    { events: deletion, count: 0, version: "3.6.0" },
+  ])("continues if etcd $version has all events of it", async (row) => {
+    const { store, replayed } = replayCompacted(row);
+    await replayed;
+    expect(store.revision).toBe(3);
+  });
+
+  it.each([
+    { events: put, count: 1, version: "3.4.23" },
+    { events: [], count: 0, version: "3.5.15" },
+  ])("copies nothing if etcd $version has dropped its deletions", async (row) => {
+    const { store, replayed } = replayCompacted(row);
+    await expect(replayed).rejects.toThrow("compacted its history up to revision 3");
+    expect(store.revision).toBe(2);
   });
 });
 
@@ -71,7 +109,10 @@ function batchOf(first: number, ...keys: readonly string[]): WatchBatch {
   return { revision: first + keys.length - 1, events, header };
 }
 
-function replay(batches: readonly WatchBatch[], refusal?: Error) {
+function replay(
+  batches: readonly WatchBatch[],
+  { refusal, source }: { readonly refusal?: Error; readonly source?: object } = {},
+) {
   const fixture = new StateFixture();
   const { store, lessor } = fixture;
   const { declarations } = fixture.applier;
@@ -89,7 +130,7 @@ function replay(batches: readonly WatchBatch[], refusal?: Error) {
     declarations,
     propose,
     quota: { admit: () => {} },
-    source: { watchFrom: () => batches, leaseTtls: async () => new Map() },
+    source: { watchFrom: () => batches, leaseTtls: async () => new Map(), ...source },
     waitForRevision: async (revision: number) => expect(store.revision).toBe(revision),
     sourceRevision: async () => store.revision,
   };

@@ -14,6 +14,7 @@ import { type CopiedRevision, LeaseRecord } from "../gen/store.js";
 import { checkClusterId, checkRepeatedRevision } from "./check-source.js";
 import type { Copy } from "./copy.js";
 import { LostSourceError } from "./lost-source-error.js";
+import { readCompactedRevision } from "./read-compacted-revision.js";
 import { SHORTENED_EVENTS_MIN, shortenDeletion } from "./shorten-deletion.js";
 
 /** Limits of the watch responses that have arrived but are not applied yet. */
@@ -24,6 +25,40 @@ const ENDED_LEASE_TTL_SECONDS = 2;
 
 /** Rejects when `stop` is aborted, with its reason. Aborts it if a revision cannot be applied. */
 export async function replayRevisions(copy: Copy, stop: AbortController): Promise<void> {
+  for (;;) {
+    try {
+      return await replayWatch(copy, stop);
+    } catch (error) {
+      stop.signal.throwIfAborted();
+      if (!(error instanceof CompactedError)) throw error;
+      await replayCompactedRevision(copy, error.compactRevision, stop);
+    }
+  }
+}
+
+/** Throws `LostSourceError` unless the source still has all changes that the store lacks. */
+async function replayCompactedRevision(
+  copy: Copy,
+  revision: number,
+  stop: AbortController,
+): Promise<void> {
+  const { signal } = stop;
+  const own = copy.store.revision;
+  // Entries of a former leader may have been applied since the watch began.
+  if (revision <= own) return;
+  const events = revision === own + 1 ? await readCompactedRevision(copy, signal) : undefined;
+  if (!events) {
+    throw new LostSourceError(
+      `etcd has compacted its history up to revision ${revision}, and the store has only reached ${own}`,
+    );
+  }
+  copy.quota.admit(costBytesOf(events));
+  const revisions = groupByRevision(events, await readLeases(copy, events, signal));
+  await Promise.all(await proposeInOrder(copy, revisions, (error) => stop.abort(error)));
+  signal.throwIfAborted();
+}
+
+async function replayWatch(copy: Copy, stop: AbortController): Promise<void> {
   const { store, source } = copy;
   const { signal } = stop;
   // Each request for the TTL of a lease adds a listener.
@@ -60,12 +95,6 @@ export async function replayRevisions(copy: Copy, stop: AbortController): Promis
       await Promise.all(applied);
       [applied, pendingBytes] = [[], 0];
     }
-  } catch (error) {
-    signal.throwIfAborted();
-    if (!(error instanceof CompactedError)) throw error;
-    throw new LostSourceError(
-      `etcd has compacted its history up to revision ${error.compactRevision}, and the store has only reached ${last}`,
-    );
   } finally {
     await Promise.all(applied);
   }

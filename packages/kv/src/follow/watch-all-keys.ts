@@ -10,7 +10,10 @@ import type { EtcdClient, WatchBatch } from "../client/etcd-client.js";
 export const RESPONSE_BYTES_MAX: number = 64 * 1024 * 1024;
 /** etcd sends at most this many revisions in one response. */
 const RESPONSE_REVISIONS_MAX = 1_000;
-const ALL = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };
+export const ALL: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array } = {
+  key: new Uint8Array(1),
+  rangeEnd: new Uint8Array(1),
+};
 
 /** Yields whole revisions. Each new connection repeats the last revision of the one before. */
 export async function* watchAllKeys(
