@@ -59,6 +59,14 @@ describe("RangeStream", () => {
     },
   );
 
+  it.each([{ limit: 4 }, { revision: 5 }, { revision: 12, limit: 8 }])(
+    "sends the totals with the last keys, even if these fill their message: %j",
+    async (fields) => {
+      const messages = await collect(openStream({ ...ALL, ...fields }));
+      expect(messages.at(-1)?.rangeResponse?.kvs.length).toBe(4);
+    },
+  );
+
   it("refuses other orders and filters, which the client then reads with Range", async () => {
     const descending = { ...ALL, keysOnly: true, sortOrder: SortOrder.DESCEND };
     await expect(collect(openStream(descending))).rejects.toThrow("custom sort orders");

@@ -1,6 +1,6 @@
 /**
  * etcd 3.7's RangeStream: the answer of a range in several messages, all at one revision. Only the
- * last message has the header, `more` and `count`.
+ * last message has the header, `more` and `count`. It also has the last keys.
  *
  * The next message is read when the client has room for it. No revision is pinned in between, so a
  * slow client does not hold up a compaction. Its stream then fails with "compacted", as in etcd.
@@ -62,20 +62,30 @@ export async function* streamRange(
   store.operations.ranges++;
   const writer = new PairWriter();
   const cursor = new RangeCursor(parts, { request, upTo, hidden }, { writer, tag: TAG_KVS });
-  for (let isDone = false; ;) {
-    const endBytes = writer.byteLength + MESSAGE_BYTES;
+  let isDone = false;
+  const readUpTo = async (endBytes: number): Promise<void> => {
+    if (isDone || writer.byteLength >= endBytes) return;
     const step = (): boolean => (isDone = cursor.step()) || writer.byteLength >= endBytes;
+    if (upTo.main < store.compactRevision) throw new StoreError("compacted");
     cursor.pin();
-    const oneMessage = { step, close: () => cursor.close(), byteLength: 0 };
-    await finishRange(oneMessage, parts, { signal, bytesMax: Infinity });
-    if (isDone) break;
-    yield wrapResponse(writer.takeParts());
+    const steps = { step, close: () => cursor.close(), byteLength: 0 };
+    await finishRange(steps, parts, { signal, bytesMax: Infinity });
+  };
+  for (let takenBytes = 0; ;) {
+    await readUpTo(takenBytes + MESSAGE_BYTES);
+    const pairs = writer.takeParts();
+    takenBytes = writer.byteLength;
+    // Only a further pair shows that this message is not the last one.
+    await readUpTo(takenBytes + 1);
+    if (writer.byteLength === takenBytes) {
+      const totals = RangeResponse.encode({ header, kvs: [], ...cursor.totals });
+      yield wrapResponse([totals, ...pairs]);
+      return;
+    }
+    yield wrapResponse(pairs);
     while (replacement()) await replacement();
     checkAccess(upTo.main);
-    if (upTo.main < store.compactRevision) throw new StoreError("compacted");
   }
-  const totals = RangeResponse.encode({ header, kvs: [], ...cursor.totals });
-  yield wrapResponse([totals, ...writer.takeParts()]);
 }
 
 /** `fields` are the encoded fields of a RangeResponse. */
