@@ -358,6 +358,11 @@ describe("tidy", () => {
     );
   });
 
+  it("the sagong package pins the abstract-level that classic-level is tested with", () => {
+    const { version } = readManifest("node_modules/abstract-level/package.json");
+    expect(readManifest("package.json").dependencies?.["abstract-level"]).toBe(version);
+  });
+
   it("each package's README names all of its folders, and names only files that exist", () => {
     const faults = Object.keys(PACKAGE_IMPORTS).flatMap((name) => {
       const folder = `packages/${name}`;
