@@ -1,6 +1,8 @@
 import { realClock } from "@sagong/base/real";
 import { describe, expect, it } from "vitest";
+import { KeyValue } from "../gen/kv.js";
 import { HashKVResponse } from "../gen/rpc.js";
+import { StateFixture } from "../testing/state-fixture.js";
 import { compareWithSource } from "./compare-with-source.js";
 import type { Copy } from "./copy.js";
 
@@ -17,6 +19,44 @@ describe("compareWithSource()", () => {
       name: "LostSourceError",
       message: expect.stringContaining("hash at revision 9 is 2, and etcd's is 1"),
     });
+  });
+});
+
+describe.concurrent("compareWithSource() with different hashes after a compaction", () => {
+  function compare(keys: readonly string[], change = (own: KeyValue[]) => own) {
+    const fixture = new StateFixture();
+    fixture.put("old", "1");
+    fixture.compact(2);
+    fixture.delete("old");
+    for (const key of keys) fixture.put(key, "1");
+    const { store } = fixture;
+    const theirs = { hash: 1, revision: store.revision, compactRevision: 2 };
+    const pairs = change(keys.flatMap((key) => store.get(key) ?? []));
+    const source = {
+      hash: async () => theirs,
+      countKeys: async () => pairs.length,
+      pairs: async () => pairs,
+    };
+    const hashKv = async () => ({ ...theirs, hash: 2 });
+    return compareWithSource(
+      { ...copyWithHashes([]), store, source, hashKv } as unknown as Copy,
+      signal,
+    );
+  }
+
+  it.each([[[]], [["a"]]])(
+    "accepts equal keys if none is older than the revision: %j",
+    async (keys) => {
+      expect(await compare(keys)).toMatchObject({ hash: 1 });
+    },
+  );
+
+  it.each([
+    ["a key is older", ["a", "b"], undefined],
+    ["etcd has another key", [], () => [KeyValue.create()]],
+    ["a pair differs", ["a"], (own: KeyValue[]) => own.map((kv) => ({ ...kv, lease: 1n }))],
+  ])("gives the copy up if %s", async (_why, keys, change) => {
+    await expect(compare(keys, change)).rejects.toMatchObject({ name: "LostSourceError" });
   });
 });
 

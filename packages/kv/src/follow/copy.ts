@@ -11,7 +11,10 @@ import type { Quota } from "../upkeep/space-quota.js";
 import type { EtcdSource } from "./etcd-source.js";
 
 export interface LocalState {
-  readonly store: Pick<MvccStore, "revision" | "compactRevision" | "get" | "index">;
+  readonly store: Pick<
+    MvccStore,
+    "revision" | "compactRevision" | "get" | "isCurrentRevision" | "forEachAt" | "pairOf" | "index"
+  >;
   readonly lessor: Pick<Lessor, "get" | "all">;
   readonly auth: Pick<AuthStore, "isEnabled" | "revision" | "users" | "roles">;
   readonly declarations: Pick<AlarmsAndDowngrade, "follow" | "isFollowing">;

@@ -14,6 +14,7 @@ import { CompactedError, type EtcdClient, type WatchBatch } from "../client/etcd
 import { EtcdError, type EtcdErrorCode } from "../client/etcd-error.js";
 import type { FollowSettings } from "../config/flags/follow.js";
 import { saveSnapshot } from "../disk/save-snapshot.js";
+import type { KeyValue } from "../gen/kv.js";
 import {
   AlarmAction,
   AlarmRequest,
@@ -83,6 +84,11 @@ export class EtcdSource {
 
   async countKeys(revision: number, signal: AbortSignal): Promise<number> {
     return (await this.#client.range({ ...ALL, revision, countOnly: true }, { signal })).count;
+  }
+
+  /** Reads all keys in one request, so count them first. */
+  async pairs(revision: number, signal: AbortSignal): Promise<readonly KeyValue[]> {
+    return (await this.#client.range({ ...ALL, revision }, { signal })).kvs;
   }
 
   /** Yields whole revisions of all keys. Continues after a broken connection. */

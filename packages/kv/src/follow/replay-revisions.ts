@@ -46,6 +46,7 @@ async function replayCompactedRevision(
   const own = copy.store.revision;
   // Entries of a former leader may have been applied since the watch began.
   if (revision <= own) return;
+  if (!copy.store.isCurrentRevision(own)) return copy.waitForRevision(own + 1);
   const events = revision === own + 1 ? await readCompactedRevision(copy, signal) : undefined;
   if (!events) {
     throw new LostSourceError(
