@@ -40,7 +40,7 @@ const cluster = new Cluster("sagong", {
   ports: await freePorts(6),
   profile: undefined,
   ...(flags.before && { checkout: flags.before }),
-  flags: { snapshotCount: 10_000, logLevel: "warn", maxTxnOps: TXN_PUTS },
+  flags: { snapshotCount: 10_000, logLevel: "error", maxTxnOps: TXN_PUTS },
 });
 const client = createEtcdClient({ endpoints: cluster.endpoints }, { clock: realClock() });
 try {

@@ -9,6 +9,8 @@ it("lets Raft halt before the leader's snapshot replaces the state", async () =>
       appliedTerm: 1,
       confState: { voters: [1n] },
       apply: () => {},
+      isPaused: false,
+      resume: () => {},
       flush: () => Promise.resolve(3),
       openSnapshot: () => Promise.reject(new Error("no image is wanted")),
       installSnapshot: async (_metadata, _chunks, onWhole) => {
