@@ -85,15 +85,11 @@ it("a space alarm rejects writes on all members, and clears when space is freed"
 
   // An operator may disarm the alarm. The next write that does not fit raises it again.
   const disarm = { action: AlarmAction.DEACTIVATE, memberId: 0n, alarm: AlarmType.NOSPACE };
-  await first.channel.unary(alarm, { ...disarm, memberId: header?.memberId ?? 0n });
-  await eventually(
-    () =>
-      put(first, "small", 1).then(
-        () => true,
-        () => undefined,
-      ),
-    "writes are tried again",
-  );
+  // The last accepted write may exceed the quota. Then each measurement raises the alarm, too.
+  await eventually(async () => {
+    await first.channel.unary(alarm, { ...disarm, memberId: header?.memberId ?? 0n });
+    return typeof (await put(first, "small", 1).catch(String)) === "object";
+  }, "writes are tried again");
   await expect(put(small, "large", 1.4 * MEBIBYTE)).rejects.toThrow("database space exceeded");
   await eventually(async () => (await alarmsOf(first)).length > 0 || undefined, "raised again");
 
