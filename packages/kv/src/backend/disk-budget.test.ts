@@ -43,7 +43,7 @@ const countRuns = (dir: string): number =>
 describe("DiskBudget", () => {
   it("releases one ballast file while the member runs, and the other at a start", async () => {
     const { root, disk, space } = await setUp(8 * RESERVE);
-    await space.restoreBallast();
+    await space.prepareStart();
     expect(readdirSync(root)).toHaveLength(2);
     disk.freeBytes = 0;
     await space.measure();
@@ -82,12 +82,24 @@ describe("LevelBackend on a full disk", () => {
     await backend.close();
   });
 
-  it("open() removes the index if nothing else frees space", async () => {
+  it("leaves room for a put if the index holds only tombstones", async () => {
+    const { space, open } = await setUp(2 * RESERVE);
+    const backend = await open();
+    const noKeys = { keys: 0, keyBytes: 0 };
+    space.update(noKeys, 1);
+    await addRun(backend);
+    expect(space.update(noKeys, 1).freeBytes).toBeGreaterThan(1.5 * RESERVE);
+    expect(backend.get(INDEX_RECORD_KEY)).toBeUndefined();
+    await backend.close();
+  });
+
+  it("open() removes the index if LevelDB has no room to copy its log", async () => {
     const { dir, disk, open } = await setUp(8 * RESERVE);
     const backend = await open();
+    backend.put(Uint8Array.of(1), RUN);
     await addRun(backend);
     await backend.close();
-    disk.freeBytes = 0;
+    disk.freeBytes = RUN.length;
     await (await open()).close();
     expect(countRuns(dir)).toBe(0);
   });

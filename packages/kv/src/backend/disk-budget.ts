@@ -12,7 +12,7 @@
  *
  * "Tombstones" is the space that a deletion of all keys would write.
  */
-import { type DiskReserve, reserveBytesOf } from "@sagong/base";
+import { type DiskReserve, hasCode, reserveBytesOf } from "@sagong/base";
 import type { BackendSpace } from "../mvcc/backend.js";
 import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import { Ballast } from "./ballast.js";
@@ -59,9 +59,14 @@ export class DiskBudget implements BackendSpace {
   #sharers = 1;
   /** Bytes written since the last measurement began. */
   #writtenBytes = 0;
-  /** Tombstones of the deletions that are on their way through the log. */
+  /** Space for writes that are under way, such as deletions in the log. */
   #promisedBytes = 0;
   #tombstoneBytes = 0;
+  /**
+   * Without keys, only a put and another compaction can free the last tombstones. Their index must
+   * not take the room for that put.
+   */
+  #hasKeys = true;
   #updates = 0;
   #measuring: Promise<void> | undefined;
 
@@ -71,10 +76,15 @@ export class DiskBudget implements BackendSpace {
     this.#ballast = new Ballast(folder);
   }
 
-  /** Call it before LevelDB opens, because opening writes. */
-  async prepareStart(): Promise<void> {
+  /** Call it before LevelDB opens, because opening writes. Returns false if there is still no room. */
+  async prepareStart(): Promise<boolean> {
+    // A start can take long, and the disk may fill meanwhile.
+    await this.restoreBallast().catch((error: unknown) => {
+      if (!hasCode(error, "ENOSPC")) throw error; // The running member tries again.
+    });
     await this.measure();
     if (this.#freeReserves < 1 / 8 && (await this.#ballast.release("start"))) await this.measure();
+    return !this.isExhausted;
   }
 
   /** The keys are not counted yet, so `dataBytes` stands in for their tombstones until the first update. */
@@ -125,9 +135,11 @@ export class DiskBudget implements BackendSpace {
     const faded = this.#updates++ === 0 ? 0 : FADING * this.#tombstoneBytes;
     this.#tombstoneBytes = Math.max(tombstoneBytes, faded);
     this.#sharers = Math.min(Math.max(members, 1), SHARERS_MAX);
+    this.#hasKeys = keys.keys > 0;
     this.#user?.onUpdate();
     const { totalBytes, privilegedBytes = 0 } = this.#disk;
-    const keptBytes = this.#sharers * tombstoneBytes + (this.#user?.heldBytes() ?? 0);
+    const heldBytes = this.#hasKeys ? (this.#user?.heldBytes() ?? 0) : 0;
+    const keptBytes = this.#sharers * tombstoneBytes + heldBytes;
     const freeBytes = this.#freeBytes - privilegedBytes - keptBytes;
     return { totalBytes, freeBytes, derivedBytes: keptBytes + (this.#user?.indexBytes() ?? 0) };
   }
@@ -150,7 +162,7 @@ export class DiskBudget implements BackendSpace {
   }
 
   get indexBytesMax(): number {
-    return this.#spareBytes(1 / 2);
+    return this.#spareBytes(this.#hasKeys ? 1 / 2 : 2);
   }
 
   get mayCopy(): boolean {
@@ -174,11 +186,11 @@ export class DiskBudget implements BackendSpace {
     return this.#freeBytes - this.#sharers * bytes >= ROOMY_BYTES;
   }
 
-  /** Keeps `bytes` for a deletion until it has been applied. */
-  async keepFor<T>(bytes: number, deletion: () => PromiseLike<T>): Promise<T> {
+  /** Keeps `bytes` until `write` has ended. */
+  async keepFor<T>(bytes: number, write: () => PromiseLike<T>): Promise<T> {
     this.#promisedBytes += bytes;
     try {
-      return await deletion();
+      return await write();
     } finally {
       this.#promisedBytes -= bytes;
     }

@@ -51,8 +51,10 @@ export async function openFolder(place: OpenFolderOptions): Promise<DatabaseFold
 
 /** Frees space for LevelDB, which writes when it opens. The last resort is the index, which can be built again. */
 export async function makeRoomToOpen({ dir, databases, space }: OpenFolderOptions): Promise<void> {
-  await space?.prepareStart();
-  if (!space?.isExhausted || !(await databases.exists(dir))) return;
+  await space?.measure();
+  if (!space?.wantsMeasurement || !(await databases.exists(dir))) return;
+  // LevelDB copies its log into a table.
+  if (await space.keepFor(await databases.logBytes(dir), () => space.prepareStart())) return;
   const files = databases.files(dir);
   await (await DiskIndexFiles.open(files)).removeAll();
   await files.syncNames();

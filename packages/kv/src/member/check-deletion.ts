@@ -1,3 +1,4 @@
+/** Refuses deletions that would exhaust the heap or the disk, before they enter the log. */
 import { compareText } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { type DiskBudget, tombstoneBytesOf } from "../backend/disk-budget.js";
