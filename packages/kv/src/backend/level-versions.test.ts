@@ -166,6 +166,7 @@ describe("a database of an earlier release", () => {
     await (await open()).close();
     await (await open()).close();
     const merged = tables();
+    expect(merged.length).toBeLessThan(KEYS.length);
     await (await open()).close();
     expect(tables()).toEqual(merged);
     await (await openPlainly()).close();

@@ -17,8 +17,11 @@ export type Level = Library.ClassicLevel<Uint8Array, Uint8Array>;
 const CURRENT = "CURRENT";
 /** A copy of `CURRENT` from the last opening by a release that does not split keys. */
 const OPENED = "OPENED";
-/** The largest table that LevelDB permits. A merge takes this much of a level in one step. */
-const TABLE_BYTES_MAX = 1024 * 1024 * 1024;
+/**
+ * A merge takes this much of a level in one step. LevelDB permits 1 GiB, but multiplies the size by
+ * 10 in 32 bits. At exactly 1 GiB the product is negative, and each pair gets a file of its own.
+ */
+const TABLE_BYTES_MAX = 1023 * 1024 * 1024;
 /** Unused keys below and above all others. */
 const FIRST = new Uint8Array(0);
 const LAST = new Uint8Array(64).fill(0xff);
