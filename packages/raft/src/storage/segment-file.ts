@@ -52,6 +52,7 @@ export class SegmentFile {
     options: SegmentFileOptions,
     stepBytes: number = STEP_BYTES,
   ): Promise<SegmentFile> {
+    await options.grantBytes?.(PAGE_BYTES);
     const segment = new SegmentFile(await options.files.create(options.name), {
       ...options,
       end: 0,
@@ -88,6 +89,7 @@ export class SegmentFile {
     while (end > this.#preparedTo && (this.#preparing || this.#preparedTo < this.#sizeBytes)) {
       await this.#preallocate();
     }
+    if (end > this.#preparedTo) await this.#grantBytes?.(end - this.#end);
     await this.#file.writeDurably(parts, this.#end);
     this.#end = end;
     const isLow =
@@ -104,11 +106,9 @@ export class SegmentFile {
   /** Prepares more zeros. A full disk is no failure (Z3). After any other failure the promise stays rejected. */
   #preallocate(): Promise<void> {
     this.#preparing ??= this.#writeZeros()
-      .catch(async (error: unknown) => {
+      .catch((error: unknown) => {
         if (!NO_ROOM.some((code) => hasCode(error, code))) throw error;
         this.#sizeBytes = 0;
-        // The owner of the disk notices that it is full, and may free some space for the records.
-        await this.#grantBytes?.(0);
       })
       .then(() => {
         this.#preparing = undefined;

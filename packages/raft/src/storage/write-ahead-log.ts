@@ -34,7 +34,10 @@ export interface WriteAheadLogOptions {
   /** The snapshot mark for a new log. */
   readonly initial: SnapshotMetadata;
   readonly segmentBytes?: number;
-  /** Returns how many of the wanted zeros may be written ahead of the records. Default: all. */
+  /**
+   * Called before the log takes more space, so that the caller can free some. Returns how many of the
+   * bytes may be zeros that are written ahead. Default: all.
+   */
   readonly grantBytes?: ((wantedBytes: number) => Promise<number>) | undefined;
   /** Reports the duration and the size in bytes of each synced write, for metrics. */
   readonly onFsync?: (seconds: number, bytes: number) => void;

@@ -44,6 +44,6 @@ export const SPACE_MUTANTS: readonly Mutant[] = [
     edits: [{ find: 'this.#states.get(kind) === "released"', replace: "true" }],
     expects: ["no-crash", "full-store-curable"],
     ...ON_SMALL_DISKS,
-    hints: { seed: 29 },
+    hints: { seed: 24 },
   },
 ];
