@@ -81,8 +81,10 @@ describe("a member that installs a snapshot", () => {
     await scenario.rejoinBySnapshot(follower);
     await scenario.waitUntil("the snapshot is complete", () => follower.disk.isSnapshotComplete);
     // The member cannot replace its database until the leader is ready to send the next snapshot.
-    follower.disk.faults.stalledUntilMs = world.nowMs + 2_000;
+    follower.disk.faults.stalledUntilMs = world.nowMs + 5_000;
     scenario.isolate(follower);
+    // The first leader would keep the entries after its snapshot.
+    await scenario.crashAndRestart(scenario.leader, "process");
     await scenario.rejoinBySnapshot(follower);
     const revision = await scenario.put("key");
     await scenario.expectMembersAt(revision);
