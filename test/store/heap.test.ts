@@ -49,7 +49,7 @@ it("accepts plain keys beyond the heap's limit, and deletes them only in parts",
   await expect(client.txn({ success: [deletion] })).rejects.toThrow(refusal);
   expect(await countKeys(client)).toBe(txns * PUTS_PER_TXN);
 
-  await client.deleteRange({ ...ALL_KEYS, rangeEnd: encodeUtf8("k2") });
+  await deleteRange(client, { ...ALL_KEYS, rangeEnd: encodeUtf8("k2") });
   await deleteAll(client);
   expect(await countKeys(client)).toBe(0);
   expect(members[0]?.output).not.toContain("no space");
@@ -147,6 +147,14 @@ async function countKeys(client: EtcdClient): Promise<number> {
 }
 
 async function deleteAll(client: EtcdClient): Promise<void> {
-  const { header } = await client.deleteRange(ALL_KEYS);
-  await client.compact({ revision: header?.revision ?? 0, physical: true });
+  const { header } = await deleteRange(client, ALL_KEYS);
+  await client.compact(
+    { revision: header?.revision ?? 0, physical: true },
+    { timeoutMs: LIMIT_MS },
+  );
+}
+
+/** A small heap collects garbage so often that a deletion can outlast the store's request timeout. */
+function deleteRange(client: EtcdClient, range: typeof ALL_KEYS) {
+  return retryUntil("the keys are deleted", LIMIT_MS, () => client.deleteRange(range));
 }
