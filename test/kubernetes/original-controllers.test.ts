@@ -18,9 +18,9 @@ const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
 const programs = ["kubectl", "kube-controller-manager", "kube-scheduler"] as const;
 const [kubectlPath = "", managerPath = "", schedulerPath = ""] = programs.map(findTool);
 const hasPrograms = [kubectlPath, managerPath, schedulerPath].every((path) => path !== "");
-const STORE = "http://127.0.0.1:34379";
-const STORE_PEER = "http://127.0.0.1:34380";
-const API_PORT = 34_443;
+const STORE = "http://127.0.0.1:14379";
+const STORE_PEER = "http://127.0.0.1:14380";
+const API_PORT = 14_443;
 const LIMIT_MS = 60_000;
 
 /** A claim. kube-scheduler waits for its volume before it binds the pod. */
@@ -108,7 +108,7 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
       "apiserver",
       `--etcd-servers=${STORE}`,
       `--secure-port=${API_PORT}`,
-      "--object-port=34444",
+      "--object-port=14444",
       `--cert-dir=${pkiDir}`,
       `--kubeconfig=${kubeconfig}`,
     );
@@ -121,7 +121,7 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
       managerPath,
       await kubeconfigFlagFor("kube-controller-manager"),
       ...local,
-      "--secure-port=34257",
+      "--secure-port=14257",
       "--use-service-account-credentials",
       `--root-ca-file=${pkiDir}/ca.crt`,
       `--service-account-private-key-file=${pkiDir}/sa.key`,
@@ -130,7 +130,7 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
       schedulerPath,
       await kubeconfigFlagFor("kube-scheduler"),
       ...local,
-      "--secure-port=34259",
+      "--secure-port=14259",
     );
     start(
       process.execPath,
@@ -139,7 +139,7 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
       "--node-name=node-1",
       await kubeconfigFlagFor("node-1"),
       `--data-dir=${dir}/node`,
-      "--port=34250",
+      "--port=14250",
       "--pod-cidr=127.201.0.0/16",
       "--container-runtime=process",
       "--shutdown-grace-period=5s",

@@ -73,7 +73,8 @@ it("beside a real node, simulates only pods that tolerate it, and remembers the 
   const dataDir = mkdtempSync(join(tmpdir(), "sagong-simulated-"));
   onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
   const start = async (settings: ClusterSettings): Promise<Cluster> => {
-    const cluster = await startCluster({ dataDir, portOffset: 31_000, ...settings });
+    // Outgoing connections take ports from 32768 on, so the cluster stays below.
+    const cluster = await startCluster({ dataDir, portOffset: 8_000, ...settings });
     onTestFinished(() => cluster.stop());
     return cluster;
   };
