@@ -15,11 +15,8 @@ const hasTools = findTool("kubectl") !== undefined && findTool("etcdctl") !== un
 const LIMIT_MS = 60_000;
 const PORT_OFFSET = 4_000;
 const MEBIBYTE = 1024 * 1024;
-/**
- * Deleting this key writes its whole length to the logs, and deletions are never refused because of
- * a full disk.
- */
-const LONG_KEY = "k".repeat(60_000);
+/** A new role writes its whole name to the logs, and is never refused because of a full disk. */
+const LONG_NAME = "r".repeat(60_000);
 
 let cluster: LocalCluster | undefined;
 
@@ -52,13 +49,12 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
       expect((await etcdctl(["get", "a", "--print-value-only"])).stdout).toBe("b\n");
       expect((await kubectl(["get", "namespaces"])).code).toBe(0);
 
-      // Now there is no space even for writes that are never refused, so the members must exit.
-      fillDisk(cluster.dataDir, 0);
+      // The disk is filled again after the members have released their ballast, so they must exit.
+      const { dataDir } = cluster;
+      let roles = 0;
       await retryUntil("a member stops", LIMIT_MS, async () => {
-        const deletions = [1, 2, 3, 4].map(() =>
-          etcdctl(["--command-timeout=1s", "del", LONG_KEY]),
-        );
-        await Promise.all(deletions);
+        fillDisk(dataDir, 0);
+        await etcdctl(["--command-timeout=1s", "role", "add", `${LONG_NAME}${roles++}`]);
         expect(cluster?.said).toMatch(
           /store-\d (?:stopped|ended).* as soon as this is resolved: the disk/,
         );
