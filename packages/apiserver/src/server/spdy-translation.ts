@@ -97,5 +97,6 @@ async function pipeCommandStreams(
   void Promise.allSettled(outputs).then(() => socket.close(1000));
   await closed;
   watch.stop();
+  await connection.waitForReplies(clock);
   kubelet.destroy();
 }

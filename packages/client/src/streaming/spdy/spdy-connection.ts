@@ -7,6 +7,7 @@
  * SPDY's flow control. Therefore a stream that is not read blocks the others, as in Kubernetes.
  */
 import { Duplex } from "node:stream";
+import type { Clock } from "@sagong/base";
 import {
   dataFrame,
   type Frame,
@@ -36,6 +37,8 @@ const STREAMS_MAX = 512;
 const STREAM_BYTES = 256 * 1024;
 /** Maximum size of one write. */
 const DATA_BYTES = 64 * 1024;
+/** Time limit for the peer's reply to a new stream, as in client-go. */
+const REPLY_MS = 30_000;
 
 export class SpdyConnection {
   readonly #carrier: Duplex;
@@ -46,6 +49,10 @@ export class SpdyConnection {
   readonly #streams = new Map<number, SpdyStream>();
   readonly #fullStreams = new Set<SpdyStream>();
   readonly #waiting: (() => void)[] = [];
+  /** Ids of our streams that the peer has neither accepted nor refused. */
+  readonly #unanswered = new Set<number>();
+  #onAnswered = (): void => {};
+  #answered: Promise<void> | undefined;
   #nextId: number;
   #lastPeerStreamId = 0;
   #nextPing: number;
@@ -63,6 +70,7 @@ export class SpdyConnection {
     carrier.once("close", () => {
       this.#isClosing = true;
       for (const stream of this.#streams.values()) stream.markReset();
+      for (const id of this.#unanswered) this.#markAnswered(id);
       this.#wakeWriters();
     });
   }
@@ -70,8 +78,28 @@ export class SpdyConnection {
   open(headers: Headers): SpdyStream {
     const stream = this.#add(this.#nextId, headers);
     this.#nextId += 2;
+    if (!this.#carrier.destroyed) this.#unanswered.add(stream.id);
     this.#carrier.write(openFrame(stream.id, this.#headerWriter.write(headers)));
     return stream;
+  }
+
+  /**
+   * Call it before leaving. If containerd cannot send its reply to a stream, it blocks that output of
+   * the container forever, and never reports the container's exit.
+   */
+  waitForReplies(clock: Clock): Promise<void> {
+    if (this.#unanswered.size === 0) return Promise.resolve();
+    return (this.#answered ??= new Promise((resolve) => {
+      const timer = clock.schedule(REPLY_MS, resolve);
+      this.#onAnswered = () => {
+        timer.cancel();
+        resolve();
+      };
+    }));
+  }
+
+  #markAnswered(id: number): void {
+    if (this.#unanswered.delete(id) && this.#unanswered.size === 0) this.#onAnswered();
   }
 
   /** Tests the connection. If it is broken, the write closes it. */
@@ -104,11 +132,13 @@ export class SpdyConnection {
       case "reply":
       case "headers":
         this.#headerReader.read(frame.headers); // Its content is not needed, but later headers are compressed with it.
+        this.#markAnswered(frame.streamId);
         if (frame.isLast) this.#streams.get(frame.streamId)?.finishReading();
         return;
       case "data":
         return this.#deliver(frame);
       case "reset":
+        this.#markAnswered(frame.streamId);
         return this.#streams.get(frame.streamId)?.markReset();
       case "ping":
         // Answers pings of the other side. Its answers to our pings need no action.

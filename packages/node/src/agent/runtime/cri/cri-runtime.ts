@@ -340,7 +340,7 @@ class CriRuntime implements ContainerRuntime {
     const streams = { stdin, tty, stdout: true, stderr: !tty };
     const request = { containerId, cmd: command, ...streams };
     const { url } = await this.#connection.call(methods.exec, request, { reason: "ExecError" });
-    return openCommand({ url, stdin, tty, dial: this.#options.dialStreams });
+    return openCommand({ url, stdin, tty, dial: this.#options.dialStreams }, this.#opened.clock);
   }
 
   async attach(containerId: string, wanted: AttachRequest): Promise<ContainerStreams> {
@@ -352,7 +352,7 @@ class CriRuntime implements ContainerRuntime {
     const { url } = await this.#connection.call(methods.attach, request, {
       reason: "AttachError",
     });
-    return openCommand({ url, stdin, tty, dial: this.#options.dialStreams });
+    return openCommand({ url, stdin, tty, dial: this.#options.dialStreams }, this.#opened.clock);
   }
 
   async portForward(sandboxId: string, port: number): Promise<Duplex> {

@@ -8,7 +8,7 @@ import { request as requestTls } from "node:https";
 import type { Duplex, Writable } from "node:stream";
 import { text as readText } from "node:stream/consumers";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { errorText } from "@sagong/base";
+import { type Clock, errorText } from "@sagong/base";
 import {
   waitForResponse,
   causeOf,
@@ -39,7 +39,7 @@ const REFUSAL_CHARACTERS = 1_000;
  * Opens the streams of a command or of a container's main process. If the process could not be
  * started, the runtime reports that as an exit, and `exited` rejects with `RuntimeError`.
  */
-export async function openCommand(command: StreamedCommand): Promise<RemoteProcess> {
+export async function openCommand(command: StreamedCommand, clock: Clock): Promise<RemoteProcess> {
   const { url, stdin, tty, dial } = command;
   const carrier = await upgrade(url, { headers: COMMAND_HEADERS, dial });
   const connection = new SpdyConnection(carrier, { role: "client" });
@@ -57,10 +57,11 @@ export async function openCommand(command: StreamedCommand): Promise<RemoteProce
     stderr: streams.get("stderr"),
     resize: (size) => sizes && sendTerminalSize(sizes, size),
     exited,
-    close: () => {
-      connection.close();
-      carrier.destroy();
-    },
+    close: () =>
+      void connection.waitForReplies(clock).then(() => {
+        connection.close();
+        carrier.destroy();
+      }),
   };
 }
 
