@@ -47,6 +47,7 @@ import {
 } from "./open-folder.js";
 import { PendingBatch } from "./pending-batch.js";
 import type { KeyBounds, Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
+import { SpaceReclaimer } from "./space-reclaimer.js";
 
 export interface LevelBackendOptions extends OpenFolderOptions {
   readonly clock: Clock;
@@ -72,19 +73,12 @@ const GATHER_BYTES = 512 * 1024;
  * crash applies them again, which takes about as long as it took at first.
  */
 const UNSYNCED_MS = 250;
-/**
- * LevelDB's tables are merged as a whole only if they are small, or if the writes since the last
- * time amount to this share of them. Otherwise each compaction would cost as much as the store is large.
- */
-const REWRITTEN_SHARE = 1 / 4;
-const SMALL_TABLE_BYTES = 16 * 1024 * 1024;
 
 export class LevelBackend implements StateMedium {
   readonly #options: LevelBackendOptions;
   #folder: DatabaseFolder;
   #count: ReferenceCount;
-  /** Bytes that LevelDB has received since its tables were merged. */
-  #unmergedBytes = 0;
+  readonly #reclaimer: SpaceReclaimer;
   /** The batch that is being filled. Its writes are visible to reads, but not committed yet. */
   readonly #open: PendingBatch = new PendingBatch();
   /** Committed writes that wait to be written. */
@@ -106,10 +100,6 @@ export class LevelBackend implements StateMedium {
   #bufferedBytes = 0;
   /** The running compaction. Later compactions queue behind it. */
   #compaction: Promise<void> | undefined;
-  /**
-   * The running job that copies live blocks out of mostly dead files. Later jobs queue behind it.
-   */
-  #moving: Promise<void> | undefined;
   /** True while the database is closed and being replaced by another one. */
   #isSwapping = false;
   #isClosing = false;
@@ -119,6 +109,16 @@ export class LevelBackend implements StateMedium {
     this.#options = options;
     this.#folder = folder;
     this.#count = this.#startCount();
+    this.#reclaimer = new SpaceReclaimer(
+      {
+        folder: () => this.#folder,
+        isEnding: () => this.#isSwapping || this.#isClosing,
+        flush: () => this.flush(),
+        move: (moves) => this.#move(moves),
+        mergeTables: () => this.#compact(Uint8Array.of(0), LAST_KEY),
+      },
+      options,
+    );
   }
 
   #startCount(): ReferenceCount {
@@ -306,7 +306,7 @@ export class LevelBackend implements StateMedium {
     const { dir, databases } = this.#options;
     await this.#pump;
     // Errors of the move and of the compaction go to the callers that started them.
-    await this.#moving?.catch(() => {});
+    await this.#reclaimer.waitForMoves();
     await this.#compaction?.catch(() => {});
     await this.#count.stop();
     await this.#folder.close();
@@ -329,54 +329,7 @@ export class LevelBackend implements StateMedium {
   async reclaim(): Promise<void> {
     if (this.#isSwapping) return; // The database of a new snapshot has no deleted pairs.
     await this.#count.ended;
-    if (this.#isSwapping || this.#isClosing) return;
-    await this.#moveLiveBlocks();
-    if (this.#isSwapping || this.#isClosing) return;
-    const tableBytes = await this.#folder.tableBytes();
-    const roomBytes = await this.#measureCureBytes();
-    if (this.#isSwapping || this.#isClosing) return;
-    const isCheap =
-      tableBytes <= SMALL_TABLE_BYTES || this.#unmergedBytes >= REWRITTEN_SHARE * tableBytes;
-    if (!isCheap && !this.space?.isShort) return;
-    // LevelDB merges a few tables at a time, and each has about the size of its buffer.
-    if (roomBytes < Math.min(tableBytes, 2 * bufferedBytesMax(this.#options))) return;
-    this.#unmergedBytes = 0;
-    await this.#compact(Uint8Array.of(0), LAST_KEY);
-  }
-
-  async #measureCureBytes(): Promise<number> {
-    await this.space?.measure();
-    return this.space?.cureBytesMax ?? Infinity;
-  }
-
-  /** Copies the live blocks out of block files with much garbage. The files are removed after the next sync. */
-  #moveLiveBlocks(): Promise<void> {
-    const before = this.#moving?.catch(() => {}) ?? Promise.resolve();
-    const moving = before
-      .then(() => this.#moveBlocksInRounds())
-      .finally(() => {
-        if (this.#moving === moving) this.#moving = undefined;
-      });
-    this.#moving = moving;
-    return moving;
-  }
-
-  /**
-   * Each round copies only as much as fits on the disk, and then frees space for the next round.
-   */
-  async #moveBlocksInRounds(): Promise<void> {
-    // The first flush includes the most recent deletions. Later ones remove the emptied files.
-    await this.flush();
-    let left = this.#folder.sparseFiles(Infinity).size;
-    while (left > 0 && !this.#isSwapping && !this.#isClosing) {
-      const files = this.#folder.sparseFiles(await this.#measureCureBytes());
-      if (files.size === 0) return;
-      for await (const moves of this.#folder.readLiveBlocks(files)) {
-        if (this.space?.isExhausted || !(await this.#move(moves))) return;
-      }
-      await this.flush();
-      left -= files.size;
-    }
+    await this.#reclaimer.reclaim();
   }
 
   /** Returns false if the database is about to be closed. */
@@ -416,7 +369,7 @@ export class LevelBackend implements StateMedium {
     this.#isClosing = true;
     try {
       // Errors of the move and of the compaction go to the callers that started them.
-      await this.#moving?.catch(() => {});
+      await this.#reclaimer.waitForMoves();
       do {
         if (!this.#failed) await this.flush();
       } while (this.#hasWaiting() && !this.#failed);
@@ -493,7 +446,7 @@ export class LevelBackend implements StateMedium {
       const sync = flush || isFull || this.#compaction !== undefined || isDue;
       if (folder.mustSync && !sync) return;
       this.#unsyncedSinceMs = undefined;
-      this.#unmergedBytes += folder.bufferBytes;
+      this.#reclaimer.unmergedBytes += folder.bufferBytes;
       await folder.write({ sync });
       onWritten?.((clock.monotonicMs() - startedMs) / 1_000);
       this.#bufferedBytes = buffered;
