@@ -139,12 +139,15 @@ describe("a data directory", () => {
     expect(grown.output).toContain("it belongs to cluster");
 
     await member.start();
+    const incomingSnapshot = join(member.dataDir, "member", "store.new");
+    mkdirSync(incomingSnapshot);
     const second = as("second", {});
     second.spawn();
     expect(await second.exited).toBe(1);
     expect(second.output).toMatch(
       /: another process uses it; stop that process, or choose another/,
     );
+    expect(statSync(incomingSnapshot).isDirectory()).toBe(true);
     expect(await withChannel(member, keysOf)).toEqual(numbers(3));
     expect(await member.end("SIGTERM")).toBe(0);
   });
@@ -341,6 +344,38 @@ describe("a full disk", () => {
       expect(await member.end("SIGTERM")).toBe(0);
     } finally {
       await Promise.all(running.map((member) => member.end("SIGKILL")));
+      spawnSync("umount", [disk]);
+    }
+  });
+});
+
+describe("a small disk for --wal-dir", () => {
+  it("takes more writes than it can hold, and rejects writes while another program fills it", async ({
+    skip,
+  }) => {
+    const disk = mountSmallDisk("wal");
+    if (disk === undefined) return skip("needs root");
+    const member = await startOneMember(join(root, "with-wal"), { "wal-dir": join(disk, "log") });
+    try {
+      await member.start();
+      await withChannel(member, async (channel) => {
+        for (let i = 0; i < 400; i++) {
+          await retryUntil("a put is taken", LIMIT_MS, () => putNumber(channel, i, 100 * KIBIBYTE));
+        }
+        await retryUntil("a put is refused", LIMIT_MS, async () => {
+          const { bavail, bsize } = statfsSync(disk);
+          appendFileSync(
+            join(disk, "rest"),
+            new Uint8Array(Math.max(0, bavail * bsize - 2 * MEBIBYTE)),
+          );
+          await expect(putNumber(channel, 0)).rejects.toThrow("space exceeded");
+        });
+        expect(await keysOf(channel)).toEqual(numbers(400));
+        rmSync(join(disk, "rest"));
+        await retryUntil("a put is taken again", LIMIT_MS, () => putNumber(channel, 0));
+      });
+    } finally {
+      await member.end("SIGKILL");
       spawnSync("umount", [disk]);
     }
   });

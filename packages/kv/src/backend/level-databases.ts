@@ -68,6 +68,16 @@ async function openDatabase(
 }
 
 /**
+ * Returns LevelDB's error about an opening that cannot succeed. LevelDB takes its lock first, so the
+ * error tells whether another process has the database open. This needs no space on the disk.
+ */
+export function probeLock(dir: string): Promise<unknown> {
+  const { ClassicLevel } = loadLibrary();
+  const db = new ClassicLevel(dir, { createIfMissing: false, errorIfExists: true });
+  return db.open().catch((error: unknown) => error);
+}
+
+/**
  * Loaded by the first database, because members in memory do not need LevelDB. `import()` would take
  * 10 ms more, because it searches this CommonJS package for its exports.
  */

@@ -14,14 +14,13 @@
  */
 import { open, readdir, readFile, rename, stat, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { errorText, hasCode } from "@sagong/base";
+import { errorText, hasCode, reserveBytesOf } from "@sagong/base";
 import { makeFolders, diskSpace, syncFolder } from "@sagong/base/real";
 import { nodeLogFiles } from "@sagong/raft";
-import { BackendError } from "../backend/backend-error.js";
 import { FILE_BYTES_MAX } from "../backend/block-files.js";
 import { DiskBudget, type DiskMeasurement } from "../backend/disk-budget.js";
 import { LevelBackend } from "../backend/level-backend.js";
-import { levelDatabases } from "../backend/level-databases.js";
+import { levelDatabases, probeLock } from "../backend/level-databases.js";
 import { BUFFERED_BYTES_MAX } from "../backend/open-folder.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import { DataDirError } from "./data-dir-error.js";
@@ -38,6 +37,8 @@ const BLOCK_FILE_SHARE = 1 / 64;
 const BUFFER_SHARE = 1 / 256;
 /** ext4 reports up to 2 % of its blocks, and at most this many, as free although even root cannot use them. */
 const INTERNAL_BLOCKS_MAX = 4_096;
+/** The log's own disk is nearly full below this many reserves. */
+const LOG_RESERVES = 4;
 
 /**
  * `walDir` is a separate location for the log. `mayBlock` tells whether short log writes may block
@@ -57,7 +58,7 @@ export function nodeMemberDisk(
     identityFile,
     prepare: () =>
       prepare({ root, member, logDir, walDir, identityFile, folders: [storeDir, logDir] }),
-    openMedium: (options) => openMedium(options, { root, storeDir }),
+    openMedium: (options) => openMedium(options, { root, storeDir, walDir }),
     readIdentity: () => readText(identityFile),
     writeIdentity: (text) => writeDurably(identityFile, text),
     ...fileLogMethods(nodeLogFiles(logDir, { mayBlock })),
@@ -109,17 +110,20 @@ async function refuseEtcdDataDir(root: string, member: string): Promise<void> {
 
 async function openMedium(
   options: MediumOptions,
-  dir: { readonly root: string; readonly storeDir: string },
+  dir: { readonly root: string; readonly storeDir: string; readonly walDir: string | undefined },
 ): Promise<StateMedium> {
   const { totalBytes } = await diskSpace(dir.root);
   const fileBytesMax = Math.min(FILE_BYTES_MAX, Math.ceil(BLOCK_FILE_SHARE * totalBytes));
   try {
+    // The backend may remove files before it takes the lock.
+    const refusal = await probeLock(dir.storeDir);
+    if (isLocked(refusal)) throw refusal;
     return await LevelBackend.open({
       ...options,
       blockFiles: { fileBytesMax },
       bufferedBytesMax: Math.min(BUFFERED_BYTES_MAX, Math.ceil(BUFFER_SHARE * totalBytes)),
       space: new DiskBudget(
-        () => measureDiskSpace(dir.root, []),
+        () => measureFullerDisk(dir.root, dir.walDir),
         levelDatabases.files(dirname(dir.storeDir)),
       ),
       dir: dir.storeDir,
@@ -133,6 +137,21 @@ async function openMedium(
       { cause: error },
     );
   }
+}
+
+/** The log's disk counts only when it is nearly full, because it needs no room for the keys. */
+async function measureFullerDisk(
+  root: string,
+  walDir: string | undefined,
+): Promise<DiskMeasurement> {
+  const data = await measureDiskSpace(root, []);
+  if (walDir === undefined) return data;
+  const log = await measureDiskSpace(walDir, []);
+  return freeReserves(log) < Math.min(freeReserves(data), LOG_RESERVES) ? log : data;
+}
+
+function freeReserves(disk: DiskMeasurement): number {
+  return disk.freeBytes / reserveBytesOf(disk);
 }
 
 /**
@@ -159,13 +178,8 @@ async function requireExists(path: string): Promise<void> {
   await stat(path);
 }
 
-/**
- * LevelDB's error is nested two levels deep: our error wraps abstract-level's error, which wraps
- * LevelDB's error.
- */
 function isLocked(error: unknown): boolean {
-  if (!(error instanceof BackendError)) return false;
-  for (let cause: unknown = error.cause; cause instanceof Error; cause = cause.cause) {
+  for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (hasCode(cause, "LEVEL_LOCKED")) return true;
   }
   return false;
