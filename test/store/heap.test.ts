@@ -1,5 +1,5 @@
 /**
- * Writes more keys than V8's heap can hold. Plain keys are on disk, so they are accepted. Leased keys
+ * Writes more keys than V8's heap can hold. Keys are on disk, so they are accepted. Leases
  * are refused in time, and everything else still works.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -55,29 +55,36 @@ it("accepts plain keys beyond the heap's limit, and deletes them only in parts",
   expect(members[0]?.output).not.toContain("no space");
 });
 
-it("rejects long leased keys before the heap is full, and raises no alarm for collectable garbage", async () => {
+it("accepts leased keys beyond the heap's limit, but no lease that is too large to revoke", async () => {
   await start(1);
   const [client] = clients as [EtcdClient];
-  // Together, the rounds write nine times the limit.
-  for (let round = 0; round < 16; round++) {
-    for (let txn = 0; txn < 3; txn++) await putKeys(client, txn, 8_000);
-    await deleteAll(client);
+  const txnsPerLease = 11;
+  let txn = 0;
+  for (const id of [1n, LEASE]) {
+    if (id !== LEASE) await client.leaseGrant({ id, ttl: 3_600 });
+    for (let i = 0; i < txnsPerLease; i++) await putKeys(client, txn++, 8_000, id);
   }
-  expect(members[0]?.output).not.toContain("no space");
+  await expect(putKeys(client, txn, 8_000)).rejects.toThrow("lease: 7 has too many keys");
+  await expect(client.put({ key: ALL_KEYS.key, lease: 1n })).rejects.toThrow("too many keys");
 
-  await fill(client, 8_000);
-  const limitBytes = await readMetric("heap_limit_bytes");
-  expect(limitBytes).toBe(Math.floor((16 * 1024 * 1024) / 3));
-  expect(await readMetric("heap_bytes")).toBeGreaterThan(limitBytes);
+  await members[0]?.end("SIGKILL");
+  await members[0]?.start();
+  await retryUntil("the lease is revoked", LIMIT_MS, async () => {
+    if ((await client.leaseTimeToLive({ id: LEASE })).ttl > 0) await client.leaseRevoke(LEASE);
+  });
+  expect(await countKeys(client)).toBe((txn - txnsPerLease) * PUTS_PER_TXN);
+  expect(members[0]?.output).not.toContain("no space");
 });
 
-it("a member at its heap limit can restart, receive a snapshot and delete all keys", async () => {
+it("a member at its heap limit can restart, receive a snapshot and revoke leases", async () => {
   await start(3);
   const [first, , third] = clients as [EtcdClient, EtcdClient, EtcdClient];
   const behind = members[2] as StoreProcess;
-  await fill(first, 16);
+  await retryUntil("keys are written", LIMIT_MS, () => putKeys(first, 0, 16));
+  await fill(first);
+  expect(await readMetric("heap_limit_bytes")).toBe(Math.floor((16 * 1024 * 1024) / 3));
   const count = await retryUntil("the third has all keys", LIMIT_MS, () => countKeys(third));
-  expect(count).toBeGreaterThan(15_000);
+  expect(count).toBe(PUTS_PER_TXN);
 
   await behind.end("SIGTERM");
   for (let i = 0; i < 60; i++) {
@@ -87,7 +94,13 @@ it("a member at its heap limit can restart, receive a snapshot and delete all ke
   expect(await retryUntil("the third answers", LIMIT_MS, () => countKeys(third))).toBe(count);
   expect(behind.output).toContain("installing an image");
 
-  await deleteAll(first);
+  await retryUntil("leases are revoked", LIMIT_MS, async () => {
+    const { leases } = await third.leaseLeases();
+    const surplus = leases.filter(({ id }) => id !== LEASE).slice(12_000);
+    while (surplus.length > 0) {
+      await Promise.all(surplus.splice(0, 100).map(({ id }) => first.leaseRevoke(id)));
+    }
+  });
   await retryUntil("writes are accepted", LIMIT_MS, () => putKeys(third, 0, 16));
   expect(members.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
 });
@@ -113,19 +126,18 @@ async function readMetric(name: string): Promise<number> {
   return Number(new RegExp(`^sagong_store_${name} (.*)$`, "m").exec(metrics)?.[1]);
 }
 
-/** Adds leased keys until the store refuses them because its heap is nearly full. */
-async function fill(client: EtcdClient, keyBytes: number): Promise<void> {
-  let txn = 0;
+/** Adds leases until the store refuses them because its heap is nearly full. */
+async function fill(client: EtcdClient): Promise<void> {
   const write = async (): Promise<void> => {
-    for (;;) await putKeys(client, txn++, keyBytes);
+    for (;;) await client.leaseGrant({ ttl: 3_600 });
   };
   // Repeated, because a busy machine may not answer in time.
   await retryUntil("writes are refused", LIMIT_MS, async () => {
-    await Promise.allSettled([write(), write(), write(), write()]);
+    await Promise.allSettled(Array.from({ length: 100 }, write));
     const { alarms } = await client.alarms();
     expect(alarms[0]?.alarm).toBe(AlarmType.NOSPACE);
   });
-  await expect(putKeys(client, txn, keyBytes)).rejects.toThrow("database space exceeded");
+  await expect(putKeys(client, 0, 16)).rejects.toThrow("database space exceeded");
   expect(findShortage(await client.status())).toBe("heap");
 }
 

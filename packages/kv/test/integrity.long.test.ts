@@ -33,6 +33,7 @@ import {
   temporaryDir,
   type TestMember,
 } from "./member-cluster.js";
+import { keysOfLease } from "../src/testing/keys-of-lease.js";
 
 const kv = KvService.methods;
 const { alarm, hashKv } = MaintenanceService.methods;
@@ -246,14 +247,18 @@ describe("a member with the same history as its peers but different served data"
         existedBefore: true,
       });
     },
-    "has lost the key of a lease": ({ lessor }) => lessor.attach("key-leased", 0n),
-    "has lost a lease": ({ lessor }) => void lessor.revoke(7n),
+    "has lost the key of a lease": ({ store }) => {
+      const entry = store.index.find("key-leased");
+      if (!entry) throw new Error("no key");
+      store.leases.add({ ...entry, sub: entry.sub + 1, lease: 0n }, entry.lease);
+    },
+    "has lost a lease": ({ lessor }) => lessor.revoke(7n),
     "gives a user another role": ({ auth }) =>
       void Object.assign(auth.user("ann") ?? {}, { roles: ["root"] }),
   };
   const servedStateOf = ({ store, lessor, auth }: KvStateMachineParts) => ({
     keys: store.index.countLive({ start: "", end: undefined }),
-    leases: lessor.all().map(({ id, keys }) => [id, [...keys]]),
+    leases: lessor.all().map(({ id }) => [id, keysOfLease(store, id)]),
     roles: auth.user("ann")?.roles,
   });
 

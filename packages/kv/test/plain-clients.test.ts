@@ -94,14 +94,9 @@ describe("a client without a certificate", () => {
     await expectRoomFor(known);
   });
 
-  it("cannot fill the heap with leased keys or leases", async () => {
+  it("cannot fill the heap with leases", async () => {
     const { plain, known } = await setup({}, 2 * MIB);
-    const { id: lease } = await plain.leaseGrant({ ttl: 600 });
-    expect(
-      await writeUntilRefused((i) => plain.put({ key: bytes(`${i}`.padEnd(999, "k")), lease })),
-    ).toBeGreaterThan(9);
-    await writeUntilRefused(() => plain.leaseGrant({ ttl: 600 }));
-    await plain.deleteRange(ALL);
+    expect(await writeUntilRefused(() => plain.leaseGrant({ ttl: 600 }))).toBeGreaterThan(9);
     await expectRoomFor(known);
   });
 

@@ -55,7 +55,7 @@ const STORE: RuleGroup = {
       expr: "sagong_store_heap_bytes / sagong_store_heap_limit_bytes > 0.8",
       for: "10m",
       severity: "warning",
-      summary: "The store's leases and their keys are close to their limit on the heap.",
+      summary: "The store's leases are close to their limit on the heap.",
       description:
         "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the limit. At 100% it refuses writes. --max-old-space-size in NODE_OPTIONS raises the limit.",
     }),

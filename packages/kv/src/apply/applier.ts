@@ -43,7 +43,7 @@ export class Applier {
     const { declarations, served } = this;
     this.keys = new KeyOperations(store, lessor);
     this.#state = { keys: this.keys, store, lessor, auth, declarations, served, members, backend };
-    this.#rights = new Authorization(auth, lessor);
+    this.#rights = new Authorization(auth, store);
   }
 
   /** If the result is steps, the caller must run all of them before the next request. */

@@ -3,6 +3,7 @@ import { Event, EventType, KeyValue } from "../gen/kv.js";
 import { FollowState } from "../gen/follow.js";
 import { CopiedRecords, type FollowStep, LeaseRecord } from "../gen/store.js";
 import { StateFixture, text } from "../testing/state-fixture.js";
+import { keysOfLease } from "../testing/keys-of-lease.js";
 
 type Step = NonNullable<FollowStep["step"]>;
 const LEASE = LeaseRecord.create({ id: 7n, ttl: 60 });
@@ -32,7 +33,7 @@ describe("applyFollowStep()", () => {
       return outcomeOf(state, { kind: "revision", value });
     });
     expect(outcomes).toEqual(["differs", "applied"]);
-    expect([...(state.lessor.get(LEASE.id)?.keys ?? [])]).toEqual(["c"]);
+    expect(keysOfLease(state.store, LEASE.id)).toEqual(["c"]);
   });
 
   it("keeps a revoked lease until the source's deletion of its keys arrives", () => {

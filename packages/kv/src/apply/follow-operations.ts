@@ -139,17 +139,16 @@ function* applyRecords(
   { granted, revoked, users }: CopiedRecords,
   context: ApplyContext,
 ): Steps<void> {
-  const { lessor, auth } = state;
+  const { store, lessor, auth } = state;
   for (const { id } of revoked) {
     // A lease with keys stays until the revision arrives in which the source deleted them.
-    if (lessor.get(id)?.keys.size === 0)
+    if (lessor.get(id) && !store.leases.hasKeys(id))
       yield* revokeLease(state, LeaseRevocation.create({ id }), context);
   }
   for (const lease of granted) {
     // A client of the source may have used the id again, with another TTL.
-    const keys = lessor.revoke(lease.id);
+    lessor.revoke(lease.id);
     grant(state, lease, context);
-    for (const key of keys) lessor.attach(key, lease.id);
   }
   if (users && !isOlder(users.state, auth)) auth.replace(users);
 }

@@ -7,7 +7,7 @@ import {
   type RequestOp,
   TxnRequest,
 } from "../gen/rpc.js";
-import { text } from "../testing/state-fixture.js";
+import { StateFixture, text } from "../testing/state-fixture.js";
 import { GuardedKeys } from "./guarded-keys.js";
 
 const guarded = new GuardedKeys("/registry/");
@@ -101,8 +101,12 @@ describe("GuardedKeys.hiddenRangeForTxn()", () => {
 
 describe("GuardedKeys.checkLease()", () => {
   it("denies access to reserved leases and to leases that have a guarded key attached", () => {
-    expect(() => guarded.checkLease(5n, ["a", "/registry"])).not.toThrow();
-    expect(() => guarded.checkLease(5n, ["a", "/registry/events/b"])).toThrow(DENIED);
+    const fixture = new StateFixture();
+    fixture.grant(5n, 60);
+    for (const key of ["a", "/registry"]) fixture.put(key, "", { lease: 5n });
+    expect(() => guarded.checkLease(5n, fixture.store.leases)).not.toThrow();
+    fixture.put("/registry/events/b", "", { lease: 5n });
+    expect(() => guarded.checkLease(5n, fixture.store.leases)).toThrow(DENIED);
     expect(() => guarded.checkLease(-5n)).toThrow(DENIED);
   });
 });

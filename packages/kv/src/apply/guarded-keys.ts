@@ -11,7 +11,8 @@ import { compareBytes, encodeUtf8, prefixEnd, startsWithBytes } from "@sagong/ba
 import { StoreError } from "../errors/store-error.js";
 import type { Compare, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { contains, type KeyRange } from "../mvcc/key-range.js";
+import { type KeyRange } from "../mvcc/key-range.js";
+import type { LeaseIndex } from "../mvcc/keys/lease-index.js";
 
 /** The keys of a Range, a DeleteRange, a comparison or a watch. */
 export interface RequestedKeys {
@@ -88,10 +89,10 @@ export class GuardedKeys {
     this.checkLease(lease);
   }
 
-  /** Throws `StoreError` if the lease is reserved or one of its `keys` is guarded. */
-  checkLease(id: bigint, keys: Iterable<string> = []): void {
+  /** Throws `StoreError` if the lease is reserved or has a guarded key in `leases`. */
+  checkLease(id: bigint, leases?: LeaseIndex): void {
     if (isReservedLease(id)) throw new StoreError("permissionDenied");
-    for (const key of keys) if (contains(this.range, key)) throw new StoreError("permissionDenied");
+    if (leases?.hasKeys(id, this.range)) throw new StoreError("permissionDenied");
   }
 
   /**

@@ -64,8 +64,7 @@ export class KeyOperations {
     const { changeCount } = store;
     yield* scanKeys(store, { start, end, revision: this.#latestRevision }, (entry) => {
       if (request.prevKv && !postpones) prevKvs.push(store.pairOf(entry));
-      store.delete(entry.key);
-      this.#lessor.attach(entry.key, 0n);
+      store.delete(entry);
     });
     const deleted = store.changeCount - changeCount;
     const response = DeleteRangeResponse.create({ deleted, prevKvs });
@@ -120,7 +119,6 @@ export class KeyOperations {
       value: request.ignoreValue ? (previous?.value ?? request.value) : request.value,
       lease,
     });
-    this.#lessor.attach(key, lease);
     return PutResponse.create({ prevKv: request.prevKv ? previous : undefined });
   }
 

@@ -1,12 +1,12 @@
 /** Applies lease grants and revocations from the log. Each lease has a record in the database. */
-import { MinHeap } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
 import { type LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeResponse } from "../gen/rpc.js";
 import { LeaseRecord, type LeaseRevocation } from "../gen/store.js";
 import { leaseKey } from "../mvcc/backend.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
-import { BYTES_PER_KEY, type Steps } from "../mvcc/steps.js";
+import type { Steps } from "../mvcc/steps.js";
 import type { ApplyContext, ReplicatedState } from "./request-types.js";
+import { scanLease } from "../mvcc/scan-keys.js";
 
 /** Maximum TTL in seconds, as in etcd: about 285 years. */
 const MAX_TTL_SECONDS = 9_000_000_000;
@@ -33,23 +33,14 @@ export function* revokeLease(
   if (request.checkpoints.length > 0) return storeCheckpoints(state, request, term);
   const { store, lessor, backend } = state;
   const { id, expiredInTerm } = request;
-  const lease = lessor.get(id);
-  if (!lease) throw new StoreError("leaseNotFound");
+  if (!lessor.get(id)) throw new StoreError("leaseNotFound");
   // The expiry was detected by a leader in another term. The lease may have been renewed since.
   if (expiredInTerm !== 0 && expiredInTerm !== term) throw new StoreError("leaseNotFound");
   store.operations.leaseRevocations++;
-  const sorted = new MinHeap<string>((a, b) => a < b);
-  for (const key of lease.keys) {
-    sorted.push(key);
-    yield 1;
-  }
-  for (let key = sorted.first; key !== undefined; key = sorted.first) {
-    sorted.pop();
-    store.operations.visitedKeys++;
-    if (store.index.findExisting(key)) store.delete(key);
-    lessor.attach(key, 0n);
-    yield 1 + key.length / BYTES_PER_KEY;
-  }
+  yield* scanLease(store, id, (key) => {
+    const entry = store.index.findExisting(key);
+    if (entry) store.delete(entry);
+  });
   // The lease goes last, because readers see its keys until the transaction ends.
   lessor.revoke(id);
   backend.delete(leaseKey(id));

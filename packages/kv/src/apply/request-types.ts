@@ -57,7 +57,7 @@ import {
 import type { KeyOperations } from "./key-operations.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ChecksumRecords } from "./served-records.js";
-import { LEASE_COST_BYTES, putCostBytes, putHeapBytes, txnCostBytes } from "./space-cost.js";
+import { LEASE_COST_BYTES, putCostBytes, txnCostBytes } from "./space-cost.js";
 
 type AnyRequest = NonNullable<InternalRequest["request"]>;
 export type RequestKind = AnyRequest["kind"];
@@ -162,7 +162,7 @@ export const REQUEST_TYPES: {
     authorize: (rights, requester, request) => rights.checkPut(requester, request),
     changesData: true,
     costBytes: putCostBytes,
-    heapBytes: putHeapBytes,
+    heapBytes: needsNoSpace,
     apply: ({ keys }, request) => keys.put(request),
   },
   deleteRange: {
@@ -183,7 +183,7 @@ export const REQUEST_TYPES: {
     authorize: (rights, requester, request) => rights.checkTxn(requester, request),
     changesData: true,
     costBytes: txnCostBytes,
-    heapBytes: (request) => txnCostBytes(request, putHeapBytes),
+    heapBytes: needsNoSpace,
     apply: ({ keys }, request) => keys.txn(request),
   },
   compact: {
@@ -291,9 +291,9 @@ export const REQUEST_TYPES: {
     authorize: isAllowed,
     changesData: false,
     costBytes: needsNoSpace,
-    apply: (state, request) => {
+    *apply(state, request) {
       state.declarations.updateDamagedMembers(request);
-      if (request.comparisonId !== 0) state.served.record(request.comparisonId, state);
+      if (request.comparisonId !== 0) yield* state.served.record(request.comparisonId, state);
       return { header: undefined };
     },
   },

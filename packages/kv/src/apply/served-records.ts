@@ -13,6 +13,8 @@ import type { ServedChecksums } from "../gen/store.js";
 import type { Lessor } from "../lease/lessor.js";
 import { fromBinaryString } from "../mvcc/binary-string.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { scanLease } from "../mvcc/scan-keys.js";
+import type { Steps } from "../mvcc/steps.js";
 
 /**
  * Maximum number of records. Each member runs one comparison at a time, so this is more than
@@ -34,11 +36,11 @@ interface ChecksummedState {
 export class ChecksumRecords {
   readonly #records = new Map<number, ChecksumRecord>();
 
-  record(comparisonId: number, { store, lessor, auth }: ChecksummedState): void {
+  *record(comparisonId: number, { store, lessor, auth }: ChecksummedState): Steps<void> {
     this.#records.set(comparisonId, {
       revision: store.revision,
       keyCount: store.index.countLive({ start: "", end: undefined }),
-      leases: leasesChecksum(lessor),
+      leases: yield* leasesChecksum(store, lessor),
       users: usersChecksum(auth),
     });
     const [oldest] = this.#records.keys();
@@ -52,12 +54,15 @@ export class ChecksumRecords {
 }
 
 /** Uses a sum, because the order of a lease's keys can differ between members. */
-function leasesChecksum(lessor: Lessor): number {
+function* leasesChecksum(store: MvccStore, lessor: Lessor): Steps<number> {
   let sum = 0;
-  for (const { id, ttlSeconds, keys } of lessor.all()) {
+  for (const { id, ttlSeconds } of lessor.all()) {
     const ofLease = crc32c(encodeUtf8(`${id} ${ttlSeconds}`));
     sum = (sum + ofLease) >>> 0;
-    for (const key of keys) sum = (sum + crc32c(fromBinaryString(key), ofLease)) >>> 0;
+    yield* scanLease(store, id, (key) => {
+      sum = (sum + crc32c(fromBinaryString(key), ofLease)) >>> 0;
+    });
+    yield 1;
   }
   return sum;
 }

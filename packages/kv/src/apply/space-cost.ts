@@ -12,26 +12,16 @@ export function putCostBytes(request: {
   return PUT_OVERHEAD_BYTES + request.key.length + request.value.length;
 }
 
-/** Heap bytes used by a put. The heap holds the key but not the value. */
-export function putHeapBytes({ key }: { readonly key: Uint8Array }): number {
-  return PUT_OVERHEAD_BYTES + key.length;
-}
-
-type PutCost = typeof putCostBytes;
-
 /** Returns the higher cost of the two branches. Returns 0 if neither contains a put. */
-export function txnCostBytes(
-  { success, failure }: TxnRequest,
-  ofPut: PutCost = putCostBytes,
-): number {
-  return Math.max(opsCostBytes(success, ofPut), opsCostBytes(failure, ofPut));
+export function txnCostBytes({ success, failure }: TxnRequest): number {
+  return Math.max(opsCostBytes(success), opsCostBytes(failure));
 }
 
-function opsCostBytes(ops: readonly RequestOp[], ofPut: PutCost): number {
+function opsCostBytes(ops: readonly RequestOp[]): number {
   let bytes = 0;
   for (const { request } of ops) {
-    if (request?.kind === "requestPut") bytes += ofPut(request.value);
-    else if (request?.kind === "requestTxn") bytes += txnCostBytes(request.value, ofPut);
+    if (request?.kind === "requestPut") bytes += putCostBytes(request.value);
+    else if (request?.kind === "requestTxn") bytes += txnCostBytes(request.value);
   }
   return bytes;
 }

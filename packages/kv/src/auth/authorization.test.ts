@@ -32,7 +32,7 @@ interface Grant {
 }
 
 class AuthFixture extends StateFixture {
-  readonly authorization = new Authorization(this.auth, this.lessor);
+  readonly authorization = new Authorization(this.auth, this.store);
 
   change(change: AuthChange): void {
     const request = { kind: "auth", value: { request: change } } as const;

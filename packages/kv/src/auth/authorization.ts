@@ -15,11 +15,11 @@ import { EMPTY_BYTES, unreachable } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.js";
 import type { Requester } from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { type KeyRange, keyRange } from "../mvcc/key-range.js";
 import type { AuthStore } from "./auth-store.js";
-import type { KeyRights } from "./key-rights.js";
+import type { KeyRights, KeySpans } from "./key-rights.js";
 
 /** The keys of a Range, a DeleteRange, a comparison or a watch. */
 interface RequestedKeys {
@@ -32,11 +32,11 @@ export const MEMBER: Requester = { user: "", authRevision: 0, isMember: true };
 
 export class Authorization {
   readonly #auth: AuthStore;
-  readonly #lessor: Pick<Lessor, "get" | "all">;
+  readonly #store: Pick<MvccStore, "leases">;
 
-  constructor(auth: AuthStore, lessor: Pick<Lessor, "get" | "all">) {
+  constructor(auth: AuthStore, store: Pick<MvccStore, "leases">) {
     this.#auth = auth;
-    this.#lessor = lessor;
+    this.#store = store;
   }
 
   /** Accepts every authenticated user. */
@@ -76,7 +76,12 @@ export class Authorization {
    */
   checkLeaseWritable(requester: Requester | undefined, id: bigint): void {
     const rights = this.#rightsOf(requester);
-    if (rights) this.#checkLease(rights, id);
+    if (rights) this.#checkLease(rights.writable, id);
+  }
+
+  checkLeaseReadable(requester: Requester | undefined, id: bigint): void {
+    const rights = this.#rightsOf(requester);
+    if (rights) this.#checkLease(rights.readable, id);
   }
 
   /** Checks that the caller may read `keys`, because the answer lists them (CVE-2023-32082). */
@@ -120,14 +125,12 @@ export class Authorization {
   #checkPut(rights: KeyRights, request: PutRequest): void {
     const key = rangeOf({ key: request.key, rangeEnd: EMPTY_BYTES });
     if (!rights.writable.covers(key)) deny();
-    if (request.lease !== 0n) this.#checkLease(rights, request.lease);
+    if (request.lease !== 0n) this.#checkLease(rights.writable, request.lease);
     if (request.prevKv && !rights.readable.covers(key)) deny();
   }
 
-  #checkLease(rights: KeyRights, id: bigint): void {
-    for (const key of this.#lessor.get(id)?.keys ?? []) {
-      if (!rights.writable.covers(keyRange(key, ""))) deny();
-    }
+  #checkLease(allowed: KeySpans, id: bigint): void {
+    for (const gap of allowed.gaps()) if (this.#store.leases.hasKeys(id, gap)) deny();
   }
 
   #checkTxn(rights: KeyRights, { compare, success, failure }: TxnRequest): void {

@@ -41,6 +41,18 @@ export class KeySpans {
     this.#spans = spans;
   }
 
+  /** Yields the ranges that no span contains. */
+  *gaps(): Generator<KeyRange> {
+    let from = "";
+    for (const { start, end } of this.#spans) {
+      if (end !== undefined && end <= start) continue;
+      yield { start: from, end: start };
+      if (end === undefined) return;
+      from = end;
+    }
+    yield { start: from, end: undefined };
+  }
+
   /**
    * Whether the spans contain every possible key of `range`. If the range is empty, only its start
    * counts, as in etcd.

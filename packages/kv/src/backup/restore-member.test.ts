@@ -18,6 +18,7 @@ import { restoreMember, type RestoreResult } from "./restore-member.js";
 import { SnapshotStreams } from "./send-snapshot.js";
 import { SnapshotContents } from "./snapshot-contents.js";
 import { SnapshotFile } from "./snapshot-file.js";
+import { keysOfLease } from "../testing/keys-of-lease.js";
 
 let dir: string;
 let path: string;
@@ -140,11 +141,12 @@ async function open() {
   const steps = store.hash(0);
   let step = steps.next();
   while (!step.done) step = steps.next();
+  const leased = lessor.get(7n) && keysOfLease(store, 7n);
   await log.close();
   await medium.close();
   return {
     ...step.value,
-    leased: [...(lessor.get(7n)?.keys ?? [])],
+    leased,
     users: auth.userNames(),
   };
 }

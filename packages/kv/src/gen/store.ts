@@ -767,6 +767,7 @@ export interface IndexRecord {
   readonly indexedRevision: number;
   readonly cleanedRevision: number;
   readonly deadEntries: number;
+  readonly leases: LeaseIndexRecord | undefined;
 }
 
 function createIndexRecord(fields: Partial<IndexRecord> = {}): IndexRecord {
@@ -778,6 +779,7 @@ function createIndexRecord(fields: Partial<IndexRecord> = {}): IndexRecord {
     indexedRevision: fields.indexedRevision ?? 0,
     cleanedRevision: fields.cleanedRevision ?? 0,
     deadEntries: fields.deadEntries ?? 0,
+    leases: fields.leases,
   };
 }
 
@@ -789,6 +791,7 @@ function writeIndexRecord(message: IndexRecord, writer: Writer): void {
   if (message.indexedRevision !== 0) { writer.uint32(40); writer.int64(message.indexedRevision); }
   if (message.cleanedRevision !== 0) { writer.uint32(48); writer.int64(message.cleanedRevision); }
   if (message.deadEntries !== 0) { writer.uint32(56); writer.int64(message.deadEntries); }
+  if (message.leases !== undefined) { writer.uint32(66); writer.message(LeaseIndexRecord, message.leases); }
 }
 
 function readIndexRecord(reader: Reader, end: number): IndexRecord {
@@ -799,6 +802,7 @@ function readIndexRecord(reader: Reader, end: number): IndexRecord {
   let indexedRevision_: number = 0;
   let cleanedRevision_: number = 0;
   let deadEntries_: number = 0;
+  let leases_: LeaseIndexRecord | undefined = undefined;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -809,16 +813,59 @@ function readIndexRecord(reader: Reader, end: number): IndexRecord {
       case 40: indexedRevision_ = reader.int64(); break;
       case 48: cleanedRevision_ = reader.int64(); break;
       case 56: deadEntries_ = reader.int64(); break;
+      case 66: leases_ = reader.message(LeaseIndexRecord); break;
       default: reader.skip(tag);
     }
   }
-  return { format: format_, blocksSum: blocksSum_, directorySum: directorySum_, runs: runs_, indexedRevision: indexedRevision_, cleanedRevision: cleanedRevision_, deadEntries: deadEntries_ };
+  return { format: format_, blocksSum: blocksSum_, directorySum: directorySum_, runs: runs_, indexedRevision: indexedRevision_, cleanedRevision: cleanedRevision_, deadEntries: deadEntries_, leases: leases_ };
 }
 
 export const IndexRecord: MessageType<IndexRecord> = messageType("sagong.store.IndexRecord", {
   create: createIndexRecord,
   write: writeIndexRecord,
   read: readIndexRecord,
+});
+
+export interface LeaseIndexRecord {
+  readonly runs: readonly IndexRun[];
+  readonly cleanedRevision: number;
+  readonly deadEntries: number;
+}
+
+function createLeaseIndexRecord(fields: Partial<LeaseIndexRecord> = {}): LeaseIndexRecord {
+  return {
+    runs: fields.runs ?? [],
+    cleanedRevision: fields.cleanedRevision ?? 0,
+    deadEntries: fields.deadEntries ?? 0,
+  };
+}
+
+function writeLeaseIndexRecord(message: LeaseIndexRecord, writer: Writer): void {
+  for (const item of message.runs) { writer.uint32(10); writer.message(IndexRun, item); }
+  if (message.cleanedRevision !== 0) { writer.uint32(16); writer.int64(message.cleanedRevision); }
+  if (message.deadEntries !== 0) { writer.uint32(24); writer.int64(message.deadEntries); }
+}
+
+function readLeaseIndexRecord(reader: Reader, end: number): LeaseIndexRecord {
+  const runs_: IndexRun[] = [];
+  let cleanedRevision_: number = 0;
+  let deadEntries_: number = 0;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: runs_.push(reader.message(IndexRun)); break;
+      case 16: cleanedRevision_ = reader.int64(); break;
+      case 24: deadEntries_ = reader.int64(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { runs: runs_, cleanedRevision: cleanedRevision_, deadEntries: deadEntries_ };
+}
+
+export const LeaseIndexRecord: MessageType<LeaseIndexRecord> = messageType("sagong.store.LeaseIndexRecord", {
+  create: createLeaseIndexRecord,
+  write: writeLeaseIndexRecord,
+  read: readLeaseIndexRecord,
 });
 
 export interface IndexRun {

@@ -108,7 +108,7 @@ export function registerStateMetrics(registry: MetricsRegistry, readings: StateR
 function registerHeapMetrics(registry: MetricsRegistry, heap: HeapUse): void {
   const gauge = (name: string, help: string, value: () => number): void =>
     registry.read({ name: `sagong_store_${name}`, help, kind: "gauge" }, value);
-  gauge("heap_bytes", "Estimated space of leases and their keys on the heap.", heap.usedBytes);
+  gauge("heap_bytes", "Estimated space of leases on the heap.", heap.usedBytes);
   gauge(
     "heap_limit_bytes",
     "Writes are refused while sagong_store_heap_bytes is above this limit.",

@@ -43,7 +43,7 @@ function setup(options: { revokeFails?: boolean } = {}) {
       },
     },
     isRevocationPending: () => false,
-    isBatchPaused: () => false,
+    readKeys: async (id) => [Uint8Array.of(Number(id))],
     confirmation: {
       checkCurrent: () => leadership.isCurrent,
       confirm: async () => {
@@ -184,13 +184,11 @@ describe("LeaseExpiry", () => {
     const { clock, lessor, expiry, become } = setup();
     await become("leader", 2);
     lessor.grant(7n, 10, clock.monotonicMs());
-    lessor.attach("b", 7n);
-    lessor.attach("a", 7n);
     clock.advance(2_300);
     expect(await expiry.timesOf(7n, { withKeys: true })).toEqual({
       ttlSeconds: 7,
       grantedSeconds: 10,
-      keys: [Uint8Array.of(97), Uint8Array.of(98)],
+      keys: [Uint8Array.of(7)],
     });
     expect(await expiry.timesOf(8n, { withKeys: false })).toMatchObject({ ttlSeconds: -1 });
   });

@@ -14,12 +14,11 @@
  * K4 a leader renews a lease only if its state is current (leader-confirmation.ts), or if the
  *    unapplied entries do not revoke the lease (pending-revocations.ts).
  */
-import { type Clock, compareText, errorText, type Logger, type Timer } from "@sagong/base";
+import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { RaftNode, RaftStatus } from "@sagong/raft";
 import type { AppliedWaiters } from "../consensus/applied-waiters.js";
 import { StoreError } from "../errors/store-error.js";
-import type { Lease, Lessor } from "../lease/lessor.js";
-import { fromBinaryString } from "../mvcc/binary-string.js";
+import type { Lessor } from "../lease/lessor.js";
 import type { LeaseCheckpoints } from "./lease-checkpoints.js";
 import { FORMER_LEADER_MS, type LeaderConfirmation } from "./leader-confirmation.js";
 
@@ -35,8 +34,8 @@ interface LeaseExpiryOptions {
   readonly isSuspended?: () => boolean;
   /** Whether a revocation of the lease may be committed but not applied. */
   readonly isRevocationPending: (id: bigint) => boolean;
-  /** Whether a batch of entries is applied only in part. */
-  readonly isBatchPaused: () => boolean;
+  /** Returns the keys that the lease has at the time of the call. */
+  readonly readKeys: (id: bigint) => Promise<readonly Uint8Array[]>;
   /** Returns the term of the last log entry before `term`. */
   readonly termBefore?: (term: number) => number;
   /** Starts the checkpoints of a term. Undefined if this member writes none. */
@@ -107,18 +106,14 @@ export class LeaseExpiry {
 
   /** Call it only if this member is primary. */
   async timesOf(id: bigint, options: { readonly withKeys: boolean }): Promise<LeaseTimes> {
-    const { lessor, confirmation, applied, isBatchPaused } = this.#options;
+    const { lessor, confirmation, readKeys } = this.#options;
     await this.#whileLeading(confirmation.confirm());
-    // Leases have no history, so their keys would show half of a transaction.
-    while (options.withKeys && isBatchPaused()) {
-      await this.#whileLeading(applied.waitFor(applied.appliedIndex + 1));
-    }
     const lease = lessor.get(id);
     if (!lease) return { ttlSeconds: -1, grantedSeconds: 0, keys: [] };
     return {
       ttlSeconds: lessor.remainingSeconds(lease, this.#options.clock.monotonicMs()),
       grantedSeconds: lease.ttlSeconds,
-      keys: options.withKeys ? keysOf(lease) : [],
+      keys: options.withKeys ? await readKeys(id) : [],
     };
   }
 
@@ -255,8 +250,4 @@ export class LeaseExpiry {
       this.#startRevocations();
     }
   }
-}
-
-function keysOf(lease: Lease): readonly Uint8Array[] {
-  return [...lease.keys].toSorted(compareText).map(fromBinaryString);
 }

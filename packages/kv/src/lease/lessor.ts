@@ -1,17 +1,16 @@
 /**
- * The leases with their keys and, on the leader, their expiry times. This module reads no clock:
- * `nowMs` is the time of a monotonic clock.
+ * The leases and, on the leader, their expiry times. This module reads no clock:
+ * `nowMs` is the time of a monotonic clock. The keys of leases are in mvcc/keys/lease-index.ts.
  *
- * Every member knows the ids, TTLs and keys, because they are in the log. Only the leader knows
+ * Every member knows the ids and TTLs, because they are in the log. Only the leader knows
  * expiry times. A new leader gives every lease its full TTL and an extension, so that none expires
  * early because a renewal was lost with the old leader. This is etcd's rule. `LeaseExpiry` defines the
  * extension. A checkpoint replaces the full TTL (lease-expiry/lease-checkpoints.ts).
  */
-import { compareText, crc32c, encodeUtf8 } from "@sagong/base";
+import { crc32c, encodeUtf8 } from "@sagong/base";
 export interface Lease {
   readonly id: bigint;
   readonly ttlSeconds: number;
-  readonly keys: Set<string>;
   /** The expiry time on the leader. Infinity on other members. */
   expiresMs: number;
   /** The log index of the grant. 0 if the lease was loaded from the database. */
@@ -22,8 +21,6 @@ export interface Lease {
 
 export class Lessor {
   #leases = new Map<bigint, Lease>();
-  #leaseOfKey = new Map<string, bigint>();
-  #keyBytes = 0;
   #isLeader = false;
   /** Number of renewals by this member, for metrics. */
   renewals = 0;
@@ -43,16 +40,6 @@ export class Lessor {
 
   get size(): number {
     return this.#leases.size;
-  }
-
-  /** Number of keys that are attached to a lease. */
-  get keyCount(): number {
-    return this.#leaseOfKey.size;
-  }
-
-  /** The sum of the lengths of these keys. */
-  get keyBytes(): number {
-    return this.#keyBytes;
   }
 
   get(id: bigint): Lease | undefined {
@@ -79,7 +66,6 @@ export class Lessor {
     const lease = {
       id,
       ttlSeconds,
-      keys: new Set<string>(),
       expiresMs,
       grantIndex: 0,
       checkpoint: undefined,
@@ -89,33 +75,12 @@ export class Lessor {
     return lease;
   }
 
-  /** Removes the lease and returns its keys in order. The caller must delete them. */
-  revoke(id: bigint): string[] {
+  /** The caller must delete the lease's keys. */
+  revoke(id: bigint): void {
     const lease = this.#leases.get(id);
-    if (!lease) return [];
+    if (!lease) return;
     this.#leases.delete(id);
     this.#check = (this.#check ^ checksumOf(lease)) >>> 0;
-    for (const key of lease.keys) this.#detach(key);
-    return [...lease.keys].toSorted(compareText);
-  }
-
-  /** If `id` is 0n, the key is detached from its lease. */
-  attach(key: string, id: bigint): void {
-    if (id === 0n && this.#leaseOfKey.size === 0) return; // A shortcut if no key has a lease.
-    const before = this.#leaseOfKey.get(key);
-    if (before === id) return;
-    if (before !== undefined) this.#leases.get(before)?.keys.delete(key);
-    if (id === 0n) {
-      this.#detach(key);
-      return;
-    }
-    if (before === undefined) this.#keyBytes += key.length;
-    this.#leases.get(id)?.keys.add(key);
-    this.#leaseOfKey.set(key, id);
-  }
-
-  #detach(key: string): void {
-    if (this.#leaseOfKey.delete(key)) this.#keyBytes -= key.length;
   }
 
   /**
@@ -183,8 +148,6 @@ export class Lessor {
   /** Takes over the loaded content of `other`, which must not be used afterwards. */
   adopt(other: Lessor): void {
     this.#leases = other.#leases;
-    this.#leaseOfKey = other.#leaseOfKey;
-    this.#keyBytes = other.#keyBytes;
     this.#check = other.#check;
     this.loadedIndex = other.loadedIndex;
     this.firstCheckpointTerm = other.firstCheckpointTerm;

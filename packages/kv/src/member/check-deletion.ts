@@ -2,12 +2,14 @@
 import { compareText } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { type DiskBudget, tombstoneBytesOf } from "../backend/disk-budget.js";
-import type { DeleteRangeRequest, TxnRequest } from "../gen/rpc.js";
+import type { DeleteRangeRequest, PutRequest, TxnRequest } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { keyRange } from "../mvcc/key-range.js";
 import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { KeyIndex } from "../mvcc/keys/key-index.js";
 import { fitsDeletion, type HeapUse } from "../upkeep/heap-use.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { LargeRangeDependencies } from "./large-range.js";
 
 /** Returns the deletions of ranges in all branches of a transaction. */
 export function rangeDeletionsIn({ success, failure }: TxnRequest): DeleteRangeRequest[] {
@@ -38,6 +40,33 @@ export function checkDeletionsFit(
     StatusCode.invalidArgument,
     // The caller's rights are not checked yet, so the text does not tell the number of keys.
     "range_end: the request would delete too many keys, expected no more than fit into a member's heap; delete them in several ranges",
+  );
+}
+
+/** Throws if a put names a lease with more keys than one deletion may have. Its expiry cannot be refused. */
+export function checkLeasesFit(
+  write: PutRequest | TxnRequest,
+  parts: { readonly store: MvccStore; readonly heap: HeapUse } & Pick<
+    LargeRangeDependencies,
+    "replacement"
+  >,
+): void {
+  const { store, heap, replacement } = parts;
+  // During a replacement, the index cannot be read. The limit leaves room for the puts of that moment.
+  if (fitsDeletion(store.leases.totals, heap) || replacement()) return;
+  for (const id of new Set(leasesIn(write))) {
+    if (fitsDeletion(store.leases.totalsOf(id), heap)) continue;
+    throw new RpcError(
+      StatusCode.invalidArgument,
+      `lease: ${id.toString(16)} has too many keys, expected no more than one request may delete; use several leases`,
+    );
+  }
+}
+
+function leasesIn(write: PutRequest | TxnRequest): bigint[] {
+  if ("lease" in write) return write.lease === 0n ? [] : [write.lease];
+  return [...write.success, ...write.failure].flatMap(({ request }) =>
+    request?.kind === "requestPut" || request?.kind === "requestTxn" ? leasesIn(request.value) : [],
   );
 }
 

@@ -46,12 +46,17 @@ import type { KeyRange } from "../mvcc/key-range.js";
 import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
 import type { BackgroundLoop } from "../state/background-loop.js";
 import type { HeapUse } from "../upkeep/heap-use.js";
-import { checkDeletionsFit, deleteIfDiskHasRoom, rangeDeletionsIn } from "./check-deletion.js";
+import {
+  checkDeletionsFit,
+  checkLeasesFit,
+  deleteIfDiskHasRoom,
+  rangeDeletionsIn,
+} from "./check-deletion.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
 import { streamRange, validateRangeStream } from "./range-stream.js";
-import { readTxn } from "./read-txn.js";
+import { readInSlices, whenReadable } from "./read-in-slices.js";
 import type { HeaderFactory } from "./response-headers.js";
 
 interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
@@ -88,7 +93,7 @@ export class KvRequests implements KvApi {
     validateRange(request);
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
     const read = (): RangeAnswer | Promise<RangeAnswer> =>
-      this.#whenReadable(() => {
+      whenReadable(this.#parts, () => {
         this.#checkRead(request, request.revision, caller);
         return this.#timedRange(request, hidden, caller);
       });
@@ -107,6 +112,7 @@ export class KvRequests implements KvApi {
   put(request: PutRequest, caller?: Caller): PromiseLike<PutResponse> {
     validatePut(request);
     this.#guardedKeysFor(caller)?.checkPut(request);
+    if (request.lease !== 0n) checkLeasesFit(request, this.#parts);
     return this.#parts.log.propose("put", request, caller, caller?.encodedRequest);
   }
 
@@ -129,11 +135,11 @@ export class KvRequests implements KvApi {
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeForTxn(request);
     if (isReadOnlyTxn(request)) {
       const read = (): TxnAnswer | Promise<TxnAnswer> =>
-        this.#whenReadable(() => {
+        whenReadable(this.#parts, () => {
           const { auth, authenticator, authorization } = this.#parts.access;
           if (auth.isEnabled) authorization.checkTxn(authenticator.requesterOf(caller), request);
           const header = this.#parts.header();
-          return readTxn<TxnAnswer>(this.#parts, {
+          return readInSlices<TxnResponse, TxnAnswer>(this.#parts, {
             steps: applier.keys.evaluateReadOnly(request, { hidden }),
             signal: caller?.signal,
             answer: (evaluated) => {
@@ -144,6 +150,7 @@ export class KvRequests implements KvApi {
         });
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
+    checkLeasesFit(request, this.#parts);
     const deletions = rangeDeletionsIn(request);
     if (deletions.length === 0) return this.#writeTxn(request, hidden, caller);
     return this.#whenDeletable(deletions, () => this.#writeTxn(request, hidden, caller));
@@ -241,7 +248,9 @@ export class KvRequests implements KvApi {
     const plain = guard?.compactionOf(caller);
     if (plain) {
       const { revision } = request;
-      await this.#linearizably(() => this.#whenReadable(() => plain.checkCompaction(revision)));
+      await this.#linearizably(() =>
+        whenReadable(this.#parts, () => plain.checkCompaction(revision)),
+      );
       await plain.setMark(revision, log, caller);
       return { header: this.#parts.header() };
     }
@@ -255,12 +264,6 @@ export class KvRequests implements KvApi {
     const { auth, authenticator, authorization } = this.#parts.access;
     if (auth.isEnabled) authorization.checkRange(authenticator.requesterOf(caller), request);
     this.#parts.guard?.compactionOf(caller)?.checkRead(revision);
-  }
-
-  /** Reads immediately, except while a snapshot replaces the database. */
-  #whenReadable<T>(read: () => T | Promise<T>): T | Promise<T> {
-    const replacement = this.#parts.replacement();
-    return replacement ? replacement.then(() => this.#whenReadable(read)) : read();
   }
 
   #timedRange(

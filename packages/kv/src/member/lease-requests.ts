@@ -19,15 +19,19 @@ import type {
   LeaseTimeToLiveResponse,
 } from "../gen/rpc.js";
 import { LeaseRevocation } from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
+import type { Lease, Lessor } from "../lease/lessor.js";
 import type { PeerLeases } from "../lease/peer-lease-service.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import type { LeaseApi } from "../rpc/store-api.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import type { HeaderFactory } from "./response-headers.js";
+import type { ReadableState } from "../apply/range-cursor.js";
+import type { Steps } from "../mvcc/steps.js";
+import type { LargeRangeDependencies } from "./large-range.js";
+import { readInSlices, whenReadable } from "./read-in-slices.js";
 
-interface LeaseRequestsParts {
+interface LeaseRequestsParts extends ReadableState, LargeRangeDependencies {
   readonly electionTimeoutMs: number;
   readonly header: HeaderFactory;
   readonly lessor: Lessor;
@@ -70,8 +74,9 @@ export class LeaseRequests implements LeaseApi {
   }
 
   async revoke({ id }: LeaseRevokeRequest, caller?: Caller): Promise<LeaseRevokeResponse> {
-    const { lessor, log } = this.#parts;
-    this.#guardedKeysFor(caller)?.checkLease(id, lessor.get(id)?.keys);
+    const { store, log } = this.#parts;
+    const closed = this.#guardedKeysFor(caller);
+    if (closed) await whenReadable(this.#parts, () => closed.checkLease(id, store.leases));
     const response = await log.propose("leaseRevoke", LeaseRevocation.create({ id }), caller);
     await this.#parts.outlastFormerLeader();
     return response;
@@ -84,6 +89,8 @@ export class LeaseRequests implements LeaseApi {
     this.#guardedKeysFor(caller)?.checkLease(request.id);
     const { auth, authenticator, authorization } = this.#parts.access;
     if (auth.isEnabled) {
+      const replacement = this.#parts.replacement();
+      if (replacement) return replacement.then(() => this.keepAlive(request, caller));
       authorization.checkLeaseWritable(authenticator.requesterOf(caller), request.id);
     }
     const renewed = this.#parts.leaderLeases.renew(request);
@@ -115,17 +122,29 @@ export class LeaseRequests implements LeaseApi {
   async leases(caller?: Caller): Promise<LeaseLeasesResponse> {
     await this.#parts.reads.wait();
     await this.#parts.outlastFormerLeader();
-    const { auth, authenticator, authorization } = this.#parts.access;
-    const found = this.#parts.lessor.sortedByExpiry();
-    if (auth.isEnabled) {
-      const requester = authenticator.requesterOf(caller);
-      for (const { keys } of found) authorization.checkReadable(requester, keys);
-    }
-    const all = found.map(({ id }) => ({ id }));
+    const all = await whenReadable(this.#parts, () =>
+      readInSlices(this.#parts, {
+        steps: this.#listLeases(caller),
+        signal: caller?.signal,
+        answer: (found) => found.map(({ id }) => ({ id })),
+      }),
+    );
     const leases = this.#guardedKeysFor(caller)
       ? all.filter(({ id }) => !isReservedLease(id))
       : all;
     return { header: this.#parts.header(), leases };
+  }
+
+  *#listLeases(caller: Caller | undefined): Steps<readonly Lease[]> {
+    const { auth, authenticator, authorization } = this.#parts.access;
+    const found = this.#parts.lessor.sortedByExpiry();
+    if (!auth.isEnabled) return found;
+    const requester = authenticator.requesterOf(caller);
+    for (const { id } of found) {
+      authorization.checkLeaseReadable(requester, id);
+      yield 1;
+    }
+    return found;
   }
 
   #withHeader({ id, ttl }: LeaseKeepAliveResponse): LeaseKeepAliveResponse {

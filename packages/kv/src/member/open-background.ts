@@ -30,7 +30,7 @@ export function openBackground(context: MemberContext): BackgroundTasks {
   const merges = createMergeLoop({ ...state, ...context, onError: onFatal });
   const verification = createVerifyLoop({ ...state, ...context, onError: onFatal });
   const wakeMerges = (): void => {
-    if (store.index.runSet.isMerging) merges.wake();
+    if (store.isMerging) merges.wake();
   };
   wakeMerges();
   if (!store.isVerified) verification.wake();

@@ -17,6 +17,9 @@ import {
 } from "../lease/peer-lease-service.js";
 import type { Consensus } from "./open-consensus.js";
 import type { MemberContext } from "./surroundings.js";
+import { fromBinaryString } from "../mvcc/binary-string.js";
+import { scanLease } from "../mvcc/scan-keys.js";
+import { readInSlices, whenReadable } from "./read-in-slices.js";
 
 export interface Leases {
   /** Sends requests to the leader, which may be this member. */
@@ -59,7 +62,7 @@ export function openLeases(
     // The leases of a followed etcd expire there.
     isSuspended: () => state.applier.declarations.isFollowing,
     isRevocationPending: (id) => revocations.has(id),
-    isBatchPaused: () => state.machine.isPaused,
+    readKeys: (id) => readKeys(context, id),
     termBefore: (term) => termBefore(raft, term),
     startCheckpoints:
       intervalMs === undefined
@@ -91,6 +94,18 @@ export function openLeases(
       confirmation.close();
     },
   };
+}
+
+async function readKeys({ state, clock, defer }: MemberContext, id: bigint): Promise<Uint8Array[]> {
+  const { store, machine } = state;
+  const parts = { store, clock, defer, replacement: () => machine.replacement };
+  const keys: Uint8Array[] = [];
+  return await whenReadable(parts, () =>
+    readInSlices(parts, {
+      steps: scanLease(store, id, (key) => keys.push(fromBinaryString(key))),
+      answer: () => keys,
+    }),
+  );
 }
 
 /** Every leader that has answered a renewal has an entry in the log of its successors. */

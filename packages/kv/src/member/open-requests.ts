@@ -59,6 +59,7 @@ export function openRequests(
     }),
     lease: new LeaseRequests({
       ...shared,
+      replacement: () => machine.replacement,
       leaderLeases: parts.leases.atLeader,
       outlastFormerLeader: parts.leases.outlastFormerLeader,
     }),

@@ -14,13 +14,13 @@ import type { AppliedWaiters } from "../consensus/applied-waiters.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
 import type { ResponseHeader } from "../gen/rpc.js";
-import type { Lessor } from "../lease/lessor.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { AuthRequests } from "./auth-requests.js";
 
 interface UsersDependencies {
   readonly config: Pick<StoreConfig, "bcryptCost">;
   readonly auth: AuthStore;
-  readonly lessor: Lessor;
+  readonly store: MvccStore;
   /** Default: simple tokens. */
   readonly jwtKeys?: JwtKeys | undefined;
   readonly clock: Clock;
@@ -34,7 +34,7 @@ export function openUsers(around: UsersDependencies): {
   readonly access: Access;
   readonly users: AuthRequests;
 } {
-  const { auth, lessor, jwtKeys, config, log } = around;
+  const { auth, store, jwtKeys, config, log } = around;
   const tokens: TokenProvider = jwtKeys
     ? new JwtTokenProvider(jwtKeys, around)
     : new SimpleTokenProvider({
@@ -50,7 +50,7 @@ export function openUsers(around: UsersDependencies): {
   const access: Access = {
     auth,
     authenticator: new Authenticator(auth, tokens),
-    authorization: new Authorization(auth, lessor),
+    authorization: new Authorization(auth, store),
   };
   const passwords = new Passwords(config.bcryptCost ?? STORE_DEFAULTS.bcryptCost);
   return { access, users: new AuthRequests({ ...around, ...access, tokens, passwords }) };

@@ -32,6 +32,8 @@ export class CleanUp {
   readonly #backend: Backend;
   readonly #cleaner: BlockCleaner;
   #walk: Walk | undefined;
+  /** Entries of the lease index that the walk has found to be superseded. */
+  #deadLeaseEntries = 0;
 
   constructor(data: StoredData, backend: Backend) {
     this.#data = data;
@@ -76,8 +78,11 @@ export class CleanUp {
 
   #endWalk(): void {
     this.#walk = undefined;
+    const { index, leases } = this.#data;
+    leases.index.runSet.markCleaned(this.cleanedRevision, this.#deadLeaseEntries);
+    this.#deadLeaseEntries = 0;
     if (!this.#backend.space?.isShort) return;
-    const { index } = this.#data;
+    leases.index.runSet.mergeToFreeSpace(leases.totals.keys);
     index.runSet.mergeToFreeSpace(index.countLive({ start: "", end: undefined }));
   }
 
@@ -120,6 +125,8 @@ export class CleanUp {
       const key = toBinaryString(block.bytes, head.keyStart, head.keyEnd);
       const previous = index.find(key, sub > 0 ? { main, sub: sub - 1 } : endOf(main - 1));
       if (previous && previous.main < target) this.#cleaner.markDead(previous);
+      // A key that has left a lease has one entry for joining, and one for leaving.
+      if (previous?.lease && previous.lease !== head.lease) this.#deadLeaseEntries += 2;
       if (head.version === 0 && main < target) this.#cleaner.markDead(revision);
     }
   }

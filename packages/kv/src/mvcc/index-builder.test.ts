@@ -9,6 +9,7 @@ import { INDEX_RECORD_KEY, type Pair, SPACE_BLOCK, SPACE_REVISION } from "./back
 import { IndexBuilder, PREPARED_SPACES } from "./index-builder.js";
 import { StoreLoader } from "./open-store.js";
 import { revisionKey } from "./revision.js";
+import { keysOfLease } from "../testing/keys-of-lease.js";
 
 const EVERYTHING = { start: "", end: undefined };
 
@@ -49,7 +50,12 @@ function contentOf(fixture: StateFixture): unknown {
     });
   }
   const totals = store.index.totalsOf(EVERYTHING);
-  return { versions, totals, hash: fixture.hash(), leased: lessor.get(-5n)?.keys };
+  return {
+    versions,
+    totals,
+    hash: fixture.hash(),
+    leased: lessor.get(-5n) && keysOfLease(store, -5n),
+  };
 }
 
 /** Returns the pairs of the release that wrote one pair per version, and neither blocks nor an index. */
@@ -119,7 +125,8 @@ describe("IndexBuilder", () => {
       expect(contentOf(fixture)).toEqual(expected);
       expect(fixture.store.verifyStep(Infinity)).toBe(true);
       expect(fixture.backend.pairs().filter(([key]) => key[0] === SPACE_REVISION)).toEqual([]);
-      const files = fixture.store.index.runSet.runs.map(({ file }) => file);
+      const { index, leases } = fixture.store;
+      const files = [...index.runSet.runs, ...leases.index.runSet.runs].map(({ file }) => file);
       expect(new Set(fixture.backend.indexFiles.list())).toEqual(new Set(files));
     }
     expect(hasRecord.indexOf(true)).toBe(hasRecord.length - 1);

@@ -111,8 +111,8 @@ export class IndexBuilder {
       if (key[0] !== SPACE_BLOCK) continue;
       if (key[BLOCK_KEY_BYTES - 1] === KIND_DEAD) this.#list = value;
       else entries.push(this.#addBlock(VersionBlock.read(value, revisionOfKey(key))));
-      if (index.wantsCheckpoint) index.checkpoint();
-      while (index.runSet.isMerging) index.runSet.mergeStep(MERGE_ENTRIES);
+      if (index.wantsCheckpoint) this.#data.writeRuns();
+      while (this.#data.isMerging) this.#data.mergeStep(MERGE_ENTRIES);
     }
     if (entries.length > 0) log.directory.append(entries);
     this.#backend.commit();
@@ -153,8 +153,9 @@ export class IndexBuilder {
     const { index } = this.#data;
     const { createRevision: created, version, lease } = head;
     const key = toBinaryString(head.bytes, head.keyStart, head.keyEnd);
-    const existedBefore = index.findExisting(key) !== undefined;
-    index.add({ key, main, sub, created, version, lease, existedBefore });
+    const before = index.findExisting(key);
+    const existedBefore = before !== undefined;
+    this.#data.add({ key, main, sub, created, version, lease, existedBefore }, before?.lease ?? 0n);
   }
 
   /** Only a compaction may have removed revisions. */

@@ -36,6 +36,7 @@ import { StoredData } from "./stored-data.js";
 import { type Version, VersionHead } from "./version-bytes.js";
 import { EtcdHash, StateHash, type VersionHash } from "./version-hash.js";
 import type { VersionLocation, VersionLog } from "./version-log.js";
+import type { LeaseIndex } from "./keys/lease-index.js";
 
 interface MvccState {
   readonly revision: number;
@@ -92,6 +93,10 @@ export class MvccStore {
 
   get index(): KeyIndex {
     return this.#data.index;
+  }
+
+  get leases(): LeaseIndex {
+    return this.#data.leases;
   }
 
   get log(): VersionLog {
@@ -251,19 +256,23 @@ export class MvccStore {
     const before = this.index.findExisting(key);
     const createRevision = before?.created ?? modRevision;
     const version = (before?.version ?? 0) + 1;
-    this.#write({ key, createRevision, modRevision, version, value, lease });
+    this.#write({ key, createRevision, modRevision, version, value, lease }, before?.lease ?? 0n);
   }
 
-  /** The key must exist. */
-  delete(key: string): void {
+  /** Deletes the key of this entry, which must be its current put. */
+  delete({ key, lease }: IndexEntry): void {
     const modRevision = this.writeRevision;
-    this.#write({ key, createRevision: 0, modRevision, version: 0, value: EMPTY_BYTES, lease: 0n });
+    this.#write(
+      { key, createRevision: 0, modRevision, version: 0, value: EMPTY_BYTES, lease: 0n },
+      lease,
+    );
   }
 
-  #write(pair: Version): void {
+  #write(pair: Version, leaseBefore: bigint): void {
     const { key, createRevision: created, modRevision: main, version, lease } = pair;
     const sub = this.#sub++;
-    this.index.add({ key, main, sub, created, version, lease, existedBefore: version !== 1 });
+    const existedBefore = version !== 1;
+    this.#data.add({ key, main, sub, created, version, lease, existedBefore }, leaseBefore);
     const place = this.log.append(pair, sub);
     this.#data.unindexedBytes += pair.value.length;
     this.#batchChanges++;
@@ -306,12 +315,20 @@ export class MvccStore {
   afterCommit(): void {
     const changes = this.#batchChanges;
     this.#batchChanges = 0;
-    const { runSet, wantsCheckpoint } = this.index;
+    const { wantsCheckpoint } = this.index;
     const isDue = wantsCheckpoint || this.#data.unindexedBytes >= UNINDEXED_BYTES_MAX;
-    const { isMerging } = runSet;
+    const { isMerging } = this;
     if (isDue) this.#data.checkpoint(this.#revision);
-    if (isMerging) runSet.mergeStep(MERGED_ENTRIES_PER_CHANGE * changes);
+    if (isMerging) this.mergeStep(MERGED_ENTRIES_PER_CHANGE * changes);
     if (isDue || isMerging) this.#backend.commit();
+  }
+
+  get isMerging(): boolean {
+    return this.#data.isMerging;
+  }
+
+  mergeStep(entriesMax: number): void {
+    this.#data.mergeStep(entriesMax);
   }
 
   /** Number of changes of the current transaction so far. */

@@ -7,6 +7,7 @@ import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
 import { APPLIED_MARK_KEY, SPACE_BLOCK, SPACE_LEASE, SPACE_REVISION } from "./backend.js";
 import type { MvccStore } from "./mvcc-store.js";
 import { blockKey, revisionOfKey } from "./revision.js";
+import { keysOfLease } from "../testing/keys-of-lease.js";
 
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[];
 
@@ -228,7 +229,7 @@ describe("a legacy database with one pair per version", () => {
     expect(hashOf(store)).toBe(HASH);
     expect(pairsAt(store, 8)).toEqual(["a=a-3@3", "b=b-5@5", "d=d-6@6", "leased=x@7"]);
     expect(pairsAt(store, 0)).toEqual(["c=again@9", "d=d-6@6", "leased=x@7"]);
-    expect(lessor.get(9n)?.keys).toEqual(new Set(["leased"]));
+    expect(lessor.get(9n) && keysOfLease(store, 9n)).toEqual(["leased"]);
   });
 
   it("is migrated to blocks, and has the same content at every stage", () => {

@@ -1,6 +1,6 @@
 /**
- * Opens the content of the database. It reads the small pairs, the root of the index, the keys of
- * leases, and the blocks after the last checkpoint. All other data stays on disk.
+ * Opens the content of the database. It reads the small pairs, the root of the index,
+ * and the blocks after the last checkpoint. All other data stays on disk.
  *
  * LevelDB silently skips damaged parts of its own log, and therefore whole batches. These would be
  * missing on this member only, and forever. So the loader checks that the leases, the blocks and
@@ -81,6 +81,8 @@ export class StoreLoader {
     const record = decodeWithChecksum([INDEX_RECORD_KEY, this.#record], name, IndexRecord);
     if (record.format !== INDEX_FORMAT || record.blocksSum !== (this.blocksSum ?? 0))
       return undefined;
+    // An earlier release has written no lease index.
+    if (!record.leases && record.runs.some(({ root }) => root?.hasLeases)) return undefined;
     const data = new StoredData(this.#backend, this.#limits);
     const { log, index } = data;
     for (const pair of this.#summaries) log.directory.load(pair);
@@ -88,7 +90,8 @@ export class StoreLoader {
       throw new DamagedDatabaseError("its directory of blocks is not the one that was written");
     }
     log.check.change(record.blocksSum);
-    index.runSet.load(record);
+    index.runSet.load(record, record.leases);
+    if (record.leases) data.leases.index.runSet.load(record.leases, record);
     data.indexedRevision = record.indexedRevision;
     this.#replay(data);
     return data;
@@ -106,15 +109,17 @@ export class StoreLoader {
       data.unindexedBytes += head.valueEnd - head.valueStart;
       const { createRevision: created, version, lease } = head;
       const key = toBinaryString(head.bytes, head.keyStart, head.keyEnd);
-      index.add({ key, main, sub, created, version, lease, existedBefore: version !== 1 });
+      const existedBefore = version !== 1;
+      const before = existedBefore && data.leases.totals.keys > 0 ? index.find(key) : undefined;
+      data.add({ key, main, sub, created, version, lease, existedBefore }, before?.lease ?? 0n);
     });
     const { revision } = this.mark;
     if (last === revision) return;
     throw new DamagedDatabaseError(`its index ends at revision ${last}, expected ${revision}`);
   }
 
-  /** Completes the leases. `leasedKeys` are the keys that the index attaches to them. */
-  finish(leasedKeys: ReadonlyMap<string, bigint>): void {
+  /** Completes the leases. */
+  finish(): void {
     const { leasesCheck, index, term, firstCheckpointTerm } = this.mark;
     // A batch that only grants or revokes a lease contains no block, so no other check finds its loss.
     if (leasesCheck !== 0 && leasesCheck !== this.#lessor.check) {
@@ -124,7 +129,6 @@ export class StoreLoader {
     }
     this.#lessor.loadedIndex = index;
     this.#lessor.dropCheckpointsBefore(firstCheckpointTerm || term + 1);
-    for (const [key, lease] of leasedKeys) this.#lessor.attach(key, lease);
   }
 }
 

@@ -3,6 +3,7 @@ import type { IndexEntry } from "./keys/index-entry.js";
 import type { MvccStore } from "./mvcc-store.js";
 import { endOf } from "./revision.js";
 import { BYTES_PER_KEY, type Steps } from "./steps.js";
+import { LEASE_PREFIX_BYTES, rangeOfLease } from "./keys/lease-index.js";
 
 /** Fewer keys per step would spend too much time on finding the position in each run. */
 const STEP_KEYS_MAX = 500;
@@ -12,7 +13,7 @@ const STEP_KEYS_MAX = 500;
  * and returns true to stop.
  */
 export function* scanKeys(
-  store: MvccStore,
+  store: Pick<MvccStore, "index" | "log" | "limits" | "operations">,
   { start, end, revision }: KeyRange & { readonly revision: number },
   visit: (entry: IndexEntry) => boolean | void,
 ): Steps<void> {
@@ -39,4 +40,14 @@ export function* scanKeys(
     }
     yield keys;
   }
+}
+
+/** Visits the keys that a lease has now, in order and in steps. `visit` may delete its key. */
+export function scanLease(store: MvccStore, id: bigint, visit: (key: string) => void): Steps<void> {
+  const { leases, log, limits, operations, revision } = store;
+  return scanKeys(
+    { index: leases.index, log, limits, operations },
+    { ...rangeOfLease(id), revision },
+    ({ key }) => visit(key.slice(LEASE_PREFIX_BYTES)),
+  );
 }

@@ -1,6 +1,6 @@
 /**
- * The blocks of versions together with what is derived from them: their directory and the key index.
- * One record in the database is the root of the derived data.
+ * The blocks of versions together with what is derived from them: their directory, the key index
+ * and the lease index. One record in the database is the root of the derived data.
  *
  * O1 the record and the directory's pages are in the same batch as the blocks that they describe.
  * O2 the runs hold all changes up to `indexedRevision`, and the blocks hold all later changes.
@@ -14,12 +14,17 @@ import { KeyIndex } from "./keys/key-index.js";
 import { BEFORE_ALL } from "./revision.js";
 import type { StoreLimits } from "./store-limits.js";
 import { VersionLog } from "./version-log.js";
+import { LeaseIndex } from "./keys/lease-index.js";
+import type { IndexEntry } from "./keys/index-entry.js";
 
 export const INDEX_FORMAT = 1;
+
+type RunRecords = Pick<IndexRecord, "runs" | "cleanedRevision" | "deadEntries" | "leases">;
 
 export class StoredData implements DeferredWriter {
   readonly log: VersionLog;
   readonly index: KeyIndex;
+  readonly leases: LeaseIndex;
   indexedRevision = 1;
   /** The size of the values after that revision. */
   unindexedBytes = 0;
@@ -28,11 +33,35 @@ export class StoredData implements DeferredWriter {
   #isRecordStale = false;
   #writtenChanges = 0;
   /** The runs before the first `spill` of a batch (O4). */
-  #committedRuns: KeyIndex["runSet"]["record"] | undefined;
+  #committedRuns: RunRecords | undefined;
 
   constructor(backend: Backend, limits: StoreLimits) {
     this.log = new VersionLog(backend, limits);
     this.index = new KeyIndex(backend.indexFiles, limits);
+    this.leases = new LeaseIndex(new KeyIndex(backend.indexFiles, limits, this.index));
+  }
+
+  /** The entry must be later than all others. `leaseBefore` is the lease that its key had. */
+  add(entry: IndexEntry, leaseBefore: bigint): void {
+    this.index.add(entry);
+    this.leases.add(entry, leaseBefore);
+  }
+
+  get isMerging(): boolean {
+    return this.index.runSet.isMerging || this.leases.index.runSet.isMerging;
+  }
+
+  mergeStep(entriesMax: number): void {
+    this.index.runSet.mergeStep(entriesMax);
+    this.leases.index.runSet.mergeStep(entriesMax);
+  }
+
+  get #runRecords(): RunRecords {
+    return { ...this.index.runSet.record, leases: this.leases.index.runSet.record };
+  }
+
+  get #runChanges(): number {
+    return this.index.runSet.changes + this.leases.index.runSet.changes;
   }
 
   setTrusted(isTrusted: boolean): void {
@@ -42,7 +71,7 @@ export class StoredData implements DeferredWriter {
 
   /** Moves the recent changes into a run. They end at `revision`, and must all be committed. */
   checkpoint(revision: number): void {
-    this.index.checkpoint();
+    this.writeRuns();
     this.indexedRevision = revision;
     this.unindexedBytes = 0;
     this.#committedRuns = undefined;
@@ -53,8 +82,13 @@ export class StoredData implements DeferredWriter {
    * until the checkpoint at the batch's end.
    */
   spill(): void {
-    this.#committedRuns ??= this.index.runSet.record;
+    this.#committedRuns ??= this.#runRecords;
+    this.writeRuns();
+  }
+
+  writeRuns(): void {
     this.index.checkpoint();
+    this.leases.index.checkpoint();
   }
 
   get hasSpilled(): boolean {
@@ -66,8 +100,10 @@ export class StoredData implements DeferredWriter {
    * The data may change between two pieces. Throws `DamagedDatabaseError`.
    */
   *verify(lastRevision: number): Generator<number, void> {
-    const { log, index } = this;
-    const { runs } = index.runSet;
+    const { log, index, leases } = this;
+    const runs = [index, leases.index].flatMap(({ runSet }) =>
+      runSet.runs.map((run) => ({ run, runSet })),
+    );
     let entry = log.directory.after(BEFORE_ALL);
     for (; entry && entry.first.main <= lastRevision; entry = log.directory.after(entry.first)) {
       const block = log.read(entry);
@@ -78,9 +114,9 @@ export class StoredData implements DeferredWriter {
       }
       yield entry.bytes;
     }
-    for (const run of runs) {
+    for (const { run, runSet } of runs) {
       // A merge may replace the run. It verifies each page that it reads.
-      for (const pages = run.verify(); index.runSet.runs.includes(run);) {
+      for (const pages = run.verify(); runSet.runs.includes(run);) {
         const { done, value } = pages.next();
         if (done) break;
         yield value;
@@ -93,7 +129,7 @@ export class StoredData implements DeferredWriter {
   }
 
   get hasCommitted(): boolean {
-    const hasNewRuns = this.index.runSet.changes !== this.#writtenChanges;
+    const hasNewRuns = this.#runChanges !== this.#writtenChanges;
     const { hasCommitted, directory } = this.log;
     return hasCommitted || directory.hasChanges || hasNewRuns || this.#isRecordStale;
   }
@@ -104,7 +140,7 @@ export class StoredData implements DeferredWriter {
 
   onWrite(write: WritePair): void {
     if (!this.hasCommitted) return;
-    const { log, index, indexedRevision } = this;
+    const { log, indexedRevision } = this;
     log.onWrite(write);
     log.directory.writeChanges(write);
     const record = IndexRecord.encode({
@@ -112,10 +148,10 @@ export class StoredData implements DeferredWriter {
       blocksSum: log.check.sum,
       directorySum: log.directory.sum,
       indexedRevision,
-      ...(this.#committedRuns ?? index.runSet.record),
+      ...(this.#committedRuns ?? this.#runRecords),
     });
     write(INDEX_RECORD_KEY, this.#isTrusted ? sealValue(INDEX_RECORD_KEY, record) : undefined);
-    this.#writtenChanges = index.runSet.changes;
+    this.#writtenChanges = this.#runChanges;
     this.#isRecordStale = false;
   }
 

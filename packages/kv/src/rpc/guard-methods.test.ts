@@ -8,13 +8,13 @@ import { SERVICES } from "../testing/routes.js";
 import { StateFixture } from "../testing/state-fixture.js";
 import { guardMethods, type MethodGuard } from "./guard-methods.js";
 
-const { auth, lessor } = new StateFixture();
+const { auth, store } = new StateFixture();
 const authenticator = new Authenticator(auth, {
   settle: () => undefined,
   requesterOf: () => undefined,
   issue: () => Promise.reject(new Error("nobody logs in")),
 });
-const access = { auth, authenticator, authorization: new Authorization(auth, lessor) };
+const access = { auth, authenticator, authorization: new Authorization(auth, store) };
 const HEALTHY: MethodGuard = {
   access,
   isLearner: () => false,

@@ -26,12 +26,11 @@ export function createMergeLoop(options: IndexLoopOptions): BackgroundLoop {
   const { store, medium, clock } = options;
   let pausedMs = Number.NEGATIVE_INFINITY;
   const step = (): StepOutcome => {
-    const { runSet } = store.index;
-    if (!runSet.isMerging) return "idle";
+    if (!store.isMerging) return "idle";
     // Every applied entry wakes this loop, but the pause for requests must still be kept.
     if (clock.monotonicMs() - pausedMs < MERGE_PAUSE_MS) return "later";
     if (!store.isReadable || medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
-    runSet.mergeStep(MERGE_SLICE_ENTRIES);
+    store.mergeStep(MERGE_SLICE_ENTRIES);
     medium.commit();
     pausedMs = clock.monotonicMs();
     return "later";

@@ -31,6 +31,7 @@ import { rangeRequest } from "../testing/state-fixture.js";
 import { WatchableStore } from "../watch/watchable-store.js";
 import { Watcher, type WatcherOptions, type WatchSink } from "../watch/watcher.js";
 import { KvStateMachine } from "./kv-state-machine.js";
+import { keysOfLease } from "../testing/keys-of-lease.js";
 
 const IDENTITY = { clusterId: 1n, memberId: 1n, members: [] };
 let dir: string;
@@ -166,7 +167,7 @@ describe("KvStateMachine.installSnapshot()", () => {
     await transferSnapshot(from, to);
     expect(await hash(to)).toEqual(await hash(from));
     expect(values(to)).toEqual(values(from));
-    expect(to.lessor.get(9n)?.keys).toEqual(new Set(["key leased"]));
+    expect(to.lessor.get(9n) && keysOfLease(to.store, 9n)).toEqual(["key leased"]);
     for (const machine of [from, to]) machine.machine.apply(puts(35, 40));
     expect(await hash(to)).toEqual(await hash(from));
     await to.medium.close();

@@ -38,9 +38,7 @@ export interface LoadedState {
   readonly isVerified: boolean;
 }
 
-interface OpenIndex extends Omit<LoadedState, "mark"> {
-  readonly leasedKeys: ReadonlyMap<string, bigint>;
-}
+type OpenIndex = Omit<LoadedState, "mark">;
 
 const PROGRESS_MS = 2_000;
 /** The builder waits for the disk if this much data has not been written yet. */
@@ -61,9 +59,9 @@ export async function loadState(options: LoadOptions): Promise<LoadedState> {
   if (mark.authCheck !== auth.check) {
     throw new DamagedDatabaseError("its users and roles are not those of its applied mark");
   }
-  const { data, isVerified, leasedKeys } =
+  const { data, isVerified } =
     (await openIndex(loader, options)) ?? (await buildIndex(loader, options));
-  loader.finish(leasedKeys);
+  loader.finish();
   return { mark, data, isVerified };
 }
 
@@ -90,7 +88,7 @@ async function openIndex(
       bytes = 0;
       await new Promise<void>((resolve) => clock.schedule(0, resolve));
     }
-    return { data, isVerified, leasedKeys: data.index.leasedKeys() };
+    return { data, isVerified };
   } catch (error) {
     if (!isDamage(error)) throw error;
     logger?.warn("the index cannot be used: checking all data", { error: errorText(error) });
@@ -102,7 +100,7 @@ async function buildIndex(loader: StoreLoader, options: LoadOptions): Promise<Op
   const { medium, limits, clock } = options;
   const { revision } = loader.mark;
   if (await isUnused(loader, medium)) {
-    return { data: new StoredData(medium, limits), isVerified: true, leasedKeys: new Map() };
+    return { data: new StoredData(medium, limits), isVerified: true };
   }
   const logger = revision > EMPTY_REVISION ? options.logger : undefined;
   logger?.info("building the index from the stored versions", { revision });
@@ -126,7 +124,7 @@ async function buildIndex(loader: StoreLoader, options: LoadOptions): Promise<Op
   const data = builder.finish();
   await medium.flush();
   logger?.info("index built", { tookMs: Math.round(clock.monotonicMs() - startedMs) });
-  return { data, isVerified: true, leasedKeys: data.index.leasedKeys() };
+  return { data, isVerified: true };
 }
 
 /** Whether the database has never held a version. It then needs no write before its first entry. */

@@ -48,6 +48,7 @@ export {
   ProclaimRequest,
 } from "../gen/election.js";
 export { LockRequest, LockService } from "../gen/lock.js";
+export { keysOfLease } from "./keys-of-lease.js";
 export { simulateRebuilds } from "./simulate-rebuilds.js";
 export { randomLimits, TINY_LIMITS } from "./tiny-limits.js";
 export { STORE_LIMITS } from "../mvcc/store-limits.js";

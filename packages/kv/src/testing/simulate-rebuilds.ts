@@ -18,6 +18,7 @@ import { STORE_LIMITS } from "../mvcc/store-limits.js";
 import { RandomRequests, type Request } from "./random-requests.js";
 import { StateFixture } from "./state-fixture.js";
 import { randomLimits } from "./tiny-limits.js";
+import { keysOfLease } from "./keys-of-lease.js";
 
 const STEPS = 300;
 const ALL = keyRange("\0", "\0");
@@ -116,8 +117,8 @@ function describeReadableState(fixture: StateFixture): string[] {
     const sums = `${crc32c(change.bytes)} after ${before && crc32c(before)}`;
     lines.push(`event of ${name(change.key)} at ${change.revision}: ${sums}`);
   }
-  for (const { id, ttlSeconds, keys } of lessor.all()) {
-    lines.push(`lease ${id} of ${ttlSeconds} s: ${[...keys].toSorted().map(name).join(", ")}`);
+  for (const { id, ttlSeconds } of lessor.all()) {
+    lines.push(`lease ${id} of ${ttlSeconds} s: ${keysOfLease(store, id).map(name).join(", ")}`);
   }
   lines.push(`hashes ${fixture.hash()} and ${fixture.hashKv()}`);
   return lines;

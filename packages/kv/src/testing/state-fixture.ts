@@ -88,7 +88,7 @@ export class StateFixture {
       builder.addBlocks(backend.pairs());
       data = builder.finish();
     }
-    loader.finish(data.index.leasedKeys());
+    loader.finish();
     store.restoreState(loader.mark, { data, isVerified: false });
   }
 
@@ -105,7 +105,7 @@ export class StateFixture {
       this.backend.commit();
       this.store.afterCommit();
     }
-    this.store.index.runSet.mergeStep(MERGED_ENTRIES);
+    this.store.mergeStep(MERGED_ENTRIES);
     if ("error" in result) return result;
     const { response } = result;
     if (!("responses" in response) && !("prevKvs" in response)) return result;

@@ -17,7 +17,7 @@ describe("heapUseOf()", () => {
     expect(heapUseOf(new StateFixture(), 48 * MEBIBYTE).limitBytes).toBe(4 * MEBIBYTE);
   });
 
-  it("does not count keys without a lease, or their history", () => {
+  it("does not count keys or their history", () => {
     const { fixture, usedBytes } = setup();
     for (let i = 0; i < COUNT; i++) fixture.put(`k${i % 20}`, "");
     expect(usedBytes()).toBe(0);
@@ -31,18 +31,6 @@ describe("heapUseOf()", () => {
       fixture.apply({ kind: "leaseRevoke", value: LeaseRevocation.create({ id }) });
     }
     expect(usedBytes()).toBe(0);
-  });
-
-  it("counts a leased key with its length, until it is deleted or leaves the lease", () => {
-    const { fixture, usedBytes } = setup();
-    fixture.grant(1n, 60);
-    const before = usedBytes();
-    for (const key of ["a", "b"]) fixture.put(key.padEnd(1_000), "", { lease: 1n });
-    expect(usedBytes()).toBeGreaterThan(before + 2 * 1_000);
-    expect(heapUseOf(fixture.reopen(), MEBIBYTE).usedBytes()).toBe(usedBytes());
-    fixture.delete("a", "b");
-    fixture.put("b".padEnd(1_000), "");
-    expect(usedBytes()).toBe(before);
   });
 });
 

@@ -2,15 +2,14 @@
  * The share of V8's heap that the state of a member may use. V8 aborts a process whose heap is
  * full, and all members hold the same state. So writes are refused well before that.
  *
- * Keys without a lease are on disk, so the use is computed from leases and their keys.
- * V8's own figure includes
+ * Keys are on disk, so the use is computed from the leases. V8's own figure includes
  * garbage, and collecting a large heap would pause the member for longer than an election.
  */
 import type { Lessor } from "../lease/lessor.js";
 import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 
 export interface StateOnHeap {
-  readonly lessor: Pick<Lessor, "size" | "keyCount" | "keyBytes">;
+  readonly lessor: Pick<Lessor, "size">;
 }
 
 export interface HeapUse {
@@ -21,7 +20,6 @@ export interface HeapUse {
 
 /** Sizes with 64-bit Node.js, rounded up. */
 const LEASE_BYTES = 400;
-const LEASED_KEY_BYTES = 320;
 /** A deletion holds this much for each key, besides the key itself, until its request has ended. */
 const DELETED_KEY_BYTES = 480;
 /** One of V8's maps holds at most 16.7 million keys. */
@@ -38,15 +36,11 @@ const STATES_IN_HEAP = 3;
 /** `heapBytes` is the part of the heap that the member may use. */
 export function heapUseOf(state: StateOnHeap, heapBytes: number): HeapUse {
   const limitBytes = Math.floor(Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / STATES_IN_HEAP);
-  return { limitBytes, usedBytes: () => stateBytes(state) };
+  return { limitBytes, usedBytes: () => state.lessor.size * LEASE_BYTES };
 }
 
 /** Whether one request may delete these keys. Each member holds all of them while it applies the request. */
 export function fitsDeletion({ keys, keyBytes }: KeyTotals, { limitBytes }: HeapUse): boolean {
   const neededBytes = keys * DELETED_KEY_BYTES + keyBytes;
   return keys <= DELETED_KEYS_MAX && neededBytes <= (STATES_IN_HEAP - 1) * limitBytes;
-}
-
-function stateBytes({ lessor }: StateOnHeap): number {
-  return lessor.size * LEASE_BYTES + lessor.keyCount * LEASED_KEY_BYTES + lessor.keyBytes;
 }

@@ -3,6 +3,7 @@ import { type OpenState, openState, RequestBatch } from "@sagong/kv/parts";
 import {
   CompactionRequest,
   DeleteRangeRequest,
+  keysOfLease,
   LeaseGrantRequest,
   LeaseRevokeRequest,
   PutRequest,
@@ -97,7 +98,7 @@ function digestOf({ store, lessor, machine: { appliedIndex } }: OpenState): stri
   while (!step.done) step = steps.next();
   const leases = lessor
     .all()
-    .map(({ id, ttlSeconds, keys }) => [id, ttlSeconds, [...keys].toSorted()].join());
+    .map(({ id, ttlSeconds }) => [id, ttlSeconds, keysOfLease(store, id)].join());
   const { revision, compactRevision } = store;
   return JSON.stringify({
     appliedIndex,

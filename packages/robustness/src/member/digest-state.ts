@@ -13,6 +13,7 @@ import {
 import type { ServedState } from "../check/rebuilt-states.js";
 import { Digest } from "../trace/digest.js";
 import type { AppliedDigest } from "./simulated-member.js";
+import { keysOfLease } from "@sagong/kv/testing";
 
 /**
  * A digest of everything: the served state, all stored versions with their bytes (like HashKV), and
@@ -81,11 +82,11 @@ function digestKeys({ store }: OpenState): string {
   return digest.value();
 }
 
-function digestLeases({ lessor }: OpenState): string {
+function digestLeases({ store, lessor }: OpenState): string {
   const digest = new Digest();
-  for (const { id, ttlSeconds, keys } of lessor.all()) {
+  for (const { id, ttlSeconds } of lessor.all()) {
     digest.text(`${id} ${ttlSeconds}`);
-    for (const key of [...keys].toSorted()) digest.text(key);
+    for (const key of keysOfLease(store, id)) digest.text(key);
   }
   return digest.value();
 }

@@ -102,8 +102,13 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     name: "key-stays-on-its-old-lease",
     class: "own: lease",
     mistake: "a key with a new lease, or none, is still deleted with the old lease",
-    file: `${KV}/lease/lessor.ts`,
-    edits: [{ find: "this.#leases.get(before)?.keys.delete(key);", replace: "void before;" }],
+    file: `${KV}/mvcc/keys/lease-index.ts`,
+    edits: [
+      {
+        find: "if (leaseBefore !== 0n)",
+        replace: "if (leaseBefore !== 0n && change.version === 0)",
+      },
+    ],
     expects: ["linearizable", "lease-not-early", "members-equal", "members-equal-hash"],
     hints: {},
   },
@@ -114,7 +119,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     file: `${KV}/mvcc/open-store.ts`,
     edits: [
       {
-        find: "this.#lessor.attach(key, lease);",
+        find: "data.leases.index.runSet.load(record.leases, record);",
         replace: ";",
       },
     ],
@@ -154,7 +159,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     class: "own: lease",
     mistake: "the last of a lease's keys outlives it",
     file: `${KV}/apply/lease-operations.ts`,
-    edits: [{ find: "if (store.index.findExisting(key))", replace: "if (sorted.size > 0)" }],
+    edits: [{ find: "if (entry)", replace: "if (entry && store.leases.totalsOf(id).keys > 1)" }],
     expects: ["lease-not-outlived", "linearizable"],
     hints: {},
   },

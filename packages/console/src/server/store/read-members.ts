@@ -97,7 +97,7 @@ function problemOf(error: string, id: bigint, status: StatusResponse): readonly 
 function spaceWarningText(status: StatusResponse): string {
   const shortage = findShortage(status);
   if (shortage === "heap") {
-    return "alarm NOSPACE: its leases and their keys fill its heap, so the cluster accepts only deletions. Delete what is not needed, or restart the members with a larger --max-old-space-size in NODE_OPTIONS.";
+    return "alarm NOSPACE: its leases fill its heap, so the cluster accepts only deletions. Delete what is not needed, or restart the members with a larger --max-old-space-size in NODE_OPTIONS.";
   }
   return shortage === "quota"
     ? "alarm NOSPACE: its data have reached the quota, so the cluster accepts only deletions. Delete what is not needed, or restart the members with a larger --quota-backend-bytes."

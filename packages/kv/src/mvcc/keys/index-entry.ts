@@ -38,7 +38,6 @@ export interface EntrySource {
   /** Returns the key's last entry up to a revision. `hash` is the key's hash. */
   find(key: string, upTo: Revision, hash: number): IndexEntry | undefined;
   openCursor(): EntryCursor;
-  leasedEntries(): Iterable<IndexEntry>;
   /** Adds the effect of all entries from the key `start` up to the key `end`. */
   addTotals(totals: KeyTotals, start: string, end: string | undefined): void;
 }

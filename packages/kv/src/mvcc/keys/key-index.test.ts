@@ -123,9 +123,6 @@ function compareWithModel(both: IndexAndModel, keys: readonly string[], random: 
   const later = both.histories.get(watched)?.filter((entry) => entry.main > after.main) ?? [];
   actual.push(...[...index.changesAfter(watched, after)].map(describeEntry));
   expected.push(...later.map(describeEntry));
-  const leased = both.existingIn(EVERYTHING, AFTER_ALL).filter(({ lease }) => lease !== 0n);
-  actual.push(...[...index.leasedKeys()].map(String).toSorted());
-  expected.push(...leased.map(({ key, lease }) => `${key},${lease}`).toSorted());
   expect(actual).toEqual(expected);
 }
 
@@ -174,13 +171,12 @@ describe("KeyIndex", () => {
     expect(both.files.list()).toEqual([]);
   });
 
-  it("counts all keys, and finds that none has a lease, without a read", () => {
+  it("counts all keys without a read", () => {
     const both = new IndexAndModel(TINY_LIMITS);
     both.write(SHORT_KEYS.map((key) => [key, 0n]));
     both.reopen();
     const read = vi.spyOn(both.files, "read");
     expect(both.index.countLive(EVERYTHING)).toBe(SHORT_KEYS.length);
-    expect(both.index.leasedKeys().size).toBe(0);
     expect(read).not.toHaveBeenCalled();
   });
 

@@ -34,8 +34,9 @@ export class KeyIndex {
   #lastKey: string | undefined;
   #lastEntry: IndexEntry | undefined;
 
-  constructor(files: IndexFiles, limits: StoreLimits) {
-    this.runSet = new RunSet(files, limits);
+  /** `sibling` is another index in the same files. */
+  constructor(files: IndexFiles, limits: StoreLimits, sibling?: KeyIndex) {
+    this.runSet = new RunSet(files, limits, sibling?.runSet);
     this.#limits = limits;
   }
 
@@ -114,18 +115,6 @@ export class KeyIndex {
       }
     }
     return undefined;
-  }
-
-  /** Returns the keys that are attached to a lease. */
-  leasedKeys(): ReadonlyMap<string, bigint> {
-    const leases = new Map<string, bigint>();
-    for (const source of this.#sources()) {
-      for (const entry of source.leasedEntries()) {
-        const latest = this.find(entry.key);
-        if (latest && compareRevisions(latest, entry) === 0) leases.set(entry.key, entry.lease);
-      }
-    }
-    return leases;
   }
 
   // ── Ranges ───────────────────────────────────────────────────────────────────────────────────

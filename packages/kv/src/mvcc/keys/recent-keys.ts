@@ -58,10 +58,6 @@ export class RecentKeys implements EntrySource {
     return new RecentCursor(this.#sort());
   }
 
-  leasedEntries(): IndexEntry[] {
-    return [...this.#histories.values()].flat().filter(({ lease }) => lease !== 0n);
-  }
-
   addTotals(totals: KeyTotals, start: string, end: string | undefined): void {
     if (start === "" && end === undefined) {
       totals.keys += this.#totals.keys;

@@ -22,17 +22,18 @@ export class RunSet {
   #runs: readonly Run[] = [];
   /** From the oldest. `obsolete` is the part of `#deadEntries` that a merge of all runs settles. */
   readonly #merges: { readonly merge: RunMerge; readonly obsolete: number | undefined }[] = [];
-  #nextFile: number;
+  readonly #numbers: { next: number };
   #cleanedRevision = 0;
   #deadEntries = 0;
   /** Increases whenever `record` changes. */
   changes = 0;
 
-  constructor(files: IndexFiles, limits: StoreLimits) {
+  /** Shares the cache and the numbers of files with `sibling`. */
+  constructor(files: IndexFiles, limits: StoreLimits, sibling?: RunSet) {
     this.#files = files;
     this.#limits = limits;
-    this.#pages = new RunPages(files, limits.indexCacheBytes);
-    this.#nextFile = Math.max(0, ...files.list()) + 1;
+    this.#pages = sibling ? sibling.#pages : new RunPages(files, limits.indexCacheBytes);
+    this.#numbers = sibling ? sibling.#numbers : { next: Math.max(0, ...files.list()) + 1 };
   }
 
   /** From the oldest. */
@@ -49,8 +50,8 @@ export class RunSet {
     return { runs, cleanedRevision: this.#cleanedRevision, deadEntries: this.#deadEntries };
   }
 
-  /** Removes all other files. Throws `DamagedDatabaseError` if a file is incomplete. */
-  load({ runs, cleanedRevision, deadEntries }: StoredRuns): void {
+  /** Removes all other files, except the sibling's. Throws `DamagedDatabaseError` if a file is incomplete. */
+  load({ runs, cleanedRevision, deadEntries }: StoredRuns, sibling?: StoredRuns): void {
     this.#runs = runs.map((record) => new Run(record, this.#pages));
     for (const { file, sizeBytes } of this.#runs) {
       const actual = this.#files.sizeOf(file);
@@ -59,8 +60,9 @@ export class RunSet {
         `index file ${file} has ${actual} bytes, expected ${sizeBytes}`,
       );
     }
+    const kept = [...runs, ...(sibling?.runs ?? [])];
     for (const file of this.#files.list()) {
-      if (!runs.some((run) => run.file === file)) this.#files.remove(file);
+      if (!kept.some((run) => run.file === file)) this.#files.remove(file);
     }
     this.#cleanedRevision = cleanedRevision;
     this.#deadEntries = deadEntries;
@@ -140,6 +142,6 @@ export class RunSet {
   }
 
   #createWriter(): RunWriter {
-    return new RunWriter(this.#files, this.#nextFile++, this.#limits);
+    return new RunWriter(this.#files, this.#numbers.next++, this.#limits);
   }
 }

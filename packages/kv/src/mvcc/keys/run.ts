@@ -84,35 +84,18 @@ export class Run implements EntrySource {
     }
   }
 
-  /** Yields the entries that have a lease. Reads only the pages that lead to them. */
-  *leasedEntries(): Generator<IndexEntry> {
-    if (!this.#rootPointer.hasLeases) return;
-    const reader = new LeafReader();
-    for (const { pointer, isLeaf } of this.#pagesBelow(this.root, (one) => one.hasLeases)) {
-      if (!isLeaf) continue;
-      reader.open(this.pages.leafOnce(this.file, pointer));
-      for (let entry = reader.readNext(); entry; entry = reader.readNext()) {
-        if (entry.lease !== 0n) yield entry;
-      }
-    }
-  }
-
   /** Reads each page from the file, and yields its size. Throws `DamagedDatabaseError`. */
   *verify(): Generator<number, void> {
     yield this.pages.read(this.file, this.#rootPointer).length;
-    for (const { pointer } of this.#pagesBelow(this.root, () => true)) {
+    for (const pointer of this.#pagesBelow(this.root)) {
       yield this.pages.read(this.file, pointer).length;
     }
   }
 
-  *#pagesBelow(
-    branch: Branch,
-    isWanted: (pointer: PagePointer) => boolean,
-  ): Generator<{ readonly pointer: PagePointer; readonly isLeaf: boolean }> {
-    const isLeaf = branch.height === 1;
-    for (const pointer of branch.children.filter(isWanted)) {
-      yield { pointer, isLeaf };
-      if (!isLeaf) yield* this.#pagesBelow(this.pages.branch(this.file, pointer), isWanted);
+  *#pagesBelow(branch: Branch): Generator<PagePointer> {
+    for (const pointer of branch.children) {
+      yield pointer;
+      if (branch.height > 1) yield* this.#pagesBelow(this.pages.branch(this.file, pointer));
     }
   }
 }

@@ -1,29 +1,28 @@
-/** Evaluates a read-only transaction. Comparisons of large ranges take several turns, all at one revision. */
+/** Runs a read that may take several turns, all at one revision. */
 import type { ReadableState } from "../apply/range-cursor.js";
 import { StoreError } from "../errors/store-error.js";
-import type { TxnResponse } from "../gen/rpc.js";
 import { runSlice, type Steps } from "../mvcc/steps.js";
 import type { LargeRangeDependencies } from "./large-range.js";
 
-interface TxnRead<Answer> {
-  readonly steps: Steps<TxnResponse>;
+interface SlicedRead<Result, Answer> {
+  readonly steps: Steps<Result>;
   /** Aborted when the client has left. */
-  readonly signal: AbortSignal | undefined;
+  readonly signal?: AbortSignal | undefined;
   /** Called while the revision can still be read. */
-  readonly answer: (response: TxnResponse) => Answer | Promise<Answer>;
+  readonly answer: (result: Result) => Answer | Promise<Answer>;
 }
 
-export function readTxn<Answer>(
+export function readInSlices<Result, Answer>(
   parts: ReadableState & LargeRangeDependencies,
-  read: TxnRead<Answer>,
+  read: SlicedRead<Result, Answer>,
 ): Answer | Promise<Answer> {
   const { done, value } = runSlice(read.steps, parts.store.limits.sliceKeys);
   return done ? read.answer(value) : readInLaterTurns(parts, read);
 }
 
-async function readInLaterTurns<Answer>(
+async function readInLaterTurns<Result, Answer>(
   { store, defer, replacement }: ReadableState & LargeRangeDependencies,
-  { steps, signal, answer }: TxnRead<Answer>,
+  { steps, signal, answer }: SlicedRead<Result, Answer>,
 ): Promise<Answer> {
   const { revision, loads } = store;
   const unpin = store.pin(revision);
@@ -39,4 +38,13 @@ async function readInLaterTurns<Answer>(
   } finally {
     unpin();
   }
+}
+
+/** Reads immediately, except while a snapshot replaces the database. */
+export function whenReadable<T>(
+  parts: Pick<LargeRangeDependencies, "replacement">,
+  read: () => T | Promise<T>,
+): T | Promise<T> {
+  const replacement = parts.replacement();
+  return replacement ? replacement.then(() => whenReadable(parts, read)) : read();
 }
