@@ -4,9 +4,15 @@
  * classic-level on Node's file system, and by the simulator.
  */
 
+export interface DatabaseOptions {
+  readonly writeBufferBytes: number;
+  /** Larger tables of an earlier release are left for a later opening to merge. Default: no limit. */
+  readonly mergeBytesMax?: number | undefined;
+}
+
 export interface Databases {
   /** Creates the database if it does not exist. Rejects if it is damaged or another process has it open. */
-  open(dir: string, options: { readonly writeBufferBytes: number }): Promise<Database>;
+  open(dir: string, options: DatabaseOptions): Promise<Database>;
   /**
    * Size of the log data that is not in a table yet. LevelDB's size estimates leave this data out.
    */

@@ -52,6 +52,12 @@ describe("DiskBudget", () => {
     expect(readdirSync(root)).toEqual([]);
   });
 
+  it("lets a repair save the old state only if three times its size is free", async () => {
+    const { space } = await setUp(3 * RESERVE);
+    await space.checkRepair(RESERVE);
+    await expect(space.checkRepair(RESERVE + 1)).rejects.toThrow("expected at least");
+  });
+
   it("writes no ballast for a new member on a roomy disk", async () => {
     const { root, space } = await setUp(1e10);
     await space.restoreBallast();

@@ -6,6 +6,7 @@
  *     puts                   tombstones + 1 reserve     the alarm NOSPACE (upkeep/space-quota.ts)
  *     merges of runs         tombstones + 2 reserves    fewer runs are merged, or none
  *     files of the index     tombstones + 1/2 reserve   they stay in memory
+ *     a replaced state       twice its size             the repair saves no copy
  *     clean-up, snapshots    1/4 reserve                no block is rewritten; the snapshot is refused
  *     deletions, moves       1/16 reserve or more       refused before the log; the move ends
  *     the log, its entries   nothing                    the ballast is released
@@ -44,6 +45,8 @@ const ROOMY_BYTES = 1024 * 1024 * 1024;
 const BALLAST_UPDATES = 60;
 /** Deleted keys leave the count before all members have written their tombstones, so it fades slowly. */
 const FADING = 0.9;
+/** A repair needs room for a copy of the old state, for the new state, and for the writes meanwhile. */
+const REPAIR_STATES = 3;
 
 export function tombstoneBytesOf({ keys, keyBytes }: KeyTotals): number {
   return keyBytes + TOMBSTONE_OVERHEAD_BYTES * keys;
@@ -174,6 +177,14 @@ export class DiskBudget implements BackendSpace {
     const free = this.#freeReserves;
     const reserves = Math.max(free - 1 / 4, (3 / 4) * (free - 1 / 16), 0);
     return (reserves * reserveBytesOf(this.#disk)) / this.#sharers;
+  }
+
+  /** Rejects if a repair has no room to save a state of this size. */
+  async checkRepair(stateBytes: number): Promise<void> {
+    await this.measure();
+    const neededBytes = REPAIR_STATES * stateBytes;
+    if (this.#freeBytes >= neededBytes) return;
+    throw new Error(`the disk has ${this.#freeBytes} free bytes, expected at least ${neededBytes}`);
   }
 
   /** Whether the rest is needed for elections and compactions. */

@@ -8,6 +8,7 @@ import type {
   Database,
   DatabaseBatch,
   DatabaseIterator,
+  DatabaseOptions,
   Databases,
   DatabaseSnapshot,
   KeyBounds,
@@ -32,7 +33,7 @@ const ITERATOR = { highWaterMarkBytes: 1024 * 1024 } as const;
 
 export const levelDatabases: Databases = {
   open: openDatabase,
-  logBytes,
+  logBytes: (dir) => sizeOfFiles(dir, ".log"),
   exists: async (dir) => existsSync(dir),
   rename,
   remove: (dir) => rm(dir, { recursive: true, force: true }),
@@ -43,7 +44,7 @@ export const levelDatabases: Databases = {
 
 async function openDatabase(
   dir: string,
-  { writeBufferBytes }: { readonly writeBufferBytes: number },
+  { writeBufferBytes, mergeBytesMax = Infinity }: DatabaseOptions,
 ): Promise<Database> {
   await mkdir(dir, { recursive: true, mode: 0o700 });
   await truncateLog(dir);
@@ -55,11 +56,13 @@ async function openDatabase(
       writeBufferSize: writeBufferBytes,
       cacheSize: BLOCK_CACHE_BYTES,
     });
-  if (await mayHaveSplitKeys(dir)) await mergeTables(create());
+  const wantsMerge = await mayHaveSplitKeys(dir);
+  const isPostponed = wantsMerge && (await sizeOfFiles(dir, ".ldb")) > mergeBytesMax;
+  if (wantsMerge && !isPostponed) await mergeTables(create());
   const db = create();
   await db.open();
   try {
-    await recordOpening(dir);
+    if (!isPostponed) await recordOpening(dir);
   } catch (error) {
     await db.close();
     throw error;
@@ -179,11 +182,11 @@ class LevelDatabase implements Database {
   }
 }
 
-async function logBytes(dir: string): Promise<number> {
+async function sizeOfFiles(dir: string, ending: string): Promise<number> {
   let bytes = 0;
   for (const name of await readdir(dir)) {
-    // LevelDB may remove old logs at any time. A removed log has no size.
-    if (name.endsWith(".log")) {
+    // LevelDB may remove old files at any time. A removed file has no size.
+    if (name.endsWith(ending)) {
       bytes += await stat(`${dir}/${name}`).then(
         ({ size }) => size,
         () => 0,

@@ -158,6 +158,18 @@ describe("a database of an earlier release", () => {
     await repaired.close();
   });
 
+  it("is merged by a later opening if the disk has no room", async () => {
+    const tables = () => readdirSync(dir).filter((name) => name.endsWith(".ldb"));
+    const db = await openPlainly();
+    await prepareLevels(db);
+    await db.close();
+    const before = tables();
+    await (await levelDatabases.open(dir, { writeBufferBytes: 1e6, mergeBytesMax: 1 })).close();
+    expect(tables()).toEqual(before);
+    await (await open()).close();
+    expect(tables()).not.toEqual(expect.arrayContaining(before));
+  });
+
   it("is merged once, and again only after an earlier release has opened it", async () => {
     const tables = () => readdirSync(dir).filter((name) => name.endsWith(".ldb"));
     const db = await openPlainly();

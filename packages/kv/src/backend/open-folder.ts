@@ -74,7 +74,10 @@ async function open(place: OpenFolderOptions): Promise<DatabaseFolder> {
   const { dir, databases, blockFiles, space } = place;
   // LevelDB would start a new log on its own at this limit, so the limit is set too high to be
   // reached (L4).
-  const db: Database = await databases.open(dir, { writeBufferBytes: 2 * bufferedBytesMax(place) });
+  const db: Database = await databases.open(dir, {
+    writeBufferBytes: 2 * bufferedBytesMax(place),
+    mergeBytesMax: space?.cureBytesMax,
+  });
   const opened: { close(): Promise<void> }[] = [db];
   try {
     const own = retryWhenFull(databases.files(dir), async () => space?.releaseBallast());

@@ -45,8 +45,8 @@ export interface MemberDisk {
 
 export interface ReplacedState {
   readonly revision: number;
-  /** The approximate size of the snapshot. */
-  readonly sizeBytes: number;
+  /** Rejects if the disk has no room for the snapshot. */
+  readonly checkRoom: () => Promise<void>;
   readonly messages: AsyncIterable<{ readonly blob: Uint8Array }>;
 }
 

@@ -71,9 +71,9 @@ export function openIntegrity(around: IntegrityDependencies): Integrity {
   const saveState = async (signal: AbortSignal): Promise<string | undefined> => {
     const { revision } = store;
     if (revision <= 1) return undefined;
-    const sizeBytes = store.log.bytes;
+    const checkRoom = async (): Promise<void> => state.medium.space?.checkRepair(store.log.bytes);
     const messages = around.snapshot(signal);
-    return await around.disk.saveReplaced?.({ revision, sizeBytes, messages });
+    return await around.disk.saveReplaced?.({ revision, checkRoom, messages });
   };
   const { declarations } = applier;
   const repair = new Repair({ ...around, ...state, report, saveState, declarations });
