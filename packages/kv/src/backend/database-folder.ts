@@ -294,7 +294,7 @@ export class DatabaseFolder {
   /** Writes the staged pairs to LevelDB. With `sync`, everything staged so far is on disk afterwards. */
   async write({ sync }: { readonly sync: boolean }): Promise<void> {
     if (sync) await this.#files.sync();
-    // LevelDB cannot repeat a failed write, so the ballast must go before it.
+    // A write may start a merge. LevelDB cannot repeat that, so the ballast must go first.
     if (this.#place.space?.wantsMeasurement) await this.#place.space.measure();
     const batch = this.db.batch();
     let derivedBytes = this.#staged.find(INDEX_RECORD_NAME)?.value?.length ?? 0;

@@ -8,6 +8,8 @@ export interface DatabaseOptions {
   readonly writeBufferBytes: number;
   /** Larger tables of an earlier release are left for a later opening to merge. Default: no limit. */
   readonly mergeBytesMax?: number | undefined;
+  /** Called when a batch has found the disk full. The batch may then be written again. */
+  readonly makeRoom?: () => Promise<void>;
 }
 
 export interface Databases {

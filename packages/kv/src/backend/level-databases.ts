@@ -23,6 +23,7 @@ import {
   recordOpening,
 } from "./level-versions.js";
 import { nodeDatabaseFiles } from "./node-database-files.js";
+import { createRetriedBatch } from "./level-retry.js";
 
 const require = createRequire(import.meta.url);
 
@@ -44,7 +45,7 @@ export const levelDatabases: Databases = {
 
 async function openDatabase(
   dir: string,
-  { writeBufferBytes, mergeBytesMax = Infinity }: DatabaseOptions,
+  { writeBufferBytes, mergeBytesMax = Infinity, makeRoom }: DatabaseOptions,
 ): Promise<Database> {
   await mkdir(dir, { recursive: true, mode: 0o700 });
   await truncateLog(dir);
@@ -67,7 +68,7 @@ async function openDatabase(
     await db.close();
     throw error;
   }
-  return new LevelDatabase(db);
+  return new LevelDatabase(db, makeRoom);
 }
 
 /**
@@ -90,8 +91,8 @@ function loadLibrary(): typeof Library {
 
 /**
  * Truncates LevelDB's log at the first bad record, so that batches can be missing only at the end.
- * Earlier logs were fully synced before the last log began, so a bad record in an earlier log means
- * corruption.
+ * Earlier logs were fully synced before the last log got a record, so a bad record in an earlier log
+ * means corruption.
  */
 async function truncateLog(dir: string): Promise<void> {
   const names = (await readdir(dir)).filter((name) => name.endsWith(".log")).toSorted();
@@ -100,7 +101,8 @@ async function truncateLog(dir: string): Promise<void> {
     const log = await readFile(path);
     const end = endOfValidLog(log);
     if (end === log.length) continue;
-    if (i < names.length - 1) {
+    const later = await Promise.all(names.slice(i + 1).map((one) => stat(join(dir, one))));
+    if (later.some(({ size }) => size > 0)) {
       throw new Error(`${path} is damaged at offset ${end} of ${log.length}, with a log behind it`);
     }
     await runWithLock(dir, async () => {
@@ -136,9 +138,11 @@ async function runWithLock(dir: string, action: () => Promise<void>): Promise<vo
 
 class LevelDatabase implements Database {
   readonly #db: Level;
+  readonly #makeRoom: DatabaseOptions["makeRoom"];
 
-  constructor(db: Level) {
+  constructor(db: Level, makeRoom: DatabaseOptions["makeRoom"]) {
     this.#db = db;
+    this.#makeRoom = makeRoom;
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {
@@ -156,7 +160,7 @@ class LevelDatabase implements Database {
   }
 
   batch(): DatabaseBatch {
-    return this.#db.batch();
+    return this.#makeRoom ? createRetriedBatch(this.#db, this.#makeRoom) : this.#db.batch();
   }
 
   snapshot(): DatabaseSnapshot {

@@ -72,15 +72,17 @@ export function isCorruptionError(error: unknown): boolean {
 
 async function open(place: OpenFolderOptions): Promise<DatabaseFolder> {
   const { dir, databases, blockFiles, space } = place;
+  const makeRoom = async (): Promise<void> => space?.releaseBallast();
   // LevelDB would start a new log on its own at this limit, so the limit is set too high to be
   // reached (L4).
   const db: Database = await databases.open(dir, {
     writeBufferBytes: 2 * bufferedBytesMax(place),
     mergeBytesMax: space?.cureBytesMax,
+    makeRoom,
   });
   const opened: { close(): Promise<void> }[] = [db];
   try {
-    const own = retryWhenFull(databases.files(dir), async () => space?.releaseBallast());
+    const own = retryWhenFull(databases.files(dir), makeRoom);
     // Our files are opened after the database, because opening the database locks the folder.
     const files = await BlockFiles.open(own, blockFiles?.fileBytesMax);
     opened.unshift(files);
