@@ -33,6 +33,12 @@ export class EtcdReport {
     }
   }
 
+  /** Collects until the returned function is called, because a long fault outlasts the members' logs. */
+  keepCollecting(cluster: ChaosCluster): () => void {
+    const timer = setInterval(() => void this.collectLogs(cluster, { isLast: false }), 1_000);
+    return () => clearInterval(timer);
+  }
+
   write({ operations, watches }: History): void {
     const files = {
       "client-1/operations.json": toJsonLines(toEtcdOperations(operations)),

@@ -133,11 +133,13 @@ class ChaosRun {
     if (isForEtcd) await makeFirstWrite(cluster, traffic);
     traffic.start();
     let finalStates: readonly FinalState[] = [];
+    const stopCollecting = etcdReport?.keepCollecting(cluster);
     try {
       await this.#injectFaultsUntilDone(traffic);
       finalStates = await this.#finishTraffic(traffic);
       await etcdReport?.collectLogs(cluster, { isLast: true });
     } finally {
+      stopCollecting?.();
       await monitor.stop();
     }
     this.#log.say("judging what clients were told");
