@@ -37,10 +37,7 @@ export function* revokeLease(
   // The expiry was detected by a leader in another term. The lease may have been renewed since.
   if (expiredInTerm !== 0 && expiredInTerm !== term) throw new StoreError("leaseNotFound");
   store.operations.leaseRevocations++;
-  yield* scanLease(store, id, (key) => {
-    const entry = store.index.findExisting(key);
-    if (entry) store.delete(entry);
-  });
+  yield* scanLease(store, id, (key) => store.delete({ key, lease: id }));
   // The lease goes last, because readers see its keys until the transaction ends.
   lessor.revoke(id);
   backend.delete(leaseKey(id));

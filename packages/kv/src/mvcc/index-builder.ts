@@ -105,13 +105,13 @@ export class IndexBuilder {
   }
 
   addBlocks(pairs: readonly Pair[]): void {
-    const { log, index } = this.#data;
+    const { log } = this.#data;
     const entries: BlockEntry[] = [];
     for (const [key, value] of pairs) {
       if (key[0] !== SPACE_BLOCK) continue;
       if (key[BLOCK_KEY_BYTES - 1] === KIND_DEAD) this.#list = value;
       else entries.push(this.#addBlock(VersionBlock.read(value, revisionOfKey(key))));
-      if (index.wantsCheckpoint) this.#data.writeRuns();
+      if (this.#data.wantsCheckpoint) this.#data.writeRuns();
       while (this.#data.isMerging) this.#data.mergeStep(MERGE_ENTRIES);
     }
     if (entries.length > 0) log.directory.append(entries);

@@ -259,8 +259,8 @@ export class MvccStore {
     this.#write({ key, createRevision, modRevision, version, value, lease }, before?.lease ?? 0n);
   }
 
-  /** Deletes the key of this entry, which must be its current put. */
-  delete({ key, lease }: IndexEntry): void {
+  /** The key must exist, and have this lease. */
+  delete({ key, lease }: Pick<IndexEntry, "key" | "lease">): void {
     const modRevision = this.writeRevision;
     this.#write(
       { key, createRevision: 0, modRevision, version: 0, value: EMPTY_BYTES, lease: 0n },
@@ -302,7 +302,7 @@ export class MvccStore {
     this.isReadable = false;
     // The background merges these changes, in slices of its own.
     this.#batchChanges = 0;
-    if (this.index.wantsCheckpoint) this.#data.spill();
+    if (this.#data.wantsCheckpoint) this.#data.spill();
   }
 
   /** Call it after the last entry of a batch, in the turn of its commit. */
@@ -315,9 +315,8 @@ export class MvccStore {
   afterCommit(): void {
     const changes = this.#batchChanges;
     this.#batchChanges = 0;
-    const { wantsCheckpoint } = this.index;
+    const { wantsCheckpoint, isMerging } = this.#data;
     const isDue = wantsCheckpoint || this.#data.unindexedBytes >= UNINDEXED_BYTES_MAX;
-    const { isMerging } = this;
     if (isDue) this.#data.checkpoint(this.#revision);
     if (isMerging) this.mergeStep(MERGED_ENTRIES_PER_CHANGE * changes);
     if (isDue || isMerging) this.#backend.commit();

@@ -48,6 +48,8 @@ export function scanLease(store: MvccStore, id: bigint, visit: (key: string) => 
   return scanKeys(
     { index: leases.index, log, limits, operations },
     { ...rangeOfLease(id), revision },
-    ({ key }) => visit(key.slice(LEASE_PREFIX_BYTES)),
+    ({ key }) => {
+      visit(key.slice(LEASE_PREFIX_BYTES));
+    },
   );
 }

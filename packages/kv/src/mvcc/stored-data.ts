@@ -47,6 +47,10 @@ export class StoredData implements DeferredWriter {
     this.leases.add(entry, leaseBefore);
   }
 
+  get wantsCheckpoint(): boolean {
+    return this.index.recentShare + this.leases.index.recentShare >= 1;
+  }
+
   get isMerging(): boolean {
     return this.index.runSet.isMerging || this.leases.index.runSet.isMerging;
   }

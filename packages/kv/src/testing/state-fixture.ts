@@ -101,7 +101,7 @@ export class StateFixture {
       this.watchable.notify(result.changes, result.revision);
     }
     if (!this.isBatching) this.watchable.flush();
-    if (this.store.index.wantsCheckpoint) {
+    if (this.store.index.recentShare >= 1) {
       this.backend.commit();
       this.store.afterCommit();
     }

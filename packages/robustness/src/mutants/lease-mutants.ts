@@ -159,7 +159,9 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     class: "own: lease",
     mistake: "the last of a lease's keys outlives it",
     file: `${KV}/apply/lease-operations.ts`,
-    edits: [{ find: "if (entry)", replace: "if (entry && store.leases.totalsOf(id).keys > 1)" }],
+    edits: [
+      { find: "store.delete(", replace: "store.leases.totalsOf(id).keys > 1 && store.delete(" },
+    ],
     expects: ["lease-not-outlived", "linearizable"],
     hints: {},
   },

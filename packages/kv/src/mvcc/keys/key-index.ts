@@ -47,9 +47,10 @@ export class KeyIndex {
     this.#recent.add(entry);
   }
 
-  get wantsCheckpoint(): boolean {
+  /** The recent changes, as a share of what one checkpoint should write. */
+  get recentShare(): number {
     const { size, keyBytes } = this.#recent;
-    return size >= this.#limits.recentChangesMax || keyBytes >= RECENT_KEY_BYTES_MAX;
+    return Math.max(size / this.#limits.recentChangesMax, keyBytes / RECENT_KEY_BYTES_MAX);
   }
 
   /** Moves the recent changes into a run. */
