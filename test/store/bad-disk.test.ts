@@ -363,11 +363,7 @@ describe("a small disk for --wal-dir", () => {
           await retryUntil("a put is taken", LIMIT_MS, () => putNumber(channel, i, 100 * KIBIBYTE));
         }
         await retryUntil("a put is refused", LIMIT_MS, async () => {
-          const { bavail, bsize } = statfsSync(disk);
-          appendFileSync(
-            join(disk, "rest"),
-            new Uint8Array(Math.max(0, bavail * bsize - 2 * MEBIBYTE)),
-          );
+          fillDisk(disk, 2 * MEBIBYTE);
           await expect(putNumber(channel, 0)).rejects.toThrow("space exceeded");
         });
         expect(await keysOf(channel)).toEqual(numbers(400));

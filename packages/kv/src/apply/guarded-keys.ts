@@ -11,7 +11,7 @@ import { compareBytes, encodeUtf8, prefixEnd, startsWithBytes } from "@sagong/ba
 import { StoreError } from "../errors/store-error.js";
 import type { Compare, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange } from "../mvcc/key-range.js";
+import type { KeyRange } from "../mvcc/key-range.js";
 import type { LeaseIndex } from "../mvcc/keys/lease-index.js";
 
 /** The keys of a Range, a DeleteRange, a comparison or a watch. */

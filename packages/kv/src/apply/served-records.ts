@@ -53,7 +53,7 @@ export class ChecksumRecords {
   }
 }
 
-/** Uses a sum, because the order of a lease's keys can differ between members. */
+/** Uses a sum, because earlier releases keep a lease's keys in any order. */
 function* leasesChecksum(store: MvccStore, lessor: Lessor): Steps<number> {
   let sum = 0;
   for (const { id, ttlSeconds } of lessor.all()) {

@@ -48,18 +48,19 @@ export function openRequests(
     authenticator: access.authenticator,
     isPlain: (caller) => parts.guard?.keysForbiddenTo(caller) !== undefined,
   });
+  const replacement = (): Promise<void> | undefined => machine.replacement;
   const shared = { ...config, ...state, ...parts, log, reads, clock, defer, random, metrics };
   return {
     kv: new KvRequests({
       ...shared,
-      replacement: () => machine.replacement,
+      replacement,
       compaction: parts.background.compaction,
       chunks,
       heap: upkeep.quota.heap,
     }),
     lease: new LeaseRequests({
       ...shared,
-      replacement: () => machine.replacement,
+      replacement,
       leaderLeases: parts.leases.atLeader,
       outlastFormerLeader: parts.leases.outlastFormerLeader,
     }),

@@ -5,6 +5,8 @@ import { keysOfLease } from "../../testing/keys-of-lease.js";
 import { StateFixture } from "../../testing/state-fixture.js";
 import { INDEX_RECORD_KEY } from "../backend.js";
 import { decodeWithChecksum, sealValue } from "../checksummed-value.js";
+import { KeySpans } from "../../auth/key-rights.js";
+import { keyRange } from "../key-range.js";
 
 const IDS = [1n, 2n, 256n, -1n];
 const KEYS = ["\0", "a", "a\0", "b", "c", "\x7f"];
@@ -78,4 +80,21 @@ it("a start builds the lease index if an earlier release has written the index's
   const record = { ...decodeWithChecksum(pair, () => "record", IndexRecord), leases: undefined };
   fixture.backend.put(key, sealValue(key, IndexRecord.encode(record)));
   expect(keysOfLease(fixture.reopen().store, 1n)).toEqual(MANY_KEYS);
+});
+
+it("a lease has a key in a gap of the permissions exactly if they do not cover that key", () => {
+  const fixture = new StateFixture();
+  for (const [i, key] of KEYS.entries()) {
+    fixture.grant(BigInt(i + 1), 60);
+    fixture.put(key, "", { lease: BigInt(i + 1) });
+  }
+  const permission = fc.tuple(fc.constantFrom(...KEYS), fc.constantFrom("", ...KEYS));
+  const property = fc.property(fc.array(permission, { maxLength: 4 }), (permissions) => {
+    const spans = new KeySpans(permissions.map(([key, end]) => keyRange(key, end)));
+    const gaps = [...spans.gaps()];
+    expect(
+      KEYS.map((_, i) => gaps.some((gap) => fixture.store.leases.hasKeys(BigInt(i + 1), gap))),
+    ).toEqual(KEYS.map((key) => !spans.covers(keyRange(key, ""))));
+  });
+  fc.assert(property, { seed: 1, numRuns: 1_000 });
 });
