@@ -47,6 +47,11 @@ describe("toEtcdOperations()", () => {
     },
   );
 
+  it("refuses a transaction without operations, whose answer may be stale", () => {
+    const empty = { kind: "txn", compares: [], success: [], failure: [] } as const;
+    expect(() => convert([empty, LOST])).toThrow("etcd's model lacks this request");
+  });
+
   it("keeps the empty lists of a transaction, and hashes values from 20 bytes on", () => {
     const compares = [{ key: "k", target: "mod", result: "=", operand: 2 }] as const;
     const success = [{ ...PUT, value: "v".repeat(20) }];

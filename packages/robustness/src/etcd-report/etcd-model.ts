@@ -11,6 +11,8 @@ export const ETCD_MODEL: TrafficFilter = {
     if (request.kind === "compact") return request.revision <= newestRevision;
     if (request.kind !== "txn") return isModelledStep(request);
     const { compares, success, failure } = request;
+    // etcd answers a transaction without operations like a serializable read. Its model does not.
+    if (success.length + failure.length === 0) return false;
     return compares.every(isModelledCompare) && [...success, ...failure].every(isModelledInTxn);
   },
   allowsWatch: ({ key, rangeEnd, filters, fragment }) =>

@@ -52,7 +52,13 @@ export const PROCESS_FAULTS: readonly ChaosFault[] = [
     strike: async (scene) => await pause(scene, await pickFollower(scene), LONG_PAUSE_MS),
   },
   { group: "process", name: "cpu-throttle", strike: throttle },
-  { group: "process", name: "memory-pressure", needsMemoryLimits: true, strike: limitMemory },
+  {
+    group: "process",
+    name: "memory-pressure",
+    needsMemoryLimits: true,
+    isBeyondEtcdValidator: true,
+    strike: limitMemory,
+  },
 ];
 
 async function kill(scene: FaultContext, members: readonly ChaosMember[]): Promise<void> {
