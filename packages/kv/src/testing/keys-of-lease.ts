@@ -2,8 +2,11 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { scanLease } from "../mvcc/scan-keys.js";
 import { runAll } from "../mvcc/steps.js";
 
+/** The simulator charges members for the keys that they visit. These visits do not count. */
 export function keysOfLease(store: MvccStore, id: bigint): string[] {
   const keys: string[] = [];
-  runAll(scanLease(store, id, (key) => void keys.push(key)));
+  const { leases, log, limits, revision } = store;
+  const uncounted = { leases, log, limits, revision, operations: { ...store.operations } };
+  runAll(scanLease(uncounted, id, (key) => void keys.push(key)));
   return keys;
 }

@@ -52,7 +52,7 @@ export function servedStateOf({ state, raft }: RunningMember): ServedState | und
 function digestServedState(state: OpenState): Record<string, string> {
   const inMemory = { leases: digestLeases(state), users: digestUsers(state) };
   try {
-    return { keys: digestKeys(state), ...inMemory };
+    return { keys: digestKeys(state), leasedKeys: digestLeasedKeys(state), ...inMemory };
   } catch (error) {
     // The keys are on disk. During a disk fault, only the other parts are compared.
     if (error instanceof BackendError || isDamage(error)) return inMemory;
@@ -82,10 +82,16 @@ function digestKeys({ store }: OpenState): string {
   return digest.value();
 }
 
-function digestLeases({ store, lessor }: OpenState): string {
+function digestLeases({ lessor }: OpenState): string {
   const digest = new Digest();
-  for (const { id, ttlSeconds } of lessor.all()) {
-    digest.text(`${id} ${ttlSeconds}`);
+  for (const { id, ttlSeconds } of lessor.all()) digest.text(`${id} ${ttlSeconds}`);
+  return digest.value();
+}
+
+function digestLeasedKeys({ store, lessor }: OpenState): string {
+  const digest = new Digest();
+  for (const { id } of lessor.all()) {
+    digest.text(`${id}`);
     for (const key of keysOfLease(store, id)) digest.text(key);
   }
   return digest.value();
