@@ -50,12 +50,12 @@ services:
         - { action: sync, path: web/site, target: /site, ignore: [drafts/] }
         - { action: rebuild, path: web/Dockerfile }
   api:
-    build: { context: ., dockerfile: api.Dockerfile }
+    build: { context: api, dockerfile: api.Dockerfile }
     command: httpd -f -p ${apiPort} -h /data
     ports: ["${apiPort}:${apiPort}"]
     volumes: ["./data:/data"]
   worker:
-    build: { context: ., dockerfile: api.Dockerfile }
+    build: { context: api, dockerfile: api.Dockerfile }
     command: ["sh", "-c", "while :; do echo ${greeting}; sleep 1; done"]
     depends_on: [api]
 `;
@@ -64,13 +64,14 @@ services:
     [webPort = 0, apiPort = 0] = await freePorts(2);
     for (const folder of ["web/site", "data"]) mkdirSync(join(app, folder), { recursive: true });
     writeShellRoot(join(app, "web/root"));
-    writeShellRoot(join(app, "root"));
+    // The context holds no file that the tests edit, because a rebuild can replace the containers.
+    writeShellRoot(join(app, "api/root"));
     const base = "FROM scratch\nCOPY root /\nENV PATH=/bin\n";
     write(
       "web/Dockerfile",
       `${base}COPY site /site\nCMD ["httpd", "-f", "-p", "${webPort}", "-h", "/site"]\n`,
     );
-    write("api.Dockerfile", base);
+    write("api/api.Dockerfile", base);
     write("web/site/index.html", "first");
     write("data/index.html", "data");
     write("compose.yaml", compose("hello"));
@@ -139,12 +140,13 @@ services:
     });
     write("data/index.html", "edited");
     expect(await answer(apiPort)).toBe("edited");
+    expect(said.split("The app is ready")[1]).not.toContain("Building");
   });
 
   it("deploys an edited compose file, and says why a service fails", async () => {
     write(
       "compose.yaml",
-      `${compose("bye")}  broken: { build: { context: ., dockerfile: api.Dockerfile }, command: [sh, -c, "echo no database; exit 3"], depend_on: [api] }\n`,
+      `${compose("bye")}  broken: { build: { context: api, dockerfile: api.Dockerfile }, command: [sh, -c, "echo no database; exit 3"], depend_on: [api] }\n`,
     );
     await retryUntil("the misspelt field is reported", LIMIT_MS, async () => {
       expect(said).toContain("broken.depend_on: is unknown (did you mean depends_on?)");
