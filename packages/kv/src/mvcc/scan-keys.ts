@@ -43,11 +43,7 @@ export function* scanKeys(
 }
 
 /** Visits the keys that a lease has now, in order and in steps. `visit` may delete its key. */
-export function scanLease(
-  store: Pick<MvccStore, "leases" | "log" | "limits" | "operations" | "revision">,
-  id: bigint,
-  visit: (key: string) => void,
-): Steps<void> {
+export function scanLease(store: MvccStore, id: bigint, visit: (key: string) => void): Steps<void> {
   const { leases, log, limits, operations, revision } = store;
   return scanKeys(
     { index: leases.index, log, limits, operations },

@@ -5,8 +5,11 @@ import { runAll } from "../mvcc/steps.js";
 /** The simulator charges members for the keys that they visit. These visits do not count. */
 export function keysOfLease(store: MvccStore, id: bigint): string[] {
   const keys: string[] = [];
-  const { leases, log, limits, revision } = store;
-  const uncounted = { leases, log, limits, revision, operations: { ...store.operations } };
-  runAll(scanLease(uncounted, id, (key) => void keys.push(key)));
+  const { visitedKeys } = store.operations;
+  try {
+    runAll(scanLease(store, id, (key) => void keys.push(key)));
+  } finally {
+    store.operations.visitedKeys = visitedKeys;
+  }
   return keys;
 }
