@@ -1,6 +1,5 @@
 import { basename, join, relative, resolve } from "node:path";
 import { quoteIfNeeded } from "@sagong/base";
-import { Option } from "commander";
 import type { Io } from "./terminal.js";
 import { rewriteCommandHints } from "./typed-commands.js";
 
@@ -12,11 +11,6 @@ export const DEPLOY_FOLDER = ".sagong-deploy";
 
 /** Names of the folders with private keys. No image and no mounted copy contains them. */
 export const CREDENTIAL_FOLDERS: readonly string[] = [basename(CLUSTER_FOLDER), DEPLOY_FOLDER];
-
-/** Option for the data folder of a cluster that exists. The value is `flags.dataDir`. */
-export function clusterFolderOption(): Option {
-  return new Option("--data-dir <folder>", "data folder of the cluster").default(CLUSTER_FOLDER);
-}
 
 /** The shell command that loads the folder's environment file, relative to the current folder. */
 export function sourceCommand(dataDir: string): string {

@@ -13,14 +13,15 @@ import {
   InvalidArgumentError,
   Option,
 } from "commander";
+import { CLUSTER_FOLDER } from "./cluster-folder.js";
 import { printError } from "./display/print-error.js";
-import { styleHelp } from "./display/style-help.js";
 import { styleOf } from "./display/style.js";
+import { styleHelp } from "./display/style-help.js";
 import { optionDescription } from "./option-description.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 
 /** A program named `sagong <name>` that writes to `io` and throws instead of exiting. */
-export function createProgram(name: string, io: Io): Program {
+export function createProgram(name: string, io: Io & HelpListener): Program {
   return new Program(name)
     .exitOverride()
     .configureHelp({ optionDescription })
@@ -228,4 +229,14 @@ export function parseUrlList(text: string): readonly string[] {
     }
   }
   return urls;
+}
+
+/** Option for the data folder of a cluster that exists. The value is `flags.dataDir`. */
+export function clusterFolderOption(): Option {
+  return new Option("--data-dir <folder>", "data folder of the cluster").default(CLUSTER_FOLDER);
+}
+
+export interface HelpListener {
+  /** Receives the definition of a command that prints its help. Completion reads it. */
+  readonly onHelp?: (program: Program) => void;
 }

@@ -6,8 +6,13 @@ import { writeSync } from "node:fs";
 import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { splitComponents } from "@sagong/base";
-import { backgroundClock, CONNECT_OPTIONS, exitWithNpm, limitHeapGrowth } from "@sagong/base/real";
-import type { ParentChannel } from "@sagong/network/ingress";
+import {
+  backgroundClock,
+  CONNECT_OPTIONS,
+  exitWithNpm,
+  limitHeapGrowth,
+  type ParentChannel,
+} from "@sagong/base/real";
 import { COMMANDS, DAEMONS } from "./commands.js";
 import { moveCommandToFront } from "./commands/command-first.js";
 import { sagongHelp } from "./commands/help.js";
@@ -17,8 +22,8 @@ import type { Runnable } from "./daemon/run-together.js";
 import { limitStoreHeap } from "./daemon/store-heap.js";
 import { printBug, printError } from "./display/print-error.js";
 import { processOutput } from "./display/process-output.js";
-import { styleHelp } from "./display/style-help.js";
 import { styleOf } from "./display/style.js";
+import { styleHelp } from "./display/style-help.js";
 import { waitingTitle } from "./display/waiting-title.js";
 import { escapedOutput } from "./escaped-output.js";
 import { nodeCommand } from "./service/node-command.js";

@@ -2,8 +2,7 @@
  * The environment of a command. A command is `(args, io) => exit code` and uses neither `process`
  * nor the console, so that tests can run it and read its output.
  */
-import type { ParentChannel } from "@sagong/network/ingress";
-import type { Command as Program } from "commander";
+import type { ParentChannel } from "@sagong/base/real";
 import type { StatusLine } from "./display/status-line.js";
 import type { Style } from "./display/style.js";
 import type { EscapeExemption } from "./escaped-output.js";
@@ -29,8 +28,6 @@ export interface Io {
   readonly isTerminal: boolean;
   /** Whether `err` is a terminal. */
   readonly isErrTerminal?: boolean;
-  /** Receives the definition of a command that prints its help. Completion reads it. */
-  readonly onHelp?: (program: Program) => void;
   /** Width of the terminal in columns; undefined without a terminal. */
   readonly columns: number | undefined;
   /** Controls the terminal of `stdin`; undefined if it is not a terminal. */
@@ -62,3 +59,6 @@ export const EXIT_USAGE = 2;
 export const EXIT_PROBLEM = 3;
 /** The machine was removed from its cluster. A service must not start it again. */
 export const EXIT_REMOVED = 3;
+
+/** The exit code that shells report for a program ended by SIGINT. */
+export const EXIT_INTERRUPTED = 130;

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { applyCommand } from "../src/objects/apply.js";
 import { deleteCommand } from "../src/objects/delete.js";
 import { rolloutCommand } from "../src/objects/rollout.js";
-import { openSession } from "../src/objects/session/session.js";
+import { openSession } from "../src/objects/session/open-session.js";
 import { statusCommand } from "../src/objects/status.js";
 import { waitCommand } from "../src/objects/wait.js";
 import { whyCommand } from "../src/objects/why.js";

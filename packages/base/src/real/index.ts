@@ -35,3 +35,4 @@ export { openFilesMax, registerFileMetrics, registerProcessMetrics } from "./pro
 export { CONNECT_OPTIONS } from "./outgoing/connect-options.js";
 export { OutgoingAgent } from "./outgoing/outgoing-agent.js";
 export { OutgoingSettings, outgoingSettings } from "./outgoing/outgoing-settings.js";
+export type { ParentChannel } from "./parent-channel.js";

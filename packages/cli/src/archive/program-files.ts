@@ -41,8 +41,11 @@ const UNUSED =
 
 /** Finds the running program. `entry` is the module in `codeDir` that starts it. */
 export function findOwnProgram(): ProgramLocation & { readonly entry: string } {
-  // This module is in `dist/chunks` of a bundle, or in `dist/archive` of a clone's build.
-  const codeDir = dirname(dirname(fileURLToPath(import.meta.url)));
+  // This module is in a chunk of the bundle, or in a package beside or below the built `cli`.
+  const codeDir = ancestors(fileURLToPath(import.meta.url), dirname)
+    .flatMap((folder) => [folder, join(folder, "cli/dist"), join(folder, "dist")])
+    .find((folder) => ["main.js", "program.js"].every((name) => existsSync(join(folder, name))));
+  if (codeDir === undefined) throw new Error("Cannot find the folder of the running program");
   const entry = existsSync(join(codeDir, "chunks")) ? "program.js" : "main.js";
   const packageDir = ancestors(codeDir, dirname).find((one) =>
     existsSync(join(one, "package.json")),

@@ -18,12 +18,12 @@ import {
 } from "@sagong/orchestrator/parts";
 import { aborted } from "../aborted.js";
 import type { CommandContext } from "../command-context.js";
+import type { ClusterFlags } from "../daemon/running-flags.js";
 import { printBug, printError } from "../display/print-error.js";
 import { withActivity } from "../display/status-line.js";
 import type { FailedStart } from "../doctor/explain-failed-start.js";
 import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_REMOVED, type Io } from "../terminal.js";
-import type { ClusterFlags } from "../daemon/cluster-flags.js";
 
 export interface ForegroundCluster {
   readonly layout: ClusterLayout;

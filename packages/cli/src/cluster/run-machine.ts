@@ -1,5 +1,6 @@
 /** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
 import { hostname } from "node:os";
+import { join } from "node:path";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {
   applyPublicPorts,
@@ -160,4 +161,9 @@ To add a machine that only runs pods, run this on it within a day:
   ${join.node}
 
 `;
+}
+
+export function serviceOption(): Option {
+  const about = "run this command as a systemd service, which starts with the machine";
+  return new Option("--service", about).default(false);
 }

@@ -15,7 +15,7 @@ import {
 } from "@sagong/orchestrator/parts";
 import { sourceCommand, stopCommandText } from "../cluster-folder.js";
 import type { CommandContext } from "../command-context.js";
-import { type ClusterFlags, ignoredFlagsWarning } from "../daemon/cluster-flags.js";
+import { type ClusterFlags, ignoredFlagsWarning } from "../daemon/running-flags.js";
 import { styleOf } from "../display/style.js";
 import type { Io } from "../terminal.js";
 

@@ -11,10 +11,11 @@ import {
   checkPodNetworks,
   forceNewClusterOption,
   type MachineFlags,
-  parseMachineName,
   machineOptions,
+  parseMachineName,
   runMachine,
   saveChangedApiServerFlags,
+  serviceOption,
   skipTokenPrintOption,
 } from "../cluster/run-machine.js";
 import { commandContext } from "../command-context.js";
@@ -23,7 +24,7 @@ import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
-import { installService, serviceOption } from "../service/install-service.js";
+import { installService } from "../service/install-service.js";
 import type { Io } from "../terminal.js";
 
 interface Flags extends MachineFlags {

@@ -11,6 +11,7 @@ import { exitCodeOf, runForegroundCommand, printFindings } from "../cluster/run-
 import {
   forceNewClusterOption,
   parseMachineName,
+  serviceOption,
   skipTokenPrintOption,
 } from "../cluster/run-machine.js";
 import {
@@ -24,11 +25,11 @@ import {
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
 import { nodeHistoryOption } from "../daemon/kept-logs-flag.js";
-import { runDaemon } from "../daemon/run-daemon.js";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
+import { runDaemon } from "../daemon/run-daemon.js";
 import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
 import { printError } from "../display/print-error.js";
-import { installService, isMachineFolder, serviceOption } from "../service/install-service.js";
+import { installService, isMachineFolder } from "../service/install-service.js";
 import { EXIT_FAILURE, EXIT_USAGE, type Io } from "../terminal.js";
 import { type ControlPlaneFlags, joinControlPlane } from "./join-control-plane.js";
 import { type NodeFlags, runNode } from "./join-node.js";

@@ -61,11 +61,8 @@ import {
   simulatedNodesOf,
 } from "../daemon/simulated-nodes-flags.js";
 import { printError } from "../display/print-error.js";
-import {
-  addContainerFlags,
-  chooseContainer,
-  type ContainerFlags,
-} from "../in-container/container-flags.js";
+import { chooseContainer, type ContainerFlags } from "../in-container/choose-container.js";
+import { addContainerFlags } from "../in-container/container-flags.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";
 import { restoreNewCluster, withoutRestoreFlag } from "./restore-new-cluster.js";
 import { startSummary } from "./start-summary.js";

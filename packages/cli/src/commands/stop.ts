@@ -1,10 +1,9 @@
 /** `sagong stop`: stops the cluster of a data folder, with its pods. The data stays. */
 import { resolve } from "node:path";
 import { clusterProcess, stopCluster } from "@sagong/orchestrator/parts";
-import { clusterFolderOption } from "../cluster-folder.js";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
 import { commandContext } from "../command-context.js";
-import { createProgram, parseArguments } from "../command-line.js";
+import { clusterFolderOption, createProgram, parseArguments } from "../command-line.js";
 import { readContainerRecord } from "../in-container/container-record.js";
 import type { Io } from "../terminal.js";
 

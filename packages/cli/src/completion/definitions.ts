@@ -1,7 +1,8 @@
 /** Reads the flags, arguments and subcommands of a command from the parser that the command builds. */
 import { type Argument, Option, type Command as Program } from "commander";
-import { sagongHelp } from "../commands/help.js";
+import type { HelpListener } from "../command-line.js";
 import { COMMANDS } from "../commands.js";
+import { sagongHelp } from "../commands/help.js";
 import type { Io } from "../terminal.js";
 
 export interface Candidate {
@@ -46,7 +47,8 @@ export async function readDefinition(path: readonly string[], io: Io): Promise<D
   let found: Program | undefined;
   const quiet = { ...io, out: () => {}, err: () => {} };
   const run = await COMMANDS.get(name)?.();
-  await run?.([...args, "--help"], { ...quiet, onHelp: (program) => (found = program) });
+  const listener: HelpListener = { onHelp: (program) => (found = program) };
+  await run?.([...args, "--help"], { ...quiet, ...listener });
   if (!found)
     return { path, usage: "", commands, options: await optionsWithoutParser(name), args: [] };
   const help = found.createHelp();

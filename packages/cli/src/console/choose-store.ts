@@ -6,14 +6,14 @@
 import { dirname } from "node:path";
 import type { StoreChoice } from "@sagong/console";
 import type { Option } from "commander";
-import { storeAccessIn } from "../kv/local-cluster.js";
 import { connectionOptions, credentialsOf } from "../kv/connection.js";
 import { KvError } from "../kv/kv-error.js";
+import { storeAccessIn } from "../kv/local-cluster.js";
 import { askPassword } from "../kv/password-prompt.js";
 import { StandardInput } from "../kv/standard-input.js";
 import { CommandError } from "../objects/session/errors.js";
 import { option } from "../objects/session/kubectl-flags.js";
-import type { ConnectionFlags, Session } from "../objects/session/session.js";
+import type { ConnectionFlags, Session } from "../objects/session/open-session.js";
 import { localClusterServer } from "../objects/session/stopped-cluster.js";
 import type { Io } from "../terminal.js";
 

@@ -1,6 +1,6 @@
 /** `sagong console`: serves the web console on this machine, and opens it in the browser. */
-import { setMaxListeners } from "node:events";
 import { spawn } from "node:child_process";
+import { setMaxListeners } from "node:events";
 import { hasCode } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
@@ -9,10 +9,11 @@ import { aborted } from "../aborted.js";
 import { parsePortNumber } from "../command-line.js";
 import { unexpectedArgumentsError, CommandError } from "../objects/session/errors.js";
 import { option } from "../objects/session/kubectl-flags.js";
-import { type ConnectionFlags, objectCommand, type Session } from "../objects/session/session.js";
+import type { ConnectionFlags, Session } from "../objects/session/open-session.js";
+import { objectCommand } from "../objects/session/session.js";
 import { type Command, EXIT_OK, type Io } from "../terminal.js";
-import { FIRST_CODE } from "./on-demand-console.js";
 import { checkStoreFlags, chooseStore, STORE_OPTIONS, type StoreFlags } from "./choose-store.js";
+import { FIRST_CODE } from "./on-demand-console.js";
 
 interface ConsoleFlags extends StoreFlags, Pick<ConnectionFlags, "kubeconfig" | "context"> {
   readonly port?: number;

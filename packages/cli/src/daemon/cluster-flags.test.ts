@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { claimDataDir, markReady } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { clusterFlags, ignoredFlagsWarning } from "./cluster-flags.js";
+import { clusterFlags } from "./cluster-flags.js";
+import { ignoredFlagsWarning } from "./running-flags.js";
 
 let dataDir: string;
 let release: () => void;

@@ -46,3 +46,13 @@ function givenValues({ server, email, ca }: AcmeChoice): Record<string, string> 
     ),
   );
 }
+
+export interface AcmeFlags {
+  readonly acmeServer?: string;
+  readonly acmeEmail?: string;
+  readonly acmeCa?: string;
+}
+
+export function acmeChoiceOf(flags: AcmeFlags): AcmeChoice {
+  return { server: flags.acmeServer, email: flags.acmeEmail, ca: flags.acmeCa };
+}

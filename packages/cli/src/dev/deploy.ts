@@ -29,7 +29,7 @@ import {
   manifestTarget,
 } from "@sagong/client/objects";
 import { CommandError } from "../objects/session/errors.js";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import { templateOf, withTemplateAnnotations } from "./pod-template.js";
 import { type App, appOf, OWN_LABEL, SERVICE, WORKLOADS } from "./project-apps.js";
 

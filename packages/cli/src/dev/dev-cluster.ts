@@ -3,8 +3,8 @@
  * project.
  */
 import { type Clock, errorText } from "@sagong/base";
-import type { HostProcessPolicy } from "@sagong/node/runtime";
 import type { ImageStore, NamedImage } from "@sagong/node/images";
+import type { HostProcessPolicy } from "@sagong/node/runtime";
 import {
   claimDataDir,
   ClusterError,
@@ -19,8 +19,8 @@ import {
   stopCluster,
 } from "@sagong/orchestrator/parts";
 import { type BackgroundCluster, runInBackground } from "../cluster/start-detached.js";
-import { ignoredFlagsWarning } from "../daemon/cluster-flags.js";
 import { checkPodNetworks } from "../daemon/pod-networks.js";
+import { ignoredFlagsWarning } from "../daemon/running-flags.js";
 import type { Io } from "../terminal.js";
 
 export interface DevCluster {

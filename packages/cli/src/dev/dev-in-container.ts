@@ -10,15 +10,15 @@ import {
   lastPortOffset,
   recordedMembers,
 } from "@sagong/orchestrator/parts";
-import { ContainerCluster, type ContainerContext } from "../in-container/container-cluster.js";
 import {
   chooseContainer,
   type ContainerChoice,
   type ContainerFlags,
-} from "../in-container/container-flags.js";
+  requirePodNetwork,
+} from "../in-container/choose-container.js";
+import { ContainerCluster, type ContainerContext } from "../in-container/container-cluster.js";
 import { offerContainer } from "../in-container/offer-container.js";
 import { shareImage } from "../in-container/share-image.js";
-import { requirePodNetwork } from "../in-container/start-in-container.js";
 import type { Io } from "../terminal.js";
 import type { DevCluster } from "./dev-cluster.js";
 import type { DevProject } from "./load-project.js";

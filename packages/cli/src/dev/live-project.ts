@@ -18,7 +18,7 @@ import { ignoreFiles } from "../images/services/build-files.js";
 import { BuildError } from "../images/services/run-build.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
 import { errorLine } from "../objects/session/errors.js";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import { planAnonymousVolumes } from "./anonymous-volumes.js";
 import type { DevCluster } from "./dev-cluster.js";
 import { type DevOverrides, applyDevOverrides } from "./development-object.js";

@@ -5,7 +5,7 @@ import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import { SERVICE_REVISION } from "@sagong/api/types";
 import type { ServerResource } from "@sagong/client/objects";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import { templateOf } from "./pod-template.js";
 
 /** Label of objects that `sagong dev` has created. Its value is the project's label. */
@@ -85,3 +85,6 @@ export function isRunning({ spec, status }: Pod): boolean {
   const own = status?.containerStatuses?.find(({ name }) => name === spec?.containers[0]?.name);
   return own?.state?.running !== undefined;
 }
+
+/** Default of `--timeout`. */
+export const TIMEOUT_MS = 300_000;

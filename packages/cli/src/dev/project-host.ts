@@ -15,7 +15,7 @@ import {
   watchCachedThenFresh,
 } from "../doctor/watch-pod-check.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import type { Io } from "../terminal.js";
 import { AppLog } from "./app-log.js";
 import { type ChosenServices, loadServices, type ServiceChoice } from "./chosen-services.js";

@@ -4,7 +4,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { freePorts } from "@sagong/base/testing";
 import { MACHINE_SOCKETS } from "@sagong/orchestrator/parts";
 import { expect, it, onTestFinished } from "vitest";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import { portAddresses } from "./port-addresses.js";
 import { PublishedPorts } from "./published-ports.js";
 

@@ -18,7 +18,7 @@ import {
   type Relay,
   substitutePort,
 } from "@sagong/orchestrator/parts";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 
 export interface PortRequest {
   /** Port of the pods. */

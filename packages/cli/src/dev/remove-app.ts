@@ -3,7 +3,7 @@ import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { followObjects, startDeadline } from "@sagong/client/objects";
 import { CommandError } from "../objects/session/errors.js";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import { pruneProjectObjects } from "./deploy.js";
 import { listApps, ONE_OFF_LABEL } from "./project-apps.js";
 import type { ProjectLocation } from "./projects/project-process.js";

@@ -3,7 +3,7 @@ import { errorText } from "@sagong/base";
 import { aborted } from "../aborted.js";
 import type { CommandContext } from "../command-context.js";
 import type { ServiceBuilds } from "../images/services/service-builds.js";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import { EXIT_OK } from "../terminal.js";
 import type { DevCluster } from "./dev-cluster.js";
 import {

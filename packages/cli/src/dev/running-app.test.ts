@@ -1,6 +1,6 @@
 import { realClock } from "@sagong/base/real";
 import { describe, expect, it } from "vitest";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import type { App } from "./project-apps.js";
 import { RunningApp } from "./running-app.js";
 

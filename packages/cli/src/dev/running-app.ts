@@ -11,7 +11,7 @@ import { followObjects, ObjectError, waitUntilReady } from "@sagong/client/objec
 import { type Activity, withActivity } from "../display/status-line.js";
 import { errStyleOf } from "../display/style.js";
 import { LogFollower } from "../objects/logs/log-follower.js";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 import type { AppLog } from "./app-log.js";
 import { explainApp } from "./explain-app.js";
 import { podReadinessProblem } from "./pod-trouble.js";

@@ -1,8 +1,16 @@
 /** Gets and reads the image of a compose service. */
 import { isHostImage } from "@sagong/api/types";
-import { hostPlatform, ImageError, type ImageStore, type NamedImage } from "@sagong/node/images";
+import { seededRandom } from "@sagong/base";
+import { randomSeed } from "@sagong/base/real";
+import {
+  hostPlatform,
+  ImageError,
+  type ImageStore,
+  type NamedImage,
+  pullImage,
+  readDockerConfig,
+} from "@sagong/node/images";
 import type { CommandContext } from "../command-context.js";
-import { pullCommand } from "../images/pull.js";
 import { fullName } from "../images/run-builder.js";
 
 /**
@@ -12,13 +20,16 @@ import { fullName } from "../images/run-builder.js";
 export async function findOrPullImage(
   image: string,
   store: ImageStore,
-  { io, progress }: CommandContext,
+  { io, clock, progress }: CommandContext,
 ): Promise<NamedImage | undefined> {
   if (isHostImage(image)) return undefined;
   const found = await store.find(fullName(image));
   if (found) return found;
-  const quiet = { ...io, out: () => {}, err: () => {} };
-  await progress.step(`Pulling ${image}`, () => pullCommand([image], quiet));
+  const pull = async (): Promise<void> => {
+    const options = { credentials: [await readDockerConfig(io.env)], signal: io.signal };
+    await pullImage(store, image, options, { clock, random: seededRandom(randomSeed()) });
+  };
+  await progress.step(`Pulling ${image}`, () => pull().catch(() => {})); // The node reports the error.
   return store.find(fullName(image));
 }
 

@@ -4,8 +4,12 @@ import { realClock } from "@sagong/base/real";
 import { parseEndpoint } from "@sagong/node/images";
 import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { clusterFolderOption } from "../cluster-folder.js";
-import { createProgram, parseArguments, parseWholeNumber } from "../command-line.js";
+import {
+  clusterFolderOption,
+  createProgram,
+  parseArguments,
+  parseWholeNumber,
+} from "../command-line.js";
 import { toArgumentParser } from "../daemon/registry-flags.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { runtimeFromFlags } from "../daemon/runtime-texts.js";

@@ -20,10 +20,9 @@ import {
 } from "./rules/cluster.js";
 import { diagnoseContainers } from "./rules/containers.js";
 import { diagnoseDisk } from "./rules/disk.js";
-import type { MachineFacts } from "./rules/machine-facts.js";
+import type { DoctorTarget, MachineFacts } from "./rules/machine-facts.js";
 import { diagnoseFirewall, diagnosePodNetwork, diagnosePorts } from "./rules/network.js";
 import { diagnoseDns, diagnoseRegistry } from "./rules/outside.js";
-import type { DoctorTarget } from "./target.js";
 
 export interface DoctorContext {
   readonly io: Pick<Io, "env" | "program" | "signal">;

@@ -1,5 +1,8 @@
 /** The results of the doctor's checks. */
-import { shellQuoted } from "@sagong/base";
+import { relative, resolve } from "node:path";
+import { quoteIfNeeded, shellQuoted } from "@sagong/base";
+import { CLUSTER_FOLDER } from "../cluster-folder.js";
+import type { DoctorTarget } from "./rules/machine-facts.js";
 
 export type Check =
   | "runtime"
@@ -68,4 +71,11 @@ export function capitalize(clause: string): string {
     /^(?:th(?:e|is)|neither|it) /,
     (word) => word.charAt(0).toUpperCase() + word.slice(1),
   );
+}
+
+/** A command of `sagong` for the target's folder. */
+export function commandFor({ dataDir }: Pick<DoctorTarget, "dataDir">, words: string): string {
+  if (dataDir === resolve(CLUSTER_FOLDER)) return `sagong ${words}`;
+  const path = relative("", dataDir) || ".";
+  return `sagong ${words} --data-dir ${quoteIfNeeded(path.startsWith("..") ? dataDir : path)}`;
 }

@@ -20,7 +20,7 @@ import {
   writeEnvironmentFile,
 } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
-import { BASE_IMAGE, type ContainerChoice } from "./container-flags.js";
+import { BASE_IMAGE, type ContainerChoice } from "./choose-container.js";
 import {
   type ContainerRecord,
   type EngineName,

@@ -1,25 +1,9 @@
 /** Flags with which `sagong start` and `sagong dev` run their cluster in a container. */
 import { isIPv4 } from "node:net";
-import { ClusterError } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { type EngineName, ENGINES, readContainerRecord } from "./container-record.js";
+import { BASE_IMAGE } from "./choose-container.js";
+import { ENGINES } from "./container-record.js";
 
-export interface ContainerFlags {
-  readonly in?: EngineName;
-  readonly baseImage?: string | undefined;
-  readonly publish?: readonly string[];
-}
-
-export interface ContainerChoice {
-  readonly engine: EngineName;
-  /** Default: the base image of the last start. */
-  readonly baseImage?: string | undefined;
-  /** Values for the engine's `--publish`. */
-  readonly published: readonly string[];
-}
-
-/** The base image: Debian with Node.js. */
-export const BASE_IMAGE = "docker.io/library/node:24-bookworm-slim";
 const PORT_MAX = 65_535;
 
 export function addContainerFlags(program: Program): Program {
@@ -43,18 +27,6 @@ export function addContainerFlags(program: Program): Program {
         parsePublishedPort(text),
       ],
     );
-}
-
-/** Undefined if the cluster runs on this machine itself. Throws `ClusterError` if the flags do not fit. */
-export function chooseContainer(
-  { in: wanted, baseImage, publish: published = [] }: ContainerFlags,
-  dataDir: string,
-): ContainerChoice | undefined {
-  const engine = wanted ?? readContainerRecord(dataDir)?.engine;
-  if (engine !== undefined) return { engine, baseImage, published };
-  if (baseImage === undefined && published.length === 0) return undefined;
-  const flag = baseImage === undefined ? "--publish" : "--base-image";
-  throw new ClusterError(`${flag}: expected --in docker or --in podman, too`);
 }
 
 /** The name becomes part of a Containerfile. */

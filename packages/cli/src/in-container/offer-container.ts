@@ -4,7 +4,7 @@ import { aborted } from "../aborted.js";
 import { isInstalled } from "../other-programs.js";
 import type { Io } from "../terminal.js";
 import { rewriteCommandHints } from "../typed-commands.js";
-import type { ContainerChoice } from "./container-flags.js";
+import type { ContainerChoice } from "./choose-container.js";
 import { ENGINES } from "./container-record.js";
 
 export interface ContainerOffer {

@@ -4,8 +4,8 @@ import { ClusterError, type ClusterLayout, HOST, Progress } from "@sagong/orches
 import type { Command as Program } from "commander";
 import { sourceCommand, stopCommandText } from "../cluster-folder.js";
 import type { Io } from "../terminal.js";
+import { type ContainerChoice, requirePodNetwork } from "./choose-container.js";
 import { ContainerCluster } from "./container-cluster.js";
-import type { ContainerChoice } from "./container-flags.js";
 import { INNER_DATA_DIR } from "./run-arguments.js";
 
 export interface StartInContainerOptions extends ContainerChoice {
@@ -61,22 +61,6 @@ export async function stopInContainer(dataDir: string, io: Io): Promise<void> {
     return progress.step(`Stopping the container ${cluster.name}`, () => cluster.stop());
   await cluster?.stop(); // Removes a container that has ended by itself.
   io.out(`No cluster runs in ${dataDir}.\n`);
-}
-
-/** Throws `ClusterError` for flags that need the network of this machine. */
-export function requirePodNetwork(flags: {
-  readonly network?: string | undefined;
-  readonly advertiseAddress?: string | undefined;
-  readonly publicPorts?: boolean | undefined;
-}): void {
-  if (flags.publicPorts)
-    throw new ClusterError("--public-ports: a cluster in a container has no ports of this machine");
-  if (flags.network === "host")
-    throw new ClusterError("--network host: in a container, pods have networks of their own");
-  if (flags.advertiseAddress !== undefined)
-    throw new ClusterError(
-      "--advertise-address: other machines cannot join a cluster in a container",
-    );
 }
 
 /** The arguments without `OUTER_FLAGS` and their values. */

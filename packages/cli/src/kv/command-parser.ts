@@ -3,13 +3,14 @@
  * messages of etcdctl's parser (spf13/cobra), because scripts may search for them.
  */
 import { type AddHelpTextContext, Command as Program, CommanderError } from "commander";
-import { styleHelp } from "../display/style-help.js";
+import type { HelpListener } from "../command-line.js";
 import { styleOf } from "../display/style.js";
-import { KV_EXIT, KvError } from "./kv-error.js";
+import { styleHelp } from "../display/style-help.js";
 import { optionDescription } from "../option-description.js";
 import type { Io } from "../terminal.js";
+import { KV_EXIT, KvError } from "./kv-error.js";
 
-export type ProgramOutput = Pick<Io, "out" | "err" | "columns" | "style" | "onHelp">;
+export type ProgramOutput = Pick<Io, "out" | "err" | "columns" | "style"> & HelpListener;
 
 const HELP_COLUMNS = 100;
 

@@ -21,7 +21,8 @@ import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError, throwAll } from "./session/errors.js";
 import { option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 interface ApplyFlags extends FileFlags {
   readonly output?: string;

@@ -3,8 +3,8 @@ import { isApiError } from "@sagong/api";
 import { ObjectError, type ServerResource } from "@sagong/client/objects";
 import { type FileFlags, readTargets } from "./manifests/read-manifests.js";
 import { CommandError, throwAll } from "./session/errors.js";
+import type { Session } from "./session/open-session.js";
 import { parseTargets } from "./session/resource-arguments.js";
-import type { Session } from "./session/session.js";
 
 export interface SelectionFlags extends FileFlags {
   readonly selector?: string;

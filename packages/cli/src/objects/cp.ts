@@ -10,7 +10,8 @@ import type { Command } from "../terminal.js";
 import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { parsePodTarget } from "./session/resource-arguments.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 interface CpFlags {
   readonly container?: string;

@@ -37,7 +37,8 @@ import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError, throwAll } from "./session/errors.js";
 import { option } from "./session/kubectl-flags.js";
 import { parseTargets } from "./session/resource-arguments.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 const GENERATORS: readonly Generator[] = [
   DEPLOYMENT,

@@ -13,7 +13,8 @@ import { describeAsData, describeObject } from "./describe/describe-object.js";
 import * as common from "./session/common-options.js";
 import { throwAll } from "./session/errors.js";
 import { switchOption } from "./session/kubectl-flags.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 interface DescribeFlags extends SelectionFlags, ReportFlags {
   readonly showEvents: boolean;

@@ -20,7 +20,8 @@ import { type FileFlags, readManifests, requireFiles } from "./manifests/read-ma
 import * as common from "./session/common-options.js";
 import { ExitCodeError, throwAll, unexpectedArgumentsError } from "./session/errors.js";
 import { option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 interface DiffFlags extends FileFlags, ReportFlags {
   readonly serverSide: boolean;

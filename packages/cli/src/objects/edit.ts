@@ -24,7 +24,8 @@ import { runEditor } from "./edit/run-editor.js";
 import * as common from "./session/common-options.js";
 import { CommandError, errorLine } from "./session/errors.js";
 import { option } from "./session/kubectl-flags.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 interface EditFlags extends SelectionFlags {
   readonly fieldManager: string;

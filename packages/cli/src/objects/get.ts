@@ -22,12 +22,8 @@ import * as common from "./session/common-options.js";
 import { CommandError, throwAll } from "./session/errors.js";
 import { collectCommaSeparated, option, switchOption } from "./session/kubectl-flags.js";
 import { parseTargets, type Target } from "./session/resource-arguments.js";
-import {
-  clusterFlagsText,
-  type ConnectionFlags,
-  objectCommand,
-  type Session,
-} from "./session/session.js";
+import { clusterFlagsText, objectCommand } from "./session/session.js";
+import type { ConnectionFlags, Session } from "./session/open-session.js";
 import { watchTarget } from "./watch-target.js";
 
 export interface GetFlags extends FileFlags, Partial<ConnectionFlags> {

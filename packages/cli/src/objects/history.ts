@@ -19,7 +19,8 @@ import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { option } from "./session/kubectl-flags.js";
 import { parseTargets } from "./session/resource-arguments.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 interface HistoryFlags {
   readonly allNamespaces: boolean;

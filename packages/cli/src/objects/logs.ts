@@ -22,7 +22,8 @@ import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { goDurationMs, parseSignedInteger, option, switchOption } from "./session/kubectl-flags.js";
 import { parsePodTarget } from "./session/resource-arguments.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 interface LogFlags {
   readonly follow: boolean;

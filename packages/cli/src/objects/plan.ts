@@ -19,12 +19,10 @@ import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-fo
 import * as common from "./session/common-options.js";
 import { CommandError, throwAll } from "./session/errors.js";
 import { switchOption } from "./session/kubectl-flags.js";
-import {
-  SCHEDULER_CONFIG_OPTION,
-  type SchedulerFlags,
-  withSchedulerSettings,
-} from "./session/scheduler-settings.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { type SchedulerFlags, withSchedulerSettings } from "./session/scheduler-settings.js";
+import { SCHEDULER_CONFIG_OPTION } from "./session/common-options.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 import { checkOutcome } from "./what-if/exit-codes.js";
 import { outcomeText } from "./what-if/outcome-text.js";
 

@@ -16,8 +16,9 @@ import { printError } from "../display/print-error.js";
 import type { Command, Io } from "../terminal.js";
 import { CommandError } from "./session/errors.js";
 import { collectCommaSeparated, option } from "./session/kubectl-flags.js";
+import type { Session } from "./session/open-session.js";
 import { parsePodTarget } from "./session/resource-arguments.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
 
 interface PortForwardFlags {
   readonly address?: readonly string[];

@@ -5,9 +5,10 @@ import { readClusterStatus, readLatestChanges } from "@sagong/insight/status";
 import { styleOf } from "../display/style.js";
 import { type Command, EXIT_PROBLEM } from "../terminal.js";
 import { rewriteCommandHints } from "../typed-commands.js";
-import { option, switchOption } from "./session/kubectl-flags.js";
 import { CommandError, ExitCodeError } from "./session/errors.js";
-import { type ConnectionFlags, objectCommand, type Session } from "./session/session.js";
+import { option, switchOption } from "./session/kubectl-flags.js";
+import type { ConnectionFlags, Session } from "./session/open-session.js";
+import { objectCommand } from "./session/session.js";
 import { statusText } from "./status/status-text.js";
 
 interface StatusFlags {

@@ -33,7 +33,8 @@ import type { Command, Io } from "../terminal.js";
 import { formatReport } from "./output/align-tabs.js";
 import { CommandError } from "./session/errors.js";
 import { goDurationMs, option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand, type Session } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
+import { objectCommand } from "./session/session.js";
 
 interface CreateFlags {
   readonly ttl?: number;

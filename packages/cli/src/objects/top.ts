@@ -8,7 +8,8 @@ import { formatReport, formatTable, type Row } from "./output/align-tabs.js";
 import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 import {
   type MeasuredNode,
   type MeasuredPod,

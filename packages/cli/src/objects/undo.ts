@@ -23,7 +23,8 @@ import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError } from "./session/errors.js";
 import { collectCommaSeparated, option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 interface UndoFlags extends IncidentFlags {
   readonly to?: number;

@@ -1,7 +1,7 @@
 /** `sagong wait`: waits until objects fulfil a condition, or until the cluster is ready. */
 import { isApiError } from "@sagong/api";
 import { followObject, keyIn, formatObjectName } from "@sagong/client/objects";
-import { clusterFolderOption } from "../cluster-folder.js";
+import { clusterFolderOption } from "../command-line.js";
 import { withActivity } from "../display/status-line.js";
 import { styleOf } from "../display/style.js";
 import { type Command, EXIT_OK, type Io } from "../terminal.js";
@@ -15,7 +15,8 @@ import {
 import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { goDurationMs, option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { objectCommand } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 import { withTimeout } from "./session/with-timeout.js";
 import { isMet, parseWaitCondition, type WaitCondition } from "./wait/wait-condition.js";
 

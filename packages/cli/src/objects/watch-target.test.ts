@@ -9,7 +9,7 @@ import {
 import { afterEach, describe, expect, it } from "vitest";
 import type { Io } from "../terminal.js";
 import { parseOutputFormat } from "./output/output-format.js";
-import type { Session } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 import { watchTarget } from "./watch-target.js";
 
 let server: AnsweringServer;

@@ -5,7 +5,7 @@ import type { ListCall, RawEvent, ServerResource, Table } from "@sagong/client/o
 import type { ObjectFormat, OutputFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
 import { StreamedTable, tableLines, type TableView } from "./output/print-table.js";
-import type { Session } from "./session/session.js";
+import type { Session } from "./session/open-session.js";
 
 export interface WatchView {
   readonly selection: ListCall;

@@ -21,6 +21,7 @@ import {
 import { styleOf } from "../display/style.js";
 import type { Command } from "../terminal.js";
 import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
+import { SCHEDULER_CONFIG_OPTION } from "./session/common-options.js";
 import { CommandError, unexpectedArgumentsError } from "./session/errors.js";
 import {
   collectCommaSeparated,
@@ -28,13 +29,10 @@ import {
   option,
   switchOption,
 } from "./session/kubectl-flags.js";
+import type { Session } from "./session/open-session.js";
 import { parseTargets } from "./session/resource-arguments.js";
-import {
-  SCHEDULER_CONFIG_OPTION,
-  type SchedulerFlags,
-  withSchedulerSettings,
-} from "./session/scheduler-settings.js";
-import { objectCommand, type Session } from "./session/session.js";
+import { type SchedulerFlags, withSchedulerSettings } from "./session/scheduler-settings.js";
+import { objectCommand } from "./session/session.js";
 import { checkOutcome } from "./what-if/exit-codes.js";
 import { outcomeText } from "./what-if/outcome-text.js";
 

@@ -26,12 +26,10 @@ import { type OutputFormat, parseOutputFormat } from "./output/output-format.js"
 import { printFormatted } from "./output/print-objects.js";
 import { CommandError, ExitCodeError } from "./session/errors.js";
 import { option, switchOption } from "./session/kubectl-flags.js";
-import {
-  SCHEDULER_CONFIG_OPTION,
-  type SchedulerFlags,
-  withSchedulerSettings,
-} from "./session/scheduler-settings.js";
-import { type ConnectionFlags, objectCommand, type Session } from "./session/session.js";
+import { type SchedulerFlags, withSchedulerSettings } from "./session/scheduler-settings.js";
+import { SCHEDULER_CONFIG_OPTION } from "./session/common-options.js";
+import { objectCommand } from "./session/session.js";
+import type { ConnectionFlags, Session } from "./session/open-session.js";
 import {
   explanationText,
   type ExplanationView,

@@ -4,7 +4,6 @@ import { join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
-import { Option } from "commander";
 import type { Io } from "../terminal.js";
 import { dataDirOf, SERVICE, STOP_SECONDS, formatUnit } from "./systemd-unit.js";
 
@@ -30,11 +29,6 @@ const UNIT_DIR = "/etc/systemd/system";
 const SYSTEMCTL_MS = (STOP_SECONDS + 120) * 1_000;
 /** npx deletes the programs in such folders. */
 const PASSING_FOLDER = "/_npx/";
-
-export function serviceOption(): Option {
-  const about = "run this command as a systemd service, which starts with the machine";
-  return new Option("--service", about).default(false);
-}
 
 /** Writes the unit and starts it. Rejects with `ClusterError`, and then leaves no unit behind. */
 export async function installService(

@@ -24,7 +24,7 @@ import {
   StatefulSetController,
 } from "@sagong/controllers";
 import { openMemoryCluster } from "@sagong/insight/fork";
-import type { Session } from "../objects/session/session.js";
+import type { Session } from "../objects/session/open-session.js";
 
 export interface ReleaseCluster {
   readonly client: ObjectClient;

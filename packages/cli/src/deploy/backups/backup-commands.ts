@@ -5,23 +5,23 @@ import { errorText, escapeLine } from "@sagong/base";
 import type { Command as Program } from "commander";
 import { askYesOrNo, canAsk } from "../../ask-yes-or-no.js";
 import { createProgram } from "../../command-line.js";
-import { parseAndRun, TIMEOUT_MS } from "../../dev/verbs/project-flags.js";
+import { TIMEOUT_MS } from "../../dev/project-apps.js";
+import { parseAndRun } from "../../dev/verbs/project-flags.js";
 import { printError } from "../../display/print-error.js";
 import { styleOf } from "../../display/style.js";
 import { formatReport, type Row } from "../../objects/output/align-tabs.js";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { printJson, type ReportFlags, reportFormatOption } from "../../report-format.js";
 import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../../terminal.js";
 import { DeployLease } from "../release/deploy-lease.js";
 import {
-  addDeployedProjectFlags,
-  addReleaseFlags,
   type DeployedProjectFlags,
   knownTarget,
   type ReleaseFlags,
   withTarget,
 } from "../release/deployed-project.js";
+import { addDeployedProjectFlags, addReleaseFlags } from "../release/release-flags.js";
 import { withSignal } from "../release/with-signal.js";
 import { type AppState, type AppVolume, chooseVolumes, isLive } from "./app-volumes.js";
 import { askNode, listSnapshots, readAppState } from "./node-requests.js";

@@ -21,7 +21,7 @@ import {
 import { startDeadline } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import type { AppState, AppVolume } from "./app-volumes.js";
 
 /** A destroyed server counts as ready for a while, so each node is asked. */

@@ -7,7 +7,7 @@ import {
 } from "@sagong/api";
 import { BACKUP, localVolume, nodeOfVolume } from "@sagong/api/types";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
 import { type AppState, chooseVolumes } from "./app-volumes.js";
 import { chooseSnapshot, placeVolumes } from "./plan-restore.js";

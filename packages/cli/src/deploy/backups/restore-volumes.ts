@@ -20,7 +20,7 @@ import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { backupStateOf, localVolume, SELECTED_NODE } from "@sagong/api/types";
 import { errorText, sleep } from "@sagong/base";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { type AppState, isLive } from "./app-volumes.js";
 import { askNode, repositoryOf } from "./node-requests.js";
 import { podsUsing, type VolumeRestore } from "./plan-restore.js";

@@ -6,7 +6,7 @@ import { randomSeed } from "@sagong/base/real";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import { humanBytes } from "../../kv/text/human-bytes.js";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import type { Io } from "../../terminal.js";
 import { forbiddenError, ImageCalls } from "./image-calls.js";
 import { readOutgoingImage } from "./outgoing-image.js";

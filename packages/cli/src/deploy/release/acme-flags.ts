@@ -1,13 +1,6 @@
 /** The flags of `sagong deploy` that choose the cluster's certificate authority. */
 import type { Command as Program } from "commander";
 import { readPemFile } from "../../command-line.js";
-import type { AcmeChoice } from "../acme-settings.js";
-
-export interface AcmeFlags {
-  readonly acmeServer?: string;
-  readonly acmeEmail?: string;
-  readonly acmeCa?: string;
-}
 
 export function addAcmeFlags(program: Program): Program {
   return program
@@ -19,8 +12,4 @@ export function addAcmeFlags(program: Program): Program {
     .option("--acme-ca <file>", "certificates to trust for the ACME server", (path: string) =>
       path === "" ? "" : readPemFile(path),
     );
-}
-
-export function acmeChoiceOf(flags: AcmeFlags): AcmeChoice {
-  return { server: flags.acmeServer, email: flags.acmeEmail, ca: flags.acmeCa };
 }

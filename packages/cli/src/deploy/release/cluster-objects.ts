@@ -14,7 +14,7 @@ import {
 } from "@sagong/client/objects";
 import { OWN_LABEL } from "../../dev/project-apps.js";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { withTimeout } from "../../objects/session/with-timeout.js";
 import { holdsData, isFoundation, isMigration, isReplaceable, objectName } from "./object-kinds.js";
 import type { PlannedObject, ReleaseMode } from "./plan-stages.js";

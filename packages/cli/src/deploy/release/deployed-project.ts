@@ -1,9 +1,7 @@
-/** The flags, the project and the cluster of `deploy`, `releases` and `rollback`. */
+/** The project and the cluster of `deploy`, `releases` and `rollback`. */
 import { basename } from "node:path";
 import { errorText } from "@sagong/base";
 import { dnsLabel } from "@sagong/compose";
-import type { Command as Program } from "commander";
-import { parseDurationFlag } from "../../command-line.js";
 import {
   type DevProject,
   loadProject,
@@ -11,9 +9,7 @@ import {
   type ProjectSelection,
 } from "../../dev/load-project.js";
 import { defaultDataDir } from "../../dev/verbs/find-app.js";
-import { TIMEOUT_MS } from "../../dev/verbs/project-flags.js";
 import { CommandError } from "../../objects/session/errors.js";
-import { collectUnsplit } from "../../objects/session/kubectl-flags.js";
 import type { Io } from "../../terminal.js";
 import { openTarget, type Target, type TargetChoice } from "../servers/open-target.js";
 
@@ -30,42 +26,6 @@ export interface DeployedProjectFlags {
 export interface ReleaseFlags extends DeployedProjectFlags {
   readonly yes?: boolean;
   readonly timeout?: number;
-}
-
-export function addDeployedProjectFlags(program: Program): Program {
-  return program
-    .option(
-      "-f, --file <path>",
-      "Compose file, manifest or folder; may be repeated (default: this folder)",
-      collectUnsplit,
-    )
-    .option("-p, --project-name <name>", "name of the project (default: as in Compose)")
-    .option(
-      "--env-file <file>",
-      "file with variables in place of .env; may be repeated",
-      collectUnsplit,
-    )
-    .option(
-      "--profile <name>",
-      "include the services of this profile; may be repeated",
-      collectUnsplit,
-    )
-    .option("-n, --namespace <name>", "namespace (default: the name of the project)")
-    .option(
-      "--kubeconfig <file>",
-      "kubeconfig file (default: the project's servers, or else as for sagong get)",
-    )
-    .option("--context <name>", "context of the kubeconfig (default: its current context)");
-}
-
-export function addReleaseFlags(program: Program): Program {
-  return addDeployedProjectFlags(program)
-    .option("-y, --yes", "do not ask")
-    .option(
-      "--timeout <duration>",
-      `maximum time for a migration, or for a service to become ready (default: ${TIMEOUT_MS / 60_000}m)`,
-      parseDurationFlag,
-    );
 }
 
 export function selectProject(flags: DeployedProjectFlags, servers: number): ProjectSelection {

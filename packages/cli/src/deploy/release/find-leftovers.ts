@@ -3,7 +3,7 @@ import { type KubeObject, qualifiedResource } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import { RELEASED_BY } from "@sagong/api/types";
 import type { ManifestTarget } from "@sagong/client/objects";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { isServed, targetOf } from "./cluster-objects.js";
 import { holdsData, isMigration } from "./object-kinds.js";
 import { currentRelease, keptReleases } from "./release.js";

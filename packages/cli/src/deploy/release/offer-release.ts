@@ -6,7 +6,7 @@ import { askYesOrNo, canAsk } from "../../ask-yes-or-no.js";
 import { ensureNamespace } from "../../dev/deploy.js";
 import { type Style, styleOf } from "../../display/style.js";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { DeployLease } from "./deploy-lease.js";
 import { planRelease, type ReleaseWish } from "./plan-release.js";
 import type { Release } from "./release.js";

@@ -1,6 +1,6 @@
 /** Decides what a release does with each of its objects. Changes nothing. */
 import { equalTrees } from "@sagong/api/codec";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { inspectObjects } from "./cluster-objects.js";
 import { isWorkload } from "./object-kinds.js";
 import type { PlannedObject, ReleaseMode } from "./plan-stages.js";

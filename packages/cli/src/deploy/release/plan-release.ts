@@ -2,7 +2,7 @@
 import { isApiError, type KubeObject, NODES } from "@sagong/api";
 import { BACKUP_FOLDERS } from "@sagong/api/types";
 import { escapeLine } from "@sagong/base";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js";
 import { findLeftovers } from "./find-leftovers.js";
 import { isMigration, objectName } from "./object-kinds.js";

@@ -7,13 +7,9 @@ import { formatReport } from "../../objects/output/align-tabs.js";
 import { CommandError } from "../../objects/session/errors.js";
 import { printJson, type ReportFlags, reportFormatOption } from "../../report-format.js";
 import { type Command, EXIT_OK } from "../../terminal.js";
-import {
-  addDeployedProjectFlags,
-  type DeployedProjectFlags,
-  knownTarget,
-  withTarget,
-} from "./deployed-project.js";
+import { type DeployedProjectFlags, knownTarget, withTarget } from "./deployed-project.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
+import { addDeployedProjectFlags } from "./release-flags.js";
 import { listReleases } from "./release-store.js";
 import { withSignal } from "./with-signal.js";
 

@@ -12,7 +12,7 @@ import {
 import { delay, escapeLine } from "@sagong/base";
 import { objectEvents } from "@sagong/client/objects";
 import { styleOf } from "../../display/style.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { keyOfTarget, targetOf } from "./cluster-objects.js";
 import { groupKind, objectName } from "./object-kinds.js";
 

@@ -8,7 +8,7 @@ import { podSelector } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { createStabilityCheck } from "../../dev/service-verdict.js";
 import { type Activity, withActivity } from "../../display/status-line.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { keyOfTarget, targetOf, writeObject } from "./cluster-objects.js";
 import { RolloutError } from "./explain-failure.js";
 import { groupKind, isMigration, isWorkload, podTemplateOf } from "./object-kinds.js";

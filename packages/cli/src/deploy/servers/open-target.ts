@@ -16,7 +16,7 @@ import {
   openSession,
   type Session,
   withImpersonation,
-} from "../../objects/session/session.js";
+} from "../../objects/session/open-session.js";
 import type { Io } from "../../terminal.js";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
 import { prepareFailover } from "./prepare-failover.js";

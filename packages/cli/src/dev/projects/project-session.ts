@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { KUBECONFIG_CONTEXT, writeKubeconfig } from "@sagong/client/pki";
 import { findKubeconfig, type Kubeconfig, RestConnection } from "@sagong/client/rest";
 import { CommandError } from "../../objects/session/errors.js";
-import { openSession, type Session } from "../../objects/session/session.js";
+import { openSession, type Session } from "../../objects/session/open-session.js";
 import type { Io } from "../../terminal.js";
 import type { ProjectLocation } from "./project-process.js";
 import { FIRST_NAMESPACE, projectFile } from "./project-records.js";

@@ -7,8 +7,8 @@ import { dirname } from "node:path";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
 import { clusterProcess, type NetworkKind, withStartTurn } from "@sagong/orchestrator/parts";
 import type { CommandContext } from "../../command-context.js";
+import type { ContainerFlags } from "../../in-container/choose-container.js";
 import { ContainerCluster } from "../../in-container/container-cluster.js";
-import type { ContainerFlags } from "../../in-container/container-flags.js";
 import {
   chooseNetwork,
   type DevCluster,

@@ -11,12 +11,11 @@ import {
 } from "@sagong/api/types";
 import { followObjects, keyIn, LAST_APPLIED, startDeadline } from "@sagong/client/objects";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { rewriteCommandHints } from "../../typed-commands.js";
 import { recreate } from "../deploy.js";
 import { RESTARTED_AT } from "../development-object.js";
-import { type App, isRunning } from "../project-apps.js";
-import { TIMEOUT_MS } from "./project-flags.js";
+import { type App, isRunning, TIMEOUT_MS } from "../project-apps.js";
 import { listPods } from "./running-project.js";
 import { dependenciesOf, meetsCondition, runsOnce } from "./service-order.js";
 

@@ -1,13 +1,13 @@
 /** The flags that select a project, and the code that all verbs share. */
 import { resolve } from "node:path";
 import type { Command as Program } from "commander";
-import { CLUSTER_FOLDER, clusterFolderOption } from "../../cluster-folder.js";
+import { CLUSTER_FOLDER } from "../../cluster-folder.js";
 import { type CommandContext, commandContext } from "../../command-context.js";
-import { parseArguments } from "../../command-line.js";
+import { clusterFolderOption, parseArguments } from "../../command-line.js";
 import { printError } from "../../display/print-error.js";
 import { CommandError, errorLine, ExitCodeError } from "../../objects/session/errors.js";
 import { collectUnsplit } from "../../objects/session/kubectl-flags.js";
-import { EXIT_FAILURE, type Io } from "../../terminal.js";
+import { EXIT_FAILURE, EXIT_INTERRUPTED, type Io } from "../../terminal.js";
 import type { ProjectSelection } from "../load-project.js";
 import { defaultDataDir } from "./find-app.js";
 
@@ -18,11 +18,6 @@ export interface ProjectFlags {
   readonly envFile?: readonly string[];
   readonly profile?: readonly string[];
 }
-
-/** Default of `--timeout`. */
-export const TIMEOUT_MS = 300_000;
-/** The exit code that shells report for a program ended by SIGINT. */
-export const EXIT_INTERRUPTED = 130;
 
 /** `taken` is a short flag that has another meaning after this verb. */
 export function addProjectFlags(program: Program, taken?: "-f" | "-p"): Program {

@@ -10,10 +10,10 @@ import { createProgram, parseDurationFlag } from "../../command-line.js";
 import { printError } from "../../display/print-error.js";
 import { containerOutput, execWithInput } from "../../objects/exec.js";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { EXIT_FAILURE, type Io } from "../../terminal.js";
 import { podReadinessProblem } from "../pod-trouble.js";
-import { isRunning } from "../project-apps.js";
+import { isRunning, TIMEOUT_MS } from "../project-apps.js";
 import type { UpRequest } from "../project-host.js";
 import { readProject } from "../projects/project-records.js";
 import { withProjectSession } from "../projects/project-session.js";
@@ -26,7 +26,7 @@ import {
   variablesOf,
 } from "./command-flags.js";
 import { oneOffPod } from "./one-off-pod.js";
-import { addProjectFlags, projectChoice, parseAndRun, TIMEOUT_MS } from "./project-flags.js";
+import { addProjectFlags, projectChoice, parseAndRun } from "./project-flags.js";
 
 interface Flags extends CommandFlags {
   readonly rm: boolean;

@@ -4,7 +4,7 @@ import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { CommandContext } from "../../command-context.js";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import type { Io } from "../../terminal.js";
 import { rewriteCommandHints } from "../../typed-commands.js";
 import { checkService } from "../chosen-services.js";

@@ -1,7 +1,7 @@
 /** `sagong dev stop`, `start` and `restart`: control the existing containers of services. */
 import { createProgram } from "../../command-line.js";
 import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/session.js";
+import type { Session } from "../../objects/session/open-session.js";
 import { EXIT_OK, type Io } from "../../terminal.js";
 import { rewriteCommandHints } from "../../typed-commands.js";
 import type { App } from "../project-apps.js";

@@ -4,18 +4,13 @@ import { NETWORK_KINDS, type NetworkKind } from "@sagong/orchestrator/parts";
 import { type Command as Program, Option } from "commander";
 import { createProgram, parseDurationFlag, parseWholeNumber } from "../../command-line.js";
 import { hostProcessesOption } from "../../daemon/host-processes-flag.js";
-import { addContainerFlags, type ContainerFlags } from "../../in-container/container-flags.js";
+import type { ContainerFlags } from "../../in-container/choose-container.js";
+import { addContainerFlags } from "../../in-container/container-flags.js";
 import { collectCommaSeparated } from "../../objects/session/kubectl-flags.js";
-import { EXIT_OK, type Io } from "../../terminal.js";
+import { EXIT_INTERRUPTED, EXIT_OK, type Io } from "../../terminal.js";
+import { TIMEOUT_MS } from "../project-apps.js";
 import type { UpRequest } from "../project-host.js";
-import {
-  addProjectFlags,
-  EXIT_INTERRUPTED,
-  projectChoice,
-  type ProjectFlags,
-  parseAndRun,
-  TIMEOUT_MS,
-} from "./project-flags.js";
+import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
 
 interface Flags extends ContainerFlags, ProjectFlags {
   readonly detach: boolean;

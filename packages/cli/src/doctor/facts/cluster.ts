@@ -6,7 +6,8 @@ import { errorText } from "@sagong/base";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
 import { requestPodCheck, readFromCluster } from "../cluster-api.js";
 import type { ClusterFacts, NodeCheck } from "../rules/cluster.js";
-import { firstNodeName, type DoctorTarget } from "../target.js";
+import type { DoctorTarget } from "../rules/machine-facts.js";
+import { firstNodeName } from "../target.js";
 
 const API_LIMIT_MS = 5_000;
 const CHECKED_NODES_MAX = 10;

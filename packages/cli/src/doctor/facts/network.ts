@@ -12,9 +12,8 @@ import {
   ingressPortWarnings,
   findTakenPorts,
 } from "@sagong/orchestrator/parts";
-import type { MachineFacts } from "../rules/machine-facts.js";
+import type { DoctorTarget, MachineFacts } from "../rules/machine-facts.js";
 import type { FirewallFacts, PodNetworkFacts, PortFacts } from "../rules/network.js";
-import type { DoctorTarget } from "../target.js";
 
 /** Two clusters never share a port if their offsets are different multiples of this step. */
 const OFFSET_STEP = 1_000;

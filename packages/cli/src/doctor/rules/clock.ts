@@ -5,15 +5,15 @@
 import { humanDuration } from "@sagong/api/meta";
 import type { ListedCertificate } from "@sagong/client/pki";
 import {
-  withSudoIfNeeded,
+  commandFor,
   type Finding,
   okFinding,
   problemFinding,
   skippedFinding,
   warningFinding,
+  withSudoIfNeeded,
 } from "../finding.js";
-import { commandFor, type DoctorTarget } from "../target.js";
-import type { MachineFacts } from "./machine-facts.js";
+import type { DoctorTarget, MachineFacts } from "./machine-facts.js";
 
 export interface ClockFacts {
   readonly nowMs: number;

@@ -3,14 +3,15 @@ import { join } from "node:path";
 import type { PodCheckResult } from "@sagong/api/types";
 import { quoteIfNeeded } from "@sagong/base";
 import {
-  withSudoIfNeeded,
+  commandFor,
   type Finding,
   okFinding,
   problemFinding,
   skippedFinding,
   warningFinding,
+  withSudoIfNeeded,
 } from "../finding.js";
-import { commandFor, type DoctorTarget } from "../target.js";
+import type { DoctorTarget } from "./machine-facts.js";
 
 export interface NodeCheck {
   readonly node: string;

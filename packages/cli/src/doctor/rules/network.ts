@@ -2,17 +2,17 @@
 import type { FirewallBlock } from "@sagong/node";
 import type { RootlessProblem } from "@sagong/node/runtime";
 import {
-  withSudoIfNeeded,
   capitalize,
+  commandFor,
   type Finding,
   okFinding,
   problemFinding,
-  warningFinding,
   skippedFinding,
+  warningFinding,
+  withSudoIfNeeded,
 } from "../finding.js";
-import { commandFor, type DoctorTarget } from "../target.js";
 import { userNamespaceBlocker } from "./containers.js";
-import type { MachineFacts } from "./machine-facts.js";
+import type { DoctorTarget, MachineFacts } from "./machine-facts.js";
 
 export interface PodNetworkFacts {
   readonly obstacles: readonly RootlessProblem[];

@@ -2,12 +2,11 @@
 import { findRootlessProblems } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../finding.js";
-import type { DoctorTarget } from "../target.js";
 import { diagnoseClock } from "./clock.js";
 import { diagnoseCluster, diagnoseFolder, diagnosePodCheck } from "./cluster.js";
 import { type ContainerFacts, diagnoseContainers } from "./containers.js";
 import { diagnoseDisk } from "./disk.js";
-import type { MachineFacts } from "./machine-facts.js";
+import type { DoctorTarget, MachineFacts } from "./machine-facts.js";
 import { diagnoseFirewall, diagnosePodNetwork } from "./network.js";
 import { diagnoseDns, diagnoseRegistry } from "./outside.js";
 

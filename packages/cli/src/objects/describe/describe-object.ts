@@ -21,7 +21,7 @@ import {
   withoutManagedFields,
 } from "@sagong/client/objects";
 import { styleOf } from "../../display/style.js";
-import type { Session } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
 import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.js";
 import { describeNode } from "./describe-node.js";
 import { describePod } from "./describe-pod.js";

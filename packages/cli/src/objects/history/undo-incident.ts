@@ -5,10 +5,10 @@ import { planUndoSince, undoSince, type UndoSincePlan } from "@sagong/client/obj
 import type { Outcome } from "@sagong/insight/fork";
 import { askYesOrNo, canAsk } from "../../ask-yes-or-no.js";
 import { styleOf } from "../../display/style.js";
+import { reportText } from "../output/report-format.js";
 import { parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/session.js";
-import { reportText } from "../output/report-format.js";
+import type { Session } from "../session/open-session.js";
 import { undoPlanText } from "./undo-plan-text.js";
 
 export interface IncidentFlags {

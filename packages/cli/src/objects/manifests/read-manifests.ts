@@ -17,7 +17,7 @@ import {
 import { DEPLOY_FOLDER } from "../../cluster-folder.js";
 import type { Io } from "../../terminal.js";
 import { CommandError, throwAll, unexpectedArgumentsError } from "../session/errors.js";
-import type { Session } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
 
 export interface FileFlags {
   /** Files, folders, patterns for either (`apps/*.yaml`), or `-` for standard input. */

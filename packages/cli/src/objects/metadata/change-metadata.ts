@@ -17,7 +17,8 @@ import * as common from "../session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
 import { option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand, type Session } from "../session/session.js";
+import { objectCommand } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
 import { type PairChanges, parsePairs } from "./pair-arguments.js";
 
 export interface MetadataCommand {

@@ -8,7 +8,7 @@ import { DescribeText } from "../describe/describe-text.js";
 import { describePodTemplate } from "../describe/pod-spec.js";
 import { formatTable, DESCRIBE_STYLE } from "../output/align-tabs.js";
 import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
 
 const CHANGE_CAUSE = "kubernetes.io/change-cause";
 

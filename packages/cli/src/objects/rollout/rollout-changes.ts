@@ -4,7 +4,8 @@ import { keyIn, formatObjectName, restartPatch } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
 import { checkSelection, type SelectionFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
-import { objectCommand, type Session } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
+import { objectCommand } from "../session/session.js";
 import {
   CHOICE_OPTIONS,
   forEachRollout,

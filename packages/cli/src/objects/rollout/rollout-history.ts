@@ -9,7 +9,8 @@ import { printObjects } from "../output/print-objects.js";
 import * as common from "../session/common-options.js";
 import { CommandError } from "../session/errors.js";
 import { option, parseRevision } from "../session/kubectl-flags.js";
-import { objectCommand, type Session } from "../session/session.js";
+import { objectCommand } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
 import { historyText, revisionAt, revisionsOf, revisionText } from "./revisions.js";
 import {
   CHOICE_OPTIONS,

@@ -10,7 +10,7 @@ import {
 } from "../choose-objects.js";
 import * as common from "../session/common-options.js";
 import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
 
 export interface RolloutObject extends ChosenObject {
   readonly object: Stored;

@@ -18,7 +18,8 @@ import type { Command } from "../../terminal.js";
 import { checkSelection, type SelectionFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
 import { goDurationMs, option, parseRevision, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand, type Session } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
+import { objectCommand } from "../session/session.js";
 import { withTimeout } from "../session/with-timeout.js";
 import {
   CHOICE_OPTIONS,

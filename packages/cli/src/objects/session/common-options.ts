@@ -44,3 +44,8 @@ export const forceConflicts: Option = switchOption(
   "--force-conflicts",
   "with --server-side: take over fields that other managers own",
 );
+
+export const SCHEDULER_CONFIG_OPTION: Option = option(
+  "--scheduler-config <file>",
+  "KubeSchedulerConfiguration of the cluster (default: that of sagong start)",
+);

@@ -5,9 +5,8 @@
  */
 import { ApiError } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import { ObjectError, UnknownTypeError } from "@sagong/client/objects";
+import { ObjectError } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
-import { similarCommand } from "../../similar-command.js";
 
 /** An error of a command. The message is one sentence without a prefix. */
 export class CommandError extends ObjectError {
@@ -63,13 +62,7 @@ export function errorLine(error: unknown): string {
   if (error instanceof ApiError) return apiErrorLine(error);
   if (error instanceof ConnectionError) return connectionLine(error);
   if (error instanceof ExitCodeError) return error.message;
-  if (error instanceof UnknownTypeError) return unknownTypeLine(error);
   return `error: ${error instanceof Error ? error.message : String(error)}`;
-}
-
-function unknownTypeLine({ message, word, known }: UnknownTypeError): string {
-  const similar = similarCommand(word.toLowerCase(), known);
-  return `error: ${message}${similar === undefined ? "" : ` (did you mean ${similar}?)`}`;
 }
 
 function apiErrorLine(error: ApiError): string {

@@ -7,18 +7,11 @@ import { errorText } from "@sagong/base";
 import type { InquirySession } from "@sagong/insight/inquiry";
 import { readEnvironmentFile, SCHEDULER_CONFIG } from "@sagong/orchestrator/parts";
 import { loadSchedulerConfiguration, type SchedulerSettings } from "@sagong/scheduler/config";
-import type { Option } from "commander";
-import { option } from "./kubectl-flags.js";
-import type { Session } from "./session.js";
+import type { Session } from "./open-session.js";
 
 export interface SchedulerFlags {
   readonly schedulerConfig?: string;
 }
-
-export const SCHEDULER_CONFIG_OPTION: Option = option(
-  "--scheduler-config <file>",
-  "KubeSchedulerConfiguration of the cluster (default: that of sagong start)",
-);
 
 /** Throws `ObjectError` if the flag's file is invalid. */
 export function withSchedulerSettings(

@@ -4,47 +4,21 @@
  */
 import { quoteIfNeeded } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import {
-  ApiCalls,
-  startDeadline,
-  discover,
-  type ObjectSession,
-  openPastSession,
-} from "@sagong/client/objects";
-import {
-  ConnectionError,
-  findKubeconfig,
-  type Kubeconfig,
-  RestConnection,
-} from "@sagong/client/rest";
+import { openPastSession, startDeadline, UnknownTypeError } from "@sagong/client/objects";
+import { ConnectionError, findKubeconfig, RestConnection } from "@sagong/client/rest";
 import type { Command as Program, Option } from "commander";
 import { createProgram, parseArguments } from "../../command-line.js";
 import { printError } from "../../display/print-error.js";
-import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../../terminal.js";
-import { CommandError, CommandErrors, errorLine, ExitCodeError } from "./errors.js";
+import { similarCommand } from "../../similar-command.js";
+import { type Command, EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK, type Io } from "../../terminal.js";
+import { CommandErrors, errorLine, ExitCodeError } from "./errors.js";
 import { addOptions, collectUnsplit, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
-
-export interface ConnectionFlags {
-  readonly kubeconfig?: string;
-  readonly context?: string;
-  readonly namespace?: string;
-  readonly requestTimeout: number;
-  readonly as?: string;
-  readonly asUid?: string;
-  readonly asGroup?: readonly string[];
-  /** Only for commands that can read past states. */
-  readonly at?: string;
-}
-
-export interface Session extends ObjectSession {
-  readonly io: Io;
-  /** URL of the API server. */
-  readonly server: string;
-  /** Path of the kubeconfig that named the server. */
-  readonly kubeconfig?: string | undefined;
-  /** Aborted by Ctrl-C and by --request-timeout. */
-  readonly signal: AbortSignal;
-}
+import {
+  type ConnectionFlags,
+  type Session,
+  openSession,
+  withImpersonation,
+} from "./open-session.js";
 
 export interface ObjectCommand<F> {
   /** Name after `sagong`: `get` or `rollout status`. */
@@ -73,9 +47,6 @@ export interface ObjectCommand<F> {
   ) => Promise<void>;
 }
 
-/** The exit code that shells report for a program ended by SIGINT. */
-const EXIT_INTERRUPTED = 130;
-
 export function objectCommand<F>(command: ObjectCommand<F>): Command {
   return (args, io) => runObjectCommand(command, args, io);
 }
@@ -99,10 +70,16 @@ async function runObjectCommand<F>(
     return await connectAndRun(command, program.args, { flags, io });
   } catch (error) {
     if (io.signal.aborted) return EXIT_INTERRUPTED;
-    const lines = (error instanceof CommandErrors ? error.errors : [error]).map(errorLine);
+    const lines = (error instanceof CommandErrors ? error.errors : [error]).map(lineWithHint);
     for (const line of lines) if (line !== "") printError(io, line, clusterFlagsText(flags));
     return error instanceof ExitCodeError ? error.code : (command.failureCode ?? EXIT_FAILURE);
   }
+}
+
+function lineWithHint(error: unknown): string {
+  const similar =
+    error instanceof UnknownTypeError && similarCommand(error.word.toLowerCase(), error.known);
+  return `${errorLine(error)}${similar ? ` (did you mean ${similar}?)` : ""}`;
 }
 
 /** The flags that a suggested command needs to reach the same objects. Each begins with a space. */
@@ -151,17 +128,6 @@ function addConnectionFlags<F>(program: Program, command: ObjectCommand<F>): Pro
     );
 }
 
-/**
- * Applies the impersonation flags. They completely replace the kubeconfig's impersonation settings.
- */
-export function withImpersonation(config: Kubeconfig, flags: Partial<ConnectionFlags>): Kubeconfig {
-  const { as: name, asUid: uid, asGroup: groups = [] } = flags;
-  if (name !== undefined)
-    return { ...config, impersonated: { name, groups, ...(uid === undefined ? {} : { uid }) } };
-  if (uid === undefined && groups.length === 0) return config;
-  throw new CommandError("--as-group and --as-uid: expected --as with a user as well");
-}
-
 async function connectAndRun<F>(
   command: ObjectCommand<F>,
   words: readonly string[],
@@ -188,31 +154,4 @@ async function connectAndRun<F>(
     limit.cancel();
     connection.close();
   }
-}
-
-/** Reads the server's resources. The caller closes the connection. */
-export async function openSession(
-  connection: RestConnection,
-  config: Kubeconfig,
-  {
-    io,
-    signal,
-    namespace,
-  }: Pick<Session, "io" | "signal"> & { readonly namespace?: string | undefined },
-): Promise<Session> {
-  const calls = new ApiCalls(connection, {
-    onWarning: (text) => io.err(`Warning: ${text}\n`),
-    signal,
-  });
-  return {
-    calls,
-    resources: await discover(calls),
-    namespace: namespace ?? config.namespace,
-    isNamespaceGiven: namespace !== undefined,
-    clock: realClock(),
-    io,
-    server: config.server,
-    kubeconfig: config.path,
-    signal,
-  };
 }

@@ -1,6 +1,6 @@
 import { startDeadline } from "@sagong/client/objects";
 import { CommandError } from "./errors.js";
-import type { Session } from "./session.js";
+import type { Session } from "./open-session.js";
 
 /**
  * Runs `work` with a signal. After `ms`, aborts the signal and rejects with `message()`. An `ms` of

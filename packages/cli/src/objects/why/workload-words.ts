@@ -12,7 +12,7 @@ import {
 } from "@sagong/api";
 import { UnknownTypeError } from "@sagong/client/objects";
 import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/session.js";
+import type { Session } from "../session/open-session.js";
 
 const WORKLOADS: readonly Resource[] = [
   DEPLOYMENTS,

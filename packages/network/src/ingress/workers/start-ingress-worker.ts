@@ -4,6 +4,7 @@
  */
 import { Server } from "node:net";
 import { errorText, type Timer } from "@sagong/base";
+import type { ParentChannel } from "@sagong/base/real";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
 import type { IngressServer } from "../http/ingress-server.js";
@@ -15,14 +16,6 @@ import {
   type MessageFromWorker,
   type MessageToWorker,
 } from "./worker-messages.js";
-
-/** The IPC channel to the parent process. Node's `process` has these methods. */
-export interface ParentChannel {
-  readonly connected: boolean;
-  on(event: "message", listener: (message: unknown, socket: unknown) => void): unknown;
-  send(message: unknown, socket: undefined, options: object, onSent: () => void): boolean;
-  disconnect(): void;
-}
 
 export interface IngressWorkerOptions {
   /** The addresses that the first process listens on. */
