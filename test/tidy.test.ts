@@ -95,11 +95,11 @@ const EXEMPTIONS: readonly {
   {
     use: /\bEXEMPT\b.*escaped-output|\b(?:terminal|pipe): "(?:exact|coloured)"/,
     files: {
-      "cli/src/escaped-output.ts": "defines the exemptions",
-      "cli/src/dev/app-log.ts": "colours of services, and of their logs",
-      "cli/src/dev/run-test.ts": "the user's own test command",
+      "base/src/real/terminal/escaped-output.ts": "defines the exemptions",
+      "apps/src/dev/app-log.ts": "colours of services, and of their logs",
+      "apps/src/dev/run-test.ts": "the user's own test command",
       "cli/src/images/load-and-save.ts": "an archive",
-      "cli/src/images/run-builder.ts": "colours of a build",
+      "apps/src/project/build/run-builder.ts": "colours of a build",
       "cli/src/kv/run-program.ts": "the user's own command",
       "cli/src/kv/session.ts": "keys and values",
       "cli/src/objects/diff/compare-folders.ts": "colours of the user's diff program",

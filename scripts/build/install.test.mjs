@@ -22,7 +22,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 
-const INSTALLER = fileURLToPath(new URL("../../packages/cli/programs/install.sh", import.meta.url));
+const INSTALLER = fileURLToPath(
+  new URL("../../packages/orchestrator/programs/install.sh", import.meta.url),
+);
 let [dir, prefix] = ["", ""];
 
 beforeEach(() => {

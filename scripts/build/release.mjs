@@ -24,8 +24,9 @@ const { flags } = readCommandLine(HELP, {
 
 try {
   if (!flags["no-build"]) bundle();
-  const { inspectNode } = await import("../../packages/cli/dist/archive/inspect-node.js");
-  const { writeArchive } = await import("../../packages/cli/dist/archive/write-archive.js");
+  const { inspectNode } = await import("../../packages/orchestrator/dist/archive/inspect-node.js");
+  const { writeArchive } =
+    await import("../../packages/orchestrator/dist/archive/write-archive.js");
   const node = inspectNode(flags.node, flags["node-licence"]);
   const program = { packageDir: root, codeDir: `${root}dist`, entry: "program.js" };
   const archive = await writeArchive({ node, program, folder: resolve(flags.out) });

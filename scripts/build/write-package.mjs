@@ -4,7 +4,7 @@
  * that it runs without the clone. It needs a build.
  */
 import { cpSync } from "node:fs";
-import { copyFiles, programFiles } from "../../packages/cli/dist/archive/program-files.js";
+import { copyFiles, programFiles } from "../../packages/orchestrator/dist/archive/program-files.js";
 import { BUNDLE_FOLDER, bundleProgram } from "./bundled-program.mjs";
 import { root } from "../lib/prepare.mjs";
 

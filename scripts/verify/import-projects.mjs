@@ -40,7 +40,7 @@ const { compactJson, sortFields } = await import("@sagong/api/codec");
 const { LAST_APPLIED, parseManifests } = await import("@sagong/client/objects");
 const { importCommand } = await import("../../packages/cli/dist/import/import-command.js");
 const { writeOddProject } = await import("../../packages/cli/dist/testing/odd-projects.js");
-const { typeCommand } = await import("../../packages/cli/dist/testing/type-command.js");
+const { typeCommand } = await import("../../packages/base/dist/real/testing/type-command.js");
 const { BenchmarkServer } = await import("../bench/api/api-server.mjs");
 const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
 

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { diskFiles } from "@sagong/cli/disk-files";
+import { diskFiles } from "@sagong/apps/project";
 import { type ImportResult, ImportError, importFiles } from "@sagong/compose";
 import { type FlatModel, ourFlatModel, theirFlatModel } from "./comparable-model.js";
 import type { GeneratedProject, Invocation } from "./generate-project.js";

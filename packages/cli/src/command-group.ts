@@ -1,6 +1,5 @@
+import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { createProgram, showCommands } from "./command-line.js";
-import { printError } from "./display/print-error.js";
-import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 
 type Run = (args: readonly string[], io: Io) => Promise<number>;
 

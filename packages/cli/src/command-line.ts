@@ -5,6 +5,15 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { errorText, LOG_LEVELS, parseDurationMs, parsePeriodMs } from "@sagong/base";
+import {
+  CLUSTER_FOLDER,
+  EXIT_FAILURE,
+  EXIT_OK,
+  EXIT_USAGE,
+  type Io,
+  printError,
+  styleOf,
+} from "@sagong/base/terminal";
 import { DEFAULT_TRANSPORT, TRANSPORTS } from "@sagong/rpc";
 import {
   type AddHelpTextContext,
@@ -13,12 +22,8 @@ import {
   InvalidArgumentError,
   Option,
 } from "commander";
-import { CLUSTER_FOLDER } from "./cluster-folder.js";
-import { printError } from "./display/print-error.js";
-import { styleOf } from "./display/style.js";
 import { styleHelp } from "./display/style-help.js";
 import { optionDescription } from "./option-description.js";
-import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 
 /** A program named `sagong <name>` that writes to `io` and throws instead of exiting. */
 export function createProgram(name: string, io: Io & HelpListener): Program {

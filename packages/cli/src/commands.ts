@@ -2,7 +2,7 @@
  * All commands of `sagong`. They are loaded on demand, so that a command does not wait for the
  * modules of other commands.
  */
-import type { Command } from "./terminal.js";
+import type { Command } from "@sagong/base/terminal";
 
 type Commands = ReadonlyMap<string, () => Promise<Command>>;
 
@@ -30,9 +30,9 @@ export const DAEMONS: Commands = toCommandMap({
 
 export const COMMANDS: Commands = toCommandMap({
   ...Object.fromEntries(DAEMONS),
-  deploy: async () => (await import("./deploy/release/deploy-command.js")).deployCommand,
-  releases: async () => (await import("./deploy/release/releases-command.js")).releasesCommand,
-  rollback: async () => (await import("./deploy/release/rollback-command.js")).rollbackCommand,
+  deploy: async () => (await import("./deploy/deploy-command.js")).deployCommand,
+  releases: async () => (await import("./deploy/releases-command.js")).releasesCommand,
+  rollback: async () => (await import("./deploy/rollback-command.js")).rollbackCommand,
   stop: async () => (await import("./commands/stop.js")).stopCommand,
   doctor: async () => (await import("./doctor/doctor-command.js")).doctorCommand,
   token: async () => (await import("./objects/token.js")).tokenCommand,

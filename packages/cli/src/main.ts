@@ -13,6 +13,19 @@ import {
   limitHeapGrowth,
   type ParentChannel,
 } from "@sagong/base/real";
+import {
+  type Command,
+  escapedOutput,
+  EXIT_FAILURE,
+  EXIT_OK,
+  EXIT_USAGE,
+  type Io,
+  printBug,
+  printError,
+  processOutput,
+  styleOf,
+  waitingTitle,
+} from "@sagong/base/terminal";
 import { COMMANDS, DAEMONS } from "./commands.js";
 import { moveCommandToFront } from "./commands/command-first.js";
 import { sagongHelp } from "./commands/help.js";
@@ -20,14 +33,8 @@ import { unsupportedPlatformError } from "./commands/platform-obstacle.js";
 import { versionText } from "./commands/version.js";
 import type { Runnable } from "./daemon/run-together.js";
 import { limitStoreHeap } from "./daemon/store-heap.js";
-import { printBug, printError } from "./display/print-error.js";
-import { processOutput } from "./display/process-output.js";
-import { styleOf } from "./display/style.js";
 import { styleHelp } from "./display/style-help.js";
-import { waitingTitle } from "./display/waiting-title.js";
-import { escapedOutput } from "./escaped-output.js";
-import { nodeCommand } from "./service/node-command.js";
-import { type Command, EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
+import { nodeCommand } from "./node-command.js";
 
 // See docs, decisions/0020. Set before any command is loaded, because functions that V8 has already
 // compiled keep their behaviour.

@@ -1,7 +1,7 @@
 /** `-o json` for commands that print a report. docs/reference/output.md lists the documents. */
 import { prettyJson } from "@sagong/api/codec";
+import type { Io } from "@sagong/base/terminal";
 import { Option } from "commander";
-import type { Io } from "./terminal.js";
 
 export interface ReportFlags {
   readonly output: "text" | "json";

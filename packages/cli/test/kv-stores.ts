@@ -6,11 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encodeUtf8, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import { freePort } from "@sagong/base/testing";
 import { startStore, STORE_DEFAULTS } from "@sagong/kv";
 import { vi } from "vitest";
 import { kvCommand } from "../src/kv/kv-command.js";
-import type { Io } from "../src/terminal.js";
 
 export interface TestStore {
   /** Host and port. */

@@ -11,14 +11,13 @@ import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
 import { startApiServer } from "@sagong/apiserver";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { type Command, escapedOutput, type Io } from "@sagong/base/terminal";
 import type { ObjectClient } from "@sagong/client";
 import { startControllerManager } from "@sagong/controllers";
 import { loadStoreConfig, startStore } from "@sagong/kv";
 import { startNodeAgent } from "@sagong/node";
 import { openProcessRuntime } from "@sagong/node/runtime";
 import { startScheduler } from "@sagong/scheduler";
-import { escapedOutput } from "../src/escaped-output.js";
-import type { Command, Io } from "../src/terminal.js";
 
 export interface CommandResult {
   readonly code: number;

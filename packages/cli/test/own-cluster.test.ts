@@ -2,11 +2,10 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
+import { readServerList, SERVER_LIST } from "@sagong/apps/deploy";
+import { projectFile, writeProjectKubeconfig } from "@sagong/apps/dev";
 import { renewKubeconfig } from "@sagong/client/pki";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { readServerList, SERVER_LIST } from "../src/deploy/servers/server-list.js";
-import { projectFile } from "../src/dev/projects/project-records.js";
-import { writeProjectKubeconfig } from "../src/dev/projects/project-session.js";
 
 const OTHER = `
 current-context: prod

@@ -9,6 +9,8 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "n
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import { NAMESPACES, NODES, PODS } from "@sagong/api";
+import { isReady } from "@sagong/api/types";
+import { hasImage, sendImages } from "@sagong/apps/deploy";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { readStream, realClock } from "@sagong/base/real";
 import { requestAgent } from "@sagong/client/agent";
@@ -17,12 +19,9 @@ import type { KeyPair } from "@sagong/client/pki";
 import { findKubeconfig, type Kubeconfig, RestConnection } from "@sagong/client/rest";
 import { type NodeAgent, startNodeAgent } from "@sagong/node";
 import { buildImage, hostPlatform, ImageStore, type Platform } from "@sagong/node/images";
-import { isReady } from "@sagong/api/types";
 import { openNodeRuntime } from "@sagong/node/runtime";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { hasImage } from "../src/deploy/images/has-image.js";
-import { sendImages } from "../src/deploy/images/send-images.js";
 import { namespaceFactory, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
 
 const missing = missingForImages(process.env);

@@ -1,17 +1,17 @@
 /** `sagong status`, and the summary of `sagong why`, with a real API server. */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import type { Io } from "@sagong/base/terminal";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
+import { openSession } from "@sagong/client/session";
 import { readClusterStatus } from "@sagong/insight/status";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { applyCommand } from "../src/objects/apply.js";
 import { deleteCommand } from "../src/objects/delete.js";
 import { rolloutCommand } from "../src/objects/rollout.js";
-import { openSession } from "../src/objects/session/open-session.js";
 import { statusCommand } from "../src/objects/status.js";
 import { waitCommand } from "../src/objects/wait.js";
 import { whyCommand } from "../src/objects/why.js";
-import type { Io } from "../src/terminal.js";
 import {
   type CommandsInNamespace,
   namespaceFactory,

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isApiError, NAMESPACES, NODES, PODS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
+import type { Command } from "@sagong/base/terminal";
 import type { ObjectClient } from "@sagong/client";
 import { createGrpcObjectClient } from "@sagong/client/grpc";
 import { ApiCalls, discover } from "@sagong/client/objects";
@@ -11,7 +12,6 @@ import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { startConsole } from "@sagong/console";
 import { expect, vi } from "vitest";
 import { applyCommand } from "../src/objects/apply.js";
-import type { Command } from "../src/terminal.js";
 import type { ObjectsCluster, CommandResult } from "./objects-cluster.js";
 
 export interface Member {

@@ -17,7 +17,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { historyCommand } from "../src/objects/history.js";
 import { undoCommand } from "../src/objects/undo.js";
-import type { Command } from "../src/terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import { type CommandResult, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
 
 const MERGE = { type: "merge" } as const;

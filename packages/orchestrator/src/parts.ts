@@ -28,7 +28,6 @@ export {
   markStopping,
   waitForRelease,
 } from "./layout/data-dir-lock.js";
-export { withStartTurn } from "./layout/start-turn.js";
 export { explainDiskError } from "./layout/disk-error.js";
 export {
   lastPortOffset,
@@ -72,6 +71,8 @@ export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports
 export { applyPublicPorts } from "./layout/public-ports.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { removeFolder } from "./layout/remove-folder.js";
+export { withStartTurn } from "./layout/start-turn.js";
+export { awaitAddressChange } from "./machine/address-watch.js";
 export { type ControlPlaneAdmin, openControlPlaneAdmin } from "./machine/control-plane-admin.js";
 export { joinCommands } from "./machine/join-commands.js";
 export { CONTROL_PLANE_LABEL } from "./machine/machine-messages.js";
@@ -83,18 +84,29 @@ export {
   openMachine,
   saveApiServerArgs,
 } from "./machine/open-machine.js";
+export { addClusterAddress, OWN_ADDRESS, removeClusterAddress } from "./machine/own-address.js";
 export { removeMachine } from "./machine/remove-machine.js";
 export { restoreMachine } from "./machine/restore-machine.js";
 export { runMachine } from "./machine/run-machine.js";
 export { upgradeMachines } from "./machine/upgrade-machines.js";
 export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.js";
 export { stopCluster, waitForClusterReady } from "./run/cluster-process.js";
+export { type CommandContext, commandContext } from "./run/command-context.js";
 export { DiskWatch } from "./run/disk-watch.js";
 export { hasSpaceAlarm } from "./run/has-space-alarm.js";
 export { missingForImages, requireImages } from "./run/node-namespaces.js";
+export { checkNamespaceFlags, checkPodNetworks, needsUserNamespace } from "./run/pod-networks.js";
 export { Progress } from "./run/progress.js";
 export { forwardDatagrams, type Relay } from "./run/rootless/relay.js";
 export { MACHINE_SOCKETS } from "./run/rootless/sockets.js";
 export { runProcesses } from "./run/run-processes.js";
 export type { ClusterDependencies, RunningCluster } from "./run/running-cluster.js";
+export { type ClusterFlags, ignoredFlagsWarning } from "./run/running-flags.js";
+export {
+  type BackgroundCluster,
+  isRunning,
+  runInBackground,
+  startDetached,
+  waitForExistingCluster,
+} from "./run/start-detached.js";
 export type { StepDependencies, WaitDependencies } from "./step-dependencies.js";

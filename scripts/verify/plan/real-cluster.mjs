@@ -15,7 +15,7 @@ import { importCommand } from "../../../packages/cli/dist/import/import-command.
 import { applyCommand } from "../../../packages/cli/dist/objects/apply.js";
 import { deleteCommand } from "../../../packages/cli/dist/objects/delete.js";
 import { planCommand } from "../../../packages/cli/dist/objects/plan.js";
-import { objectCommand } from "../../../packages/cli/dist/objects/session/session.js";
+import { objectCommand } from "../../../packages/cli/dist/session/session.js";
 import { whatIfCommand } from "../../../packages/cli/dist/objects/what-if.js";
 import { connectAsAdmin } from "../../../packages/orchestrator/dist/layout/write-kubeconfigs.js";
 import { supervisedSpawnOptions } from "../../bench/shared/clusters.mjs";

@@ -2,10 +2,9 @@
  * The flag `--apiserver-arg`, for commands that run a cluster. It passes security-related flags to
  * `sagong apiserver`.
  */
+import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { Option } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
-import { printError } from "../display/print-error.js";
-import { EXIT_USAGE, type Io } from "../terminal.js";
 import { addClusterFlags, type ClusterSettings, clusterSettings } from "./security-flags.js";
 
 /** The parsed value is undefined without the flag. An empty value means "no flags". */

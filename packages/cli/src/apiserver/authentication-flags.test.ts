@@ -1,7 +1,7 @@
+import type { Command } from "@sagong/base/terminal";
+import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
 import { createProgram, parseArguments } from "../command-line.js";
-import type { Command } from "../terminal.js";
-import { typeCommand } from "../testing/type-command.js";
 import { addAuthenticationFlags, authenticationOf } from "./authentication-flags.js";
 
 /** Parses the flags without starting a server. */

@@ -11,6 +11,7 @@ import {
 import type { StartApiServerOptions } from "@sagong/apiserver";
 import { KUBERNETES_FORMS, type KubernetesFormat } from "@sagong/apiserver/storage";
 import { ETCD_API_VERSION, type LogLevel, SAGONG_VERSION } from "@sagong/base";
+import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import {
@@ -29,9 +30,7 @@ import {
   transportOption,
 } from "../command-line.js";
 import type { DaemonDependencies } from "../daemon/run-daemon.js";
-import { printError } from "../display/print-error.js";
 import { recordFlags } from "../flag-texts.js";
-import { EXIT_USAGE, type Io } from "../terminal.js";
 import { separateIgnoredFlags } from "./ignored-flags.js";
 import { addClusterFlags, clusterSettings } from "./security-flags.js";
 import { addServingFlags, type ServingFlags, servingOptions } from "./serving-flags.js";

@@ -3,9 +3,13 @@
  * address is lost.
  */
 import type { Clock } from "@sagong/base";
-import { defaultAddress, isAssigned } from "@sagong/orchestrator/parts";
-import { awaitAddressChange } from "../daemon/address-watch.js";
-import { addClusterAddress, removeClusterAddress } from "../daemon/own-address.js";
+import {
+  addClusterAddress,
+  awaitAddressChange,
+  defaultAddress,
+  isAssigned,
+  removeClusterAddress,
+} from "@sagong/orchestrator/parts";
 import type { ForegroundCluster } from "./run-cluster.js";
 
 export interface RunTiming extends Pick<ForegroundCluster, "awaitRestart"> {

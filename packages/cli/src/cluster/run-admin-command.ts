@@ -3,12 +3,12 @@
  */
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import {
   type ControlPlaneAdmin,
   openControlPlaneAdmin,
   type StepDependencies,
 } from "@sagong/orchestrator/parts";
-import type { Io } from "../terminal.js";
 import { runForegroundCommand } from "./run-cluster.js";
 
 export interface AdminCommand {

@@ -2,11 +2,24 @@
  * Runs a cluster, or one of its machines, in the foreground until Ctrl-C. Shows the progress,
  * watches the disk and shuts down gracefully.
  */
+import { type FailedStart, type PodCheckWatch, watchPodCheck } from "@sagong/apps/doctor";
 import { AssertionError, errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
+  aborted,
+  EXIT_FAILURE,
+  EXIT_OK,
+  EXIT_REMOVED,
+  type Io,
+  printBug,
+  printError,
+  withActivity,
+} from "@sagong/base/terminal";
+import {
   type ClusterDependencies,
+  type ClusterFlags,
   type ClusterLayout,
+  type CommandContext,
   DiskWatch,
   explainDiskError,
   hasSpaceAlarm,
@@ -16,14 +29,6 @@ import {
   type RunningCluster,
   writeEnvironmentFile,
 } from "@sagong/orchestrator/parts";
-import { aborted } from "../aborted.js";
-import type { CommandContext } from "../command-context.js";
-import type { ClusterFlags } from "../daemon/running-flags.js";
-import { printBug, printError } from "../display/print-error.js";
-import { withActivity } from "../display/status-line.js";
-import type { FailedStart } from "../doctor/explain-failed-start.js";
-import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
-import { EXIT_FAILURE, EXIT_OK, EXIT_REMOVED, type Io } from "../terminal.js";
 
 export interface ForegroundCluster {
   readonly layout: ClusterLayout;
@@ -154,7 +159,7 @@ export async function runForegroundCommand(
 
 /** Prints the doctor's findings that apply to a failed start. */
 export async function printFindings(start: FailedStart, io: Io): Promise<void> {
-  const { explainFailedStart } = await import("../doctor/explain-failed-start.js");
+  const { explainFailedStart } = await import("@sagong/apps/doctor");
   io.err(await explainFailedStart(start, { io, clock: realClock() }));
 }
 

@@ -1,6 +1,7 @@
 /** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
 import { hostname } from "node:os";
 import { join } from "node:path";
+import type { Io } from "@sagong/base/terminal";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {
   applyPublicPorts,
@@ -23,7 +24,6 @@ import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
 import type { PublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { runtimeToFlags } from "../daemon/runtime-texts.js";
-import type { Io } from "../terminal.js";
 import { runCluster, type RunContext } from "./run-cluster.js";
 
 /** Flags that `sagong init` and `sagong join --control-plane` share. */

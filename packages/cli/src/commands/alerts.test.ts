@@ -1,6 +1,6 @@
+import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { typeCommand } from "../testing/type-command.js";
 import { alertsCommand } from "./alerts.js";
 
 it("alertsCommand() prints the same rules for Prometheus and for the Prometheus Operator", async () => {

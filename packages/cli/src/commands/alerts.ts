@@ -1,10 +1,10 @@
 /** `sagong alerts`: prints rules for Prometheus. */
+import { EXIT_OK, type Io } from "@sagong/base/terminal";
+import { RULE_GROUPS } from "@sagong/insight/alerts";
 import { Option } from "commander";
 import { stringify } from "yaml";
-import { RULE_GROUPS } from "../alerts/rules.js";
 import { createProgram, parseArguments } from "../command-line.js";
 import { printJson } from "../report-format.js";
-import { EXIT_OK, type Io } from "../terminal.js";
 
 const ABOUT = `
 The rules use metrics that Sagong's components serve. docs/operate/monitoring.md has the scrape configuration.

@@ -1,9 +1,9 @@
 /** `sagong apiserver`: the Kubernetes API on a Sagong or etcd store. */
 import { startApiServer } from "@sagong/apiserver";
 import { backgroundClock, controlGcPace, createLiveHeapReader } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import { readServerFlags } from "../apiserver/server-flags.js";
 import { runDaemon } from "../daemon/run-daemon.js";
-import type { Io } from "../terminal.js";
 
 export async function apiserverCommand(args: readonly string[], io: Io): Promise<number> {
   const commandLine = readServerFlags(args, { name: "sagong apiserver", io });

@@ -1,12 +1,12 @@
 /** `sagong backup save` saves the cluster that runs on this machine. The other actions are for volumes. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { humanBytes } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import { readMachineRecord, saveBackup } from "@sagong/orchestrator/parts";
 import { Argument } from "commander";
 import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
-import { humanBytes } from "../kv/text/human-bytes.js";
-import type { Io } from "../terminal.js";
 
 const ABOUT = `
 The file contains the store with all secrets, so only its owner can read it. For a cluster of \`sagong init\`, it also
@@ -25,7 +25,7 @@ const VOLUME_COMMANDS = [
 
 export async function backupCommand(args: readonly string[], io: Io): Promise<number> {
   const { run } = VOLUME_COMMANDS.find(({ name }) => name === args[0]) ?? {};
-  if (run) return (await import("../deploy/backups/backup-commands.js"))[run](args.slice(1), io);
+  if (run) return (await import("../deploy/backup-commands.js"))[run](args.slice(1), io);
   const commands = VOLUME_COMMANDS.map(({ name, about }) => `  ${name.padEnd(9)}${about}\n`);
   const program = createProgram("sagong backup", io)
     .description("Back up the cluster that runs on this machine, or the volumes of an app.")

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
+import { typeCommand } from "@sagong/base/testing";
 import { makeStoreCertificates, openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { typeCommand } from "../testing/type-command.js";
 import { certsCommand } from "./certs.js";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-certs-"));

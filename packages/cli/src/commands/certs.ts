@@ -2,13 +2,11 @@
 import { dirname, join } from "node:path";
 import { humanDuration } from "@sagong/api/meta";
 import { realClock } from "@sagong/base/real";
+import { formatReport, type Io, styleOf } from "@sagong/base/terminal";
 import { listCertificates, renewAuthority } from "@sagong/client/pki";
 import { Argument } from "commander";
 import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
-import { styleOf } from "../display/style.js";
-import { formatReport } from "../objects/output/align-tabs.js";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import type { Io } from "../terminal.js";
 
 const ABOUT = `
 A running cluster renews all its certificates: a component's certificate a month before it expires, an authority

@@ -5,16 +5,21 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
+import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { findKubeconfig } from "@sagong/client/rest";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
+import {
+  type ClusterAccess,
+  clusterPorts,
+  containerLayout,
+  INNER_DATA_DIR,
+  openRelays,
+  readContainerNetwork,
+  userAddressFilter,
+} from "@sagong/orchestrator/in-container";
 import { waitForClusterReady, recordedMembers } from "@sagong/orchestrator/parts";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
-import { printError } from "../display/print-error.js";
-import type { ClusterAccess } from "../in-container/node-messages.js";
-import { openRelays, readContainerNetwork, userAddressFilter } from "../in-container/port-relay.js";
-import { clusterPorts, containerLayout, INNER_DATA_DIR } from "../in-container/run-arguments.js";
-import { EXIT_USAGE, type Io } from "../terminal.js";
 import { startCommand } from "./start.js";
 
 const STORE_FILES = ["ca.crt", "admin.crt", "admin.key"];

@@ -1,5 +1,6 @@
 /** `sagong controller-manager`: the control loops, on any Kubernetes API server. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import type { Command } from "@sagong/base/terminal";
 import type { ConnectedClient } from "@sagong/client";
 import type { KeyPair } from "@sagong/client/pki";
 import {
@@ -22,7 +23,6 @@ import {
   parseCommaList,
 } from "../command-line.js";
 import { controlLoopCommand } from "../daemon/api-client-daemon.js";
-import type { Command } from "../terminal.js";
 
 /** Flag names of kube-controller-manager. */
 interface Flags {

@@ -1,5 +1,5 @@
+import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { typeCommand } from "../testing/type-command.js";
 import { dnsCommand } from "./dns.js";
 
 it.each([

@@ -1,13 +1,13 @@
 /** `sagong dns`: DNS for services and pods, with any Kubernetes API server. */
 import type { SocketAddress } from "@sagong/api/meta";
 import type { LogLevel } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import { DNS_DEFAULTS, startDns } from "@sagong/network/dns";
 import { InvalidArgumentError } from "commander";
 import { createProgram, parseIpAddress, logLevelOption, parseArguments } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { withApiClient } from "../daemon/with-api-client.js";
 import { listenOption, parseListenAddress } from "../listen-option.js";
-import type { Io } from "../terminal.js";
 
 interface Flags {
   readonly kubeconfig: string;

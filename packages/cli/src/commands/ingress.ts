@@ -5,6 +5,7 @@
 import { availableParallelism } from "node:os";
 import { ipFamilyOf } from "@sagong/api/meta";
 import type { LogLevel } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import {
   INGRESS_DEFAULTS,
   startIngress,
@@ -22,7 +23,6 @@ import {
 } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { withApiClient } from "../daemon/with-api-client.js";
-import type { Io } from "../terminal.js";
 
 interface Flags {
   readonly kubeconfig: string;

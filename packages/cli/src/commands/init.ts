@@ -3,7 +3,9 @@
  * foreground until Ctrl-C.
  */
 import { resolve } from "node:path";
-import { openMachine, restoreMachine } from "@sagong/orchestrator/parts";
+import type { Io } from "@sagong/base/terminal";
+import { commandContext, openMachine, restoreMachine } from "@sagong/orchestrator/parts";
+import { installService } from "@sagong/orchestrator/service";
 import { Option } from "commander";
 import { apiServerArgOption, parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
@@ -18,14 +20,11 @@ import {
   serviceOption,
   skipTokenPrintOption,
 } from "../cluster/run-machine.js";
-import { commandContext } from "../command-context.js";
 import { createProgram, parseIpAddress, parseArguments } from "../command-line.js";
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
-import { installService } from "../service/install-service.js";
-import type { Io } from "../terminal.js";
 
 interface Flags extends MachineFlags {
   readonly advertiseAddress?: string;

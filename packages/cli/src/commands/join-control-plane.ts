@@ -1,8 +1,11 @@
 /** `sagong join --control-plane`: runs another machine of a control plane. Stays in the foreground until Ctrl-C. */
 import { resolve } from "node:path";
+import { CLUSTER_FOLDER, type Io } from "@sagong/base/terminal";
 import { findControlPlane } from "@sagong/orchestrator/joining";
 import {
   ClusterError,
+  type CommandContext,
+  commandContext,
   type FirstMachineOptions,
   joinMachine,
   type OpenedMachine,
@@ -10,7 +13,6 @@ import {
   readMachineRecord,
 } from "@sagong/orchestrator/parts";
 import { parseApiServerArgs } from "../apiserver/api-server-args.js";
-import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
 import {
   checkPodNetworks,
@@ -19,9 +21,7 @@ import {
   runMachine,
   saveChangedApiServerFlags,
 } from "../cluster/run-machine.js";
-import { type CommandContext, commandContext } from "../command-context.js";
 import { runtimeChoice } from "../daemon/runtime-flags.js";
-import type { Io } from "../terminal.js";
 
 export interface ControlPlaneFlags extends MachineFlags {
   readonly token?: string;

@@ -5,7 +5,9 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { watchPodCheck } from "@sagong/apps/doctor";
 import { SAGONG_VERSION } from "@sagong/base";
+import { type Io, withActivity } from "@sagong/base/terminal";
 import { RestConnection, RestObjectClient } from "@sagong/client/rest";
 import {
   ApiBalancer,
@@ -42,9 +44,6 @@ import {
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
 import type { RunningDaemon, DaemonDependencies } from "../daemon/run-daemon.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
-import { withActivity } from "../display/status-line.js";
-import { watchPodCheck } from "../doctor/watch-pod-check.js";
-import type { Io } from "../terminal.js";
 
 export interface NodeFlags extends RuntimeFlags {
   readonly token?: string;

@@ -1,5 +1,5 @@
+import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { typeCommand } from "../testing/type-command.js";
 import { joinCommand } from "./join.js";
 
 it("joinCommand() refuses a missing token file on a machine that has not joined", async () => {

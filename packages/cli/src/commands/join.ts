@@ -2,11 +2,18 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { errorText, hasCode, type LogLevel } from "@sagong/base";
+import {
+  CLUSTER_FOLDER,
+  EXIT_FAILURE,
+  EXIT_USAGE,
+  type Io,
+  printError,
+} from "@sagong/base/terminal";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
+import { installService, isMachineFolder } from "@sagong/orchestrator/service";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { apiServerArgOption } from "../apiserver/api-server-args.js";
-import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { exitCodeOf, runForegroundCommand, printFindings } from "../cluster/run-cluster.js";
 import {
   forceNewClusterOption,
@@ -28,9 +35,6 @@ import { nodeHistoryOption } from "../daemon/kept-logs-flag.js";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
-import { printError } from "../display/print-error.js";
-import { installService, isMachineFolder } from "../service/install-service.js";
-import { EXIT_FAILURE, EXIT_USAGE, type Io } from "../terminal.js";
 import { type ControlPlaneFlags, joinControlPlane } from "./join-control-plane.js";
 import { type NodeFlags, runNode } from "./join-node.js";
 

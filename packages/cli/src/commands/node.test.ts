@@ -1,5 +1,5 @@
+import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { typeCommand } from "../testing/type-command.js";
 import { nodeCommand } from "./node.js";
 
 it.each(["10.0.0.1,10.0.0.2", "10.0.0.1,fd00::1,fd00::2"])(

@@ -2,6 +2,7 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { type LogLevel, MetricsRegistry, SAGONG_VERSION } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import { connectWithKubeconfig } from "@sagong/client";
 import type { FlagTexts } from "@sagong/client/controller";
 import { followCertificate } from "@sagong/client/pki";
@@ -42,7 +43,6 @@ import { nodeHistoryOption } from "../daemon/kept-logs-flag.js";
 import { type RunningDaemon, runDaemon, type DaemonDependencies } from "../daemon/run-daemon.js";
 import { addNodeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { recordFlags } from "../flag-texts.js";
-import type { Io } from "../terminal.js";
 
 interface Flags extends RuntimeFlags {
   readonly kubeconfig: string;

@@ -5,6 +5,7 @@
 import { hostname } from "node:os";
 import { parseRange, parseSocketAddress, type SocketAddress } from "@sagong/api/meta";
 import { type LogLevel, MetricsRegistry } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import { Nftables } from "@sagong/network/nftables";
 import {
   PROXY_DEFAULTS,
@@ -25,7 +26,6 @@ import {
 import { runDaemon } from "../daemon/run-daemon.js";
 import { withApiClient } from "../daemon/with-api-client.js";
 import { recordFlags } from "../flag-texts.js";
-import type { Io } from "../terminal.js";
 
 interface Flags {
   readonly kubeconfig: string;

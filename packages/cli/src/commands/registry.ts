@@ -2,11 +2,11 @@
 import { join } from "node:path";
 import type { SocketAddress } from "@sagong/api/meta";
 import type { LogLevel } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import { defaultStoreFolder, startRegistry } from "@sagong/node/images";
 import { createProgram, logLevelOption, parseArguments } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { listenOption } from "../listen-option.js";
-import type { Io } from "../terminal.js";
 
 interface Flags {
   readonly listen: SocketAddress;

@@ -1,6 +1,6 @@
 /** `sagong start --restore-from`: fills the store members of a new cluster before its first start. */
+import type { Io } from "@sagong/base/terminal";
 import { claimDataDir, ClusterError, hasRun } from "@sagong/orchestrator/parts";
-import type { Io } from "../terminal.js";
 
 type Claim = Parameters<typeof claimDataDir>[0];
 

@@ -1,10 +1,10 @@
 /** `sagong scheduler`: assigns pods to nodes, with any Kubernetes API server. */
 import { errorText } from "@sagong/base";
+import type { Command } from "@sagong/base/terminal";
 import { startScheduler } from "@sagong/scheduler";
 import { loadSchedulerConfiguration, type SchedulerSettings } from "@sagong/scheduler/config";
 import { InvalidArgumentError } from "commander";
 import { controlLoopCommand } from "../daemon/api-client-daemon.js";
-import type { Command } from "../terminal.js";
 
 interface Flags {
   readonly identity: string;

@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { SIMULATED } from "@sagong/api/types";
 import { formatCount } from "@sagong/base";
+import { PLAIN, sourceCommand, type Style } from "@sagong/base/terminal";
 import {
   findRunc,
   hasRootlessCgroups,
@@ -11,14 +12,12 @@ import {
 import {
   addressOnMachine,
   type ClusterLayout,
+  findUnroutedRanges,
   HOST,
   missingForImages,
+  OWN_ADDRESS,
   privilegedPortCommand,
-  findUnroutedRanges,
 } from "@sagong/orchestrator/parts";
-import { sourceCommand } from "../cluster-folder.js";
-import { OWN_ADDRESS } from "../daemon/own-address.js";
-import { PLAIN, type Style } from "../display/style.js";
 
 export interface StartSummary {
   readonly seconds: number;

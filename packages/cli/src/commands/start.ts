@@ -1,40 +1,49 @@
 /** `sagong start`: runs a whole cluster on this machine, in the foreground until Ctrl-C or detached. */
 import { resolve } from "node:path";
 import { errorText } from "@sagong/base";
+import { CLUSTER_FOLDER, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { loadBridgeFilterWithoutRoot } from "@sagong/node";
+import { chooseContainer, type ContainerFlags } from "@sagong/orchestrator/in-container";
 import {
   applyPublicPorts,
   checkClusterOptions,
+  checkNamespaceFlags,
+  checkPodNetworks,
   claimAddresses,
   claimDataDir,
   ClusterError,
   type ClusterLayout,
   clusterLayout,
   type ClusterOptions,
+  type CommandContext,
+  commandContext,
+  findStoppingProcess,
   hasRun,
+  isRunning,
   lastPortOffset,
   machineAddress,
+  needsUserNamespace,
   NETWORK_KINDS,
   type NetworkKind,
+  OWN_ADDRESS,
   type Progress,
   PROXY_MODES,
+  readNodeCount,
   recordedMembers,
   recordedNetwork,
   recordedSimulatedNodes,
-  readNodeCount,
+  removeClusterAddress,
   requireImages,
   runProcesses,
-  findStoppingProcess,
+  startDetached,
+  waitForExistingCluster,
   waitForRelease,
 } from "@sagong/orchestrator/parts";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import { apiServerArgOption, parseApiServerArgs } from "../apiserver/api-server-args.js";
-import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { type RunTiming, restartOnAddressChange } from "../cluster/follow-address.js";
 import { runForegroundCommand, runCluster } from "../cluster/run-cluster.js";
-import { isRunning, waitForExistingCluster, startDetached } from "../cluster/start-detached.js";
-import { type CommandContext, commandContext } from "../command-context.js";
 import {
   createProgram,
   historyOption,
@@ -47,12 +56,6 @@ import {
 } from "../command-line.js";
 import type { OnDemandConsole } from "../console/on-demand-console.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
-import { OWN_ADDRESS, removeClusterAddress } from "../daemon/own-address.js";
-import {
-  checkNamespaceFlags,
-  checkPodNetworks,
-  needsUserNamespace,
-} from "../daemon/pod-networks.js";
 import { addPublicPortsFlags, type PublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { addNodeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import {
@@ -60,10 +63,7 @@ import {
   type SimulatedNodesFlags,
   simulatedNodesOf,
 } from "../daemon/simulated-nodes-flags.js";
-import { printError } from "../display/print-error.js";
-import { chooseContainer, type ContainerFlags } from "../in-container/choose-container.js";
 import { addContainerFlags } from "../in-container/container-flags.js";
-import { EXIT_USAGE, type Io } from "../terminal.js";
 import { restoreNewCluster, withoutRestoreFlag } from "./restore-new-cluster.js";
 import { startSummary } from "./start-summary.js";
 

@@ -1,11 +1,10 @@
 /** `sagong stop`: stops the cluster of a data folder, with its pods. The data stays. */
 import { resolve } from "node:path";
-import { clusterProcess, stopCluster } from "@sagong/orchestrator/parts";
+import type { Io } from "@sagong/base/terminal";
+import { readContainerRecord } from "@sagong/orchestrator/in-container";
+import { clusterProcess, commandContext, stopCluster } from "@sagong/orchestrator/parts";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
-import { commandContext } from "../command-context.js";
 import { clusterFolderOption, createProgram, parseArguments } from "../command-line.js";
-import { readContainerRecord } from "../in-container/container-record.js";
-import type { Io } from "../terminal.js";
 
 export async function stopCommand(args: readonly string[], io: Io): Promise<number> {
   const program = createProgram("sagong stop", io)

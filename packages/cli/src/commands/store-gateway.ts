@@ -1,5 +1,6 @@
 /** `sagong store gateway start`: etcd's gateway, with etcd's flags. */
 import type { LogLevel } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import { type GatewayAddress, TcpGateway } from "@sagong/kv";
 import { Argument, InvalidArgumentError, Option } from "commander";
 import {
@@ -9,7 +10,6 @@ import {
   parseArguments,
 } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
-import type { Io } from "../terminal.js";
 
 interface Flags {
   readonly listenAddr: GatewayAddress;

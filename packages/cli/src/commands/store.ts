@@ -12,6 +12,14 @@ import {
   realClock,
 } from "@sagong/base/real";
 import {
+  EXIT_FAILURE,
+  EXIT_OK,
+  EXIT_USAGE,
+  type Io,
+  printError,
+  styleOf,
+} from "@sagong/base/terminal";
+import {
   ETCD_API_VERSION,
   loadStoreSettings,
   SAGONG_VERSION,
@@ -20,10 +28,7 @@ import {
   storeHelp,
 } from "@sagong/kv";
 import { openStoreLog, type StoreLog } from "../daemon/store-log.js";
-import { printError } from "../display/print-error.js";
 import { styleHelp } from "../display/style-help.js";
-import { styleOf } from "../display/style.js";
-import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "../terminal.js";
 
 const NO_GRPC_PROXY =
   "grpc-proxy is not supported: connect clients to the members, or provide one address for all members with " +

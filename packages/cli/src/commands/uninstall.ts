@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { seededRandom } from "@sagong/base";
 import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import { Nftables } from "@sagong/network/nftables";
 import { removeTables } from "@sagong/network/proxy";
 import { removeNode } from "@sagong/node";
@@ -17,15 +18,14 @@ import {
   readMachineRecord,
   removeOwnFiles,
 } from "@sagong/orchestrator/parts";
-import { runForegroundCommand } from "../cluster/run-cluster.js";
-import { createProgram, parseArguments } from "../command-line.js";
 import {
   isMachineFolder,
   removeService,
   type ServiceDependencies,
   serviceFolder,
-} from "../service/install-service.js";
-import type { Io } from "../terminal.js";
+} from "@sagong/orchestrator/service";
+import { runForegroundCommand } from "../cluster/run-cluster.js";
+import { createProgram, parseArguments } from "../command-line.js";
 
 interface Flags {
   readonly dataDir?: string;

@@ -1,8 +1,8 @@
 /** `sagong upgrade`: restarts the control plane's machines with the installed program, one after another. */
+import type { Io } from "@sagong/base/terminal";
 import { upgradeMachines } from "@sagong/orchestrator/parts";
 import { runAdminCommand } from "../cluster/run-admin-command.js";
 import { createProgram, parseArguments } from "../command-line.js";
-import type { Io } from "../terminal.js";
 
 const ABOUT = `
 Install the new version on each machine first. This command then restarts the components of each control plane

@@ -3,12 +3,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { qualifiedResource } from "@sagong/api";
 import type { PodSpec } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import { findKubeconfig, kubeconfigPaths, RestConnection } from "@sagong/client/rest";
+import { openSession, type Session } from "@sagong/client/session";
 import { parse } from "yaml";
-import { openSession, type Session } from "../objects/session/open-session.js";
-import { parsePodTarget } from "../objects/session/resource-arguments.js";
-import type { Io } from "../terminal.js";
+import { parsePodTarget } from "../session/resource-arguments.js";
 import type { Candidate } from "./definitions.js";
 import type { Place } from "./read-place.js";
 

@@ -1,7 +1,7 @@
 /** Decides what may follow the typed words. */
+import { CLUSTER_FOLDER, type Io } from "@sagong/base/terminal";
 import type { Option } from "commander";
 import { SHELLS } from "../shells.js";
-import type { Io } from "../terminal.js";
 import type { Candidate } from "./definitions.js";
 import { type Place, readFlag, readPlace } from "./read-place.js";
 import type { TypedLine } from "./split-line.js";
@@ -92,8 +92,7 @@ async function offerOperands(place: Place, current: string, io: Io): Promise<Off
 }
 
 async function offerServices({ flags }: Place, io: Io): Promise<Offer> {
-  const { loadProject } = await import("../dev/load-project.js");
-  const { CLUSTER_FOLDER } = await import("../cluster-folder.js");
+  const { loadProject } = await import("@sagong/apps/project");
   // Only Compose files are read: other kinds of projects would run helm or kubectl.
   const { workloads } = await loadProject(
     {

@@ -1,10 +1,15 @@
 /** `sagong completion bash|zsh|fish`: a script that completes command lines, and the answers to that script. */
 import { errorText } from "@sagong/base";
-import { printError } from "../display/print-error.js";
-import { styleOf } from "../display/style.js";
+import {
+  EXIT_FAILURE,
+  EXIT_OK,
+  EXIT_USAGE,
+  type Io,
+  printError,
+  styleOf,
+} from "@sagong/base/terminal";
 import { styleHelp } from "../display/style-help.js";
 import { SHELLS } from "../shells.js";
-import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "../terminal.js";
 import { completeLine } from "./complete-line.js";
 import { answerText, SCRIPTS } from "./shell-scripts.js";
 import { splitLine } from "./split-line.js";

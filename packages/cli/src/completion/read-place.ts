@@ -1,6 +1,6 @@
 /** Finds the command that the typed words name, and sorts the other words into flags and operands. */
+import type { Io } from "@sagong/base/terminal";
 import type { Option } from "commander";
-import type { Io } from "../terminal.js";
 import { type Definition, readDefinition, rootDefinition } from "./definitions.js";
 
 export interface Place {

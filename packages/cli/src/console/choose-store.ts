@@ -4,6 +4,8 @@
  * Any user who can read these certificates in the cluster's folder has access.
  */
 import { dirname } from "node:path";
+import type { Io } from "@sagong/base/terminal";
+import { CommandError, type ConnectionFlags, type Session } from "@sagong/client/session";
 import type { StoreChoice } from "@sagong/console";
 import type { Option } from "commander";
 import { connectionOptions, credentialsOf } from "../kv/connection.js";
@@ -11,11 +13,8 @@ import { KvError } from "../kv/kv-error.js";
 import { storeAccessIn } from "../kv/local-cluster.js";
 import { askPassword } from "../kv/password-prompt.js";
 import { StandardInput } from "../kv/standard-input.js";
-import { CommandError } from "../objects/session/errors.js";
-import { option } from "../objects/session/kubectl-flags.js";
-import type { ConnectionFlags, Session } from "../objects/session/open-session.js";
-import { localClusterServer } from "../objects/session/stopped-cluster.js";
-import type { Io } from "../terminal.js";
+import { option } from "../session/kubectl-flags.js";
+import { localClusterServer } from "../session/stopped-cluster.js";
 
 export interface StoreFlags {
   readonly endpoints?: string;

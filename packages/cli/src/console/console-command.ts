@@ -3,15 +3,18 @@ import { spawn } from "node:child_process";
 import { setMaxListeners } from "node:events";
 import { hasCode } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { aborted, type Command, EXIT_OK, type Io } from "@sagong/base/terminal";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
+import {
+  CommandError,
+  type ConnectionFlags,
+  type Session,
+  unexpectedArgumentsError,
+} from "@sagong/client/session";
 import { type ConsoleOptions, startConsole } from "@sagong/console";
-import { aborted } from "../aborted.js";
 import { parsePortNumber } from "../command-line.js";
-import { unexpectedArgumentsError, CommandError } from "../objects/session/errors.js";
-import { option } from "../objects/session/kubectl-flags.js";
-import type { ConnectionFlags, Session } from "../objects/session/open-session.js";
-import { objectCommand } from "../objects/session/session.js";
-import { type Command, EXIT_OK, type Io } from "../terminal.js";
+import { option } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 import { checkStoreFlags, chooseStore, STORE_OPTIONS, type StoreFlags } from "./choose-store.js";
 import { FIRST_CODE } from "./on-demand-console.js";
 

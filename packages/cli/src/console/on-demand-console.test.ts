@@ -1,9 +1,9 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { once } from "node:events";
 import { tmpdir } from "node:os";
+import type { Io } from "@sagong/base/terminal";
 import { expect, it, onTestFinished } from "vitest";
-import type { Io } from "../terminal.js";
 import { listenForConsole } from "./on-demand-console.js";
 
 /** Stands in for `sagong console`: answers with its code, its arguments and its process id. */

@@ -9,8 +9,8 @@ import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { errorText, hasCode } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
-import type { Io } from "../terminal.js";
 
 /**
  * Environment variable that holds the one-time code from the address that `sagong start` printed.

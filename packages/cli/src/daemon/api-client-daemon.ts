@@ -2,6 +2,7 @@
 import { hostname } from "node:os";
 import { type LogLevel, MetricsRegistry } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import { type ConnectedClient, connectWithKubeconfig } from "@sagong/client";
 import {
   type ComponentDependencies,
@@ -17,7 +18,6 @@ import { KubeconfigError } from "@sagong/client/rest";
 import type { Command as Program } from "commander";
 import { createProgram, logLevelOption, parseArguments, parsePortNumber } from "../command-line.js";
 import { recordFlags } from "../flag-texts.js";
-import type { Io } from "../terminal.js";
 import { runDaemon } from "./run-daemon.js";
 
 export interface ControlLoop<Flags> {

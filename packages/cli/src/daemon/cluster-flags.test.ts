@@ -1,10 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { claimDataDir, markReady } from "@sagong/orchestrator/parts";
+import { claimDataDir, ignoredFlagsWarning, markReady } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { clusterFlags } from "./cluster-flags.js";
-import { ignoredFlagsWarning } from "./running-flags.js";
 
 let dataDir: string;
 let release: () => void;

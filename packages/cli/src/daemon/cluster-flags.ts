@@ -2,8 +2,8 @@
  * The flags that a cluster runs with. If a command finds its cluster already running, it cannot
  * change these flags. Instead, it says which of its own flags have no effect.
  */
+import type { ClusterFlags } from "@sagong/orchestrator/parts";
 import type { Command } from "commander";
-import type { ClusterFlags } from "./running-flags.js";
 
 type FlagValue = string | number | boolean | readonly string[];
 

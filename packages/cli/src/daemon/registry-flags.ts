@@ -1,6 +1,7 @@
 /** Flags of commands that contact registries: mirrors, credentials and TLS. */
 import { readFile } from "node:fs/promises";
 import { errorText } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import {
   type DockerConfig,
   ImageError,
@@ -11,7 +12,6 @@ import {
 } from "@sagong/node/images";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { parseCommaList } from "../command-line.js";
-import type { Io } from "../terminal.js";
 
 export interface RegistryFlags {
   readonly mirror: readonly (readonly [registry: string, url: string])[];

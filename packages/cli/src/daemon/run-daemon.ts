@@ -8,9 +8,7 @@ import {
   seededRandom,
 } from "@sagong/base";
 import { logStalls, randomSeed, realClock, streamLogger } from "@sagong/base/real";
-import { aborted } from "../aborted.js";
-import { printError } from "../display/print-error.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { aborted, EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
 
 export interface DaemonDependencies {
   readonly clock: Clock;

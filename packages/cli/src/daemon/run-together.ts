@@ -2,8 +2,7 @@
  * Runs several components in one process. If one of them ends by itself, the process must end too,
  * so that the supervisor restarts all of them.
  */
-import { aborted } from "../aborted.js";
-import { EXIT_OK } from "../terminal.js";
+import { aborted, EXIT_OK } from "@sagong/base/terminal";
 
 /** Runs a component until the signal is aborted. Resolves with its exit code. */
 export type Runnable = (signal: AbortSignal) => Promise<number>;

@@ -3,7 +3,7 @@
  * file.
  */
 import type { RequestedRuntime } from "@sagong/node/runtime";
-import type { ClusterFlags } from "./running-flags.js";
+import type { ClusterFlags } from "@sagong/orchestrator/parts";
 import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.js";
 
 /** Has the format of `clusterFlags()`, in which lists are comma-separated. */

@@ -1,8 +1,8 @@
 /** Opens the log of `sagong store` according to `--log-outputs`, `--log-format` and the flags for rotation. */
 import type { Clock, Logger } from "@sagong/base";
 import { RotatingLogFile, streamLogger } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import type { StoreConfig } from "@sagong/kv";
-import type { Io } from "../terminal.js";
 
 export interface StoreLog {
   readonly logger: Logger;

@@ -1,8 +1,6 @@
 /** `sagong dev`: runs a folder's app on this machine during development. */
+import { EXIT_USAGE, type Io, printError, rewriteCommandHints } from "@sagong/base/terminal";
 import { Command as Program } from "commander";
-import { printError } from "../display/print-error.js";
-import { EXIT_USAGE, type Io } from "../terminal.js";
-import { rewriteCommandHints } from "../typed-commands.js";
 import { DEV_VERBS } from "./dev-verbs.js";
 import { MISSING_VERBS } from "./verbs/missing-verbs.js";
 import { splitVerb } from "./verbs/split-verb.js";

@@ -1,5 +1,5 @@
 /** The verbs of `sagong dev`. They are loaded on demand. */
-import type { Command } from "../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 
 export const DEV_VERBS: ReadonlyMap<
   string,

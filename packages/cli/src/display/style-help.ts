@@ -1,5 +1,5 @@
 /** Adds styles to a help text that is already laid out. Pure. */
-import type { Style } from "./style.js";
+import type { Style } from "@sagong/base/terminal";
 
 const HEADING = /^(?:Usage:|[A-Z][^.:]*:$)/;
 /** A command, a flag or an example, up to the gap before its description. */

@@ -1,8 +1,12 @@
+import {
+  COLOURED,
+  escapedOutput,
+  formatTable,
+  wantsColour,
+  withoutStyles,
+} from "@sagong/base/terminal";
 import { expect, it } from "vitest";
-import { escapedOutput } from "../escaped-output.js";
-import { formatTable } from "../objects/output/align-tabs.js";
 import { StreamedTable } from "../objects/output/print-table.js";
-import { COLOURED, wantsColour, withoutStyles } from "./style.js";
 
 const { bad, good, strong } = COLOURED;
 

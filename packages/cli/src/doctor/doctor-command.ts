@@ -1,6 +1,9 @@
 /** `sagong doctor`: checks this machine and its cluster, and prints a fix for each finding. */
 import { resolve } from "node:path";
+import { DoctorChecks, readTarget } from "@sagong/apps/doctor";
 import { realClock } from "@sagong/base/real";
+import { EXIT_FAILURE, EXIT_OK, type Io } from "@sagong/base/terminal";
+import { findingsJson, findingsText, isProblem, summaryText } from "@sagong/insight/doctor";
 import { parseEndpoint } from "@sagong/node/images";
 import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
@@ -14,11 +17,6 @@ import { toArgumentParser } from "../daemon/registry-flags.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { runtimeFromFlags } from "../daemon/runtime-texts.js";
 import { type ReportFlags, reportFormatOption } from "../report-format.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
-import { DoctorChecks } from "./examine.js";
-import { isProblem } from "./finding.js";
-import { findingsJson, findingsText, summaryText } from "./finding-text.js";
-import { readTarget } from "./target.js";
 
 interface Flags extends RuntimeFlags, ReportFlags {
   readonly dataDir: string;

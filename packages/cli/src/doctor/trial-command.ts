@@ -3,10 +3,9 @@
  * runs it in the namespaces that a node would have. It is not for users.
  */
 import { errorText } from "@sagong/base";
+import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { tryContainer } from "@sagong/node";
 import { createDaemonDependencies } from "../daemon/run-daemon.js";
-import { printError } from "../display/print-error.js";
-import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "../terminal.js";
 
 export async function trialCommand([folder]: readonly string[], io: Io): Promise<number> {
   if (!folder?.startsWith("/")) {

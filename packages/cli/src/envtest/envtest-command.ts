@@ -4,6 +4,7 @@
  */
 import { shellQuoted } from "@sagong/base";
 import { backgroundClock } from "@sagong/base/real";
+import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { type Command as Program, Option } from "commander";
 import {
   createProgram,
@@ -11,8 +12,6 @@ import {
   parseWholeNumber,
   runAndReportFailure,
 } from "../command-line.js";
-import { printError } from "../display/print-error.js";
-import { EXIT_USAGE, type Io } from "../terminal.js";
 import { CONTROLLER_SETS, type EnvtestSettings } from "./envtest-settings.js";
 
 interface Flags extends EnvtestSettings {

@@ -6,7 +6,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
-import type { Io } from "../terminal.js";
+import type { Io } from "@sagong/base/terminal";
 import type { EnvtestSettings } from "./envtest-settings.js";
 import { scriptTexts } from "./script-texts.js";
 

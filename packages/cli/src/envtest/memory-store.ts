@@ -1,8 +1,8 @@
 /** The store of a test suite: one member, with its data in memory and without a port for peers. */
 import { randomSeed } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "@sagong/kv";
 import { type DaemonDependencies, type RunningDaemon, runDaemon } from "../daemon/run-daemon.js";
-import type { Io } from "../terminal.js";
 
 export interface MemoryStore extends RunningDaemon, Pick<RunningStore, "memoryChannel"> {}
 

@@ -1,6 +1,8 @@
 /** The command `sagong image build-from-folder`. */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { withBuildFolder, withoutCredentials } from "@sagong/apps/project";
+import type { Command } from "@sagong/base/terminal";
 import {
   buildImage,
   familiarName,
@@ -11,11 +13,8 @@ import {
 } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
 import { toArgumentParser } from "../daemon/registry-flags.js";
-import type { Command } from "../terminal.js";
-import { withBuildFolder } from "./run-builder.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 import { splitCommand } from "./split-command.js";
-import { withoutCredentials } from "./without-credentials.js";
 
 interface Flags {
   readonly from?: string;

@@ -1,8 +1,8 @@
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { type CommandResult, typeCommand } from "../testing/type-command.js";
 import { imageCommand } from "./image-command.js";
 
 let dir = "";

@@ -2,6 +2,16 @@
 import { existsSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import {
+  type BuilderName,
+  BUILDERS,
+  findBuilder,
+  readPatterns,
+  runBuilder,
+  withBuildFolder,
+  withoutCredentials,
+} from "@sagong/apps/project";
+import { CLUSTER_FOLDER, EXIT_OK, type Io } from "@sagong/base/terminal";
+import {
   familiarName,
   ImageError,
   parseImageReference,
@@ -10,17 +20,11 @@ import {
   referenceText,
   shortDigest,
 } from "@sagong/node/images";
+import { readContainerRecord } from "@sagong/orchestrator/in-container";
 import { Option } from "commander";
-import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { toArgumentParser } from "../daemon/registry-flags.js";
-import { readContainerRecord } from "../in-container/container-record.js";
-import { collectUnsplit } from "../objects/session/kubectl-flags.js";
-import { EXIT_OK, type Io } from "../terminal.js";
-import { type BuilderName, BUILDERS } from "./builders.js";
-import { findBuilder, runBuilder, withBuildFolder } from "./run-builder.js";
+import { collectUnsplit } from "../session/kubectl-flags.js";
 import { imageSubcommand } from "./run-image-command.js";
-import { readPatterns } from "./services/build-files.js";
-import { withoutCredentials } from "./without-credentials.js";
 
 interface Flags {
   readonly tag: readonly string[];
@@ -80,7 +84,7 @@ export function buildCommand(args: readonly string[], io: Io): Promise<number> {
       const name = familiarName(built.name);
       io.out(`Built ${name}, ${shortDigest(built.target.digest)}\n`);
       if (readContainerRecord(CLUSTER_FOLDER)) {
-        const { shareWithCluster } = await import("../in-container/share-image.js");
+        const { shareWithCluster } = await import("@sagong/orchestrator/in-container");
         for (const one of tags)
           await shareWithCluster(
             resolve(CLUSTER_FOLDER),

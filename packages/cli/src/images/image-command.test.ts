@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type CommandResult, typeCommand } from "../testing/type-command.js";
 import { imageCommand } from "./image-command.js";
 import { PullDisplay } from "./pull-display.js";
 

@@ -1,6 +1,6 @@
 /** `sagong image`: manages images on this machine, with the command names of docker and ctr. */
+import type { Io } from "@sagong/base/terminal";
 import { type CommandGroup, runCommandGroup } from "../command-group.js";
-import type { Io } from "../terminal.js";
 import { buildCommand } from "./build.js";
 import { buildFromFolderCommand } from "./build-from-folder.js";
 import { listCommand } from "./list.js";

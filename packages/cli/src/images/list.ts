@@ -1,5 +1,7 @@
 /** `sagong image ls`: docker's columns, and the platform of each image. */
 import { humanDuration } from "@sagong/api/meta";
+import { humanBytes } from "@sagong/base";
+import { type Command, formatReport, styleOf } from "@sagong/base/terminal";
 import {
   familiarName,
   hostPlatform,
@@ -9,11 +11,7 @@ import {
   platformText,
   shortDigest,
 } from "@sagong/node/images";
-import { styleOf } from "../display/style.js";
-import { humanBytes } from "../kv/text/human-bytes.js";
-import { formatReport } from "../objects/output/align-tabs.js";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import type { Command } from "../terminal.js";
 import { type ImageSession, imageSubcommand } from "./run-image-command.js";
 
 interface Flags extends ReportFlags {

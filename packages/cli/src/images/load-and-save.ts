@@ -5,6 +5,7 @@
 import { createReadStream, createWriteStream } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
+import { type Command, EXEMPT } from "@sagong/base/terminal";
 import {
   familiarName,
   ImageError,
@@ -12,8 +13,6 @@ import {
   type NamedImage,
   saveArchive,
 } from "@sagong/node/images";
-import { EXEMPT } from "../escaped-output.js";
-import type { Command } from "../terminal.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 
 const READ_BYTES = 1024 * 1024;

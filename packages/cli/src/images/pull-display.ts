@@ -1,8 +1,7 @@
 /** Progress of a pull. A terminal gets a progress bar. Other outputs get one line per finished layer. */
+import { humanBytes } from "@sagong/base";
+import type { Activity, Io } from "@sagong/base/terminal";
 import { type PullEvent, type PullProgress, shortDigest } from "@sagong/node/images";
-import type { Activity } from "../display/status-line.js";
-import { humanBytes } from "../kv/text/human-bytes.js";
-import type { Io } from "../terminal.js";
 
 const BAR_WIDTH = 20;
 

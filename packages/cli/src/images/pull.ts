@@ -1,4 +1,5 @@
 /** The command `sagong image pull`. */
+import { type Command, withActivity } from "@sagong/base/terminal";
 import { parsePlatform, type Platform, pullImage } from "@sagong/node/images";
 import {
   addAccessFlags,
@@ -7,8 +8,6 @@ import {
   registryAccess,
   type RegistryFlags,
 } from "../daemon/registry-flags.js";
-import { withActivity } from "../display/status-line.js";
-import type { Command } from "../terminal.js";
 import { PullDisplay } from "./pull-display.js";
 import { imageSubcommand } from "./run-image-command.js";
 

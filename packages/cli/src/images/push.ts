@@ -1,8 +1,8 @@
 /** The command `sagong image push`. */
+import { humanBytes } from "@sagong/base";
+import type { Command } from "@sagong/base/terminal";
 import { pushImage, shortDigest } from "@sagong/node/images";
 import { addAccessFlags, registryAccess, type RegistryFlags } from "../daemon/registry-flags.js";
-import { humanBytes } from "../kv/text/human-bytes.js";
-import type { Command } from "../terminal.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 
 export const pushCommand: Command = imageSubcommand<Omit<RegistryFlags, "mirror">>({

@@ -1,9 +1,9 @@
 /** `sagong image rm` and `prune`. */
 import { parseQuantity, toWholeUnits } from "@sagong/api/meta";
+import { humanBytes } from "@sagong/base";
+import type { Command } from "@sagong/base/terminal";
 import { familiarName, type NamedImage } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
-import { humanBytes } from "../kv/text/human-bytes.js";
-import type { Command } from "../terminal.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 
 export const removeCommand: Command = imageSubcommand({

@@ -1,5 +1,6 @@
 /** Common code of the `sagong image` commands: arguments, the image store, and errors as one sentence. */
 import { type Clock, errorText, type Random } from "@sagong/base";
+import { type Command, EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
 import {
   defaultStoreFolder,
   ImageError,
@@ -11,8 +12,6 @@ import {
 import type { Command as Program } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { createDaemonDependencies } from "../daemon/run-daemon.js";
-import { printError } from "../display/print-error.js";
-import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 
 export interface ImageSession {
   readonly store: ImageStore;

@@ -2,9 +2,9 @@
  * `sagong image unpack`: writes an image's files to a folder, for inspection or for chroot and
  * similar programs.
  */
+import type { Command } from "@sagong/base/terminal";
 import { hostPlatform, parsePlatform, type Platform, unpackImage } from "@sagong/node/images";
 import { toArgumentParser } from "../daemon/registry-flags.js";
-import type { Command } from "../terminal.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 
 export const unpackCommand: Command = imageSubcommand<{

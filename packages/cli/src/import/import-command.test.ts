@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type CommandResult, typeCommand } from "../testing/type-command.js";
 import { importCommand } from "./import-command.js";
 
 function createProject(files: Readonly<Record<string, string | Uint8Array>>): {

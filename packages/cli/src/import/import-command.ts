@@ -1,17 +1,20 @@
 /** `sagong import`: converts compose files and Marathon apps to Kubernetes manifests. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import {
+  buildAll,
+  diskFiles,
+  findApplyErrors,
+  manifestText,
+  prepareForReapply,
+  remarkLine,
+  STDIN,
+} from "@sagong/apps/project";
 import { readStream } from "@sagong/base/real";
+import { EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
-import { printError } from "../display/print-error.js";
-import { addOptions, collectUnsplit, switchOption } from "../objects/session/kubectl-flags.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
-import { buildAll } from "./build-all.js";
-import { diskFiles, STDIN } from "./disk-files.js";
-import { findApplyErrors } from "./find-refusals.js";
-import { prepareForReapply, manifestText } from "./manifest-text.js";
-import { remarkLine } from "./remark-line.js";
+import { addOptions, collectUnsplit, switchOption } from "../session/kubectl-flags.js";
 
 interface ImportFlags {
   readonly output?: string;

@@ -1,13 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { diskFiles, findApplyErrors, manifestText, prepareForReapply } from "@sagong/apps/project";
 import { parseManifests } from "@sagong/client/objects";
 import { importFiles } from "@sagong/compose";
 import { expect, it, onTestFinished } from "vitest";
 import { writeOddProject } from "../testing/odd-projects.js";
-import { diskFiles } from "./disk-files.js";
-import { findApplyErrors } from "./find-refusals.js";
-import { prepareForReapply, manifestText } from "./manifest-text.js";
 
 /** `npm run verify -- import-projects --generated N` tries more projects, and also uses kubectl. */
 const PROJECTS = 20;

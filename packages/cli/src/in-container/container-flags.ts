@@ -1,8 +1,7 @@
 /** Flags with which `sagong start` and `sagong dev` run their cluster in a container. */
 import { isIPv4 } from "node:net";
+import { BASE_IMAGE, ENGINES } from "@sagong/orchestrator/in-container";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { BASE_IMAGE } from "./choose-container.js";
-import { ENGINES } from "./container-record.js";
 
 const PORT_MAX = 65_535;
 

@@ -2,12 +2,12 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Command } from "@sagong/base/terminal";
+import { type CommandResult, typeCommand } from "@sagong/base/testing";
+import { readContainerRecord } from "@sagong/orchestrator/in-container";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { startCommand } from "../commands/start.js";
 import { stopCommand } from "../commands/stop.js";
-import type { Command } from "../terminal.js";
-import { type CommandResult, typeCommand } from "../testing/type-command.js";
-import { readContainerRecord } from "./container-record.js";
 
 const ACCESS = {
   members: 1,

@@ -1,12 +1,14 @@
 /** `sagong start` and `sagong stop` for a cluster in a container. */
 import { realClock } from "@sagong/base/real";
+import { type Io, sourceCommand, stopCommandText } from "@sagong/base/terminal";
+import {
+  type ContainerChoice,
+  ContainerCluster,
+  INNER_DATA_DIR,
+  requirePodNetwork,
+} from "@sagong/orchestrator/in-container";
 import { ClusterError, type ClusterLayout, HOST, Progress } from "@sagong/orchestrator/parts";
 import type { Command as Program } from "commander";
-import { sourceCommand, stopCommandText } from "../cluster-folder.js";
-import type { Io } from "../terminal.js";
-import { type ContainerChoice, requirePodNetwork } from "./choose-container.js";
-import { ContainerCluster } from "./container-cluster.js";
-import { INNER_DATA_DIR } from "./run-arguments.js";
 
 export interface StartInContainerOptions extends ContainerChoice {
   /** The parsed command, and its arguments. */

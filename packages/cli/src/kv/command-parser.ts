@@ -2,12 +2,11 @@
  * Uses commander as a parser that neither prints errors nor exits. Errors are thrown with the
  * messages of etcdctl's parser (spf13/cobra), because scripts may search for them.
  */
+import { type Io, styleOf } from "@sagong/base/terminal";
 import { type AddHelpTextContext, Command as Program, CommanderError } from "commander";
 import type { HelpListener } from "../command-line.js";
-import { styleOf } from "../display/style.js";
 import { styleHelp } from "../display/style-help.js";
 import { optionDescription } from "../option-description.js";
-import type { Io } from "../terminal.js";
 import { KV_EXIT, KvError } from "./kv-error.js";
 
 export type ProgramOutput = Pick<Io, "out" | "err" | "columns" | "style"> & HelpListener;

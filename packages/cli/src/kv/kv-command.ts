@@ -3,11 +3,10 @@
  * those of etcdctl 3.4 to 3.6, so that scripts only have to change the program's name. Errors are
  * one sentence.
  */
+import { type Io, printError } from "@sagong/base/terminal";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { Command as Program } from "commander";
-import { printError } from "../display/print-error.js";
-import type { Io } from "../terminal.js";
-import { addGlobalFlags, type GlobalFlags, normalizeArguments } from "./global-flags.js";
+import { createProgram, runProgram } from "./command-parser.js";
 import { addAboutCommands } from "./commands/about.js";
 import { addAuthCommands } from "./commands/auth.js";
 import { addBackupCommand } from "./commands/backup.js";
@@ -25,20 +24,20 @@ import { addMakeMirrorCommand } from "./commands/make-mirror.js";
 import { addMemberCommands } from "./commands/member.js";
 import { addMigrateCommand } from "./commands/migrate.js";
 import { addPutCommand } from "./commands/put.js";
-import { addSnapshotCommands } from "./commands/snapshot.js";
 import { addRoleCommands } from "./commands/role.js";
+import { addSnapshotCommands } from "./commands/snapshot.js";
 import { addTxnCommand } from "./commands/txn.js";
 import { addUserCommands } from "./commands/user.js";
 import { addWatchCommand } from "./commands/watch.js";
+import { errorMessage } from "./error-message.js";
+import { addGlobalFlags, type GlobalFlags, normalizeArguments } from "./global-flags.js";
+import { KV_EXIT, KvError } from "./kv-error.js";
 import {
   clusterEnvironment,
   clusterHint,
   type Environment,
   hasEndpointsFlag,
 } from "./local-cluster.js";
-import { errorMessage } from "./error-message.js";
-import { KV_EXIT, KvError } from "./kv-error.js";
-import { createProgram, runProgram } from "./command-parser.js";
 import { Session, type WithSession } from "./session.js";
 
 export async function kvCommand(args: readonly string[], io: Io): Promise<number> {

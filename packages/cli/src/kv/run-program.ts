@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { encodeUtf8 } from "@sagong/base";
-import { EXEMPT } from "../escaped-output.js";
+import { EXEMPT } from "@sagong/base/terminal";
 import type { Session } from "./session.js";
 import { quote } from "./text/quote.js";
 

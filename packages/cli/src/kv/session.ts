@@ -4,6 +4,7 @@
  */
 import { type Clock, concatBytes, decodeUtf8, encodeUtf8, escapeText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { type EscapeExemption, EXEMPT, type Io } from "@sagong/base/terminal";
 import {
   type ClientCallOptions,
   createEtcdClient,
@@ -13,9 +14,6 @@ import {
   type EtcdClientOptions,
 } from "@sagong/kv/client";
 import { type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
-import { EXEMPT, type EscapeExemption } from "../escaped-output.js";
-import type { Io } from "../terminal.js";
-import type { GlobalFlags } from "./global-flags.js";
 import {
   type ConnectionFlags,
   connectionOptions,
@@ -23,10 +21,11 @@ import {
   parseDurationFlag,
   timeoutsOf,
 } from "./connection.js";
-import { WHOLE_STORE_HINT, type WholeStoreAccess, wholeStoreAccess } from "./local-cluster.js";
 import { discoverEndpoints } from "./endpoint-discovery.js";
 import { errorMessage } from "./error-message.js";
+import type { GlobalFlags } from "./global-flags.js";
 import { KV_EXIT, KvError, refuseArguments } from "./kv-error.js";
+import { WHOLE_STORE_HINT, type WholeStoreAccess, wholeStoreAccess } from "./local-cluster.js";
 import { askPassword } from "./password-prompt.js";
 import { parseOutputFormat, type OutputFormat, choosePrinter } from "./printers/choose-printer.js";
 import type { Pieces, Results } from "./printers/results.js";

@@ -1,5 +1,5 @@
 /** `sagong annotate`: changes annotations of objects. */
-import type { Command } from "../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import { metadataCommand } from "./metadata/change-metadata.js";
 
 export const annotateCommand: Command = metadataCommand({

@@ -11,18 +11,22 @@ import {
   manifestTarget,
   formatObjectName,
 } from "@sagong/client/objects";
-import { styleOf } from "../display/style.js";
-import type { Command } from "../terminal.js";
+import { type Command, styleOf } from "@sagong/base/terminal";
 import { collectErrors } from "./choose-objects.js";
-import { type FileFlags, readManifests, requireFiles } from "./manifests/read-manifests.js";
+import {
+  CommandError,
+  type FileFlags,
+  readManifests,
+  requireFiles,
+  type Session,
+  throwAll,
+} from "@sagong/client/session";
 import { parseResultFormat } from "./output/output-format.js";
 import { type FoundObject, printObjects } from "./output/print-objects.js";
-import * as common from "./session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
-import { CommandError, throwAll } from "./session/errors.js";
-import { option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
+import { option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 
 interface ApplyFlags extends FileFlags {
   readonly output?: string;

@@ -1,10 +1,14 @@
 /** Finds the objects that a command acts on: by name, by selector, by type, or from files. */
 import { isApiError } from "@sagong/api";
 import { ObjectError, type ServerResource } from "@sagong/client/objects";
-import { type FileFlags, readTargets } from "./manifests/read-manifests.js";
-import { CommandError, throwAll } from "./session/errors.js";
-import type { Session } from "./session/open-session.js";
-import { parseTargets } from "./session/resource-arguments.js";
+import {
+  CommandError,
+  type FileFlags,
+  readTargets,
+  type Session,
+  throwAll,
+} from "@sagong/client/session";
+import { parseTargets } from "../session/resource-arguments.js";
 
 export interface SelectionFlags extends FileFlags {
   readonly selector?: string;

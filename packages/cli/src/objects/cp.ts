@@ -6,12 +6,11 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { PassThrough } from "node:stream";
 import { execInPod, findLogSources, type LogSource } from "@sagong/client/objects";
-import type { Command } from "../terminal.js";
-import * as common from "./session/common-options.js";
-import { CommandError } from "./session/errors.js";
-import { parsePodTarget } from "./session/resource-arguments.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import type { Command } from "@sagong/base/terminal";
+import * as common from "../session/common-options.js";
+import { CommandError, type Session } from "@sagong/client/session";
+import { parsePodTarget } from "../session/resource-arguments.js";
+import { objectCommand } from "../session/session.js";
 
 interface CpFlags {
   readonly container?: string;

@@ -7,9 +7,14 @@ import {
   formatObjectName,
 } from "@sagong/client/objects";
 import { createProgram, showCommands } from "../command-line.js";
-import { printError } from "../display/print-error.js";
-import { styleOf } from "../display/style.js";
-import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import {
+  type Command,
+  EXIT_FAILURE,
+  EXIT_OK,
+  type Io,
+  printError,
+  styleOf,
+} from "@sagong/base/terminal";
 import { collectErrors } from "./choose-objects.js";
 import {
   CLUSTER_ROLE,
@@ -29,16 +34,21 @@ import {
 import type { Generator } from "./create/generator.js";
 import { INGRESS, SERVICES } from "./create/network-generators.js";
 import { BUDGET, CRON_JOB, DEPLOYMENT, JOB, PRIORITY_CLASS } from "./create/workload-generators.js";
-import { type FileFlags, readManifests, requireFiles } from "./manifests/read-manifests.js";
+import {
+  CommandError,
+  type FileFlags,
+  readManifests,
+  requireFiles,
+  type Session,
+  throwAll,
+} from "@sagong/client/session";
 import { parseResultFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
-import * as common from "./session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
-import { CommandError, throwAll } from "./session/errors.js";
-import { option } from "./session/kubectl-flags.js";
-import { parseTargets } from "./session/resource-arguments.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
+import { option } from "../session/kubectl-flags.js";
+import { parseTargets } from "../session/resource-arguments.js";
+import { objectCommand } from "../session/session.js";
 
 const GENERATORS: readonly Generator[] = [
   DEPLOYMENT,

@@ -8,22 +8,23 @@ import {
   formatObjectName,
   withContext,
 } from "@sagong/client/objects";
-import { withActivity } from "../display/status-line.js";
-import { styleOf } from "../display/style.js";
-import type { Command } from "../terminal.js";
+import { type Command, styleOf, withActivity } from "@sagong/base/terminal";
 import {
   checkSelection,
   type SelectionFlags,
   chooseObjects,
   type ChosenObject,
 } from "./choose-objects.js";
-import * as common from "./session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
-import { CommandError, throwAll } from "./session/errors.js";
-import { goDurationMs, parseSignedInteger, option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
-import { withTimeout } from "./session/with-timeout.js";
+import * as common from "../session/common-options.js";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
+import { CommandError, type Session, throwAll, withTimeout } from "@sagong/client/session";
+import {
+  goDurationMs,
+  parseSignedInteger,
+  option,
+  switchOption,
+} from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 
 interface DeleteFlags extends SelectionFlags {
   readonly output?: string;

@@ -2,7 +2,7 @@
 import { isApiError, type Stored } from "@sagong/api";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import type { Command } from "../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import {
   checkSelection,
   type SelectionFlags,
@@ -10,11 +10,10 @@ import {
   type ChosenObject,
 } from "./choose-objects.js";
 import { describeAsData, describeObject } from "./describe/describe-object.js";
-import * as common from "./session/common-options.js";
-import { throwAll } from "./session/errors.js";
-import { switchOption } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { type Session, throwAll } from "@sagong/client/session";
+import { switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 
 interface DescribeFlags extends SelectionFlags, ReportFlags {
   readonly showEvents: boolean;

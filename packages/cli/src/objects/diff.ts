@@ -11,17 +11,23 @@ import {
   manifestTarget,
 } from "@sagong/client/objects";
 import { type ReportFlags, reportFormatOption } from "../report-format.js";
-import type { Command } from "../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import { diffSince } from "./diff/changed-since.js";
 import { compareTexts } from "./diff/compare-folders.js";
 import { toComparableTexts } from "./diff/compared-texts.js";
 import { fileName } from "./diff/file-name.js";
-import { type FileFlags, readManifests, requireFiles } from "./manifests/read-manifests.js";
-import * as common from "./session/common-options.js";
-import { ExitCodeError, throwAll, unexpectedArgumentsError } from "./session/errors.js";
-import { option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import {
+  ExitCodeError,
+  type FileFlags,
+  readManifests,
+  requireFiles,
+  type Session,
+  throwAll,
+  unexpectedArgumentsError,
+} from "@sagong/client/session";
+import * as common from "../session/common-options.js";
+import { option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 
 interface DiffFlags extends FileFlags, ReportFlags {
   readonly serverSide: boolean;

@@ -12,7 +12,7 @@ import {
   type ServerResource,
   formatObjectName,
 } from "@sagong/client/objects";
-import type { Command } from "../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import { checkSelection, type SelectionFlags, chooseObjects } from "./choose-objects.js";
 import {
   editableText,
@@ -21,11 +21,10 @@ import {
   withoutComments,
 } from "./edit/edited-text.js";
 import { runEditor } from "./edit/run-editor.js";
-import * as common from "./session/common-options.js";
-import { CommandError, errorLine } from "./session/errors.js";
-import { option } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { CommandError, errorLine, type Session } from "@sagong/client/session";
+import { option } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 
 interface EditFlags extends SelectionFlags {
   readonly fieldManager: string;

@@ -1,14 +1,12 @@
 /** `sagong exec`: runs a command in a container, with its input, output and exit code. */
 import { StringDecoder } from "node:string_decoder";
 import { execInPod, findLogSources, type LogSource, type PodCommand } from "@sagong/client/objects";
-import { EXEMPT } from "../escaped-output.js";
-import type { Io } from "../terminal.js";
-import * as common from "./session/common-options.js";
-import { CommandError, ExitCodeError } from "./session/errors.js";
-import { switchOption } from "./session/kubectl-flags.js";
-import { parsePodTarget } from "./session/resource-arguments.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import { EXEMPT, type Io } from "@sagong/base/terminal";
+import * as common from "../session/common-options.js";
+import { CommandError, ExitCodeError, type Session } from "@sagong/client/session";
+import { switchOption } from "../session/kubectl-flags.js";
+import { parsePodTarget } from "../session/resource-arguments.js";
+import { objectCommand } from "../session/session.js";
 
 interface ExecFlags {
   readonly container?: string;

@@ -1,13 +1,13 @@
 /** `sagong explain`: describes the fields of a kind, based on the server's OpenAPI documents. */
 import { apiVersionOf } from "@sagong/api";
 import type { TypeDocument } from "@sagong/api/openapi";
+import type { Command } from "@sagong/base/terminal";
 import { ObjectError, type ResourceMap, type ServerResource } from "@sagong/client/objects";
+import { CommandError } from "@sagong/client/session";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import type { Command } from "../terminal.js";
+import { option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 import { explainAsData, explainType } from "./explain/explain-type.js";
-import { CommandError } from "./session/errors.js";
-import { option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
 
 interface ExplainFlags extends ReportFlags {
   readonly recursive: boolean;

@@ -10,20 +10,22 @@ import {
   formatKind,
   type Table,
 } from "@sagong/client/objects";
-import { printHint } from "../display/print-error.js";
-import { styleOf } from "../display/style.js";
-import type { Command } from "../terminal.js";
-import { type FileFlags, readTargets } from "./manifests/read-manifests.js";
-import { formatTable } from "./output/align-tabs.js";
+import { type Command, formatTable, printHint, styleOf } from "@sagong/base/terminal";
+import {
+  CommandError,
+  type ConnectionFlags,
+  type FileFlags,
+  readTargets,
+  type Session,
+  throwAll,
+} from "@sagong/client/session";
 import { type ObjectFormat, type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { type FoundObject, printObjects } from "./output/print-objects.js";
 import { rowState, tableLines, type TableView } from "./output/print-table.js";
-import * as common from "./session/common-options.js";
-import { CommandError, throwAll } from "./session/errors.js";
-import { collectCommaSeparated, option, switchOption } from "./session/kubectl-flags.js";
-import { parseTargets, type Target } from "./session/resource-arguments.js";
-import { clusterFlagsText, objectCommand } from "./session/session.js";
-import type { ConnectionFlags, Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { collectCommaSeparated, option, switchOption } from "../session/kubectl-flags.js";
+import { parseTargets, type Target } from "../session/resource-arguments.js";
+import { clusterFlagsText, objectCommand } from "../session/session.js";
 import { watchTarget } from "./watch-target.js";
 
 export interface GetFlags extends FileFlags, Partial<ConnectionFlags> {

@@ -10,17 +10,15 @@ import {
   type ToldChange,
 } from "@sagong/client/objects";
 import { parseWholeNumber } from "../command-line.js";
-import { errStyleOf, styleOf } from "../display/style.js";
-import type { Command } from "../terminal.js";
+import { type Command, errStyleOf, styleOf } from "@sagong/base/terminal";
 import { changesText } from "./history/changes-text.js";
 import { recentChangesText } from "./history/recent-changes-text.js";
 import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
-import * as common from "./session/common-options.js";
-import { CommandError } from "./session/errors.js";
-import { option } from "./session/kubectl-flags.js";
-import { parseTargets } from "./session/resource-arguments.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { CommandError, type Session } from "@sagong/client/session";
+import { option } from "../session/kubectl-flags.js";
+import { parseTargets } from "../session/resource-arguments.js";
+import { objectCommand } from "../session/session.js";
 
 interface HistoryFlags {
   readonly allNamespaces: boolean;

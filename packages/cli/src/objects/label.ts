@@ -1,5 +1,5 @@
 /** `sagong label`: changes labels of objects. */
-import type { Command } from "../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import { metadataCommand } from "./metadata/change-metadata.js";
 
 export const labelCommand: Command = metadataCommand({

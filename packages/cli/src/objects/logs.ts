@@ -13,17 +13,18 @@ import {
   splitLines,
 } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
-import { printError } from "../display/print-error.js";
-import { EXEMPT } from "../escaped-output.js";
-import type { Command } from "../terminal.js";
+import { type Command, EXEMPT, printError } from "@sagong/base/terminal";
 import { openDeletedPodSession } from "./logs/deleted-pod-session.js";
-import { LogFollower } from "./logs/log-follower.js";
-import * as common from "./session/common-options.js";
-import { CommandError } from "./session/errors.js";
-import { goDurationMs, parseSignedInteger, option, switchOption } from "./session/kubectl-flags.js";
-import { parsePodTarget } from "./session/resource-arguments.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import { CommandError, LogFollower, type Session } from "@sagong/client/session";
+import * as common from "../session/common-options.js";
+import {
+  goDurationMs,
+  parseSignedInteger,
+  option,
+  switchOption,
+} from "../session/kubectl-flags.js";
+import { parsePodTarget } from "../session/resource-arguments.js";
+import { objectCommand } from "../session/session.js";
 
 interface LogFlags {
   readonly follow: boolean;

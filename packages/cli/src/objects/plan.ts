@@ -11,18 +11,22 @@ import {
   type PlannedChange,
   type PlannedObject,
 } from "@sagong/insight/fork";
-import { type Style, styleOf } from "../display/style.js";
-import type { Command } from "../terminal.js";
+import { type Command, type Style, styleOf } from "@sagong/base/terminal";
 import { collectErrors } from "./choose-objects.js";
-import { type FileFlags, readManifests, requireFiles } from "./manifests/read-manifests.js";
+import {
+  CommandError,
+  type FileFlags,
+  readManifests,
+  requireFiles,
+  type Session,
+  throwAll,
+} from "@sagong/client/session";
 import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
-import * as common from "./session/common-options.js";
-import { CommandError, throwAll } from "./session/errors.js";
-import { switchOption } from "./session/kubectl-flags.js";
-import { type SchedulerFlags, withSchedulerSettings } from "./session/scheduler-settings.js";
-import { SCHEDULER_CONFIG_OPTION } from "./session/common-options.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { switchOption } from "../session/kubectl-flags.js";
+import { type SchedulerFlags, withSchedulerSettings } from "@sagong/apps/project";
+import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.js";
+import { objectCommand } from "../session/session.js";
 import { checkOutcome } from "./what-if/exit-codes.js";
 import { outcomeText } from "./what-if/outcome-text.js";
 

@@ -4,6 +4,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, hostAndPort } from "@sagong/base";
+import { aborted, type Command, type Io, printError } from "@sagong/base/terminal";
 import {
   findLogSources,
   keyIn,
@@ -11,14 +12,10 @@ import {
   podPort,
   type PodPorts,
 } from "@sagong/client/objects";
-import { aborted } from "../aborted.js";
-import { printError } from "../display/print-error.js";
-import type { Command, Io } from "../terminal.js";
-import { CommandError } from "./session/errors.js";
-import { collectCommaSeparated, option } from "./session/kubectl-flags.js";
-import type { Session } from "./session/open-session.js";
-import { parsePodTarget } from "./session/resource-arguments.js";
-import { objectCommand } from "./session/session.js";
+import { CommandError, type Session } from "@sagong/client/session";
+import { collectCommaSeparated, option } from "../session/kubectl-flags.js";
+import { parsePodTarget } from "../session/resource-arguments.js";
+import { objectCommand } from "../session/session.js";
 
 interface PortForwardFlags {
   readonly address?: readonly string[];

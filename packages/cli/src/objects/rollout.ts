@@ -1,6 +1,6 @@
 /** `sagong rollout`: observes, pauses and reverts changes of deployments. */
+import type { Io } from "@sagong/base/terminal";
 import { type CommandGroup, runCommandGroup } from "../command-group.js";
-import type { Io } from "../terminal.js";
 import { rolloutChangeCommand } from "./rollout/rollout-changes.js";
 import { rolloutHistory } from "./rollout/rollout-history.js";
 import { rolloutStatus } from "./rollout/rollout-status.js";

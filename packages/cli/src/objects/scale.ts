@@ -3,7 +3,7 @@ import type { KubeObject } from "@sagong/api";
 import { isRecord } from "@sagong/base";
 import { followObject, keyIn, formatObjectName } from "@sagong/client/objects";
 import { InvalidArgumentError } from "commander";
-import type { Command } from "../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import {
   checkSelection,
   type SelectionFlags,
@@ -13,13 +13,11 @@ import {
 } from "./choose-objects.js";
 import { parseResultFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
-import * as common from "./session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
-import { CommandError } from "./session/errors.js";
-import { goDurationMs, parseSignedInteger, option } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
-import { withTimeout } from "./session/with-timeout.js";
+import * as common from "../session/common-options.js";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
+import { CommandError, type Session, withTimeout } from "@sagong/client/session";
+import { goDurationMs, parseSignedInteger, option } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 
 interface ScaleFlags extends SelectionFlags {
   readonly replicas?: number;

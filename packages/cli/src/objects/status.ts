@@ -1,14 +1,16 @@
 /** `sagong status`: shows the incidents, apps, resources and latest changes of a cluster. */
 import { prettyJson } from "@sagong/api/codec";
+import { type Command, EXIT_PROBLEM, rewriteCommandHints, styleOf } from "@sagong/base/terminal";
 import { readClusterUsage } from "@sagong/client/objects";
+import {
+  CommandError,
+  type ConnectionFlags,
+  ExitCodeError,
+  type Session,
+} from "@sagong/client/session";
 import { readClusterStatus, readLatestChanges } from "@sagong/insight/status";
-import { styleOf } from "../display/style.js";
-import { type Command, EXIT_PROBLEM } from "../terminal.js";
-import { rewriteCommandHints } from "../typed-commands.js";
-import { CommandError, ExitCodeError } from "./session/errors.js";
-import { option, switchOption } from "./session/kubectl-flags.js";
-import type { ConnectionFlags, Session } from "./session/open-session.js";
-import { objectCommand } from "./session/session.js";
+import { option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 import { statusText } from "./status/status-text.js";
 
 interface StatusFlags {

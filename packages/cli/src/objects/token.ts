@@ -6,12 +6,14 @@ import { CONFIG_MAPS, ENDPOINT_SLICES, SECRETS } from "@sagong/api";
 import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { humanDuration } from "@sagong/api/meta";
+import { type Command, formatReport, type Io, styleOf } from "@sagong/base/terminal";
 import {
   BOOTSTRAP_NAMESPACE,
   BOOTSTRAP_TOKEN_TYPE,
   bootstrapExpiryMs,
   parseBootstrapToken,
 } from "@sagong/client/pki";
+import { CommandError, type Session } from "@sagong/client/session";
 import { API_SERVERS, serversOf } from "@sagong/network/balancer";
 import {
   CLUSTER_INFO,
@@ -27,14 +29,9 @@ import {
   tokenSecret,
 } from "@sagong/orchestrator/joining";
 import { type CommandGroup, runCommandGroup } from "../command-group.js";
-import { styleOf } from "../display/style.js";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import type { Command, Io } from "../terminal.js";
-import { formatReport } from "./output/align-tabs.js";
-import { CommandError } from "./session/errors.js";
-import { goDurationMs, option, switchOption } from "./session/kubectl-flags.js";
-import type { Session } from "./session/open-session.js";
-import { objectCommand } from "./session/session.js";
+import { goDurationMs, option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 
 interface CreateFlags {
   readonly ttl?: number;

@@ -1,15 +1,12 @@
 /** `sagong top`: shows the resource usage of nodes and pods, from the server's metrics API. */
 import { isApiError } from "@sagong/api";
 import { isRecord } from "@sagong/base";
-import { styleOf } from "../display/style.js";
+import { type Command, formatReport, formatTable, type Row, styleOf } from "@sagong/base/terminal";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import type { Command } from "../terminal.js";
-import { formatReport, formatTable, type Row } from "./output/align-tabs.js";
-import * as common from "./session/common-options.js";
-import { CommandError } from "./session/errors.js";
-import { option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { CommandError, type Session } from "@sagong/client/session";
+import { option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 import {
   type MeasuredNode,
   type MeasuredPod,

@@ -11,20 +11,24 @@ import {
   undoContents,
   type UndoPlan,
 } from "@sagong/client/objects";
-import { askYesOrNo, canAsk } from "../ask-yes-or-no.js";
+import {
+  askYesOrNo,
+  canAsk,
+  type Command,
+  errStyleOf,
+  type Style,
+  styleOf,
+} from "@sagong/base/terminal";
 import { parseWholeNumber } from "../command-line.js";
-import { errStyleOf, type Style, styleOf } from "../display/style.js";
-import type { Command } from "../terminal.js";
 import { parseNamedObject } from "./history/named-object.js";
 import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
 import { type IncidentFlags, undoIncident } from "./history/undo-incident.js";
 import { MAX_VALUE_LENGTH } from "./history/undo-plan-text.js";
-import * as common from "./session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
-import { CommandError } from "./session/errors.js";
-import { collectCommaSeparated, option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
+import * as common from "../session/common-options.js";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
+import { CommandError, type Session } from "@sagong/client/session";
+import { collectCommaSeparated, option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 
 interface UndoFlags extends IncidentFlags {
   readonly to?: number;

@@ -2,9 +2,7 @@
 import { isApiError } from "@sagong/api";
 import { followObject, keyIn, formatObjectName } from "@sagong/client/objects";
 import { clusterFolderOption } from "../command-line.js";
-import { withActivity } from "../display/status-line.js";
-import { styleOf } from "../display/style.js";
-import { type Command, EXIT_OK, type Io } from "../terminal.js";
+import { type Command, EXIT_OK, type Io, styleOf, withActivity } from "@sagong/base/terminal";
 import {
   checkSelection,
   type SelectionFlags,
@@ -12,12 +10,10 @@ import {
   type ChosenObject,
   forEachObject,
 } from "./choose-objects.js";
-import * as common from "./session/common-options.js";
-import { CommandError } from "./session/errors.js";
-import { goDurationMs, option, switchOption } from "./session/kubectl-flags.js";
-import { objectCommand } from "./session/session.js";
-import type { Session } from "./session/open-session.js";
-import { withTimeout } from "./session/with-timeout.js";
+import * as common from "../session/common-options.js";
+import { CommandError, type Session, withTimeout } from "@sagong/client/session";
+import { goDurationMs, option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand } from "../session/session.js";
 import { isMet, parseWaitCondition, type WaitCondition } from "./wait/wait-condition.js";
 
 interface WaitFlags extends SelectionFlags {

@@ -1,15 +1,15 @@
 import { CONFIG_MAPS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
 import { ResourceMap, type ServerResource } from "@sagong/client/objects";
+import type { Session } from "@sagong/client/session";
 import {
   type MockResponse,
   type AnsweringServer,
   startAnsweringServer,
 } from "@sagong/fixtures/answering-server";
 import { afterEach, describe, expect, it } from "vitest";
-import type { Io } from "../terminal.js";
 import { parseOutputFormat } from "./output/output-format.js";
-import type { Session } from "./session/open-session.js";
 import { watchTarget } from "./watch-target.js";
 
 let server: AnsweringServer;

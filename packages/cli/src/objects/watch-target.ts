@@ -2,10 +2,10 @@
 import { isApiError, type KubeObject } from "@sagong/api";
 import { delay, backoffMs } from "@sagong/base";
 import type { ListCall, RawEvent, ServerResource, Table } from "@sagong/client/objects";
+import type { Session } from "@sagong/client/session";
 import type { ObjectFormat, OutputFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
 import { StreamedTable, tableLines, type TableView } from "./output/print-table.js";
-import type { Session } from "./session/open-session.js";
 
 export interface WatchView {
   readonly selection: ListCall;

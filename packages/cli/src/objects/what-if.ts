@@ -2,8 +2,11 @@
  * `sagong what-if`: predicts where pods would run if nodes were added or removed, or if workloads
  * were scaled, or objects deleted. Changes nothing.
  */
+import { type SchedulerFlags, withSchedulerSettings } from "@sagong/apps/project";
 import { assertDefined } from "@sagong/base";
+import { type Command, styleOf } from "@sagong/base/terminal";
 import { keyIn } from "@sagong/client/objects";
+import { CommandError, type Session, unexpectedArgumentsError } from "@sagong/client/session";
 import {
   addNode,
   type Change,
@@ -18,21 +21,16 @@ import {
   removeNode,
   scale,
 } from "@sagong/insight/fork";
-import { styleOf } from "../display/style.js";
-import type { Command } from "../terminal.js";
-import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
-import { SCHEDULER_CONFIG_OPTION } from "./session/common-options.js";
-import { CommandError, unexpectedArgumentsError } from "./session/errors.js";
+import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.js";
 import {
   collectCommaSeparated,
   collectUnsplit,
   option,
   switchOption,
-} from "./session/kubectl-flags.js";
-import type { Session } from "./session/open-session.js";
-import { parseTargets } from "./session/resource-arguments.js";
-import { type SchedulerFlags, withSchedulerSettings } from "./session/scheduler-settings.js";
-import { objectCommand } from "./session/session.js";
+} from "../session/kubectl-flags.js";
+import { parseTargets } from "../session/resource-arguments.js";
+import { objectCommand } from "../session/session.js";
+import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
 import { checkOutcome } from "./what-if/exit-codes.js";
 import { outcomeText } from "./what-if/outcome-text.js";
 

@@ -10,10 +10,9 @@ import { Inquiry } from "@sagong/insight/inquiry";
 import { isTransient } from "@sagong/insight/state";
 import { groupIncidents } from "@sagong/insight/incidents";
 import { type Answer, mergeSimilarAnswers } from "@sagong/insight/why";
-import * as common from "./session/common-options.js";
+import * as common from "../session/common-options.js";
 import { ApiError, isApiError } from "@sagong/api";
-import { styleOf } from "../display/style.js";
-import { type Command, EXIT_PROBLEM } from "../terminal.js";
+import { type Command, EXIT_PROBLEM, styleOf } from "@sagong/base/terminal";
 import { similarCommand } from "../similar-command.js";
 import {
   checkSelection,
@@ -24,18 +23,22 @@ import {
 } from "./choose-objects.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { printFormatted } from "./output/print-objects.js";
-import { CommandError, ExitCodeError } from "./session/errors.js";
-import { option, switchOption } from "./session/kubectl-flags.js";
-import { type SchedulerFlags, withSchedulerSettings } from "./session/scheduler-settings.js";
-import { SCHEDULER_CONFIG_OPTION } from "./session/common-options.js";
-import { objectCommand } from "./session/session.js";
-import type { ConnectionFlags, Session } from "./session/open-session.js";
+import {
+  CommandError,
+  type ConnectionFlags,
+  ExitCodeError,
+  type Session,
+} from "@sagong/client/session";
+import { option, switchOption } from "../session/kubectl-flags.js";
+import { type SchedulerFlags, withSchedulerSettings } from "@sagong/apps/project";
+import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.js";
+import { objectCommand } from "../session/session.js";
 import {
   explanationText,
   type ExplanationView,
   incidentText,
   withOwnNamespace,
-} from "./why/explanation-text.js";
+} from "@sagong/insight/text";
 import { readOverview } from "./why/overview.js";
 import { hasScheme, looksLikeHost, parseUrlArgument } from "./why/url-argument.js";
 import { resolveWorkloadName } from "./why/workload-words.js";

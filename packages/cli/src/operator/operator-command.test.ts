@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { typeCommand } from "@sagong/base/testing";
 import { afterAll, expect, it } from "vitest";
-import { typeCommand } from "../testing/type-command.js";
 import { operatorCommand } from "./operator-command.js";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-operator-"));

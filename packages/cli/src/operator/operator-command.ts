@@ -1,13 +1,13 @@
 /** `sagong operator`: installs operators that were written with `sagong/operator`. */
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { hasCode } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
 import { yamlText } from "@sagong/client/objects";
+import type { Controller } from "@sagong/operator";
 import { manifests, recordRuns } from "@sagong/operator/parts";
 import { Argument, InvalidArgumentError } from "commander";
-import { hasCode } from "@sagong/base";
-import type { Controller } from "@sagong/operator";
 import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
-import type { Io } from "../terminal.js";
 
 interface OperatorFlags {
   readonly name?: string;

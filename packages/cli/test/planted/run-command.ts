@@ -1,7 +1,6 @@
 /** Runs a command in the test's process, and records its output both for a terminal and for a pipe. */
+import { escapedOutput, type EscapeExemption, type Io } from "@sagong/base/terminal";
 import { COMMANDS } from "../../src/commands.js";
-import { escapedOutput, type EscapeExemption } from "../../src/escaped-output.js";
-import type { Io } from "../../src/terminal.js";
 
 export interface CommandOutput {
   readonly code: number;

@@ -1,6 +1,6 @@
 /** The flags that `exec` and `run` have in common. */
+import type { Io } from "@sagong/base/terminal";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import type { Io } from "../../terminal.js";
 import type { ProjectFlags } from "./project-flags.js";
 
 export interface CommandFlags extends ProjectFlags {

@@ -1,11 +1,16 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import {
+  assignVolumeFolder,
+  getOrCreateProject,
+  mountedVolumes,
+  readProject,
+  writeProject,
+} from "@sagong/apps/dev";
+import { loadProject } from "@sagong/apps/project";
+import type { Io } from "@sagong/base/terminal";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { Io } from "../../terminal.js";
-import { loadProject } from "../load-project.js";
-import { getOrCreateProject, readProject, writeProject } from "../projects/project-records.js";
-import { mountedVolumes, assignVolumeFolder } from "../projects/project-volumes.js";
 import { downVerb } from "./down.js";
 
 let dir: string;

@@ -1,9 +1,8 @@
 /** `sagong dev down`: stops an app and removes its containers. */
+import { down, findRecord } from "@sagong/apps/dev";
+import { EXIT_OK, type Io } from "@sagong/base/terminal";
 import { createProgram } from "../../command-line.js";
-import { EXIT_OK, type Io } from "../../terminal.js";
 import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
-import { findRecord } from "./running-project.js";
-import { down } from "./take-down.js";
 
 interface Flags extends ProjectFlags {
   readonly volumes: boolean;

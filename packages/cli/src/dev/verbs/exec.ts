@@ -1,11 +1,18 @@
 /** `sagong dev exec`: runs a command in the container of a service. */
 import { serviceState, serviceStateText } from "@sagong/api/types";
+import {
+  chooseApps,
+  listPods,
+  type RunningProject,
+  throwNotRunning,
+  withRunningProject,
+} from "@sagong/apps/dev";
+import { isRunning } from "@sagong/apps/project";
+import type { Io } from "@sagong/base/terminal";
 import { defaultContainer } from "@sagong/client/objects";
+import { CommandError } from "@sagong/client/session";
 import { createProgram, parseWholeNumber } from "../../command-line.js";
 import { containerOutput, execWithInput } from "../../objects/exec.js";
-import { CommandError } from "../../objects/session/errors.js";
-import type { Io } from "../../terminal.js";
-import { isRunning } from "../project-apps.js";
 import {
   addCommandFlags,
   type CommandFlags,
@@ -14,13 +21,6 @@ import {
   variablesOf,
 } from "./command-flags.js";
 import { addProjectFlags, projectChoice, parseAndRun } from "./project-flags.js";
-import {
-  chooseApps,
-  listPods,
-  type RunningProject,
-  throwNotRunning,
-  withRunningProject,
-} from "./running-project.js";
 
 interface Flags extends CommandFlags {
   readonly index: number;

@@ -2,22 +2,21 @@
 import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { serviceState } from "@sagong/api/types";
-import { errorText } from "@sagong/base";
-import { followObjects } from "@sagong/client/objects";
-import { InvalidArgumentError } from "commander";
-import { createProgram } from "../../command-line.js";
-import { printError } from "../../display/print-error.js";
-import { LogFollower } from "../../objects/logs/log-follower.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../../terminal.js";
-import { AppLog } from "../app-log.js";
-import { listApps } from "../project-apps.js";
-import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
 import {
+  AppLog,
   chooseApps,
   type RunningProject,
   throwNotRunning,
   withRunningProject,
-} from "./running-project.js";
+} from "@sagong/apps/dev";
+import { listApps } from "@sagong/apps/project";
+import { errorText } from "@sagong/base";
+import { EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
+import { followObjects } from "@sagong/client/objects";
+import { LogFollower } from "@sagong/client/session";
+import { InvalidArgumentError } from "commander";
+import { createProgram } from "../../command-line.js";
+import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
 
 interface Flags extends ProjectFlags {
   readonly follow: boolean;

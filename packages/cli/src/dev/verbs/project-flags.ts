@@ -1,15 +1,18 @@
 /** The flags that select a project, and the code that all verbs share. */
 import { resolve } from "node:path";
+import { defaultDataDir, type ProjectSelection } from "@sagong/apps/project";
+import {
+  CLUSTER_FOLDER,
+  EXIT_FAILURE,
+  EXIT_INTERRUPTED,
+  type Io,
+  printError,
+} from "@sagong/base/terminal";
+import { CommandError, errorLine, ExitCodeError } from "@sagong/client/session";
+import { type CommandContext, commandContext } from "@sagong/orchestrator/parts";
 import type { Command as Program } from "commander";
-import { CLUSTER_FOLDER } from "../../cluster-folder.js";
-import { type CommandContext, commandContext } from "../../command-context.js";
 import { clusterFolderOption, parseArguments } from "../../command-line.js";
-import { printError } from "../../display/print-error.js";
-import { CommandError, errorLine, ExitCodeError } from "../../objects/session/errors.js";
-import { collectUnsplit } from "../../objects/session/kubectl-flags.js";
-import { EXIT_FAILURE, EXIT_INTERRUPTED, type Io } from "../../terminal.js";
-import type { ProjectSelection } from "../load-project.js";
-import { defaultDataDir } from "./find-app.js";
+import { collectUnsplit } from "../../session/kubectl-flags.js";
 
 export interface ProjectFlags {
   readonly dataDir: string;

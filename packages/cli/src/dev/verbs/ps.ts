@@ -2,23 +2,32 @@
 import { prettyJson } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type ServiceState, serviceState, serviceStateText } from "@sagong/api/types";
-import { Option } from "commander";
-import { createProgram } from "../../command-line.js";
-import { PLAIN, type Style, type StyleName, styleOf } from "../../display/style.js";
-import { formatReport, formatTable } from "../../objects/output/align-tabs.js";
-import { type ReportFlags, reportFormatOption } from "../../report-format.js";
-import { EXIT_OK, type Io } from "../../terminal.js";
-import { rewriteCommandHints } from "../../typed-commands.js";
-import { ONE_OFF_LABEL, SERVICE } from "../project-apps.js";
-import type { PortsAnswer, PortsRequest } from "../project-host.js";
-import { requestFromProjectProcess, findProjectProcess } from "../projects/project-process.js";
-import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
 import {
   chooseApps,
+  findProjectProcess,
   listPods,
+  type PortsAnswer,
+  type PortsRequest,
+  requestFromProjectProcess,
   type RunningProject,
   withRunningProject,
-} from "./running-project.js";
+} from "@sagong/apps/dev";
+import { ONE_OFF_LABEL, SERVICE } from "@sagong/apps/project";
+import {
+  EXIT_OK,
+  formatReport,
+  formatTable,
+  type Io,
+  PLAIN,
+  rewriteCommandHints,
+  type Style,
+  type StyleName,
+  styleOf,
+} from "@sagong/base/terminal";
+import { Option } from "commander";
+import { createProgram } from "../../command-line.js";
+import { type ReportFlags, reportFormatOption } from "../../report-format.js";
+import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
 
 interface Flags extends ProjectFlags {
   readonly all: boolean;

@@ -2,22 +2,23 @@
 import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { serviceState, serviceStateText } from "@sagong/api/types";
+import {
+  oneOffPod,
+  readProject,
+  readServices,
+  startDetached,
+  type UpRequest,
+  withProjectSession,
+} from "@sagong/apps/dev";
+import { isRunning, podReadinessProblem, TIMEOUT_MS } from "@sagong/apps/project";
 import { errorText } from "@sagong/base";
+import { EXIT_FAILURE, type Io, printError } from "@sagong/base/terminal";
 import { followObjects, type LogSource } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
+import { CommandError, type Session } from "@sagong/client/session";
 import { Remarks, shellWords } from "@sagong/compose";
 import { createProgram, parseDurationFlag } from "../../command-line.js";
-import { printError } from "../../display/print-error.js";
 import { containerOutput, execWithInput } from "../../objects/exec.js";
-import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/open-session.js";
-import { EXIT_FAILURE, type Io } from "../../terminal.js";
-import { podReadinessProblem } from "../pod-trouble.js";
-import { isRunning, TIMEOUT_MS } from "../project-apps.js";
-import type { UpRequest } from "../project-host.js";
-import { readProject } from "../projects/project-records.js";
-import { withProjectSession } from "../projects/project-session.js";
-import { readServices, startDetached } from "../run-project.js";
 import {
   addCommandFlags,
   type CommandFlags,
@@ -25,7 +26,6 @@ import {
   hasTty,
   variablesOf,
 } from "./command-flags.js";
-import { oneOffPod } from "./one-off-pod.js";
 import { addProjectFlags, projectChoice, parseAndRun } from "./project-flags.js";
 
 interface Flags extends CommandFlags {

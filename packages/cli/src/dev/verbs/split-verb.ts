@@ -1,6 +1,6 @@
 /** Finds the verb in the arguments of `sagong dev`. */
+import { hasApp } from "@sagong/apps/project";
 import type { Option } from "commander";
-import { hasApp } from "./find-app.js";
 
 /**
  * Returns undefined if the first word is not a verb, or is a path that contains an app. Flags may

@@ -1,14 +1,21 @@
 /** `sagong dev stop`, `start` and `restart`: control the existing containers of services. */
+import {
+  chooseApps,
+  dependsOn,
+  restartApp,
+  runInOrder,
+  runsOnce,
+  startApp,
+  stopApp,
+  throwNotRunning,
+  withDependencies,
+  withRunningProject,
+} from "@sagong/apps/dev";
+import type { App } from "@sagong/apps/project";
+import { EXIT_OK, type Io, rewriteCommandHints } from "@sagong/base/terminal";
+import { CommandError, type Session } from "@sagong/client/session";
 import { createProgram } from "../../command-line.js";
-import { CommandError } from "../../objects/session/errors.js";
-import type { Session } from "../../objects/session/open-session.js";
-import { EXIT_OK, type Io } from "../../terminal.js";
-import { rewriteCommandHints } from "../../typed-commands.js";
-import type { App } from "../project-apps.js";
-import { restartApp, startApp, stopApp } from "./control-containers.js";
 import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
-import { chooseApps, throwNotRunning, withRunningProject } from "./running-project.js";
-import { dependsOn, runInOrder, runsOnce, withDependencies } from "./service-order.js";
 
 interface Verb {
   readonly name: string;

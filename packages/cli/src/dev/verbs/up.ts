@@ -1,15 +1,15 @@
 /** `sagong dev` and `sagong dev up`: start an app, in the foreground or in the background. */
+import type { UpRequest } from "@sagong/apps/dev";
+import { TIMEOUT_MS } from "@sagong/apps/project";
+import { EXIT_INTERRUPTED, EXIT_OK, type Io } from "@sagong/base/terminal";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
+import type { ContainerFlags } from "@sagong/orchestrator/in-container";
 import { NETWORK_KINDS, type NetworkKind } from "@sagong/orchestrator/parts";
 import { type Command as Program, Option } from "commander";
 import { createProgram, parseDurationFlag, parseWholeNumber } from "../../command-line.js";
 import { hostProcessesOption } from "../../daemon/host-processes-flag.js";
-import type { ContainerFlags } from "../../in-container/choose-container.js";
 import { addContainerFlags } from "../../in-container/container-flags.js";
-import { collectCommaSeparated } from "../../objects/session/kubectl-flags.js";
-import { EXIT_INTERRUPTED, EXIT_OK, type Io } from "../../terminal.js";
-import { TIMEOUT_MS } from "../project-apps.js";
-import type { UpRequest } from "../project-host.js";
+import { collectCommaSeparated } from "../../session/kubectl-flags.js";
 import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
 
 interface Flags extends ContainerFlags, ProjectFlags {
@@ -100,7 +100,7 @@ export function upCommand(
       const { dataDir } = choice;
       // Both are imported late, because the other verbs need only a small part of their modules.
       if (flags.serve !== undefined) {
-        const { serveInBackground } = await import("../run-host.js");
+        const { serveInBackground } = await import("@sagong/apps/dev");
         await serveInBackground({ dataDir, namespace: flags.serve }, context);
         return EXIT_OK;
       }
@@ -114,7 +114,7 @@ export function upCommand(
         isStrict: flags.wait || flags.test !== undefined,
       };
       const options = { ...flags, dataDir, request, shown: flags.logs, isDetached: isDetached() };
-      return (await import("../run-project.js")).runProject(options, context);
+      return (await import("@sagong/apps/dev")).runProject(options, context);
     },
     // In the foreground, Ctrl-C is the normal end.
     () => (isDetached() ? EXIT_INTERRUPTED : EXIT_OK),

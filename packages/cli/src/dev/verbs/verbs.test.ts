@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { NAMES, RESTART_POLICY, type ServiceState } from "@sagong/api/types";
+import { type OneOffOptions, oneOffPod } from "@sagong/apps/dev";
+import { defaultDataDir } from "@sagong/apps/project";
 import { Option } from "commander";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { defaultDataDir } from "./find-app.js";
-import { type OneOffOptions, oneOffPod } from "./one-off-pod.js";
 import { containersText } from "./ps.js";
 import { splitVerb } from "./split-verb.js";
 

@@ -1,8 +1,8 @@
 /** `sagong kv lock` and `elect`: locks and leader elections between programs. */
 import { decodeUtf8, EMPTY_BYTES, encodeUtf8 } from "@sagong/base";
+import { aborted } from "@sagong/base/terminal";
 import { Queue, RangeResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { aborted } from "../../aborted.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { withQueueLock } from "../queue-place.js";
 import { runProgram } from "../run-program.js";

@@ -2,14 +2,13 @@
  * `sagong kv snapshot …`: backups as files that etcd's tools can also read. `save` is like etcdctl;
  * `status` and `restore` are like etcdutl and need no running store.
  */
-import { errorText } from "@sagong/base";
+import { errorText, humanBytes } from "@sagong/base";
 import type { Command as Program } from "commander";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
-import { humanBytes } from "../text/human-bytes.js";
 import { requireOneWord } from "./add-command.js";
-import { makeCommandGroup } from "./group.js";
 import { isFolder, withFile } from "./backup-source.js";
+import { makeCommandGroup } from "./group.js";
 import { addRestoreFlags, restore, type RestoreFlags } from "./restore.js";
 
 /**

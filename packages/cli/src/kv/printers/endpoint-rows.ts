@@ -1,9 +1,9 @@
 /** Members, endpoints and snapshots as rows of text, shared by `-w simple` and `-w table`. */
+import { humanBytes } from "@sagong/base";
 import type { SnapshotStatus } from "@sagong/kv/backup";
 import type { Member } from "@sagong/kv/client";
-import { timestampText } from "../text/period.js";
-import { humanBytes } from "../text/human-bytes.js";
 import { unpaddedHex } from "../text/integer.js";
+import { timestampText } from "../text/period.js";
 import type { EndpointStatus, Results } from "./results.js";
 
 /** Columns: id, status, name, peer URLs, client URLs, is learner. */

@@ -1,7 +1,7 @@
+import { humanBytes } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { KvError } from "../kv-error.js";
 import { formatDuration } from "./duration.js";
-import { humanBytes } from "./human-bytes.js";
 import { hexId, parseLeaseId, parseInt64, parseSafeInteger } from "./integer.js";
 
 describe("durations", () => {

@@ -1,8 +1,8 @@
 /** Generators for roles, role bindings and service accounts. */
 import { addToGroup } from "@sagong/base";
 import type { ResourceMap } from "@sagong/client/objects";
-import { CommandError } from "../session/errors.js";
-import { collectCommaSeparated, option } from "../session/kubectl-flags.js";
+import { CommandError } from "@sagong/client/session";
+import { collectCommaSeparated, option } from "../../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { parseKeyValues } from "./key-values.js";
 

@@ -1,7 +1,7 @@
 /** Generators for config maps, secrets and other small objects. */
 import { isUtf8 } from "node:buffer";
-import { collectCommaSeparated, collectUnsplit, option } from "../session/kubectl-flags.js";
-import { CommandError } from "../session/errors.js";
+import { CommandError } from "@sagong/client/session";
+import { collectCommaSeparated, collectUnsplit, option } from "../../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { parseKeyValues } from "./key-values.js";
 import { type DataFlags, readData, readFile } from "./read-data.js";

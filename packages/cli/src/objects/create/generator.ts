@@ -1,8 +1,8 @@
 /** Interface of the generators for `sagong create KIND NAME`. */
 import type { KubeObject } from "@sagong/api";
+import type { Io } from "@sagong/base/terminal";
 import type { ResourceMap } from "@sagong/client/objects";
 import type { Option } from "commander";
-import type { Io } from "../../terminal.js";
 
 export interface Generator<F = never> {
   /** Words after `create`: `configmap`, `secret generic`. */

@@ -1,5 +1,5 @@
 /** Parses flag values such as `a=1,b=2` and `key=value` into maps. Pure. */
-import { CommandError } from "../session/errors.js";
+import { CommandError } from "@sagong/client/session";
 
 /** Parses `a=1,b=2`, as in --selector and --hard. Throws `CommandError`, which names `flag`. */
 export function parseKeyValues(text: string, flag: string): Readonly<Record<string, string>> {

@@ -1,12 +1,12 @@
 /** Generators for services and ingresses. */
+import { CommandError } from "@sagong/client/session";
 import type { Option } from "commander";
 import {
   collectCommaSeparated,
   collectUnsplit,
   parseSignedInteger,
   option,
-} from "../session/kubectl-flags.js";
-import { CommandError } from "../session/errors.js";
+} from "../../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { numberOrText, parsePairFlags } from "./key-values.js";
 

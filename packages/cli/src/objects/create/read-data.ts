@@ -3,8 +3,8 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { HIDDEN } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import type { Io } from "../../terminal.js";
-import { CommandError } from "../session/errors.js";
+import type { Io } from "@sagong/base/terminal";
+import { CommandError } from "@sagong/client/session";
 import { parseKeyValue } from "./key-values.js";
 
 export interface DataFlags {

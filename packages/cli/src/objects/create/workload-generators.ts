@@ -2,13 +2,13 @@
 import type { KubeObject } from "@sagong/api";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import { jobOfCronJob } from "@sagong/client/objects";
-import { CommandError } from "../session/errors.js";
+import { CommandError } from "@sagong/client/session";
 import {
   collectCommaSeparated,
   parseSignedInteger,
   option,
   switchOption,
-} from "../session/kubectl-flags.js";
+} from "../../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { parseKeyValues, numberOrText } from "./key-values.js";
 

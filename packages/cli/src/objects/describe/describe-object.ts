@@ -14,14 +14,14 @@ import {
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import { selectorText } from "@sagong/api/selectors";
+import { styleOf } from "@sagong/base/terminal";
 import {
   type ListCall,
   objectEvents,
   type ServerResource,
   withoutManagedFields,
 } from "@sagong/client/objects";
-import { styleOf } from "../../display/style.js";
-import type { Session } from "../session/open-session.js";
+import type { Session } from "@sagong/client/session";
 import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.js";
 import { describeNode } from "./describe-node.js";
 import { describePod } from "./describe-pod.js";

@@ -6,9 +6,8 @@ import type { KubeObject } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
-import { styleStatusWord } from "../../display/style-state.js";
-import { PLAIN, type Style } from "../../display/style.js";
-import { alignTabs, DESCRIBE_STYLE } from "../output/align-tabs.js";
+import { alignTabs, DESCRIBE_STYLE, PLAIN, type Style } from "@sagong/base/terminal";
+import { styleStatusWord } from "@sagong/insight/text";
 
 type Labels = Readonly<Record<string, string>> | undefined;
 

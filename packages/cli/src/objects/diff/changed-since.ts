@@ -4,10 +4,9 @@
  */
 import { type ApiError, ifFound, isApiError, type KubeObject, type Stored } from "@sagong/api";
 import { type ApiCalls, keyIn, openPastSession, type ServerResource } from "@sagong/client/objects";
+import { type FileFlags, readTargets, type Session } from "@sagong/client/session";
 import type { ReportFlags } from "../../report-format.js";
-import { type FileFlags, readTargets } from "../manifests/read-manifests.js";
-import type { Session } from "../session/open-session.js";
-import { parseTargets } from "../session/resource-arguments.js";
+import { parseTargets } from "../../session/resource-arguments.js";
 import { compareTexts, type BeforeAndAfter } from "./compare-folders.js";
 import { toComparableTexts } from "./compared-texts.js";
 import { fileName } from "./file-name.js";

@@ -6,12 +6,10 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { StringDecoder } from "node:string_decoder";
 import { hasCode } from "@sagong/base";
+import { EXEMPT, type Io, type Style } from "@sagong/base/terminal";
+import { CommandError } from "@sagong/client/session";
 import { parse } from "yaml";
-import type { Style } from "../../display/style.js";
-import { EXEMPT } from "../../escaped-output.js";
 import { printJson, type ReportFlags } from "../../report-format.js";
-import type { Io } from "../../terminal.js";
-import { CommandError } from "../session/errors.js";
 
 const DEFAULT = ["diff", "-u", "-N"] as const;
 

@@ -1,7 +1,7 @@
 /** Opens a file in the user's editor: $KUBE_EDITOR, $EDITOR or vi. */
 import { spawn } from "node:child_process";
-import type { Io } from "../../terminal.js";
-import { CommandError } from "../session/errors.js";
+import type { Io } from "@sagong/base/terminal";
+import { CommandError } from "@sagong/client/session";
 
 /** Resolves when the editor is closed. Rejects with `CommandError` if it fails. */
 export async function runEditor({ env }: Io, file: string): Promise<void> {

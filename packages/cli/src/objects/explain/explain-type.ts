@@ -9,7 +9,7 @@ import {
   type TypeSchema,
   typeText,
 } from "@sagong/api/openapi";
-import { CommandError } from "../session/errors.js";
+import { CommandError } from "@sagong/client/session";
 
 export interface ExplainTarget {
   readonly kind: GroupVersionKind;

@@ -1,8 +1,7 @@
 /** The changes of an object as rows of a table. Pure. */
 import { fieldChangeText } from "@sagong/api/patch";
+import { formatTable, PLAIN, type Row, type Style } from "@sagong/base/terminal";
 import { authorText, type ToldChange } from "@sagong/client/objects";
-import { PLAIN, type Style } from "../../display/style.js";
-import { formatTable, type Row } from "../output/align-tabs.js";
 
 export interface ChangesView {
   readonly hasStatus: boolean;

@@ -1,7 +1,6 @@
 /** The changes of many objects as rows of a table. Pure. */
+import { formatTable, type Style } from "@sagong/base/terminal";
 import { formatObjectName, type RecentChange } from "@sagong/client/objects";
-import type { Style } from "../../display/style.js";
-import { formatTable } from "../output/align-tabs.js";
 import { changeRows } from "./changes-text.js";
 
 interface RecentChangesView {

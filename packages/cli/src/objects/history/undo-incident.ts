@@ -1,14 +1,12 @@
 /** `sagong undo --since`: shows the plan, asks, and takes back all changes as one. */
 import { isApiError } from "@sagong/api";
 import { formatCount } from "@sagong/base";
+import { askYesOrNo, canAsk, styleOf } from "@sagong/base/terminal";
 import { planUndoSince, undoSince, type UndoSincePlan } from "@sagong/client/objects";
+import { CommandError, type Session } from "@sagong/client/session";
 import type { Outcome } from "@sagong/insight/fork";
-import { askYesOrNo, canAsk } from "../../ask-yes-or-no.js";
-import { styleOf } from "../../display/style.js";
+import { parseDryRun } from "../../session/dry-run.js";
 import { reportText } from "../output/report-format.js";
-import { parseDryRun } from "../session/dry-run.js";
-import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/open-session.js";
 import { undoPlanText } from "./undo-plan-text.js";
 
 export interface IncidentFlags {

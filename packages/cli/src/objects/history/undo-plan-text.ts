@@ -1,8 +1,8 @@
 /** The plan of `sagong undo --since` as text. Pure. */
 import { fieldChangeText } from "@sagong/api/patch";
 import { escapeLine, formatCount } from "@sagong/base";
+import type { Style } from "@sagong/base/terminal";
 import type { UndoSincePlan, UndoStep, UndoSubject } from "@sagong/client/objects";
-import type { Style } from "../../display/style.js";
 
 /** Maximum length of a printed value. Long enough that users see what they agree to. */
 export const MAX_VALUE_LENGTH = 2_000;

@@ -1,7 +1,7 @@
 /** Lets `sagong logs` read the kept lines of a pod that no longer exists. */
 import { humanDuration } from "@sagong/api/meta";
 import { findDeletedPod } from "@sagong/client/objects";
-import type { Session } from "../session/open-session.js";
+import type { Session } from "@sagong/client/session";
 
 /**
  * Returns a session in which the pod has its last state, and says so on stderr. Undefined if the

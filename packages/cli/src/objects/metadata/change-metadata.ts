@@ -3,7 +3,7 @@ import { hideSecretValues, type KubeObject } from "@sagong/api";
 import { mergePatch } from "@sagong/api/patch";
 import { escapeLine } from "@sagong/base";
 import { keyIn, formatObjectName } from "@sagong/client/objects";
-import type { Command } from "../../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import {
   checkSelection,
   type SelectionFlags,
@@ -13,12 +13,11 @@ import {
 } from "../choose-objects.js";
 import { parseResultFormat } from "../output/output-format.js";
 import { printObjects } from "../output/print-objects.js";
-import * as common from "../session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
-import { CommandError } from "../session/errors.js";
-import { option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
-import type { Session } from "../session/open-session.js";
+import * as common from "../../session/common-options.js";
+import { dryRunSuffix, parseDryRun } from "../../session/dry-run.js";
+import { CommandError, type Session } from "@sagong/client/session";
+import { option, switchOption } from "../../session/kubectl-flags.js";
+import { objectCommand } from "../../session/session.js";
 import { type PairChanges, parsePairs } from "./pair-arguments.js";
 
 export interface MetadataCommand {

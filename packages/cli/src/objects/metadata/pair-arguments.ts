@@ -2,7 +2,7 @@
  * Parses the change arguments of `label` and `annotate`, which come after the objects. `KEY=VALUE`
  * sets a key, and `KEY-` removes it. Pure.
  */
-import { CommandError } from "../session/errors.js";
+import { CommandError } from "@sagong/client/session";
 
 export interface PairChanges {
   readonly set: Readonly<Record<string, string>>;

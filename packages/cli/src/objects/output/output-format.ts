@@ -5,7 +5,7 @@ import {
   parseRelaxedPath,
   type TemplateNode,
 } from "@sagong/api/json-path";
-import { CommandError } from "../session/errors.js";
+import { CommandError } from "@sagong/client/session";
 
 export interface CustomColumn {
   readonly header: string;

@@ -2,15 +2,13 @@
 import { hideSecretValues, type KubeObject } from "@sagong/api";
 import { prettyJson } from "@sagong/api/codec";
 import { evaluatePath, renderTemplate, valueText } from "@sagong/api/json-path";
+import { EXEMPT, formatTable, type Io } from "@sagong/base/terminal";
 import {
   type ServerResource,
   formatObjectName,
   withoutManagedFields,
   yamlText,
 } from "@sagong/client/objects";
-import { EXEMPT } from "../../escaped-output.js";
-import type { Io } from "../../terminal.js";
-import { formatTable } from "./align-tabs.js";
 import type { CustomColumn, ObjectFormat, OutputFormat } from "./output-format.js";
 
 export interface FoundObject {

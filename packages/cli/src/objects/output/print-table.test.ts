@@ -1,5 +1,5 @@
+import { formatTable } from "@sagong/base/terminal";
 import { describe, expect, it } from "vitest";
-import { formatTable } from "./align-tabs.js";
 import { StreamedTable, tableLines, type TableView } from "./print-table.js";
 
 const COLUMNS = [{ name: "Name" }, { name: "Status" }, { name: "Note", priority: 1 }];

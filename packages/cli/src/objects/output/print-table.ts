@@ -2,11 +2,17 @@
 import type { KubeObject } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import { escapeLine } from "@sagong/base";
+import {
+  padVisible,
+  PLAIN,
+  type Row,
+  type Style,
+  TABLE_STYLE,
+  withoutStyles,
+} from "@sagong/base/terminal";
 import type { Table, TableRow } from "@sagong/client/objects";
 import { type ObjectState, stateOfRow } from "@sagong/insight/state";
-import { styleState } from "../../display/style-state.js";
-import { padVisible, PLAIN, type Style, withoutStyles } from "../../display/style.js";
-import { type Row, TABLE_STYLE } from "./align-tabs.js";
+import { styleState } from "@sagong/insight/text";
 
 export interface TableView {
   readonly wide: boolean;

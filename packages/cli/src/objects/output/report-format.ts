@@ -1,9 +1,9 @@
 /** `-o json` and `-o yaml` of commands whose usual output is a report in words. */
 import { prettyJson } from "@sagong/api/codec";
 import { yamlText } from "@sagong/client/objects";
+import { CommandError } from "@sagong/client/session";
 import type { Option } from "commander";
-import { CommandError } from "../session/errors.js";
-import { option } from "../session/kubectl-flags.js";
+import { option } from "../../session/kubectl-flags.js";
 import { parseResultFormat } from "./output-format.js";
 
 export const REPORT_OPTION: Option = option("-o, --output <format>", "output format: json or yaml");

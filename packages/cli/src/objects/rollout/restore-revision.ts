@@ -4,8 +4,8 @@ import { equalTrees, type Integer } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { REVISION_ANNOTATION, revisionOf } from "@sagong/api/types";
 import { LAST_APPLIED } from "@sagong/client/objects";
+import { CommandError } from "@sagong/client/session";
 import { withoutHashLabel } from "../describe/describe-workloads.js";
-import { CommandError } from "../session/errors.js";
 import { revisionAt } from "./revisions.js";
 
 export interface RestorePlan {

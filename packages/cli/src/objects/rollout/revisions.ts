@@ -4,11 +4,10 @@ import { compareIntegers, type Integer } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { selectorText } from "@sagong/api/selectors";
 import { revisionOf } from "@sagong/api/types";
+import { formatTable, DESCRIBE_STYLE } from "@sagong/base/terminal";
+import { CommandError, type Session } from "@sagong/client/session";
 import { DescribeText } from "../describe/describe-text.js";
 import { describePodTemplate } from "../describe/pod-spec.js";
-import { formatTable, DESCRIBE_STYLE } from "../output/align-tabs.js";
-import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/open-session.js";
 
 const CHANGE_CAUSE = "kubernetes.io/change-cause";
 

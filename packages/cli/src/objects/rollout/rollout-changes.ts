@@ -1,11 +1,10 @@
 /** `sagong rollout restart`, `pause` and `resume`: each sends one small patch. */
 import { isRecord } from "@sagong/base";
+import type { Command } from "@sagong/base/terminal";
 import { keyIn, formatObjectName, restartPatch } from "@sagong/client/objects";
-import type { Command } from "../../terminal.js";
+import { CommandError, type Session } from "@sagong/client/session";
+import { objectCommand } from "../../session/session.js";
 import { checkSelection, type SelectionFlags } from "../choose-objects.js";
-import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/open-session.js";
-import { objectCommand } from "../session/session.js";
 import {
   CHOICE_OPTIONS,
   forEachRollout,

@@ -2,15 +2,14 @@
 import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { formatObjectName } from "@sagong/client/objects";
-import type { Command } from "../../terminal.js";
+import type { Command } from "@sagong/base/terminal";
 import { checkSelection, type SelectionFlags } from "../choose-objects.js";
 import { parseResultFormat } from "../output/output-format.js";
 import { printObjects } from "../output/print-objects.js";
-import * as common from "../session/common-options.js";
-import { CommandError } from "../session/errors.js";
-import { option, parseRevision } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
-import type { Session } from "../session/open-session.js";
+import * as common from "../../session/common-options.js";
+import { CommandError, type Session } from "@sagong/client/session";
+import { option, parseRevision } from "../../session/kubectl-flags.js";
+import { objectCommand } from "../../session/session.js";
 import { historyText, revisionAt, revisionsOf, revisionText } from "./revisions.js";
 import {
   CHOICE_OPTIONS,

@@ -8,9 +8,8 @@ import {
   type ChosenObject,
   forEachObject,
 } from "../choose-objects.js";
-import * as common from "../session/common-options.js";
-import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/open-session.js";
+import * as common from "../../session/common-options.js";
+import { CommandError, type Session } from "@sagong/client/session";
 
 export interface RolloutObject extends ChosenObject {
   readonly object: Stored;

@@ -3,6 +3,7 @@ import type { KubeObject } from "@sagong/api";
 import type { Integer } from "@sagong/api/codec";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import { revisionOf } from "@sagong/api/types";
+import { type Command, styleOf } from "@sagong/base/terminal";
 import {
   daemonSetStatus,
   deploymentStatus,
@@ -12,15 +13,11 @@ import {
   type ServerResource,
   statefulSetStatus,
 } from "@sagong/client/objects";
-import { styleOf } from "../../display/style.js";
+import { CommandError, type Session, withTimeout } from "@sagong/client/session";
 import { printJson, type ReportFlags, reportFormatOption } from "../../report-format.js";
-import type { Command } from "../../terminal.js";
+import { goDurationMs, option, parseRevision, switchOption } from "../../session/kubectl-flags.js";
+import { objectCommand } from "../../session/session.js";
 import { checkSelection, type SelectionFlags } from "../choose-objects.js";
-import { CommandError } from "../session/errors.js";
-import { goDurationMs, option, parseRevision, switchOption } from "../session/kubectl-flags.js";
-import type { Session } from "../session/open-session.js";
-import { objectCommand } from "../session/session.js";
-import { withTimeout } from "../session/with-timeout.js";
 import {
   CHOICE_OPTIONS,
   forEachRollout,

@@ -1,8 +1,8 @@
 /** Decides whether `sagong` alone shows the status instead of the help. */
 import { once } from "node:events";
 import { connect } from "node:net";
+import type { Io } from "@sagong/base/terminal";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
-import type { Io } from "../../terminal.js";
 
 const CONNECT_MS = 1_000;
 

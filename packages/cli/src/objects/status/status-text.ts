@@ -1,14 +1,12 @@
 /** The text of `sagong status`. Pure. */
 import { ageOf } from "@sagong/api/meta";
 import { escapeLine, formatCount } from "@sagong/base";
+import { formatTable, type Row, type Style } from "@sagong/base/terminal";
 import type { ClusterUsage } from "@sagong/client/objects";
 import { type ObjectState, usageText } from "@sagong/insight/state";
 import type { App, ClusterStatus, Incident, LatestChange } from "@sagong/insight/status";
+import { styleCommand, styleState } from "@sagong/insight/text";
 import type { Answer } from "@sagong/insight/why";
-import { styleState } from "../../display/style-state.js";
-import type { Style } from "../../display/style.js";
-import { formatTable, type Row } from "../output/align-tabs.js";
-import { styleCommand } from "../why/explanation-text.js";
 
 export interface StatusReport extends ClusterStatus {
   readonly server: string;

@@ -2,10 +2,10 @@
 import { resolve } from "node:path";
 import { type Clock, delay } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
+import { withTimeout } from "@sagong/client/session";
+import { readContainerRecord } from "@sagong/orchestrator/in-container";
 import { clusterProcess, Progress } from "@sagong/orchestrator/parts";
-import { readContainerRecord } from "../../in-container/container-record.js";
-import type { Io } from "../../terminal.js";
-import { withTimeout } from "../session/with-timeout.js";
 
 const POLL_MS = 50;
 
@@ -36,7 +36,7 @@ async function isReadyInContainer(
   io: Pick<Io, "err" | "env" | "signal"> & { readonly clock: Clock },
 ): Promise<boolean> {
   if (!readContainerRecord(folder)?.wasReady) return false;
-  const { ContainerCluster } = await import("../../in-container/container-cluster.js");
+  const { ContainerCluster } = await import("@sagong/orchestrator/in-container");
   const cluster = ContainerCluster.find(folder, { io, progress: new Progress(io, io.clock) });
   return (await cluster?.isRunning()) ?? false;
 }

@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import { evaluatePath, type JsonPath, parseRelaxedPath, valueText } from "@sagong/api/json-path";
 import { isRecord } from "@sagong/base";
-import { CommandError } from "../session/errors.js";
+import { CommandError } from "@sagong/client/session";
 
 export type WaitCondition =
   | { readonly kind: "create" }

@@ -1,6 +1,6 @@
 /** The exit codes with which `plan` and `what-if` report a bad outcome. */
+import { ExitCodeError } from "@sagong/client/session";
 import { isComplete, type Outcome } from "@sagong/insight/fork";
-import { ExitCodeError } from "../session/errors.js";
 
 /** The prediction was made, but the change would not complete. */
 const EXIT_INCOMPLETE = 3;

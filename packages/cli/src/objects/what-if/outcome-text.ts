@@ -1,11 +1,10 @@
 /** The predicted result of a change as text. Pure. */
 import { humanDuration } from "@sagong/api/meta";
 import { escapeLine } from "@sagong/base";
+import { formatTable, PLAIN, type Style } from "@sagong/base/terminal";
 import type { NodeOutcome, Outcome, PlacedPod, WorkloadOutcome } from "@sagong/insight/fork";
+import { explanationText } from "@sagong/insight/text";
 import { amountText } from "@sagong/insight/why";
-import { PLAIN, type Style } from "../../display/style.js";
-import { formatTable } from "../output/align-tabs.js";
-import { explanationText } from "../why/explanation-text.js";
 import { problemsText } from "./problems-text.js";
 
 /** Events that a simulation cannot predict. */

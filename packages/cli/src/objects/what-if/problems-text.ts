@@ -1,9 +1,9 @@
 /** Prints what a change would break and repair. Pure. */
 import { escapeLine } from "@sagong/base";
+import type { Style } from "@sagong/base/terminal";
 import type { Outcome } from "@sagong/insight/fork";
+import { explanationText } from "@sagong/insight/text";
 import type { Answer } from "@sagong/insight/why";
-import type { Style } from "../../display/style.js";
-import { explanationText } from "../why/explanation-text.js";
 
 /** Maximum number of objects in each list. JSON has all. */
 const MAX_SHOWN = 20;

@@ -1,6 +1,6 @@
 /** Recognizes a URL or a host name among the words of `sagong why`. Pure. */
+import { CommandError } from "@sagong/client/session";
 import type { UrlQuestion } from "@sagong/insight/why";
-import { CommandError } from "../session/errors.js";
 
 const SCHEME = /^[a-z][a-z\d+.-]*:\/\//i;
 

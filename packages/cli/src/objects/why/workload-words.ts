@@ -11,8 +11,7 @@ import {
   STATEFUL_SETS,
 } from "@sagong/api";
 import { UnknownTypeError } from "@sagong/client/objects";
-import { CommandError } from "../session/errors.js";
-import type { Session } from "../session/open-session.js";
+import { CommandError, type Session } from "@sagong/client/session";
 
 const WORKLOADS: readonly Resource[] = [
   DEPLOYMENTS,

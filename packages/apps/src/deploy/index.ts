@@ -1,0 +1,30 @@
+/** Releases a project on servers. */
+export { type AppState, type AppVolume, chooseVolumes, isLive } from "./backups/app-volumes.js";
+export { askNode, listSnapshots, readAppState } from "./backups/node-requests.js";
+export {
+  chooseSnapshot,
+  placeVolumes,
+  restoreLine,
+  restoreWarnings,
+  type VolumeRestore,
+} from "./backups/plan-restore.js";
+export {
+  downloadBackups,
+  type RestoreRun,
+  swapVolumes,
+  waitForPods,
+} from "./backups/restore-volumes.js";
+export { hasImage } from "./images/has-image.js";
+export { sendImages } from "./images/send-images.js";
+export { DeployLease } from "./release/deploy-lease.js";
+export { type DeployFlags, deployProject } from "./release/deploy-project.js";
+export {
+  type DeployedProjectFlags,
+  knownTarget,
+  type ReleaseFlags,
+  withTarget,
+} from "./release/deployed-project.js";
+export { currentRelease, isUnfinished, type Release } from "./release/release.js";
+export { listReleases } from "./release/release-store.js";
+export { rollBack } from "./release/roll-back.js";
+export { readServerList, SERVER_LIST } from "./servers/server-list.js";

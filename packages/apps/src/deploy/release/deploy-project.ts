@@ -1,0 +1,216 @@
+/** Builds the project of this folder, shows the plan, asks, and releases. */
+import { isApiError, NODES } from "@sagong/api";
+import { REAL_NODES } from "@sagong/api/types";
+import { errorText, escapeLine } from "@sagong/base";
+import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
+import { CommandError, type Session, withSignal } from "@sagong/client/session";
+import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
+import type { CommandContext } from "@sagong/orchestrator/parts";
+import { fullName } from "../../project/build/run-builder.js";
+import type { DevProject } from "../../project/load-project.js";
+import { TIMEOUT_MS } from "../../project/project-apps.js";
+import { acmeChoiceOf, type AcmeFlags, checkAcmeChoice } from "../acme-settings.js";
+import { hasImage } from "../images/has-image.js";
+import { keepImages } from "../images/keep-images.js";
+import { sendImages } from "../images/send-images.js";
+import { checkTarget, type Target } from "../servers/open-target.js";
+import { planAcme } from "./acme-plan.js";
+import {
+  loadDeployedProject,
+  namespaceOf,
+  type ReleaseFlags,
+  selectProject,
+  withTarget,
+} from "./deployed-project.js";
+import { findAuthor } from "./find-author.js";
+import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
+import { currentRelease, nextNumber, type Release } from "./release.js";
+import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";
+import { listReleases } from "./release-store.js";
+import { reportAddresses } from "./report-addresses.js";
+import { buildImages, type BuiltImages, resolveImages } from "./resolve-images.js";
+
+export interface DeployFlags extends ReleaseFlags, AcmeFlags {
+  readonly pull?: boolean;
+  readonly archive?: string;
+  readonly serverNode?: string;
+  readonly upgradeServers?: boolean;
+}
+
+interface Deployment {
+  readonly project: DevProject;
+  readonly built: BuiltImages;
+  readonly flags: DeployFlags;
+}
+
+/** Resolves with the exit code. `servers` are installed or added first. */
+export async function deployProject(
+  servers: readonly string[],
+  flags: DeployFlags,
+  context: CommandContext,
+): Promise<number> {
+  const { io } = context;
+  checkAcmeChoice(acmeChoiceOf(flags));
+  // A mistake in the project shows before a server is touched.
+  const first = await loadDeployedProject(flags, 1, io);
+  const { yes = false, archive, serverNode, upgradeServers } = flags;
+  const namespace = namespaceOf(flags, first.name);
+  const choice = {
+    folder: first.folder,
+    servers,
+    flags,
+    namespace,
+    yes,
+    mayInstall: true,
+    archive,
+    serverNode,
+    upgradeServers,
+  };
+  checkTarget(choice, io);
+  const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
+  return withTarget(choice, io, async (target) => {
+    const count = await countServers(target);
+    const isSame = count === 1 || first.workloads.length === 0;
+    const project = isSame ? first : await loadDeployedProject(flags, count, io);
+    return deploy(target, { project, built, flags }, context);
+  });
+}
+
+async function countServers({ servers, session }: Target): Promise<number> {
+  if (servers.length > 0) return servers.length;
+  try {
+    return Math.max(
+      1,
+      (await session.calls.list(NODES, { labelSelector: REAL_NODES })).items.length,
+    );
+  } catch (error) {
+    if (isApiError(error, "Forbidden")) return 1; // A member of a team may not list nodes.
+    throw error;
+  }
+}
+
+export async function deploy(
+  { session, servers }: Target,
+  deployment: Deployment,
+  context: CommandContext,
+): Promise<number> {
+  const { io, progress } = context;
+  const { flags } = deployment;
+  const { yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
+  const interruptible = withSignal(session, io.signal);
+  const { release, releases, remarks } = await draftRelease(interruptible, deployment, context);
+  const { objects } = release.content;
+  const before = currentRelease(releases)?.content.objects ?? [];
+  const acme = await planAcme(interruptible, { choice: acmeChoiceOf(flags), objects, before });
+  for (const warning of acme.warnings) session.calls.warn(warning);
+  const outcome = await offerRelease(session, {
+    release,
+    releases,
+    servers,
+    remarks: [...remarks, ...acme.changes],
+    yes,
+    timeoutMs,
+    say: progress.say,
+    interrupt: io.signal,
+    prepare: async (leased) => {
+      const final = await withSentImages(leased, release);
+      const kept = [...releases, final].flatMap(({ content }) => Object.values(content.images));
+      await keepImages(
+        leased,
+        kept.map(({ reference }) => reference),
+      );
+      await acme.apply(leased);
+      return final;
+    },
+  });
+  if (outcome === "failed" || outcome === "declined")
+    return io.signal.aborted ? EXIT_INTERRUPTED : EXIT_FAILURE;
+  // The servers that had the images may be gone.
+  if (outcome === "unchanged") await withSentImages(interruptible, release);
+  if (outcome === "unchanged" && acme.changes.length > 0) {
+    for (const change of acme.changes) io.out(`${escapeLine(change)}\n`);
+    if (!yes && !(await confirm(interruptible, progress.say))) return EXIT_FAILURE;
+    await acme.apply(interruptible);
+  }
+  await reportAddresses(interruptible, objects, { before, isEnabled: acme.isEnabled }).catch(
+    (error: unknown) => {
+      // The release has succeeded, whatever happens to this report.
+      if (!io.signal.aborted) session.calls.warn(`cannot show the addresses: ${errorText(error)}`);
+    },
+  );
+  return EXIT_OK;
+}
+
+async function draftRelease(
+  session: Session,
+  { project, built, flags }: Deployment,
+  context: CommandContext,
+): Promise<Pick<ReleaseOffer, "release" | "releases" | "remarks">> {
+  const { io, clock } = context;
+  const [releases, origin] = await Promise.all([
+    listReleases(session),
+    findAuthor(project.folder, io),
+  ]);
+  const [current, number] = [currentRelease(releases), nextNumber(releases)];
+  const owner = (current ?? releases.at(-1))?.project ?? project.name;
+  if (owner !== project.name)
+    throw new CommandError(
+      `namespace ${session.namespace} holds the project ${owner}, not ${project.name}: choose another namespace with -n, or add --project-name ${owner}`,
+    );
+  const described = normalizeObjects(
+    project.manifests.map(({ object }) => object),
+    session.namespace,
+  );
+  const objects = withInstalledHooks(described, current?.content.objects ?? []);
+  const { pull = false } = flags;
+  const before = current?.content.images ?? {};
+  const isInCluster = (reference: string): Promise<boolean> =>
+    hasImage(session, reference, defaultStoreFolder(io.env));
+  const choice = { objects, built, before, pull, isInCluster };
+  const { images, remarks } = await resolveImages(choice, context);
+  const services = Object.fromEntries(
+    project.workloads.map(({ name, sourceName }) => [name, sourceName]),
+  );
+  const release: Release = {
+    number,
+    project: project.name,
+    state: "pending",
+    ...origin,
+    startedAt: new Date(clock.wallMs()).toISOString(),
+    previous: current?.number,
+    content: {
+      objects,
+      images,
+      versions: configVersions(objects, number, current?.content),
+      services,
+      hasSecretVariables: true,
+    },
+  };
+  const warnings = [...project.warnings, ...remarks.map((text) => `Warning: ${text}`)];
+  return { release, releases, remarks: warnings };
+}
+
+/** Sends the local images, and gives the release the names under which the nodes have them. */
+async function withSentImages(session: Session, release: Release): Promise<Release> {
+  const { content } = release;
+  const store = await ImageStore.open(defaultStoreFolder(session.io.env), session.clock);
+  const stored = await store.list();
+  // An image that the release has kept from the previous one may come from a colleague's machine.
+  const local = Object.entries(content.images).filter(([name, { sentDigest }]) =>
+    stored.some((one) => one.target.digest === sentDigest && one.name === fullName(name)),
+  );
+  if (local.length === 0) return release;
+  const sent = await sendImages(
+    session,
+    local.map(([name]) => name),
+    session.io,
+  );
+  const entries = local.map(([name, image]) => [
+    name,
+    { ...image, reference: sent.get(name) ?? image.reference },
+  ]);
+  return {
+    ...release,
+    content: { ...content, images: { ...content.images, ...Object.fromEntries(entries) } },
+  };
+}

@@ -1,0 +1,100 @@
+/** The project and the cluster of `deploy`, `releases` and `rollback`. */
+import { basename } from "node:path";
+import { errorText } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
+import { CommandError } from "@sagong/client/session";
+import { dnsLabel } from "@sagong/compose";
+import { defaultDataDir } from "../../project/find-app.js";
+import {
+  type DevProject,
+  loadProject,
+  projectFolder,
+  type ProjectSelection,
+} from "../../project/load-project.js";
+import { openTarget, type Target, type TargetChoice } from "../servers/open-target.js";
+
+export interface DeployedProjectFlags {
+  readonly file?: readonly string[];
+  readonly projectName?: string;
+  readonly envFile?: readonly string[];
+  readonly profile?: readonly string[];
+  readonly namespace?: string;
+  readonly kubeconfig?: string;
+  readonly context?: string;
+}
+
+export interface ReleaseFlags extends DeployedProjectFlags {
+  readonly yes?: boolean;
+  readonly timeout?: number;
+}
+
+export function selectProject(flags: DeployedProjectFlags, servers: number): ProjectSelection {
+  const { file: paths = [], projectName, envFile: envFiles, profile: profiles = [] } = flags;
+  return {
+    paths,
+    projectName,
+    envFiles,
+    profiles,
+    dataDir: defaultDataDir("."),
+    production: { servers },
+  };
+}
+
+/** Loads the project with the settings for this number of servers. */
+export function loadDeployedProject(
+  flags: DeployedProjectFlags,
+  servers: number,
+  io: Io,
+): Promise<DevProject> {
+  const choice = selectProject(flags, servers);
+  // A chart has the name of its folder, and its templates may use the namespace.
+  const namespace = namespaceOf(flags, flags.projectName ?? basename(projectFolder(choice)));
+  return loadProject(choice, { ...io, env: { ...io.env, HELM_NAMESPACE: namespace } });
+}
+
+export function namespaceOf({ namespace }: DeployedProjectFlags, project: string): string {
+  return namespace ?? dnsLabel(project);
+}
+
+/**
+ * Opens the project's cluster for `work`. Ctrl-C does not end the session of `work`, because a
+ * release must still be taken back.
+ */
+export async function withTarget<T>(
+  choice: TargetChoice,
+  io: Io,
+  work: (target: Target) => Promise<T>,
+): Promise<T> {
+  const opening = new AbortController();
+  const abort = (): void => opening.abort(io.signal.reason);
+  io.signal.throwIfAborted();
+  io.signal.addEventListener("abort", abort);
+  const target = await openTarget(choice, { ...io, signal: opening.signal }).finally(() =>
+    io.signal.removeEventListener("abort", abort),
+  );
+  try {
+    return await work(target);
+  } catch (error) {
+    throw await target.explain(error);
+  } finally {
+    await target.close();
+  }
+}
+
+/**
+ * Chooses the cluster of a project that was deployed before. A broken file must not prevent a
+ * rollback, so the project is not read if the flags name it.
+ */
+export async function knownTarget(flags: DeployedProjectFlags, io: Io): Promise<TargetChoice> {
+  const name = flags.namespace ?? flags.projectName;
+  const project =
+    name === undefined
+      ? await loadDeployedProject(flags, 1, io).catch((error: unknown) => {
+          throw new CommandError(
+            `${errorText(error)}\nTo go on without the project's files, add --project-name NAME`,
+          );
+        })
+      : { name, folder: projectFolder(selectProject(flags, 1)) };
+  const namespace = namespaceOf(flags, project.name);
+  return { folder: project.folder, servers: [], flags, namespace, yes: false, mayInstall: false };
+}

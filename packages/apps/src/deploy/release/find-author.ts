@@ -1,0 +1,29 @@
+/** Finds out who makes a release, and from which commit. */
+import { hostname } from "node:os";
+import type { ReleaseSummary } from "@sagong/api/types";
+import type { Io } from "@sagong/base/terminal";
+import { CommandError, runForOutput } from "@sagong/client/session";
+
+export async function findAuthor(
+  folder: string,
+  io: Io,
+): Promise<Pick<ReleaseSummary, "author" | "commit">> {
+  const git = (...args: readonly string[]): Promise<string> =>
+    runForOutput([["git", "-C", folder, ...args]], "git", io).then(
+      (text) => text.trim(),
+      (error: unknown) => {
+        if (error instanceof CommandError) return ""; // There is no git, repository or setting.
+        throw error;
+      },
+    );
+  const [email, commit, changes] = await Promise.all([
+    git("config", "user.email"),
+    git("rev-parse", "--short=12", "HEAD"),
+    git("--no-optional-locks", "status", "--porcelain", "--", "."),
+  ]);
+  const user = io.env["USER"] ?? io.env["USERNAME"] ?? "unknown";
+  return {
+    author: email || `${user}@${hostname()}`,
+    commit: commit === "" ? undefined : `${commit}${changes === "" ? "" : "+changes"}`,
+  };
+}

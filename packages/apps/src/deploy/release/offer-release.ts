@@ -1,0 +1,105 @@
+/** The course that `deploy` and `rollback` share: show the plan, ask, take the Lease, and release. */
+import { randomUUID } from "node:crypto";
+import { isApiError } from "@sagong/api";
+import { escapeLine } from "@sagong/base";
+import { askYesOrNo, canAsk, type Style, styleOf } from "@sagong/base/terminal";
+import { CommandError, type Session, withSignal } from "@sagong/client/session";
+import { ensureNamespace } from "../../project/ensure-namespace.js";
+import { DeployLease } from "./deploy-lease.js";
+import { planRelease, type ReleaseWish } from "./plan-release.js";
+import type { Release } from "./release.js";
+import { listReleases, type StoredRelease } from "./release-store.js";
+import { runRelease } from "./run-release.js";
+import type { ReleaseContext } from "./run-stage.js";
+import { takeBack } from "./take-back.js";
+
+export interface ReleaseOffer extends ReleaseWish {
+  /** Lines below the plan. */
+  readonly remarks: readonly string[];
+  readonly yes: boolean;
+  readonly timeoutMs: number;
+  readonly say: (sentence: string) => void;
+  /** Aborted by Ctrl-C. The session must outlive it. */
+  readonly interrupt: AbortSignal;
+  /** Runs under the Lease, before the first change. Resolves with the final release. */
+  readonly prepare?: ((session: Session) => Promise<Release>) | undefined;
+}
+
+export type OfferOutcome = "released" | "unchanged" | "declined" | "failed";
+
+export async function offerRelease(session: Session, offer: ReleaseOffer): Promise<OfferOutcome> {
+  const { release, releases, remarks, say, interrupt } = offer;
+  const interruptible = withSignal(session, interrupt);
+  const plan = await planRelease(interruptible, offer);
+  const { good, strong, warn } = styleOf(session.io);
+  session.io.out(stylePlan(plan.text, styleOf(session.io)));
+  // A warning may explain why an edit has changed nothing.
+  const shown = remarks.filter((line) => plan.kind !== "nothing" || /^warning: /i.test(line));
+  for (const remark of shown) session.io.out(`${escapeLine(remark).replace(/^warning:/i, warn)}\n`);
+  if (plan.kind === "nothing") return "unchanged";
+  if (!offer.yes && !(await confirm(interruptible, say))) return "declined";
+  const startMs = session.clock.monotonicMs();
+  await ensureNamespace(interruptible).catch((error: unknown) => {
+    // A member of a team may not read the team's namespace object.
+    if (!isApiError(error, "AlreadyExists", "Forbidden")) throw error;
+  });
+  return withLease(session, offer, async (context) => {
+    const stored = await listReleases(context.session);
+    if (versionOf(stored) !== versionOf(releases))
+      throw new CommandError(
+        "another deployment has changed the project, so the plan is outdated: run the command again",
+      );
+    if (plan.kind === "repair") {
+      await takeBack(stored, context);
+      return "unchanged";
+    }
+    const final = (await offer.prepare?.(withSignal(context.session, interrupt))) ?? release;
+    if (!(await runRelease(final, stored, context))) return "failed";
+    const seconds = ((session.clock.monotonicMs() - startMs) / 1_000).toFixed(1);
+    session.io.out(`${strong(good(`Release ${release.number} is live`))} after ${seconds} s.\n`);
+    return "released";
+  });
+}
+
+/** The plan's lines are escaped, and its details are indented further than its changes. */
+function stylePlan(text: string, { bad, good, warn }: Style): string {
+  return text.replaceAll(/^ {2}([-+~]) .*/gm, (line, sign: string) =>
+    (sign === "+" ? good : sign === "-" ? bad : warn)(line),
+  );
+}
+
+export async function confirm({ io }: Session, say: ReleaseOffer["say"]): Promise<boolean> {
+  const isAgreed = canAsk(io) && (await askYesOrNo("Continue?", io));
+  if (!isAgreed)
+    say(
+      `Nothing was changed${canAsk(io) ? "." : ": there is no terminal for the question. To go ahead, add --yes"}`,
+    );
+  return isAgreed;
+}
+
+async function withLease<T>(
+  session: Session,
+  { release, say, interrupt, timeoutMs }: ReleaseOffer,
+  work: (context: ReleaseContext) => Promise<T>,
+): Promise<T> {
+  const holder = `${release.author} (${randomUUID().slice(0, 8)})`;
+  const lease = await DeployLease.acquire(session, { holder, say, signal: interrupt });
+  const checkLease = (): void => lease.check();
+  try {
+    return await work({
+      session: withSignal(session, lease.signal),
+      say,
+      interrupt,
+      timeoutMs,
+      checkLease,
+    });
+  } catch (error) {
+    throw lease.signal.aborted ? lease.signal.reason : error;
+  } finally {
+    await lease.release();
+  }
+}
+
+function versionOf(releases: readonly StoredRelease[]): string {
+  return releases.map(({ resourceVersion }) => resourceVersion).join();
+}

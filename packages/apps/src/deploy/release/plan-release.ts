@@ -1,0 +1,132 @@
+/** Finds out what a release would change, and describes it. Changes nothing. */
+import { isApiError, type KubeObject, NODES } from "@sagong/api";
+import { BACKUP_FOLDERS } from "@sagong/api/types";
+import { escapeLine } from "@sagong/base";
+import type { Session } from "@sagong/client/session";
+import { isMigration, objectName } from "../../project/object-kinds.js";
+import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js";
+import { findLeftovers } from "./find-leftovers.js";
+import { modeOf, planObjects } from "./plan-objects.js";
+import { needsWrite, type PlannedObject, planStages } from "./plan-stages.js";
+import { changeWarnings, folderWarnings, repositoryFolders } from "./plan-warnings.js";
+import { currentRelease, isUnfinished, type Release } from "./release.js";
+import { compressContent, type StoredRelease } from "./release-store.js";
+
+export interface ReleasePlan {
+  /**
+   * `repair` needs no new release: the content is that of the current release, but the cluster
+   * differs from it.
+   */
+  readonly kind: "release" | "repair" | "nothing";
+  readonly text: string;
+}
+
+export interface ReleaseWish {
+  readonly release: Release;
+  /** The project's releases so far. */
+  readonly releases: readonly StoredRelease[];
+  /** Names of the project's servers. Empty for the cluster of a kubeconfig. */
+  readonly servers: readonly string[];
+}
+
+/** Rejects if the server refuses an object. */
+export async function planRelease(
+  session: Session,
+  { release, releases, servers }: ReleaseWish,
+): Promise<ReleasePlan> {
+  const current = currentRelease(releases);
+  const changes = describeChanges(current?.content ?? NO_CONTENT, release.content);
+  const notes = releases
+    .filter(isUnfinished)
+    .map(
+      ({ number, author }) =>
+        `Release ${number} of ${author} is not finished. Unless it still runs, it is given up.`,
+    );
+  const place = `in namespace ${session.namespace} on ${servers.join(", ") || session.server}`;
+  if (current && changes.length === 0) {
+    const planned = await planObjects(session, current, "restore", releases);
+    const { unneeded } = await findLeftovers(session, releases);
+    const repairs = [
+      ...planned.filter(({ object }) => !isMigration(object)).flatMap(repairOf),
+      ...unneeded.map(({ object }): Change => ({
+        sign: "-",
+        title: objectName(object),
+        details: [],
+      })),
+    ];
+    if (repairs.length + notes.length === 0)
+      return {
+        kind: "nothing",
+        text: `Nothing has changed since release ${current.number}.\n`,
+      };
+    const heading = `Repair of release ${current.number} ${place}:`;
+    return { kind: "repair", text: planText(heading, repairs, notes) };
+  }
+  compressContent(release.content);
+  const mode = modeOf(release, releases);
+  const planned = await planObjects(session, release, mode, releases);
+  const migrations = planStages(planned, mode).flatMap(({ applied }) =>
+    applied.filter(({ object }) => isMigration(object)).map(({ title }) => title),
+  );
+  const others = planned.filter(({ object }) => !isMigration(object));
+  const isListed = ({ title }: PlannedObject): boolean =>
+    changes.some((one) => one.title === title);
+  const replaced = others.filter(({ action }) => action === "replace");
+  const repairs = others.filter((one) => !isListed(one)).flatMap(repairOf);
+  const { number, project, restores } = release;
+  const purpose = restores === undefined ? "" : ` restores release ${restores}`;
+  const heading = `Release ${number} of ${project}${purpose} ${place}:`;
+  const [before, after] = [current?.content.objects ?? [], release.content.objects];
+  const text = planText(
+    heading,
+    [...changes, ...repairs],
+    [
+      ...replaced.map(
+        ({ title }) => `${title} is deleted and created again, because it cannot be changed.`,
+      ),
+      ...(migrations.length > 0 ? [`Migrations, each run once: ${migrations.join(", ")}`] : []),
+      ...(mode === "restore" ? ["No migration runs. Changes to data are not taken back."] : []),
+      ...notes,
+      ...changeWarnings(before, after),
+      ...(await checkBackupFolders(session, before, after)),
+    ],
+  );
+  return { kind: "release", text };
+}
+
+async function checkBackupFolders(
+  { calls }: Session,
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+): Promise<readonly string[]> {
+  const folders = repositoryFolders(after);
+  if (folders.length === 0) return [];
+  try {
+    return folderWarnings(folders, (await calls.list(NODES)).items);
+  } catch (error) {
+    if (!isApiError(error, "Forbidden")) throw error;
+    // A member of a team may not list nodes, and is told once.
+    return folders
+      .filter((folder) => !repositoryFolders(before).includes(folder))
+      .map(
+        (folder) =>
+          `An administrator must create ${folder} on each node, and allow it in the node's annotation ${BACKUP_FOLDERS}.`,
+      );
+  }
+}
+
+function repairOf(planned: PlannedObject): readonly Change[] {
+  const { action, title } = planned;
+  if (!needsWrite(planned)) return [];
+  return action === "create"
+    ? [{ sign: "+", title, details: ["is missing in the cluster"] }]
+    : [{ sign: "~", title, details: ["differs in the cluster"] }];
+}
+
+function planText(heading: string, changes: readonly Change[], notes: readonly string[]): string {
+  const lines = changes.flatMap(({ sign, title, details }) => [
+    `  ${sign} ${title}`,
+    ...details.map((line) => `      ${line}`),
+  ]);
+  return [heading, ...lines, ...notes].map((line) => `${escapeLine(line)}\n`).join("");
+}

@@ -1,0 +1,79 @@
+/** Names the consequences of a release that its list of changes does not show. Pure. */
+import type { KubeObject } from "@sagong/api";
+import type { Node, Secret } from "@sagong/api/gen/core-v1";
+import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
+import type { Ingress } from "@sagong/api/gen/networking-v1";
+import { BACKUP, BACKUP_FOLDERS, backupEntriesOf, allowedBackupFolders } from "@sagong/api/types";
+import { groupKind, objectId, podTemplateOf } from "../../project/object-kinds.js";
+import { configId } from "./release-content.js";
+
+interface Repository {
+  readonly address: string;
+  readonly password: string | undefined;
+}
+
+export function changeWarnings(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+): readonly string[] {
+  const served = new Set(after.flatMap(domainsOf));
+  const lost = before.flatMap(domainsOf).filter((domain) => !served.has(domain));
+  const old = repositoriesOf(before);
+  const locked = repositoriesOf(after).filter(({ address, password }) => {
+    const same = old.filter((one) => one.address === address);
+    return same.length > 0 && same.every((one) => one.password !== password);
+  });
+  const warnings = [
+    ...lost.map((domain) => `Warning: the domain ${domain} is no longer served.`),
+    ...locked.map(
+      ({ address }) =>
+        `Warning: RESTIC_PASSWORD changes, but the repository ${address} stays. Backups and restores fail unless it knows this password. Keep the old one, choose a new repository, or first run restic key add for each volume.`,
+    ),
+  ];
+  return [...new Set(warnings)];
+}
+
+/** The repositories that are folders of the nodes. */
+export function repositoryFolders(objects: readonly KubeObject[]): readonly string[] {
+  const addresses = repositoriesOf(objects).map(({ address }) => address);
+  return [...new Set(addresses.filter((address) => address.startsWith("/")))];
+}
+
+/** Has a command for each group of nodes that does not allow the folders. It keeps their other folders. */
+export function folderWarnings(
+  folders: readonly string[],
+  nodes: readonly Node[],
+): readonly string[] {
+  const lacking = nodes.filter((node) =>
+    folders.some((one) => !allowedBackupFolders(node).includes(one)),
+  );
+  const valueFor = (node: Node): string =>
+    [...new Set([...allowedBackupFolders(node), ...folders])].join(",");
+  return [...new Set(lacking.map(valueFor))].map((allowed) => {
+    const group = lacking.filter((node) => valueFor(node) === allowed);
+    const names = group.map(({ metadata }) => metadata.name).join(" ");
+    return `Warning: backups fail until you create ${folders.join(", ")} on these nodes, and allow it: kubectl annotate nodes ${names} --overwrite ${BACKUP_FOLDERS}=${allowed}`;
+  });
+}
+
+function domainsOf(object: KubeObject): readonly string[] {
+  // The kind determines the type.
+  if (groupKind(object) === "HTTPRoute.gateway.networking.k8s.io")
+    return (object as HTTPRoute).spec?.hostnames ?? [];
+  if (groupKind(object) !== "Ingress.networking.k8s.io") return [];
+  return ((object as Ingress).spec?.rules ?? []).flatMap(({ host }) => host ?? []);
+}
+
+/** Reads the Secrets that pods name for their backups. */
+function repositoriesOf(objects: readonly KubeObject[]): readonly Repository[] {
+  const ids = objects.flatMap((object) => {
+    const name = podTemplateOf(object)?.metadata?.annotations?.[BACKUP];
+    return name === undefined ? [] : [configId(object, "Secret", name)];
+  });
+  return objects
+    .filter((object) => ids.includes(objectId(object)))
+    .map((secret) => {
+      const { repository = "", RESTIC_PASSWORD: password } = backupEntriesOf(secret as Secret); // The id has the kind.
+      return { address: repository.replace(/(?<=.)\/$/, ""), password };
+    });
+}

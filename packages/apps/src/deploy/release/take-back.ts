@@ -1,0 +1,99 @@
+/** Ends unfinished releases, and removes what no release needs. Each function can be repeated. */
+import { ifFound } from "@sagong/api";
+import type { ReleaseFailure } from "@sagong/api/types";
+import { discover } from "@sagong/client/objects";
+import { isFoundation, isMigration, isWorkload, objectName } from "../../project/object-kinds.js";
+import { keyOfTarget } from "./cluster-objects.js";
+import { stopIdleMigrations } from "./earlier-migrations.js";
+import { RolloutError } from "./explain-failure.js";
+import { findLeftovers } from "./find-leftovers.js";
+import { planObjects } from "./plan-objects.js";
+import { type PlannedObject, planStages } from "./plan-stages.js";
+import { currentRelease, isUnfinished, keptReleases } from "./release.js";
+import { deleteRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.js";
+import { type ReleaseContext, runStage, type StageContext, withInterrupt } from "./run-stage.js";
+
+const DIED: ReleaseFailure = {
+  reason: "the command ended before the release was done",
+  details: [],
+};
+/** Maximum wait for old pods after Ctrl-C. */
+const AFTER_INTERRUPT_MS = 20_000;
+
+/** Restores the current release. All objects change at once, so that none can hold up the others. */
+export async function takeBack(
+  releases: readonly StoredRelease[],
+  context: ReleaseContext,
+): Promise<void> {
+  const { session, say } = context;
+  const current = currentRelease(releases);
+  const isMigrating = (await stopIdleMigrations(releases, context)).length > 0;
+  if (isMigrating) say("A migration still runs. The next release waits for it.");
+  if (current) {
+    const planned = await planObjects(session, current, "restore", releases);
+    const applied = planStages(planned, "restore").flatMap((stage) => stage.applied);
+    if (applied.length > 0) say(`Returning to release ${current.number}`);
+    await runStage({ applied, awaited: [] }, context);
+    const awaited = planned.filter(
+      ({ object, action }) => isWorkload(object) && !isMigration(object) && action !== "keep",
+    );
+    const problem = await waitForRestored(awaited, context);
+    const state = problem === undefined ? "" : `, but ${problem}: see sagong why`;
+    say(`Release ${current.number} is live${state}. Changes to data are not taken back.`);
+  } else say("There is no earlier release to return to, so the app is removed. Its volumes stay.");
+  await closeUnfinished(releases, context);
+  await cleanUp(context);
+}
+
+export async function closeUnfinished(
+  releases: readonly StoredRelease[],
+  { session, checkLease }: StageContext,
+): Promise<void> {
+  for (const release of releases.filter(isUnfinished)) {
+    checkLease();
+    await updateRelease(session, release, { state: "failed", failure: release.failure ?? DIED });
+  }
+}
+
+/** Deletes the objects and the records that are no longer needed. */
+export async function cleanUp({ session: given, say, checkLease }: StageContext): Promise<void> {
+  const releases = await listReleases(given);
+  const hasKinds = releases.some(({ content }) => content.objects.some(isFoundation));
+  const session = hasKinds ? { ...given, resources: await discover(given.calls) } : given;
+  const { unneeded, handedOver } = await findLeftovers(session, releases);
+  if (!currentRelease(releases) && handedOver.length > 0)
+    return say("Some objects existed before the first release, so all stay as they are now.");
+  for (const { object } of handedOver)
+    say(`${objectName(object)} stays, because it existed before a release had it.`);
+  for (const target of unneeded) {
+    checkLease();
+    const options = { propagationPolicy: "Background" };
+    await ifFound(session.calls.delete(target.resource, keyOfTarget(target), options));
+  }
+  const kept = keptReleases(releases);
+  for (const release of releases)
+    if (!kept.includes(release)) await deleteRelease(session, release);
+}
+
+/** Resolves with undefined if all workloads are ready, or else with a sentence. */
+async function waitForRestored(
+  workloads: readonly PlannedObject[],
+  context: ReleaseContext,
+): Promise<string | undefined> {
+  const { interrupt } = context;
+  const unknown = "its pods may still be starting";
+  try {
+    if (!interrupt.aborted) {
+      await runStage({ applied: [], awaited: workloads }, withInterrupt(context));
+      return undefined;
+    }
+    // Only a StatefulSet needs the command's help to replace a broken pod.
+    const awaited = workloads.filter(({ object }) => object.kind === "StatefulSet");
+    await runStage({ applied: [], awaited }, { ...context, timeoutMs: AFTER_INTERRUPT_MS });
+    return awaited.length === workloads.length ? undefined : unknown;
+  } catch (error) {
+    if (error instanceof RolloutError) return error.message;
+    if (interrupt.aborted) return unknown;
+    throw error;
+  }
+}

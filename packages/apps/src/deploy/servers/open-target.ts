@@ -1,0 +1,158 @@
+/**
+ * Opens the cluster to which a project is deployed: that of its servers, through an ssh tunnel, or
+ * without servers that of the current kubeconfig.
+ */
+import type { Io } from "@sagong/base/terminal";
+import {
+  findKubeconfig,
+  type Kubeconfig,
+  KubeconfigError,
+  RestConnection,
+  ConnectionError,
+} from "@sagong/client/rest";
+import {
+  CommandError,
+  CommandErrors,
+  type ConnectionFlags,
+  openSession,
+  type Session,
+  withImpersonation,
+} from "@sagong/client/session";
+import { commandContext } from "@sagong/orchestrator/parts";
+import { type NamedServer, parseNamedServer } from "./named-server.js";
+import { prepareFailover } from "./prepare-failover.js";
+import { listWarnings, rememberCluster } from "./remember-cluster.js";
+import { readServerList, SERVER_LIST, type ServerList } from "./server-list.js";
+import { ServerPool } from "./server-pool.js";
+import type { SetUpChoice } from "./set-up-servers.js";
+import { surveyServers } from "./survey-servers.js";
+
+export interface TargetChoice extends SetUpChoice {
+  /** Servers from the command line. See `parseNamedServer()`. */
+  readonly servers: readonly string[];
+  /** `kubeconfig` and `context` choose another cluster than that of the remembered servers. */
+  readonly flags: Partial<ConnectionFlags>;
+  /** Namespace of the session. `flags.namespace` overrides it. Default: that of the kubeconfig. */
+  readonly namespace?: string | undefined;
+  /** Whether servers may be installed and joined. */
+  readonly mayInstall: boolean;
+}
+
+export interface Target {
+  /** Its signal is also aborted when the ssh connection is cut. */
+  readonly session: Session;
+  /** Node names of the project's servers. Empty for the cluster of a kubeconfig. */
+  readonly servers: readonly string[];
+  /** Replaces an error by its cause, if ssh has lost the connection. Returns other errors unchanged. */
+  explain(error: unknown): Promise<unknown>;
+  close(): Promise<void>;
+}
+
+interface ChosenServers {
+  readonly known: ServerList;
+  readonly named: readonly NamedServer[];
+}
+
+/** Rejects with `CommandError`, or with an error of the API client. */
+export async function openTarget(choice: TargetChoice, io: Io): Promise<Target> {
+  const found = findCluster(choice, io);
+  return "named" in found ? openServers(choice, found, io) : connect(found, choice, io);
+}
+
+/** Throws if the choice leads to no cluster. Opens no connection. */
+export function checkTarget(choice: TargetChoice, io: Io): void {
+  findCluster(choice, io);
+}
+
+function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubeconfig {
+  const named = choice.servers.map(parseNamedServer);
+  const { kubeconfig, context } = choice.flags;
+  const hasKubeconfig = kubeconfig !== undefined || context !== undefined;
+  if (hasKubeconfig && named.length > 0)
+    throw new CommandError("expected either servers, or --kubeconfig and --context");
+  const known = hasKubeconfig ? { servers: [] } : readServerList(choice.folder);
+  if (named.length > 0 || known.servers.length > 0) return { known, named };
+  if (choice.upgradeServers)
+    throw new CommandError("--upgrade-servers: expected servers, found none");
+  try {
+    return findKubeconfig({ kubeconfig, context, env });
+  } catch (error) {
+    if (hasKubeconfig || !choice.mayInstall || !(error instanceof KubeconfigError)) throw error;
+    throw new CommandError(
+      `this project has no servers yet. Name one: sagong deploy root@HOST\nAn existing cluster needs a kubeconfig instead. ${error.message}`,
+    );
+  }
+}
+
+async function openServers(
+  choice: TargetChoice,
+  { known, named }: ChosenServers,
+  io: Io,
+): Promise<Target> {
+  const { folder, mayInstall, flags } = choice;
+  const pool = new ServerPool(io);
+  const context = { ...commandContext(io), pool };
+  try {
+    let survey = await surveyServers(known, { named, resumes: mayInstall }, context);
+    if (mayInstall && (survey.added.length > 0 || choice.upgradeServers)) {
+      const { setUpServers } = await import("./set-up-servers.js"); // Most commands install nothing.
+      survey = await setUpServers(survey, choice, context).catch((error: unknown) => {
+        throw withResumeAdvice(error, folder);
+      });
+    }
+    const { cluster, list } = survey;
+    if (!cluster)
+      throw new CommandError("the servers have no cluster yet: run `sagong deploy` first");
+    const { ssh, access, nodes } = cluster;
+    await pool.close(ssh);
+    if (mayInstall) await prepareFailover(cluster, io);
+    const say = (warning: string): void => io.err(`Warning: ${warning}\n`);
+    for (const warning of listWarnings(cluster, list)) say(warning);
+    const namespace = flags.namespace ?? choice.namespace ?? access.namespace;
+    const path = await rememberCluster(cluster, list, { folder, namespace, say });
+    const signal = AbortSignal.any([io.signal, ssh.lost]);
+    const target = await connect({ ...access, path }, choice, io, signal);
+    return {
+      session: target.session,
+      servers: nodes.map(({ name }) => name),
+      explain: async (error) => {
+        if (error instanceof ConnectionError) await ssh.waitForCut();
+        return ssh.lost.aborted ? (ssh.lost.reason as unknown) : error;
+      },
+      close: () => target.close().finally(() => ssh.close()),
+    };
+  } catch (error) {
+    await pool.close();
+    throw error;
+  }
+}
+
+function withResumeAdvice(error: unknown, folder: string): unknown {
+  const isUnfinished = readServerList(folder).servers.some(({ name }) => name === undefined);
+  if (!isUnfinished || !(error instanceof CommandError || error instanceof CommandErrors))
+    return error;
+  const advice = `run \`sagong deploy\` to continue, or remove the server from ${SERVER_LIST}`;
+  return new CommandErrors([error, new CommandError(`a server is unfinished: ${advice}`)]);
+}
+
+async function connect(
+  found: Kubeconfig,
+  choice: TargetChoice,
+  io: Io,
+  signal: AbortSignal = io.signal,
+): Promise<Target> {
+  const config = withImpersonation(found, choice.flags);
+  const { namespace = choice.namespace } = choice.flags;
+  const connection = new RestConnection(config);
+  try {
+    return {
+      session: await openSession(connection, config, { io, signal, namespace }),
+      servers: [],
+      explain: (error) => Promise.resolve(error),
+      close: () => Promise.resolve(connection.close()),
+    };
+  } catch (error) {
+    connection.close();
+    throw error;
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * The folder `.sagong-deploy` of a project: the list of its servers, and a kubeconfig. The servers
+ * have all state, so naming one of them again replaces a lost folder.
+ */
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { errorText, hasCode, isRecord } from "@sagong/base";
+import { replaceFileDurably } from "@sagong/base/real";
+import { DEPLOY_FOLDER } from "@sagong/base/terminal";
+import { CommandError } from "@sagong/client/session";
+import { type NamedServer, parseNamedServer } from "./named-server.js";
+
+export interface ListedServer extends NamedServer {
+  /** Name of its node. Undefined until it has joined. */
+  readonly name?: string | undefined;
+}
+
+export interface ServerList {
+  /** Identifies the cluster by the key of its authority. Undefined until the first server runs. */
+  readonly caHash?: string | undefined;
+  /** The server that answered last comes first. */
+  readonly servers: readonly ListedServer[];
+}
+
+export const SERVER_LIST: string = `${DEPLOY_FOLDER}/servers.json`;
+
+/** Returns an empty list if the project has none. Throws `CommandError`. */
+export function readServerList(project: string): ServerList {
+  const path = join(project, SERVER_LIST);
+  try {
+    return parseServerList(JSON.parse(readFileSync(path, "utf8")));
+  } catch (error) {
+    if (hasCode(error, "ENOENT")) return { servers: [] };
+    throw new CommandError(
+      `cannot read ${path}: ${errorText(error)}; correct it, or delete it and name the servers again`,
+    );
+  }
+}
+
+export async function writeServerList(project: string, list: ServerList): Promise<void> {
+  const text = `${JSON.stringify({ format: 1, ...list }, undefined, 2)}\n`;
+  const path = join(project, SERVER_LIST);
+  if (existsSync(path) && readFileSync(path, "utf8") === text) return;
+  makeDeployFolder(project);
+  await replaceFileDurably(path, (file) => file.writeFile(text));
+}
+
+/** Returns the folder's path. Only its owner can read it, and git ignores it. */
+export function makeDeployFolder(project: string): string {
+  const folder = join(project, DEPLOY_FOLDER);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  chmodSync(folder, 0o700);
+  writeFileSync(join(folder, ".gitignore"), "*\n");
+  return folder;
+}
+
+/** Adds or updates a server. Another destination of the same node leaves the list. */
+export function withServer(list: ServerList, server: ListedServer): ServerList {
+  const isSame = ({ destination, name }: ListedServer): boolean =>
+    destination === server.destination || (name !== undefined && name === server.name);
+  const index = list.servers.findIndex(isSame);
+  const others = list.servers.filter((one) => !isSame(one));
+  const at = index < 0 ? others.length : index;
+  return { ...list, servers: [...others.slice(0, at), server, ...others.slice(at)] };
+}
+
+function parseServerList(value: unknown): ServerList {
+  const { format, caHash, servers } = isRecord(value) ? value : {};
+  if (format !== 1 || !Array.isArray(servers))
+    throw new Error("expected format 1 and a list of servers");
+  return {
+    caHash: textOf(caHash),
+    servers: servers.map((entry: unknown) => {
+      const { destination, address, name } = isRecord(entry) ? entry : {};
+      const words = [
+        textOf(destination) ?? "",
+        ...(address === undefined ? [] : [textOf(address)]),
+      ];
+      return { ...parseNamedServer(words.join("=")), name: textOf(name) };
+    }),
+  };
+}
+
+function textOf(value: unknown): string | undefined {
+  return typeof value === "string" ? value : undefined;
+}

@@ -1,0 +1,31 @@
+import type { Io } from "@sagong/base/terminal";
+import { parseServerFacts, type ServerFacts } from "./server-facts.js";
+import { INSPECT } from "./server-scripts.js";
+import { SshConnection } from "./ssh-connection.js";
+
+/** The connections of one command. Each server is connected at most once, also if that fails. */
+export class ServerPool {
+  readonly #io: Io;
+  readonly #connections = new Map<string, Promise<SshConnection>>();
+
+  constructor(io: Io) {
+    this.#io = io;
+  }
+
+  connect(destination: string): Promise<SshConnection> {
+    const connection =
+      this.#connections.get(destination) ?? SshConnection.open(destination, this.#io);
+    this.#connections.set(destination, connection);
+    return connection;
+  }
+
+  async inspect(destination: string): Promise<ServerFacts> {
+    const ssh = await this.connect(destination);
+    return parseServerFacts(await ssh.runScript("inspect the server", INSPECT));
+  }
+
+  async close(kept?: SshConnection): Promise<void> {
+    for (const result of await Promise.allSettled(this.#connections.values()))
+      if (result.status === "fulfilled" && result.value !== kept) await result.value.close();
+  }
+}

@@ -1,0 +1,22 @@
+import type { Container } from "@sagong/api/gen/core-v1";
+import { expect, it } from "vitest";
+import { templateOf } from "../project/pod-template.js";
+import { applyDevOverrides } from "./development-object.js";
+
+function toDevObject(container: Container) {
+  const spec = { template: { spec: { containers: [container] } } };
+  const object = { kind: "Deployment", metadata: { name: "web" }, spec };
+  return templateOf(applyDevOverrides(object, { image: "sha256:a", isBuilt: false, staged: [] }));
+}
+
+it("uses the local image, and replaces the pods if the image changes", () => {
+  expect(toDevObject({ name: "web", image: "web" })).toMatchObject({
+    metadata: { annotations: { "sagong.dev/image": "sha256:a" } },
+    spec: { terminationGracePeriodSeconds: 10, containers: [{ imagePullPolicy: "IfNotPresent" }] },
+  });
+});
+
+it("keeps the pull policy of the compose file", () => {
+  const template = toDevObject({ name: "web", image: "web", imagePullPolicy: "Always" });
+  expect(template?.spec?.containers[0]?.imagePullPolicy).toBe("Always");
+});

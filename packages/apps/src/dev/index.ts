@@ -1,0 +1,26 @@
+/** Runs a project on this machine. */
+export { AppLog } from "./app-log.js";
+export type { PortsAnswer, PortsRequest, UpRequest } from "./project-host.js";
+export { findProjectProcess, requestFromProjectProcess } from "./projects/project-process.js";
+export {
+  getOrCreateProject,
+  projectFile,
+  readProject,
+  writeProject,
+} from "./projects/project-records.js";
+export { withProjectSession, writeProjectKubeconfig } from "./projects/project-session.js";
+export { assignVolumeFolder, mountedVolumes } from "./projects/project-volumes.js";
+export { serveInBackground } from "./run-host.js";
+export { readServices, runProject, startDetached } from "./run-project.js";
+export { restartApp, startApp, stopApp } from "./verbs/control-containers.js";
+export { type OneOffOptions, oneOffPod } from "./verbs/one-off-pod.js";
+export {
+  chooseApps,
+  findRecord,
+  listPods,
+  type RunningProject,
+  throwNotRunning,
+  withRunningProject,
+} from "./verbs/running-project.js";
+export { dependsOn, runInOrder, runsOnce, withDependencies } from "./verbs/service-order.js";
+export { down } from "./verbs/take-down.js";

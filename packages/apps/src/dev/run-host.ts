@@ -1,0 +1,110 @@
+/** Makes this process the host of a project, in the foreground or in the background. */
+import { errorText } from "@sagong/base";
+import { aborted, EXIT_OK } from "@sagong/base/terminal";
+import type { Session } from "@sagong/client/session";
+import type { CommandContext } from "@sagong/orchestrator/parts";
+import type { ServiceBuilds } from "../project/build/service-builds.js";
+import type { DevCluster } from "./dev-cluster.js";
+import {
+  type HostOptions,
+  type PortsRequest,
+  ProjectHost,
+  type UpRequest,
+} from "./project-host.js";
+import { type ProjectLocation, serveProject } from "./projects/project-process.js";
+import { readProject } from "./projects/project-records.js";
+import { withProjectSession } from "./projects/project-session.js";
+import { prepareClusterOpener, isLastProjectInCluster } from "./projects/shared-cluster.js";
+import { removeApp } from "./remove-app.js";
+import { runTest } from "./run-test.js";
+
+export interface ForegroundOptions {
+  readonly request: UpRequest;
+  /** Services whose logs are shown. Default: all. */
+  readonly shown?: readonly string[] | undefined;
+  /** Command to run once when the app is ready. */
+  readonly test?: string | undefined;
+}
+
+/**
+ * Runs the background process for `-d`, which serves requests until it is stopped. The containers
+ * keep running after that.
+ */
+export async function serveInBackground(
+  place: ProjectLocation,
+  context: CommandContext,
+): Promise<void> {
+  const { io } = context;
+  const open = await prepareClusterOpener(
+    { ...place, isDetached: true },
+    { workloads: [] },
+    context,
+  );
+  const options = { ...context, cluster: await open(), mode: "background", shown: [] } as const;
+  await withProjectHost(place, options, (host) => Promise.race([host.ended, aborted(io.signal)]));
+}
+
+/** Runs the app until Ctrl-C or until its test ends, and then removes the app. */
+export async function runInForeground(
+  {
+    cluster,
+    place,
+    early,
+  }: {
+    readonly cluster: DevCluster;
+    readonly place: ProjectLocation;
+    readonly early: ServiceBuilds;
+  },
+  { request, test, shown = [] }: ForegroundOptions,
+  context: CommandContext,
+): Promise<number> {
+  const { io, progress } = context;
+  const mode = test === undefined ? "foreground" : "test";
+  const run = async (host: ProjectHost): Promise<number> => {
+    if (test !== undefined)
+      return runTest(test, { place, answer: await host.up(request, io.signal) }, context);
+    await host.start(request);
+    await host.ended;
+    return EXIT_OK;
+  };
+  return withProjectHost(
+    place,
+    { ...context, cluster, mode, shown, early },
+    async (host, session) => {
+      try {
+        return await Promise.race([run(host), host.ended.then(() => EXIT_OK)]);
+      } finally {
+        await host.close();
+        if (io.signal.aborted) io.err("\n"); // The terminal has printed ^C.
+        // If the cluster keeps running, the containers must end first.
+        await removeApp(session, place, { waits: !isLastProjectInCluster(place) }).catch(
+          (error: unknown) => progress.say(`Cannot remove the app: ${errorText(error)}`),
+        );
+      }
+    },
+  );
+}
+
+function withProjectHost<T>(
+  place: ProjectLocation,
+  options: Omit<HostOptions, "session" | "dataDir" | "record">,
+  work: (host: ProjectHost, session: Session) => Promise<T>,
+): Promise<T> {
+  const { dataDir, namespace } = place;
+  return withProjectSession(place, options.io, async (session) => {
+    const record = readProject(dataDir, namespace);
+    const host = new ProjectHost({ ...options, session, dataDir, record });
+    host.ended.catch(() => {}); // `work` reports an early end. Later, the session's end causes it.
+    let endServing: (() => void) | undefined;
+    try {
+      endServing = await serveProject(place, {
+        isBackground: options.mode === "background",
+        handle: (request, caller) => host.handle(request as UpRequest | PortsRequest, caller), // Only this user's commands have the token.
+      });
+      return await work(host, session);
+    } finally {
+      await host.close();
+      endServing?.();
+    }
+  });
+}

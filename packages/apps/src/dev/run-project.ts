@@ -1,0 +1,173 @@
+/** Runs `sagong dev`, from starting the cluster to stopping it. */
+import { existsSync, readdirSync } from "node:fs";
+import { EXIT_FAILURE, EXIT_OK, rewriteCommandHints } from "@sagong/base/terminal";
+import { CommandError } from "@sagong/client/session";
+import { type CommandContext, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
+import { ServiceBuilds } from "../project/build/service-builds.js";
+import { type DevProject, loadProject, withAbsolutePaths } from "../project/load-project.js";
+import { loadServices } from "./chosen-services.js";
+import { removeClusterInContainer } from "./dev-in-container.js";
+import type { UpResponse, UpRequest } from "./project-host.js";
+import {
+  requestFromProjectProcess,
+  endProjectProcess,
+  findProjectProcess,
+  type ProjectLocation,
+  type ProjectProcess,
+} from "./projects/project-process.js";
+import {
+  getOrCreateProject,
+  findProject,
+  FIRST_NAMESPACE,
+  listProjects,
+  readProject,
+} from "./projects/project-records.js";
+import { writeProjectKubeconfig } from "./projects/project-session.js";
+import {
+  prepareClusterOpener,
+  type ClusterOptions,
+  leaveCluster,
+} from "./projects/shared-cluster.js";
+import { startInBackground } from "./projects/start-in-background.js";
+import type { ForegroundOptions } from "./run-host.js";
+import { runTest } from "./run-test.js";
+
+export interface DevOptions extends ClusterOptions, ForegroundOptions {
+  /** Whether all data of the cluster is deleted first. */
+  readonly reset?: boolean | undefined;
+  /** Whether images are built even without a change. */
+  readonly build?: boolean | undefined;
+}
+
+/** A project that runs in another process. */
+export interface DetachedProject {
+  readonly place: ProjectLocation;
+  readonly answer: UpResponse;
+}
+
+/** Resolves with the exit code of the test, if there is one. */
+export async function runProject(options: DevOptions, context: CommandContext): Promise<number> {
+  const { dataDir, test, isDetached } = options;
+  const project = await readServices(options, context);
+  if (options.reset) await deleteClusterData(dataDir, context);
+  const other = processOf(project, dataDir);
+  if (isDetached || (other && test !== undefined)) {
+    const detached = await startDetached(project, options, context);
+    if (test !== undefined) return runTest(test, detached, context);
+    reportDetached(detached, context);
+    return detached.answer.isReady ? EXIT_OK : EXIT_FAILURE;
+  }
+  if (other && !other.isBackground) {
+    const advice = rewriteCommandHints("sagong dev logs -f, or sagong dev down", context.io.env);
+    throw new CommandError(`${project.name} already runs in process ${other.pid}: use ${advice}`);
+  }
+  const open = await prepareClusterOpener(options, project, context);
+  const early = serviceBuilds(project, options, context).start(project.workloads);
+  try {
+    const cluster = await open();
+    const place = { dataDir, namespace: getOrCreateProject(dataDir, project).namespace };
+    try {
+      await endProjectProcess(place, { ...context, signal: context.io.signal });
+      // Imported late: a command that only sends a request needs none of these modules.
+      const { runInForeground } = await import("./run-host.js");
+      return await runInForeground({ cluster, place, early }, options, context);
+    } finally {
+      await leaveCluster(cluster, place, context);
+    }
+  } finally {
+    await early.close();
+  }
+}
+
+/** Reads the services that the request starts, and prints the warnings about them. */
+export async function readServices(
+  { request }: DevOptions,
+  { io, progress }: CommandContext,
+): Promise<DevProject> {
+  const { choice } = request;
+  const { project } = await loadServices({ ...request, kept: [] }, (withAllProfiles) =>
+    loadProject(withAllProfiles ? { ...choice, profiles: ["*"] } : choice, io),
+  );
+  for (const warning of project.warnings) progress.say(warning);
+  return project;
+}
+
+/** Hands the request to the project's process. Starts this process and a cluster if necessary. */
+export async function startDetached(
+  project: DevProject,
+  options: DevOptions,
+  context: CommandContext,
+): Promise<DetachedProject> {
+  const { dataDir, request } = options;
+  const { io, clock } = context;
+  const open = await prepareClusterOpener({ ...options, isDetached: true }, project, context);
+  // The first builds run while the cluster starts. The project's process then finds the images.
+  const isFirst = processOf(project, dataDir) === undefined;
+  const toBuild = isFirst || options.build ? project.workloads.filter((one) => one.build) : [];
+  const early = serviceBuilds(project, options, context).start(toBuild);
+  try {
+    const cluster = await open();
+    const place = { dataDir, namespace: getOrCreateProject(dataDir, project).namespace };
+    try {
+      for (const workload of toBuild) await early.imageOf(workload);
+      const host = findProjectProcess(place) ?? (await startInBackground(place, context));
+      const sent: UpRequest = { ...request, choice: withAbsolutePaths(request.choice) };
+      const answer = await requestFromProjectProcess(host, sent, {
+        print: io.err,
+        signal: io.signal,
+      });
+      return { place, answer: answer as UpResponse }; // The request determines the type.
+    } catch (error) {
+      if (isFirst && readProject(dataDir, place.namespace).runs === undefined) {
+        await endProjectProcess(place, { clock, signal: new AbortController().signal });
+        await leaveCluster(cluster, place, context);
+      }
+      throw error;
+    }
+  } finally {
+    await early.close();
+  }
+}
+
+function reportDetached(
+  { place, answer }: DetachedProject,
+  { io, progress }: CommandContext,
+): void {
+  const state = answer.isReady ? (answer.shortfall ?? "The app is ready") : "The app has failed";
+  const advice = answer.isReady
+    ? "To stop it: sagong dev down"
+    : "To see more: sagong dev ps -a, sagong dev logs. To stop it: sagong dev down";
+  if (place.namespace !== FIRST_NAMESPACE)
+    progress.say(`For kubectl: KUBECONFIG=${writeProjectKubeconfig(place)}`);
+  progress.say(`${state}. ${rewriteCommandHints(advice, io.env)}`);
+}
+
+function serviceBuilds(
+  { workloads }: Pick<DevProject, "workloads">,
+  { dataDir, build }: DevOptions,
+  context: CommandContext,
+): ServiceBuilds {
+  const options = { ...context, say: context.progress.say, dataDir, isForced: build };
+  return new ServiceBuilds(workloads, options);
+}
+
+function processOf(project: DevProject, dataDir: string): ProjectProcess | undefined {
+  const record = findProject(dataDir, project);
+  return record && findProjectProcess({ dataDir, namespace: record.namespace });
+}
+
+async function deleteClusterData(
+  dataDir: string,
+  { io, clock, progress }: CommandContext,
+): Promise<void> {
+  const { signal } = io;
+  await progress.step(`Deleting all data in ${dataDir}`, async () => {
+    for (const { namespace } of listProjects(dataDir))
+      await endProjectProcess({ dataDir, namespace }, { clock, signal });
+    await removeClusterInContainer(dataDir, { io, progress });
+    await stopCluster(dataDir, { clock, signal });
+    removeDataDir(dataDir);
+  });
+  const kept = existsSync(dataDir) ? readdirSync(dataDir).filter((one) => one[0] !== ".") : [];
+  if (kept.length > 0) progress.say(`Kept what Sagong did not make: ${kept.join(", ")}`);
+}

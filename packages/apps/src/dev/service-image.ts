@@ -1,0 +1,49 @@
+/** Gets and reads the image of a compose service. */
+import { isHostImage } from "@sagong/api/types";
+import { seededRandom } from "@sagong/base";
+import { randomSeed } from "@sagong/base/real";
+import {
+  hostPlatform,
+  ImageError,
+  type ImageStore,
+  type NamedImage,
+  pullImage,
+  readDockerConfig,
+} from "@sagong/node/images";
+import type { CommandContext } from "@sagong/orchestrator/parts";
+import { fullName } from "../project/build/run-builder.js";
+
+/**
+ * Shows the download of a missing image. If the download fails, the node tries again and explains
+ * the failure.
+ */
+export async function findOrPullImage(
+  image: string,
+  store: ImageStore,
+  { io, clock, progress }: CommandContext,
+): Promise<NamedImage | undefined> {
+  if (isHostImage(image)) return undefined;
+  const found = await store.find(fullName(image));
+  if (found) return found;
+  const pull = async (): Promise<void> => {
+    const options = { credentials: [await readDockerConfig(io.env)], signal: io.signal };
+    await pullImage(store, image, options, { clock, random: seededRandom(randomSeed()) });
+  };
+  await progress.step(`Pulling ${image}`, () => pull().catch(() => {})); // The node reports the error.
+  return store.find(fullName(image));
+}
+
+/** Returns the image's `VOLUME` paths. Undefined if this machine lacks the image or cannot run it. */
+export async function readImageVolumes(
+  image: NamedImage | undefined,
+  store: ImageStore,
+): Promise<readonly string[] | undefined> {
+  if (!image) return undefined;
+  try {
+    const { config } = await store.readImage(image.target, hostPlatform(), image.name);
+    return Object.keys(config.config?.Volumes ?? {});
+  } catch (error) {
+    if (error instanceof ImageError) return undefined; // The node explains an unusable image.
+    throw error;
+  }
+}

@@ -1,0 +1,91 @@
+/** Finds the project that a verb is about, and its containers. */
+import { resolve } from "node:path";
+import { PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { type Io, rewriteCommandHints } from "@sagong/base/terminal";
+import { CommandError, type Session } from "@sagong/client/session";
+import type { CommandContext } from "@sagong/orchestrator/parts";
+import { loadProject, type ProjectSelection, projectFolder } from "../../project/load-project.js";
+import { type App, listApps } from "../../project/project-apps.js";
+import { checkService } from "../chosen-services.js";
+import { findProject, listProjects, type ProjectRecord } from "../projects/project-records.js";
+import { withProjectSession } from "../projects/project-session.js";
+import { isClusterRunning } from "../projects/shared-cluster.js";
+
+export interface RunningProject {
+  readonly session: Session;
+  readonly record: ProjectRecord;
+  readonly apps: readonly App[];
+}
+
+/** Undefined if the project has never run in the cluster. */
+export async function findRecord(
+  choice: ProjectSelection,
+  io: Io,
+): Promise<ProjectRecord | undefined> {
+  const { dataDir, projectName } = choice;
+  const all = listProjects(dataDir);
+  const folder = projectFolder(choice);
+  const isHere = (one: ProjectRecord): boolean => resolve(dataDir, one.folder) === folder;
+  if (projectName !== undefined) {
+    // The name is enough in any folder, as in Compose.
+    const named = all.filter(({ name }) => name === projectName);
+    return named.find(isHere) ?? requireSingleProject(named);
+  }
+  try {
+    return findProject(dataDir, await loadProject(choice, io));
+  } catch (error) {
+    // Users must be able to stop a project even if its files have an error.
+    const here = all.filter(isHere);
+    if (here.length !== 1) throw error;
+    return here[0];
+  }
+}
+
+/** Runs `work` with a session that Ctrl-C ends. Resolves with undefined if the project does not run. */
+export async function withRunningProject<T>(
+  choice: ProjectSelection,
+  context: CommandContext,
+  work: (project: RunningProject) => Promise<T>,
+): Promise<T | undefined> {
+  const { dataDir } = choice;
+  const { io } = context;
+  const record = await findRecord(choice, io);
+  if (!record?.runs || !(await isClusterRunning(dataDir, context))) return undefined;
+  return withProjectSession({ dataDir, namespace: record.namespace }, io, async (whole) => {
+    const signal = AbortSignal.any([whole.signal, io.signal]);
+    const session = { ...whole, signal, calls: whole.calls.withSignal(signal) };
+    return work({ session, record, apps: await listApps(session, record.label) });
+  });
+}
+
+export function throwNotRunning({ env }: Io): never {
+  throw new CommandError(
+    rewriteCommandHints("the app does not run: start it with sagong dev -d", env),
+  );
+}
+
+/** The workloads of the named services. If no service is named, returns all workloads. */
+export function chooseApps(apps: readonly App[], names: readonly string[]): readonly App[] {
+  const services = apps.map(({ service }) => service);
+  for (const name of names) checkService(name, services);
+  return apps.filter(({ service }) => names.length === 0 || names.includes(service));
+}
+
+/**
+ * Lists pods in all namespaces, because manifests may name their own namespace. The oldest pod
+ * comes first.
+ */
+export async function listPods({ calls }: Session): Promise<readonly Pod[]> {
+  const pods = (await calls.list(PODS)).items as readonly Pod[]; // The resource determines the type.
+  const ageOf = ({ metadata }: Pod): string => `${metadata.creationTimestamp} ${metadata.name}`;
+  return pods.toSorted((a, b) => ageOf(a).localeCompare(ageOf(b)));
+}
+
+function requireSingleProject(named: readonly ProjectRecord[]): ProjectRecord | undefined {
+  const [first, second] = named;
+  if (!first || !second) return first;
+  throw new CommandError(
+    `several projects have the name ${first.name}: run this in the folder of one`,
+  );
+}

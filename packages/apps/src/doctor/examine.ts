@@ -1,0 +1,262 @@
+/** Runs the doctor's checks. Each check gathers facts, and then its rules judge these facts. */
+import { join } from "node:path";
+import { podCheckFailure } from "@sagong/api/types";
+import { type Clock, errorText } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
+import { listCertificates } from "@sagong/client/pki";
+import {
+  type Check,
+  type ClockFacts,
+  diagnoseClock,
+  diagnoseCluster,
+  diagnoseContainers,
+  diagnoseDisk,
+  diagnoseDns,
+  diagnoseFirewall,
+  diagnoseFolder,
+  diagnosePodCheck,
+  diagnosePodNetwork,
+  diagnosePorts,
+  diagnoseRegistry,
+  type DoctorTarget,
+  type Finding,
+  isProblem,
+  type MachineFacts,
+  type NodeCheck,
+  skippedFinding,
+  warningFinding,
+} from "@sagong/insight/doctor";
+import { readClusterFacts } from "./facts/cluster.js";
+import { readContainerFacts } from "./facts/containers.js";
+import { readDiskFacts } from "./facts/disk.js";
+import { readMachineFacts } from "./facts/machine.js";
+import { readFirewallFacts, readPodNetworkFacts, readPortFacts } from "./facts/network.js";
+import { readDnsAndRegistryFacts, type RegistryChoice } from "./facts/outside.js";
+
+export interface DoctorContext {
+  readonly io: Pick<Io, "env" | "program" | "signal">;
+  readonly clock: Clock;
+}
+
+type Findings = readonly Finding[];
+
+/** Each method resolves with findings and never rejects. Only `runAllChecks()` contacts other machines. */
+export class DoctorChecks {
+  readonly #target: DoctorTarget;
+  readonly #context: DoctorContext;
+  readonly #machine: MachineFacts = readMachineFacts();
+
+  constructor(target: DoctorTarget, context: DoctorContext) {
+    this.#target = target;
+    this.#context = context;
+  }
+
+  async runAllChecks(registries: RegistryChoice): Promise<Findings> {
+    const { inContainer } = this.#target;
+    if (inContainer !== undefined)
+      return [
+        skippedFinding(
+          "cluster",
+          "The cluster runs in a container, so the checks must run there",
+          inContainer,
+        ),
+      ];
+    // This check sometimes blocks the process. Concurrent checks would mistake that for a slow
+    // answer.
+    const containers = await this.#checkContainers();
+    const [outside, cluster, ports, disk] = await Promise.all([
+      this.#checkDnsAndRegistries(registries),
+      this.#checkCluster(),
+      this.#checkPorts(),
+      this.#checkDisk(),
+    ]);
+    const result = cluster.checks.find(({ isOwn }) => isOwn)?.result;
+    const hasTraffic = result?.steps.some(({ name }) => name === "pod") === true;
+    const firewall = await this.#checkFirewall(
+      result && hasTraffic ? podCheckFailure(result) === undefined : undefined,
+    );
+    const local = [...containers, ...(await this.#checkPodNetwork()), ...firewall, ...ports];
+    const pods = cluster.checks.flatMap((check) =>
+      this.#podCheckFindings(check, causesOf(check, [...local, ...disk])),
+    );
+    return [...local, ...outside, ...disk, ...cluster.findings, ...pods];
+  }
+
+  /** The problems that can keep a cluster from starting. */
+  async diagnoseFailedStart({
+    usesImages,
+    usesPorts,
+  }: Readonly<Record<"usesImages" | "usesPorts", boolean>>): Promise<Findings> {
+    const all = await Promise.all([
+      usesImages ? this.#checkContainers() : [],
+      this.#target.network === "pods" ? this.#checkPodNetwork() : [],
+      usesPorts ? this.#checkPorts() : [],
+      this.#checkClock(undefined),
+      this.#checkDisk(),
+    ]);
+    return all.flat().filter(isProblem);
+  }
+
+  /** The failed steps of a local node's pod check, and the findings that explain them. */
+  async diagnoseFailedPods(check: NodeCheck): Promise<Findings> {
+    const { inContainer } = this.#target;
+    if (inContainer !== undefined)
+      return diagnosePodCheck(check, { isRoot: true, fix: inContainer }).filter(isProblem);
+    const blocks = (check.result?.causes ?? []).map((one) => ({ ...one, isOpenedByNode: false }));
+    const all = isStartFailure(check)
+      ? await Promise.all([this.#checkContainers(), this.#checkPodNetwork(), this.#checkDisk()])
+      : [diagnoseFirewall({ blocks }, false), await this.#checkPorts()];
+    const causes = causesOf(check, all.flat());
+    return [...this.#podCheckFindings(check, causes).filter(isProblem), ...causes];
+  }
+
+  #checkContainers(): Promise<Findings> {
+    const { dataDir, runtime } = this.#target;
+    const machine = this.#machine;
+    return runCheck("runtime", async () => {
+      if (runtime.kind === "process" || runtime.kind === "cri")
+        return [
+          skippedFinding(
+            "runtime",
+            `--container-runtime=${runtime.kind} needs neither runc nor overlays of Sagong`,
+          ),
+        ];
+      if (!machine.isLinux)
+        return [
+          warningFinding(
+            "runtime",
+            "Images need Linux, so pods run as processes",
+            "sagong start --in docker",
+          ),
+        ];
+      const { program } = this.#context.io;
+      return diagnoseContainers(await readContainerFacts(dataDir, { machine, program }), machine);
+    });
+  }
+
+  get #sharesNetwork(): boolean {
+    return this.#target.network === "host" || !this.#machine.isLinux;
+  }
+
+  #checkPodNetwork(): Promise<Findings> {
+    return runCheck("pod-network", async () =>
+      this.#sharesNetwork
+        ? [skippedFinding("pod-network", "Pods share this machine's network")]
+        : diagnosePodNetwork(readPodNetworkFacts(this.#machine), this.#machine),
+    );
+  }
+
+  #checkFirewall(podsWork: boolean | undefined): Promise<Findings> {
+    return runCheck("firewall", async () => {
+      if (this.#sharesNetwork)
+        return [skippedFinding("firewall", "Pods share this machine's network")];
+      if (this.#machine.mayMount)
+        return diagnoseFirewall(await readFirewallFacts(this.#target), podsWork);
+      return [
+        skippedFinding(
+          "firewall",
+          "Only root may read the firewall. It does not see the traffic between pods of this user",
+        ),
+      ];
+    });
+  }
+
+  #checkPorts(): Promise<Findings> {
+    const [target, machine] = [this.#target, this.#machine];
+    return runCheck("ports", async () =>
+      diagnosePorts(await readPortFacts(target), { target, machine }),
+    );
+  }
+
+  #checkDisk(): Promise<Findings> {
+    return runCheck("disk", async () =>
+      this.#target.unreadable?.isForbidden
+        ? [skippedFinding("disk", "The data folder belongs to another user")]
+        : [diagnoseDisk(await readDiskFacts(this.#target.dataDir), this.#machine)],
+    );
+  }
+
+  #checkClock(registry: ClockFacts["registry"]): Promise<Findings> {
+    const [target, machine] = [this.#target, this.#machine];
+    return runCheck("clock", async () => {
+      const certificates = listCertificates(join(target.dataDir, "pki"));
+      const nowMs = this.#context.clock.wallMs();
+      return [diagnoseClock({ nowMs, certificates, registry }, { target, machine })];
+    });
+  }
+
+  #checkDnsAndRegistries(choice: RegistryChoice): Promise<Findings> {
+    const { io, clock } = this.#context;
+    return runCheck("registries", async () => {
+      const { dns, registries } = await readDnsAndRegistryFacts(choice, { ...io, clock });
+      const [time] = registries
+        .flatMap(({ endpoints }) => endpoints)
+        .flatMap((one) =>
+          one.outcome === "answered" && one.aheadMs !== undefined
+            ? { host: one.host, aheadMs: one.aheadMs }
+            : [],
+        );
+      return [
+        ...diagnoseDns(dns, this.#machine),
+        ...registries.flatMap((one) => diagnoseRegistry(one, this.#machine)),
+        ...(await this.#checkClock(time)),
+      ];
+    });
+  }
+
+  async #checkCluster(): Promise<{
+    readonly findings: Findings;
+    readonly checks: readonly NodeCheck[];
+  }> {
+    const { io, clock } = this.#context;
+    const absence = diagnoseFolder(this.#target);
+    if (absence) return { findings: [absence], checks: [] };
+    const facts = await readClusterFacts(this.#target, { clock, signal: io.signal });
+    return {
+      findings: diagnoseCluster(facts, this.#target),
+      checks: "checks" in facts ? facts.checks : [],
+    };
+  }
+
+  #podCheckFindings(check: NodeCheck, [cause]: Findings): Findings {
+    const fix = cause && "fix" in cause ? cause.fix : check.result?.causes[0]?.fix;
+    return diagnosePodCheck(check, { isRoot: this.#machine.isRoot, fix });
+  }
+}
+
+const START_CHECKS: readonly Check[] = [
+  "runtime",
+  "overlayfs",
+  "user-namespaces",
+  "control-groups",
+  "pod-network",
+  "disk",
+];
+
+/** The findings that explain a failed pod check. */
+function causesOf(check: NodeCheck, findings: Findings): Findings {
+  if (isStartFailure(check))
+    return findings.filter((one) => isProblem(one) && START_CHECKS.includes(one.check));
+  // For a running cluster, the only port warning is that services cannot listen.
+  return findings.filter(
+    (one) =>
+      (one.check === "firewall" && isProblem(one)) ||
+      (one.check === "ports" && one.level === "warning"),
+  );
+}
+
+function isStartFailure({ result }: NodeCheck): boolean {
+  return (
+    result?.steps.some(({ name, outcome }) => name === "container" && outcome === "failed") === true
+  );
+}
+
+/**
+ * Runs one check. If the check cannot gather its facts, it reports that, and the other checks still
+ * run.
+ */
+function runCheck(check: Check, work: () => Promise<Findings>): Promise<Findings> {
+  return work().catch((error: unknown) => [
+    skippedFinding(check, `The check could not run: ${errorText(error)}`),
+  ]);
+}

@@ -1,0 +1,123 @@
+/**
+ * Finds out whether containers can run from images. An overlay is mounted and a container is started
+ * for real, in a temporary folder on the disk of the data folder.
+ */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { PodCheckStep } from "@sagong/api/types";
+import { errorText } from "@sagong/base";
+import type { Io } from "@sagong/base/terminal";
+import {
+  type ContainerFacts,
+  type MachineFacts,
+  userNamespaceBlocker,
+} from "@sagong/insight/doctor";
+import { runTool } from "@sagong/network/nftables";
+import {
+  findRunc,
+  findTool,
+  whyCgroupsUnavailable,
+  hasOverlay,
+  usesCgroupV2,
+  listCgroupMounts,
+  NodeMonitor,
+  overlayProbeCommand,
+  supportsUserNamespaces,
+  userNamespacePrefix,
+  parseVersion,
+} from "@sagong/node/runtime";
+import { nearestExistingPath } from "./machine.js";
+
+const VERSION_LIMIT_MS = 5_000;
+const TRIAL_LIMIT_MS = 30_000;
+
+type ContainerProbeResults = Pick<ContainerFacts, "overlay" | "container" | "untried">;
+
+export async function readContainerFacts(
+  dataDir: string,
+  { machine, program }: { readonly machine: MachineFacts; readonly program: Io["program"] },
+): Promise<ContainerFacts> {
+  const runc = await readRunc();
+  const hasMonitor = NodeMonitor.isSupported || findTool("conmon") !== undefined;
+  const canStart = runc?.version !== undefined && hasMonitor;
+  const folder = nearestExistingPath(dataDir);
+  const trials: ContainerProbeResults = userNamespaceBlocker(machine)
+    ? { untried: "this user has no user namespace" }
+    : await runContainerProbes(folder, { machine, program: canStart ? program : undefined });
+  return {
+    ...trials,
+    folder,
+    runc,
+    hasMonitor,
+    hasOwnUsers: machine.mayMount && (supportsUserNamespaces() || findTool("perl") === undefined),
+    groups: readCgroupFacts(),
+  };
+}
+
+async function readRunc(): Promise<ContainerFacts["runc"]> {
+  const path = findRunc();
+  if (path === undefined) return undefined;
+  return runTool(path, ["--version"], "", VERSION_LIMIT_MS).then(
+    (output) => ({ path, version: parseVersion(output) }),
+    (error: unknown) => ({ path, error: errorText(error).trim() }),
+  );
+}
+
+function readCgroupFacts(): ContainerFacts["groups"] {
+  const lines = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
+  // The sixth field has the options of the mount (proc_pid_mountinfo(5)).
+  const readOnly = lines.filter((line) => line.split(" ")[5]?.split(",").includes("ro"));
+  return {
+    isMounted: listCgroupMounts({ mounts: lines.join("\n") }).length > 0,
+    readOnly: listCgroupMounts({ mounts: readOnly.join("\n") }),
+    isUnified: usesCgroupV2(),
+    obstacle: whyCgroupsUnavailable(),
+  };
+}
+
+/** Without `program`, no container is started. */
+async function runContainerProbes(
+  parent: string,
+  {
+    machine,
+    program,
+  }: { readonly machine: MachineFacts; readonly program: Io["program"] | undefined },
+): Promise<ContainerProbeResults> {
+  let folder: string | undefined;
+  try {
+    folder = mkdtempSync(join(parent, ".sagong-doctor-"));
+    for (const name of ["upper", "work"]) mkdirSync(join(folder, name));
+  } catch (error) {
+    if (folder !== undefined) rmSync(folder, { recursive: true });
+    return { untried: errorText(error) };
+  }
+  const entrance = machine.mayMount ? ["unshare", "--mount"] : userNamespacePrefix(folder);
+  const run = (...command: readonly string[]): Promise<string> => {
+    const [first = "", ...words] = [...entrance, ...command];
+    return runTool(first, words, "", TRIAL_LIMIT_MS);
+  };
+  try {
+    const options = ["upperdir=upper", "workdir=work", ...(machine.mayMount ? [] : ["userxattr"])];
+    // Mount options cannot contain every character of a path, so the paths are relative to the
+    // folder.
+    const overlay = await run(
+      "sh",
+      "-c",
+      'cd "$0" && exec "$@"',
+      folder,
+      ...overlayProbeCommand(...options),
+    ).then(
+      () => "works" as const,
+      () => (hasOverlay() ? ("refused" as const) : ("missing" as const)),
+    );
+    if (overlay !== "works" || !program) return { overlay };
+    const container = await run(...program, "node", "try-container", folder).then(
+      (output) => JSON.parse(output) as PodCheckStep, // This program wrote it.
+      (error: unknown) => ({ outcome: "failed", message: errorText(error) }) as const,
+    );
+    return { overlay, container };
+  } finally {
+    // Only the namespace's root user may enter an overlay's work folder.
+    await run("rm", "-rf", folder).catch(() => rmSync(folder, { recursive: true }));
+  }
+}

@@ -1,0 +1,26 @@
+/** Facts about the machine and its user that several checks need. */
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
+import { installCommand } from "@sagong/base/real";
+import type { MachineFacts } from "@sagong/insight/doctor";
+import { canOverrideFiles, findRootlessProblems } from "@sagong/node/runtime";
+
+export function readMachineFacts(): MachineFacts {
+  const isLinux = process.platform === "linux";
+  const isRoot = process.getuid?.() === 0;
+  const mayMount = isLinux && isRoot && canOverrideFiles();
+  return {
+    isLinux,
+    isRoot,
+    mayMount,
+    obstacles: isLinux && !mayMount ? findRootlessProblems() : [],
+    install: (packages) => installCommand(packages) ?? `sudo apt-get install ${packages}`,
+  };
+}
+
+/**
+ * Returns the path, or its nearest existing parent. A start would create the missing folders there.
+ */
+export function nearestExistingPath(path: string): string {
+  return existsSync(path) || path === dirname(path) ? path : nearestExistingPath(dirname(path));
+}

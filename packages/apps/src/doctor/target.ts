@@ -1,0 +1,74 @@
+/**
+ * Describes the cluster that the doctor checks this machine for. Flags override the settings in the
+ * cluster's folder.
+ */
+import { errorText, hasCode } from "@sagong/base";
+import type { DoctorTarget } from "@sagong/insight/doctor";
+import type { RequestedRuntime } from "@sagong/node/runtime";
+import { INNER_DATA_DIR, readContainerRecord } from "@sagong/orchestrator/in-container";
+import {
+  clusterProcess,
+  lastPortOffset,
+  type NetworkKind,
+  readMachineRecord,
+  recordedMembers,
+  recordedNetwork,
+  readNodeCount,
+} from "@sagong/orchestrator/parts";
+
+export interface DoctorTargetOptions {
+  /** Absolute path. */
+  readonly dataDir: string;
+  readonly network?: NetworkKind | undefined;
+  readonly runtime?: RequestedRuntime | undefined;
+  readonly portOffset?: number | undefined;
+  readonly members?: number | undefined;
+  readonly nodes?: number | undefined;
+}
+
+/** Store members of a new cluster. */
+const MEMBERS = 3;
+
+export function readTarget(choice: DoctorTargetOptions): DoctorTarget {
+  const { dataDir, network, portOffset, members, nodes } = choice;
+  const given = {
+    dataDir,
+    network,
+    runtime: choice.runtime ?? { kind: "auto" },
+    portOffset: portOffset ?? 0,
+    members: members ?? MEMBERS,
+    nodes: nodes ?? 1,
+    exists: false,
+  } as const;
+  try {
+    const process = clusterProcess(dataDir);
+    const container = readContainerRecord(dataDir);
+    const recorded = recordedMembers(dataDir);
+    return {
+      dataDir,
+      network:
+        network ??
+        (recorded === undefined ? undefined : (recordedNetwork(dataDir)?.kind ?? "host")),
+      runtime: given.runtime,
+      portOffset: portOffset ?? lastPortOffset(dataDir),
+      members: recorded ?? given.members,
+      nodes: nodes ?? readNodeCount(dataDir) ?? 1,
+      exists: recorded !== undefined,
+      machine: readMachineRecord(dataDir)?.name,
+      process,
+      inContainer:
+        container &&
+        `${container.engine} exec ${container.name} sagong doctor --data-dir ${INNER_DATA_DIR}`,
+    };
+  } catch (error) {
+    return {
+      ...given,
+      unreadable: { error: errorText(error), isForbidden: hasCode(error, "EACCES") },
+    };
+  }
+}
+
+/** Name of the cluster's first node on this machine. */
+export function firstNodeName({ machine }: DoctorTarget): string {
+  return machine ?? "node-1";
+}

@@ -1,0 +1,214 @@
+/**
+ * Finds out how a folder describes its app: as a compose project, a kustomization, a Helm chart or
+ * plain manifests. All of them become manifests.
+ */
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, extname, join, resolve } from "node:path";
+import { architectureName } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
+import { type Manifest, ObjectError, parseManifests, readManifest } from "@sagong/client/objects";
+import { CommandError, readManifests, runForOutput, throwAll } from "@sagong/client/session";
+import {
+  dnsLabel,
+  COMPOSE_NAMES,
+  importFiles,
+  type ImportOptions,
+  NoComposeFileError,
+  type LiveSettings,
+  type Workload,
+} from "@sagong/compose";
+import { findProjectVolume, listProjects } from "../dev/projects/project-records.js";
+import { diskFiles } from "./disk-files.js";
+import { remarkLine } from "./remark-line.js";
+
+export interface DevProject extends ProjectContent {
+  readonly name: string;
+  /** An absolute path. */
+  readonly folder: string;
+}
+
+interface ProjectContent {
+  readonly manifests: readonly Manifest[];
+  /** Services of a compose project, with their images, ports and watch rules. */
+  readonly workloads: readonly Workload[];
+  /** Settings that the app runs without. On servers, also the notes on its limits. */
+  readonly warnings: readonly string[];
+  /** Files and folders that describe the app. */
+  readonly sources: readonly string[];
+}
+
+export interface ProjectSelection {
+  /** A folder, or files. */
+  readonly paths: readonly string[];
+  readonly profiles: readonly string[];
+  /** Data folder of the cluster. */
+  readonly dataDir: string;
+  /** Whether `paths` are compose files, whatever their names. */
+  readonly isCompose?: boolean | undefined;
+  readonly projectName?: string | undefined;
+  readonly envFiles?: readonly string[] | undefined;
+  readonly volumeName?: LiveSettings["volumeName"];
+  /** Set if the project runs on servers, and not on this machine. */
+  readonly production?: ImportOptions["production"];
+}
+
+/** Subfolder of the cluster's data folder. It holds the named volumes of compose projects. */
+export const VOLUMES = "volumes";
+
+const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+const MANIFESTS = [".yaml", ".yml", ".json"];
+/** Files that change a compose project as soon as they are created. */
+const OPTIONAL_SOURCE = /^(?:\.env|(?:docker-)?compose(?:\.override)?\.ya?ml)$/;
+
+/** Throws `ImportError` or `ObjectError`. */
+export async function loadProject(choice: ProjectSelection, io: Io): Promise<DevProject> {
+  if (choice.isCompose) return loadComposeProject(choice.paths, choice, io);
+  const folder = projectFolder(choice);
+  // A compose project has its own name and folder.
+  return {
+    name: choice.projectName ?? basename(folder),
+    folder,
+    ...(await loadContent(choice, io)),
+  };
+}
+
+/** The folder that the user named, or else the folder of the first file. */
+export function projectFolder({ paths: [path = "."] }: ProjectSelection): string {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+  return resolve(isFolder ? path : join(path, ".."));
+}
+
+/** The same choice for a process with another working folder. */
+export function withAbsolutePaths(choice: ProjectSelection): ProjectSelection {
+  const paths = (choice.paths.length > 0 ? choice.paths : ["."]).map((path) => resolve(path));
+  return { ...choice, paths, envFiles: choice.envFiles?.map((path) => resolve(path)) };
+}
+
+function loadContent(choice: ProjectSelection, io: Io): Promise<ProjectContent> {
+  const [first = "."] = choice.paths;
+  const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() ?? false;
+  if (!isFolder) {
+    const isCompose = choice.paths.some((file) => /(?:^|[-.])compose\b/.test(basename(file)));
+    if (!isCompose) return loadManifestProject(choice.paths, io);
+    return Promise.resolve(loadComposeProject(choice.paths, choice, io));
+  }
+  const containsAnyFile = (names: readonly string[]): boolean =>
+    names.some((name) => existsSync(join(first, name)));
+  if (containsAnyFile(COMPOSE_NAMES))
+    return Promise.resolve(loadComposeProject([first], choice, io));
+  if (containsAnyFile(KUSTOMIZATIONS)) return parseRenderedProject(first, runKustomize(first, io));
+  if (containsAnyFile(["Chart.yaml"]))
+    return parseRenderedProject(first, runHelmTemplate(first, io));
+  const candidates = readdirSync(first).filter((name) => MANIFESTS.includes(extname(name)));
+  if (!candidates.some((name) => hasManifest(join(first, name)))) {
+    try {
+      // COMPOSE_FILE may name the files, or a parent folder may have them.
+      return Promise.resolve(loadComposeProject([first], choice, io));
+    } catch (error) {
+      if (!(error instanceof NoComposeFileError)) throw error;
+    }
+  }
+  if (candidates.length > 0) return loadManifestProject([first], io);
+  throw new CommandError(
+    `${resolve(first)} has nothing to run: expected ${COMPOSE_NAMES[0]}, ${KUSTOMIZATIONS[0]}, Chart.yaml or Kubernetes manifests`,
+  );
+}
+
+/** Distinguishes a manifest from a file such as package.json. Zero bytes occur in UTF-16. */
+function hasManifest(path: string): boolean {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return false;
+  return readFileSync(path, "latin1").replaceAll("\0", "").includes("apiVersion");
+}
+
+function loadComposeProject(
+  paths: readonly string[],
+  choice: ProjectSelection,
+  io: Io,
+): DevProject {
+  const { profiles, projectName, envFiles, production } = choice;
+  const disk = diskFiles(undefined);
+  const sources = new Set<string>();
+  const recordSource = (path: string): string => {
+    sources.add(resolve(path));
+    return path;
+  };
+  const { project, files, workloads, remarks } = importFiles({
+    paths,
+    files: {
+      ...disk,
+      documents: (path) => disk.documents(recordSource(path)),
+      kindOf: (path) =>
+        disk.kindOf(OPTIONAL_SOURCE.test(basename(path)) ? recordSource(path) : path),
+      text: (path) => disk.text(recordSource(path)),
+      bytes: (path) => disk.bytes(recordSource(path)),
+    },
+    environment: io.env,
+    profiles,
+    projectName,
+    envFiles,
+    ...(production ? { production } : { live: liveSettings(choice) }),
+  });
+  const [source = ""] = project.files;
+  const parsed = files.flatMap(({ objects }) =>
+    objects.flatMap((object) => readManifest(object, source)),
+  );
+  return {
+    name: project.name,
+    folder: resolve(project.folder),
+    manifests: manifestsOrThrow(parsed),
+    workloads,
+    warnings: remarks
+      .filter(({ isLoss, isBuild }) => isLoss || (production && !isBuild))
+      .map(remarkLine),
+    sources: [...sources],
+  };
+}
+
+function liveSettings({ dataDir, volumeName }: ProjectSelection): LiveSettings {
+  return {
+    volumesFolder: join(dataDir, VOLUMES),
+    volumeName,
+    findVolume: (name) =>
+      // A folder with exactly this name may hold data from the time before projects had separate
+      // volumes.
+      existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
+        ? undefined
+        : findProjectVolume(name, listProjects(dataDir)),
+    architecture: architectureName(process.arch),
+  };
+}
+
+async function loadManifestProject(files: readonly string[], io: Io): Promise<ProjectContent> {
+  const { manifests, errors } = await readManifests({ filename: files }, io);
+  throwAll(errors);
+  if (manifests.length === 0) throw new CommandError(`${files.join(", ")} has no manifests`);
+  return { manifests, workloads: [], warnings: [], sources: files };
+}
+
+async function parseRenderedProject(
+  folder: string,
+  text: Promise<string>,
+): Promise<ProjectContent> {
+  const manifests = manifestsOrThrow(parseManifests(await text, folder));
+  return { manifests, workloads: [], warnings: [], sources: [folder] };
+}
+
+function runKustomize(folder: string, io: Io): Promise<string> {
+  const commands = [
+    ["kustomize", "build", folder],
+    ["kubectl", "kustomize", folder],
+  ] as const;
+  return runForOutput(commands, "a kustomization needs kustomize or kubectl", io);
+}
+
+function runHelmTemplate(folder: string, io: Io): Promise<string> {
+  const name = basename(resolve(folder)).toLowerCase();
+  // Test pods only run on request, with `helm test`.
+  const command = ["helm", "template", name, folder, "--skip-tests", "--include-crds"] as const;
+  return runForOutput([command], "a Helm chart needs helm", io);
+}
+
+function manifestsOrThrow(parsed: readonly (Manifest | ObjectError)[]): readonly Manifest[] {
+  throwAll(parsed.filter((one) => one instanceof ObjectError));
+  return parsed.flatMap((one) => (one instanceof ObjectError ? [] : [one]));
+}

@@ -1,0 +1,175 @@
+/**
+ * An in-memory cluster for tests of releases: the real API server and workload controllers, and a
+ * simulated node. The name of a pod's image decides what the pod does.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { isApiError, keyOf, PODS } from "@sagong/api";
+import type { ContainerState, Pod, PodStatus } from "@sagong/api/gen/core-v1";
+import { ApiServer } from "@sagong/apiserver";
+import { type Clock, seededRandom, silentLogger } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import type { ObjectClient } from "@sagong/client";
+import { ControllerContext, EventRecorder } from "@sagong/client/controller";
+import { ApiCalls, discover } from "@sagong/client/objects";
+import { openPki } from "@sagong/client/pki";
+import { RestConnection, type RestRequest } from "@sagong/client/rest";
+import type { Session } from "@sagong/client/session";
+import {
+  DeploymentController,
+  GarbageCollector,
+  JobController,
+  PersistentVolumeController,
+  ReplicaSetController,
+  StatefulSetController,
+} from "@sagong/controllers";
+import { openMemoryCluster } from "@sagong/insight/fork";
+
+export interface ReleaseCluster {
+  readonly client: ObjectClient;
+  /** `namespace/image` of each pod that has started, in order. */
+  readonly started: readonly string[];
+  session(namespace: string, options?: SessionOptions): Session;
+  close(): Promise<void>;
+}
+
+export interface SessionOptions {
+  readonly print?: (text: string) => void;
+  /** Called before each request that changes something. */
+  readonly onWrite?: () => void;
+  readonly signal?: AbortSignal;
+  /** Default: the real clock, with short polls. */
+  readonly clock?: Clock;
+}
+
+const LONG_AGO = "2020-01-01T00:00:00Z";
+const POLL_MS = { longest: 250, shortened: 2 };
+
+/** `bindsVolumes` adds the controller of claims and volumes. */
+export async function openReleaseCluster({
+  bindsVolumes,
+}: { readonly bindsVolumes?: boolean } = {}): Promise<ReleaseCluster> {
+  const clock = realClock();
+  const cluster = await openMemoryCluster({ clock });
+  const { client, registry, schema } = cluster;
+  const around = { client, clock, random: seededRandom(1), logger: silentLogger };
+  const dir = mkdtempSync(join(tmpdir(), "sagong-release-"));
+  const pki = await openPki(dir, { clock });
+  const pair = await pki.clientCertificate("admin", {
+    commonName: "admin",
+    organization: "system:masters",
+  });
+  rmSync(dir, { recursive: true });
+  const api = await ApiServer.listen(
+    { host: "127.0.0.1", port: 0, tls: { ...pki.apiServer, ca: pki.ca }, version: "test" },
+    {
+      ...around,
+      registry,
+      schema,
+      isStoreReady: () => Promise.resolve(true),
+      nodeClient: { ...pair, ca: pki.ca },
+    },
+  );
+  const server = `https://127.0.0.1:${api.port}`;
+  const access = { caData: pki.ca, certData: pair.cert, keyData: pair.key, token: undefined };
+  const connection = new RestConnection({
+    server,
+    objectServer: undefined,
+    namespace: "default",
+    skipTlsVerify: false,
+    ...access,
+  });
+  const [context, recorder] = [
+    new ControllerContext(around),
+    new EventRecorder({ component: "test" }, around),
+  ];
+  const controllers = [
+    ...[DeploymentController, ReplicaSetController, StatefulSetController, JobController].map(
+      (Controller) => new Controller(context, recorder),
+    ),
+    ...(bindsVolumes ? [new PersistentVolumeController(context, recorder)] : []),
+    new GarbageCollector(context, recorder, await client.resources()),
+  ];
+  const started: string[] = [];
+  const pods = context.informer(PODS);
+  await context.waitForSync();
+  pods.onChange((pod, before) => {
+    if (!pod || before) return;
+    const { name = "", image = "" } = pod.spec?.containers[0] ?? {};
+    started.push(`${pod.metadata.namespace}/${image}`);
+    const patch = { status: statusOf(name, image) };
+    void client
+      .patch(PODS, keyOf(pod), patch, { type: "merge", subresource: "status" })
+      .catch((error: unknown) => {
+        if (!isApiError(error, "NotFound")) throw error;
+      });
+  });
+  for (const controller of controllers) controller.start();
+  const never = new AbortController().signal;
+  const resources = await discover(
+    new ApiCalls(connection, { onWarning: () => {}, signal: never }),
+  );
+  return {
+    client,
+    started,
+    session: (
+      namespace,
+      { print = () => {}, onWrite, signal = never, clock: own = withShortPolls(clock) } = {},
+    ) => {
+      const stream = (request: RestRequest) => {
+        if (request.method !== "GET" && !request.path.includes("dryRun")) onWrite?.();
+        request.signal?.throwIfAborted();
+        return connection.stream(request);
+      };
+      const calls = new ApiCalls({ stream } as RestConnection, { onWarning: print, signal }); // Releases open no channels.
+      const stdin = (async function* () {})();
+      const io = {
+        program: [""] as const,
+        out: print,
+        err: print,
+        env: {},
+        stdin,
+        isTerminal: false,
+        columns: undefined,
+        signal,
+      };
+      return {
+        calls,
+        resources,
+        namespace,
+        isNamespaceGiven: true,
+        clock: own,
+        io,
+        server,
+        signal,
+      };
+    },
+    close: async () => {
+      connection.close();
+      for (const part of [...controllers, recorder, context, api, cluster]) await part.close();
+    },
+  };
+}
+
+function withShortPolls(clock: Clock): Clock {
+  return {
+    wallMs: () => clock.wallMs(),
+    monotonicMs: () => clock.monotonicMs(),
+    schedule: (ms, work) => clock.schedule(ms <= POLL_MS.longest ? POLL_MS.shortened : ms, work),
+  };
+}
+
+function statusOf(name: string, image: string): Pod["status"] {
+  const status = (phase: PodStatus["phase"], state: ContainerState, ready = false): PodStatus => ({
+    phase,
+    conditions: [{ type: "Ready", status: ready ? "True" : "False", lastTransitionTime: LONG_AGO }],
+    containerStatuses: [{ name, image, imageID: "", restartCount: 0, ready, state }],
+  });
+  if (image.startsWith("done")) return status("Succeeded", { terminated: { exitCode: 0 } });
+  if (image.startsWith("fails")) return status("Failed", { terminated: { exitCode: 3 } });
+  if (image.startsWith("crashes")) return status("Running", { terminated: { exitCode: 1 } });
+  if (image.startsWith("missing"))
+    return status("Pending", { waiting: { reason: "ErrImagePull" } });
+  return status("Running", { running: { startedAt: LONG_AGO } }, !image.startsWith("hangs"));
+}

@@ -1,0 +1,182 @@
+/** `sagong backup now`, `list` and `restore`: the backups of an app's volumes. */
+import { randomUUID } from "node:crypto";
+import { timeText } from "@sagong/api/meta";
+import {
+  type AppState,
+  type AppVolume,
+  askNode,
+  chooseSnapshot,
+  chooseVolumes,
+  type DeployedProjectFlags,
+  DeployLease,
+  downloadBackups,
+  isLive,
+  knownTarget,
+  listSnapshots,
+  placeVolumes,
+  readAppState,
+  type ReleaseFlags,
+  restoreLine,
+  type RestoreRun,
+  restoreWarnings,
+  swapVolumes,
+  type VolumeRestore,
+  waitForPods,
+  withTarget,
+} from "@sagong/apps/deploy";
+import { TIMEOUT_MS } from "@sagong/apps/project";
+import { errorText, escapeLine } from "@sagong/base";
+import {
+  askYesOrNo,
+  canAsk,
+  type Command,
+  EXIT_FAILURE,
+  EXIT_OK,
+  formatReport,
+  type Io,
+  printError,
+  type Row,
+  styleOf,
+} from "@sagong/base/terminal";
+import { CommandError, type Session, withSignal } from "@sagong/client/session";
+import type { Command as Program } from "commander";
+import { createProgram } from "../command-line.js";
+import { parseAndRun } from "../dev/verbs/project-flags.js";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
+import { addDeployedProjectFlags, addReleaseFlags } from "./release-flags.js";
+
+interface RestoreFlags extends ReleaseFlags {
+  readonly server?: string;
+  readonly from?: string;
+  readonly files?: boolean;
+}
+
+const VOLUMES = ["[volumes...]", "names of volumes or claims (default: all)"] as const;
+
+export const backupNowCommand: Command = (args, io) => {
+  const program = addDeployedProjectFlags(createProgram("sagong backup now", io))
+    .description("Back up the volumes of a deployed app now.")
+    .argument(...VOLUMES)
+    .addHelpText("after", "\nExamples:\n  sagong backup now\n  sagong backup now uploads");
+  return forEachVolume({ program, args, io }, async (session, app, { claimName: claim, node }) => {
+    if (!isLive(app, node))
+      throw new CommandError(`${claim} is not on a node that answers: see sagong why pvc/${claim}`);
+    const { namespace } = session;
+    const { detail } = await askNode(session, node, { action: "save", namespace, claim });
+    io.out(`${claim}: ${escapeLine(detail)}\n`);
+  });
+};
+
+export const backupListCommand: Command = async (args, io) => {
+  const program = addDeployedProjectFlags(createProgram("sagong backup list", io))
+    .description("List the backups of a deployed app's volumes.")
+    .argument(...VOLUMES)
+    .addOption(reportFormatOption())
+    .addHelpText("after", "\nExamples:\n  sagong backup list");
+  const rows: Row[] = [];
+  const backups: object[] = [];
+  const code = await forEachVolume({ program, args, io }, async (session, app, volume) => {
+    const asked = isLive(app, volume.node) ? volume.node : app.liveNodes[0]?.metadata.name;
+    if (asked === undefined) throw new CommandError("no node answers: see sagong why nodes");
+    const snapshots = await listSnapshots(session, asked, volume);
+    if (snapshots.length === 0) io.err(`${volume.claimName} has no backups yet.\n`);
+    for (const { id, atMs, node, hasDump } of snapshots) {
+      rows.push([volume.claimName, id, timeText(atMs), node, hasDump ? "files, dump" : "files"]);
+      backups.push({ volume: volume.claimName, id, time: timeText(atMs), server: node, hasDump });
+    }
+  });
+  if (rows.length === 0 && code !== EXIT_OK) return code;
+  if (program.opts<ReportFlags>().output === "json") printJson(io, { backups });
+  else if (rows.length > 0)
+    io.out(formatReport([["VOLUME", "BACKUP", "TIME", "SERVER", "CONTENT"], ...rows], styleOf(io)));
+  return code;
+};
+
+export const backupRestoreCommand: Command = (args, io) => {
+  const program = addReleaseFlags(createProgram("sagong backup restore", io))
+    .description(
+      "Restore the volumes of a deployed app, and restart their pods. The volumes of a lost server move to another one. The previous data is kept.",
+    )
+    .argument(...VOLUMES)
+    .option("--server <node>", "node for the volumes (default: their own, if it answers)")
+    .option("--from <backup>", "backup of sagong backup list, for one volume (default: the last)")
+    .option("--files", "restore the files, even if there is a dump and a restore hook")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  sagong backup restore\n  sagong backup restore data --server b --from 4bba301e",
+    );
+  return parseAndRun({ program, args, io }, async ({ progress: { say } }) => {
+    const flags = program.opts<RestoreFlags>();
+    return withTarget(await knownTarget(flags, io), io, async ({ session }) => {
+      const interruptible = withSignal(session, io.signal);
+      const app = await readAppState(interruptible);
+      const restores = await planRestores(interruptible, app, { names: program.args, flags });
+      io.out(`Restore in the namespace ${session.namespace}:\n`);
+      for (const restore of restores) io.out(`  ${escapeLine(restoreLine(restore))}\n`);
+      io.out("The pods of these volumes restart, and no longer see later changes.\n");
+      for (const warning of restoreWarnings(app, restores)) io.out(`${escapeLine(warning)}\n`);
+      if (!flags.yes && !(canAsk(io) && (await askYesOrNo("Continue?", io)))) {
+        say("Nothing was changed. To go ahead without the question, add --yes");
+        return EXIT_FAILURE;
+      }
+      await runRestore(session, { app, restores, say, timeoutMs: flags.timeout ?? TIMEOUT_MS });
+      io.out(`Restored ${restores.map(({ claimName }) => claimName).join(", ")}.\n`);
+      return EXIT_OK;
+    });
+  });
+};
+
+async function planRestores(
+  session: Session,
+  app: AppState,
+  { names, flags }: { readonly names: readonly string[]; readonly flags: RestoreFlags },
+): Promise<readonly VolumeRestore[]> {
+  const volumes = placeVolumes(app, chooseVolumes(app, names), flags.server);
+  if (flags.from !== undefined && volumes.length > 1)
+    throw new CommandError(`--from is a backup of one volume, but ${volumes.length} are chosen`);
+  const restores: VolumeRestore[] = [];
+  for (const volume of volumes) {
+    const snapshots = await listSnapshots(session, volume.target, volume);
+    restores.push(chooseSnapshot(volume, snapshots, flags));
+  }
+  return restores;
+}
+
+/** Holds the Lease of deployments. Ctrl-C does not interrupt the swap. */
+async function runRestore(session: Session, run: RestoreRun): Promise<void> {
+  const { signal } = session.io;
+  const holder = `sagong backup restore (${randomUUID().slice(0, 8)})`;
+  const lease = await DeployLease.acquire(session, { holder, say: run.say, signal });
+  try {
+    await downloadBackups(withSignal(session, signal), run);
+    lease.check();
+    await swapVolumes(session, run);
+  } finally {
+    await lease.release();
+  }
+  await waitForPods(withSignal(session, signal), run);
+}
+
+/** A failure for one volume does not keep the others from their turn. */
+function forEachVolume(
+  line: { readonly program: Program; readonly args: readonly string[]; readonly io: Io },
+  work: (session: Session, app: AppState, volume: AppVolume) => Promise<void>,
+): Promise<number> {
+  const { program, io } = line;
+  return parseAndRun(line, async () => {
+    const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);
+    return withTarget(choice, io, async (target) => {
+      const session = withSignal(target.session, io.signal);
+      const app = await readAppState(session);
+      let code = EXIT_OK;
+      for (const volume of chooseVolumes(app, program.args)) {
+        await work(session, app, volume).catch((error: unknown) => {
+          if (!(error instanceof CommandError)) throw error;
+          printError(io, `error: ${escapeLine(errorText(error))}`);
+          code = EXIT_FAILURE;
+        });
+      }
+      return code;
+    });
+  });
+}

@@ -1,0 +1,46 @@
+/** The command `sagong deploy`. */
+import { type DeployFlags, deployProject } from "@sagong/apps/deploy";
+import type { Command } from "@sagong/base/terminal";
+import { CommandError } from "@sagong/client/session";
+import { createProgram } from "../command-line.js";
+import { parseAndRun } from "../dev/verbs/project-flags.js";
+import { addAcmeFlags } from "./acme-flags.js";
+import { addReleaseFlags } from "./release-flags.js";
+
+const EXAMPLES = `
+Examples:
+  sagong deploy root@a root@b root@c
+  sagong deploy
+  sagong deploy --yes -f compose.yaml -f compose.production.yaml`;
+
+export const deployCommand: Command = (args, io) => {
+  const program = addAcmeFlags(addReleaseFlags(createProgram("sagong deploy", io)))
+    .description(
+      "Release the Compose project, manifests or chart of this folder: build the images, show the plan, ask, run the migrations, and replace the pods. A release that fails is taken back.",
+    )
+    .argument(
+      "[server...]",
+      "servers to install or add over ssh, such as root@example.com or ssh://deploy@example.com:2222; they are remembered",
+    )
+    .option(
+      "--pull",
+      "ask the registries again for the digests of tags, and release this machine's builds",
+    )
+    .option(
+      "--archive <path>",
+      "release archive for servers, or its folder (default: this program)",
+    )
+    .option(
+      "--server-node <file>",
+      "Node for servers, without --archive (default: the one that runs this program)",
+    )
+    .option("--upgrade-servers", "first install this version of Sagong on all servers")
+    .addHelpText("after", EXAMPLES);
+  return parseAndRun({ program, args, io }, async (context) => {
+    const [flags, servers] = [program.opts<DeployFlags>(), program.args];
+    const path = servers.find((word) => /^[./]|\.(?:ya?ml|json)$/.test(word));
+    if (path !== undefined)
+      throw new CommandError(`${path} is no server: expected user@host, or -f ${path}`);
+    return deployProject(servers, flags, context);
+  });
+};

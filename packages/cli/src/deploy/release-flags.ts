@@ -1,0 +1,40 @@
+import { TIMEOUT_MS } from "@sagong/apps/project";
+import type { Command as Program } from "commander";
+import { parseDurationFlag } from "../command-line.js";
+import { collectUnsplit } from "../session/kubectl-flags.js";
+
+export function addDeployedProjectFlags(program: Program): Program {
+  return program
+    .option(
+      "-f, --file <path>",
+      "Compose file, manifest or folder; may be repeated (default: this folder)",
+      collectUnsplit,
+    )
+    .option("-p, --project-name <name>", "name of the project (default: as in Compose)")
+    .option(
+      "--env-file <file>",
+      "file with variables in place of .env; may be repeated",
+      collectUnsplit,
+    )
+    .option(
+      "--profile <name>",
+      "include the services of this profile; may be repeated",
+      collectUnsplit,
+    )
+    .option("-n, --namespace <name>", "namespace (default: the name of the project)")
+    .option(
+      "--kubeconfig <file>",
+      "kubeconfig file (default: the project's servers, or else as for sagong get)",
+    )
+    .option("--context <name>", "context of the kubeconfig (default: its current context)");
+}
+
+export function addReleaseFlags(program: Program): Program {
+  return addDeployedProjectFlags(program)
+    .option("-y, --yes", "do not ask")
+    .option(
+      "--timeout <duration>",
+      `maximum time for a migration, or for a service to become ready (default: ${TIMEOUT_MS / 60_000}m)`,
+      parseDurationFlag,
+    );
+}

@@ -1,0 +1,69 @@
+/** A command's connection to an API server, together with its terminal. */
+import { realClock } from "@sagong/base/real";
+import type { Io } from "@sagong/base/terminal";
+import { ApiCalls } from "../objects/api-calls.js";
+import { discover } from "../objects/discovery.js";
+import type { ObjectSession } from "../objects/object-session.js";
+import type { Kubeconfig } from "../rest/kubeconfig.js";
+import { RestConnection } from "../rest/rest-connection.js";
+import { CommandError } from "./errors.js";
+
+export interface ConnectionFlags {
+  readonly kubeconfig?: string;
+  readonly context?: string;
+  readonly namespace?: string;
+  readonly requestTimeout: number;
+  readonly as?: string;
+  readonly asUid?: string;
+  readonly asGroup?: readonly string[];
+  /** Only for commands that can read past states. */
+  readonly at?: string;
+}
+
+export interface Session extends ObjectSession {
+  readonly io: Io;
+  /** URL of the API server. */
+  readonly server: string;
+  /** Path of the kubeconfig that named the server. */
+  readonly kubeconfig?: string | undefined;
+  /** Aborted by Ctrl-C and by --request-timeout. */
+  readonly signal: AbortSignal;
+}
+
+/** Reads the server's resources. The caller closes the connection. */
+export async function openSession(
+  connection: RestConnection,
+  config: Kubeconfig,
+  {
+    io,
+    signal,
+    namespace,
+  }: Pick<Session, "io" | "signal"> & { readonly namespace?: string | undefined },
+): Promise<Session> {
+  const calls = new ApiCalls(connection, {
+    onWarning: (text) => io.err(`Warning: ${text}\n`),
+    signal,
+  });
+  return {
+    calls,
+    resources: await discover(calls),
+    namespace: namespace ?? config.namespace,
+    isNamespaceGiven: namespace !== undefined,
+    clock: realClock(),
+    io,
+    server: config.server,
+    kubeconfig: config.path,
+    signal,
+  };
+}
+
+/**
+ * Applies the impersonation flags. They completely replace the kubeconfig's impersonation settings.
+ */
+export function withImpersonation(config: Kubeconfig, flags: Partial<ConnectionFlags>): Kubeconfig {
+  const { as: name, asUid: uid, asGroup: groups = [] } = flags;
+  if (name !== undefined)
+    return { ...config, impersonated: { name, groups, ...(uid === undefined ? {} : { uid }) } };
+  if (uid === undefined && groups.length === 0) return config;
+  throw new CommandError("--as-group and --as-uid: expected --as with a user as well");
+}

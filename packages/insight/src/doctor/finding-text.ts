@@ -1,0 +1,64 @@
+/** Prints findings for a terminal or as JSON. Messages quote programs and servers, so both forms escape them. Pure. */
+import { escapeLine, escapeText } from "@sagong/base";
+import {
+  padVisible,
+  PLAIN,
+  rewriteCommandHints,
+  type Style,
+  type StyleName,
+} from "@sagong/base/terminal";
+import { type Finding, isProblem } from "./finding.js";
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const LEVEL_COLUMNS = 9;
+const CHECK_COLUMNS = 17;
+const MESSAGE_LENGTH_MAX = 1_000;
+const LEVEL_STYLES: Readonly<Record<Finding["level"], StyleName>> = {
+  ok: "good",
+  skipped: "dim",
+  warning: "warn",
+  problem: "bad",
+};
+
+/** One line for each finding, and one for its fix. */
+export function findingsText(
+  findings: readonly Finding[],
+  env: Environment,
+  style: Style = PLAIN,
+): string {
+  const fixes = findings.map((finding) => ("fix" in finding ? finding.fix : undefined));
+  const lines = findings.flatMap((finding, at) => {
+    const { level, check, message } = finding;
+    const short = message.replaceAll(/\s*\n\s*/g, " ").slice(0, MESSAGE_LENGTH_MAX);
+    const head = `${padVisible(style[LEVEL_STYLES[level]](level), LEVEL_COLUMNS)}${check.padEnd(CHECK_COLUMNS)}${short}`;
+    const fix = fixes[at];
+    if (fix === undefined) return [head];
+    const first = fixes.indexOf(fix);
+    const command =
+      first < at
+        ? `as for "${findings[first]?.check}" above`
+        : style.command(rewriteCommandHints(fix, env));
+    return [head, `${" ".repeat(LEVEL_COLUMNS + CHECK_COLUMNS)}Fix: ${command}`];
+  });
+  return lines.map((line) => `${escapeLine(line)}\n`).join("");
+}
+
+export function summaryText(findings: readonly Finding[], style: Style = PLAIN): string {
+  const count = (level: Finding["level"], noun: string): readonly string[] => {
+    const { length } = findings.filter((one) => one.level === level);
+    return length === 0
+      ? []
+      : [style[LEVEL_STYLES[level]](`${length} ${noun.replace("(s)", length === 1 ? "" : "s")}`)];
+  };
+  const problems = findings.some(isProblem)
+    ? count("problem", "problem(s)")
+    : [style.good("No problem")];
+  const others = [...count("warning", "warning(s)"), ...count("skipped", "check(s) skipped")];
+  return `${[...problems, ...others].join(", ")}.\n`;
+}
+
+export function findingsJson(findings: readonly Finding[]): string {
+  const text = JSON.stringify({ ok: !findings.some(isProblem), findings }, undefined, 2);
+  return `${escapeText(text)}\n`;
+}

@@ -1,0 +1,9 @@
+/** Answers as text for a terminal. */
+export {
+  explanationText,
+  type ExplanationView,
+  incidentText,
+  styleCommand,
+  withOwnNamespace,
+} from "./explanation-text.js";
+export { styleState, styleStatusWord } from "./style-state.js";

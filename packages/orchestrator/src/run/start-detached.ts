@@ -1,0 +1,113 @@
+/**
+ * `sagong start --detach`: runs the same command as a separate process, and returns when its
+ * cluster is ready. The lock file in the data folder shows when the cluster is ready. `sagong stop`
+ * also uses the lock file to find the process.
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
+import { clusterProcess } from "../layout/data-dir-lock.js";
+import { ClusterError } from "../layout/options.js";
+import { ALLOCATOR_SETTINGS } from "./allocator-settings.js";
+import { waitForClusterReady } from "./cluster-process.js";
+import type { CommandContext } from "./command-context.js";
+import { type ClusterFlags, ignoredFlagsWarning } from "./running-flags.js";
+
+export interface DetachedStart {
+  /** Arguments of `sagong start`. */
+  readonly args: readonly string[];
+  readonly dataDir: string;
+  /** Whether the cluster also stops if this program ends in any way. */
+  readonly endsWithParent?: boolean;
+}
+
+export interface BackgroundCluster {
+  readonly pid: number;
+  /** Lets a cluster that was started with `endsWithParent` outlive this program. */
+  readonly release: () => void;
+}
+
+/** Whether a cluster runs in the folder, or is starting there. */
+export function isRunning(dataDir: string): boolean {
+  return clusterProcess(dataDir)?.isStopping === false;
+}
+
+/**
+ * Waits for a cluster that another command has started. Then reports that the cluster runs, and
+ * with which flags.
+ */
+export async function waitForExistingCluster(
+  { dataDir, given }: { readonly dataDir: string; readonly given: ClusterFlags },
+  { io, clock, progress }: CommandContext,
+): Promise<void> {
+  const { pid } = await waitForClusterReady(dataDir, { clock, signal: io.signal });
+  const ignored = ignoredFlagsWarning(dataDir, given);
+  if (ignored !== undefined) progress.say(ignored);
+  io.out(`The cluster in ${dataDir} already runs (process ${pid}).\n${usageHint(dataDir, io)}`);
+}
+
+export async function startDetached(
+  { args, dataDir }: DetachedStart,
+  { io, clock, progress }: CommandContext,
+): Promise<void> {
+  const { pid } = await progress.step("Starting the cluster in the background", () =>
+    runInBackground({ args, dataDir }, { io, clock }),
+  );
+  io.out(`The cluster runs in the background (process ${pid}).\n${usageHint(dataDir, io)}`);
+}
+
+/**
+ * Runs `sagong start` as a separate process. Resolves when the cluster is ready. Rejects with the
+ * process's error if it exits earlier.
+ */
+export async function runInBackground(
+  { args, dataDir, endsWithParent = false }: DetachedStart,
+  { io, clock }: Pick<CommandContext, "io" | "clock">,
+): Promise<BackgroundCluster> {
+  const log = join(dataDir, "log", "start.log");
+  mkdirSync(join(dataDir, "log"), { recursive: true });
+  const output = openSync(log, "w", 0o600);
+  const [program, ...words] = io.program;
+  // Either of these two variables would make the process end together with its parent.
+  const { npm_command: _npm, SAGONG_SUPERVISED: _supervisor, ...env } = io.env;
+  const foreground = args.filter((word) => word !== "--detach" && word !== "-d");
+  const child = spawn(program, [...words, "start", ...foreground], {
+    detached: true,
+    env: { ...ALLOCATOR_SETTINGS, ...env, ...(endsWithParent ? { SAGONG_SUPERVISED: "1" } : {}) },
+    // A supervised process stops when the other end of its input closes.
+    stdio: [endsWithParent ? "pipe" : "ignore", output, output],
+  });
+  closeSync(output);
+  const ended = new AbortController();
+  const end = (): void => ended.abort();
+  child.once("exit", end).once("error", end);
+  const signal = AbortSignal.any([io.signal, ended.signal]);
+  try {
+    const { pid } = await waitForClusterReady(dataDir, { clock, signal });
+    return { pid, release: () => void child.stdin?.end("release\n") };
+  } catch (error) {
+    if (ended.signal.aborted) throw new ClusterError(readStartError(log));
+    child.kill("SIGTERM");
+    await once(child, "exit");
+    throw error;
+  } finally {
+    child.off("exit", end).off("error", end);
+    child.unref();
+  }
+}
+
+/** The error with which `sagong start` has ended. */
+function readStartError(log: string): string {
+  const [, message] = /^sagong start: ([\s\S]*)$/m.exec(readFileSync(log, "utf8")) ?? [];
+  return message?.trimEnd() ?? `it ended before the cluster was ready; see ${log}`;
+}
+
+function usageHint(dataDir: string, io: Io): string {
+  const { command } = styleOf(io);
+  return `
+To use it:   ${command(sourceCommand(dataDir))}
+To stop it:  ${command(stopCommandText(dataDir, io.env))}
+`;
+}

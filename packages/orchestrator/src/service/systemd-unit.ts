@@ -1,0 +1,110 @@
+/** The systemd unit of a machine. Pure. */
+import { escapeLine } from "@sagong/base";
+import { EXIT_REMOVED, EXIT_USAGE } from "@sagong/base/terminal";
+import { ClusterError } from "../layout/options.js";
+
+export const SERVICE = "sagong.service";
+/** Timeout for stopping the service and all pods on the machine. */
+export const STOP_SECONDS = 120;
+
+export interface UnitOptions {
+  /** Program with its arguments. */
+  readonly command: readonly string[];
+  /** Paths in the arguments are relative to this folder. */
+  readonly workingDir: string;
+  /** Absolute path of the machine's data folder. */
+  readonly dataDir: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+/** Variables of the shell that the service needs, too. */
+const KEPT_VARIABLES = [
+  "PATH",
+  // Logins at registries
+  "HOME",
+  "DOCKER_CONFIG",
+  // Certificate authorities
+  "SSL_CERT_FILE",
+  "SSL_CERT_DIR",
+  "NODE_EXTRA_CA_CERTS",
+  ...["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"].flatMap((name) => [name, name.toLowerCase()]),
+];
+
+/** Field with the data folder, for `sagong uninstall`. systemd ignores fields that begin with X-. */
+const DATA_FIELD = "X-Sagong-Data";
+
+/**
+ * Pods are processes of this unit. Therefore the unit limits neither memory nor tasks, pods get
+ * control groups of their own (`Delegate`), and systemd does not kill them (`KillMode`): an orderly
+ * stop ends them, and after a crash the next process may take them over.
+ *
+ * systemd before version 254 ignores `DelegateSubgroup`. With version 2 of control groups, the
+ * groups of pods are then beside the unit, as without systemd.
+ */
+export function formatUnit({ command, workingDir, dataDir, env }: UnitOptions): string {
+  const variables = KEPT_VARIABLES.flatMap((name) => {
+    const value = env[name];
+    return value === undefined ? [] : [`Environment=${quoteWord(`${name}=${value}`)}\n`];
+  });
+  // Without its disk, the machine would start with an empty folder.
+  const paths = [
+    dataDir,
+    workingDir,
+    ...command.slice(0, 2).filter((word) => word.startsWith("/")),
+  ];
+  for (const path of paths) checkPath(path);
+  return `[Unit]
+Description=Sagong, a machine of a Kubernetes cluster
+Wants=network-online.target
+After=network-online.target
+RequiresMountsFor=${[...new Set(paths)].map(quoteWord).join(" ")}
+${DATA_FIELD}=${escapeSpecifiers(dataDir)}
+
+[Service]
+Type=exec
+WorkingDirectory=${escapeSpecifiers(workingDir)}
+${variables.join("")}ExecStart=${command.map((word) => quoteWord(word).replaceAll("$", "$$$$")).join(" ")}
+Restart=on-failure
+RestartSec=5
+RestartPreventExitStatus=${EXIT_USAGE} ${EXIT_REMOVED}
+TimeoutStopSec=${STOP_SECONDS}
+KillMode=process
+Delegate=yes
+DelegateSubgroup=components
+TasksMax=infinity
+LimitNOFILE=1048576
+StandardOutput=journal
+StandardError=journal
+SyslogIdentifier=sagong
+
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
+/** The data folder of a unit from `formatUnit()`. Undefined for other units. */
+export function dataDirOf(unit: string): string | undefined {
+  const value = unit.split("\n").find((line) => line.startsWith(`${DATA_FIELD}=`));
+  return value?.slice(DATA_FIELD.length + 1).replaceAll("%%", "%");
+}
+
+/**
+ * Path fields have no escapes. A line break would begin another field, and a final backslash would
+ * join two fields.
+ */
+function checkPath(path: string): void {
+  if (escapeLine(path) === path && !/[\\ ]$/.test(path)) return;
+  throw new ClusterError(
+    `Cannot use --service with the path "${escapeLine(path)}": expected no control characters, and no backslash or space at its end`,
+  );
+}
+
+/** Escapes `%`, which begins a specifier in systemd units. */
+function escapeSpecifiers(text: string): string {
+  return text.replaceAll("%", "%%");
+}
+
+/** Within quotes, systemd reads `\n` and `\u001b` as JSON does. */
+function quoteWord(word: string): string {
+  return `"${escapeLine(escapeSpecifiers(word).replaceAll(/["\\]/g, String.raw`\$&`))}"`;
+}
