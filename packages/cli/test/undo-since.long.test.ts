@@ -11,7 +11,7 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
-import { RELEASE, RELEASED_BY } from "@sagong/api/types";
+import { RELEASE, RELEASED_BY } from "@sagong/api/extensions";
 import type { ObjectClient } from "@sagong/client";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";

@@ -3,8 +3,13 @@
  * manifest writer consumes it. It describes programs with their data and network access. Container
  * and pod settings already have Kubernetes' format.
  */
+import type {
+  AwaitedWorkload,
+  FileOwner,
+  HealthSettings,
+  RestartPolicy,
+} from "@sagong/api/extensions";
 import type { Container, EnvVar, PodSpec, Volume } from "@sagong/api/gen/core-v1";
-import type { AwaitedWorkload, FileOwner, HealthSettings, RestartPolicy } from "@sagong/api/types";
 import type { Build } from "./build.js";
 
 export interface Workload {

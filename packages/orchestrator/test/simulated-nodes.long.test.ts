@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KubeObject } from "@sagong/api";
-import { isReady, SIMULATED } from "@sagong/api/types";
+import { SIMULATED } from "@sagong/api/extensions";
+import { isReady } from "@sagong/api/types";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, type ClusterSettings, startCluster } from "../src/testing/index.js";
 

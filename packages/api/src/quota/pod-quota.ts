@@ -5,8 +5,8 @@
 import type { Container, Pod, PodAffinityTerm } from "../gen/core-v1.js";
 import { findBy } from "../list-search.js";
 import { qosClass } from "../pod-qos.js";
+import { hasEnded } from "../pod-state.js";
 import { matchesLabels } from "../selectors/label-selector.js";
-import { hasEnded } from "../types/pod-state.js";
 import { podTotals, type ResourceList } from "../types/pod-totals.js";
 import { isExtendedResource, isHugePages } from "../types/resource-name.js";
 import { amountOf } from "../types/resource-requirements.js";

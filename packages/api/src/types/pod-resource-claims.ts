@@ -4,7 +4,7 @@
  */
 import type { Pod, PodResourceClaim } from "../gen/core-v1.js";
 import type { ResourceClaim, ResourceClaimConsumerReference } from "../gen/resource-v1.js";
-import { hasEnded } from "./pod-state.js";
+import { hasEnded } from "../pod-state.js";
 
 /** Maximum number of entries in ResourceClaim.status.reservedFor. */
 const MAX_CONSUMERS = 256;

@@ -6,11 +6,12 @@
 import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import { nodeNameOf } from "@sagong/api/access";
 import { equalTrees } from "@sagong/api/codec";
+import { BACKUP } from "@sagong/api/extensions";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
-import { BACKUP, MIRROR_ANNOTATION } from "@sagong/api/types";
+import { MIRROR_ANNOTATION } from "@sagong/api/types";
 import { podReferences } from "../authorization/node/pod-references.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";

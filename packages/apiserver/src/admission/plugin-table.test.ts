@@ -10,8 +10,8 @@ import {
   RUNTIME_CLASSES,
   SERVICES,
 } from "@sagong/api";
+import { WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
-import { WAIT_FOR } from "@sagong/api/types";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";

@@ -3,8 +3,8 @@
  * has the annotation's name. The controller manager removes the gate when the awaited workloads
  * have started.
  */
+import { parseWaitFor, WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { parseWaitFor, WAIT_FOR } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { AdmissionPlugin } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";

@@ -4,9 +4,9 @@
  */
 import { badRequest, methodNotAllowed, type ServedDefinition, type Stored } from "@sagong/api";
 import { requireAccess } from "@sagong/api/access";
+import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { NAMESPACE, NODE, NODE_METRICS, POD, type Verb } from "@sagong/api/kinds";
-import { isSimulatedNode } from "@sagong/api/types";
 import { errorText, formatCount, groupBy } from "@sagong/base";
 import {
   addHistories,

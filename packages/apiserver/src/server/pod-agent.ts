@@ -1,8 +1,8 @@
 /** Finds the node agent and the container for requests about a pod. */
 import { allContainers, ApiError, badRequest, type ObjectKey } from "@sagong/api";
+import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { NODE } from "@sagong/api/kinds";
-import { isSimulatedNode } from "@sagong/api/types";
 import { type AgentAddress, agentAddress } from "@sagong/client/agent";
 import type { Registry } from "../registry/registry.js";
 

@@ -18,8 +18,8 @@ import {
   qualifiedResource,
 } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
+import { releasePartOf } from "@sagong/api/extensions";
 import { changedFields } from "@sagong/api/patch";
-import { releasePartOf } from "@sagong/api/types";
 import { encodeUtf8 } from "@sagong/base";
 import type { FoundWrite } from "../history/find-writes.js";
 import { formatTimeToSeconds, parseMoment } from "../history/moment.js";

@@ -4,6 +4,7 @@
  * missing.
  */
 import type { Stored } from "@sagong/api";
+import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
   NODE,
@@ -14,7 +15,6 @@ import {
   type PodMetrics,
   type ResourceUsage,
 } from "@sagong/api/kinds";
-import { isSimulatedNode } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { MachineStats, NodeClient, PodStats, StatsSummary } from "@sagong/client/agent";
 import type { Registry } from "../registry/registry.js";

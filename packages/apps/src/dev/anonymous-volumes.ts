@@ -3,7 +3,7 @@
  * the node keeps them in a folder for each service.
  */
 import { join } from "node:path";
-import { isHostImage } from "@sagong/api/types";
+import { isHostImage } from "@sagong/api/extensions";
 import type { Workload } from "@sagong/compose";
 import { VOLUMES } from "../project/load-project.js";
 import type { ProjectLocation } from "./projects/project-process.js";

@@ -6,11 +6,12 @@
  */
 import { createHash } from "node:crypto";
 import { ifFound, isApiError, type KubeObject, PODS, qualifiedResource } from "@sagong/api";
+import { isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { loadSchema } from "@sagong/api/load-schema";
-import { configNames, isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/api/types";
+import { configNames } from "@sagong/api/types";
 import {
   applyManifest,
   type ApplyOptions,

@@ -1,6 +1,6 @@
 /** Reduces a compose project to the services that a command starts. */
+import { parseWaitFor, WAIT_FOR, waitForText } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { parseWaitFor, WAIT_FOR, waitForText } from "@sagong/api/types";
 import type { Manifest } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import type { Workload } from "@sagong/compose";

@@ -4,7 +4,12 @@
  */
 import { basename, dirname, join } from "node:path";
 import { isApiError, PODS } from "@sagong/api";
-import { type FileUpdate, UPDATED_FILES, updatedFilesText, UPDATES_MAX } from "@sagong/api/types";
+import {
+  type FileUpdate,
+  UPDATED_FILES,
+  updatedFilesText,
+  UPDATES_MAX,
+} from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
 import { aborted } from "@sagong/base/terminal";
 import { execInPod, type Manifest } from "@sagong/client/objects";

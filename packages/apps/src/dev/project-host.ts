@@ -3,8 +3,8 @@
  * requests to the same host, so that published ports and unchanged containers stay as they are.
  */
 import { isDeepStrictEqual } from "node:util";
+import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { ANONYMOUS_VOLUMES } from "@sagong/api/types";
 import { type Io, withoutStyles } from "@sagong/base/terminal";
 import type { Manifest } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";

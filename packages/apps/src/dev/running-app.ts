@@ -3,9 +3,9 @@
  * and the logs of all services. All reports are based on one watch of the pods.
  */
 import { PODS } from "@sagong/api";
+import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { serviceState, serviceStateText } from "@sagong/api/types";
 import { delay, errorText, hostAndPort } from "@sagong/base";
 import { type Activity, errStyleOf, withActivity } from "@sagong/base/terminal";
 import { followObjects, ObjectError, waitUntilReady } from "@sagong/client/objects";

@@ -1,5 +1,5 @@
 /** Gets and reads the image of a compose service. */
-import { isHostImage } from "@sagong/api/types";
+import { isHostImage } from "@sagong/api/extensions";
 import { seededRandom } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
 import {

@@ -1,6 +1,6 @@
 /** Requests to the API server of a data folder's cluster. */
 import { join } from "node:path";
-import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/types";
+import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/extensions";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";

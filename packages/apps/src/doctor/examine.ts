@@ -1,6 +1,6 @@
 /** Runs the doctor's checks. Each check gathers facts, and then its rules judge these facts. */
 import { join } from "node:path";
-import { podCheckFailure } from "@sagong/api/types";
+import { podCheckFailure } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { listCertificates } from "@sagong/client/pki";

@@ -3,7 +3,7 @@
  * prints nothing if pods work. The doctor's modules are loaded only after a failure.
  */
 import { once } from "node:events";
-import { podCheckFailure, type PodCheckResult } from "@sagong/api/types";
+import { podCheckFailure, type PodCheckResult } from "@sagong/api/extensions";
 import { type Clock, delay, errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { firstNodeName, readTarget, type DoctorTargetOptions } from "./target.js";

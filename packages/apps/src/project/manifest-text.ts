@@ -1,7 +1,7 @@
 /** Prepares and formats the manifests that `sagong import` prints. Pure. */
 import type { KubeObject } from "@sagong/api";
+import { RECREATE } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { RECREATE } from "@sagong/api/types";
 import { formatReadableYaml } from "@sagong/client/objects";
 import type { ManifestFile } from "@sagong/compose";
 

@@ -1,6 +1,6 @@
 /** Recognizes pods that will not become ready without the user's help. Pure. */
+import { healthOf, isStopRequested } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { healthOf, isStopRequested } from "@sagong/api/types";
 
 /** Waiting reasons of containers that are starting normally. */
 const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];

@@ -1,9 +1,9 @@
 /** The workloads of a project in the cluster, and their pods. */
 import { type KubeObject, qualifiedResource } from "@sagong/api";
+import { SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import { SERVICE_REVISION } from "@sagong/api/types";
 import type { ServerResource } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { templateOf } from "./pod-template.js";

@@ -1,5 +1,5 @@
+import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensions";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import {

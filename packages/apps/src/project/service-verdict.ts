@@ -1,11 +1,11 @@
 /** Decides whether the start of a compose service has succeeded or failed. Pure. */
-import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   isStopRequested,
   type ServiceState,
   serviceState,
   serviceStateText,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
 
 export interface Verdict {

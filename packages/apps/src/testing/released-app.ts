@@ -1,7 +1,7 @@
 /** Small objects for tests of releases. */
 import type { KubeObject } from "@sagong/api";
+import { WAIT_FOR } from "@sagong/api/extensions";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { WAIT_FOR } from "@sagong/api/types";
 
 export interface TestWorkload {
   readonly image: string;

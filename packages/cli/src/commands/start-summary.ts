@@ -1,6 +1,6 @@
 /** The text that `sagong start` prints when the cluster is ready: its addresses, and hints for this machine. */
 import { basename } from "node:path";
-import { SIMULATED } from "@sagong/api/types";
+import { SIMULATED } from "@sagong/api/extensions";
 import { formatCount } from "@sagong/base";
 import { PLAIN, sourceCommand, type Style } from "@sagong/base/terminal";
 import {

@@ -1,6 +1,6 @@
 import { ApiError, JOBS, notFound } from "@sagong/api";
+import { RECREATE } from "@sagong/api/extensions";
 import { loadSchema } from "@sagong/api/load-schema";
-import { RECREATE } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { applyOrRecreate } from "./recreate-object.js";
 

@@ -1,7 +1,7 @@
 /** Applies a manifest that allows its object to be deleted and created again (`sagong.dev/recreate`). */
 import { ifFound, isApiError, type KubeObject } from "@sagong/api";
+import { RECREATE, RECREATED_KINDS } from "@sagong/api/extensions";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import { RECREATE, RECREATED_KINDS } from "@sagong/api/types";
 import { type ApplyResult, applyManifest, type ApplyOptions } from "./apply-manifest.js";
 import { startDeadline } from "./deadline.js";
 import { keyIn } from "./discovery.js";

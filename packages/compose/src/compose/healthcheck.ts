@@ -3,8 +3,8 @@
  * its command. A liveness probe would be wrong: Docker does not restart an unhealthy container, but
  * only delays the services that depend on it.
  */
+import { HEALTH_DEFAULTS, type HealthSettings } from "@sagong/api/extensions";
 import type { Probe } from "@sagong/api/gen/core-v1";
-import { HEALTH_DEFAULTS, type HealthSettings } from "@sagong/api/types";
 import { parseDurationMs } from "@sagong/base";
 import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { NamedService } from "./compose-context.js";

@@ -6,7 +6,7 @@ import {
   BACKUP_RESTORE,
   BackupSettingError,
   parseBackupSettings,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
 import { Fields } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import { isSourceList, isSourceMap } from "../source/source-tree.js";

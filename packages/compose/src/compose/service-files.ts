@@ -1,5 +1,5 @@
 /** Converts `configs` and `secrets` of a service to files in its container. */
-import { parseIdOrName } from "@sagong/api/types";
+import { parseIdOrName } from "@sagong/api/extensions";
 import { dataKey, readDataFiles } from "../source/data-files.js";
 import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
 import { dnsLabel } from "../source/object-names.js";

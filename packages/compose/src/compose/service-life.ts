@@ -1,5 +1,5 @@
 /** Converts the restart policy of a service. Pure. */
-import { parseRestartPolicy, type RestartPolicy } from "@sagong/api/types";
+import { parseRestartPolicy, type RestartPolicy } from "@sagong/api/extensions";
 import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { Workload } from "../workload.js";
 import type { NamedService } from "./compose-context.js";

@@ -4,8 +4,8 @@
  * Mounted source code is omitted if the image is built from it. All other paths remain host paths
  * on the node.
  */
+import { IMAGE_VOLUMES } from "@sagong/api/extensions";
 import type { Volume } from "@sagong/api/gen/core-v1";
-import { IMAGE_VOLUMES } from "@sagong/api/types";
 import { dataKey, dataSetOf, readDataFiles } from "../source/data-files.js";
 import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";

@@ -2,7 +2,6 @@
  * Converts service names to annotations that the cluster's DNS and nodes act on. No value in the
  * file is rewritten, so programs use the same names as in Docker. Pure.
  */
-import { parseIp } from "@sagong/api/meta";
 import {
   HOST_GATEWAY,
   HOSTNAME,
@@ -15,7 +14,8 @@ import {
   namesText,
   PEER_NAME_FORM,
   REPLICA_SUFFIX,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import { parseIp } from "@sagong/api/meta";
 import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";

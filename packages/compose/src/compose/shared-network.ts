@@ -1,7 +1,7 @@
 /**
  * Converts `network_mode: service:NAME`, which runs a service in another service's network. Pure.
  */
-import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/types";
+import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/extensions";
 import { crc32c, encodeUtf8 } from "@sagong/base";
 import type { ComposeContext, NamedService } from "./compose-context.js";
 

@@ -1,6 +1,6 @@
 /** Creates the Ingresses for the routes of a workload. Pure. */
+import { TLS_ACME } from "@sagong/api/extensions";
 import type { HTTPIngressPath, Ingress, IngressTLS } from "@sagong/api/gen/networking-v1";
-import { TLS_ACME } from "@sagong/api/types";
 import type { Route, Workload } from "../workload.js";
 import { SITE_SERVICE_PORT, sitePortOf } from "./site-port.js";
 

@@ -3,8 +3,8 @@
  * Pure.
  */
 import type { KubeObject } from "@sagong/api";
+import { ALL_PORTS } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { ALL_PORTS } from "@sagong/api/types";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import type { StableAddress, Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
 import { SITE_PORT_NAME, SITE_SERVICE_PORT, sitePortOf } from "./site-port.js";

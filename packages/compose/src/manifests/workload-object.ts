@@ -1,7 +1,4 @@
 /** Converts a workload to a Deployment, StatefulSet, DaemonSet or Job. Pure. */
-import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
-import type { Job } from "@sagong/api/gen/batch-v1";
-import type { Container, EnvVar, PodTemplateSpec, Probe, Volume } from "@sagong/api/gen/core-v1";
 import {
   COPY_FROM_IMAGE,
   type FileOwner,
@@ -13,7 +10,10 @@ import {
   restartPolicyText,
   WAIT_FOR,
   waitForText,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
+import type { Job } from "@sagong/api/gen/batch-v1";
+import type { Container, EnvVar, PodTemplateSpec, Probe, Volume } from "@sagong/api/gen/core-v1";
 import { ObjectNames } from "../source/object-names.js";
 import type { DataSet, Mount, Storage, Workload } from "../workload.js";
 import { claimTemplate } from "./data-objects.js";

@@ -1,11 +1,11 @@
 /** Changes the workloads of a Compose project, so that they serve through releases and failures. */
-import type { Toleration, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import {
   NAMES_SERVICE,
   STAYS_ON_FULL_DISK,
   WAIT_FOR_PORT,
   waitForPortText,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Toleration, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import { usualPortOf, withAddresses } from "../addresses.js";
 import type { ProductionSettings } from "../compose/compose-context.js";
 import type { Remarks } from "../source/remarks.js";

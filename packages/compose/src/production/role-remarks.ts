@@ -1,5 +1,5 @@
 /** Tells the user what a release and the loss of a server do to a service. Pure. */
-import { OPTIONAL_PORT_WAIT_MS } from "@sagong/api/types";
+import { OPTIONAL_PORT_WAIT_MS } from "@sagong/api/extensions";
 import { shortImageName } from "../addresses.js";
 import type { Remarks } from "../source/remarks.js";
 import type { Workload } from "../workload.js";

@@ -2,8 +2,8 @@
  * Finds out which services call which. A Compose file does not say so, but the addresses in its
  * settings and in the configuration of proxies do. Pure except for the files that it reads.
  */
+import { NAMES, parseNames } from "@sagong/api/extensions";
 import { decodeUtf8 } from "@sagong/base";
-import { NAMES, parseNames } from "@sagong/api/types";
 import { textsOf } from "../addresses.js";
 import { isRemoteContext } from "../build.js";
 import { parseRoutePort } from "../compose/route-parts.js";

@@ -7,7 +7,7 @@ import {
   type AwaitedPorts,
   JOIN_NETWORK,
   OFFER_NETWORK,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
 import { usualPortOf } from "../addresses.js";
 import type { Mount, Workload } from "../workload.js";
 import type { ServiceCall } from "./service-calls.js";

@@ -13,8 +13,8 @@ import {
   SECRETS,
 } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
+import { ACME_CHALLENGES, findAcmeHost, formatAcmeHost } from "@sagong/api/extensions";
 import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
-import { ACME_CHALLENGES, findAcmeHost, formatAcmeHost } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
 import type { PastOrder } from "./order-limits.js";
 import type { Attempt } from "./plan.js";

@@ -1,5 +1,5 @@
 /** Events about certificates, on the ingresses and gateways that ask for them. */
-import { ACME_REASONS, acmeMessagePrefix } from "@sagong/api/types";
+import { ACME_REASONS, acmeMessagePrefix } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { type ControllerContext, EventRecorder } from "@sagong/client/controller";
 import type { WantedCertificate } from "./wanted-certificates.js";

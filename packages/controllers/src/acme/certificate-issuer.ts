@@ -3,9 +3,9 @@
  * and writes the secret. No call waits for the authority's checks, so a slow order delays no other.
  */
 import { isApiError, SECRETS } from "@sagong/api";
+import { ACME_REASONS, type AcmeSettings, issuedAnnotations } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import { ACME_REASONS, type AcmeSettings, issuedAnnotations } from "@sagong/api/types";
 import type { ControllerContext } from "@sagong/client/controller";
 import { AcmeClient, AcmeError } from "./acme-client.js";
 import { advanceOrder, createOrder, type DownloadedCertificate } from "./acme-order.js";

@@ -1,5 +1,5 @@
+import { issuedAnnotations } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { issuedAnnotations } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import { markIssued, type PastOrder, pruneHistory } from "./order-limits.js";
 import { type Attempt, type CertificateFacts, planCertificate } from "./plan.js";

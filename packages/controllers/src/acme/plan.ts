@@ -1,6 +1,6 @@
 /** Decides the next step for one certificate. Pure. */
+import { readIssuedCertificate } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { readIssuedCertificate } from "@sagong/api/types";
 import { backoffMs, type BackoffPolicy, hashText } from "@sagong/base";
 import { findReachedLimit, newPastOrder, type PastOrder } from "./order-limits.js";
 import type { WantedCertificate } from "./wanted-certificates.js";

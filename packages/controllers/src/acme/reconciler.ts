@@ -20,7 +20,6 @@ import {
   type KubeObject,
   SECRETS,
 } from "@sagong/api";
-import { CONTROLLER_NAME, isOurIngress } from "@sagong/api/kinds";
 import {
   ACME_DISABLED,
   ACME_REASONS,
@@ -28,7 +27,8 @@ import {
   asksForAcme,
   parseAcmeSettings,
   readIssuedCertificate,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import { CONTROLLER_NAME, isOurIngress } from "@sagong/api/kinds";
 import { errorText, type Labels } from "@sagong/base";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { AcmeStore, getIfExists, type OrderBook } from "./acme-store.js";

@@ -1,6 +1,6 @@
 /** Loads and starts the ACME controller when the first ingress or gateway asks for a certificate. */
 import { GATEWAYS, INGRESSES, type KubeObject } from "@sagong/api";
-import { asksForAcme } from "@sagong/api/types";
+import { asksForAcme } from "@sagong/api/extensions";
 import { errorText, TaskGroup } from "@sagong/base";
 import type { Controller, ControllerContext } from "@sagong/client/controller";
 

@@ -6,15 +6,15 @@
  * add another team's host to an old ingress.
  */
 import { GATEWAYS, INGRESSES, type KubeObject, type Resource } from "@sagong/api";
-import type { ObjectReference } from "@sagong/api/gen/core-v1";
-import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
-import type { Ingress } from "@sagong/api/gen/networking-v1";
 import {
   ACME_RETRY,
   type AcmeRequest,
   acmeRequestsOfGateway,
   acmeRequestsOfIngress,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { ObjectReference } from "@sagong/api/gen/core-v1";
+import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
+import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { compareText } from "@sagong/base";
 import { referenceTo } from "@sagong/client/controller";
 

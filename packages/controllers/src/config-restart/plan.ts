@@ -1,5 +1,5 @@
 /** Decides whether a configuration change must restart a workload's pods. Pure. */
-import { CONFIGURATION_DIGEST } from "@sagong/api/types";
+import { CONFIGURATION_DIGEST } from "@sagong/api/extensions";
 
 export interface Digests {
   readonly current: string;

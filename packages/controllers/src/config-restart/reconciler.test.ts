@@ -1,5 +1,5 @@
 import { CONFIG_MAPS, DEPLOYMENTS, SECRETS } from "@sagong/api";
-import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "@sagong/api/types";
+import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
 import { digestsOf } from "./digests.js";

@@ -14,8 +14,9 @@ import {
   SECRETS,
   STATEFUL_SETS,
 } from "@sagong/api";
+import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
-import { configNames, CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "@sagong/api/types";
+import { configNames } from "@sagong/api/types";
 import {
   type Controller,
   type ControllerContext,

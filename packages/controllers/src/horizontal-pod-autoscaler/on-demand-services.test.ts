@@ -5,8 +5,8 @@ import {
   NETWORK_POLICIES,
   SERVICES,
 } from "@sagong/api";
+import { IDLE_TIMEOUT, ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/extensions";
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
-import { IDLE_TIMEOUT, ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { HorizontalPodAutoscalerController } from "./reconciler.js";

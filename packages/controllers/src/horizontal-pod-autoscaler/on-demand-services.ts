@@ -12,10 +12,10 @@ import {
   SERVICES,
   type Stored,
 } from "@sagong/api";
+import { ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/extensions";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { Event, Service } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import { ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/types";
 import { BY_NAMESPACE, type ControllerContext } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import type { ServiceTraffic } from "./idle-plan.js";

@@ -12,13 +12,13 @@ import {
   type Stored,
 } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
+import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "@sagong/api/extensions";
 import type {
   HorizontalPodAutoscaler,
   HorizontalPodAutoscalerSpec,
 } from "@sagong/api/gen/autoscaling-v2";
 import { POD_METRICS, type PodMetrics } from "@sagong/api/kinds";
 import { selectorText } from "@sagong/api/selectors";
-import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "@sagong/api/types";
 import { errorText, type Timer } from "@sagong/base";
 import {
   BY_NAMESPACE,

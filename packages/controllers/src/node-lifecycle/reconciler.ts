@@ -4,8 +4,8 @@
  * eviction-rate-limiter.ts allows. plan.ts contains the decisions.
  */
 import { LEASES, NODES, PODS, type Stored } from "@sagong/api";
+import { heartbeatTimeoutMs } from "@sagong/api/extensions";
 import type { Node, ObjectReference } from "@sagong/api/gen/core-v1";
-import { heartbeatTimeoutMs } from "@sagong/api/types";
 import type { Timer } from "@sagong/base";
 import {
   BY_NODE,

@@ -1,6 +1,6 @@
 /** Builds the Node object of a simulated node, and updates it for new settings. Pure. */
+import { SIMULATED } from "@sagong/api/extensions";
 import type { Node, NodeCondition, Taint } from "@sagong/api/gen/core-v1";
-import { SIMULATED } from "@sagong/api/types";
 import { KUBERNETES_VERSION } from "@sagong/base";
 import { nodeAddressOf, podRangeOf } from "./addresses.js";
 

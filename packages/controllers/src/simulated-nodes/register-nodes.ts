@@ -1,7 +1,7 @@
 /** Creates, updates and removes Node objects until they match the settings. */
 import { ifFound, isApiError, keyOf, NODES, PODS, type Stored } from "@sagong/api";
+import { isSimulatedNode, SIMULATED } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { isSimulatedNode, SIMULATED } from "@sagong/api/types";
 import { BY_NODE, type ControllerContext } from "@sagong/client/controller";
 import {
   hasTemplate,

@@ -1,7 +1,7 @@
 /** Runs any number of simulated nodes, with five watches and one periodic timer. */
 import { setMaxListeners } from "node:events";
 import { NODES } from "@sagong/api";
-import { SIMULATED } from "@sagong/api/types";
+import { SIMULATED } from "@sagong/api/extensions";
 import { type Clock, type Logger, seededRandom } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { ControllerContext, type RunningComponent } from "@sagong/client/controller";

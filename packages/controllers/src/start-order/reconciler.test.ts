@@ -1,6 +1,6 @@
 import { DEPLOYMENTS, JOBS, PODS } from "@sagong/api";
+import { WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { WAIT_FOR } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
 import { StartOrderController } from "./reconciler.js";

@@ -14,8 +14,6 @@ import {
   PODS,
   STATEFUL_SETS,
 } from "@sagong/api";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import { matchesLabels } from "@sagong/api/selectors";
 import {
   type AwaitedWorkload,
   findDependencyFailures,
@@ -23,7 +21,9 @@ import {
   isWaitingForWorkloads,
   parseWaitFor,
   WAIT_FOR,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { matchesLabels } from "@sagong/api/selectors";
 import {
   type Controller,
   type ControllerContext,

@@ -12,6 +12,7 @@
  * update does not wait for it.
  */
 import type { Stored } from "@sagong/api";
+import { restartPolicyOf } from "@sagong/api/extensions";
 import type { ControllerRevision, StatefulSet, StatefulSetStatus } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { resolvePercent } from "@sagong/api/meta";
@@ -21,7 +22,6 @@ import {
   isAvailable,
   isReady,
   nextAvailableAtMs,
-  restartPolicyOf,
 } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
 import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.js";

@@ -1,6 +1,6 @@
 /** Judges a cluster and the pod checks of its nodes. Pure. */
 import { join } from "node:path";
-import type { PodCheckResult } from "@sagong/api/types";
+import type { PodCheckResult } from "@sagong/api/extensions";
 import { quoteIfNeeded } from "@sagong/base";
 import {
   commandFor,

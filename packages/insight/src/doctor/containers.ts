@@ -1,6 +1,6 @@
 /** Judges the runtime, overlayfs, user namespaces and control groups. Pure. */
 import { basename } from "node:path";
-import type { PodCheckStep } from "@sagong/api/types";
+import type { PodCheckStep } from "@sagong/api/extensions";
 import { quoteIfNeeded } from "@sagong/base";
 import type { RootlessProblem } from "@sagong/node/runtime";
 import {

@@ -43,8 +43,9 @@ import {
   STATEFUL_SETS,
   STORAGE_CLASSES,
 } from "@sagong/api";
-import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import type { ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
   MUTATING_ADMISSION_POLICY,
   MUTATING_ADMISSION_POLICY_BINDING,
@@ -52,10 +53,9 @@ import {
   VALIDATING_ADMISSION_POLICY,
   VALIDATING_ADMISSION_POLICY_BINDING,
 } from "@sagong/api/kinds";
-import { RESTART_ON_CHANGE } from "@sagong/api/types";
 import type { SchedulerSettings } from "@sagong/scheduler/config";
-import type { InquirySession } from "../inquiry/inquiry-session.js";
 import { readReply } from "../inquiry/inquiry.js";
+import type { InquirySession } from "../inquiry/inquiry-session.js";
 import type { Question, Reply } from "../why/facts.js";
 import { WITHOUT_HELM_RECORDS } from "../why/helm-records.js";
 

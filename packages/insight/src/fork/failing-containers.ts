@@ -4,8 +4,8 @@
  */
 import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
+import { CONFIGURATION_DIGEST } from "@sagong/api/extensions";
 import type { Container, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import { CONFIGURATION_DIGEST } from "@sagong/api/types";
 import { type Answer, nameOf, problemAnswer } from "../why/answer.js";
 
 interface Failure {

@@ -4,9 +4,10 @@
  * comes from a Compose project. Those succeed at once.
  */
 import { CONFIG_MAPS, isApiError, keyOf, NODES, PODS, SECRETS, type Stored } from "@sagong/api";
+import { pendingWorkloadsOf, restartPolicyOf } from "@sagong/api/extensions";
 import type { Container, ContainerStatus, Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import { hasEnded, isReady, pendingWorkloadsOf, restartPolicyOf } from "@sagong/api/types";
+import { hasEnded, isReady } from "@sagong/api/types";
 import { errorText, TaskGroup } from "@sagong/base";
 import {
   BY_NAMESPACE,

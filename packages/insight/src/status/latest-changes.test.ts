@@ -1,5 +1,5 @@
 import { DEPLOYMENTS } from "@sagong/api";
-import { TEMPLATE_DIGEST } from "@sagong/api/types";
+import { TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { readLatestChanges } from "./latest-changes.js";

@@ -1,7 +1,7 @@
 /** The latest changes by people and programs, each in one line. */
 import { isApiError, qualifiedResource } from "@sagong/api";
+import { SERVICE_REVISION, TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import { fieldChangeText } from "@sagong/api/patch";
-import { SERVICE_REVISION, TEMPLATE_DIGEST } from "@sagong/api/types";
 import {
   ObjectError,
   type ObjectSession,

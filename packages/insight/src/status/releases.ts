@@ -1,6 +1,6 @@
 /** The releases of `sagong deploy`. The pods of a failed release are gone, but its record has the reason. */
 import { isApiError, SECRETS } from "@sagong/api";
-import { RELEASE, type ReleaseSummary, releaseSummaryOf } from "@sagong/api/types";
+import { RELEASE, type ReleaseSummary, releaseSummaryOf } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 import type { Answer } from "../why/answer.js";
 

@@ -1,7 +1,7 @@
 /** The fields of a pod that the DNS server keeps. Pure. */
 import type { Stored } from "@sagong/api";
+import { NAMES } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NAMES } from "@sagong/api/types";
 
 /** A pod with the annotation `sagong.dev/names` stays whole, because its records need more. */
 export function addressFieldsOf(pod: Stored<Pod>): Stored<Pod> {

@@ -1,7 +1,8 @@
 /** Finds the pods with the annotation `sagong.dev/names` in an informer. */
 import { PODS } from "@sagong/api";
+import { NAMES } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded, NAMES } from "@sagong/api/types";
+import { hasEnded } from "@sagong/api/types";
 import type { ControllerContext } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
 import { WITH_ADDRESS } from "./informer-directory.js";

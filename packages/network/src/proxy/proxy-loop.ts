@@ -7,9 +7,10 @@
  */
 import { ENDPOINT_SLICES, SERVICES } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
+import { allPortsError } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { allPortsError, TRIGGER_TIME } from "@sagong/api/types";
+import { TRIGGER_TIME } from "@sagong/api/types";
 import { Backoff, type BackoffPolicy, errorText, TaskGroup, type Timer } from "@sagong/base";
 import {
   BY_SERVICE,

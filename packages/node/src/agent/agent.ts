@@ -14,8 +14,8 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Stored } from "@sagong/api";
+import type { PodCheckResult } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { PodCheckResult } from "@sagong/api/types";
 import { errorText, MetricsRegistry, reportSlowWait, TaskGroup } from "@sagong/base";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
 import { makeTraversable } from "./folder-access.js";

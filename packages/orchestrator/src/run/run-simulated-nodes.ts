@@ -1,6 +1,6 @@
 /** Runs a cluster's simulated nodes, in the process that has started the cluster. */
 import { join } from "node:path";
-import { SIMULATED_TAINT } from "@sagong/api/types";
+import { SIMULATED_TAINT } from "@sagong/api/extensions";
 import { errorText, type Logger } from "@sagong/base";
 import { streamLogger } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";

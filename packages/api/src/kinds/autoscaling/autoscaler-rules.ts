@@ -2,9 +2,9 @@
  * Validation of autoscalers: their limits, behavior and metrics (k8s.io/kubernetes
  * pkg/apis/autoscaling/validation).
  */
-import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../gen/autoscaling-v2.js";
 import { errorText } from "@sagong/base";
-import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "../../types/scale-to-zero.js";
+import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "../../extensions/scale-to-zero.js";
+import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../gen/autoscaling-v2.js";
 import { parseQuantity } from "../../meta/quantity.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { checkFieldsNotNegative, NOT_NEGATIVE } from "../../validation/validate-amount.js";

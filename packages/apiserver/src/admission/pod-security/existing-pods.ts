@@ -3,8 +3,9 @@
  * unless they are host processes. Pure.
  */
 import type { Stored } from "@sagong/api";
+import { PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded, PROCESS_HANDLER } from "@sagong/api/types";
+import { hasEnded } from "@sagong/api/types";
 import { addToGroup } from "@sagong/base";
 import { findViolations } from "./find-violations.js";
 import { type LevelVersion, levelVersionText } from "./pod-policy.js";

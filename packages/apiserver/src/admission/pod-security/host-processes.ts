@@ -3,7 +3,7 @@
  * this too, because they may choose host processes for a pod that did not request them. Pure.
  */
 import { nodeNameOf } from "@sagong/api/access";
-import { HOST_PROCESS_CHECK, isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
+import { HOST_PROCESS_CHECK, isHostImage, PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { AdmissionRequest } from "../admission.js";
 import { type Check, containersText, matchingContainerNames } from "./violation.js";
 

@@ -6,8 +6,8 @@ import {
   type Resource,
   RUNTIME_CLASSES,
 } from "@sagong/api";
+import { HOST_PROCESS_CHECK } from "@sagong/api/extensions";
 import { asStored } from "@sagong/api/testing";
-import { HOST_PROCESS_CHECK } from "@sagong/api/types";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";

@@ -9,8 +9,8 @@
  */
 import { keyText, type ObjectKey } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
+import { BACKUP } from "@sagong/api/extensions";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
-import { BACKUP } from "@sagong/api/types";
 import { podReferences } from "./pod-references.js";
 
 interface KnownPod {

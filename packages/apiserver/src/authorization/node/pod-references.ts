@@ -3,8 +3,9 @@
  * objects (k8s.io/kubernetes pkg/api/v1/pod, VisitPodSecretNames and VisitPodConfigmapNames). Pure.
  */
 import { allContainers } from "@sagong/api";
+import { BACKUP } from "@sagong/api/extensions";
 import type { Container, Pod, Volume } from "@sagong/api/gen/core-v1";
-import { BACKUP, claimNameOf, MIRROR_ANNOTATION } from "@sagong/api/types";
+import { claimNameOf, MIRROR_ANNOTATION } from "@sagong/api/types";
 
 export interface PodReference {
   readonly resource:

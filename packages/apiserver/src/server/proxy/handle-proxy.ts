@@ -9,7 +9,7 @@ import { type IncomingMessage, request as httpRequest } from "node:http";
 import { pipeline, Readable } from "node:stream";
 import { createGunzip, createGzip } from "node:zlib";
 import { badRequest, methodNotAllowed, type ServedDefinition } from "@sagong/api";
-import { imageActionOf } from "@sagong/api/types";
+import { imageActionOf } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { BACKUPS_PATH } from "@sagong/client/agent";

@@ -1,13 +1,8 @@
 /** The volumes of a namespace that are backed up. Pure. */
 import type { Stored } from "@sagong/api";
+import { type SavedClaim, savedClaimsOf } from "@sagong/api/extensions";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import {
-  hasEnded,
-  nodeOfVolume,
-  type SavedClaim,
-  savedClaimsOf,
-  SELECTED_NODE,
-} from "@sagong/api/types";
+import { hasEnded, nodeOfVolume, SELECTED_NODE } from "@sagong/api/types";
 import { CommandError } from "@sagong/client/session";
 
 export interface AppState {

@@ -9,8 +9,8 @@ import {
   SECRETS,
   type Stored,
 } from "@sagong/api";
+import { backupEntriesOf } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { backupEntriesOf } from "@sagong/api/types";
 import {
   type BackupReply,
   type BackupRequest,

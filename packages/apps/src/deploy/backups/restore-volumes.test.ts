@@ -5,7 +5,8 @@ import {
   PERSISTENT_VOLUMES as VOLUMES,
   PODS,
 } from "@sagong/api";
-import { BACKUP, localVolume, nodeOfVolume } from "@sagong/api/types";
+import { BACKUP } from "@sagong/api/extensions";
+import { localVolume, nodeOfVolume } from "@sagong/api/types";
 import type { Session } from "@sagong/client/session";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";

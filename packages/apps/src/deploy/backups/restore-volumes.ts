@@ -16,8 +16,9 @@ import {
   PODS,
   type Stored,
 } from "@sagong/api";
+import { backupStateOf } from "@sagong/api/extensions";
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { backupStateOf, localVolume, SELECTED_NODE } from "@sagong/api/types";
+import { localVolume, SELECTED_NODE } from "@sagong/api/types";
 import { errorText, sleep } from "@sagong/base";
 import { CommandError, type Session } from "@sagong/client/session";
 import { type AppState, isLive } from "./app-volumes.js";

@@ -11,7 +11,7 @@ import {
   type ImageAction,
   imageActionPath,
   type MissingBlob,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
 import { errorText, hasCode, type Timer } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";

@@ -1,5 +1,5 @@
 import { NAMESPACES } from "@sagong/api";
-import { KEPT_IMAGES, parseSentImage } from "@sagong/api/types";
+import { KEPT_IMAGES, parseSentImage } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 
 /**

@@ -1,5 +1,5 @@
 /** Reads an image of this machine for sending. */
-import { type SentBlob, sentImageReference } from "@sagong/api/types";
+import { type SentBlob, sentImageReference } from "@sagong/api/extensions";
 import { CommandError } from "@sagong/client/session";
 import {
   type ImageStore,

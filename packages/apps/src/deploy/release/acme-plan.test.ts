@@ -1,5 +1,5 @@
 import { ApiError, CONFIG_MAPS, ifFound, type KubeObject, NAMESPACES } from "@sagong/api";
-import { ACME_SETTINGS, TLS_ACME } from "@sagong/api/types";
+import { ACME_SETTINGS, TLS_ACME } from "@sagong/api/extensions";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
 import type { AcmeChoice } from "../acme-settings.js";

@@ -1,8 +1,8 @@
 /** Compares the objects of a release with the cluster, and writes them. */
 import { ifFound, isApiError, type KubeObject, type ObjectKey } from "@sagong/api";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import { loadSchema } from "@sagong/api/load-schema";
 import { changedFields } from "@sagong/api/patch";
-import { RELEASED_BY } from "@sagong/api/types";
 import { errorText, escapeLine } from "@sagong/base";
 import {
   applyManifest,

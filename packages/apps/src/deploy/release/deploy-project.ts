@@ -1,6 +1,6 @@
 /** Builds the project of this folder, shows the plan, asks, and releases. */
 import { isApiError, NODES } from "@sagong/api";
-import { REAL_NODES } from "@sagong/api/types";
+import { REAL_NODES } from "@sagong/api/extensions";
 import { errorText, escapeLine } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";

@@ -3,7 +3,7 @@
  * stopped, because half of it may be worse than all of it. No other migration starts beside it.
  */
 import { ifFound, JOBS, type KubeObject } from "@sagong/api";
-import { RELEASED_BY } from "@sagong/api/types";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import { delay } from "@sagong/base";
 import { readinessOf } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";

@@ -1,7 +1,7 @@
 /** Finds the reason of a failed release, before taking it back removes the evidence. */
 import { PODS } from "@sagong/api";
+import type { ReleaseFailure } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { ReleaseFailure } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { CommandError, errorLine, type Session } from "@sagong/client/session";
 import { Inquiry } from "@sagong/insight/inquiry";

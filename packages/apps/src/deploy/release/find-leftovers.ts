@@ -1,7 +1,7 @@
 /** Finds the objects that releases have created, but that the project no longer needs. */
 import { type KubeObject, qualifiedResource } from "@sagong/api";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import { RELEASED_BY } from "@sagong/api/types";
 import type { ManifestTarget } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { holdsData, isMigration } from "../../project/object-kinds.js";

@@ -10,8 +10,8 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
+import { RELEASED_BY, WAIT_FOR } from "@sagong/api/extensions";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
-import { RELEASED_BY, WAIT_FOR } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
 import { errorLine } from "@sagong/client/session";
 import { explainFailedReleases, readReleases } from "@sagong/insight/status";

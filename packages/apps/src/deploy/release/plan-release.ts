@@ -1,6 +1,6 @@
 /** Finds out what a release would change, and describes it. Changes nothing. */
 import { isApiError, type KubeObject, NODES } from "@sagong/api";
-import { BACKUP_FOLDERS } from "@sagong/api/types";
+import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { escapeLine } from "@sagong/base";
 import type { Session } from "@sagong/client/session";
 import { isMigration, objectName } from "../../project/object-kinds.js";

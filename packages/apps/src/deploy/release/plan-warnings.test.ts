@@ -1,5 +1,5 @@
 import type { KubeObject } from "@sagong/api";
-import { BACKUP, BACKUP_FOLDERS } from "@sagong/api/types";
+import { BACKUP, BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import { testObject } from "../../testing/released-app.js";
 import { changeWarnings, folderWarnings, repositoryFolders } from "./plan-warnings.js";

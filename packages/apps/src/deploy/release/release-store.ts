@@ -2,8 +2,8 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { ifFound, SECRETS } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
+import { RELEASE, type ReleaseSummary, releaseSummaryOf } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { RELEASE, type ReleaseSummary, releaseSummaryOf } from "@sagong/api/types";
 import { errorText, isRecord } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";

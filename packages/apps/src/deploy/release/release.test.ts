@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { ReleaseSummary } from "@sagong/api/types";
+import type { ReleaseSummary } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import { testObject, testWorkload } from "../../testing/released-app.js";
 import { describeChanges, NO_CONTENT } from "./describe-changes.js";

@@ -5,7 +5,7 @@
  * R2 A number is never used twice, because the newest release is always kept.
  */
 import type { KubeObject } from "@sagong/api";
-import type { ReleaseSummary } from "@sagong/api/types";
+import type { ReleaseSummary } from "@sagong/api/extensions";
 import { CommandError } from "@sagong/client/session";
 
 export interface Release extends ReleaseSummary {

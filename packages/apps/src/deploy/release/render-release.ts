@@ -10,8 +10,6 @@
 import { createHash } from "node:crypto";
 import type { KubeObject } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
-import type { Container, PodSpec, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
-import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import {
   parseWaitFor,
   RELEASED_BY,
@@ -19,7 +17,9 @@ import {
   TEMPLATE_DIGEST,
   WAIT_FOR,
   waitForText,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Container, PodSpec, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
+import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
 import { CommandError } from "@sagong/client/session";
 import {

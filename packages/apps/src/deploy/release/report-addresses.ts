@@ -1,14 +1,14 @@
 /** Prints the public addresses of a release, each with the state of its certificate. */
 import { ifFound, type KubeObject, SECRETS } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
-import type { Gateway } from "@sagong/api/gen/gateway-v1";
-import type { Ingress } from "@sagong/api/gen/networking-v1";
 import {
   type AcmeRequest,
   acmeRequestsOfGateway,
   acmeRequestsOfIngress,
   acmeStatusOf,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Gateway } from "@sagong/api/gen/gateway-v1";
+import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { delay, escapeLine } from "@sagong/base";
 import { styleOf } from "@sagong/base/terminal";
 import { objectEvents } from "@sagong/client/objects";

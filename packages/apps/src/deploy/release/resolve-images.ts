@@ -1,7 +1,7 @@
 /** Finds the digest of each image of a release. Builds images, but sends none. */
 import { createHash } from "node:crypto";
 import type { KubeObject } from "@sagong/api";
-import { isHostImage } from "@sagong/api/types";
+import { isHostImage } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
 import { startDeadline } from "@sagong/client/objects";
 import type { Workload } from "@sagong/compose";

@@ -1,8 +1,8 @@
 /** Decides from one look at a workload and its new pods whether its part of a release is done. Pure. */
 import type { KubeObject } from "@sagong/api";
+import { hasFinished, serviceState } from "@sagong/api/extensions";
 import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasFinished, serviceState } from "@sagong/api/types";
 import { readinessOf, type ServerResource } from "@sagong/client/objects";
 import { isMigration } from "../../project/object-kinds.js";
 import { podReadinessProblem } from "../../project/pod-trouble.js";

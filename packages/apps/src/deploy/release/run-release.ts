@@ -5,7 +5,7 @@
  * X2 The reason of a failure is stored before the release is taken back.
  * X3 Objects are deleted only after the outcome is stored.
  */
-import type { ReleaseFailure } from "@sagong/api/types";
+import type { ReleaseFailure } from "@sagong/api/extensions";
 import { errorText, escapeLine } from "@sagong/base";
 import { errStyleOf } from "@sagong/base/terminal";
 import { discover } from "@sagong/client/objects";

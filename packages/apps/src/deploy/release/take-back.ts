@@ -1,6 +1,6 @@
 /** Ends unfinished releases, and removes what no release needs. Each function can be repeated. */
 import { ifFound } from "@sagong/api";
-import type { ReleaseFailure } from "@sagong/api/types";
+import type { ReleaseFailure } from "@sagong/api/extensions";
 import { discover } from "@sagong/client/objects";
 import { isFoundation, isMigration, isWorkload, objectName } from "../../project/object-kinds.js";
 import { keyOfTarget } from "./cluster-objects.js";

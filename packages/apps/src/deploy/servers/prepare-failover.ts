@@ -3,7 +3,7 @@
  * send connections and DNS queries to it for a minute.
  */
 import { ifFound, NODES, SERVICES } from "@sagong/api";
-import { HEARTBEAT_TIMEOUT } from "@sagong/api/types";
+import { HEARTBEAT_TIMEOUT } from "@sagong/api/extensions";
 import type { Io } from "@sagong/base/terminal";
 import { type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
 

@@ -1,7 +1,7 @@
 /** Reaches a cluster's API through an ssh tunnel to the first of its servers that answers. */
 import { NODES } from "@sagong/api";
+import { HEARTBEAT_TIMEOUT } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { HEARTBEAT_TIMEOUT } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";

@@ -1,14 +1,14 @@
 /** Stops, starts and restarts the containers of one workload, and waits for the result. */
 import { ifFound, type KubeObject, type ObjectKey, PODS } from "@sagong/api";
-import type { Deployment } from "@sagong/api/gen/apps-v1";
-import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   isStopRequested,
   RUN_REQUEST,
   serviceState,
   serviceStateText,
   STOP_REQUEST,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { rewriteCommandHints } from "@sagong/base/terminal";
 import { followObjects, keyIn, LAST_APPLIED, startDeadline } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";

@@ -1,5 +1,4 @@
 /** The pod of `sagong dev run`. Pure. */
-import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import {
   ANONYMOUS_VOLUMES,
   HEALTH_CHECK,
@@ -8,7 +7,8 @@ import {
   OFFER_NETWORK,
   parseNames,
   RESTART_POLICY,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { ONE_OFF_LABEL, SERVICE } from "../../project/project-apps.js";
 
 export interface OneOffOptions {

@@ -1,5 +1,10 @@
 /** The order in which services are stopped and started. Pure. */
-import { type AwaitedWorkload, parseWaitFor, type ServiceState, WAIT_FOR } from "@sagong/api/types";
+import {
+  type AwaitedWorkload,
+  parseWaitFor,
+  type ServiceState,
+  WAIT_FOR,
+} from "@sagong/api/extensions";
 import { templateOf } from "../../project/pod-template.js";
 import type { App } from "../../project/project-apps.js";
 

@@ -1,7 +1,7 @@
 /** Asks a running cluster about its components and nodes, and lets the nodes check their pods. */
 import type { Stored } from "@sagong/api";
+import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { isSimulatedNode } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { ClusterFacts, DoctorTarget, NodeCheck } from "@sagong/insight/doctor";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";

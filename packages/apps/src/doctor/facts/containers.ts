@@ -4,7 +4,7 @@
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { PodCheckStep } from "@sagong/api/types";
+import type { PodCheckStep } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import {

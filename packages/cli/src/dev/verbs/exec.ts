@@ -1,5 +1,5 @@
 /** `sagong dev exec`: runs a command in the container of a service. */
-import { serviceState, serviceStateText } from "@sagong/api/types";
+import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import {
   chooseApps,
   listPods,

@@ -1,7 +1,7 @@
 /** `sagong dev logs`: prints the logs of services. */
 import { PODS } from "@sagong/api";
+import { serviceState } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { serviceState } from "@sagong/api/types";
 import {
   AppLog,
   chooseApps,

@@ -1,7 +1,7 @@
 /** `sagong dev ps`: lists the containers of an app by service. */
 import { prettyJson } from "@sagong/api/codec";
+import { type ServiceState, serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type ServiceState, serviceState, serviceStateText } from "@sagong/api/types";
 import {
   chooseApps,
   findProjectProcess,

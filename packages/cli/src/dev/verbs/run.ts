@@ -1,7 +1,7 @@
 /** `sagong dev run`: runs a command in a new container with the settings of a service. */
 import { ifFound, PODS } from "@sagong/api";
+import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { serviceState, serviceStateText } from "@sagong/api/types";
 import {
   oneOffPod,
   readProject,

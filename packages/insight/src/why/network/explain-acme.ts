@@ -6,7 +6,7 @@ import {
   ACME_SETTINGS,
   type AcmeRequest,
   acmeStatusOf,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
 import { type Answer, formatList, healthyAnswer, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 

@@ -3,17 +3,17 @@
  * written. Pure.
  */
 import { GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES, SECRETS, type Stored } from "@sagong/api";
+import { acmeRequestsOfGateway } from "@sagong/api/extensions";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
-import { acmeRequestsOfGateway } from "@sagong/api/types";
 import { formatCount } from "@sagong/base";
+import { referencesOf } from "../../references/references-of.js";
 import { type Answer, combineProblems, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
-import { explainAcme } from "./explain-acme.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
-import { referencesOf } from "../../references/references-of.js";
 import { explainUnobservedGeneration } from "../unobserved-change.js";
+import { explainAcme } from "./explain-acme.js";
 import { type CertificateUse, explainCertificate } from "./explain-certificate.js";
 import { type BackendUse, followBackend } from "./follow-backend.js";
 

@@ -13,7 +13,7 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
-import { ACME_SETTINGS, issuedAnnotations } from "@sagong/api/types";
+import { ACME_SETTINGS, issuedAnnotations } from "@sagong/api/extensions";
 import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { explainFirstObject } from "../testing/why-of.js";

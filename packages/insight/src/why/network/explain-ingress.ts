@@ -3,6 +3,7 @@
  * each path. Pure.
  */
 import { INGRESS_CLASSES, INGRESSES, SECRETS, type Stored } from "@sagong/api";
+import { acmeRequestsOfIngress } from "@sagong/api/extensions";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
 import {
   type AnnotationFault,
@@ -15,7 +16,6 @@ import {
   isCanary,
   pairCanary,
 } from "@sagong/api/kinds";
-import { acmeRequestsOfIngress } from "@sagong/api/types";
 import { compareText, formatCount } from "@sagong/base";
 import {
   type Answer,
@@ -29,10 +29,10 @@ import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { createLookup } from "../object-index.js";
 import { mergeSimilarAnswers } from "../similar-answers.js";
+import { transientAfterChange } from "../unobserved-change.js";
 import { explainAcme } from "./explain-acme.js";
 import { coversHost, explainCertificate } from "./explain-certificate.js";
 import { type BackendUse, followBackend } from "./follow-backend.js";
-import { transientAfterChange } from "../unobserved-change.js";
 
 interface LocatedBackend {
   readonly backend: IngressBackend | undefined;

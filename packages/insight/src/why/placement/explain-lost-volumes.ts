@@ -1,7 +1,8 @@
 /** Explains volumes of a pod whose files are on a machine that has left the cluster. Pure. */
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
+import { savedClaimsOf } from "@sagong/api/extensions";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
-import { savedClaimsOf, volumeClaimName, volumeClaimNames } from "@sagong/api/types";
+import { volumeClaimName, volumeClaimNames } from "@sagong/api/types";
 import { type Answer, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 

@@ -1,5 +1,12 @@
 /** Explains why a container does not run, restarts repeatedly, or is not ready. Pure. */
 import type { Stored } from "@sagong/api";
+import {
+  HOST_PROCESS_FORBIDDEN,
+  isSentImage,
+  isStopRequested,
+  restartPolicyOf,
+  RUN_REQUEST,
+} from "@sagong/api/extensions";
 import type {
   Container,
   ContainerStateTerminated,
@@ -9,16 +16,11 @@ import type {
   Probe,
 } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import {
-  HOST_PROCESS_FORBIDDEN,
-  isSentImage,
-  isStopRequested,
-  restartPolicyOf,
-  RUN_REQUEST,
-} from "@sagong/api/types";
 import { errorCauseLines } from "@sagong/base";
 import { withNamespace, type Answer, nameOf, problemAnswer, withoutHelp } from "../answer.js";
 import type { Facts, LogRun } from "../facts.js";
+import { transientFor } from "../unobserved-change.js";
+import type { Symptom } from "./change-relevance.js";
 import {
   eventsAbout,
   livenessFailure,
@@ -28,17 +30,15 @@ import {
 } from "./container-events.js";
 import { explainHealth } from "./explain-health.js";
 import { runsToCompletion } from "./explain-lingering.js";
+import { explainSentImage } from "./explain-sent-image.js";
 import { explainSetup } from "./explain-setup.js";
 import { hostProcessHelp, explainRefusedFallback } from "./host-process-help.js";
 import { imageHelp, isRegistryUnreachable } from "./image-help.js";
-import { explainSentImage } from "./explain-sent-image.js";
 import { templateHelp } from "./pod-template.js";
 import { canKillContainer, portHelp } from "./port-help.js";
 import { probeResponseText, probeHelp, probeText, slowStartHelp } from "./probe-text.js";
 import { crashTimes, recentChanges } from "./recent-change.js";
 import { volumeHelp } from "./volume-help.js";
-import { transientFor } from "../unobserved-change.js";
-import type { Symptom } from "./change-relevance.js";
 
 export interface LocatedContainer {
   readonly pod: Stored<Pod>;

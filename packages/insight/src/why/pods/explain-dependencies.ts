@@ -1,7 +1,7 @@
 /** Explains a pod that waits for other workloads (`sagong.dev/wait-for`). Pure. */
 import { PODS, type Stored } from "@sagong/api";
+import { serviceState, WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { serviceState, WAIT_FOR } from "@sagong/api/types";
 import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 

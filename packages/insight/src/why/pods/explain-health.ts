@@ -1,8 +1,8 @@
 /** Explains a container that does not pass its health check (`sagong.dev/health-check`). Pure. */
 import type { Stored } from "@sagong/api";
+import { HEALTH_CHECK, healthOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import { HEALTH_CHECK, healthOf } from "@sagong/api/types";
 import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { probeHelp, probeText } from "./probe-text.js";

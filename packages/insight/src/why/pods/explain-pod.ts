@@ -2,15 +2,11 @@
  * Explains why a pod waits, is not ready, restarts repeatedly, has failed, or is not deleted. Pure.
  */
 import { NODES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
+import { hasFinished, HOST_PROCESS_FORBIDDEN, WAIT_FOR } from "@sagong/api/extensions";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
-import {
-  hasEnded,
-  hasFinished,
-  HOST_PROCESS_FORBIDDEN,
-  volumeClaimName,
-  WAIT_FOR,
-} from "@sagong/api/types";
+import { hasEnded, volumeClaimName } from "@sagong/api/types";
+import { explainRefusedRequests } from "../access/explain-binding.js";
 import {
   withNamespace,
   type Answer,
@@ -21,31 +17,30 @@ import {
   withCauses,
   withoutHelp,
 } from "../answer.js";
-import { explainClaim } from "../storage/explain-claim.js";
 import { CLEANUP_MS, explainFinalizers } from "../explain-deletion.js";
-import { explainNodeReadiness } from "../nodes/explain-node.js";
-import { policiesOf } from "../services/explain-policy.js";
-import { explainPressure } from "../nodes/explain-pressure.js";
 import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";
+import { explainNodeReadiness } from "../nodes/explain-node.js";
+import { explainPressure } from "../nodes/explain-pressure.js";
 import { missingFolderHelp } from "../placement/explain-lost-volumes.js";
 import { explainPlacement } from "../placement/explain-placement.js";
+import type { PodsExplainer } from "../services/explain-endpoints.js";
+import { policiesOf } from "../services/explain-policy.js";
+import { explainClaim } from "../storage/explain-claim.js";
+import { transientFor } from "../unobserved-change.js";
+import { withDeeperCauses } from "./deeper-causes.js";
 import { explainContainer, type LocatedContainer } from "./explain-container.js";
 import { explainDependencies } from "./explain-dependencies.js";
 import { explainLingering } from "./explain-lingering.js";
 import { hostProcessHelp } from "./host-process-help.js";
+import { explainTargets } from "./links/explain-targets.js";
+import { explainNextStart } from "./links/next-start.js";
+import { explainStaleAddresses } from "./links/stale-addresses.js";
+import { explainStaleVariables } from "./links/stale-variables.js";
 import { withMissingImages } from "./missing-image.js";
 import { explainMissingPath } from "./missing-path.js";
 import { explainMissingReferences } from "./missing-references.js";
 import { podTemplate } from "./pod-template.js";
-import { explainTargets } from "./links/explain-targets.js";
-import { explainNextStart } from "./links/next-start.js";
-import { explainRefusedRequests } from "../access/explain-binding.js";
-import { explainStaleAddresses } from "./links/stale-addresses.js";
-import { explainStaleVariables } from "./links/stale-variables.js";
-import type { PodsExplainer } from "../services/explain-endpoints.js";
-import { transientFor } from "../unobserved-change.js";
-import { withDeeperCauses } from "./deeper-causes.js";
 
 /** Maximum length of a chain of pods, each of which fails because of the next one. */
 const MAX_CHAIN = 4;

@@ -1,7 +1,7 @@
 /** Advice for pods that are not allowed to run as host processes. Pure. */
 import { NODES } from "@sagong/api";
+import { HOST_PROCESS_FORBIDDEN, isHostImage, PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_FORBIDDEN, isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
 import type { Facts } from "../facts.js";
 
 /** Advice for a container that waits with the reason HostProcessForbidden. */

@@ -3,8 +3,8 @@
  * ready without running the programs in their image. Pure.
  */
 import { NODES, type Stored } from "@sagong/api";
+import { isHostImage, PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
 import { type Answer, nameOf, healthyAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { mergeSimilarAnswers } from "../similar-answers.js";

@@ -13,9 +13,10 @@ import {
   type Stored,
 } from "@sagong/api";
 import { compareIntegers } from "@sagong/api/codec";
+import { RESTART_ON_CHANGE, SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { RESTART_ON_CHANGE, revisionOf, SERVICE_REVISION } from "@sagong/api/types";
+import { revisionOf } from "@sagong/api/types";
 import { nameOf, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { withName } from "../object-index.js";

@@ -13,8 +13,6 @@ import {
   STATEFUL_SETS,
   type Stored,
 } from "@sagong/api";
-import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
-import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import {
   CONFIGURATION_DIGEST,
   type FileUpdate,
@@ -22,17 +20,19 @@ import {
   RESTART_ON_CHANGE,
   SERVICE_REVISION,
   UPDATED_FILES,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
+import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import { groupBy, isRecord } from "@sagong/base";
+import type { ObjectReference } from "../../references/object-reference.js";
+import { referencesOf } from "../../references/references-of.js";
 import { type Answer, formatList, nameOf, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts, PastChange } from "../facts.js";
 import { agoText, beforeText } from "../moment-text.js";
-import { timeOf } from "./container-events.js";
 import { isQuoted, type Relevance, relevanceOf, type Symptom } from "./change-relevance.js";
+import { timeOf } from "./container-events.js";
 import { dataReferencesOf } from "./missing-references.js";
-import type { ObjectReference } from "../../references/object-reference.js";
-import { referencesOf } from "../../references/references-of.js";
-import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { isComposeService, podTemplate, restartsOnChange } from "./pod-template.js";
 
 /**

@@ -1,8 +1,9 @@
 /** Explains why nobody answers at a service. Pure. */
 import { PODS, type Stored } from "@sagong/api";
+import { ON_DEMAND } from "@sagong/api/extensions";
 import type { Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { selectorText } from "@sagong/api/selectors";
-import { isReady, ON_DEMAND } from "@sagong/api/types";
+import { isReady } from "@sagong/api/types";
 import { formatCount } from "@sagong/base";
 import {
   type Answer,
@@ -14,10 +15,10 @@ import {
 } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
+import { transientAfterChange } from "../unobserved-change.js";
 import { declaredPorts, explainTargetPorts } from "./explain-target-ports.js";
 import { explainWideSelector } from "./explain-wide-selector.js";
 import { isActivePod, matchedPods, selectedWorkloads, slicesOf } from "./service-pods.js";
-import { transientAfterChange } from "../unobserved-change.js";
 
 export type PodsExplainer = (facts: Facts, pods: readonly Stored<Pod>[]) => readonly Answer[];
 

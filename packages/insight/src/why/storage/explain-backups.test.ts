@@ -1,8 +1,8 @@
-import { backupCondition, type BackupState } from "@sagong/api/types";
+import { backupCondition, type BackupState } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import type { Answer } from "../answer.js";
-import { explainClaim } from "./explain-claim.js";
 import { Facts, type Reply } from "../facts.js";
+import { explainClaim } from "./explain-claim.js";
 
 const HOUR_MS = 3_600_000;
 const SAVED = {

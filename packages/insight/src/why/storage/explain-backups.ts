@@ -1,7 +1,12 @@
 /** Explains the state of a bound claim's backups. Pure. */
 import { PODS, type Stored } from "@sagong/api";
+import {
+  BACKUP_CONDITION,
+  BACKUP_GRACE_MS,
+  backupStateOf,
+  savedClaimsOf,
+} from "@sagong/api/extensions";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import { BACKUP_CONDITION, BACKUP_GRACE_MS, backupStateOf, savedClaimsOf } from "@sagong/api/types";
 import { type Answer, healthyAnswer, nameOf, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";

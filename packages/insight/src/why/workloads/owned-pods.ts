@@ -1,7 +1,8 @@
 /** Explains the problems of an owner's pods. Equal problems are merged. Pure. */
 import { type KubeObject, NODES, PODS, type Stored } from "@sagong/api";
+import { hasFinished } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded, hasFinished, isReady, volumeClaimNames } from "@sagong/api/types";
+import { hasEnded, isReady, volumeClaimNames } from "@sagong/api/types";
 import { compareText, formatCount, groupBy } from "@sagong/base";
 import {
   type Answer,
@@ -17,8 +18,8 @@ import { explainPod } from "../pods/explain-pod.js";
 import { explainNextStart } from "../pods/links/next-start.js";
 import { explainStaleAddresses } from "../pods/links/stale-addresses.js";
 import { withMissingImages } from "../pods/missing-image.js";
-import { explainRefusedPods } from "./creation-failure.js";
 import { mergeSimilarAnswers, withAlike } from "../similar-answers.js";
+import { explainRefusedPods } from "./creation-failure.js";
 
 /**
  * Maximum number of pods whose logs and events are read. The pods of one owner usually have the

@@ -13,7 +13,7 @@
  * PN3 A pod's names lead to its Service only for other pods. A program can reach itself by name
  *     before it is ready.
  */
-import { PEERS_SUBDOMAIN, REPLICA_SUFFIX } from "@sagong/api/types";
+import { PEERS_SUBDOMAIN, REPLICA_SUFFIX } from "@sagong/api/extensions";
 import type { Directory } from "./directory.js";
 import type { Peer, PeerDirectory } from "./peer.js";
 

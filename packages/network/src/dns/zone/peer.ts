@@ -1,8 +1,6 @@
 /** Extracts the DNS data of a pod that has the annotation `sagong.dev/names`. Pure. */
-import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   annotatedHostname,
-  hasEnded,
   LINKS,
   NAMES,
   NAMES_SERVICE,
@@ -10,7 +8,9 @@ import {
   type NetworkNames,
   parseLinks,
   parseNames,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
 
 export interface Peer {
   readonly uid: string;

@@ -4,8 +4,8 @@
  * as soon as it is stored, which an informer could not promise. Concurrent requests share a read.
  */
 import { CONFIG_MAPS, isApiError } from "@sagong/api";
+import { ACME_CHALLENGES, type AcmeHost, findAcmeHost } from "@sagong/api/extensions";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { ACME_CHALLENGES, type AcmeHost, findAcmeHost } from "@sagong/api/types";
 import { delay, errorText } from "@sagong/base";
 import type { ComponentDependencies } from "@sagong/client/controller";
 

@@ -4,6 +4,7 @@
  * uses another controller's filter rejects all requests.
  */
 import { GATEWAYS, HTTP_ROUTES, keyOf, keyText, type KubeObject } from "@sagong/api";
+import { acmeRequestsOfGateway } from "@sagong/api/extensions";
 import type { Namespace, Secret, Service } from "@sagong/api/gen/core-v1";
 import type {
   BackendObjectReference,
@@ -17,7 +18,6 @@ import type {
   ReferenceGrant,
 } from "@sagong/api/gen/gateway-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
-import { acmeRequestsOfGateway } from "@sagong/api/types";
 import type { CertificateBinding } from "./certificate-use.js";
 import {
   actionOf,

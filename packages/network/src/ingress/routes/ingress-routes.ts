@@ -1,5 +1,6 @@
 /** Converts an ingress to routes. */
 import { keyOf } from "@sagong/api";
+import { acmeRequestsOfIngress } from "@sagong/api/extensions";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import {
   findForeignSettings,
@@ -10,7 +11,6 @@ import {
   type NginxSettings,
   type PathExpressionCompiler,
 } from "@sagong/api/kinds";
-import { acmeRequestsOfIngress } from "@sagong/api/types";
 import { expressionMatch } from "./expression-match.js";
 import { applyAccessRestrictions } from "./protect-route.js";
 import {

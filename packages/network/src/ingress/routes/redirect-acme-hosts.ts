@@ -1,7 +1,7 @@
 /** Redirects HTTP to HTTPS for the hosts that have got their certificates by ACME. */
 import { keyOf, keyText, type KubeObject } from "@sagong/api";
+import { type AcmeRequest, readIssuedCertificate } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { type AcmeRequest, readIssuedCertificate } from "@sagong/api/types";
 import { TO_HTTPS } from "./protect-route.js";
 import type { Route } from "./route.js";
 

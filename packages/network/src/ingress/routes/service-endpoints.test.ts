@@ -1,5 +1,5 @@
+import { ON_DEMAND } from "@sagong/api/extensions";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { ON_DEMAND } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { serviceEndpoints } from "./service-endpoints.js";
 

@@ -5,8 +5,8 @@
  * there are no connections.
  */
 import { EVENTS, isApiError, SERVICES } from "@sagong/api";
+import { SERVICE_IN_USE, USE_REPORT_MS } from "@sagong/api/extensions";
 import type { Event, Service } from "@sagong/api/gen/core-v1";
-import { SERVICE_IN_USE, USE_REPORT_MS } from "@sagong/api/types";
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
 import { type ControllerContext, referenceTo } from "@sagong/client/controller";
 import type { OnDemandTraffic } from "../on-demand-traffic.js";

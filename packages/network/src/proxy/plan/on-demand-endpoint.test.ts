@@ -1,4 +1,4 @@
-import { ON_DEMAND } from "@sagong/api/types";
+import { ON_DEMAND } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import { onDemandEndpoint } from "./on-demand-endpoint.js";
 

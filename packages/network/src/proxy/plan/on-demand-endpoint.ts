@@ -3,8 +3,8 @@
  * as the ingress. The endpoint is the service's own address. At that address, the service proxy
  * holds the connection until a pod is ready, and reports the use. Pure.
  */
+import { ON_DEMAND } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { ON_DEMAND } from "@sagong/api/types";
 
 /** Returns undefined if the service is not on-demand. Connections then go directly to its pods. */
 export function onDemandEndpoint(

@@ -1,6 +1,6 @@
+import { ALL_PORTS, ON_DEMAND } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { ALL_PORTS, ON_DEMAND } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import { planService, type ProxyNode } from "./plan-service.js";
 

@@ -3,6 +3,7 @@
  * the same decisions as kube-proxy (pkg/proxy/serviceport.go, topology.go), but returns them as
  * data. Pure.
  */
+import { ALL_PORTS, ON_DEMAND } from "@sagong/api/extensions";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { hasHealthCheck, type ServiceSpec } from "@sagong/api/kinds";
@@ -14,7 +15,6 @@ import {
   rangeHolds,
   rangeText,
 } from "@sagong/api/meta";
-import { ALL_PORTS, ON_DEMAND } from "@sagong/api/types";
 import type { Protocol, ServiceRule } from "../service-rule.js";
 import { candidatesOf, canonicalIp } from "./candidate.js";
 import { endpointsByPolicy, type NodeTopology } from "./traffic-policy.js";

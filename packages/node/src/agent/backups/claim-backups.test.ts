@@ -3,7 +3,8 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Resource } from "@sagong/api";
-import { localVolume, parseBackupSettings } from "@sagong/api/types";
+import { parseBackupSettings } from "@sagong/api/extensions";
+import { localVolume } from "@sagong/api/types";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.js";

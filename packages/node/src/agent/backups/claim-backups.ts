@@ -16,7 +16,6 @@ import {
   SECRETS,
   type Stored,
 } from "@sagong/api";
-import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
 import {
   BACKUP_CONDITION,
   backupCondition,
@@ -25,11 +24,10 @@ import {
   type BackupSettings,
   type BackupState,
   backupStateOf,
-  isBoundTo,
-  LOCAL_PROVISIONER,
-  nodeOfVolume,
   parseBackupSettings,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
+import { isBoundTo, LOCAL_PROVISIONER, nodeOfVolume } from "@sagong/api/types";
 import { backoffMs, type BackoffPolicy, errorText } from "@sagong/base";
 import { syncFolder } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";

@@ -4,7 +4,7 @@
  */
 import { statSync } from "node:fs";
 import { basename } from "node:path";
-import { BACKUP_FOLDERS } from "@sagong/api/types";
+import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import { summarizeOutput } from "./output-tail.js";
 import {

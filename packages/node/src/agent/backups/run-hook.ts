@@ -1,8 +1,8 @@
 /** Runs a backup hook in the first container of a pod, with a file as its input or output. */
 import { createReadStream, createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
+import { parseBackupHook } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { parseBackupHook } from "@sagong/api/types";
 import type { Clock } from "@sagong/base";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { OutputTail } from "./output-tail.js";

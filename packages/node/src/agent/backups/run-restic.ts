@@ -8,7 +8,7 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import type { BackupSettings } from "@sagong/api/types";
+import type { BackupSettings } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { OutputTail } from "./output-tail.js";
 

@@ -1,8 +1,8 @@
 /** Makes one backup of a volume: the dump hook first, then restic. */
 import { rmSync, statSync } from "node:fs";
 import { basename } from "node:path";
+import type { SavedClaim } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { SavedClaim } from "@sagong/api/types";
 import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
 import { type HookDependencies, runHook } from "./run-hook.js";
 

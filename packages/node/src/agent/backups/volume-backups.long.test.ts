@@ -20,16 +20,16 @@ import {
   SECRETS,
   STORAGE_CLASSES,
 } from "@sagong/api";
-import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   BACKUP,
   BACKUP_DUMP,
   BACKUP_FOLDERS,
   BACKUP_RESTORE,
   backupStateOf,
-  LOCAL_PROVISIONER,
   parseBackupSettings,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { realClock } from "@sagong/base/real";
 import { type AgentCluster, eventually, openAgentCluster } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

@@ -5,14 +5,14 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { keyText } from "@sagong/api";
-import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
   allowedBackupFolders,
   type BackupSettings,
-  hasEnded,
   parseBackupSettings,
   savedClaimsOf,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
 import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
 import type { BackupRequest, BackupResults } from "@sagong/client/agent";
 import { WorkQueue } from "@sagong/client/controller";

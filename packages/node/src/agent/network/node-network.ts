@@ -5,8 +5,8 @@
  */
 import { createHash } from "node:crypto";
 import { NODES } from "@sagong/api";
+import { REAL_NODES } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { REAL_NODES } from "@sagong/api/types";
 import { type Clock, errorText, type Logger, type Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { WorkQueue } from "@sagong/client/controller";

@@ -6,10 +6,10 @@
  */
 import { isApiError, LEASES, NODES, type Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
+import { heartbeatTimeoutError, heartbeatTimeoutMs } from "@sagong/api/extensions";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { ContainerImage, Node } from "@sagong/api/gen/core-v1";
 import { microTimeText } from "@sagong/api/meta";
-import { heartbeatTimeoutError, heartbeatTimeoutMs } from "@sagong/api/types";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import {

@@ -1,6 +1,6 @@
+import { POD_CHECK_CONDITION } from "@sagong/api/extensions";
 import type { NodeCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import { POD_CHECK_CONDITION } from "@sagong/api/types";
 
 /** Returns the pod check failure that a Node's conditions report. */
 export function reportedFailure(conditions: readonly NodeCondition[]): string | undefined {

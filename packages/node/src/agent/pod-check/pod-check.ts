@@ -6,8 +6,8 @@
  * Owns `pod-check/` in the agent's data folder.
  */
 import { join } from "node:path";
+import { podCheckFailure, type PodCheckResult, type PodCheckStep } from "@sagong/api/extensions";
 import type { Node, Service } from "@sagong/api/gen/core-v1";
-import { podCheckFailure, type PodCheckResult, type PodCheckStep } from "@sagong/api/types";
 import { errorText, type Logger, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
 import type { NodeAgentOptions } from "../agent-options.js";
 import { findFirewallBlocks } from "../network/find-firewall-blocks.js";

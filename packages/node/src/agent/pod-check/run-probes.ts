@@ -1,5 +1,5 @@
 /** One run of a pod check: starts the probe pods, and turns their answers into steps. */
-import type { PodCheckStep } from "@sagong/api/types";
+import type { PodCheckStep } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
 import { hasOciRuntime, type ProbeDependencies, ProbePod, removeProbePods } from "./probe-pod.js";
 import type { ProbeAnswer, ProbeTask } from "./probe-program.js";

@@ -1,6 +1,6 @@
 /** Starts one container the way a node would. The machine does not have to run a node. */
 import { join } from "node:path";
-import type { PodCheckStep } from "@sagong/api/types";
+import type { PodCheckStep } from "@sagong/api/extensions";
 import { type NodeRuntimeDependencies, openNodeRuntime } from "../runtime/open-runtime.js";
 import { runProbes } from "./run-probes.js";
 

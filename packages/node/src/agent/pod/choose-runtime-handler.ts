@@ -9,8 +9,8 @@
  *    machine run from their images. All others are host processes.
  */
 import { join } from "node:path";
+import { isHostImage } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { isHostImage } from "@sagong/api/types";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 
 export interface HandlerChoiceInput {

@@ -4,8 +4,8 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { IMAGE_VOLUMES, parseImageVolumes } from "@sagong/api/extensions";
 import type { Container } from "@sagong/api/gen/core-v1";
-import { IMAGE_VOLUMES, parseImageVolumes } from "@sagong/api/types";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ContainerConfig } from "../runtime/model/container-config.js";
 import type { ContainerState } from "../runtime/model/container-state.js";

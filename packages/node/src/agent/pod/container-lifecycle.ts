@@ -4,8 +4,8 @@
  * process existed.
  */
 import { mkdirSync } from "node:fs";
+import { COPY_FROM_IMAGE, HOST_PROCESS_FORBIDDEN } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { COPY_FROM_IMAGE, HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { type Clock, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ResourceLimits } from "../runtime/model/resource-limits.js";

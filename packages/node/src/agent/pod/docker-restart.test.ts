@@ -1,5 +1,10 @@
+import {
+  RESTART_POLICY,
+  RUN_REQUEST,
+  serviceState,
+  serviceStateText,
+} from "@sagong/api/extensions";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { RESTART_POLICY, RUN_REQUEST, serviceState, serviceStateText } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import {

@@ -2,7 +2,6 @@
  * Applies Docker's restart rules to pods with the annotation `sagong.dev/restart-policy`. The
  * counts are stored in container annotations, so they survive an agent restart. Pure.
  */
-import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import {
   RESTART_POLICY,
   RESTART_POLICY_FORMS,
@@ -11,7 +10,8 @@ import {
   RUN_REQUEST,
   runRequestOf,
   STOP_REQUEST,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import { RuntimeError } from "../runtime/runtime.js";
 import type { NodeContext } from "./node-context.js";

@@ -3,8 +3,8 @@
  * into account which images are available and whether host processes are allowed.
  */
 import { allContainers } from "@sagong/api";
+import { HOST_PROCESS_FORBIDDEN, isHostImage } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_FORBIDDEN, isHostImage } from "@sagong/api/types";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import { isProgram } from "../runtime/process/find-program.js";
 import { type ContainerRuntime, RuntimeError } from "../runtime/runtime.js";

@@ -1,6 +1,6 @@
 /** Tests annotations of the maximum size. A worse-than-linear algorithm would take minutes. */
+import { GROUP_ADD, VOLUME_OWNERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { GROUP_ADD, VOLUME_OWNERS } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { imageUser } from "../runtime/oci/spec/image-user.js";
 import { containerUser } from "./security-context.js";

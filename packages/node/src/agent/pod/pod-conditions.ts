@@ -3,9 +3,10 @@
  * (status/generate.go). Pure.
  */
 import { allContainers } from "@sagong/api";
+import { HEALTH_CONDITION, healthConditionFields } from "@sagong/api/extensions";
 import type { ContainerStatus, PodCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import { HEALTH_CONDITION, healthConditionFields, mayRestartAll } from "@sagong/api/types";
+import { mayRestartAll } from "@sagong/api/types";
 import { findRestartAllTrigger } from "./plan-pod-actions.js";
 import { isSidecar, type PodObservation } from "./pod-observation.js";
 import { isResizeInProgress } from "./resize/resize-progress.js";

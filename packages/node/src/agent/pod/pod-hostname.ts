@@ -1,7 +1,7 @@
 /** Names of a pod (the kubelet's GeneratePodHostNameAndDomain). */
 import type { Stored } from "@sagong/api";
+import { annotatedHostname } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { annotatedHostname } from "@sagong/api/types";
 import type { NodeContext } from "./node-context.js";
 
 /** Maximum length of a host name in Linux and of a label in DNS. */

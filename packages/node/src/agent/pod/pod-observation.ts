@@ -1,7 +1,7 @@
 /** The observed state of one pod. Planning and status reports are based on this state. */
 import { allContainers } from "@sagong/api";
+import type { Health } from "@sagong/api/extensions";
 import type { Container, Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import type { Health } from "@sagong/api/types";
 import { type ContainerState, START_ERROR } from "../runtime/model/container-state.js";
 import type { ResourceLimits } from "../runtime/model/resource-limits.js";
 import type { PendingResize } from "./resize/pod-allocation.js";

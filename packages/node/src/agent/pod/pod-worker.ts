@@ -8,8 +8,9 @@
  */
 import { rmSync } from "node:fs";
 import type { Stored } from "@sagong/api";
+import { restartPolicyOf } from "@sagong/api/extensions";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { hasEnded, restartPolicyOf } from "@sagong/api/types";
+import { hasEnded } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import { removeMountedFolder } from "../runtime/mounts.js";

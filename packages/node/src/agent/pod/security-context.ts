@@ -3,8 +3,8 @@
  * a runtime does not apply are listed, so that nobody relies on them. Pure.
  */
 import { join } from "node:path";
+import { GROUP_ADD, parseGroupAdd, parseRunAs, RUN_AS } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { GROUP_ADD, parseGroupAdd, parseRunAs, RUN_AS } from "@sagong/api/types";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type {
   ContainerSecurity,

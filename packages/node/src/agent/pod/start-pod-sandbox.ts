@@ -1,7 +1,7 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
 import { allContainers, qosClass, type Stored } from "@sagong/api";
+import { HOST_GATEWAY, HOSTNAME, JOIN_NETWORK, NAMES, OFFER_NETWORK } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { HOST_GATEWAY, HOSTNAME, JOIN_NETWORK, NAMES, OFFER_NETWORK } from "@sagong/api/types";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import type { PodSandboxConfig, PortMapping } from "../runtime/model/pod-sandbox.js";
 import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime/runtime.js";

@@ -8,8 +8,9 @@
  * comply.
  */
 import { isApiError } from "@sagong/api";
+import { HOST_PROCESS_CHECK } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_CHECK, MIRROR_ANNOTATION } from "@sagong/api/types";
+import { MIRROR_ANNOTATION } from "@sagong/api/types";
 
 export function buildDryRunPod({ metadata, spec }: Pod, node: Node): Pod {
   const { name = "", uid = "" } = node.metadata;

@@ -3,8 +3,8 @@
  * its label, or under an older or differently configured agent.
  */
 import type { Stored } from "@sagong/api";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { type Clock, type Logger, sleep } from "@sagong/base";
 import type { HostProcessVerdict } from "../pod/node-context.js";
 import type { PodTermination } from "../pod/pod-observation.js";

@@ -3,9 +3,9 @@
  * kubelet's order and texts (eviction/helpers.go). Pure.
  */
 import type { Stored } from "@sagong/api";
+import { staysOnFullDisk } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { canonicalQuantity, toWholeUnits } from "@sagong/api/meta";
-import { staysOnFullDisk } from "@sagong/api/types";
 import { podRequests, priorityOf } from "@sagong/scheduler/framework";
 import type { Signal, Signals } from "../stats/signals.js";
 import { thresholdAmountOf, type Threshold } from "./thresholds.js";

@@ -1,7 +1,7 @@
 import type { Stored } from "@sagong/api";
+import { STAYS_ON_FULL_DISK } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
-import { STAYS_ON_FULL_DISK } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import type { Signals } from "../stats/signals.js";
 import { chooseVictim, evictionMessage, type PodUsage } from "./choose-victim.js";

@@ -2,7 +2,7 @@
  * The interface for images: the CRI's ImageService. The agent decides when to pull an image and
  * with which credentials. The runtime stores the images and creates containers from them.
  */
-import type { HealthSettings } from "@sagong/api/types";
+import type { HealthSettings } from "@sagong/api/extensions";
 import type { ImageStore } from "../../images/store/image-store.js";
 
 export interface ImageService {

@@ -3,7 +3,7 @@
  * the machine. pod/choose-runtime-handler.ts decides which pod uses which runtime.
  */
 import { join, resolve } from "node:path";
-import { PROCESS_HANDLER } from "@sagong/api/types";
+import { PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Clock, Logger, Random } from "@sagong/base";
 import type { NetworkList } from "./network/cni-config.js";
 import { nodeNetworkList } from "./network/cni-network.js";

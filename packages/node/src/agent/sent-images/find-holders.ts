@@ -1,7 +1,8 @@
 /** Finds the other nodes that have a sent image. */
 import { NODES, type Stored } from "@sagong/api";
+import { parseSentImage } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { isReady, parseSentImage } from "@sagong/api/types";
+import { isReady } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
 import { type AgentAddress, agentAddress } from "@sagong/client/agent";
 import type { ImageSource } from "../../images/pull/image-source.js";

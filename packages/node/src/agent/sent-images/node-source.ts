@@ -3,7 +3,7 @@
  * caller checks all content against its digest.
  */
 import type { IncomingMessage } from "node:http";
-import { imageActionPath } from "@sagong/api/types";
+import { imageActionPath } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
 import { type AgentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
 import { MANIFEST_BYTES_MAX } from "../../images/format/manifest.js";

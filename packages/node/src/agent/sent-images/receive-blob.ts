@@ -4,7 +4,7 @@
  */
 import { type Readable, pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
-import type { MissingBlob } from "@sagong/api/types";
+import type { MissingBlob } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
 import { ImageError } from "../../images/image-error.js";
 import type { ImageStore } from "../../images/store/image-store.js";

@@ -8,7 +8,12 @@
  */
 import type { Readable } from "node:stream";
 import { ifFound, NAMESPACES } from "@sagong/api";
-import { isKeptImage, type MissingBlob, parseSentImage, type SentBlob } from "@sagong/api/types";
+import {
+  isKeptImage,
+  type MissingBlob,
+  parseSentImage,
+  type SentBlob,
+} from "@sagong/api/extensions";
 import type { Clock, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { NodeClient } from "@sagong/client/agent";

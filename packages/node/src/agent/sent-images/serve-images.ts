@@ -12,7 +12,7 @@ import {
   parseSentImage,
   SENT_IMAGES_HOST,
   type SentBlob,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
 import { type Clock, isRecord, type Timer } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { checkDigest } from "../../images/format/digest.js";

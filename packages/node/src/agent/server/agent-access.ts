@@ -6,7 +6,7 @@
 import type { IncomingMessage } from "node:http";
 import { ifFound, NODES } from "@sagong/api";
 import { isAdmin, nodeNameOf } from "@sagong/api/access";
-import { imageActionOf } from "@sagong/api/types";
+import { imageActionOf } from "@sagong/api/extensions";
 import type { ObjectClient } from "@sagong/client";
 import { DelegatedAccess, type DelegatedAccessDependencies } from "@sagong/client/controller";
 

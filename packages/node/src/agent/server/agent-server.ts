@@ -9,8 +9,8 @@ import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { isApiError } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
+import { POD_CHECK_PATH } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { POD_CHECK_PATH } from "@sagong/api/types";
 import { type Clock, errorText, HealthMetrics, type Logger, PROMETHEUS_TEXT } from "@sagong/base";
 import {
   BACKUPS_PATH,

@@ -8,8 +8,8 @@
  * A shutdown never depends on the API server: the time for all this is limited.
  */
 import { ENDPOINT_SLICES, keyOf, keyText, NODES } from "@sagong/api";
+import { REAL_NODES } from "@sagong/api/extensions";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { REAL_NODES } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { Heartbeat } from "../node-status/heartbeat.js";

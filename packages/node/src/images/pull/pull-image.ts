@@ -3,7 +3,7 @@
  * manifest for the platform, and downloads the missing blobs, several at a time. The name is stored
  * last, so that a name always leads to a complete image.
  */
-import { SENT_IMAGES_HOST } from "@sagong/api/types";
+import { SENT_IMAGES_HOST } from "@sagong/api/extensions";
 import type { Clock, Random } from "@sagong/base";
 import { type Digest, digestOf } from "../format/digest.js";
 import {

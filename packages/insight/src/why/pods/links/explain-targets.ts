@@ -1,18 +1,19 @@
 /** Explains why a pod cannot reach the services that it connects to. Pure. */
 import { NAMESPACES, SERVICES, type Stored } from "@sagong/api";
+import { ALL_PORTS } from "@sagong/api/extensions";
 import type { Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
-import { ALL_PORTS, isReady } from "@sagong/api/types";
+import { isReady } from "@sagong/api/types";
 import { similarNames } from "@sagong/base";
 import { type Answer, formatList, nameOf, problemAnswer } from "../../answer.js";
+import { findDeletion } from "../../broken-reference.js";
 import type { Facts } from "../../facts.js";
+import { remarkInSurvey } from "../../remarks.js";
 import { explainBlockedClient, explainBlockedDns } from "../../services/blocked-connections.js";
-import { answersPartly } from "../../services/explain-wide-selector.js";
 import { explainNoEndpoints, type PodsExplainer } from "../../services/explain-endpoints.js";
+import { answersPartly } from "../../services/explain-wide-selector.js";
 import { matchedPods, portsText } from "../../services/service-pods.js";
 import { subjectOf } from "../../subjects.js";
-import { findDeletion } from "../../broken-reference.js";
 import { isFromCompose, type PodTarget, targetsOf } from "./pod-targets.js";
-import { remarkInSurvey } from "../../remarks.js";
 
 /** The failure of a pod, for which a service may be the reason. */
 export interface PodFailure {

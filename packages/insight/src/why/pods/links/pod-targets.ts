@@ -1,7 +1,7 @@
 /** Finds the services that a pod connects to, by its variables and arguments. Pure. */
 import { CONFIG_MAPS, NAMESPACES, SERVICES, type Stored } from "@sagong/api";
+import { LINKS, NAMES } from "@sagong/api/extensions";
 import type { Container, EnvVar, Pod, Service } from "@sagong/api/gen/core-v1";
-import { LINKS, NAMES } from "@sagong/api/types";
 import { type ServiceAddress, serviceAddressesOf } from "../../../references/service-addresses.js";
 import type { Facts } from "../../facts.js";
 import { isComposeService } from "../pod-template.js";

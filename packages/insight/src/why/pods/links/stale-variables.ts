@@ -1,8 +1,8 @@
 /** Finds changes of config maps and secrets that a running container has not seen. Pure. */
 import { type KubeObject, type ObjectKey, PODS, type Resource, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
+import { RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import type { ConfigMap, Container, Pod } from "@sagong/api/gen/core-v1";
-import { RESTART_ON_CHANGE } from "@sagong/api/types";
 import type { ObjectReference } from "../../../references/object-reference.js";
 import { type Answer, nameOf, problemAnswer, withNamespace } from "../../answer.js";
 import { type Facts, type PastChange, PLANNED } from "../../facts.js";

@@ -4,8 +4,8 @@
  * instead of the container.
  */
 import { allContainers } from "@sagong/api";
+import { isHostImage } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { isHostImage } from "@sagong/api/types";
 import type { ImageService, PullBlocker } from "../../runtime/image-service.js";
 import { RuntimeError } from "../../runtime/runtime.js";
 import type { PodSources } from "../node-context.js";

@@ -1,4 +1,4 @@
-import { isKeptImage, KEPT_IMAGES, parseSentImage } from "@sagong/api/types";
+import { isKeptImage, KEPT_IMAGES, parseSentImage } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
 import { mustKeepSentImage, sentImageRefusal, sentNameOf } from "./sent-image-rules.js";
 

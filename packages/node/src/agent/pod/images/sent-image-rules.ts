@@ -1,5 +1,5 @@
 /** Rules for the images that `sagong deploy` has sent: who may use them, and how long they stay. */
-import { isSentImage, parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/types";
+import { isSentImage, parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/extensions";
 import { parseImageReference, storedName } from "../../../images/format/image-reference.js";
 import { ImageError } from "../../../images/image-error.js";
 import type { RuntimeImage } from "../../runtime/image-service.js";

@@ -2,8 +2,8 @@
  * Builds a pod's /etc/hosts (the kubelet's managedHostsFileContent) with the pod's own name and the
  * hostAliases of its spec.
  */
+import { HOST_GATEWAY, parseHostGateway } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { HOST_GATEWAY, parseHostGateway } from "@sagong/api/types";
 
 export interface HostsFileInput {
   readonly hostname: string;

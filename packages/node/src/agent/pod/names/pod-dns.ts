@@ -2,8 +2,8 @@
  * Chooses a pod's DNS servers and search domains (the kubelet's GetPodDNS). They come from the
  * cluster, the machine, or the pod's spec. Pure.
  */
+import { NAMES, PEERS_SUBDOMAIN } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NAMES, PEERS_SUBDOMAIN } from "@sagong/api/types";
 import type { DnsConfig } from "../../runtime/model/pod-sandbox.js";
 
 export interface ClusterDnsSettings {

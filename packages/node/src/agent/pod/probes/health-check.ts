@@ -2,14 +2,14 @@
  * Docker-style health checks for pods with the annotation `sagong.dev/health-check`. Decides which
  * command runs when, and what its results mean. Pure.
  */
-import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import {
   type Health,
   HEALTH_CHECK,
   HEALTH_DEFAULTS,
   type HealthSettings,
   parseHealthCheck,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { ImageHealthCheck, RuntimeImage } from "../../runtime/image-service.js";
 import type { ContainerState } from "../../runtime/model/container-state.js";
 import { readContainerAnnotation } from "../read-annotation.js";

@@ -1,5 +1,5 @@
+import { type Health, HEALTH_CHECK, HEALTH_DEFAULTS } from "@sagong/api/extensions";
 import type { Pod, Probe } from "@sagong/api/gen/core-v1";
-import { type Health, HEALTH_CHECK, HEALTH_DEFAULTS } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { describe, expect, it } from "vitest";

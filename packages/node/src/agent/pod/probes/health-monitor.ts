@@ -6,7 +6,7 @@
  * rare: database images first run a temporary server, which frequent checks would mistake for the
  * real one.
  */
-import { type Health, HEALTH_DEFAULTS } from "@sagong/api/types";
+import { type Health, HEALTH_DEFAULTS } from "@sagong/api/extensions";
 import type { Clock, Timer } from "@sagong/base";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
 import {

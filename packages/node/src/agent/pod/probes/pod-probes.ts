@@ -1,6 +1,6 @@
 /** The probes of one pod, with one runner per running container, and their results. */
+import { healthOf, parseWaitForPort, WAIT_FOR_PORT } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { healthOf, parseWaitForPort, WAIT_FOR_PORT } from "@sagong/api/types";
 import type { ContainerState } from "../../runtime/model/container-state.js";
 import type { PodEvent } from "../pod-event.js";
 import type { PodObservation, ProbeResults } from "../pod-observation.js";

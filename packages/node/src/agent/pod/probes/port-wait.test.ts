@@ -1,4 +1,4 @@
-import { parseWaitForPort } from "@sagong/api/types";
+import { parseWaitForPort } from "@sagong/api/extensions";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";

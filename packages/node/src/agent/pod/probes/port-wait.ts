@@ -2,15 +2,15 @@
  * Waits until a container listens, for pods with the annotation `sagong.dev/wait-for-port`. Unlike a
  * probe, it checks several times per second, and ends with its first success. Owns its timer.
  */
-import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { isLoopback } from "@sagong/api/meta";
 import {
   type AwaitedPorts,
   OPTIONAL_PORT_WAIT_MS,
   parseWaitForPort,
   WAIT_FOR_PORT,
   waitForPortText,
-} from "@sagong/api/types";
+} from "@sagong/api/extensions";
+import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { isLoopback } from "@sagong/api/meta";
 import { type Clock, errorText, hostAndPort, type Timer } from "@sagong/base";
 import type { Listener } from "../../runtime/model/port-holders.js";
 import { readContainerAnnotation } from "../read-annotation.js";

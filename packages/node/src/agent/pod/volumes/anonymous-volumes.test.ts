@@ -1,4 +1,4 @@
-import { ANONYMOUS_VOLUMES } from "@sagong/api/types";
+import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
 import { anonymousVolumesFolder } from "./anonymous-volumes.js";
 

@@ -21,7 +21,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { FileOwner } from "@sagong/api/types";
+import type { FileOwner } from "@sagong/api/extensions";
 import { makePublicFolder } from "../../folder-access.js";
 import { applyFsGroup, groupMode } from "./fs-group.js";
 

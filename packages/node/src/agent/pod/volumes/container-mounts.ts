@@ -1,8 +1,8 @@
 /** Builds a container's mounts of its pod's volumes. */
 import { linkSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/extensions";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
-import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/types";
 import { makePublicFolder } from "../../folder-access.js";
 import { openAnonymousVolume } from "../../runtime/anonymous-volume.js";
 import type { Device, Mount } from "../../runtime/model/container-config.js";

@@ -4,8 +4,8 @@
  * not backed up.
  */
 import { existsSync, readlinkSync } from "node:fs";
+import { savedClaimsOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { savedClaimsOf } from "@sagong/api/types";
 import { volumeDir } from "./prepare-volumes.js";
 
 export function pendingDumpPath(volumeFolder: string): string {

@@ -1,6 +1,6 @@
 /** Decides who owns the files of config maps, secrets and tokens. */
+import { type FileOwner, parseVolumeOwners, VOLUME_OWNERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type FileOwner, parseVolumeOwners, VOLUME_OWNERS } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { hasId, readIdMaps } from "@sagong/base/real";
 import { VolumeError } from "./volume-context.js";

@@ -1,5 +1,5 @@
 /** Finds the sandbox whose network a pod's containers use. Pure. */
-import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/types";
+import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/extensions";
 import type { PodSandbox } from "../model/pod-sandbox.js";
 import { RuntimeError } from "../runtime.js";
 

@@ -2,7 +2,7 @@
  * Annotations that make a node save the claims of a pod. They belong to the pod, because a hook runs
  * in its container, and because the claim templates of a StatefulSet cannot change. Pure.
  */
-import type { Node, Pod } from "../gen/core-v1.js";
+import type { Node, Pod } from "../../gen/core-v1.js";
 
 /** Names the Secret with the repository, the schedule and the credentials. */
 export const BACKUP = "sagong.dev/backup";

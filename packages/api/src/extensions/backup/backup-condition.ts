@@ -3,8 +3,8 @@
  * last complete backup. The message ends with the time of the next one, so that readers see an
  * overdue backup even if the node is gone. Pure.
  */
-import type { PersistentVolumeClaim, PersistentVolumeClaimCondition } from "../gen/core-v1.js";
-import { timeText } from "../meta/time-text.js";
+import type { PersistentVolumeClaim, PersistentVolumeClaimCondition } from "../../gen/core-v1.js";
+import { timeText } from "../../meta/time-text.js";
 
 export const BACKUP_CONDITION = "sagong.dev/BackedUp";
 /** A backup is overdue if it is not complete this long after its scheduled time. */

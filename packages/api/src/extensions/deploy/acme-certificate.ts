@@ -3,8 +3,8 @@
  * requested certificate. Pure.
  */
 import { hashText } from "@sagong/base";
-import type { Event, Secret } from "../gen/core-v1.js";
-import { timeText } from "../meta/time-text.js";
+import type { Event, Secret } from "../../gen/core-v1.js";
+import { timeText } from "../../meta/time-text.js";
 import { ACME_DISABLED } from "./acme-config-maps.js";
 import type { AcmeRequest } from "./acme-requests.js";
 

@@ -1,5 +1,5 @@
 /** The annotation that stops or restarts the main containers of a pod, as Docker's commands do. Pure. */
-import type { Pod } from "../gen/core-v1.js";
+import type { Pod } from "../../gen/core-v1.js";
 import { restartPolicyOf } from "./restart-policy-annotation.js";
 
 /** `STOP_REQUEST` stops the containers. Each other new value starts or restarts them once. */

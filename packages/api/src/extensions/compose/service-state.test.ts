@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerState, Pod } from "../gen/core-v1.js";
+import type { ContainerState, Pod } from "../../gen/core-v1.js";
 import {
   type Health,
   HEALTH_CONDITION,

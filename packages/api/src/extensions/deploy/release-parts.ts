@@ -1,5 +1,5 @@
 /** Recognizes the objects that `sagong deploy` and Helm write for their own use. Pure. */
-import type { Secret } from "../gen/core-v1.js";
+import type { Secret } from "../../gen/core-v1.js";
 import { RELEASE, RELEASED_BY } from "./release-summary.js";
 
 /** A copy is a numbered ConfigMap or Secret, such as `api-secrets-r3`. */

@@ -1,0 +1,200 @@
+/** Sagong's own annotations, labels and conditions. */
+export {
+  allowedBackupFolders,
+  BACKUP,
+  BACKUP_DUMP,
+  BACKUP_FOLDERS,
+  BACKUP_RESTORE,
+  parseBackupHook,
+  type SavedClaim,
+  savedClaimsOf,
+} from "./backup/backup-annotations.js";
+export {
+  BACKUP_CONDITION,
+  BACKUP_GRACE_MS,
+  backupCondition,
+  type BackupState,
+  backupStateOf,
+} from "./backup/backup-condition.js";
+export {
+  BACKUP_CREDENTIALS,
+  backupEntriesOf,
+  BackupSettingError,
+  type BackupSettings,
+  parseBackupSettings,
+} from "./backup/backup-settings.js";
+export { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "./compose/configuration-digest.js";
+export {
+  type Health,
+  HEALTH_CHECK,
+  HEALTH_CONDITION,
+  HEALTH_DEFAULTS,
+  healthCheckText,
+  healthConditionFields,
+  healthOf,
+  type HealthSettings,
+  parseHealthCheck,
+} from "./compose/health-check-annotation.js";
+export {
+  annotatedHostname,
+  HOST_GATEWAY,
+  HOSTNAME,
+  isHostname,
+  isPeerName,
+  JOIN_NETWORK,
+  LINKS,
+  linksText,
+  NAMES,
+  namesAnnotationError,
+  namesText,
+  type NetworkNames,
+  OFFER_NETWORK,
+  parseHostGateway,
+  parseLinks,
+  parseNames,
+  PEER_NAME_FORM,
+  PEERS_SUBDOMAIN,
+  REPLICA_SUFFIX,
+} from "./compose/pod-names.js";
+export { RECREATE, RECREATED_KINDS } from "./compose/recreate-annotation.js";
+export {
+  parseRestartPolicy,
+  RESTART_POLICY,
+  RESTART_POLICY_FORMS,
+  type RestartPolicy,
+  restartPolicyOf,
+  restartPolicyText,
+} from "./compose/restart-policy-annotation.js";
+export {
+  isStopRequested,
+  RUN_REQUEST,
+  runRequestOf,
+  STOP_REQUEST,
+} from "./compose/run-request-annotation.js";
+export { SERVICE_REVISION } from "./compose/service-revision.js";
+export {
+  findDependencyFailures,
+  hasFinished,
+  hasStarted,
+  type ServiceState,
+  serviceState,
+  serviceStateText,
+} from "./compose/service-state.js";
+export {
+  type FileUpdate,
+  parseUpdatedFiles,
+  UPDATED_FILES,
+  updatedFilesText,
+  UPDATES_MAX,
+} from "./compose/updated-files.js";
+export {
+  GROUP_ADD,
+  parseGroupAdd,
+  parseIdOrName,
+  parseRunAs,
+  RUN_AS,
+  type UserAndGroup,
+} from "./compose/user-annotations.js";
+export {
+  ANONYMOUS_VOLUMES,
+  COPY_FROM_IMAGE,
+  type FileOwner,
+  IMAGE_VOLUMES,
+  parseCopyFromImage,
+  parseImageVolumes,
+  parseVolumeOwners,
+  VOLUME_OWNERS,
+  volumeOwnersText,
+} from "./compose/volume-annotations.js";
+export {
+  type AwaitedWorkload,
+  isWaitingForWorkloads,
+  parseWaitFor,
+  pendingWorkloadsOf,
+  WAIT_FOR,
+  type WaitCondition,
+  waitForText,
+} from "./compose/wait-for-annotation.js";
+export {
+  AWAITED_PORTS_MAX,
+  type AwaitedPorts,
+  OPTIONAL_PORT_WAIT_MS,
+  parseWaitForPort,
+  WAIT_FOR_PORT,
+  waitForPortText,
+} from "./compose/wait-for-port-annotation.js";
+export {
+  ACME_REASONS,
+  acmeMessagePrefix,
+  acmeStatusOf,
+  issuedAnnotations,
+  readIssuedCertificate,
+} from "./deploy/acme-certificate.js";
+export {
+  ACME_CHALLENGES,
+  ACME_DISABLED,
+  ACME_ENABLE_COMMAND,
+  ACME_SETTINGS,
+  type AcmeHost,
+  type AcmeSettings,
+  findAcmeHost,
+  formatAcmeHost,
+  parseAcmeSettings,
+} from "./deploy/acme-config-maps.js";
+export {
+  ACME_RETRY,
+  type AcmeRequest,
+  acmeRequestsOfGateway,
+  acmeRequestsOfIngress,
+  asksForAcme,
+  TLS_ACME,
+} from "./deploy/acme-requests.js";
+export { STAYS_ON_FULL_DISK, staysOnFullDisk } from "./deploy/full-disk-annotation.js";
+export {
+  HEARTBEAT_TIMEOUT,
+  heartbeatTimeoutError,
+  heartbeatTimeoutMs,
+} from "./deploy/heartbeat-timeout.js";
+export { releasePartOf } from "./deploy/release-parts.js";
+export {
+  RELEASE,
+  RELEASED_BY,
+  type ReleaseFailure,
+  type ReleaseSummary,
+  releaseSummaryOf,
+  TEMPLATE_DIGEST,
+} from "./deploy/release-summary.js";
+export {
+  type FetchResult,
+  IMAGE_ACTIONS,
+  type ImageAction,
+  imageActionOf,
+  imageActionPath,
+  isKeptImage,
+  isSentImage,
+  KEPT_IMAGES,
+  type MissingBlob,
+  parseSentImage,
+  SENT_IMAGES_HOST,
+  type SentBlob,
+  sentImageReference,
+} from "./deploy/sent-images.js";
+export { isHostImage } from "./host-image.js";
+export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
+export {
+  FIX_PREFIX,
+  POD_CHECK_CONDITION,
+  POD_CHECK_PATH,
+  podCheckFailure,
+  type PodCheckResult,
+  type PodCheckStep,
+} from "./pod-check.js";
+export {
+  IDLE_TIMEOUT,
+  ON_DEMAND,
+  parseIdleTimeoutMs,
+  SERVICE_IN_USE,
+  USE_REPORT_MS,
+} from "./scale-to-zero.js";
+export { isSimulatedNode, REAL_NODES, SIMULATED, SIMULATED_TAINT } from "./simulated-node.js";
+export { ALL_PORTS, allPortsError, NAMES_SERVICE } from "./stable-address.js";
