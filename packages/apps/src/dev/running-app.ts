@@ -8,11 +8,17 @@ import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { delay, errorText, hostAndPort } from "@sagong/base";
 import { type Activity, errStyleOf, withActivity } from "@sagong/base/terminal";
-import { followObjects, ObjectError, waitUntilReady } from "@sagong/client/objects";
+import {
+  createStabilityCheck,
+  followObjects,
+  ObjectError,
+  podReadinessProblem,
+  serviceVerdict,
+  type Verdict,
+  waitUntilReady,
+} from "@sagong/client/objects";
 import { LogFollower, type Session } from "@sagong/client/session";
-import { podReadinessProblem } from "../project/pod-trouble.js";
 import type { App } from "../project/project-apps.js";
-import { serviceVerdict, createStabilityCheck, type Verdict } from "../project/service-verdict.js";
 import type { AppLog } from "./app-log.js";
 import { explainApp } from "./explain-app.js";
 import { type GrantedPort, portAddresses } from "./port-addresses.js";

@@ -12,7 +12,6 @@ export { defaultDataDir, hasApp } from "./find-app.js";
 export { findApplyErrors } from "./find-refusals.js";
 export { loadProject, type ProjectSelection } from "./load-project.js";
 export { manifestText, prepareForReapply } from "./manifest-text.js";
-export { podReadinessProblem } from "./pod-trouble.js";
 export {
   type App,
   isRunning,

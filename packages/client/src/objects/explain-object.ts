@@ -11,7 +11,7 @@ import type { ServerResource } from "./discovery.js";
 import { objectEvents } from "./object-events.js";
 import { objectPods, podSelector } from "./object-pods.js";
 import type { ObjectSession } from "./object-session.js";
-import { readinessOf } from "./readiness.js";
+import { readinessOf } from "./readiness/status-readiness.js";
 import { splitLines } from "./split-lines.js";
 
 const MAX_PODS = 3;

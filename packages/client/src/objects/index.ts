@@ -45,14 +45,17 @@ export { momentOf, openPastSession, revisionBefore } from "./past-session.js";
 export { type Edit, patchEdited } from "./patch-edited.js";
 export { podPort } from "./pod-port.js";
 export { readDocuments } from "./read-documents.js";
+export { readRecentChanges, type RecentChangesQuery } from "./read-recent-changes.js";
 export {
   type ClusterResourceUsage,
   type ClusterUsage,
   readClusterUsage,
   readUsage,
 } from "./read-usage.js";
-export { readRecentChanges, type RecentChangesQuery } from "./read-recent-changes.js";
-export { readinessOf } from "./readiness.js";
+export { createStabilityCheck, serviceVerdict, type Verdict } from "./readiness/compose-policy.js";
+export { podReadinessProblem } from "./readiness/pod-problem.js";
+export { countCrashes, type RolloutVerdict, rolloutVerdict } from "./readiness/release-policy.js";
+export { readinessOf } from "./readiness/status-readiness.js";
 export { applyOrRecreate } from "./recreate-object.js";
 export { restartPatch } from "./restart-patch.js";
 export {

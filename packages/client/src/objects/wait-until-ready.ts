@@ -14,7 +14,11 @@ import { explainObject } from "./explain-object.js";
 import { followObject } from "./follow-object.js";
 import { ObjectError } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";
-import { type ReadinessResource, type Readiness, readinessOf } from "./readiness.js";
+import {
+  type ReadinessResource,
+  type Readiness,
+  readinessOf,
+} from "./readiness/status-readiness.js";
 
 export interface WaitTarget {
   readonly resource: ServerResource;

@@ -5,13 +5,12 @@
 import { ifFound, JOBS, type KubeObject } from "@sagong/api";
 import { RELEASED_BY } from "@sagong/api/extensions";
 import { delay } from "@sagong/base";
-import { readinessOf } from "@sagong/client/objects";
+import { countCrashes, readinessOf } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import { isMigration, objectId, objectName } from "../../project/object-kinds.js";
 import { isRunning } from "../../project/project-apps.js";
 import { keyOfTarget, targetOf } from "./cluster-objects.js";
 import type { Release } from "./release.js";
-import { countCrashes } from "./rollout-verdict.js";
 import { readWorkload, type StageContext } from "./run-stage.js";
 
 const POLL_MS = 250;

@@ -5,16 +5,20 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { delay, errorText } from "@sagong/base";
 import { type Activity, withActivity } from "@sagong/base/terminal";
-import { podSelector } from "@sagong/client/objects";
+import {
+  countCrashes,
+  createStabilityCheck,
+  podSelector,
+  type RolloutVerdict,
+  rolloutVerdict,
+} from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { type Session, withSignal } from "@sagong/client/session";
 import { groupKind, isMigration, isWorkload, podTemplateOf } from "../../project/object-kinds.js";
-import { createStabilityCheck } from "../../project/service-verdict.js";
 import { keyOfTarget, targetOf, writeObject } from "./cluster-objects.js";
 import { RolloutError } from "./explain-failure.js";
 import { needsWrite, type PlannedObject, type Stage } from "./plan-stages.js";
 import { templateDigestOf } from "./render-release.js";
-import { countCrashes, type RolloutVerdict, rolloutVerdict } from "./rollout-verdict.js";
 
 export interface StageContext {
   readonly session: Session;

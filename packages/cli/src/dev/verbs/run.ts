@@ -10,10 +10,10 @@ import {
   type UpRequest,
   withProjectSession,
 } from "@sagong/apps/dev";
-import { isRunning, podReadinessProblem, TIMEOUT_MS } from "@sagong/apps/project";
+import { isRunning, TIMEOUT_MS } from "@sagong/apps/project";
 import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, type Io, printError } from "@sagong/base/terminal";
-import { followObjects, type LogSource } from "@sagong/client/objects";
+import { followObjects, type LogSource, podReadinessProblem } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { CommandError, type Session } from "@sagong/client/session";
 import { Remarks, shellWords } from "@sagong/compose";

@@ -7,7 +7,7 @@ import {
   type ServiceObservation,
   type WaitPolicy,
   serviceVerdict,
-} from "./service-verdict.js";
+} from "./compose-policy.js";
 
 function podOf(app: string, status: Partial<ContainerStatus>, isUnhealthy = false): Pod {
   const health = {

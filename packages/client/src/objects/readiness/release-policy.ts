@@ -1,11 +1,11 @@
 /** Decides from one look at a workload and its new pods whether its part of a release is done. Pure. */
-import type { KubeObject } from "@sagong/api";
+import { type KubeObject, qualifiedResource } from "@sagong/api";
 import { hasFinished, serviceState } from "@sagong/api/extensions";
 import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { readinessOf, type ServerResource } from "@sagong/client/objects";
-import { isMigration } from "../../project/object-kinds.js";
-import { podReadinessProblem } from "../../project/pod-trouble.js";
+import type { ServerResource } from "../discovery.js";
+import { podReadinessProblem } from "./pod-problem.js";
+import { readinessOf } from "./status-readiness.js";
 
 export interface RolloutObservation {
   readonly resource: ServerResource;
@@ -38,7 +38,7 @@ const SETUP_MS = 10_000;
 
 export function rolloutVerdict(seen: RolloutObservation): RolloutVerdict {
   const { resource, object, pods, hasSettled } = seen;
-  const isJob = isMigration(object);
+  const isJob = qualifiedResource(resource) === "jobs.batch";
   if (isReplacedByHand(object)) return { state: "ready", text: "changes when you delete its pods" };
   const readiness = readinessOf(resource, object);
   const hasEnded = isJob

@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { podReadinessProblem } from "./pod-trouble.js";
+import { podReadinessProblem } from "./pod-problem.js";
 
 type State = NonNullable<NonNullable<Pod["status"]>["containerStatuses"]>[number]["state"];
 
