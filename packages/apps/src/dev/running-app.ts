@@ -2,19 +2,21 @@
  * Reports on a running app: which services are ready, their addresses, why a service is not ready,
  * and the logs of all services. All reports are based on one watch of the pods.
  */
+import { isDeepStrictEqual } from "node:util";
 import { PODS } from "@sagong/api";
-import { serviceState, serviceStateText } from "@sagong/api/extensions";
-import type { Deployment } from "@sagong/api/gen/apps-v1";
+import { serviceState } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { delay, errorText, hostAndPort } from "@sagong/base";
 import { type Activity, errStyleOf, withActivity } from "@sagong/base/terminal";
 import {
   createStabilityCheck,
   followObjects,
+  judgeReadiness,
   ObjectError,
+  type PodProblem,
   podReadinessProblem,
-  serviceVerdict,
   type Verdict,
+  verdictText,
   waitUntilReady,
 } from "@sagong/client/objects";
 import { LogFollower, type Session } from "@sagong/client/session";
@@ -56,7 +58,7 @@ export class RunningApp {
   /** Problems that have been explained and still exist, by service. */
   readonly #explained = new Map<
     string,
-    { readonly trouble: string; readonly end: Promise<void> }
+    { readonly trouble: PodProblem | "timeout"; readonly end: Promise<void> }
   >();
   readonly #causes = new ReportedFailures();
   /** The last report on each service, with the service's version. */
@@ -155,24 +157,21 @@ export class RunningApp {
       const all = this.#apps.flatMap((app) => this.#currentPods(app));
       const apps = this.#apps.filter(({ service }) => services?.includes(service) ?? true);
       const seen = apps.map((app) => {
-        const [pods, isJob] = [this.#currentPods(app), app.resource.resource === "jobs"];
-        const replicas = (app.object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
-        const observation = { pods, all, replicas, isJob, hasSettled };
-        return { app, pods, verdict: serviceVerdict(observation, { isStrict, waitedMs }) };
+        const pods = this.#currentPods(app);
+        const policy = { kind: "compose", all, isStrict, waitedMs } as const;
+        return { app, pods, verdict: judgeReadiness({ ...app, pods, hasSettled }, policy) };
       });
-      for (const { app, verdict } of seen) if (verdict) await this.#report(app, verdict, signal);
-      const failures = seen.filter(({ verdict }) => verdict?.isFailure).length;
-      const open = seen.filter(({ verdict }) => !verdict);
+      for (const { app, verdict } of seen)
+        if (verdict.kind !== "waiting") await this.#report(app, verdict, signal);
+      const failures = seen.filter(({ verdict }) => verdict.kind === "failed").length;
+      const open = seen.filter(({ verdict }) => verdict.kind === "waiting");
       showOpen(open.map(({ app }) => app.service).join(", "));
       if (open.length === 0 || (failures > 0 && endsAtFailure)) return failures;
       if (waitedMs >= timeoutMs) {
-        for (const {
-          app,
-          pods: [pod],
-        } of open) {
-          const state = pod ? `: ${serviceStateText(serviceState(pod, all))}` : "";
-          const text = `is not ready after ${timeoutMs / 1_000} s${state}`;
-          await this.#report(app, { text, isFailure: true }, signal);
+        for (const { app, pods } of open) {
+          const state = pods[0] && serviceState(pods[0], all);
+          const cause = { kind: "timeout", ms: timeoutMs, state } as const;
+          await this.#report(app, { kind: "failed", cause }, signal);
           await (this.#explained.get(app.name)?.end ?? this.#printExplanation(app, "timeout"));
         }
         return failures + open.length;
@@ -192,9 +191,9 @@ export class RunningApp {
       this.#apps.map(async (app) => {
         try {
           await waitUntilReady(this.#session, app, { timeoutMs, signal });
-          const text = app.resource.resource === "jobs" ? "is done" : "is ready";
+          const kind = app.resource.resource === "jobs" ? "done" : "up";
           this.#update(app);
-          await this.#report(app, { text, isFailure: false }, outer);
+          await this.#report(app, { kind: "ready", cause: { kind } }, outer);
           return true;
         } catch (error) {
           if (failed.signal.aborted && !outer.aborted) return false;
@@ -222,18 +221,20 @@ export class RunningApp {
    * Prints a service's state once per version of the service. For a failure, prints the cause
    * first. Rejects if `signal` has ended the wait, because the next wait reports the new state.
    */
-  async #report(app: App, { text, isFailure }: Verdict, signal: AbortSignal): Promise<void> {
-    if (isFailure) await this.#explained.get(app.name)?.end;
+  async #report(app: App, verdict: Verdict, signal: AbortSignal): Promise<void> {
+    const { kind, cause } = verdict;
+    if (kind === "failed") await this.#explained.get(app.name)?.end;
     const addresses = await this.#publish(app);
     signal.throwIfAborted();
     const { uid, generation } = app.object.metadata;
-    const [state] = text.split(":", 1); // Details may change with every health check.
-    const version = [uid, generation, state, ...addresses].join(" ");
+    // Other details may change with every health check.
+    const state = [cause.kind, "exitCode" in cause && cause.exitCode];
+    const version = [uid, generation, ...state, ...addresses].join(" ");
     if (this.#reported.get(app.name) === version) return;
     this.#reported.set(app.name, version);
     const { bad, good, command, strong } = errStyleOf(this.#session.io);
-    const verdict = `${strong(app.service)} ${isFailure ? bad(text) : good(text)}`;
-    this.#options.say([verdict, ...addresses.map(command)].join("  "));
+    const text = `${strong(app.service)} ${(kind === "failed" ? bad : good)(verdictText(verdict))}`;
+    this.#options.say([text, ...addresses.map(command)].join("  "));
   }
 
   #updateAll(): void {
@@ -245,7 +246,7 @@ export class RunningApp {
     const pods = this.#currentPods(app);
     this.#ports.setPods(app.name, pods);
     const [trouble] = pods.flatMap((pod) => podReadinessProblem(pod) ?? []);
-    if (trouble !== undefined && this.#explained.get(app.name)?.trouble !== trouble)
+    if (trouble && !isDeepStrictEqual(this.#explained.get(app.name)?.trouble, trouble))
       void this.#printExplanation(app, trouble);
   }
 
@@ -254,7 +255,7 @@ export class RunningApp {
   }
 
   /** Prints the answer of `sagong why`. */
-  #printExplanation(app: App, trouble: string): Promise<void> {
+  #printExplanation(app: App, trouble: PodProblem | "timeout"): Promise<void> {
     const { say } = this.#options;
     const around = { apps: this.#apps, pods: this.#pods };
     const end = explainApp(this.#session, app, around).then(

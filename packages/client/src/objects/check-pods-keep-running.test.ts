@@ -65,7 +65,9 @@ async function runCheck(
   // The mock session has only the members that the function uses.
   const session = { clock, calls: { list } } as unknown as ObjectSession;
   const selector = resource === DEPLOYMENTS ? { matchLabels: { app: "web" } } : { app: "web" };
-  const object = { metadata: { name: "web", namespace: "default" }, spec: { selector } };
+  const conditions = [{ type: "Ready", status: "True" }];
+  const status = { updatedReplicas: 1, availableReplicas: 1, conditions };
+  const object = { metadata: { name: "web", namespace: "default" }, spec: { selector }, status };
   const awaited = { resource: { ...resource, verbs: [], shortNames: [] }, object };
   const limit = startDeadline(clock, { ms: 4_000, signal });
   const why = await findCrashReason(

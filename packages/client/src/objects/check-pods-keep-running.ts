@@ -11,12 +11,11 @@ import type { Deadline } from "./deadline.js";
 import type { ServerResource } from "./discovery.js";
 import { objectPods } from "./object-pods.js";
 import type { ObjectSession } from "./object-session.js";
+import { judgeReadiness } from "./readiness/judge-readiness.js";
+import { MOMENT_MAX_MS, SETTLED_MS } from "./readiness/stability-check.js";
 
 /** Node.js needs 40 ms to reach the first line of a program. */
 const MOMENT_MIN_MS = 100;
-const MOMENT_MAX_MS = 1_000;
-/** `startedAt` has a resolution of one second. */
-const SETTLED_MS = MOMENT_MAX_MS + 1_000;
 
 /** Workloads that are ready if all their pods are. */
 const WORKLOADS = [
@@ -39,21 +38,18 @@ export async function findCrashReason(
 ): Promise<string | undefined> {
   const { clock } = session;
   const before = await podsToCheck(session, resource, object);
-  const isEnough = (isFine: (pod: Pod) => boolean, pods: readonly Pod[]): boolean =>
-    // A service needs only one working pod.
-    qualifiedResource(resource) === "services" ? pods.some(isFine) : pods.every(isFine);
-  if (before.length === 0 || isEnough((pod) => isSettled(pod, clock.wallMs()), before)) {
-    return undefined;
-  }
+  const hasSettled = (pod: Pod): boolean => isSettled(pod, clock.wallMs());
+  const first = judgeReadiness({ resource, object, pods: before, hasSettled });
+  if (first.kind === "ready") return undefined;
   const momentMs = Math.min(Math.max(waitedMs, MOMENT_MIN_MS), MOMENT_MAX_MS);
   await delay(clock, momentMs, limit.signal).catch((error: unknown) => {
     if (!limit.hasPassed()) throw error;
   });
   const runs = new Set(before.map(podRunId));
   const isUp = (pod: Pod): boolean => isReady(pod) && runs.has(podRunId(pod));
-  const now = await podsToCheck(session, resource, object);
-  if (now.length > 0 && isEnough(isUp, now)) return undefined;
-  const fallen = now.find((pod) => !isUp(pod));
+  const pods = await podsToCheck(session, resource, object);
+  const { kind, pod: fallen } = judgeReadiness({ resource, object, pods, hasSettled: isUp });
+  if (pods.length > 0 && kind === "ready") return undefined;
   return `${fallen ? `pod ${fallen.metadata.name}` : "it"} was ready, and did not stay up`;
 }
 

@@ -52,10 +52,13 @@ export {
   readClusterUsage,
   readUsage,
 } from "./read-usage.js";
-export { createStabilityCheck, serviceVerdict, type Verdict } from "./readiness/compose-policy.js";
-export { podReadinessProblem } from "./readiness/pod-problem.js";
-export { countCrashes, type RolloutVerdict, rolloutVerdict } from "./readiness/release-policy.js";
+export { judgeReadiness } from "./readiness/judge-readiness.js";
+export { type PodProblem, podProblemText, podReadinessProblem } from "./readiness/pod-problem.js";
+export { countCrashes } from "./readiness/release-policy.js";
+export { createStabilityCheck } from "./readiness/stability-check.js";
 export { readinessOf } from "./readiness/status-readiness.js";
+export type { Verdict } from "./readiness/verdict.js";
+export { verdictText } from "./readiness/verdict-text.js";
 export { applyOrRecreate } from "./recreate-object.js";
 export { restartPatch } from "./restart-patch.js";
 export {

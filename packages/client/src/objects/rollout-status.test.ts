@@ -27,7 +27,7 @@ describe("deploymentStatus()", () => {
       'Waiting for deployment "web" rollout to finish: 2 of 3 updated replicas are available...',
     ],
   ])("keeps waiting for the status %j", (status, generation, text) => {
-    expect(deploymentStatus(deployment(status, generation))).toEqual({
+    expect(deploymentStatus(deployment(status, generation))).toMatchObject({
       text: `${text}\n`,
       isDone: false,
     });

@@ -8,9 +8,10 @@ import { type Activity, withActivity } from "@sagong/base/terminal";
 import {
   countCrashes,
   createStabilityCheck,
+  judgeReadiness,
   podSelector,
-  type RolloutVerdict,
-  rolloutVerdict,
+  type Verdict,
+  verdictText,
 } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { type Session, withSignal } from "@sagong/client/session";
@@ -139,11 +140,11 @@ class WorkloadWatch {
     this.#excusedCrashes = countCrashes(pods);
   }
 
-  /** Survives a short outage of the API server. A long one ends the Lease. */
   get title(): string {
     return this.#planned.title;
   }
 
+  /** Survives a short outage of the API server. A long one ends the Lease. */
   async look(): Promise<void> {
     try {
       this.#state = await readWorkload(this.#context.session, this.#planned.object);
@@ -161,14 +162,14 @@ class WorkloadWatch {
     const { say, timeoutMs } = this.#context;
     const { title, object } = this.#planned;
     const verdict = this.#verdict(isExcused);
-    if (verdict.state === "ready") {
-      if (needsWrite(this.#planned) && isWorkload(object)) say(`${title} ${verdict.text}`);
+    if (verdict.kind === "ready") {
+      if (needsWrite(this.#planned) && isWorkload(object)) say(`${title} ${verdictText(verdict)}`);
       return true;
     }
-    if (verdict.state === "trouble") {
+    if (verdict.kind === "failed") {
       this.#troubleSinceMs ??= waitedMs;
-      if (waitedMs - this.#troubleSinceMs >= verdict.patienceMs)
-        throw new RolloutError(this.#planned, verdict.text, verdict.pod);
+      if (waitedMs - this.#troubleSinceMs >= (verdict.patienceMs ?? 0))
+        throw new RolloutError(this.#planned, verdictText(verdict), verdict.pod);
     } else this.#troubleSinceMs = undefined;
     if (waitedMs >= timeoutMs) {
       const text = `is not ${isMigration(object) ? "done" : "ready"} after ${timeoutMs / 1_000} s`;
@@ -179,14 +180,14 @@ class WorkloadWatch {
       );
     }
     if (waitedMs >= SLOW_MS && !this.#isNamedAsSlow) {
-      say(`Waiting for ${title}${isMigration(object) ? "" : `: ${verdict.text}`}`);
+      say(`Waiting for ${title}${isMigration(object) ? "" : `: ${verdictText(verdict)}`}`);
       this.#isNamedAsSlow = true;
     }
     return false;
   }
 
-  #verdict(isExcused: boolean): RolloutVerdict {
-    if (!this.#state) return { state: "waiting", text: this.#unknownText };
+  #verdict(isExcused: boolean): Verdict {
+    if (!this.#state) return { kind: "waiting", cause: { kind: "status", why: this.#unknownText } };
     const { object, pods } = this.#state;
     // The present run of each pod began too early as well.
     const runs = pods.map((pod) => 1 + (pod.status?.containerStatuses?.[0]?.restartCount ?? 0));
@@ -196,8 +197,8 @@ class WorkloadWatch {
     );
     if (isExcused) this.#excusedCrashes = Math.max(this.#excusedCrashes, total);
     const { resource } = targetOf(this.#context.session, this.#planned.object);
-    const [excusedCrashes, hasSettled] = [this.#excusedCrashes, this.#hasSettled];
-    return rolloutVerdict({ resource, object, pods, excusedCrashes, hasSettled });
+    const seen = { resource, object, pods, hasSettled: this.#hasSettled };
+    return judgeReadiness(seen, { kind: "release", excusedCrashes: this.#excusedCrashes });
   }
 
   /** A StatefulSet never replaces a pod that is not ready, even if its template is corrected. */

@@ -13,7 +13,12 @@ import {
 import { isRunning, TIMEOUT_MS } from "@sagong/apps/project";
 import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, type Io, printError } from "@sagong/base/terminal";
-import { followObjects, type LogSource, podReadinessProblem } from "@sagong/client/objects";
+import {
+  followObjects,
+  type LogSource,
+  podProblemText,
+  podReadinessProblem,
+} from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { CommandError, type Session } from "@sagong/client/session";
 import { Remarks, shellWords } from "@sagong/compose";
@@ -194,8 +199,9 @@ async function waitForPod<T>(
     if (state.kind === "blocked")
       throw new CommandError(`${service} is ${serviceStateText(state)}`);
     const trouble = state.kind === "starting" ? podReadinessProblem(pod) : undefined;
-    const { message = trouble } = pod.status?.containerStatuses?.[0]?.state?.waiting ?? {};
-    if (trouble !== undefined) throw new CommandError(`${service} cannot start: ${message}`);
+    const { message } = pod.status?.containerStatuses?.[0]?.state?.waiting ?? {};
+    if (trouble)
+      throw new CommandError(`${service} cannot start: ${message ?? podProblemText(trouble)}`);
   }
   throw new CommandError(`the container of ${service} was removed before its end`);
 }

@@ -1,13 +1,13 @@
+import { DEPLOYMENTS, JOBS } from "@sagong/api";
 import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensions";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import {
-  createStabilityCheck,
-  type ServiceObservation,
-  type WaitPolicy,
-  serviceVerdict,
-} from "./compose-policy.js";
+import type { ComposePolicy } from "./compose-policy.js";
+import { judgeReadiness } from "./judge-readiness.js";
+import { createStabilityCheck } from "./stability-check.js";
+import type { Observation } from "./verdict.js";
+import { verdictText } from "./verdict-text.js";
 
 function podOf(app: string, status: Partial<ContainerStatus>, isUnhealthy = false): Pod {
   const health = {
@@ -47,50 +47,53 @@ const waiting = (condition: string): Pod => ({
   spec: { containers: [], schedulingGates: [{ name: WAIT_FOR }] },
 });
 
-function verdictText(
+function judge(
   pod: Pod,
-  more: Partial<ServiceObservation & WaitPolicy> = {},
+  more: Partial<Observation & ComposePolicy> & { replicas?: number; isJob?: boolean } = {},
 ): string | undefined {
-  const seen = { pods: [pod], all: [pod], replicas: 1, isJob: false, hasSettled: () => true };
-  const verdict = serviceVerdict({ ...seen, ...more }, { isStrict: false, waitedMs: 0, ...more });
-  return verdict && `${verdict.isFailure ? "FAILS: " : ""}${verdict.text}`;
+  const object = { metadata: {}, spec: { replicas: more.replicas } };
+  const resource = more.isJob ? JOBS : DEPLOYMENTS;
+  const verdict = judgeReadiness(
+    { resource, object, pods: [pod], hasSettled: () => true, ...more },
+    { kind: "compose", all: [pod], isStrict: false, waitedMs: 0, ...more },
+  );
+  if (verdict.kind === "waiting") return undefined;
+  return `${verdict.kind === "failed" ? "FAILS: " : ""}${verdictText(verdict)}`;
 }
 
 it("waits until all replicas have stayed up, and until a Job has ended", () => {
-  expect(verdictText(running)).toBe("is ready");
-  expect(verdictText(running, { hasSettled: () => false })).toBeUndefined();
-  expect(verdictText(running, { replicas: 2 })).toBeUndefined();
-  expect(verdictText(running, { isJob: true })).toBeUndefined();
+  expect(judge(running)).toBe("is ready");
+  expect(judge(running, { hasSettled: () => false })).toBeUndefined();
+  expect(judge(running, { replicas: 2 })).toBeUndefined();
+  expect(judge(running, { isJob: true })).toBeUndefined();
 });
 
 it("treats only a non-zero exit code as a failure", () => {
-  expect(verdictText(exited(0))).toBe("is done");
-  expect(verdictText(exited(3))).toBe("FAILS: exited with code 3");
+  expect(judge(exited(0))).toBe("is done");
+  expect(judge(exited(3))).toBe("FAILS: exited with code 3");
 });
 
 it("fails at once if a dependency cannot meet its condition", () => {
-  expect(verdictText(waiting("ready"), { all: [running] })).toBeUndefined();
-  expect(verdictText(waiting("ready"), { all: [unhealthy] })).toBe(
+  expect(judge(waiting("ready"), { all: [running] })).toBeUndefined();
+  expect(judge(waiting("ready"), { all: [unhealthy] })).toBe(
     "FAILS: is not started: db is unhealthy",
   );
-  expect(verdictText(waiting("complete"), { all: [exited(1)] })).toBe(
+  expect(judge(waiting("complete"), { all: [exited(1)] })).toBe(
     "FAILS: is not started: db exited with code 1",
   );
 });
 
 it("fails for an unhealthy service itself only in strict mode", () => {
-  expect(verdictText(unhealthy)).toBe("is unhealthy: refused");
-  expect(verdictText(unhealthy, { isStrict: true })).toBe("FAILS: is unhealthy: refused");
+  expect(judge(unhealthy)).toBe("is unhealthy: refused");
+  expect(judge(unhealthy, { isStrict: true })).toBe("FAILS: is unhealthy: refused");
 });
 
 it("waits for a restarting service, but fails at once for a missing image", () => {
-  expect(verdictText(crashing)).toBeUndefined();
-  expect(verdictText(crashing, { waitedMs: 30_000 })).toBe(
-    "FAILS: keeps restarting after exit code 2",
-  );
-  expect(verdictText(crashing, { waitedMs: 30_000, isStrict: true })).toBeUndefined();
+  expect(judge(crashing)).toBeUndefined();
+  expect(judge(crashing, { waitedMs: 30_000 })).toBe("FAILS: keeps restarting after exit code 2");
+  expect(judge(crashing, { waitedMs: 30_000, isStrict: true })).toBeUndefined();
   const withoutImage = podOf("db", { state: { waiting: { reason: "ImagePullBackOff" } } });
-  expect(verdictText(withoutImage)).toBe("FAILS: cannot start without its image app:1");
+  expect(judge(withoutImage)).toBe("FAILS: cannot start without its image app:1");
 });
 
 it("createStabilityCheck() requires a quarter of the time since the pod appeared", () => {

@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { podReadinessProblem } from "./pod-problem.js";
+import { podProblemText, podReadinessProblem } from "./pod-problem.js";
 
 type State = NonNullable<NonNullable<Pod["status"]>["containerStatuses"]>[number]["state"];
 
@@ -48,5 +48,6 @@ it.each([
     "Unschedulable",
   ],
 ] as const)("podReadinessProblem() diagnoses a pod that %s", (_title, pod, trouble) => {
-  expect(podReadinessProblem(pod)).toBe(trouble);
+  const problem = podReadinessProblem(pod);
+  expect(problem && podProblemText(problem)).toBe(trouble);
 });

@@ -3,31 +3,14 @@ import { type KubeObject, qualifiedResource } from "@sagong/api";
 import { hasFinished, serviceState } from "@sagong/api/extensions";
 import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { ServerResource } from "../discovery.js";
 import { podReadinessProblem } from "./pod-problem.js";
-import { readinessOf } from "./status-readiness.js";
+import type { Observation, Verdict } from "./verdict.js";
 
-export interface RolloutObservation {
-  readonly resource: ServerResource;
-  readonly object: KubeObject;
-  /** The pods with the settings of this release. */
-  readonly pods: readonly Pod[];
+export interface ReleasePolicy {
+  readonly kind: "release";
   /** Number of crashes that do not count against the release. */
   readonly excusedCrashes: number;
-  /** Whether a running pod has stayed up long enough to be trusted. */
-  readonly hasSettled: (pod: Pod) => boolean;
 }
-
-/** `text` is the rest of a sentence that begins with the workload. */
-export type RolloutVerdict =
-  | { readonly state: "ready" | "waiting"; readonly text: string }
-  /** The release fails if the trouble lasts for `patienceMs`. */
-  | {
-      readonly state: "trouble";
-      readonly text: string;
-      readonly patienceMs: number;
-      readonly pod?: Pod | undefined;
-    };
 
 /** Number of failed runs of a migration that asks for retries. */
 const MIGRATION_RUNS_MAX = 3;
@@ -36,34 +19,29 @@ const PLACEMENT_MS = 30_000;
 /** A node may learn of a pod before it learns of the pod's settings. */
 const SETUP_MS = 10_000;
 
-export function rolloutVerdict(seen: RolloutObservation): RolloutVerdict {
-  const { resource, object, pods, hasSettled } = seen;
+/** Finds failures long before the workload's status reports them. */
+export function judgeRollout(seen: Observation, byStatus: Verdict, policy: ReleasePolicy): Verdict {
+  const { resource, object, pods } = seen;
   const isJob = qualifiedResource(resource) === "jobs.batch";
-  if (isReplacedByHand(object)) return { state: "ready", text: "changes when you delete its pods" };
-  const readiness = readinessOf(resource, object);
+  if (isReplacedByHand(object)) return { kind: "ready", cause: { kind: "replaced-by-hand" } };
   const hasEnded = isJob
-    ? readiness.state === "ready"
+    ? byStatus.kind === "ready"
     : pods.length > 0 && pods.every((pod) => hasFinished(pod) || hasSucceeded(pod));
-  if (hasEnded) return { state: "ready", text: "is done" };
-  const allowed = seen.excusedCrashes + (isJob ? MIGRATION_RUNS_MAX - 1 : 0);
+  if (hasEnded) return { kind: "ready", cause: { kind: "done" } };
+  const allowed = policy.excusedCrashes + (isJob ? MIGRATION_RUNS_MAX - 1 : 0);
   const pod = pods.findLast((one) => countCrashes([one]) > 0);
   // A service with `restart: no` gets no second run.
   const isFinal = !isJob && pod !== undefined && serviceState(pod, []).kind === "exited";
-  if (pod && (countCrashes(pods) > allowed || isFinal || readiness.state === "failed"))
-    return { state: "trouble", text: crashText(pod, isJob), patienceMs: 0, pod };
-  if (readiness.state === "failed")
-    return { state: "trouble", text: `cannot become ready: ${readiness.why}`, patienceMs: 0 };
+  if (pod && (countCrashes(pods) > allowed || isFinal || byStatus.kind === "failed"))
+    return { kind: "failed", cause: { kind: "crashed", exitCode: exitCodeOf(pod), isJob }, pod };
+  if (byStatus.kind === "failed") return byStatus;
   const [trouble] = pods.flatMap((one) => podTrouble(one) ?? []);
   if (trouble) return trouble;
-  if (readiness.state === "ready" && pods.every(hasSettled))
-    return { state: "ready", text: "is ready" };
+  if (byStatus.kind === "ready") return byStatus;
   const { conditions = [] } = (object as Deployment).status ?? {}; // All kinds have such conditions.
   if (conditions.some(({ type, status }) => type === "ReplicaFailure" && status === "True"))
-    return { state: "trouble", text: "cannot create pods", patienceMs: SETUP_MS };
-  return {
-    state: "waiting",
-    text: readiness.state === "ready" ? "it has just started" : readiness.why,
-  };
+    return { kind: "failed", cause: { kind: "no-pods" }, patienceMs: SETUP_MS };
+  return byStatus;
 }
 
 /** The number of container runs that have ended, although they should go on or succeed. */
@@ -87,24 +65,19 @@ function isReplacedByHand(object: KubeObject): boolean {
   return (object as StatefulSet).spec?.updateStrategy?.type === "OnDelete"; // DaemonSets have this field, too.
 }
 
-function crashText(pod: Pod, isJob: boolean): string {
+function exitCodeOf(pod: Pod): number {
   const codes = statusesOf(pod).flatMap(
     ({ state, lastState }) => (state?.terminated ?? lastState?.terminated)?.exitCode ?? [],
   );
-  const code = codes.find((one) => one !== 0) ?? 0;
-  if (code === 0) return "ended, but it should keep running";
-  return `${isJob ? "failed" : "crashed"} with exit code ${code}`;
+  return codes.find((one) => one !== 0) ?? 0;
 }
 
 /** Problems other than crashes. */
-function podTrouble(pod: Pod): RolloutVerdict | undefined {
-  const problem = podReadinessProblem(pod);
-  if (problem === undefined || problem.endsWith(" ended") || problem === "Failed") return undefined;
-  const trouble = { state: "trouble", pod } as const;
-  if (problem === "unhealthy") return { ...trouble, text: "is unhealthy", patienceMs: 0 };
-  if (problem.endsWith(" image"))
-    return { ...trouble, text: "cannot get its image", patienceMs: 0 };
-  if (problem === "Unschedulable")
-    return { ...trouble, text: "fits on no node", patienceMs: PLACEMENT_MS };
-  return { ...trouble, text: `cannot start: ${problem}`, patienceMs: SETUP_MS };
+function podTrouble(pod: Pod): Verdict | undefined {
+  const cause = podReadinessProblem(pod);
+  const failure = { kind: "failed", pod } as const;
+  if (cause?.kind === "unhealthy") return { ...failure, cause: { kind: "unhealthy", output: "" } };
+  if (cause?.kind === "image") return { ...failure, cause };
+  if (cause?.kind === "unschedulable") return { ...failure, cause, patienceMs: PLACEMENT_MS };
+  return cause?.kind === "stuck" ? { ...failure, cause, patienceMs: SETUP_MS } : undefined;
 }

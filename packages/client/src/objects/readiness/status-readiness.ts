@@ -146,16 +146,10 @@ function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
-/**
- * Converts a text such as `Waiting for deployment "web" rollout to finish: 0 of 2 updated replicas
- * are available...`.
- */
 function rolloutReadiness(statusOf: () => RolloutStatus): Readiness {
   try {
-    const { isDone, text } = statusOf();
-    if (isDone) return READY;
-    const why = text.trim().replace(/\.{3}$/, "");
-    return { state: "waiting", why: why.replace(/^Waiting for .* rollout to finish: /, "") };
+    const { isDone, why = "" } = statusOf();
+    return isDone ? READY : { state: "waiting", why };
   } catch (error) {
     if (!(error instanceof ObjectError)) throw error;
     return { state: "failed", why: error.message };
