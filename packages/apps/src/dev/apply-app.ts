@@ -5,27 +5,29 @@
  * also describes it.
  */
 import { createHash } from "node:crypto";
-import { ifFound, isApiError, type KubeObject, PODS, qualifiedResource } from "@sagong/api";
+import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import { isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
-import { loadSchema } from "@sagong/api/load-schema";
 import { configNames } from "@sagong/api/types";
 import {
-  applyManifest,
-  type ApplyOptions,
   discover,
-  followObject,
   keyIn,
   type Manifest,
   type ManifestTarget,
   manifestTarget,
 } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
+import { applyPlan, type PlanWriter } from "../project/apply-plan.js";
+import { deletionOf, planProject, type PlanStep } from "../project/plan-project.js";
 import { templateOf, withTemplateAnnotations } from "../project/pod-template.js";
 import { type App, appOf, OWN_LABEL, SERVICE, WORKLOADS } from "../project/project-apps.js";
 
+export const DEV_WRITER: PlanWriter = {
+  fieldManager: "sagong-dev",
+  replacement: { propagationPolicy: "Foreground", ms: 0 },
+};
 const REVISION_LENGTH = 16;
 /**
  * Number of concurrent list requests. Each needs a connection, and the handshake costs more than
@@ -60,42 +62,70 @@ export interface DeployOptions {
   readonly hasLeftovers: boolean;
 }
 
-/**
- * Applies all manifests, and deletes the project's objects that the manifests no longer contain.
- */
+interface AppStep extends PlanStep {
+  readonly target: ManifestTarget;
+  /** Pods of a compose service that have ended, and run again. */
+  readonly ended: readonly Pod[];
+}
+
+/** Applies all manifests, and deletes the project's objects that they no longer contain. */
 export async function deploy(
-  session: Session,
+  given: Session,
   manifests: readonly Manifest[],
   options: DeployOptions,
 ): Promise<readonly App[]> {
   const first = manifests.filter(({ kind }) => FIRST.includes(kind));
   const rest = manifests.filter(({ kind }) => !FIRST.includes(kind));
-  for (const manifest of first)
-    await applyProjectObject(session, manifestTarget(manifest, session), options);
-  const resources = first.length > 0 ? await discover(session.calls) : session.resources;
-  const current = { ...session, resources };
-  const targets = rest.map((manifest) => manifestTarget(manifest, current));
-  const apps: App[] = [];
-  const others: KubeObject[] = [];
+  const foundations = first.map((manifest) => manifestTarget(manifest, given));
+  await applyStage(given, foundations, options);
+  const session = first.length > 0 ? { ...given, resources: await discover(given.calls) } : given;
+  const targets = rest.map((manifest) => manifestTarget(manifest, session));
+  const ports = targets.filter((one) => publishesPorts(one, options));
+  const others = targets.filter((one) => !ports.includes(one) && !serviceOf(one, options));
+  const early = await applyStage(session, others, options);
+  const services = targets.flatMap((one) => {
+    const service = serviceOf(one, options);
+    return service ? [markAsComposeService(one, service, early.objects)] : [];
+  });
   // A container does not need the Service for its published ports, so it starts meanwhile.
-  const last = targets.filter((target) => publishesPorts(target, options));
-  for (const target of [...targets.filter((one) => !last.includes(one)), ...last]) {
-    const service = templateOf(target.object) && options.services.get(target.name);
-    if (service !== undefined) {
-      apps.push(
-        await applyService(current, markAsComposeService(target, service, others), options),
-      );
-      continue;
-    }
-    const isReplaced = (existing: KubeObject): boolean =>
-      options.runsAgain(target.name) && hasEnded(target, existing);
-    const object = await applyProjectObject(current, target, { ...options, isReplaced });
-    if (WORKLOADS.includes(qualifiedResource(target.resource)))
-      apps.push(appOf(target.resource, object));
-    else others.push(object);
+  const late = await applyStage(session, [...services, ...ports], options);
+  if (options.hasLeftovers) await pruneProjectObjects(session, options.project, targets);
+  return [...early.apps, ...late.apps];
+}
+
+async function applyStage(
+  session: Session,
+  targets: readonly ManifestTarget[],
+  options: DeployOptions,
+): Promise<{ readonly apps: readonly App[]; readonly objects: readonly KubeObject[] }> {
+  const steps = await planProject(session, targets, {
+    concurrency: 1,
+    decide: (target, live) => planStep(session, target, live, options),
+  });
+  const written = await applyPlan(session, steps.flatMap(withEndedPods), DEV_WRITER);
+  const apps: App[] = [];
+  for (const step of steps) {
+    const { target, ended } = step;
+    const service = serviceOf(target, options);
+    let object = written.get(step);
+    if (!object || !WORKLOADS.includes(qualifiedResource(target.resource))) continue;
+    if (service && options.runsAgain(service)) object = await resetScale(session, target, object);
+    const app = appOf(target.resource, object);
+    const old = new Set(ended.map(({ metadata }) => metadata.uid));
+    apps.push({ ...app, isCurrent: (pod) => app.isCurrent(pod) && !old.has(pod.metadata.uid) });
   }
-  if (options.hasLeftovers) await pruneProjectObjects(current, options.project, targets);
-  return apps;
+  return { apps, objects: [...written.values()] };
+}
+
+/** A Job is replaced together with its pods. The other controllers replace a deleted pod. */
+function withEndedPods(step: AppStep): readonly PlanStep[] {
+  const ended = step.target.resource.resource === "jobs" ? [] : step.ended;
+  const pods = ended.map(({ metadata }) => ({ apiVersion: "v1", kind: "Pod", metadata }));
+  return [step, ...pods.map((object): PlanStep => ({ action: "delete", object }))];
+}
+
+function serviceOf(target: ManifestTarget, { services }: DeployOptions): string | undefined {
+  return templateOf(target.object) && services.get(target.name);
 }
 
 /** Whether the object is the Service for the published ports of a compose service. */
@@ -136,32 +166,43 @@ function markAsComposeService(
   return { ...target, object: withTemplateAnnotations(named, { [SERVICE_REVISION]: revision }) };
 }
 
-async function applyService(
+async function planStep(
   session: Session,
   target: ManifestTarget,
+  live: KubeObject | undefined,
   options: DeployOptions,
-): Promise<App> {
-  const { calls } = session;
-  const { resource, name, namespace, object } = target;
-  const { service, isCurrent } = appOf(resource, object);
-  const runsAgain = options.runsAgain(service);
-  const selection = { namespace, labelSelector: `app=${name}` };
-  const { items = [] } = runsAgain ? await calls.list(PODS, selection) : {};
+): Promise<AppStep> {
+  const type = qualifiedResource(target.resource);
+  const owner = live ? live.metadata.labels?.[OWN_LABEL] : options.project;
+  const isData = DATA.includes(type);
+  if (owner !== undefined && owner !== options.project && !isData)
+    throw new CommandError(
+      `${type}/${target.name} belongs to another project that runs in this cluster: stop it, or use another --data-dir`,
+    );
+  const service = serviceOf(target, options);
+  const runsAgain = options.runsAgain(service ?? target.name);
+  const ended = service && runsAgain ? await listEndedPods(session, target) : [];
+  if (owner !== options.project) return { action: "update", object: target.object, target, ended };
+  const labels = { ...target.object.metadata.labels, [OWN_LABEL]: owner };
+  const object = { ...target.object, metadata: { ...target.object.metadata, labels } };
+  const step = { object, target: { ...target, object }, ended };
+  if (!live) return { ...step, action: "create" };
+  // A Job's status lags a moment behind its pod's status.
+  const isOver = hasEnded(target, live) || (type === "jobs.batch" && ended.length > 0);
+  if (runsAgain && isOver) return { ...step, action: "replace" };
+  return { ...step, action: isData ? "update" : "force" };
+}
+
+async function listEndedPods(
+  { calls }: Session,
+  { resource, name, namespace, object }: ManifestTarget,
+): Promise<readonly Pod[]> {
+  const { isCurrent } = appOf(resource, object);
+  const { items } = await calls.list(PODS, { namespace, labelSelector: `app=${name}` });
   const pods = items as readonly Pod[]; // The resource determines the type.
-  const ended = pods.filter(
+  return pods.filter(
     (pod) => isCurrent(pod) && (isStopRequested(pod) || serviceState(pod, []).kind === "exited"),
   );
-  const isJob = resource.resource === "jobs";
-  // A Job's status lags a moment behind its pod's status.
-  const isReplaced = (existing: KubeObject): boolean =>
-    runsAgain && isJob && (ended.length > 0 || hasEnded(target, existing));
-  const applied = await applyProjectObject(session, target, { ...options, isReplaced });
-  const app = appOf(resource, runsAgain ? await resetScale(session, target, applied) : applied);
-  // The controllers of the other kinds replace a deleted pod.
-  for (const { metadata } of isJob ? [] : ended)
-    await ifFound(calls.delete(PODS, { namespace, name: metadata.name ?? "" }, {}));
-  const replaced = new Set(ended.map(({ metadata }) => metadata.uid));
-  return { ...app, isCurrent: (pod) => app.isCurrent(pod) && !replaced.has(pod.metadata.uid) };
 }
 
 /** Undoes manual scaling. Applying a manifest without `replicas` leaves their number unchanged. */
@@ -178,65 +219,6 @@ async function resetScale(
   return calls.patch(resource, keyIn(namespace, { resource, name }), { type: "merge", patch });
 }
 
-/** `isReplaced` tells whether an existing object of this project is deleted first. */
-async function applyProjectObject(
-  session: Session,
-  target: ManifestTarget,
-  {
-    project,
-    isReplaced,
-  }: { readonly project: string; readonly isReplaced?: (existing: KubeObject) => boolean },
-): Promise<KubeObject> {
-  const { calls } = session;
-  const { resource, name, namespace = "", object } = target;
-  const key = keyIn(namespace, { resource, name });
-  const existing = await ifFound(calls.get(resource, key));
-  const isData = DATA.includes(qualifiedResource(resource));
-  const owner = existing?.metadata.labels?.[OWN_LABEL];
-  const isOwn = !existing || owner === project;
-  if (owner !== undefined && !isOwn && !isData) {
-    const what = `${qualifiedResource(resource)}/${name}`;
-    throw new CommandError(
-      `${what} belongs to another project that runs in this cluster: stop it, or use another --data-dir`,
-    );
-  }
-  const { metadata } = object;
-  const labels = isOwn ? { ...metadata.labels, [OWN_LABEL]: project } : metadata.labels;
-  const marked = {
-    ...target,
-    object: { ...object, metadata: { ...metadata, ...(labels ? { labels } : {}) } },
-  };
-  if (existing && isOwn && isReplaced?.(existing)) return recreate(session, marked);
-  try {
-    return await apply(session, marked, existing);
-  } catch (error) {
-    // Some fields cannot be changed, such as the template of a Job.
-    if (!existing || !isOwn || isData || !isApiError(error, "Invalid")) throw error;
-    return recreate(session, marked);
-  }
-}
-
-/** Deletes an object, and creates it again. */
-export async function recreate(session: Session, target: ManifestTarget): Promise<KubeObject> {
-  await remove(session, target);
-  return apply(session, target, undefined);
-}
-
-async function apply(
-  session: Session,
-  target: ManifestTarget,
-  existing: KubeObject | undefined,
-): Promise<KubeObject> {
-  const options: ApplyOptions = {
-    schema: loadSchema(),
-    dryRun: "none",
-    fieldManager: "sagong-dev",
-    fieldValidation: "Strict",
-  };
-  const { object } = await applyManifest(session, target, options, { existing });
-  return object;
-}
-
 /** Whether the object is a Job or a pod that has run to its end. */
 function hasEnded({ resource }: ManifestTarget, object: KubeObject): boolean {
   if (!["jobs.batch", "pods"].includes(qualifiedResource(resource))) return false;
@@ -251,26 +233,14 @@ function isFinalPhase(phase: string | undefined): boolean {
   return phase === "Succeeded" || phase === "Failed";
 }
 
-/** Deletes an object, and waits until it is gone. */
-async function remove(
-  session: Session,
-  { resource, name, namespace = "" }: Pick<ManifestTarget, "resource" | "name" | "namespace">,
-): Promise<void> {
-  const key = keyIn(namespace, { resource, name });
-  await ifFound(session.calls.delete(resource, key, { propagationPolicy: "Foreground" }));
-  for await (const found of followObject(session, resource, { ...key, signal: session.signal })) {
-    if (!found) return;
-  }
-}
-
 /** Deletes the project's objects, except objects in `kept` and objects that hold data. */
 export async function pruneProjectObjects(
-  session: Pick<Session, "calls" | "resources">,
+  session: Session,
   project: string,
   kept: readonly ManifestTarget[] = [],
 ): Promise<void> {
   const { calls, resources } = session;
-  const idOf = ({ resource, namespace = "", name }: Omit<ManifestTarget, "object">): string =>
+  const idOf = ({ resource, namespace = "", name }: ManifestTarget): string =>
     [qualifiedResource(resource), namespace, name].join("/");
   const wanted = new Set(kept.map(idOf));
   const listed = resources.listableResources().filter((resource) => {
@@ -282,12 +252,11 @@ export async function pruneProjectObjects(
   const removeRest = async (): Promise<void> => {
     for (let resource = listed.shift(); resource; resource = listed.shift()) {
       const { items } = await calls.list(resource, { labelSelector: `${OWN_LABEL}=${project}` });
-      for (const { metadata } of items) {
-        const { name, namespace = "", ownerReferences = [] } = metadata;
-        const id = idOf({ resource, name, namespace, source: "", place: "" });
-        if (wanted.has(id) || ownerReferences.length > 0) continue;
-        const key = keyIn(namespace, { resource, name });
-        await ifFound(calls.delete(resource, key, { propagationPolicy: "Background" }));
+      for (const object of items) {
+        const { name, namespace = "", ownerReferences = [] } = object.metadata;
+        const target = { resource, name, namespace, object, source: "", place: "" };
+        if (wanted.has(idOf(target)) || ownerReferences.length > 0) continue;
+        await applyPlan(session, [deletionOf(target)], DEV_WRITER);
       }
     }
   };

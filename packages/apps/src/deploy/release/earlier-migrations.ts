@@ -8,8 +8,8 @@ import { delay } from "@sagong/base";
 import { countCrashes, readinessOf } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import { isMigration, objectId, objectName } from "../../project/object-kinds.js";
+import { keyOfTarget, targetOf } from "../../project/plan-project.js";
 import { isRunning } from "../../project/project-apps.js";
-import { keyOfTarget, targetOf } from "./cluster-objects.js";
 import type { Release } from "./release.js";
 import { readWorkload, type StageContext } from "./run-stage.js";
 

@@ -9,8 +9,8 @@ import { explanationText } from "@sagong/insight/text";
 import { withoutHelp } from "@sagong/insight/why";
 import { useComposeFieldNames } from "../../project/compose-fields.js";
 import { objectName, podTemplateOf } from "../../project/object-kinds.js";
+import { keyOfTarget, targetOf } from "../../project/plan-project.js";
 import { withSchedulerSettings } from "../../project/scheduler-settings.js";
-import { keyOfTarget, targetOf } from "./cluster-objects.js";
 import type { RenderedObject } from "./render-release.js";
 
 /** Limits of the stored explanation. */

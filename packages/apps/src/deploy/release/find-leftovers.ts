@@ -5,7 +5,7 @@ import type { Job } from "@sagong/api/gen/batch-v1";
 import type { ManifestTarget } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { holdsData, isMigration } from "../../project/object-kinds.js";
-import { isServed, targetOf } from "./cluster-objects.js";
+import { isServed, targetOf } from "../../project/plan-project.js";
 import { currentRelease, keptReleases } from "./release.js";
 import type { StoredRelease } from "./release-store.js";
 import { renderRelease } from "./render-release.js";

@@ -15,16 +15,11 @@ import {
   isWorkload,
   podTemplateOf,
 } from "../../project/object-kinds.js";
+import { needsWrite, type PlanStep } from "../../project/plan-project.js";
 import { hooksOf } from "./release-content.js";
 import type { RenderedObject } from "./render-release.js";
 
-export interface PlannedObject extends RenderedObject {
-  /**
-   * `replace`: the object must be deleted first, because a field is immutable. `check`: the workload
-   * needs no write, but must become ready.
-   */
-  readonly action: "create" | "update" | "replace" | "check" | "keep";
-}
+export type PlannedObject = RenderedObject & PlanStep;
 
 export interface Stage {
   readonly applied: readonly PlannedObject[];
@@ -67,10 +62,6 @@ export function planStages(all: readonly PlannedObject[], mode: ReleaseMode): re
     };
   });
   return stages.filter(({ applied, awaited }) => applied.length + awaited.length > 0);
-}
-
-export function needsWrite({ action }: PlannedObject): boolean {
-  return action !== "keep" && action !== "check";
 }
 
 function runsIn(job: KubeObject, mode: ReleaseMode): boolean {

@@ -14,7 +14,7 @@ import { styleOf } from "@sagong/base/terminal";
 import { objectEvents } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { groupKind, objectName } from "../../project/object-kinds.js";
-import { keyOfTarget, targetOf } from "./cluster-objects.js";
+import { keyOfTarget, targetOf } from "../../project/plan-project.js";
 
 /** Maximum wait for the first certificate of a new route. */
 const CERTIFICATE_MS = 30_000;

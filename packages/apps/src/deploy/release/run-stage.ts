@@ -15,10 +15,12 @@ import {
 } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { type Session, withSignal } from "@sagong/client/session";
+import { applyPlan } from "../../project/apply-plan.js";
 import { groupKind, isMigration, isWorkload, podTemplateOf } from "../../project/object-kinds.js";
-import { keyOfTarget, targetOf, writeObject } from "./cluster-objects.js";
+import { keyOfTarget, needsWrite, targetOf } from "../../project/plan-project.js";
+import { RELEASE_WRITER } from "./cluster-objects.js";
 import { RolloutError } from "./explain-failure.js";
-import { needsWrite, type PlannedObject, type Stage } from "./plan-stages.js";
+import type { PlannedObject, Stage } from "./plan-stages.js";
 import { templateDigestOf } from "./render-release.js";
 
 export interface StageContext {
@@ -51,11 +53,10 @@ export async function runStage(stage: Stage, context: StageContext): Promise<voi
   const { session, checkLease } = context;
   const watches = stage.awaited.map((one) => new WorkloadWatch(one, context));
   await Promise.all(watches.map((watch) => watch.excuseEarlierCrashes()));
-  for (const one of stage.applied) {
+  await applyPlan(session, stage.applied, RELEASE_WRITER, (one) => {
     checkLease();
     if (isMigration(one.object)) context.say(`Running ${one.title}`);
-    await writeObject(session, one);
-  }
+  });
   await withActivity(session.io, "Waiting", (update) => awaitWorkloads(watches, session, update));
 }
 

@@ -1,9 +1,10 @@
 /** Ends unfinished releases, and removes what no release needs. Each function can be repeated. */
-import { ifFound } from "@sagong/api";
 import type { ReleaseFailure } from "@sagong/api/extensions";
 import { discover } from "@sagong/client/objects";
+import { applyPlan } from "../../project/apply-plan.js";
 import { isFoundation, isMigration, isWorkload, objectName } from "../../project/object-kinds.js";
-import { keyOfTarget } from "./cluster-objects.js";
+import { deletionOf } from "../../project/plan-project.js";
+import { RELEASE_WRITER } from "./cluster-objects.js";
 import { stopIdleMigrations } from "./earlier-migrations.js";
 import { RolloutError } from "./explain-failure.js";
 import { findLeftovers } from "./find-leftovers.js";
@@ -65,11 +66,7 @@ export async function cleanUp({ session: given, say, checkLease }: StageContext)
     return say("Some objects existed before the first release, so all stay as they are now.");
   for (const { object } of handedOver)
     say(`${objectName(object)} stays, because it existed before a release had it.`);
-  for (const target of unneeded) {
-    checkLease();
-    const options = { propagationPolicy: "Background" };
-    await ifFound(session.calls.delete(target.resource, keyOfTarget(target), options));
-  }
+  await applyPlan(session, unneeded.map(deletionOf), RELEASE_WRITER, checkLease);
   const kept = keptReleases(releases);
   for (const release of releases)
     if (!kept.includes(release)) await deleteRelease(session, release);

@@ -12,8 +12,9 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { rewriteCommandHints } from "@sagong/base/terminal";
 import { followObjects, keyIn, LAST_APPLIED, startDeadline } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
+import { applyPlan } from "../../project/apply-plan.js";
 import { type App, isRunning, TIMEOUT_MS } from "../../project/project-apps.js";
-import { recreate } from "../apply-app.js";
+import { DEV_WRITER } from "../apply-app.js";
 import { RESTARTED_AT } from "../development-object.js";
 import { listPods } from "./running-project.js";
 import { dependenciesOf, meetsCondition, runsOnce } from "./service-order.js";
@@ -87,7 +88,8 @@ async function recreateJob(session: Session, app: App): Promise<void> {
   const applied = app.object.metadata.annotations?.[LAST_APPLIED];
   if (applied === undefined) throw new CommandError(`${service} has no annotation ${LAST_APPLIED}`);
   const object = JSON.parse(applied) as KubeObject; // `deploy()` has applied this object.
-  await recreate(session, { resource, name, namespace, object, source: service, place: "" });
+  const target = { resource, name, namespace, object, source: service, place: "" };
+  await applyPlan(session, [{ action: "replace", object, target }], DEV_WRITER);
 }
 
 /** The cluster only applies the conditions of `depends_on` to new pods. */
