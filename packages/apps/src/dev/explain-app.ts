@@ -8,6 +8,7 @@ import { isReady } from "@sagong/api/types";
 import type { Session } from "@sagong/client/session";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { explanationText } from "@sagong/insight/text";
+import type { Answer } from "@sagong/insight/why";
 import { useComposeFieldNames, useServiceNames } from "../project/compose-fields.js";
 import { templateOf } from "../project/pod-template.js";
 import type { App } from "../project/project-apps.js";
@@ -18,7 +19,7 @@ export async function explainApp(
   session: Session,
   app: App,
   { apps, pods }: { readonly apps: readonly App[]; readonly pods: readonly Pod[] },
-): Promise<string | undefined> {
+): Promise<{ readonly answer: Answer; readonly text: string } | undefined> {
   const { namespace, isCompose, object } = app;
   // The objects between a service and its container mean nothing to a user of Compose.
   const pod = pods.find((one) => app.hasPod(one) && app.isCurrent(one) && !isReady(one));
@@ -28,8 +29,8 @@ export async function explainApp(
   const key = { namespace, name: podName ?? app.name };
   const { answer } = await inquiry.why(resource ?? app.resource, key);
   if (answer.isWell) return undefined;
-  const text = explanationText(answer, { nodes: false, env: session.io.env }).trimEnd();
-  if (!isCompose) return text;
+  const view = { nodes: false, env: session.io.env };
+  if (!isCompose) return { answer, text: explanationText(answer, view).trimEnd() };
   const hasEntrypoint = templateOf(object)?.spec?.containers[0]?.command !== undefined;
   const services = new Map(
     apps.flatMap(({ name, service, hasPod }) =>
@@ -38,8 +39,7 @@ export async function explainApp(
       ),
     ),
   );
-  return useServiceNames(
-    useComposeFieldNames(text, { name: app.service, hasEntrypoint }),
-    services,
-  );
+  const rewrite = (line: string): string => useServiceNames(line, services);
+  const text = explanationText(answer, { ...view, rewrite }).trimEnd();
+  return { answer, text: useComposeFieldNames(text, { name: app.service, hasEntrypoint }) };
 }

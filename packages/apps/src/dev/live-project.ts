@@ -28,6 +28,7 @@ import { BuildError } from "../project/build/run-build.js";
 import { ServiceBuilds } from "../project/build/service-builds.js";
 import { type DevProject, VOLUMES } from "../project/load-project.js";
 import type { App } from "../project/project-apps.js";
+import { remarkLine } from "../project/remark-line.js";
 import { planAnonymousVolumes } from "./anonymous-volumes.js";
 import type { DevCluster } from "./dev-cluster.js";
 import { type DevOverrides, applyDevOverrides } from "./development-object.js";
@@ -224,10 +225,10 @@ export class LiveProject {
 
   /** Watches the files of the new version, and shows the warnings that are new. */
   #replaceProject(project: DevProject): void {
-    const known = new Set(this.#project.warnings);
+    const known = new Set(this.#project.warnings.map(remarkLine));
     this.#project = project;
     this.#watch();
-    for (const warning of project.warnings)
+    for (const warning of project.warnings.map(remarkLine))
       if (!known.has(warning)) this.#options.progress.say(warning);
   }
 

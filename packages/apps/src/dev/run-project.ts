@@ -5,6 +5,7 @@ import { CommandError } from "@sagong/client/session";
 import { type CommandContext, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
 import { ServiceBuilds } from "../project/build/service-builds.js";
 import { type DevProject, loadProject, withAbsolutePaths } from "../project/load-project.js";
+import { remarkLine } from "../project/remark-line.js";
 import { loadServices } from "./chosen-services.js";
 import { removeClusterInContainer } from "./dev-in-container.js";
 import type { UpResponse, UpRequest } from "./project-host.js";
@@ -88,7 +89,7 @@ export async function readServices(
   const { project } = await loadServices({ ...request, kept: [] }, (withAllProfiles) =>
     loadProject(withAllProfiles ? { ...choice, profiles: ["*"] } : choice, io),
   );
-  for (const warning of project.warnings) progress.say(warning);
+  for (const warning of project.warnings) progress.say(remarkLine(warning));
   return project;
 }
 

@@ -259,7 +259,7 @@ export class RunningApp {
     const { say } = this.#options;
     const around = { apps: this.#apps, pods: this.#pods };
     const end = explainApp(this.#session, app, around).then(
-      (text) => (text !== undefined && this.#causes.add(app, text) ? say(text) : undefined),
+      (found) => (found && this.#causes.add(app, found.answer) ? say(found.text) : undefined),
       (error: unknown) => {
         if (!this.#session.signal.aborted)
           say(`Cannot explain ${app.service}: ${errorText(error)}`);

@@ -7,11 +7,16 @@ function app(revision: string) {
 }
 
 it("ReportedFailures shows each failure cause only once per version of a service", () => {
+  const failed = { about: "api", text: "has failed", isWell: false };
   const shown = new ReportedFailures();
-  expect(shown.add(app("a"), "api has failed\n  api was changed 3s before")).toBe(true);
-  expect(shown.add(app("a"), "api has failed\n  api was changed 4s before")).toBe(false);
-  expect(shown.add(app("b"), "api has failed")).toBe(true);
-  expect(shown.add(app("b"), "api has failed\n  | no such file")).toBe(true);
+  expect(
+    shown.add(app("a"), { ...failed, causes: [{ ...failed, text: "was changed 3s before" }] }),
+  ).toBe(true);
+  expect(
+    shown.add(app("a"), { ...failed, causes: [{ ...failed, text: "was changed 4s before" }] }),
+  ).toBe(false);
+  expect(shown.add(app("b"), failed)).toBe(true);
+  expect(shown.add(app("b"), { ...failed, evidence: ["no such file"] })).toBe(true);
   shown.clear();
-  expect(shown.add(app("b"), "api has failed\n  | no such file")).toBe(true);
+  expect(shown.add(app("b"), { ...failed, evidence: ["no such file"] })).toBe(true);
 });

@@ -3,6 +3,7 @@
  * deploys the service twice, but its failure should be explained only once. Pure.
  */
 import { SERVICE_REVISION } from "@sagong/api/extensions";
+import type { Answer } from "@sagong/insight/why";
 import { templateOf } from "../project/pod-template.js";
 import type { App } from "../project/project-apps.js";
 
@@ -10,12 +11,11 @@ export class ReportedFailures {
   readonly #last = new Map<string, string>();
 
   /** Records an explanation. Returns false if the same settings have just failed in the same way. */
-  add({ name, object }: Pick<App, "name" | "object">, text: string): boolean {
+  add({ name, object }: Pick<App, "name" | "object">, answer: Answer): boolean {
     const revision = templateOf(object)?.metadata?.annotations?.[SERVICE_REVISION];
     if (revision === undefined) return true;
-    // Only the first line and the quoted lines count, because the other lines contain times.
-    const lines = text.split("\n").filter((line, at) => at === 0 || /^ *\| /.test(line));
-    const cause = [revision, ...lines].join("\n");
+    // The texts of the causes do not count, because they contain times.
+    const cause = [revision, answer.text, answer.field, ...allEvidence(answer)].join("\n");
     const isNew = this.#last.get(name) !== cause;
     this.#last.set(name, cause);
     return isNew;
@@ -24,4 +24,8 @@ export class ReportedFailures {
   clear(): void {
     this.#last.clear();
   }
+}
+
+function allEvidence({ evidence = [], causes = [] }: Answer): readonly string[] {
+  return [...evidence, ...causes.flatMap(allEvidence)];
 }

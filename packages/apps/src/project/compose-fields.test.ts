@@ -29,7 +29,6 @@ it.each([
   ],
   ["kubectl exec pod/my-api-6c9d5-x -c my-api -- sh -c ls", "sagong dev exec my_api sh -c ls"],
   ["  sagong undo deployment/my-api", "  sagong undo deployment/my-api"],
-  ["  | cannot reach job/migrate", "  | cannot reach job/migrate"],
 ])("useServiceNames(%j) names services instead of Kubernetes objects", (text, expected) => {
   const services = new Map([
     ["my-api", "my_api"],

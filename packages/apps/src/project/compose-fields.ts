@@ -45,19 +45,12 @@ const COMMAND = new RegExp(
 /** Other commands, such as `sagong why pod/web-1`, need the name of the object. */
 const MENTION = new RegExp(String.raw`(?<!(?:sagong|kubectl) .*)\b${OBJECT}`, "g");
 
-/**
- * `services` maps each workload name and pod name to its service. Quoted log lines stay unchanged.
- */
-export function useServiceNames(text: string, services: ReadonlyMap<string, string>): string {
-  const rename = (line: string): string =>
-    line
-      .replaceAll(COMMAND, (all: string, verb: string, name: string) => {
-        const service = services.get(name);
-        return service === undefined ? all : `sagong dev ${verb} ${service}`;
-      })
-      .replaceAll(MENTION, (all: string, name: string) => services.get(name) ?? all);
-  return text
-    .split("\n")
-    .map((line) => (/^ *\| /.test(line) ? line : rename(line)))
-    .join("\n");
+/** `services` maps each workload name and pod name to its service. */
+export function useServiceNames(line: string, services: ReadonlyMap<string, string>): string {
+  return line
+    .replaceAll(COMMAND, (all: string, verb: string, name: string) => {
+      const service = services.get(name);
+      return service === undefined ? all : `sagong dev ${verb} ${service}`;
+    })
+    .replaceAll(MENTION, (all: string, name: string) => services.get(name) ?? all);
 }

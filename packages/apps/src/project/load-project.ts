@@ -9,17 +9,17 @@ import type { Io } from "@sagong/base/terminal";
 import { type Manifest, ObjectError, parseManifests, readManifest } from "@sagong/client/objects";
 import { CommandError, readManifests, runForOutput, throwAll } from "@sagong/client/session";
 import {
-  dnsLabel,
   COMPOSE_NAMES,
+  dnsLabel,
   importFiles,
   type ImportOptions,
-  NoComposeFileError,
   type LiveSettings,
+  NoComposeFileError,
+  type Remark,
   type Workload,
 } from "@sagong/compose";
 import { findProjectVolume, listProjects } from "../dev/projects/project-records.js";
 import { diskFiles } from "./disk-files.js";
-import { remarkLine } from "./remark-line.js";
 
 export interface DevProject extends ProjectContent {
   readonly name: string;
@@ -32,7 +32,7 @@ interface ProjectContent {
   /** Services of a compose project, with their images, ports and watch rules. */
   readonly workloads: readonly Workload[];
   /** Settings that the app runs without. On servers, also the notes on its limits. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Remark[];
   /** Files and folders that describe the app. */
   readonly sources: readonly string[];
 }
@@ -157,9 +157,7 @@ function loadComposeProject(
     folder: resolve(project.folder),
     manifests: manifestsOrThrow(parsed),
     workloads,
-    warnings: remarks
-      .filter(({ isLoss, isBuild }) => isLoss || (production && !isBuild))
-      .map(remarkLine),
+    warnings: remarks.filter(({ isLoss, isBuild }) => isLoss || (production && !isBuild)),
     sources: [...sources],
   };
 }

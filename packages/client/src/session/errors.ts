@@ -42,7 +42,7 @@ export class CommandErrors extends Error {
   readonly errors: readonly unknown[];
 
   constructor(errors: readonly unknown[]) {
-    super(errors.map(errorLine).join("; "));
+    super(errors.map((one) => errorLine(one)).join("; "));
     this.errors = errors;
   }
 }
@@ -57,12 +57,13 @@ export function throwAll(errors: readonly unknown[]): void {
 }
 
 /** The error's text without a final newline. Only errors with several parts have several lines. */
-export function errorLine(error: unknown): string {
-  if (error instanceof CommandErrors) return error.errors.map(errorLine).join("\n");
+export function errorLine(error: unknown, prefix: string = "error: "): string {
+  if (error instanceof CommandErrors)
+    return error.errors.map((one) => errorLine(one, prefix)).join("\n");
   if (error instanceof ApiError) return apiErrorLine(error);
   if (error instanceof ConnectionError) return connectionLine(error);
   if (error instanceof ExitCodeError) return error.message;
-  return `error: ${error instanceof Error ? error.message : String(error)}`;
+  return `${prefix}${error instanceof Error ? error.message : String(error)}`;
 }
 
 function apiErrorLine(error: ApiError): string {

@@ -18,6 +18,8 @@ export interface ExplanationView {
   readonly nodes: boolean;
   /** Default: no colours. */
   readonly style?: Style;
+  /** Rewrites each line, except quoted logs and events. */
+  readonly rewrite?: (line: string) => string;
   /** The environment decides how the user can type commands. */
   readonly env?: Readonly<Record<string, string | undefined>>;
 }
@@ -40,17 +42,17 @@ export function withOwnNamespace(answer: Answer): Answer {
 function blockText(
   answer: Answer,
   { affected, help }: Pick<Incident, "affected" | "help">,
-  { nodes, env = {}, style = PLAIN }: ExplanationView,
+  { nodes, env = {}, style = PLAIN, rewrite = (line) => line }: ExplanationView,
 ): string {
   const fits = nodes ? findNodeFits(answer) : undefined;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0
       ? []
-      : [style.strong(title), ...lines.map((one) => INDENT + escapeLine(one))];
+      : [style.strong(title), ...lines.map((one) => INDENT + rewrite(escapeLine(one)))];
   const effects = affected.slice(0, MAX_AFFECTED).map(withOwnNamespace);
   const hidden = affected.length - effects.length;
   return [
-    ...linesOf(answer, "", style),
+    ...linesOf(answer, "", style, rewrite),
     ...(fits ? ["", nodesText(fits).trimEnd()] : []),
     ...section("It affects:", [
       ...effects.map(({ about, text }) => `${about} ${text}`),
@@ -65,7 +67,12 @@ function blockText(
   ].join("\n");
 }
 
-function linesOf(answer: Answer, indent: string, style: Style): readonly string[] {
+function linesOf(
+  answer: Answer,
+  indent: string,
+  style: Style,
+  rewrite: (line: string) => string,
+): readonly string[] {
   const { about, alike = [], text, field, evidence = [], causes = [] } = answer;
   const others = alike.length === 0 ? "" : ` (and ${alike.length} more like it)`;
   const rule = field === undefined ? "" : style.dim(` [${shortField(field)}]`);
@@ -73,11 +80,11 @@ function linesOf(answer: Answer, indent: string, style: Style): readonly string[
   const state = isChange(answer) ? "progressing" : withAnswer("healthy", answer);
   const name = style.strong(styleState(about, state, style));
   return [
-    escapeLine(`${indent}${guess}${name}${others} ${text}${rule}`),
+    rewrite(escapeLine(`${indent}${guess}${name}${others} ${text}${rule}`)),
     ...evidence
       .flatMap((quoted) => quoted.split("\n"))
       .map((line) => `${indent}${INDENT}${style.dim("|")} ${line}`),
-    ...causes.flatMap((cause) => linesOf(cause, indent + INDENT, style)),
+    ...causes.flatMap((cause) => linesOf(cause, indent + INDENT, style, rewrite)),
   ];
 }
 

@@ -107,7 +107,8 @@ export async function deploy(
     release,
     releases,
     servers,
-    remarks: [...remarks, ...acme.changes],
+    remarks,
+    otherChanges: acme.changes,
     yes,
     timeoutMs,
     say: progress.say,
@@ -186,7 +187,10 @@ async function draftRelease(
       hasSecretVariables: true,
     },
   };
-  const warnings = [...project.warnings, ...remarks.map((text) => `Warning: ${text}`)];
+  const warnings = [
+    ...project.warnings.map(({ path, text, isLoss }) => ({ text: `${path}: ${text}`, isLoss })),
+    ...remarks.map((text) => ({ text, isLoss: true })),
+  ];
   return { release, releases, remarks: warnings };
 }
 

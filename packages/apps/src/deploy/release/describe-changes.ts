@@ -59,7 +59,8 @@ export function describeChanges(before: ReleaseContent, after: ReleaseContent): 
   const removed = before.objects
     .filter((object) => !ids.has(objectId(object)) && !holdsData(object))
     .map((object): Change => ({ sign: "-", title: titleOf(object, before), details: [] }));
-  const isService = ({ title }: Change): number => Number(!title.includes("/"));
+  const services = [before, after].flatMap((content) => Object.values(content.services));
+  const isService = ({ title }: Change): number => Number(services.includes(title));
   const all = [...changed, ...removed].toSorted((a, b) => isService(b) - isService(a));
   return [...all, ...volumeChanges(before, after)];
 }

@@ -37,9 +37,7 @@ export async function explainFailure(
   error: unknown,
   secrets: readonly string[],
 ): Promise<ReleaseFailure> {
-  const lines = errorLine(error)
-    .replace(/^error: /, "")
-    .split("\n");
+  const lines = errorLine(error, "").split("\n");
   if (error instanceof RolloutError) {
     const text = await explainRollout(session, error).catch(
       (cause: unknown) => `Cannot find the cause: ${errorText(cause)}`,

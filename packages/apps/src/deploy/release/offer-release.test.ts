@@ -425,6 +425,11 @@ it("a plan has its warnings, even if nothing has changed", async () => {
   const route = testObject("Ingress", "web", { apiVersion: "networking.k8s.io/v1", spec });
   await run([CLAIM, route]);
   expect((await run([CLAIM])).text).toContain("the domain a.test is no longer served");
-  const { text } = await run([CLAIM], { remarks: ["Warning: a typo", "Note: a limit"] });
+  const { text } = await run([CLAIM], {
+    remarks: [
+      { text: "a typo", isLoss: true },
+      { text: "a limit", isLoss: false },
+    ],
+  });
   expect(text).toBe("Nothing has changed since release 2.\nWarning: a typo\n");
 });

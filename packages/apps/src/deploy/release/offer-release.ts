@@ -4,9 +4,10 @@ import { isApiError } from "@sagong/api";
 import { escapeLine } from "@sagong/base";
 import { askYesOrNo, canAsk, type Style, styleOf } from "@sagong/base/terminal";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
+import type { Remark } from "@sagong/compose";
 import { ensureNamespace } from "../../project/ensure-namespace.js";
 import { DeployLease } from "./deploy-lease.js";
-import { planRelease, type ReleaseWish } from "./plan-release.js";
+import { planRelease, type ReleasePlan, type ReleaseWish } from "./plan-release.js";
 import type { Release } from "./release.js";
 import { listReleases, type StoredRelease } from "./release-store.js";
 import { runRelease } from "./run-release.js";
@@ -15,7 +16,9 @@ import { takeBack } from "./take-back.js";
 
 export interface ReleaseOffer extends ReleaseWish {
   /** Lines below the plan. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Pick<Remark, "text" | "isLoss">[];
+  /** Changes of the cluster that come with the release. */
+  readonly otherChanges?: readonly string[];
   readonly yes: boolean;
   readonly timeoutMs: number;
   readonly say: (sentence: string) => void;
@@ -32,11 +35,14 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
   const interruptible = withSignal(session, interrupt);
   const plan = await planRelease(interruptible, offer);
   const { good, strong, warn } = styleOf(session.io);
-  session.io.out(stylePlan(plan.text, styleOf(session.io)));
-  // A warning may explain why an edit has changed nothing.
-  const shown = remarks.filter((line) => plan.kind !== "nothing" || /^warning: /i.test(line));
-  for (const remark of shown) session.io.out(`${escapeLine(remark).replace(/^warning:/i, warn)}\n`);
+  session.io.out(planText(plan, styleOf(session.io)));
+  for (const { text, isLoss } of remarks) {
+    // A warning may explain why an edit has changed nothing.
+    if (isLoss || plan.kind !== "nothing")
+      session.io.out(`${isLoss ? warn("Warning:") : "Note:"} ${escapeLine(text)}\n`);
+  }
   if (plan.kind === "nothing") return "unchanged";
+  for (const line of offer.otherChanges ?? []) session.io.out(`${escapeLine(line)}\n`);
   if (!offer.yes && !(await confirm(interruptible, say))) return "declined";
   const startMs = session.clock.monotonicMs();
   await ensureNamespace(interruptible).catch((error: unknown) => {
@@ -61,11 +67,12 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
   });
 }
 
-/** The plan's lines are escaped, and its details are indented further than its changes. */
-function stylePlan(text: string, { bad, good, warn }: Style): string {
-  return text.replaceAll(/^ {2}([-+~]) .*/gm, (line, sign: string) =>
-    (sign === "+" ? good : sign === "-" ? bad : warn)(line),
-  );
+function planText({ heading, changes, notes }: ReleasePlan, { bad, good, warn }: Style): string {
+  const lines = changes.flatMap(({ sign, title, details }) => [
+    { "+": good, "-": bad, "~": warn }[sign](escapeLine(`  ${sign} ${title}`)),
+    ...details.map((line) => escapeLine(`      ${line}`)),
+  ]);
+  return [escapeLine(heading), ...lines, ...notes.map(escapeLine), ""].join("\n");
 }
 
 export async function confirm({ io }: Session, say: ReleaseOffer["say"]): Promise<boolean> {

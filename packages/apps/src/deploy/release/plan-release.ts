@@ -1,7 +1,6 @@
 /** Finds out what a release would change, and describes it. Changes nothing. */
 import { isApiError, type KubeObject, NODES } from "@sagong/api";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
-import { escapeLine } from "@sagong/base";
 import type { Session } from "@sagong/client/session";
 import { isMigration, objectName } from "../../project/object-kinds.js";
 import { needsWrite } from "../../project/plan-project.js";
@@ -19,7 +18,9 @@ export interface ReleasePlan {
    * differs from it.
    */
   readonly kind: "release" | "repair" | "nothing";
-  readonly text: string;
+  readonly heading: string;
+  readonly changes: readonly Change[];
+  readonly notes: readonly string[];
 }
 
 export interface ReleaseWish {
@@ -55,13 +56,12 @@ export async function planRelease(
         details: [],
       })),
     ];
-    if (repairs.length + notes.length === 0)
-      return {
-        kind: "nothing",
-        text: `Nothing has changed since release ${current.number}.\n`,
-      };
+    if (repairs.length + notes.length === 0) {
+      const heading = `Nothing has changed since release ${current.number}.`;
+      return { kind: "nothing", heading, changes, notes };
+    }
     const heading = `Repair of release ${current.number} ${place}:`;
-    return { kind: "repair", text: planText(heading, repairs, notes) };
+    return { kind: "repair", heading, changes: repairs, notes };
   }
   compressContent(release.content);
   const mode = modeOf(release, releases);
@@ -78,10 +78,11 @@ export async function planRelease(
   const purpose = restores === undefined ? "" : ` restores release ${restores}`;
   const heading = `Release ${number} of ${project}${purpose} ${place}:`;
   const [before, after] = [current?.content.objects ?? [], release.content.objects];
-  const text = planText(
+  return {
+    kind: "release",
     heading,
-    [...changes, ...repairs],
-    [
+    changes: [...changes, ...repairs],
+    notes: [
       ...replaced.map(
         ({ title }) => `${title} is deleted and created again, because it cannot be changed.`,
       ),
@@ -91,8 +92,7 @@ export async function planRelease(
       ...changeWarnings(before, after),
       ...(await checkBackupFolders(session, before, after)),
     ],
-  );
-  return { kind: "release", text };
+  };
 }
 
 async function checkBackupFolders(
@@ -122,12 +122,4 @@ function repairOf(planned: PlannedObject): readonly Change[] {
   return action === "create"
     ? [{ sign: "+", title, details: ["is missing in the cluster"] }]
     : [{ sign: "~", title, details: ["differs in the cluster"] }];
-}
-
-function planText(heading: string, changes: readonly Change[], notes: readonly string[]): string {
-  const lines = changes.flatMap(({ sign, title, details }) => [
-    `  ${sign} ${title}`,
-    ...details.map((line) => `      ${line}`),
-  ]);
-  return [heading, ...lines, ...notes].map((line) => `${escapeLine(line)}\n`).join("");
 }
