@@ -39,6 +39,7 @@ export {
   type MemberIdentity,
 } from "./cluster/identity.js";
 // The member around its state
+export { MemberRemovedError } from "./cluster/membership-follower.js";
 export type { MemberDependencies } from "./member/surroundings.js";
 export { type RunningMember, startMember } from "./member/member.js";
 export type { MemberParts } from "./member/open-parts.js";

@@ -3,7 +3,7 @@ export { MessageDecodeError } from "./message/decode-error.js";
 export { EncodedMessage } from "./message/encoded-message.js";
 export type { MessageType } from "./message/message-type.js";
 export type { AnyMethod, MethodDescriptor, ServiceDescriptor } from "./message/method.js";
-export { type Metadata, RpcError, StatusCode } from "./status.js";
+export { type Metadata, NO_CONNECTION, RpcError, StatusCode } from "./status.js";
 export { toRpcError } from "./to-rpc-error.js";
 // For implementations of services
 export {

@@ -35,5 +35,8 @@ export class RpcError extends Error {
   }
 }
 
+/** grpc-js begins its error with this text if a call was never sent. Our channels do the same. */
+export const NO_CONNECTION = "No connection established";
+
 /** Call metadata with lower-case names. Values of names that end in `-bin` are base64 text. */
 export type Metadata = Readonly<Record<string, string>>;

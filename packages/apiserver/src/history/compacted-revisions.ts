@@ -1,5 +1,5 @@
 /** Detects whether the store has compacted a revision. */
-import { errorText } from "@sagong/base";
+import { isEtcdError } from "@sagong/kv/client";
 
 /** Whether `read` succeeds. False if its revision was compacted. */
 export async function succeedsUnlessCompacted(read: Promise<unknown>): Promise<boolean> {
@@ -7,11 +7,7 @@ export async function succeedsUnlessCompacted(read: Promise<unknown>): Promise<b
     await read;
     return true;
   } catch (error) {
-    if (isCompacted(error)) return false;
+    if (isEtcdError(error, "compacted")) return false;
     throw error;
   }
-}
-
-export function isCompacted(error: unknown): boolean {
-  return errorText(error).includes("has been compacted");
 }

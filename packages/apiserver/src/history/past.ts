@@ -3,12 +3,12 @@
  * older state is rebuilt by starting at the last recorded revision and reverting the recorded
  * changes.
  */
-import { type ApiError, badRequest, expiredError, type Pause } from "@sagong/api";
+import { type ApiError, badRequest, expiredError, MESSAGE_PARTS, type Pause } from "@sagong/api";
 import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
-import type { EtcdClient, KeyValue } from "@sagong/kv/client";
+import { type EtcdClient, isEtcdError, type KeyValue } from "@sagong/kv/client";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { StorageEntry, StoredItem } from "../storage/storage.js";
-import { isCompacted, succeedsUnlessCompacted } from "./compacted-revisions.js";
+import { succeedsUnlessCompacted } from "./compacted-revisions.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";
 import { findWrites, type FoundWrite, type WritesQuery } from "./find-writes.js";
 import { readChangesInRange, type RevisionRange } from "./follow-changes.js";
@@ -253,7 +253,7 @@ export class HistoryReader {
       const kvs = await rangeInPages(this.#dependencies.store, range);
       return new Map(kvs.map((kv) => [keyOf(kv), valueOf(kv)]));
     } catch (error) {
-      if (isCompacted(error)) return undefined;
+      if (isEtcdError(error, "compacted")) return undefined;
       throw error;
     }
   }
@@ -327,7 +327,8 @@ export class HistoryReader {
     if (firstMs === Infinity)
       return expiredError("the store no longer has this state, and no history is kept");
     const revision = state ? ` (revision ${state.since})` : "";
-    return expiredError(`the history starts later, at ${formatTimeToSeconds(firstMs)}${revision}`);
+    const time = formatTimeToSeconds(firstMs);
+    return expiredError(`the history ${MESSAGE_PARTS.historyStart} ${time}${revision}`);
   }
 
   #decodeEntry(key: string, { bytes, version }: RawValue): StorageEntry {

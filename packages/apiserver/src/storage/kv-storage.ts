@@ -13,6 +13,7 @@ import {
   type EtcdClient,
   type Event,
   EventType,
+  isEtcdError,
   type KeyValue,
   PutRequest,
   type RequestOp,
@@ -149,7 +150,7 @@ export class KvStorage implements Storage {
       return await this.#commit(changes, others, removed);
     } catch (error) {
       // A shared lease is gone if the store was restored from an earlier backup.
-      if (!errorText(error).includes("requested lease not found")) throw error;
+      if (!isEtcdError(error, "leaseNotFound")) throw error;
       this.#shared.leases?.clear();
       return this.#commit(changes, others, removed);
     }
@@ -316,7 +317,7 @@ async function withApiErrors<T>(call: Promise<T>): Promise<T> {
 /** Converts errors of the store to those of Kubernetes. */
 function toApiError(error: unknown): ApiError {
   if (error instanceof ApiError) return error;
-  if (error instanceof CompactedError || errorText(error).includes("has been compacted")) {
+  if (error instanceof CompactedError || isEtcdError(error, "compacted")) {
     return expiredError("The resourceVersion for the provided list is too old.");
   }
   if (error instanceof RpcError) {
@@ -326,11 +327,11 @@ function toApiError(error: unknown): ApiError {
       case StatusCode.unavailable:
         return storeUnavailableError(error);
       case StatusCode.invalidArgument:
-        if (/too large|too many operations/.test(error.message))
+        if (isEtcdError(error, "requestTooLarge", "tooManyOps"))
           return new ApiError("RequestEntityTooLarge", error.message);
         return new ApiError("InternalError", error.message);
       case StatusCode.resourceExhausted:
-        if (error.message.includes("space exceeded")) {
+        if (isEtcdError(error, "noSpace")) {
           const why = "the store refuses writes: its disk is full, or its quota is reached";
           return new ApiError("InternalError", `${why} (${error.message})`);
         }

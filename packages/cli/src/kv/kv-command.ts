@@ -4,6 +4,7 @@
  * one sentence.
  */
 import { type Io, printError } from "@sagong/base/terminal";
+import { isEtcdError } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { Command as Program } from "commander";
 import { createProgram, runProgram } from "./command-parser.js";
@@ -113,7 +114,7 @@ function reportError(
   printError(io, `Error: ${errorMessage(error)}${hint === undefined ? "" : `\n${hint}`}`);
   if (error.code === StatusCode.cancelled && io.signal.aborted) return KV_EXIT.interrupted;
   // Authentication is part of connecting.
-  return error.message.includes("authentication failed") ? KV_EXIT.badConnection : KV_EXIT.failure;
+  return isEtcdError(error, "authFailed") ? KV_EXIT.badConnection : KV_EXIT.failure;
 }
 
 const EXAMPLES = `

@@ -4,7 +4,7 @@
  * disappears when the lease ends.
  */
 import { TaskGroup } from "@sagong/base";
-import { Queue, type RangeResponse } from "@sagong/kv/client";
+import { isEtcdError, Queue, type RangeResponse } from "@sagong/kv/client";
 import { KV_EXIT, KvError } from "./kv-error.js";
 import type { Session } from "./session.js";
 
@@ -61,7 +61,7 @@ export async function withQueueLock(
     // deletes the key.
     const { timeoutMs } = session.callOptions;
     await client.leaseRevoke(id, { timeoutMs }).catch((error: unknown) => {
-      if (!String(error).includes("lease not found")) throw error;
+      if (!isEtcdError(error, "leaseNotFound")) throw error;
     });
   }
 }

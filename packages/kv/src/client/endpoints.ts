@@ -3,7 +3,8 @@
  * ("pick first"). If it is safe, a failed call is then repeated at the next endpoint.
  */
 import { type Clock, delay } from "@sagong/base";
-import { type Channel, RpcError, StatusCode } from "@sagong/rpc";
+import { type Channel, NO_CONNECTION, RpcError, StatusCode } from "@sagong/rpc";
+import { ETCD_ERRORS } from "../errors/etcd-errors.js";
 import { asEtcdError } from "./etcd-error.js";
 
 interface EndpointsDependencies {
@@ -148,7 +149,8 @@ export class Endpoints {
  * calls, and their writes may have been applied.
  */
 export function wasNotSent({ message }: RpcError): boolean {
-  return /No connection established|ECONNREFUSED|etcdserver: no leader/.test(message);
+  const texts = [NO_CONNECTION, "ECONNREFUSED", `etcdserver: ${ETCD_ERRORS.noLeader[1]}`];
+  return texts.some((text) => message.includes(text));
 }
 
 function hasTls(url: string): boolean {

@@ -1,4 +1,5 @@
 /** Maps the store's errors to names. gRPC provides only a status and a message. */
+import { errorText } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { ETCD_ERRORS, type EtcdErrorCode } from "../errors/etcd-errors.js";
 
@@ -19,6 +20,11 @@ export class EtcdError extends RpcError {
     super(code, cause.message, { cause, trailers: cause.trailers });
     this.reason = reason;
   }
+}
+
+/** Whether an error or a text reports one of etcd's errors, even if another layer has wrapped it. */
+export function isEtcdError(error: unknown, ...reasons: readonly EtcdErrorCode[]): boolean {
+  return reasons.some((reason) => errorText(error).includes(ETCD_ERRORS[reason][1]));
 }
 
 /** The prefix that etcd adds to the reason when it rejects a watch. */

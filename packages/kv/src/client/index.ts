@@ -9,7 +9,7 @@ export {
   type WatchSpec,
 } from "./etcd-client.js";
 export { wasNotSent } from "./endpoints.js";
-export { EtcdError, type EtcdErrorCode } from "./etcd-error.js";
+export { EtcdError, type EtcdErrorCode, isEtcdError } from "./etcd-error.js";
 export { createReloadingReader } from "../tls/reload-files.js";
 export { findShortage } from "./find-shortage.js";
 export { hasReachedQuota } from "./has-reached-quota.js";

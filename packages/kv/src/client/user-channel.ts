@@ -13,6 +13,7 @@ import {
   StatusCode,
 } from "@sagong/rpc";
 import { AuthenticateRequest, AuthService, type WatchResponse } from "../gen/rpc.js";
+import { isEtcdError } from "./etcd-error.js";
 
 export interface Credentials {
   readonly name: string;
@@ -132,8 +133,7 @@ export class UserChannel implements Channel {
       return { token };
     } catch (error) {
       // While authentication is disabled, every user may do everything.
-      const isOff = error instanceof RpcError && error.message.includes(NOT_ENABLED);
-      if (isOff) return { token: undefined };
+      if (isEtcdError(error, "authNotEnabled")) return { token: undefined };
       throw error;
     }
   }
@@ -148,28 +148,20 @@ interface SignInResult {
   readonly token: string | undefined;
 }
 
-const NOT_ENABLED = "authentication is not enabled";
-
-/**
- * etcd's error texts for a stale token and for a missing token. A token is missing if
- * authentication was enabled in the meantime.
- */
-const STALE = /invalid auth token|revision of auth store is old|user name is empty/;
-/**
- * etcd 3.4 returns this text to a watch in two cases: its token has expired, or its user may not
- * read the keys.
- */
-const DENIED = "permission denied";
+/** Errors for a stale token. A token is missing if authentication was enabled in the meantime. */
+const STALE = ["invalidAuthToken", "oldAuthRevision", "userEmpty"] as const;
 
 /** On a watch, an invalid token is reported in a response, not as a stream error. */
 async function* withoutStaleWatches<Response>(
   responses: AsyncIterable<Response>,
   isOldToken: boolean,
 ): AsyncGenerator<Response> {
+  // etcd 3.4 also answers "permission denied" to a watch whose token has expired.
+  const reasons = isOldToken ? ([...STALE, "permissionDenied"] as const) : STALE;
   for await (const response of responses) {
     const { created, canceled, cancelReason = "" } = response as Partial<WatchResponse>;
     const isRefused = created === true && canceled === true;
-    if (isRefused && (STALE.test(cancelReason) || (isOldToken && cancelReason.includes(DENIED)))) {
+    if (isRefused && isEtcdError(cancelReason, ...reasons)) {
       throw new RpcError(StatusCode.unauthenticated, "etcdserver: invalid auth token");
     }
     yield response;
@@ -177,7 +169,7 @@ async function* withoutStaleWatches<Response>(
 }
 
 function isStaleTokenError(error: unknown): error is RpcError {
-  return error instanceof RpcError && STALE.test(error.message);
+  return error instanceof RpcError && isEtcdError(error, ...STALE);
 }
 
 function withToken(options: CallOptions, { token }: SignInResult): CallOptions {

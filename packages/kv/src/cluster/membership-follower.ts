@@ -18,7 +18,7 @@ import { type ClusterIdentity, idText } from "./identity.js";
 import type { Membership } from "./membership.js";
 
 /** The member was removed. The message tells the operator what to do. */
-class MemberRemovedError extends Error {
+export class MemberRemovedError extends Error {
   override readonly name: string = "MemberRemovedError";
 
   constructor(memberId: bigint) {

@@ -6,11 +6,12 @@
 import { delay, errorText } from "@sagong/base";
 import {
   ClusterService,
+  type EtcdClient,
+  isEtcdError,
   type Member,
   MemberAddRequest,
   MemberPromoteRequest,
   MemberUpdateRequest,
-  type EtcdClient,
 } from "@sagong/kv/client";
 import { ClusterError } from "../layout/options.js";
 import type { StepDependencies } from "../step-dependencies.js";
@@ -23,9 +24,11 @@ const RETRY_MS = 200;
  */
 const RETRY_LIMIT_MS = 60_000;
 const REPORT_AFTER_MS = 8_000;
-/** Errors that are worth a retry: etcd's temporary refusals and connection problems. */
-const TEMPORARY_ERRORS =
-  /unhealthy cluster|too many learner|not enough started|in sync with leader|no leader|leader changed|timed out|deadline|connection/i;
+/** Refusals that are worth a retry. */
+const GROUP_ERRORS = ["unhealthy", "tooManyLearners", "tooFewStarted", "learnerNotReady"] as const;
+const TEMPORARY_ERRORS = [...GROUP_ERRORS, "noLeader", "leaderChanged", "timeout"] as const;
+/** The status cannot tell a failed connection from a member that stops. */
+const TRANSPORT_ERROR = /timed out|deadline|connection/i;
 
 /** Adds the member as a learner, and resolves with its --initial-cluster. Rejects with `ClusterError`. */
 export async function addMember(
@@ -122,7 +125,9 @@ async function retryTransientErrors<T>(
     } catch (error) {
       signal.throwIfAborted();
       const waitedMs = clock.monotonicMs() - startMs;
-      if (!TEMPORARY_ERRORS.test(errorText(error)) || waitedMs > RETRY_LIMIT_MS) {
+      const isTemporary =
+        isEtcdError(error, ...TEMPORARY_ERRORS) || TRANSPORT_ERROR.test(errorText(error));
+      if (!isTemporary || waitedMs > RETRY_LIMIT_MS) {
         if (error instanceof ClusterError) throw error;
         throw new ClusterError(`Cannot ${action}: ${obstacle}: ${errorText(error)}`, {
           cause: error,

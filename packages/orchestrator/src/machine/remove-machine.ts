@@ -10,7 +10,7 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { ClusterService, type Member, MemberRemoveRequest } from "@sagong/kv/client";
+import { ClusterService, isEtcdError, type Member, MemberRemoveRequest } from "@sagong/kv/client";
 import { publishLiveServer } from "../joining/live-server.js";
 import { mergeConfigMap } from "../joining/publish-cluster.js";
 import { ClusterError } from "../layout/options.js";
@@ -150,7 +150,7 @@ async function removeMember(
       return true;
     } catch (error) {
       why = errorText(error);
-      return why.includes("member not found"); // The member is already removed: an earlier response was lost.
+      return isEtcdError(error, "memberNotFound"); // The member is already removed: an earlier response was lost.
     }
   };
   if (await waitUntil(isRemoved, STORE_MS, around)) return;

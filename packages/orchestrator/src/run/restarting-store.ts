@@ -7,7 +7,13 @@
  */
 import { type Clock, errorText } from "@sagong/base";
 import type { RunningStore } from "@sagong/kv";
-import { type Channel, createSwitchedChannel, RpcError, StatusCode } from "@sagong/rpc";
+import {
+  type Channel,
+  createSwitchedChannel,
+  NO_CONNECTION,
+  RpcError,
+  StatusCode,
+} from "@sagong/rpc";
 import { RestartBackoff } from "./restart-backoff.js";
 
 export type KeptMember = Pick<RunningStore, "memoryChannel" | "onFatal" | "close">;
@@ -74,7 +80,7 @@ export class RestartingStore {
     const store = this.#store;
     this.#store = undefined;
     // Clients conclude from this text that nothing was sent, and try another member.
-    this.#current = new RpcError(StatusCode.unavailable, `No connection established: ${how}`);
+    this.#current = new RpcError(StatusCode.unavailable, `${NO_CONNECTION}: ${how}`);
     this.#work = this.#work
       .then(async () => {
         if (!(channel instanceof RpcError)) await channel.close();

@@ -1,6 +1,6 @@
 /** Names the store in the progress lines of a start. */
 import { type Clock, delay, errorText, formatCount } from "@sagong/base";
-import { ClusterService, MemberListRequest } from "@sagong/kv/client";
+import { ClusterService, isEtcdError, MemberListRequest } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.js";
 import { connectStoreAdmin } from "../layout/store-administrator.js";
 
@@ -29,7 +29,8 @@ export async function readStoreTitle(
       return (await store.call(ClusterService.methods.memberList, request, options)).members.length;
     } catch (error) {
       // A new member refuses the request until it has applied its own promotion.
-      if (!errorText(error).includes("learner") || clock.monotonicMs() > deadlineMs) throw error;
+      if (!isEtcdError(error, "notSupportedForLearner") || clock.monotonicMs() > deadlineMs)
+        throw error;
       await delay(clock, RETRY_MS, signal);
       return count();
     }

@@ -23,6 +23,7 @@
  * Not verified: leases whose grant was never answered; that leases end during `unsettled` periods.
  */
 import { addToGroup } from "@sagong/base";
+import { isEtcdError } from "@sagong/kv/client";
 import type {
   History,
   KvRequest,
@@ -133,7 +134,7 @@ function checkEarlyNotFound(
   }
   for (const put of puts) {
     const { outcome, calledMs, returnedMs } = put;
-    const isGone = outcome.kind === "refused" && outcome.error.includes("lease not found");
+    const isGone = outcome.kind === "refused" && isEtcdError(outcome.error, "leaseNotFound");
     if (!isGone || returnedMs === undefined) continue;
     said.push({ calledMs, ms: returnedMs, what: describeOperation(put) });
   }

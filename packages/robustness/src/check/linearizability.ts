@@ -42,6 +42,7 @@
  * (c) can be decided one after the other.
  */
 import { assert } from "@sagong/base";
+import { isEtcdError } from "@sagong/kv/client";
 import type { History, KvRequest, KvResponse, Operation, Violation } from "../history/history.js";
 import { eventRevision } from "../history/recording.js";
 import type { CheckContext } from "./check-context.js";
@@ -225,14 +226,14 @@ class OrderChecker {
     const { request } = operation;
     const { called, returned } = boundsOf(operation);
     const asked = request.kind === "compact" ? [request.revision - 1] : pastRevisionsOf(request);
-    if (error.includes("required revision has been compacted")) {
+    if (isEtcdError(error, "compacted")) {
       // Any of a transaction's ranges may be the cause.
       const lowest = Math.min(...asked);
       if (this.#mayBeCompacted(lowest, operation)) return;
       const compaction = this.#compactionAbove(lowest);
       if (compaction) this.#time.addUpperBound(compaction.place, returned);
       else this.#addViolation("Refused as compacted, which it was not", operation);
-    } else if (error.includes("required revision is a future revision")) {
+    } else if (isEtcdError(error, "futureRevision")) {
       if (isSerializable(request)) return;
       if (asked.length === 0)
         return this.#addViolation("Refused for the future, unasked", operation);

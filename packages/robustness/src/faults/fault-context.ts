@@ -12,7 +12,8 @@
  * F2 A disk that lies, or that failed a sync, does not lose power at other times: "power loss" then
  * only kills the process.
  */
-import { assertDefined, errorText, type Random, randomBelow } from "@sagong/base";
+import { assertDefined, type Random, randomBelow } from "@sagong/base";
+import { MemberRemovedError } from "@sagong/kv/parts";
 import { majorityOf, readChange } from "@sagong/raft";
 import type {
   Loss,
@@ -339,7 +340,7 @@ export class FaultContext {
    */
   async #waitUntilRemoved(member: SimulatedMember, removal: () => Removal): Promise<boolean> {
     const hasLeft = (): boolean =>
-      errorText(member.failure).includes("was removed") ||
+      member.failure instanceof MemberRemovedError ||
       (removal() === "done" && this.standingOf(member) === "damaged");
     while (member.isRunning || !hasLeft()) {
       if (removal() === "refused") return false;

@@ -15,6 +15,7 @@
  *    The excuse ends when no member has had trouble for a while.
  * E4 a member that needs a snapshot from a leader whose disk is slow or hangs.
  */
+import { isEtcdError } from "@sagong/kv/client";
 import type { Outcome, Violation } from "../history/history.js";
 import type { HistoryRecorder } from "../history/recording.js";
 import type { Cluster } from "../member/cluster.js";
@@ -203,7 +204,7 @@ export class ProgressChecker {
   /** Whether the request failed with an excused "database space exceeded" (E3). */
   #isExpectedSpaceError({ error }: Exclude<Outcome, { readonly kind: "answered" }>): boolean {
     const isExcused = this.#options.cluster.world.nowMs < this.#mayBeFullUntilMs;
-    return isExcused && error.includes("database space exceeded");
+    return isExcused && isEtcdError(error, "noSpace");
   }
 
   #reportViolation(

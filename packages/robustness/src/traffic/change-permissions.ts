@@ -11,6 +11,7 @@
  * Not verified: serializable reads from a lagging member.
  */
 import { encodeUtf8 } from "@sagong/base";
+import { isEtcdError } from "@sagong/kv/client";
 import {
   AuthRoleGrantPermissionRequest,
   AuthService,
@@ -216,7 +217,7 @@ class Administrator {
         return;
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
-        if (IS_SO.some((text) => error.message.includes(text))) return;
+        if (isEtcdError(error, ...IS_SO)) return;
         this.#doubtUntilMs = run.nowMs + FORGOTTEN_MS;
         this.#client.switchMember();
         await run.sleep(RETRY_MS);
@@ -227,9 +228,10 @@ class Administrator {
 
 /** These errors mean that an earlier attempt made the change, but its answer was lost. */
 const IS_SO = [
-  "already exists",
-  "user name not found",
-  "role is not granted to the user",
-  "permission is not granted to the role",
-  "authentication is not enabled",
+  "userExists",
+  "roleExists",
+  "userNotFound",
+  "roleNotGranted",
+  "permissionNotGranted",
+  "authNotEnabled",
 ] as const;

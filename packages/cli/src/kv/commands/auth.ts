@@ -6,8 +6,8 @@ import {
   AuthService,
   AuthStatusRequest,
   AuthUserGrantRoleRequest,
+  isEtcdError,
 } from "@sagong/kv/client";
-import { RpcError } from "@sagong/rpc";
 import type { Command as Program } from "commander";
 import type { Session, WithSession } from "../session.js";
 import { addCommand, addGroup, expectWords } from "./add-command.js";
@@ -63,9 +63,7 @@ async function enable(session: Session): Promise<void> {
   try {
     await session.call(methods.authEnable, request);
   } catch (error) {
-    const lacksRole =
-      error instanceof RpcError && error.message.includes("root user does not have root role");
-    if (!lacksRole) throw error;
+    if (!isEtcdError(error, "rootRoleNotGranted")) throw error;
     await grantRootRole(session);
     await session.call(methods.authEnable, request);
   }
@@ -76,8 +74,7 @@ async function grantRootRole(session: Session): Promise<void> {
   try {
     await session.call(methods.roleAdd, AuthRoleAddRequest.create({ name: "root" }));
   } catch (error) {
-    const isThere = error instanceof RpcError && error.message.includes("already exists");
-    if (!isThere) throw error;
+    if (!isEtcdError(error, "roleExists")) throw error;
   }
   const request = AuthUserGrantRoleRequest.create({ user: "root", role: "root" });
   await session.call(methods.userGrantRole, request);

@@ -34,7 +34,7 @@ import type { CallOptions, Channel, DuplexCall } from "../../channel.js";
 import type { EncodedMessage } from "../../message/encoded-message.js";
 import type { MethodDescriptor } from "../../message/method.js";
 import type { TlsMaterial } from "../../server.js";
-import { RpcError, StatusCode } from "../../status.js";
+import { NO_CONNECTION, RpcError, StatusCode } from "../../status.js";
 import { DeadlineTimer } from "../deadline-timer.js";
 import type { CallHost, ClientCall } from "./client-call.js";
 import { ClientSocket, type SocketOwner } from "./client-socket.js";
@@ -266,7 +266,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
    * call was never sent.
    */
   #noConnectionError(): RpcError {
-    const text = `No connection established. Last error: ${this.#lastFailure}`;
+    const text = `${NO_CONNECTION}. Last error: ${this.#lastFailure}`;
     return new RpcError(StatusCode.unavailable, text);
   }
 }
