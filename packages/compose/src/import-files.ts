@@ -81,7 +81,7 @@ export function importFiles(choice: ImportOptions): ImportResult {
       );
   const project = { name: loaded?.name ?? folderProjectName(folder), folder, files: paths };
   if (read.length === 0) {
-    const [why] = remarks.all.filter(({ text }) => text.startsWith("not converted"));
+    const why = remarks.all.find(({ skipsService }) => skipsService);
     throw new ImportError(`${first} has no services${why ? `: ${why.path} is ${why.text}` : ""}`);
   }
   const complete =

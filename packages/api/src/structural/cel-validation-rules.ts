@@ -7,7 +7,7 @@ import { isRecord } from "@sagong/base";
 import type { Program } from "../cel/language/compile.js";
 import type { TypeProvider } from "../cel/language/environment.js";
 import { CostExceeded, type Inputs } from "../cel/language/run.js";
-import { CelError, Optional, type Value } from "../cel/language/values.js";
+import { CelError, NO_OVERLOAD, Optional, type Value } from "../cel/language/values.js";
 import { isInteger } from "../codec/integer.js";
 import { equalTrees } from "../codec/json-tree.js";
 import { runWithoutPauses, type Steps } from "../steps.js";
@@ -199,7 +199,7 @@ class RuleEvaluator {
       );
     if (result === true) return undefined;
     if (result instanceof CelError) {
-      const why = result.message.startsWith("no such overload")
+      const why = result.message.startsWith(NO_OVERLOAD.message)
         ? `'${result.message}': call arguments did not match a supported operator, function or macro signature for rule: ${name}`
         : `${result.message} evaluating rule: ${name}`;
       return this.#errors.invalid(path, type, why);

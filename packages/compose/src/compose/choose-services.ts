@@ -6,17 +6,19 @@ export function chooseServices({
   project,
   remarks,
 }: ComposeContext): readonly { readonly name: string; readonly service: Fields }[] {
+  const skip = { skipsService: true };
   const inactive = new Fields(project.inactiveServices, "services", remarks);
   for (const name of inactive.keys) {
     const profiles = inactive.fields(name).texts("profiles").join(" or ");
-    remarks.addNote(inactive.at(name), `not converted: only with --profile ${profiles}`);
+    remarks.addNote(inactive.at(name), `not converted: only with --profile ${profiles}`, skip);
   }
   const all = new Fields(project.services, "services", remarks);
   return all.keys
     .map((name) => ({ name, service: all.fields(name) }))
     .filter(({ service }) => {
       if (service.tree("provider") === undefined) return true;
-      remarks.addWarning(service.at("provider"), "not converted: it is a program outside Compose");
+      const text = "not converted: it is a program outside Compose";
+      remarks.addWarning(service.at("provider"), text, skip);
       return false;
     });
 }

@@ -7,6 +7,7 @@ export interface Remark {
   readonly isLoss: boolean;
   /** Whether the note asks the user to build an image. */
   readonly isBuild?: boolean;
+  readonly skipsService?: boolean;
 }
 
 export class Remarks {
@@ -22,11 +23,11 @@ export class Remarks {
     return [...this.#all.values()];
   }
 
-  addWarning(path: string, text: string): void {
-    this.#add({ path, text, isLoss: true });
+  addWarning(path: string, text: string, more: Pick<Remark, "skipsService"> = {}): void {
+    this.#add({ path, text, isLoss: true, ...more });
   }
 
-  addNote(path: string, text: string, more: Pick<Remark, "isBuild"> = {}): void {
+  addNote(path: string, text: string, more: Pick<Remark, "isBuild" | "skipsService"> = {}): void {
     this.#add({ path, text, isLoss: false, ...more });
   }
 

@@ -58,7 +58,7 @@ export function diagnoseContainers(
  * not need one.
  */
 export function userNamespaceBlocker({ obstacles }: MachineFacts): RootlessProblem | undefined {
-  return obstacles.find(({ cause }) => cause.includes("user namespaces"));
+  return obstacles.find(({ forbiddenNamespace }) => forbiddenNamespace === "user");
 }
 
 function diagnoseRuntime(

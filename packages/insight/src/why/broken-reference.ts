@@ -71,6 +71,7 @@ export function explainAbsence(
   facts: Facts,
   { about, verb = "needs" }: Referrer,
   reference: ObjectReference,
+  createHelp: string = createObjectHelp(reference),
 ): Answer {
   const { resource, namespace, name, field } = reference;
   const start = `${verb} ${targetText(reference)}, which`;
@@ -85,7 +86,7 @@ export function explainAbsence(
   );
   return problemAnswer(about, `${start} does not exist${namespace ? ` in ${namespace}` : ""}`, {
     field,
-    help: meant.length > 0 ? meant : [createObjectHelp(reference)],
+    help: meant.length > 0 ? meant : [createHelp],
   });
 }
 

@@ -119,19 +119,22 @@ async function checkPerformance(
   const report = await measure(session, { clients, load, flags });
   const { writesPerSecond, slowest, deviation } = report;
   const throughput = Math.floor(writesPerSecond) + 1;
+  const isLow = writesPerSecond / rate <= LEAST_SHARE;
+  const isSlow = slowest > SLOWEST_MAX;
+  const isUneven = deviation > DEVIATION_MAX;
   const lines = [
     ...errorLines(report),
-    writesPerSecond / rate <= LEAST_SHARE
+    isLow
       ? `FAIL: Throughput too low: ${throughput} writes/s`
       : `PASS: Throughput is ${throughput} writes/s`,
-    slowest > SLOWEST_MAX
+    isSlow
       ? `Slowest request took too long: ${slowest.toFixed(6)}s`
       : `PASS: Slowest request took ${slowest.toFixed(6)}s`,
-    deviation > DEVIATION_MAX
+    isUneven
       ? `Stddev too high: ${deviation.toFixed(6)}s`
       : `PASS: Stddev is ${deviation.toFixed(6)}s`,
   ];
-  const isPassed = lines.every((line) => line.startsWith("PASS"));
+  const isPassed = report.errors.size === 0 && !isLow && !isSlow && !isUneven;
   session.write([`${[...lines, isPassed ? "PASS" : "FAIL"].join("\n")}\n`]);
   if (!isPassed) throw new KvError(KV_EXIT.failure, "FAIL", { isPrinted: false });
 }

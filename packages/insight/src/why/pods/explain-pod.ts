@@ -17,6 +17,7 @@ import {
   withCauses,
   withoutHelp,
 } from "../answer.js";
+import { explainBrokenReferences } from "../broken-reference.js";
 import { CLEANUP_MS, explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";
@@ -39,7 +40,7 @@ import { explainStaleAddresses } from "./links/stale-addresses.js";
 import { explainStaleVariables } from "./links/stale-variables.js";
 import { withMissingImages } from "./missing-image.js";
 import { explainMissingPath } from "./missing-path.js";
-import { explainMissingReferences } from "./missing-references.js";
+import { dataReferencesOf, explainMissingReferences } from "./missing-references.js";
 import { podTemplate } from "./pod-template.js";
 
 /** Maximum length of a chain of pods, each of which fails because of the next one. */
@@ -154,9 +155,8 @@ function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
 function explainMissingClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const hasClaims = pod.spec?.volumes?.some((volume) => volume.persistentVolumeClaim);
   if (!hasClaims) return undefined;
-  return explainMissingReferences(facts, pod).find(({ text }) =>
-    text.includes("persistentvolumeclaim/"),
-  );
+  const claims = dataReferencesOf(pod).filter((one) => one.resource === PERSISTENT_VOLUME_CLAIMS);
+  return explainBrokenReferences(facts, { about: nameOf("pod", pod) }, claims)[0];
 }
 
 /** Claims that need a volume before the scheduler looks for a node. */

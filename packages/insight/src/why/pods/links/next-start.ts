@@ -66,11 +66,7 @@ export function explainMissingPullSecrets(facts: Facts, pod: Stored<Pod>): reado
       const { namespace, name, field } = reference;
       const secret = facts.find(SECRETS, { namespace, name });
       const create = `kubectl create secret docker-registry ${name} -n ${namespace} --docker-server=… --docker-username=… --docker-password=…`;
-      if (secret === "absent") {
-        const answer = explainAbsence(facts, referrer, reference);
-        const help = answer.help?.map((one) => (one.startsWith("kubectl create") ? create : one));
-        return { ...answer, help: help ?? [] };
-      }
+      if (secret === "absent") return explainAbsence(facts, referrer, reference, create);
       if (!secret?.type || secret.type.startsWith("kubernetes.io/docker")) return [];
       const text = `${referrer.verb} secret/${name}, which has the type ${secret.type} instead of kubernetes.io/dockerconfigjson`;
       return problemAnswer(referrer.about, text, { field, help: [`delete it, then: ${create}`] });

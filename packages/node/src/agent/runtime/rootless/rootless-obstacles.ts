@@ -18,6 +18,7 @@ export interface RootlessProblem {
   readonly cause: string;
   /** The shell command that removes the obstacle. */
   readonly fix: string;
+  readonly forbiddenNamespace?: "user" | "network";
 }
 
 export interface RootlessMachine {
@@ -53,15 +54,12 @@ const PACKAGES: Readonly<Record<string, string>> = {
 };
 const PLUGINS = ["bridge", "host-local", "portmap"];
 
-/**
- * Settings that forbid user namespaces. Each entry has the setting's name, the value that forbids
- * them, a value that allows them, and the cause.
- */
+/** Each entry has a setting, its forbidding and permitting values, its owner, and the namespace. */
 const SETTINGS = [
-  ["kernel.apparmor_restrict_unprivileged_userns", "1", "0", "AppArmor forbids user namespaces"],
-  ["kernel.unprivileged_userns_clone", "0", "1", "the kernel forbids user namespaces"],
-  ["user.max_user_namespaces", "0", "15000", "the kernel forbids user namespaces"],
-  ["user.max_net_namespaces", "0", "15000", "the kernel forbids network namespaces"],
+  ["kernel.apparmor_restrict_unprivileged_userns", "1", "0", "AppArmor", "user"],
+  ["kernel.unprivileged_userns_clone", "0", "1", "the kernel", "user"],
+  ["user.max_user_namespaces", "0", "15000", "the kernel", "user"],
+  ["user.max_net_namespaces", "0", "15000", "the kernel", "network"],
 ] as const;
 
 const TUN = "/dev/net/tun";
@@ -106,9 +104,13 @@ function findNamespaceRestriction({ refuses, setting, has }: RootlessMachine): F
     const fix = "sudo modprobe -a bridge veth br_netfilter nf_tables";
     return { cause: "the kernel creates no bridge in a user namespace", fix };
   }
-  for (const [name, forbidding, permitting, cause] of SETTINGS)
-    if (setting(name) === forbidding) return { cause, fix: `sudo sysctl -w ${name}=${permitting}` };
+  for (const [name, forbidding, permitting, owner, forbiddenNamespace] of SETTINGS) {
+    if (setting(name) !== forbidding) continue;
+    const cause = `${owner} forbids ${forbiddenNamespace} namespaces`;
+    return { forbiddenNamespace, cause, fix: `sudo sysctl -w ${name}=${permitting}` };
+  }
   return {
+    forbiddenNamespace: "user",
     cause: "this process may not create user namespaces, as in a container without privileges",
     fix: "sudo sagong start --network=pods",
   };
