@@ -44,6 +44,9 @@ export interface Answer {
   readonly subject?: AnswerSubject;
 }
 
+/** First words of `text` that other rules look for. A field for them would change the JSON output. */
+export const VERDICTS = { notStarted: "cannot start", repeating: "keeps" } as const;
+
 export interface AnswerSubject {
   /** Type as for kubectl, for example `deployments.apps`. */
   readonly type: string;

@@ -1,5 +1,5 @@
 /** Finds the earliest moment that the console can show. */
-import { isApiError } from "@sagong/api";
+import { isApiError, MESSAGE_PARTS } from "@sagong/api";
 import { type ApiCalls, momentOf } from "@sagong/client/objects";
 import type { PastMoment } from "../../protocol/timeline.js";
 import type { ClusterAccess } from "../cluster-access.js";
@@ -7,7 +7,7 @@ import type { ClusterAccess } from "../cluster-access.js";
 /** Longest time to go back. The API server keeps a day by default. */
 const MAX_MS = 24 * 60 * 60_000;
 /** The server's error says when the history begins, in whole seconds. */
-const BEGINNING = /starts later, at (\S+Z)/;
+const BEGINNING = new RegExp(String.raw`${MESSAGE_PARTS.historyStart} (\S+Z)`);
 
 /** Rejects with `ObjectError` if the API server is not Sagong's. */
 export function findFirstMoment(

@@ -1,5 +1,5 @@
 /** Explains why a Service does not respond. Pure. */
-import { INGRESSES, type Stored } from "@sagong/api";
+import { INGRESSES, MESSAGE_PARTS, type Stored } from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
@@ -81,7 +81,7 @@ function explainProxy(facts: Facts, service: Stored<Service>): Answer | undefine
   const last = facts.lastEvent(service, "FailedToProxy");
   const { message } = last ?? {};
   if (!last || message === undefined) return undefined;
-  const command = /"([^"]+)", as root,/.exec(message)?.[1];
+  const command = new RegExp(`"([^"]+)"${MESSAGE_PARTS.asRoot}`).exec(message)?.[1];
   const [port] = service.spec?.ports ?? [];
   const forward = `kubectl port-forward ${withNamespace(about, service)} 8080:${port?.port}`;
   return problemAnswer(about, "has ready pods, but one of its addresses does not work", {

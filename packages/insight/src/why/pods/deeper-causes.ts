@@ -5,7 +5,7 @@
 import { PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { explainMissingPermission } from "../access/explain-binding.js";
-import { type Answer, problemAnswer } from "../answer.js";
+import { type Answer, problemAnswer, VERDICTS } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { findDeletionRequest } from "../broken-reference.js";
 import { explainFailingTargets, type PodFailure } from "./links/explain-targets.js";
@@ -25,7 +25,7 @@ export function withDeeperCauses(
   { answer, ...failure }: Omit<PodFailure, "evidence"> & { readonly answer: Answer },
 ): Answer {
   const { field = "", evidence = [], causes: known = [], text } = answer;
-  const hasRun = OF_THE_PROGRAM.test(field) && !text.startsWith("cannot start");
+  const hasRun = OF_THE_PROGRAM.test(field) && !text.startsWith(VERDICTS.notStarted);
   const found = hasRun
     ? [
         ...explainLostData(facts, pod),

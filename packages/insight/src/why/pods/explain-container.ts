@@ -1,5 +1,5 @@
 /** Explains why a container does not run, restarts repeatedly, or is not ready. Pure. */
-import type { Stored } from "@sagong/api";
+import { MESSAGE_PARTS, type Stored } from "@sagong/api";
 import {
   HOST_PROCESS_FORBIDDEN,
   isSentImage,
@@ -17,7 +17,14 @@ import type {
 } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { errorCauseLines } from "@sagong/base";
-import { withNamespace, type Answer, nameOf, problemAnswer, withoutHelp } from "../answer.js";
+import {
+  type Answer,
+  nameOf,
+  problemAnswer,
+  VERDICTS,
+  withNamespace,
+  withoutHelp,
+} from "../answer.js";
 import type { Facts, LogRun } from "../facts.js";
 import { transientFor } from "../unobserved-change.js";
 import type { Symptom } from "./change-relevance.js";
@@ -127,7 +134,7 @@ function explainNotStarted(
   const preceding = findPrecedingChange(facts, placed, { kind: "start", evidence: [message] });
   return problemAnswer(
     nameOf("pod", placed.pod),
-    `cannot start ${containerDisplayName(placed)}: ${message || reason}`,
+    `${VERDICTS.notStarted} ${containerDisplayName(placed)}: ${message || reason}`,
     {
       field: startFailureField(placed, waiting),
       ...withSetup(setup, preceding.causes ?? []),
@@ -202,15 +209,15 @@ function explainImageFailure(facts: Facts, placed: LocatedContainer, message = "
   const evidence = [...(message ? [message] : []), ...explainRefusedFallback(facts, pod)];
   if (isSentImage(image)) {
     const { reason, help } = explainSentImage(message);
-    const text = `cannot start ${containerDisplayName(placed)}: ${reason} ${image}`;
+    const text = `${VERDICTS.notStarted} ${containerDisplayName(placed)}: ${reason} ${image}`;
     return problemAnswer(nameOf("pod", pod), text, { field: `${place}.image`, evidence, help });
   }
   const why = isRegistryUnreachable(message) ? ": its registry cannot be reached" : "";
   return problemAnswer(
     nameOf("pod", pod),
     isNever
-      ? `cannot start ${containerDisplayName(placed)}: its node does not have the image ${image}, and the pull policy is Never`
-      : `cannot start ${containerDisplayName(placed)}: the image ${image} cannot be pulled${why}`,
+      ? `${VERDICTS.notStarted} ${containerDisplayName(placed)}: its node does not have the image ${image}, and the pull policy is Never`
+      : `${VERDICTS.notStarted} ${containerDisplayName(placed)}: the image ${image} cannot be pulled${why}`,
     {
       field: isNever ? `${place}.imagePullPolicy` : `${place}.image`,
       ...(evidence.length > 0 ? { evidence } : {}),
@@ -281,7 +288,7 @@ function crashVerdict({ pod, status }: LocatedContainer, isCrash: boolean): stri
   const hasEnded = status?.state?.terminated !== undefined;
   if (hasEnded && restartPolicyOf(pod) !== undefined) return "has failed and does not restart";
   if (hasEnded && pod.spec?.restartPolicy === "Never") return "has failed";
-  return isCrash ? "keeps crashing" : "keeps restarting";
+  return `${VERDICTS.repeating} ${isCrash ? "crashing" : "restarting"}`;
 }
 
 function exitSymptom({ reason, exitCode }: ContainerStateTerminated): Symptom["kind"] {
@@ -400,7 +407,7 @@ const ABOUT_COMMAND = /\b(?:exec|executable|command)\b/i;
 
 function startFailureField({ place }: LocatedContainer, waiting: ContainerStateWaiting): string {
   const { reason, message = "" } = waiting;
-  if (message.startsWith("annotation ")) return "metadata.annotations";
+  if (message.startsWith(MESSAGE_PARTS.annotation)) return "metadata.annotations";
   if (message.includes("runAsNonRoot")) return `${place}.securityContext`;
   if (reason === "CreateContainerConfigError") return `${place}.env`;
   return reason === "CommandRequired" || ABOUT_COMMAND.test(message) ? `${place}.command` : place;

@@ -2,6 +2,7 @@
  * Solutions if an image cannot be pulled because its registry is unreachable or refuses the
  * request. Pure.
  */
+import { MESSAGE_PARTS } from "@sagong/api";
 
 /**
  * Messages about unreachable registries from Node.js, from container runtimes (written in Go), and
@@ -13,7 +14,7 @@ const UNANSWERED = new RegExp(
     "connection refused|connection reset by peer|socket hang up",
     "no such host|failure in name resolution|server misbehaving",
     "network is unreachable|no route to host",
-    "i/o timeout|TLS handshake timeout|deadline exceeded|nothing came for",
+    `i/o timeout|TLS handshake timeout|deadline exceeded|${MESSAGE_PARTS.silence}`,
   ].join("|"),
   "i",
 );

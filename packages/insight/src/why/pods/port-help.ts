@@ -3,7 +3,7 @@
  * machine's network. If one such pod listens on all addresses, it occupies the port for every pod.
  * Pure.
  */
-import { PODS, type Stored } from "@sagong/api";
+import { MESSAGE_PARTS, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Facts } from "../facts.js";
 import { podTemplate } from "./pod-template.js";
@@ -27,7 +27,7 @@ const EVERYWHERE: readonly string[] = ["0.0.0.0", "[::]"];
  * Matches the event about another program that responds on the container's port. The container then
  * keeps running but is not ready.
  */
-const ANSWERED = /^Port \d+ of this pod is answered by /;
+const ANSWERED = new RegExp(String.raw`^Port \d+ ${MESSAGE_PARTS.portAnswered} `);
 
 export function canKillContainer(message: string): boolean {
   return !ANSWERED.test(message);

@@ -7,10 +7,11 @@ import { compareText, formatCount, groupBy } from "@sagong/base";
 import {
   type Answer,
   combineProblems,
-  withCauses,
   healthyAnswer,
   nameOf,
   problemAnswer,
+  VERDICTS,
+  withCauses,
 } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { controlledBy } from "../object-index.js";
@@ -183,7 +184,7 @@ export function explainReadyWorkload(
   const problems = own.filter(({ isWell }) => !isWell);
   if (causes.length > 0) {
     const [it, does] = pods.length === 1 ? ["it", "does"] : ["they", "do"];
-    const isCrashing = causes.some((one) => one.text.startsWith("keeps "));
+    const isCrashing = causes.some((one) => one.text.startsWith(VERDICTS.repeating));
     const problem = isCrashing
       ? ` at this moment, but ${it} ${does} not stay ready`
       : ", but something is wrong";

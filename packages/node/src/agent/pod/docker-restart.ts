@@ -2,6 +2,7 @@
  * Applies Docker's restart rules to pods with the annotation `sagong.dev/restart-policy`. The
  * counts are stored in container annotations, so they survive an agent restart. Pure.
  */
+import { MESSAGE_PARTS } from "@sagong/api";
 import {
   RESTART_POLICY,
   RESTART_POLICY_FORMS,
@@ -102,7 +103,7 @@ export function dockerRestartAnnotations(
 ): Readonly<Record<string, string>> {
   const text = pod.metadata.annotations?.[RESTART_POLICY];
   if (text !== undefined && !restartPolicyOf(pod)) {
-    const message = `annotation ${RESTART_POLICY}: ${JSON.stringify(text)} is invalid, expected ${RESTART_POLICY_FORMS}`;
+    const message = `${MESSAGE_PARTS.annotation}${RESTART_POLICY}: ${JSON.stringify(text)} is invalid, expected ${RESTART_POLICY_FORMS}`;
     throw new RuntimeError("CreateContainerConfigError", message);
   }
   if (!dockerPolicyOf(pod, container)) return {};

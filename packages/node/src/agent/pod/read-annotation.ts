@@ -1,4 +1,5 @@
 /** Reads the annotations that change how a pod's containers are created. Pure. */
+import { MESSAGE_PARTS } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { RuntimeError } from "../runtime/runtime.js";
@@ -19,7 +20,7 @@ export function readContainerAnnotation<T>(
   try {
     return parse(text);
   } catch (cause) {
-    const message = `annotation ${key}: ${errorText(cause)}`;
+    const message = `${MESSAGE_PARTS.annotation}${key}: ${errorText(cause)}`;
     throw new RuntimeError("CreateContainerConfigError", message, { cause });
   }
 }

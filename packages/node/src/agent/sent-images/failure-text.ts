@@ -1,9 +1,12 @@
+import { MESSAGE_PARTS } from "@sagong/api";
 import { errorText, hasCode } from "@sagong/base";
 import { DiskFullError } from "../../images/image-error.js";
 
 /** The message of an error. A full disk is named first, whichever step has met it. */
 export function failureText(error: unknown): string {
-  return isDiskFull(error) ? `The node's disk is full: ${errorText(error)}` : errorText(error);
+  return isDiskFull(error)
+    ? `The node's ${MESSAGE_PARTS.diskFull}: ${errorText(error)}`
+    : errorText(error);
 }
 
 export function isDiskFull(error: unknown): boolean {

@@ -7,7 +7,7 @@
  * I2. `read` gives only the blobs of a sent image, and none of the machine's other images.
  */
 import type { Readable } from "node:stream";
-import { ifFound, NAMESPACES } from "@sagong/api";
+import { ifFound, MESSAGE_PARTS, NAMESPACES } from "@sagong/api";
 import {
   isKeptImage,
   type MissingBlob,
@@ -44,8 +44,7 @@ interface RunningUpload {
   readonly ended: Promise<void>;
 }
 
-const NO_STORE =
-  "This node cannot take images without a registry, because it runs containers with containerd or CRI-O, or as host processes. Push the image to a registry, and use that name";
+const NO_STORE = `This node cannot take images ${MESSAGE_PARTS.needsRegistry}, because it runs containers with containerd or CRI-O, or as host processes. Push the image to a registry, and use that name`;
 
 export class SentImages {
   readonly #nodeName: string;
@@ -160,7 +159,7 @@ export class SentImages {
     }
     const reasons =
       failures.length === 0 ? "there is no other node" : failures.toSorted().join("; ");
-    throw new ImageError("not-found", `No node can provide the image: ${reasons}`);
+    throw new ImageError("not-found", `${MESSAGE_PARTS.noImageSource} the image: ${reasons}`);
   }
 
   async #pull(store: ImageStore, image: string, source: ImageSource): Promise<void> {
@@ -178,6 +177,6 @@ async function requireOwnPlatform(store: ImageStore, image: string): Promise<voi
   if (os === own.os && architecture === own.architecture) return;
   throw new ImageError(
     "refused",
-    `The image is made for ${os}/${architecture}, but this node has ${platformText(own)}`,
+    `The image ${MESSAGE_PARTS.imagePlatform} ${os}/${architecture}, but this node has ${platformText(own)}`,
   );
 }

@@ -6,6 +6,7 @@ import http, { type ClientRequest, type IncomingMessage } from "node:http";
 import https from "node:https";
 import type { Socket } from "node:net";
 import { pipeline, type Readable } from "node:stream";
+import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, errorText } from "@sagong/base";
 import {
   CONNECT_OPTIONS,
@@ -127,7 +128,7 @@ export class HttpClient {
         resolve(answer);
       });
       sent.setTimeout(SILENCE_MS_MAX, () =>
-        sent.destroy(new Error(`nothing came for ${SILENCE_MS_MAX / 1000} s`)),
+        sent.destroy(new Error(`${MESSAGE_PARTS.silence} ${SILENCE_MS_MAX / 1000} s`)),
       );
       sent.on("socket", (socket) => setConnectTimeout(socket, this.#connectLimit));
       sent.on("error", (error) =>

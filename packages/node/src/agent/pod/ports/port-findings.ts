@@ -3,6 +3,7 @@
  * under the process runtime share the machine's network, so a process that listens on all addresses
  * answers for every pod. Pure.
  */
+import { MESSAGE_PARTS } from "@sagong/api";
 import { hostAndPort } from "@sagong/base";
 import type { PortOwner } from "../../runtime/model/port-holders.js";
 import type { WatchedPort } from "./watched-ports.js";
@@ -36,7 +37,7 @@ export function checkPort(
       reason: "PortConflict",
       port,
       container,
-      message: `Port ${port} of this pod is answered by ${holderText(other, port)}, so the pod is not ready. ${conflictAdvice(other, ip)}`,
+      message: `Port ${port} ${MESSAGE_PARTS.portAnswered} ${holderText(other, port)}, so the pod is not ready. ${conflictAdvice(other, ip)}`,
     };
   }
   const open = holders.find(({ address }) => ANY.includes(address));
