@@ -5,16 +5,20 @@
  * read are sent in one write after it. The connection respects the server's flow control and gives
  * the server the same window as h2load.
  *
- * It does not check everything that a real client would. The caller checks the statuses and counts
- * the answers.
+ * The client of `rpc` cannot replace it: for reads and watch events, it needs about as much
+ * CPU time as the member, or more. h2load can neither vary its requests nor check the answers.
+ *
+ * This client does not check everything that a real client would. The caller checks the statuses
+ * and counts the answers.
  */
 import { connect } from "node:net";
 import { once } from "node:events";
 // Imported by path, because the package does not export the engine.
+import { Flag, FrameType } from "../../../../packages/rpc/dist/http2/frames/frame.js";
 import { HpackDecoder } from "../../../../packages/rpc/dist/http2/hpack/hpack-decoder.js";
-import { Flag, FrameReader, FrameType, FrameWriter, settingsPayload, uint32 } from "./frames.mjs";
+import { HpackEncoder } from "../../../../packages/rpc/dist/http2/hpack/hpack-encoder.js";
+import { FrameReader, FrameWriter, settingsPayload, uint32 } from "./frames.mjs";
 import { MessageSplitter } from "./message-cutter.mjs";
-import { RequestFields } from "./request-fields.mjs";
 
 /**
  * @typedef {object} CallHandler
@@ -68,7 +72,10 @@ export class Connection {
   /** Time at which the current chunk arrived, from `performance.now()`. */
   now = performance.now();
   #socket;
-  #fields;
+  #authority;
+  #encoder = new HpackEncoder();
+  /** Headers by path. The encoder caches their blocks. @type {Record<string, HeaderField[]>} */
+  #fields = {};
   #reader = new FrameReader((type, flags, id, bytes, start, end) =>
     this.#take(type, flags, id, bytes, start, end),
   );
@@ -97,7 +104,7 @@ export class Connection {
   /** @param {import("node:net").Socket} socket @param {string} authority */
   constructor(socket, authority) {
     this.#socket = socket;
-    this.#fields = new RequestFields(authority);
+    this.#authority = authority;
     socket.once("error", (error) => this.#fail(error));
     socket.once("close", () => this.#fail(new Error(`${authority} closed the connection`)));
     const settings = { [SETTING.enablePush]: 0, [SETTING.windowBytes]: RECEIVE_WINDOW_BYTES };
@@ -132,7 +139,7 @@ export class Connection {
     if (stream === undefined) return;
     this.#streams.delete(id);
     this.#blocked.delete(stream);
-    this.#writer.frame(FrameType.resetStream, 0, id, uint32(CANCEL));
+    this.#writer.frame(FrameType.rstStream, 0, id, uint32(CANCEL));
     this.#flushSoon();
   }
 
@@ -165,7 +172,8 @@ export class Connection {
     const stream = new Stream(this.#nextStream, handler, this.#streamWindow);
     this.#nextStream += 2;
     this.#streams.set(stream.id, stream);
-    const block = this.#fields.block(path);
+    const fields = (this.#fields[path] ??= requestFields(path, this.#authority));
+    const block = this.#encoder.encodeShared(fields);
     this.#writer.frame(FrameType.headers, Flag.endHeaders, stream.id, block);
     this.#flushSoon();
     return stream;
@@ -233,9 +241,9 @@ export class Connection {
     else if (type === FrameType.ping) {
       if ((flags & Flag.ack) !== 0) return;
       this.#writer.frame(FrameType.ping, Flag.ack, 0, bytes.subarray(start, end));
-    } else if (type === FrameType.resetStream) {
+    } else if (type === FrameType.rstStream) {
       this.#end(id, -1, `stream reset with ${bytes.readUInt32BE(start)}`);
-    } else if (type === FrameType.goAway) {
+    } else if (type === FrameType.goaway) {
       throw new Error(`the server sent GOAWAY with ${bytes.readUInt32BE(start + 4)}`);
     } else if (type === FrameType.continuation) {
       this.#onContinuation(flags, bytes, start, end);
@@ -394,4 +402,19 @@ class Stream {
     this.handler = handler;
     this.window = window;
   }
+}
+
+/** @typedef {Parameters<HpackEncoder["encode"]>[0][number]} HeaderField */
+
+/** @param {string} path @param {string} authority @returns {HeaderField[]} */
+function requestFields(path, authority) {
+  return Object.entries({
+    ":method": "POST",
+    ":scheme": "http",
+    ":path": path,
+    ":authority": authority,
+    "content-type": "application/grpc",
+    te: "trailers",
+    "user-agent": "sagong-bench",
+  }).map(([name, value]) => ({ name, value, indexing: "incremental" }));
 }

@@ -8,26 +8,6 @@
 export const FRAME_HEAD_BYTES = 9;
 const INITIAL_BYTES = 65_536;
 
-export const FrameType = /** @type {const} */ ({
-  data: 0,
-  headers: 1,
-  resetStream: 3,
-  settings: 4,
-  pushPromise: 5,
-  ping: 6,
-  goAway: 7,
-  windowUpdate: 8,
-  continuation: 9,
-});
-
-export const Flag = /** @type {const} */ ({
-  endStream: 0x1,
-  ack: 0x1,
-  endHeaders: 0x4,
-  padded: 0x8,
-  priority: 0x20,
-});
-
 /**
  * @typedef {(type: number, flags: number, stream: number, bytes: Buffer, start: number, end: number) => void} OnFrame
  * the payload is `bytes` from `start` to `end`, and is valid until the call returns

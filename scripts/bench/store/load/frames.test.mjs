@@ -1,10 +1,8 @@
 // @ts-check
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HpackDecoder } from "../../../../packages/rpc/dist/http2/hpack/hpack-decoder.js";
 import { FRAME_HEAD_BYTES, FrameReader, FrameWriter, settingsPayload } from "./frames.mjs";
 import { MessageSplitter, withPrefix } from "./message-cutter.mjs";
-import { RequestFields } from "./request-fields.mjs";
 
 /** @param {Buffer} bytes @param {readonly number[]} sizes sizes of the pieces, repeated */
 function* splitIntoPieces(bytes, sizes) {
@@ -87,36 +85,5 @@ describe("MessageSplitter", () => {
     const cutter = new MessageSplitter();
     cutter.split(withPrefix(Uint8Array.of(1, 2, 3)), 0, 7, handler);
     expect(cutter.isBetweenMessages).toBe(false);
-  });
-});
-
-describe("RequestFields", () => {
-  it("block() decodes correctly, regardless of earlier requests", () => {
-    const paths = ["/kv/Put", "/kv/Range", "/watch/Watch"];
-    fc.assert(
-      fc.property(fc.array(fc.constantFrom(...paths)), (asked) => {
-        const fields = new RequestFields("127.0.0.1:2379");
-        const decoder = new HpackDecoder({ listBytesMax: 10_000 });
-        for (const path of asked) {
-          const { fields: read } = decoder.decode(fields.block(path));
-          expect(read.map(({ name, value }) => `${name}: ${value}`)).toEqual([
-            ":method: POST",
-            ":scheme: http",
-            `:path: ${path}`,
-            ":authority: 127.0.0.1:2379",
-            "content-type: application/grpc",
-            "te: trailers",
-            "user-agent: sagong-bench",
-          ]);
-        }
-      }),
-    );
-  });
-
-  it("block() uses one byte per field once the fields are indexed", () => {
-    const fields = new RequestFields("127.0.0.1:2379");
-    fields.block("/kv/Put");
-    expect(fields.block("/kv/Put")).toHaveLength(7);
-    expect(fields.block("/kv/Put")).toBe(fields.block("/kv/Put"));
   });
 });
