@@ -8,13 +8,13 @@ import { repositoryRoot } from "../support/repository-root.js";
 const examples = docExamples();
 
 it.each([
-  "site/site.ts",
-  "site/site.test.ts",
-  "secret-copy/secret-copy.ts",
-  "secret-copy/secret-copy.test.ts",
-])("docs/develop/operators.md shows examples/%s", (file) => {
+  ["docs/develop/operators.md", "site/site.ts"],
+  ["docs/develop/operators.md", "site/site.test.ts"],
+  ["docs/reference/develop/operators.md", "secret-copy/secret-copy.ts"],
+  ["docs/reference/develop/operators.md", "secret-copy/secret-copy.test.ts"],
+])("%s shows examples/%s", (page, file) => {
   const read = (path: string): string => readFileSync(join(repositoryRoot(), path), "utf8");
-  expect(read("docs/develop/operators.md")).toContain(`\n${read(`examples/${file}`)}\`\`\`\n`);
+  expect(read(page)).toContain(`\n${read(`examples/${file}`)}\`\`\`\n`);
 });
 
 describe("examples under docs/", () => {

@@ -18,14 +18,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { repositoryRoot } from "../../support/repository-root.js";
 import { run } from "../../support/tools.js";
 
 export interface DocExample {
   /**
-   * Page and line, for example `embedding-12`. This is also the file name, so that compiler errors
-   * contain it.
+   * Page and line, for example `develop-embedding-12`. This is also the file name, so that compiler
+   * errors contain it.
    */
   readonly name: string;
   readonly code: string;
@@ -59,7 +59,9 @@ function examplesOf(page: string): readonly DocExample[] {
   return [...text.matchAll(FENCED)]
     .filter(([, code = ""]) => /from "sagong(?:\/[a-z]+)?"/.test(code))
     .map(({ 1: code = "", index }) => ({
-      name: NAMED.exec(code)?.[1] ?? `${basename(page)}-${text.slice(0, index).split("\n").length}`,
+      name:
+        NAMED.exec(code)?.[1] ??
+        `${page.replaceAll("/", "-")}-${text.slice(0, index).split("\n").length}`,
       code,
       prints: [...code.matchAll(PROMISED)].map(([, line = ""]) => line),
     }));
