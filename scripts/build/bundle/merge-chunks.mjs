@@ -25,6 +25,10 @@ const MAIN_WEIGHT = 100;
 /** A merge never gives an entry a part of this length that it does not use, whatever other entries gain. */
 const UNUSED_LENGTH_MAX = 120_000;
 
+/** The entries of `sagong store`, and the packages that they must not load. */
+const STORE = /\/cli\/src\/(?:main|commands\/store)\.ts$/;
+const ABOVE_STORE = /\/packages\/(?!(?:base|rpc|raft|kv|cli)\/)\w+\/src\//;
+
 /** Matches a statement that imports names from another chunk. */
 const IMPORT = /^(?:import|export) [^"\n]+ from "(\.[^"]+)";$/gm;
 
@@ -34,6 +38,7 @@ const IMPORT = /^(?:import|export) [^"\n]+ from "(\.[^"]+)";$/gm;
  * @typedef {object} Part Chunks that share a file.
  * @property {readonly Chunk[]} chunks
  * @property {number} length Characters of code.
+ * @property {boolean} isAboveStore
  * @property {Set<Part>} imports
  * @property {Map<Chunk, number>} users Entries that load it, and their weights.
  *
@@ -149,10 +154,12 @@ function costOf(part, added) {
   const users = [...part.users].filter(([entry]) => !added.users.has(entry));
   if (users.length === 0) return 0;
   let cost = 0;
-  for (const { length, users: present } of withImports(added)) {
+  for (const { length, isAboveStore, users: present } of withImports(added)) {
     for (const [entry, weight] of users) {
       if (present.has(entry)) continue;
       if (length > UNUSED_LENGTH_MAX) return Infinity;
+      if (isAboveStore && [STORE, KV].some((one) => one.test(entry.facadeModuleId ?? "")))
+        return Infinity;
       cost += weight * (length + FILE_COST);
     }
   }
@@ -193,6 +200,7 @@ function merge(one, other, parts) {
   const merged = {
     chunks: [...one.chunks, ...other.chunks],
     length: one.length + other.length,
+    isAboveStore: one.isAboveStore || other.isAboveStore,
     imports: new Set([...one.imports, ...other.imports].filter((part) => !isOld(part))),
     users: new Map([...one.users, ...other.users]),
   };
@@ -220,7 +228,13 @@ function partsOf(chunks) {
   const parts = new Map(
     chunks.map((chunk) => [
       chunk.fileName,
-      { chunks: [chunk], length: chunk.code.length, imports: new Set(), users: new Map() },
+      {
+        chunks: [chunk],
+        length: chunk.code.length,
+        isAboveStore: chunk.moduleIds.some((id) => ABOVE_STORE.test(id)),
+        imports: new Set(),
+        users: new Map(),
+      },
     ]),
   );
   for (const { fileName, code } of chunks) {
@@ -234,6 +248,9 @@ function partsOf(chunks) {
     if (!chunk || !isEntry(chunk)) continue;
     const weight = weightOf(chunk.facadeModuleId ?? "");
     for (const { users } of withImports(part)) users.set(chunk, weight);
+    const foreign = [...withImports(part)].find(({ isAboveStore }) => isAboveStore);
+    if (foreign && STORE.test(chunk.facadeModuleId ?? ""))
+      throw new Error(`sagong store must not load ${foreign.chunks[0]?.moduleIds.join(", ")}`);
   }
   return [...parts.values()];
 }

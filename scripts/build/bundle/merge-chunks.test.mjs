@@ -52,3 +52,18 @@ it("mergeChunks() creates no import cycle", () => {
   ];
   expect(mergeForTest(chunks)).toEqual(["/first.ts", "/last.ts"]);
 });
+
+it("mergeChunks() keeps Kubernetes out of sagong store", () => {
+  const facadeModuleId = "/packages/cli/src/commands/store.ts";
+  const store = (/** @type {string} */ name) => ({
+    ...chunk("store", { imports: [name] }),
+    facadeModuleId,
+  });
+  const others = [
+    chunk("get", { isEntry: true, imports: ["bytes", "kinds"] }),
+    chunk("bytes", {}),
+    { ...chunk("kinds", {}), moduleIds: ["/packages/api/src/kinds.ts"] },
+  ];
+  expect(mergeForTest([store("bytes"), ...others])).toHaveLength(2);
+  expect(() => mergeForTest([store("kinds"), ...others])).toThrow("api/src/kinds.ts");
+});
