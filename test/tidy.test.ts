@@ -10,7 +10,7 @@ import { SAGONG_VERSION } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { findFolderCycles } from "./support/folder-rings.js";
 import { findMissingReferences } from "./support/missing-references.js";
-import { PACKAGE_IMPORTS } from "./support/package-imports.js";
+import { LIBRARY_IMPORTS, PACKAGE_IMPORTS } from "./support/package-imports.js";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
@@ -93,7 +93,7 @@ const EXEMPTIONS: readonly {
   readonly files: Readonly<Record<string, string>>;
 }[] = [
   {
-    use: /\bEXEMPT\b.*escaped-output|\b(?:terminal|pipe): "(?:exact|coloured)"/,
+    use: /\bEXEMPT\.|\b(?:terminal|pipe): "(?:exact|coloured)"/,
     files: {
       "base/src/real/terminal/escaped-output.ts": "defines the exemptions",
       "apps/src/dev/app-log.ts": "colours of services, and of their logs",
@@ -126,6 +126,8 @@ const EXEMPTIONS: readonly {
   { use: /innerHTML|insertAdjacentHTML/i, files: {} },
 ];
 
+const COMMAND_CODE =
+  /^packages\/(?:apps|cli|insight|client\/src\/session|base\/src\/real\/terminal|orchestrator\/src\/(?:archive|in-container|service))\//;
 const WITH_COMMENTS = /\.(?:c|css|js|mjs|proto|tsx?)$/;
 /** Matches comment openings that readers understand only after reading the code below. */
 const UNCLEAR_START =
@@ -159,9 +161,7 @@ describe("tidy", () => {
 
   it("commands print only through Io", () => {
     const direct = /\bprocess\.std(?:out|err)\b|\bconsole\.(?:log|info|warn|error)\(|"inherit"/;
-    const users = sources.filter(
-      (path) => path.startsWith("packages/cli/") && direct.test(read(path)),
-    );
+    const users = sources.filter((path) => COMMAND_CODE.test(path) && direct.test(read(path)));
     // The user's editor needs the terminal. The scripts for envtest are programs of their own.
     expect(users).toEqual([
       "packages/cli/src/envtest/script-texts.ts",
@@ -229,6 +229,7 @@ describe("tidy", () => {
         const other = /^@sagong\/([^/]+)/.exec(specifier)?.[1];
         // base/src/real is a separate project, so that the rest of base cannot use the platform.
         if (path.startsWith("packages/base/src/real/")) continue;
+        if (other === LIBRARY_IMPORTS[path]) continue;
         if (other !== undefined && !PACKAGE_IMPORTS[own]?.includes(other)) {
           faults.push(`${path} → ${specifier}: ${own} may not import ${other}`);
         }
@@ -315,7 +316,7 @@ describe("tidy", () => {
 
   it("the repository's root has only the listed entries, and no tool files", () => {
     const isNamed =
-      /^(?:\.[a-z.]+|[A-Z]+(?:\.md)?|package(?:-lock)?\.json|tsconfig(?:\.base)?\.json|vitest\.config\.ts)$/;
+      /^(?:\.[a-z.-]+|[A-Z]+(?:\.md)?|package(?:-lock)?\.json|tsconfig(?:\.base)?\.json|vitest\.config\.ts)$/;
     const faults = tracked.filter((path) => !path.includes("/") && !isNamed.test(path));
     expect(faults).toEqual([]);
   });

@@ -1,16 +1,28 @@
 const STORE = ["base", "rpc", "raft", "kv"];
 const API = ["base", "rpc", "api", "client"];
 const COMPONENTS = [...API, "apiserver", "scheduler", "network", "controllers", "node"];
+const TOOLS = ["insight", "console", "operator", "compose"];
+
+/** The files of the library `sagong` that offer tools. No other file of layers 1 and 2 imports one. */
+export const LIBRARY_IMPORTS: Readonly<Record<string, string>> = {
+  "packages/orchestrator/src/cluster.ts": "operator",
+  "packages/orchestrator/src/cluster-location.ts": "operator",
+  "packages/orchestrator/src/installed-controllers.ts": "operator",
+  "packages/orchestrator/src/open-console.ts": "console",
+  "packages/orchestrator/src/testing/index.ts": "operator",
+};
 
 /**
- * The packages that the source of each package may import. The order is that of the data flow: a package imports only
- * packages above it in the table. Tests may also import `fixtures`.
+ * The packages that the source of each package may import. A package imports only packages above it
+ * in the table. Tests may also import `fixtures`.
  */
 export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
+  // 1. The store
   base: [],
   rpc: ["base"],
   raft: ["base", "rpc"],
   kv: ["base", "rpc", "raft"],
+  // 2. The orchestrator and its components
   api: ["base", "rpc"],
   client: ["base", "rpc", "api"],
   apiserver: [...API, "kv"],
@@ -18,12 +30,15 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   network: API,
   controllers: [...API, "scheduler"],
   node: [...API, "scheduler", "network"],
+  orchestrator: [...COMPONENTS, "kv"],
+  // 3. Tools
   insight: COMPONENTS,
   console: [...API, "kv", "apiserver", "scheduler", "insight"],
   operator: [...API, "insight"],
   compose: ["base", "api", "client"],
+  apps: [...COMPONENTS, "orchestrator", "insight", "compose"],
+  cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps"],
+  // For tests
   fixtures: [...COMPONENTS, "insight"],
   robustness: [...STORE, ...COMPONENTS],
-  orchestrator: [...COMPONENTS, "kv", "insight", "console", "operator"],
-  cli: [...STORE, ...COMPONENTS, "insight", "console", "operator", "compose", "orchestrator"],
 };

@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { readServerList, SERVER_LIST } from "@sagong/apps/deploy";
-import { projectFile, writeProjectKubeconfig } from "@sagong/apps/dev";
+import { writeProjectKubeconfig } from "@sagong/apps/dev";
+import { projectFile } from "@sagong/apps/project";
 import { renewKubeconfig } from "@sagong/client/pki";
 import { afterEach, beforeEach, expect, it } from "vitest";
 

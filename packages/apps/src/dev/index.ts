@@ -2,12 +2,6 @@
 export { AppLog } from "./app-log.js";
 export type { PortsAnswer, PortsRequest, UpRequest } from "./project-host.js";
 export { findProjectProcess, requestFromProjectProcess } from "./projects/project-process.js";
-export {
-  getOrCreateProject,
-  projectFile,
-  readProject,
-  writeProject,
-} from "./projects/project-records.js";
 export { withProjectSession, writeProjectKubeconfig } from "./projects/project-session.js";
 export { assignVolumeFolder, mountedVolumes } from "./projects/project-volumes.js";
 export { serveInBackground } from "./run-host.js";

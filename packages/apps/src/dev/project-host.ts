@@ -19,17 +19,17 @@ import { ensureNamespace } from "../project/ensure-namespace.js";
 import { type DevProject, loadProject, type ProjectSelection } from "../project/load-project.js";
 import { templateOf } from "../project/pod-template.js";
 import type { App } from "../project/project-apps.js";
+import {
+  projectIdentityFields,
+  type ProjectRecord,
+  writeProject,
+} from "../project/project-records.js";
 import { AppLog } from "./app-log.js";
 import { deploy } from "./apply-app.js";
 import { type ChosenServices, loadServices, type ServiceChoice } from "./chosen-services.js";
 import type { DevCluster } from "./dev-cluster.js";
 import { LiveProject } from "./live-project.js";
 import type { Caller } from "./projects/project-process.js";
-import {
-  projectIdentityFields,
-  type ProjectRecord,
-  writeProject,
-} from "./projects/project-records.js";
 import {
   mountedVolumes,
   type NamedVolume,

@@ -4,6 +4,7 @@ import { aborted, EXIT_OK } from "@sagong/base/terminal";
 import type { Session } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import type { ServiceBuilds } from "../project/build/service-builds.js";
+import { readProject } from "../project/project-records.js";
 import type { DevCluster } from "./dev-cluster.js";
 import {
   type HostOptions,
@@ -12,7 +13,6 @@ import {
   type UpRequest,
 } from "./project-host.js";
 import { type ProjectLocation, serveProject } from "./projects/project-process.js";
-import { readProject } from "./projects/project-records.js";
 import { withProjectSession } from "./projects/project-session.js";
 import { prepareClusterOpener, isLastProjectInCluster } from "./projects/shared-cluster.js";
 import { removeApp } from "./remove-app.js";

@@ -5,6 +5,13 @@ import { CommandError } from "@sagong/client/session";
 import { type CommandContext, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
 import { ServiceBuilds } from "../project/build/service-builds.js";
 import { type DevProject, loadProject, withAbsolutePaths } from "../project/load-project.js";
+import {
+  getOrCreateProject,
+  findProject,
+  FIRST_NAMESPACE,
+  listProjects,
+  readProject,
+} from "../project/project-records.js";
 import { remarkLine } from "../project/remark-line.js";
 import { loadServices } from "./chosen-services.js";
 import { removeClusterInContainer } from "./dev-in-container.js";
@@ -16,13 +23,6 @@ import {
   type ProjectLocation,
   type ProjectProcess,
 } from "./projects/project-process.js";
-import {
-  getOrCreateProject,
-  findProject,
-  FIRST_NAMESPACE,
-  listProjects,
-  readProject,
-} from "./projects/project-records.js";
 import { writeProjectKubeconfig } from "./projects/project-session.js";
 import {
   prepareClusterOpener,

@@ -20,5 +20,6 @@ export {
   SERVICE,
   TIMEOUT_MS,
 } from "./project-apps.js";
+export { getOrCreateProject, projectFile, readProject, writeProject } from "./project-records.js";
 export { remarkLine } from "./remark-line.js";
 export { type SchedulerFlags, withSchedulerSettings } from "./scheduler-settings.js";

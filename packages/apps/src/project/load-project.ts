@@ -18,8 +18,8 @@ import {
   type Remark,
   type Workload,
 } from "@sagong/compose";
-import { findProjectVolume, listProjects } from "../dev/projects/project-records.js";
 import { diskFiles } from "./disk-files.js";
+import { findProjectVolume, listProjects } from "./project-records.js";
 
 export interface DevProject extends ProjectContent {
   readonly name: string;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { assertDefined } from "@sagong/base";
 import { markdownTable } from "@sagong/base/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { getOrCreateProject, projectFile } from "../../project/project-records.js";
 import {
   requestFromProjectProcess,
   findProjectProcess,
@@ -11,7 +12,6 @@ import {
   type RequestHandler,
   serveProject,
 } from "./project-process.js";
-import { getOrCreateProject, projectFile } from "./project-records.js";
 
 let place: ProjectLocation;
 beforeEach(() => {

@@ -7,7 +7,11 @@ import { existsSync } from "node:fs";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { type DevProject, type ProjectSelection, VOLUMES } from "../../project/load-project.js";
 import { templateOf } from "../../project/pod-template.js";
-import { FIRST_NAMESPACE, listProjects, type ProjectRecord } from "./project-records.js";
+import {
+  FIRST_NAMESPACE,
+  listProjects,
+  type ProjectRecord,
+} from "../../project/project-records.js";
 
 export interface NamedVolume {
   readonly name: string;

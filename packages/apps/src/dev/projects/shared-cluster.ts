@@ -13,6 +13,7 @@ import {
   withStartTurn,
 } from "@sagong/orchestrator/parts";
 import type { DevProject } from "../../project/load-project.js";
+import { listProjects, projectFile } from "../../project/project-records.js";
 import {
   chooseNetwork,
   type DevCluster,
@@ -21,7 +22,6 @@ import {
 } from "../dev-cluster.js";
 import { prepareContainerOpener } from "../dev-in-container.js";
 import { findProjectProcess, type ProjectLocation } from "./project-process.js";
-import { listProjects, projectFile } from "./project-records.js";
 
 export interface ClusterOptions extends ContainerFlags {
   readonly dataDir: string;

@@ -6,9 +6,9 @@ import { CommandError } from "@sagong/client/session";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import { type CommandContext, removeFolder } from "@sagong/orchestrator/parts";
 import { loadProject, type ProjectSelection, VOLUMES } from "../../project/load-project.js";
+import { type ProjectRecord, readProject, writeProject } from "../../project/project-records.js";
 import { anonymousVolumesRoot } from "../anonymous-volumes.js";
 import type { ProjectLocation } from "../projects/project-process.js";
-import { type ProjectRecord, readProject, writeProject } from "../projects/project-records.js";
 import { knownFolder, reasonToKeep, setMembership } from "../projects/project-volumes.js";
 
 const NOT_DECLARED = "it is external, or no service of the active profiles has it";

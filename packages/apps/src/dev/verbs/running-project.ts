@@ -7,8 +7,8 @@ import { CommandError, type Session } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { loadProject, type ProjectSelection, projectFolder } from "../../project/load-project.js";
 import { type App, listApps } from "../../project/project-apps.js";
+import { findProject, listProjects, type ProjectRecord } from "../../project/project-records.js";
 import { checkService } from "../chosen-services.js";
-import { findProject, listProjects, type ProjectRecord } from "../projects/project-records.js";
 import { withProjectSession } from "../projects/project-session.js";
 import { isClusterRunning } from "../projects/shared-cluster.js";
 

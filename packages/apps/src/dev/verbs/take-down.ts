@@ -5,8 +5,8 @@ import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import type { ProjectSelection } from "../../project/load-project.js";
 import { OWN_LABEL } from "../../project/project-apps.js";
+import { readProject } from "../../project/project-records.js";
 import { endProjectProcess } from "../projects/project-process.js";
-import { readProject } from "../projects/project-records.js";
 import { withProjectSession } from "../projects/project-session.js";
 import {
   prepareClusterOpener,

@@ -1,14 +1,8 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  assignVolumeFolder,
-  getOrCreateProject,
-  mountedVolumes,
-  readProject,
-  writeProject,
-} from "@sagong/apps/dev";
-import { loadProject } from "@sagong/apps/project";
+import { assignVolumeFolder, mountedVolumes } from "@sagong/apps/dev";
+import { getOrCreateProject, loadProject, readProject, writeProject } from "@sagong/apps/project";
 import type { Io } from "@sagong/base/terminal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { downVerb } from "./down.js";

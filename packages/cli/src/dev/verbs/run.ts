@@ -4,13 +4,12 @@ import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   oneOffPod,
-  readProject,
   readServices,
   startDetached,
   type UpRequest,
   withProjectSession,
 } from "@sagong/apps/dev";
-import { isRunning, TIMEOUT_MS } from "@sagong/apps/project";
+import { isRunning, readProject, TIMEOUT_MS } from "@sagong/apps/project";
 import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, type Io, printError } from "@sagong/base/terminal";
 import {

@@ -1,9 +1,7 @@
 import { VirtualClock } from "@sagong/base";
+import { PLAIN, StatusLine, waitingTitle } from "@sagong/base/terminal";
 import { Progress } from "@sagong/orchestrator/parts";
 import { expect, it } from "vitest";
-import { StatusLine } from "./status-line.js";
-import { PLAIN } from "./style.js";
-import { waitingTitle } from "./waiting-title.js";
 
 const ERASE = "\r\u001b[K";
 
