@@ -16,13 +16,16 @@ import { summaryChartSvg } from "./summary-chart.mjs";
 /** Returns the text of each section by its name. */
 export function figureSections() {
   const store = readRecord(`${root}docs/bench/store.json`);
+  const scale = reportOf(readJson("scale"));
   return {
     "api-run": apiRun(readJson("api")),
     "store-run": storeRun(store),
     "store-three-members": storeTable(store, 3),
     "store-load-generator": loadGeneratorTable(store),
     size: sizeRun(readJson("size")),
-    scale: reportOf(readJson("scale")),
+    "size-summary": sizeSummary(readJson("size")),
+    scale,
+    "scale-summary": scale.slice(0, scale.lastIndexOf("\n\n")), // Omits the table of processes.
     limits: limitsResults(readJson("limits")),
   };
 }
@@ -102,6 +105,19 @@ function sizeRun({ machine, options, results }) {
     `Commit ${machine.commit} on ${machineText(machine)}. The member has ${formatRounded(options.keys)} keys with values of ${options.valueBytes} bytes. Starts are medians of ${options.rounds}.`,
     `\`\`\`text\n${sizeReport(results)}\n\`\`\``,
   ].join("\n\n");
+}
+
+/** @param {Parameters<typeof sizeRun>[0]} record */
+function sizeSummary({ options, results: [result] }) {
+  if (!result) throw new Error("Cannot summarize size.json: expected at least one result");
+  const { fill, diskMiB, load } = result;
+  const rate = (/** @type {"gets" | "puts" | "lists"} */ kind) =>
+    `${formatRounded(load[kind].perSecond)} (p99 ${formatRounded(load[kind].p99Ms)} ms)`;
+  return [
+    `- **Data:** ${formatRounded(options.keys)} keys of ${options.valueBytes} bytes in ${formatRounded(diskMiB.afterFill)} MiB, written at ${formatRounded(fill.keysPerSecond)} keys per second.`,
+    `- **Resident memory:** ${formatRounded(load.afterStart.residentMiB)} MiB after a start, and at most ${formatRounded(load.peak.residentMiB)} MiB under load.`,
+    `- **Per second:** gets ${rate("gets")}, overwrites ${rate("puts")}, lists of 2,000 keys ${rate("lists")}.`,
+  ].join("\n");
 }
 
 /** @param {import("../../bench/limits/result-table.mjs").LimitsRecord} record */

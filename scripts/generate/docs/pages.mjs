@@ -9,14 +9,20 @@ import { chartFiles, figureSections } from "./figures.mjs";
 import { libraryPages } from "./library-pages.mjs";
 import { withSections } from "./markdown.mjs";
 import { mutantsPage } from "./mutants-page.mjs";
+import { namesPage } from "./names-page.mjs";
 
-const PAGES_WITH_FIGURES = ["docs/reference/performance.md", "docs/reference/limits.md"];
+const PAGES_WITH_FIGURES = [
+  "docs/reference/performance.md",
+  "docs/reference/limits.md",
+  "docs/contribute/benchmarks.md",
+];
 
 /** Returns path → formatted text, and writes nothing. */
 export async function docPages() {
   const pages = libraryPages()
     .set("docs/reference/commands.md", await commandsPage())
     .set("docs/reference/flags.md", storeFlagsPage())
+    .set("docs/reference/names.md", namesPage())
     .set("docs/contribute/mutants.md", mutantsPage());
   const figures = figureSections();
   for (const path of PAGES_WITH_FIGURES) pages.set(path, withSections(read(path), figures));
