@@ -10,7 +10,7 @@ import { Informer, type InformerOptions } from "../informer/informer.js";
 import { SharedObjects } from "../informer/shared-objects.js";
 import type { ObjectClient } from "../object-client.js";
 import type { ComponentDependencies } from "./component.js";
-import type { WorkQueueDependencies } from "./work-queue.js";
+import { WorkQueue } from "./work-queue.js";
 
 /** Objects that all controllers share. */
 interface SharedControllerState {
@@ -123,13 +123,12 @@ export class ControllerContext {
     await Promise.race([all, aborted]);
   }
 
-  /**
-   * Dependencies for a work queue. `name` is the queue's name in kube-controller-manager's metrics.
-   */
-  queueDependencies(name: string): WorkQueueDependencies {
+  /** Creates a work queue. `name` is the queue's name in kube-controller-manager's metrics. */
+  workQueue(name: string, work: (key: string) => Promise<void>, workers?: number): WorkQueue {
     const { clock, logger } = this;
     const registry = this.metrics;
-    return { clock, logger, queueMetrics: registry && { registry, name } };
+    const queueMetrics = registry && { registry, name };
+    return new WorkQueue(work, { clock, logger, queueMetrics }, workers);
   }
 
   /** Registry for the component's metrics. Undefined: no metrics. */

@@ -25,7 +25,7 @@ import type { Controller, ControllerContext } from "./controller-context.js";
 import { createIfMissing } from "./create-and-delete.js";
 import { SliceControl } from "./endpoint-slice-control.js";
 import { controllerRef } from "./owner-reference.js";
-import { WorkQueue } from "./work-queue.js";
+import type { WorkQueue } from "./work-queue.js";
 
 export interface PublishedServiceOptions {
   readonly namespace: string;
@@ -104,10 +104,7 @@ export class PublishedService implements Controller {
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#nodes = options.nodeName === undefined ? undefined : context.informer(NODES);
     this.#control = new SliceControl(context, MANAGED_BY);
-    this.#queue = new WorkQueue(
-      () => this.#reconcile(),
-      context.queueDependencies("published_service"),
-    );
+    this.#queue = context.workQueue("published_service", () => this.#reconcile());
     this.tried = new Promise((resolve) => {
       this.#resolveTried = resolve;
     });

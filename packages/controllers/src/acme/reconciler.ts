@@ -30,7 +30,7 @@ import {
 } from "@sagong/api/extensions";
 import { CONTROLLER_NAME, isOurIngress } from "@sagong/api/kinds";
 import { errorText, type Labels } from "@sagong/base";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { AcmeStore, getIfExists, type OrderBook } from "./acme-store.js";
 import { CertificateEvents, REPEAT_MS } from "./certificate-events.js";
 import { CertificateIssuer, type IssuerTask } from "./certificate-issuer.js";
@@ -76,7 +76,7 @@ export class AcmeController implements Controller {
     };
     this.#events = new CertificateEvents(context);
     this.#issuer = new CertificateIssuer(context, this.#events, this.#closing.signal);
-    this.#queue = new WorkQueue(() => this.#runPass(), context.queueDependencies("acme"), 1);
+    this.#queue = context.workQueue("acme", () => this.#runPass(), 1);
   }
 
   /** Waits for this controller's informers only. Those of custom resources may never sync. */

@@ -26,7 +26,7 @@ import {
   referenceTo,
   uniqueVolumeName,
   type VolumeId,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
@@ -64,14 +64,10 @@ export class AttachDetachController implements Controller {
     this.#nodes = context.informer(NODES);
     this.#drivers = context.informer(CSI_DRIVERS);
     this.#attachments = context.informer(VOLUME_ATTACHMENTS);
-    this.#volumeQueue = new WorkQueue(
-      (name) => this.#reconcileVolume(name),
-      context.queueDependencies("attached_volumes"),
+    this.#volumeQueue = context.workQueue("attached_volumes", (name) =>
+      this.#reconcileVolume(name),
     );
-    this.#nodeQueue = new WorkQueue(
-      (name) => this.#reconcileNode(name),
-      context.queueDependencies("attached_nodes"),
-    );
+    this.#nodeQueue = context.workQueue("attached_nodes", (name) => this.#reconcileNode(name));
   }
 
   start(): void {

@@ -21,7 +21,7 @@ import {
   type Controller,
   type ControllerContext,
   patchIfUnchanged,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import { digestsOf } from "./digests.js";
@@ -47,10 +47,7 @@ export class ConfigRestartController implements Controller {
       const resource = one as Resource<Workload>; // Each is one of the three kinds.
       return { resource, informer: context.informer(resource) };
     });
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("config_restart"),
-    );
+    this.#queue = context.workQueue("config_restart", (key) => this.#reconcile(key));
   }
 
   start(): void {

@@ -18,7 +18,7 @@ import {
   type EventRecorder,
   MutationCache,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { activeReference, type CronJobEvent, planCronJob } from "./plan.js";
@@ -47,10 +47,7 @@ export class CronJobController implements Controller {
     this.#jobs = context.informer(JOBS);
     this.#writtenCronJobs = new MutationCache(this.#cronJobs);
     this.#writtenJobs = new MutationCache(this.#jobs);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("cronjob"),
-    );
+    this.#queue = context.workQueue("cronjob", (key) => this.#reconcile(key));
   }
 
   start(): void {

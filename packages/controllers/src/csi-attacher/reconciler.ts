@@ -16,7 +16,7 @@ import {
   type ControllerContext,
   isBeingDeleted,
   patchIfUnchanged,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { DriverAccess } from "../csi-drivers/driver-access.js";
@@ -41,10 +41,7 @@ export class CsiAttacher implements Controller {
     this.#drivers = new DriverAccess(context, calls);
     this.#attachments = context.informer(ATTACHMENTS);
     this.#volumes = context.informer(PERSISTENT_VOLUMES);
-    this.#queue = new WorkQueue(
-      (name) => this.#reconcile(name),
-      context.queueDependencies("csi_attachments"),
-    );
+    this.#queue = context.workQueue("csi_attachments", (name) => this.#reconcile(name));
   }
 
   start(): void {

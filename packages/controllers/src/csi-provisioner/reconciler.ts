@@ -36,7 +36,7 @@ import {
   isBeingDeleted,
   patchIfUnchanged,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
 import { StatusCode } from "@sagong/rpc";
@@ -103,10 +103,7 @@ export class CsiProvisioner implements Controller {
     this.#classes = context.informer(STORAGE_CLASSES);
     this.#snapshots = context.informer(VOLUME_SNAPSHOTS);
     this.#contents = context.informer(VOLUME_SNAPSHOT_CONTENTS);
-    this.#claimQueue = new WorkQueue(
-      (key) => this.#provision(key),
-      context.queueDependencies("csi_claims"),
-    );
+    this.#claimQueue = context.workQueue("csi_claims", (key) => this.#provision(key));
     this.#remover = new VolumeRemover(context, events, this.#drivers);
   }
 

@@ -14,7 +14,7 @@ import {
   isBeingDeleted,
   patchIfUnchanged,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
 import type { DriverAccess } from "../csi-drivers/driver-access.js";
@@ -41,10 +41,7 @@ export class VolumeRemover implements Controller {
     this.#drivers = drivers;
     this.#volumes = context.informer(VOLUMES);
     this.#attachments = context.informer(VOLUME_ATTACHMENTS);
-    this.#queue = new WorkQueue(
-      (name) => this.#reconcile(name),
-      context.queueDependencies("csi_volumes"),
-    );
+    this.#queue = context.workQueue("csi_volumes", (name) => this.#reconcile(name));
   }
 
   start(): void {

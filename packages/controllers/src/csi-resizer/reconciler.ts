@@ -35,7 +35,7 @@ import {
   isBeingDeleted,
   patchIfUnchanged,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { DriverAccess } from "../csi-drivers/driver-access.js";
@@ -70,10 +70,7 @@ export class CsiResizer implements Controller {
     this.#drivers = new DriverAccess(context, calls);
     this.#claims = context.informer(CLAIMS);
     this.#volumes = context.informer(VOLUMES);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("csi_expansions"),
-    );
+    this.#queue = context.workQueue("csi_expansions", (key) => this.#reconcile(key));
   }
 
   start(): void {

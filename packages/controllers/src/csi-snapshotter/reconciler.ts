@@ -41,7 +41,7 @@ import {
   isBeingDeleted,
   patchIfUnchanged,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
@@ -77,10 +77,7 @@ export class CsiSnapshotter implements Controller {
     this.#contents = context.informer(CONTENTS);
     this.#classes = context.informer(CLASSES);
     this.#volumes = context.informer(PERSISTENT_VOLUMES);
-    this.#queue = new WorkQueue(
-      (name) => this.#reconcile(name),
-      context.queueDependencies("csi_snapshots"),
-    );
+    this.#queue = context.workQueue("csi_snapshots", (name) => this.#reconcile(name));
   }
 
   start(): void {

@@ -16,7 +16,7 @@ import {
   PodControl,
   RevisionHistory,
   type Revisions,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { FailureBackoff } from "./failure-backoff.js";
@@ -48,10 +48,7 @@ export class DaemonSetController implements Controller {
     });
     this.#history = new RevisionHistory(context, { resource: DAEMON_SETS, hashLabel: HASH_LABEL });
     this.#backoff = new FailureBackoff(context.clock);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("daemonset"),
-    );
+    this.#queue = context.workQueue("daemonset", (key) => this.#reconcile(key));
   }
 
   start(): void {

@@ -29,7 +29,7 @@ import {
   referenceTo,
   selects,
   MANY_WORKERS,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { HASH_LABEL, hasTemplateOf, nameOf } from "./new-replica-set.js";
@@ -62,11 +62,7 @@ export class DeploymentController implements Controller {
     this.#pods = context.informer(PODS);
     this.#written = new MutationCache(this.#replicaSets);
     this.#pendingWrites = new PendingWrites(context.clock);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("deployment"),
-      MANY_WORKERS,
-    );
+    this.#queue = context.workQueue("deployment", (key) => this.#reconcile(key), MANY_WORKERS);
   }
 
   start(): void {

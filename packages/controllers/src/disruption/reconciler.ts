@@ -26,7 +26,7 @@ import {
   type EventRecorder,
   referenceTo,
   selectPods,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -64,10 +64,7 @@ export class DisruptionController implements Controller {
         context.informer<WithReplicas>(resource),
       ]),
     );
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("disruption"),
-    );
+    this.#queue = context.workQueue("disruption", (key) => this.#reconcile(key));
   }
 
   start(): void {

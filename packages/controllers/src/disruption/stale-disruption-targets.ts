@@ -9,7 +9,7 @@ import { isActive } from "@sagong/api/types";
 import {
   type Controller,
   type ControllerContext,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { DELETION_LIMIT_MS } from "./plan.js";
@@ -26,10 +26,7 @@ export class StaleTargetController implements Controller {
     const context = shared.as("disruption-controller");
     this.#context = context;
     this.#pods = context.informer(PODS);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("stale_pod_disruption"),
-    );
+    this.#queue = context.workQueue("stale_pod_disruption", (key) => this.#reconcile(key));
   }
 
   start(): void {

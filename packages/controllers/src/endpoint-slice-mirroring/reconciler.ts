@@ -7,7 +7,7 @@ import {
   type EventRecorder,
   referenceTo,
   SliceControl,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import { MAX_PER_SUBSET, MIRRORED_BY, planMirror } from "./plan.js";
 
@@ -27,10 +27,7 @@ export class EndpointSliceMirroringController implements Controller {
     this.#services = context.informer(SERVICES);
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#control = new SliceControl(context, MIRRORED_BY);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("endpoint_slice_mirroring"),
-    );
+    this.#queue = context.workQueue("endpoint_slice_mirroring", (key) => this.#reconcile(key));
   }
 
   start(): void {

@@ -29,7 +29,7 @@ import {
   referenceTo,
   SliceControl,
   MANY_WORKERS,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import { balanceZones, clientCpuOf, isBalancedByZone } from "./balance-zones.js";
 import { isManaged, OVER_CAPACITY, planEndpoints } from "./legacy-endpoints.js";
@@ -70,11 +70,7 @@ export class EndpointSliceController implements Controller {
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#endpoints = context.informer(ENDPOINTS);
     this.#control = new SliceControl(context, MANAGED_BY);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("endpoint_slice"),
-      MANY_WORKERS,
-    );
+    this.#queue = context.workQueue("endpoint_slice", (key) => this.#reconcile(key), MANY_WORKERS);
   }
 
   start(): void {

@@ -11,7 +11,7 @@ import {
   type ControllerContext,
   type EventRecorder,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
 import { planEphemeral } from "./plan.js";
@@ -38,10 +38,7 @@ export class EphemeralVolumeController implements Controller {
     this.#events = events;
     this.#pods = context.informer(PODS);
     this.#claims = context.informer(CLAIMS);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("ephemeral_volume"),
-    );
+    this.#queue = context.workQueue("ephemeral_volume", (key) => this.#reconcile(key));
   }
 
   start(): void {

@@ -15,7 +15,7 @@ import {
   patchIfUnchanged,
   type ResourcesChange,
   ServedResources,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import { type GraphNode, OwnerGraph } from "./owner-graph.js";
 import {
@@ -48,9 +48,9 @@ export class GarbageCollector implements Controller {
     this.#served = new ServedResources(context, resources, (change) =>
       this.#resyncMonitors(change),
     );
-    this.#queue = new WorkQueue(
+    this.#queue = context.workQueue(
+      "garbage_collector_attempt_to_delete",
       (uid) => this.#reconcile(uid),
-      context.queueDependencies("garbage_collector_attempt_to_delete"),
       WORKERS,
     );
   }

@@ -27,7 +27,7 @@ import {
   type EventRecorder,
   referenceTo,
   selectPods,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { initialHistory, type ScalingHistory, withChange } from "./behavior.js";
@@ -68,10 +68,7 @@ export class HorizontalPodAutoscalerController implements Controller {
       // Only stopped targets need a check now. Running targets are checked periodically.
       if (!this.#runningSinceMs.has(key)) this.#queue.add(key);
     });
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("horizontalpodautoscaler"),
-    );
+    this.#queue = context.workQueue("horizontalpodautoscaler", (key) => this.#reconcile(key));
   }
 
   start(): void {

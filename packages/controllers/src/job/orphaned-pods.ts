@@ -11,7 +11,7 @@ import {
   type ControllerContext,
   controllerOf,
   selects,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import { isTracked } from "./job-pod.js";
 import { removeTrackingFinalizer } from "./release-pod.js";
@@ -26,10 +26,7 @@ export class OrphanedPods {
     this.#context = context;
     this.#jobs = context.informer(JOBS);
     this.#pods = context.informer(PODS);
-    this.#queue = new WorkQueue(
-      (key) => this.#syncOrphan(key),
-      context.queueDependencies("job_orphan_pod"),
-    );
+    this.#queue = context.workQueue("job_orphan_pod", (key) => this.#syncOrphan(key));
   }
 
   start(): void {

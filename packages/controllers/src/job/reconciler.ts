@@ -9,7 +9,7 @@ import {
   MutationCache,
   PodControl,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Failures } from "./backoff.js";
@@ -56,7 +56,7 @@ export class JobController implements Controller {
       finalizer: TRACKING,
     });
     this.#orphans = new OrphanedPods(context);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queueDependencies("job"));
+    this.#queue = context.workQueue("job", (key) => this.#reconcile(key));
   }
 
   start(): void {

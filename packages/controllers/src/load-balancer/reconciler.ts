@@ -14,7 +14,7 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { AddressPool } from "./address-pool.js";
@@ -40,11 +40,7 @@ export class LoadBalancerController implements Controller {
     this.#pool = new AddressPool(pool);
     this.#services = context.informer(SERVICES);
     // One worker only, so that two services never get the same free address.
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("service"),
-      1,
-    );
+    this.#queue = context.workQueue("service", (key) => this.#reconcile(key), 1);
   }
 
   start(): void {

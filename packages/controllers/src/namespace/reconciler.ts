@@ -16,7 +16,7 @@ import {
 import { equalTrees } from "@sagong/api/codec";
 import type { Namespace, NamespaceCondition } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { type ContentDeletionResult, contentConditions, discoveryFailure } from "./conditions.js";
 
 /**
@@ -37,10 +37,7 @@ export class NamespaceController implements Controller {
     const context = shared.as("namespace-controller");
     this.#context = context;
     this.#namespaces = context.informer(NAMESPACES);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("namespace"),
-    );
+    this.#queue = context.workQueue("namespace", (key) => this.#reconcile(key));
   }
 
   start(): void {

@@ -5,10 +5,10 @@
  */
 import { isApiError, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import {
-  type Controller,
-  type ControllerContext,
-  type EventRecorder,
+import type {
+  Controller,
+  ControllerContext,
+  EventRecorder,
   WorkQueue,
 } from "@sagong/client/controller";
 import { NodeRanges, type NodeRangeSettings } from "./node-ranges.js";
@@ -37,11 +37,7 @@ export class NodeIpamController implements Controller {
     this.#ranges = new NodeRanges(settings);
     this.#nodes = context.informer(NODES);
     // One worker only, so that nodes get their ranges in the order in which they joined.
-    this.#queue = new WorkQueue(
-      (name) => this.#assign(name),
-      context.queueDependencies("node_ipam"),
-      1,
-    );
+    this.#queue = context.workQueue("node_ipam", (name) => this.#assign(name), 1);
   }
 
   start(): void {

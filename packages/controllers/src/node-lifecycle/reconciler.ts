@@ -13,7 +13,7 @@ import {
   type ControllerContext,
   type EventRecorder,
   patchIfUnchanged,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import {
   EVICTION_RATE_DEFAULTS,
@@ -81,10 +81,7 @@ export class NodeLifecycleController implements Controller {
     this.#leases = context.informer(LEASES);
     this.#pods = context.informer(PODS);
     this.#nodePods = new NodePods(context, events);
-    this.#queue = new WorkQueue(
-      (name) => this.#check(name),
-      context.queueDependencies("node_lifecycle_controller"),
-    );
+    this.#queue = context.workQueue("node_lifecycle_controller", (name) => this.#check(name));
   }
 
   start(): void {

@@ -31,7 +31,7 @@ import {
   type EventRecorder,
   patchIfUnchanged,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
@@ -74,14 +74,8 @@ export class PersistentVolumeController implements Controller {
     this.#classes = context.informer(STORAGE_CLASSES);
     this.#pods = context.informer(PODS);
     this.#nodes = context.informer(NODES);
-    this.#claimQueue = new WorkQueue(
-      (key) => this.#reconcileClaim(key),
-      context.queueDependencies("claims"),
-    );
-    this.#volumeQueue = new WorkQueue(
-      (name) => this.#reconcileVolume(name),
-      context.queueDependencies("volumes"),
-    );
+    this.#claimQueue = context.workQueue("claims", (key) => this.#reconcileClaim(key));
+    this.#volumeQueue = context.workQueue("volumes", (name) => this.#reconcileVolume(name));
   }
 
   start(): void {

@@ -17,7 +17,7 @@ import {
   PodControl,
   type PodOwnerKind,
   MANY_WORKERS,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -49,11 +49,7 @@ export class ReplicatedController<O extends ReplicatedWorkload> implements Contr
     this.#kind = kind;
     this.#replicaSets = context.informer(kind.resource);
     this.#pods = new PodControl(context, events, kind);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies(kind.queue),
-      MANY_WORKERS,
-    );
+    this.#queue = context.workQueue(kind.queue, (key) => this.#reconcile(key), MANY_WORKERS);
   }
 
   start(): void {

@@ -23,7 +23,7 @@ import {
   type EventRecorder,
   patchIfUnchanged,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
@@ -65,14 +65,8 @@ export class ResourceClaimController implements Controller {
     this.#pods = context.informer(PODS);
     this.#claims = context.informer(CLAIMS);
     this.#templates = context.informer(TEMPLATES);
-    this.#podQueue = new WorkQueue(
-      (key) => this.#reconcilePod(key),
-      context.queueDependencies("pod_claims"),
-    );
-    this.#claimQueue = new WorkQueue(
-      (key) => this.#reconcileClaim(key),
-      context.queueDependencies("resource_claim"),
-    );
+    this.#podQueue = context.workQueue("pod_claims", (key) => this.#reconcilePod(key));
+    this.#claimQueue = context.workQueue("resource_claim", (key) => this.#reconcileClaim(key));
   }
 
   start(): void {

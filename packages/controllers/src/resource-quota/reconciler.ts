@@ -23,7 +23,7 @@ import {
   BY_NAMESPACE,
   type Controller,
   type ControllerContext,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -61,10 +61,7 @@ export class ResourceQuotaController implements Controller {
     const context = shared.as("resourcequota-controller");
     this.#context = context;
     this.#quotas = context.informer(RESOURCE_QUOTAS);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("resourcequota_primary"),
-    );
+    this.#queue = context.workQueue("resourcequota_primary", (key) => this.#reconcile(key));
   }
 
   start(): void {

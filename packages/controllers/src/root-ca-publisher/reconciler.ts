@@ -9,7 +9,7 @@ import {
   NAMESPACES,
   ROOT_CA_NAME,
 } from "@sagong/api";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { renewCertificates } from "@sagong/client/pki";
 import { planRootCa } from "./plan.js";
 
@@ -32,10 +32,7 @@ export class RootCaPublisher implements Controller {
     this.#rootCa = rootCa;
     this.#namespaces = context.informer(NAMESPACES);
     this.#maps = context.informer(CONFIG_MAPS, { fieldSelector: `metadata.name=${ROOT_CA_NAME}` });
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("root_ca_cert_publisher"),
-    );
+    this.#queue = context.workQueue("root_ca_cert_publisher", (key) => this.#reconcile(key));
   }
 
   start(): void {

@@ -1,6 +1,6 @@
 /** Keeps a service account `default` in every namespace. */
 import { isApiError, isNamespaceTerminating, NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
 
 export class ServiceAccountController implements Controller {
   readonly name: string = "serviceaccount";
@@ -14,10 +14,7 @@ export class ServiceAccountController implements Controller {
     this.#context = context;
     this.#namespaces = context.informer(NAMESPACES);
     this.#accounts = context.informer(SERVICE_ACCOUNTS);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("serviceaccount"),
-    );
+    this.#queue = context.workQueue("serviceaccount", (key) => this.#reconcile(key));
   }
 
   start(): void {

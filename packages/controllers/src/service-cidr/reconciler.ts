@@ -8,7 +8,7 @@ import { DEFAULT_SERVICE_CIDR, SERVICE_CIDRS } from "@sagong/api/kinds";
 import {
   type Controller,
   type ControllerContext,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { planServiceCidr, type ReadyCondition, type ServiceCidrStep } from "./plan.js";
@@ -25,10 +25,7 @@ export class ServiceCidrController implements Controller {
     this.#context = context;
     this.#cidrs = context.informer(SERVICE_CIDRS);
     this.#services = context.informer(SERVICES);
-    this.#queue = new WorkQueue(
-      (name) => this.#reconcile(name),
-      context.queueDependencies("service_cidr"),
-    );
+    this.#queue = context.workQueue("service_cidr", (name) => this.#reconcile(name));
   }
 
   start(): void {

@@ -28,7 +28,7 @@ import {
   type Controller,
   type ControllerContext,
   patchIfUnchanged,
-  WorkQueue,
+  type WorkQueue,
 } from "@sagong/client/controller";
 import { hasJobFailed, isFulfilled } from "./plan.js";
 
@@ -52,10 +52,7 @@ export class StartOrderController implements Controller {
     this.#statefulSets = context.informer(STATEFUL_SETS);
     this.#daemonSets = context.informer(DAEMON_SETS);
     this.#jobs = context.informer(JOBS);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("start_order"),
-    );
+    this.#queue = context.workQueue("start_order", (key) => this.#reconcile(key));
   }
 
   start(): void {

@@ -12,7 +12,7 @@ import {
   keepObservedGeneration,
   PodControl,
   RevisionHistory,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { ClaimControl } from "./claim-control.js";
@@ -49,10 +49,7 @@ export class StatefulSetController implements Controller {
       resource: STATEFUL_SETS,
       hashLabel: "controller.kubernetes.io/hash",
     });
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("statefulset"),
-    );
+    this.#queue = context.workQueue("statefulset", (key) => this.#reconcile(key));
   }
 
   start(): void {

@@ -1,7 +1,7 @@
 /** Deletes finished jobs and their pods after the job's ttlSecondsAfterFinished. */
 import { isApiError, JOBS, keyOf, keyText } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { finishedConditionOf } from "../job/conditions.js";
 
 export class TtlAfterFinishedController implements Controller {
@@ -14,10 +14,7 @@ export class TtlAfterFinishedController implements Controller {
     const context = shared.as("ttl-after-finished-controller");
     this.#context = context;
     this.#jobs = context.informer(JOBS);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("ttl_jobs_to_delete"),
-    );
+    this.#queue = context.workQueue("ttl_jobs_to_delete", (key) => this.#reconcile(key));
   }
 
   start(): void {

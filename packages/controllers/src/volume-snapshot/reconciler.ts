@@ -22,7 +22,7 @@ import {
   type EventRecorder,
   patchIfUnchanged,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
@@ -68,13 +68,11 @@ export class VolumeSnapshotController implements Controller {
     this.#classes = context.informer(CLASSES);
     this.#claims = context.informer(CLAIMS);
     this.#volumes = context.informer(VOLUMES);
-    this.#snapshotQueue = new WorkQueue(
-      (key) => this.#reconcileSnapshot(key),
-      context.queueDependencies("volume_snapshots"),
+    this.#snapshotQueue = context.workQueue("volume_snapshots", (key) =>
+      this.#reconcileSnapshot(key),
     );
-    this.#contentQueue = new WorkQueue(
-      (name) => this.#reconcileContent(name),
-      context.queueDependencies("volume_snapshot_contents"),
+    this.#contentQueue = context.workQueue("volume_snapshot_contents", (name) =>
+      this.#reconcileContent(name),
     );
   }
 

@@ -20,7 +20,7 @@ import { delay, errorText } from "@sagong/base";
 import {
   type ControllerContext,
   createIfMissing,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { findCertificateError } from "./http/read-certificate.js";
@@ -96,10 +96,7 @@ export class GatewayInformers {
     this.#namespaces = context.informer(NAMESPACES);
     this.#services = context.informer(SERVICES);
     this.#secrets = context.informer(SECRETS, TLS_SECRETS);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("gateway_status"),
-    );
+    this.#queue = context.workQueue("gateway_status", (key) => this.#reconcile(key));
   }
 
   /** Must be called after the informers have synced, and before the first plan. */

@@ -22,7 +22,7 @@ import {
   EventRecorder,
   type PublishedService,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { IngressAnnotations } from "./ingress-annotations.js";
@@ -68,10 +68,7 @@ export class IngressStatus implements Controller {
     this.#ingresses = context.informer(INGRESSES);
     this.#classes = context.informer(INGRESS_CLASSES);
     this.#events = new EventRecorder({ component: "sagong-ingress" }, context);
-    this.#queue = new WorkQueue(
-      (key) => this.#reconcile(key),
-      context.queueDependencies("ingress_status"),
-    );
+    this.#queue = context.workQueue("ingress_status", (key) => this.#reconcile(key));
   }
 
   start(): void {

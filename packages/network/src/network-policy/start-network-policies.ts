@@ -22,7 +22,6 @@ import {
   type ComponentDependencies,
   ControllerContext,
   type RunningComponent,
-  WorkQueue,
 } from "@sagong/client/controller";
 import { Nftables } from "../nftables/nftables.js";
 import { PolicyTable } from "./nftables/enforce-policies.js";
@@ -90,9 +89,9 @@ export async function startNetworkPolicies(
       throw error;
     }
   };
-  const queue = new WorkQueue(
+  const queue = context.workQueue(
+    "networkpolicy",
     () => informersSynced.then(() => mutex.run(write)),
-    context.queueDependencies("networkpolicy"),
     1,
   );
 

@@ -26,7 +26,7 @@ import {
   isBeingDeleted,
   MutationCache,
   referenceTo,
-  WorkQueue,
+  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -90,9 +90,9 @@ export class ReconcileLoop implements ControlLoop {
     this.#watched = new WatchedObjects({ owner: kind, watches, namespace }, context);
     const others = [...(options.reads ?? []), ...watches.map(({ watched }) => watched)];
     this.#readable = [...others.map(resourceOf), ...resources];
-    this.#queue = new WorkQueue(
+    this.#queue = context.workQueue(
+      name,
       (key) => this.#processAndRecordError(key),
-      context.queueDependencies(name),
       options.workers,
     );
   }
