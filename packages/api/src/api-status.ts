@@ -86,10 +86,10 @@ export function isApiError(error: unknown, ...reasons: StatusReason[]): error is
   return error instanceof ApiError && (reasons.length === 0 || reasons.includes(error.reason));
 }
 
-/** The result of a read, or undefined if the object does not exist. */
-export async function ifFound<T>(read: Promise<T>): Promise<T | undefined> {
+/** The result of a request, or undefined if the object does not exist. */
+export async function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
   try {
-    return await read;
+    return await request;
   } catch (error) {
     if (isApiError(error, "NotFound")) return undefined;
     throw error;

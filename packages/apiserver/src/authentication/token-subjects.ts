@@ -4,7 +4,7 @@
  * pkg/serviceaccount/claims.go).
  */
 import {
-  isApiError,
+  ifFound,
   type KubeObject,
   NODES,
   PODS,
@@ -56,16 +56,11 @@ export async function checkBoundObjects(
   }
 }
 
-async function find(
+function find(
   client: ObjectClient,
   resource: Resource,
   { name, namespace }: { readonly name: string; readonly namespace: string },
 ): Promise<KubeObject | undefined> {
-  try {
-    const key = { name, namespace: resource.namespaced ? namespace : undefined };
-    return await client.get(resource, key);
-  } catch (error) {
-    if (isApiError(error, "NotFound")) return undefined;
-    throw error;
-  }
+  const key = { name, namespace: resource.namespaced ? namespace : undefined };
+  return ifFound(client.get(resource, key));
 }

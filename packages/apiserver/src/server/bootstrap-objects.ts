@@ -6,6 +6,7 @@
  */
 import {
   CONFIG_MAPS,
+  ifFound,
   isApiError,
   type KubeObject,
   kubernetesServiceIp,
@@ -259,12 +260,7 @@ async function createIfMissing<T extends KubeObject>(
   object: T,
 ): Promise<void> {
   const { name = "", namespace } = object.metadata;
-  try {
-    await client.get(resource, { name, namespace });
-    return;
-  } catch (error) {
-    if (!isApiError(error, "NotFound")) throw error;
-  }
+  if (await ifFound(client.get(resource, { name, namespace }))) return;
   try {
     await client.create(resource, object);
   } catch (error) {

@@ -3,7 +3,7 @@
  * existing object is kept even if it has another range. If it lacks the range for the second IP
  * family, that range is added (pkg/controlplane/controller/defaultservicecidr).
  */
-import { isApiError, type ServiceRanges, serviceRangeTexts } from "@sagong/api";
+import { ifFound, type ServiceRanges, serviceRangeTexts } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { ServiceCIDR } from "@sagong/api/gen/networking-v1";
 import { DEFAULT_SERVICE_CIDR, SERVICE_CIDRS } from "@sagong/api/kinds";
@@ -49,11 +49,6 @@ export async function ensureServiceCidr({
   await client.update(SERVICE_CIDRS, ready, { subresource: "status" });
 }
 
-async function find(client: ObjectClient): Promise<ServiceCIDR | undefined> {
-  try {
-    return await client.get(SERVICE_CIDRS, { name: DEFAULT_SERVICE_CIDR });
-  } catch (error) {
-    if (isApiError(error, "NotFound")) return undefined;
-    throw error;
-  }
+function find(client: ObjectClient): Promise<ServiceCIDR | undefined> {
+  return ifFound(client.get(SERVICE_CIDRS, { name: DEFAULT_SERVICE_CIDR }));
 }

@@ -4,14 +4,7 @@
  * was read, so a former leader cannot order a certificate twice.
  */
 import { createPrivateKey, generateKeyPairSync, type KeyObject } from "node:crypto";
-import {
-  CONFIG_MAPS,
-  isApiError,
-  type KubeObject,
-  type ObjectKey,
-  type Resource,
-  SECRETS,
-} from "@sagong/api";
+import { CONFIG_MAPS, ifFound, type KubeObject, type Resource, SECRETS } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import { ACME_CHALLENGES, findAcmeHost, formatAcmeHost } from "@sagong/api/extensions";
 import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
@@ -45,8 +38,8 @@ export class AcmeStore {
   }
 
   static async read(client: ObjectClient): Promise<AcmeStore> {
-    const orders = await getIfExists(client, SECRETS, ORDERS);
-    const challenges = await getIfExists(client, CONFIG_MAPS, ACME_CHALLENGES);
+    const orders = await ifFound(client.get(SECRETS, ORDERS));
+    const challenges = await ifFound(client.get(CONFIG_MAPS, ACME_CHALLENGES));
     return new AcmeStore(
       client,
       orders ?? { metadata: ORDERS },
@@ -102,7 +95,7 @@ export class AcmeStore {
   /** Creates the key if the cluster has none. One key serves all authorities. */
   async openAccountKey(): Promise<KeyObject> {
     const { data } =
-      (await getIfExists(this.#client, SECRETS, ACCOUNT)) ??
+      (await ifFound(this.#client.get(SECRETS, ACCOUNT))) ??
       (await this.#client.create(SECRETS, {
         metadata: ACCOUNT,
         data: { "key.pem": toBase64(newPrivateKey()) },
@@ -119,19 +112,6 @@ export function newPrivateKey(): string {
 
 export function toBase64(text: string): string {
   return Buffer.from(text).toString("base64");
-}
-
-export async function getIfExists<T extends KubeObject>(
-  client: ObjectClient,
-  resource: Resource<T>,
-  key: ObjectKey,
-): Promise<T | undefined> {
-  try {
-    return await client.get(resource, key);
-  } catch (error) {
-    if (isApiError(error, "NotFound")) return undefined;
-    throw error;
-  }
 }
 
 /** Rejects if the object was created or changed since it was read. */

@@ -2,14 +2,14 @@
  * Carries out the plan for one certificate: talks to the authority, records each step in the store,
  * and writes the secret. No call waits for the authority's checks, so a slow order delays no other.
  */
-import { isApiError, SECRETS } from "@sagong/api";
+import { ifFound, isApiError, SECRETS } from "@sagong/api";
 import { ACME_REASONS, type AcmeSettings, issuedAnnotations } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import type { ControllerContext } from "@sagong/client/controller";
 import { AcmeClient, AcmeError } from "./acme-client.js";
 import { advanceOrder, createOrder, type DownloadedCertificate } from "./acme-order.js";
-import { type AcmeStore, createOrUpdate, getIfExists, toBase64 } from "./acme-store.js";
+import { type AcmeStore, createOrUpdate, toBase64 } from "./acme-store.js";
 import type { CertificateEvents } from "./certificate-events.js";
 import { markIssued } from "./order-limits.js";
 import {
@@ -62,7 +62,7 @@ export class CertificateIssuer {
     if (step.type === "order" || step.type === "continue") {
       // The informer may be late, and does not see secrets of other types.
       const { namespace, secretName: name } = wanted;
-      secret = await getIfExists(client, SECRETS, { namespace, name });
+      secret = await ifFound(client.get(SECRETS, { namespace, name }));
       step = this.#plan(task, secret);
     }
     switch (step.type) {

@@ -13,6 +13,7 @@ import {
   GATEWAY_CLASSES,
   GATEWAYS,
   HTTP_ROUTES,
+  ifFound,
   INGRESS_CLASSES,
   INGRESSES,
   keyOf,
@@ -31,7 +32,7 @@ import {
 import { CONTROLLER_NAME, isOurIngress } from "@sagong/api/kinds";
 import { errorText, type Labels } from "@sagong/base";
 import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
-import { AcmeStore, getIfExists, type OrderBook } from "./acme-store.js";
+import { AcmeStore, type OrderBook } from "./acme-store.js";
 import { CertificateEvents, REPEAT_MS } from "./certificate-events.js";
 import { CertificateIssuer, type IssuerTask } from "./certificate-issuer.js";
 import { pruneHistory } from "./order-limits.js";
@@ -123,7 +124,7 @@ export class AcmeController implements Controller {
   async #reconcileAll(): Promise<number> {
     const { client, clock } = this.#context;
     // The informer may not have seen settings that were written just before an ingress.
-    const configMap = await getIfExists(client, CONFIG_MAPS, ACME_SETTINGS);
+    const configMap = await ifFound(client.get(CONFIG_MAPS, ACME_SETTINGS));
     const settings = parseAcmeSettings(configMap?.data);
     const store = await AcmeStore.read(client);
     const { certificates, owners } = findWantedCertificates({

@@ -5,6 +5,7 @@
  */
 import {
   CSI_DRIVERS,
+  ifFound,
   isApiError,
   keyOf,
   keyText,
@@ -124,11 +125,7 @@ export class AttachDetachController implements Controller {
       else if (action.kind === "detach") {
         const { uid } = action.attachment.metadata;
         const key = keyOf(action.attachment);
-        await client
-          .delete(VOLUME_ATTACHMENTS, key, { preconditions: { uid } })
-          .catch((error: unknown) => {
-            if (!isApiError(error, "NotFound")) throw error;
-          });
+        await ifFound(client.delete(VOLUME_ATTACHMENTS, key, { preconditions: { uid } }));
       } else {
         const { nodeName } = action;
         const attachment = {

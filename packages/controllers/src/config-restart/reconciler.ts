@@ -7,7 +7,7 @@ import {
   CONFIG_MAPS,
   DAEMON_SETS,
   DEPLOYMENTS,
-  isApiError,
+  ifFound,
   keyOf,
   keyText,
   type Resource,
@@ -99,12 +99,8 @@ export class ConfigRestartController implements Controller {
     };
     const patch = restartPatch(annotations[CONFIGURATION_DIGEST], digestsOf(used));
     if (!patch) return;
-    try {
-      const { client } = this.#context;
-      await patchIfUnchanged(client, found.resource, workload, { ...patch });
-    } catch (error) {
-      if (!isApiError(error, "NotFound")) throw error;
-    }
+    const { client } = this.#context;
+    await ifFound(patchIfUnchanged(client, found.resource, workload, { ...patch }));
   }
 }
 

@@ -2,7 +2,7 @@
  * Removes the job finalizer from pods whose job is gone or has released them. No job will count
  * these pods, and nobody else would remove the finalizer.
  */
-import { isApiError, JOBS, keyOf, keyText, PODS } from "@sagong/api";
+import { ifFound, JOBS, keyOf, keyText, PODS } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import {
@@ -79,12 +79,7 @@ export class OrphanedPods {
     const owner = controllerOf(pod);
     if (owner?.kind !== JOBS.kind) return false;
     const { namespace } = pod.metadata;
-    try {
-      const job = await this.#context.client.get(JOBS, { namespace, name: owner.name });
-      return job.metadata.uid === owner.uid;
-    } catch (error) {
-      if (isApiError(error, "NotFound")) return false;
-      throw error;
-    }
+    const job = await ifFound(this.#context.client.get(JOBS, { namespace, name: owner.name }));
+    return job !== undefined && job.metadata.uid === owner.uid;
   }
 }

@@ -1,5 +1,5 @@
 /** Removes the job finalizer from a pod. The pod may already be gone. */
-import { isApiError, keyOf, PODS } from "@sagong/api";
+import { ifFound, isApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { TRACKING } from "./job-pod.js";
@@ -17,10 +17,6 @@ export async function removeTrackingFinalizer(client: ObjectClient, pod: Pod): P
 }
 
 async function podExists(client: ObjectClient, pod: Pod): Promise<boolean> {
-  try {
-    return (await client.get(PODS, keyOf(pod))).metadata.uid === pod.metadata.uid;
-  } catch (error) {
-    if (isApiError(error, "NotFound")) return false;
-    throw error;
-  }
+  const found = await ifFound(client.get(PODS, keyOf(pod)));
+  return found !== undefined && found.metadata.uid === pod.metadata.uid;
 }

@@ -3,7 +3,7 @@
  * pods that were deleted before they got a node. The pods are marked as Failed first, so that
  * watchers and owners of finalizers learn the result.
  */
-import { isApiError, keyOf, NODES, PODS } from "@sagong/api";
+import { ifFound, isApiError, keyOf, NODES, PODS } from "@sagong/api";
 import type { Pod, PodCondition } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
@@ -92,13 +92,7 @@ export class PodGarbageCollector implements Controller {
    * removed by mistake.
    */
   async #nodeExists(name: string): Promise<boolean> {
-    try {
-      await this.#context.client.get(NODES, { name });
-      return true;
-    } catch (error) {
-      if (isApiError(error, "NotFound")) return false;
-      throw error;
-    }
+    return (await ifFound(this.#context.client.get(NODES, { name }))) !== undefined;
   }
 
   async #remove(pod: Pod, why?: PodCondition): Promise<void> {

@@ -6,7 +6,7 @@
 import {
   DAEMON_SETS,
   DEPLOYMENTS,
-  isApiError,
+  ifFound,
   JOBS,
   keyOf,
   keyText,
@@ -104,11 +104,7 @@ export class StartOrderController implements Controller {
     const schedulingGates = (pod.spec?.schedulingGates ?? []).filter(
       ({ name }) => name !== WAIT_FOR,
     );
-    try {
-      await patchIfUnchanged(this.#context.client, PODS, pod, { spec: { schedulingGates } });
-    } catch (error) {
-      if (!isApiError(error, "NotFound")) throw error;
-    }
+    await ifFound(patchIfUnchanged(this.#context.client, PODS, pod, { spec: { schedulingGates } }));
   }
 
   /** Whether the pod need not wait for the workload any more. `peers` are the pods of its namespace. */

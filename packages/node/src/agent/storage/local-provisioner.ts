@@ -236,11 +236,7 @@ export class LocalProvisioner {
     rmSync(pendingDumpPath(path), { force: true });
     const { signal } = this.#closing;
     const preconditions = { uid: volume.metadata.uid };
-    try {
-      await this.#client.delete(PERSISTENT_VOLUMES, { name }, { preconditions, signal });
-    } catch (error) {
-      if (!isApiError(error, "NotFound")) throw error;
-    }
+    await ifFound(this.#client.delete(PERSISTENT_VOLUMES, { name }, { preconditions, signal }));
   }
 
   #find<T extends KubeObject>(
