@@ -32,6 +32,7 @@ export {
 } from "./bytes.js";
 export { crc32c } from "./crc32c.js";
 // Text
+export { stringOrEmpty } from "./string-or-empty.js";
 export { compareText } from "./compare-text.js";
 export { errorCauseLines } from "./cause-lines.js";
 export { naturalOrder } from "./natural-order.js";

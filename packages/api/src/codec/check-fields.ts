@@ -13,6 +13,7 @@ import { isInteger, isNumber } from "./integer.js";
 import { writeJson } from "./json.js";
 import type { Occurrences, WholeFloats } from "./json-parser.js";
 import type { Tree } from "./json-tree.js";
+import { shortName } from "./message-layout.js";
 
 const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
 
@@ -257,10 +258,6 @@ function fieldTypeError(shown: string, wanted: string, { path, owner }: FieldCon
   return new FieldTypeError(
     `json: cannot unmarshal ${shown} into Go struct field ${field} of type ${wanted}`,
   );
-}
-
-function shortName(type: string): string {
-  return type.slice(type.lastIndexOf(".") + 1);
 }
 
 function childOf(done: unknown, step: string | number): unknown {

@@ -6,6 +6,7 @@
  * parts of other objects. Tables of fixed size remember those by their hash. Parts are shared only
  * at the same path, so no part appears twice in one object. The order of fields never changes.
  */
+import { isRecord } from "@sagong/base";
 import type { Tree } from "./json-tree.js";
 
 /** Size of the tables of parts and strings. A power of two. */
@@ -100,7 +101,7 @@ export class SharedParts {
   }
 
   #visitFields(tree: Tree, previous: unknown, path: number): void {
-    const old = isTree(previous) ? previous : undefined;
+    const old = isRecord(previous) ? previous : undefined;
     let hash = path;
     for (const key in tree) {
       let value = tree[key];
@@ -132,7 +133,7 @@ export class SharedParts {
         if (!Object.is(other[i], children[first + i])) return false;
       return true;
     }
-    if (!isTree(other)) return false;
+    if (!isRecord(other)) return false;
     const keys = Object.keys(part);
     let count = 0;
     for (const key in other)
@@ -148,10 +149,6 @@ export class SharedParts {
     for (const key in copy) copy[key] = this.#children[next++];
     return copy;
   }
-}
-
-function isTree(value: unknown): value is Tree {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function mixText(seed: number, text: string): number {

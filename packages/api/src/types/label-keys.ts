@@ -7,7 +7,7 @@ import { indexIn, isIn } from "../list-search.js";
 import { qualifiedNameErrors } from "../meta/names.js";
 import { type Check, checkEach, checkFormat } from "../validation/checks.js";
 
-interface WithLabelKeys {
+export interface WithLabelKeys {
   readonly labelSelector?: LabelSelector | undefined;
   readonly matchLabelKeys?: readonly string[] | undefined;
   readonly mismatchLabelKeys?: readonly string[] | undefined;

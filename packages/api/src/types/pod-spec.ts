@@ -29,6 +29,7 @@ import { checkPodSecurityContext } from "./security-context.js";
 import { checkSysctls } from "./sysctl.js";
 import { checkTolerations } from "./toleration.js";
 import { checkSpread } from "./topology-spread.js";
+import type { MountContext } from "./volume-mounts.js";
 import { checkVolumeSource } from "./volume-source.js";
 
 export const POD_SPEC: TypeDefinition<PodSpec> = {
@@ -226,20 +227,11 @@ function checkHostname(spec: PodSpec, field: string, errors: FieldErrors): void 
   SUBDOMAIN(name, at, errors);
 }
 
-interface FileVariableContext {
-  readonly errors: FieldErrors;
-  readonly volumes: ReadonlyMap<string, Volume>;
-}
-
 /**
  * Checks variables that are read from files. The file must be in a volume to which an init
  * container can write (KEP-3721).
  */
-function checkFileVariables(
-  spec: PodSpec,
-  at: string,
-  { errors, volumes }: FileVariableContext,
-): void {
+function checkFileVariables(spec: PodSpec, at: string, { errors, volumes }: MountContext): void {
   for (const list of ["initContainers", "containers"] as const) {
     for (const [c, { env = [] }] of (spec[list] ?? []).entries()) {
       for (const [i, { valueFrom }] of env.entries()) {

@@ -9,7 +9,7 @@ const PROPAGATIONS = oneOf("Bidirectional", "HostToContainer", "None");
 const RECURSIONS = oneOf("Disabled", "Enabled", "IfPossible");
 const PATH = checkFormat(relativePathErrors);
 
-interface MountContext {
+export interface MountContext {
   readonly errors: FieldErrors;
   /** The valid volumes, by name. A mount of any other volume is reported as not found. */
   readonly volumes: ReadonlyMap<string, Volume>;

@@ -5,7 +5,7 @@
 import { ApiError, badRequest, type KubeObject, type ObjectKey } from "@sagong/api";
 import { FieldTypeError, type Tree } from "@sagong/api/codec";
 import { inspectObject, type ObjectSource, type ReadOptions } from "@sagong/api/kinds";
-import { isRecord } from "@sagong/base";
+import { isRecord, stringOrEmpty } from "@sagong/base";
 
 export interface DecodedApplyConfiguration {
   readonly config: KubeObject;
@@ -68,8 +68,4 @@ function isSet(value: unknown): boolean {
 function groupVersionKindText({ kind, apiVersion }: Tree): string {
   const [group, version] = /^(?:(.*)\/)?(.*)$/.exec(stringOrEmpty(apiVersion))?.slice(1) ?? [];
   return `${group ?? ""}/${version ?? ""}, Kind=${stringOrEmpty(kind)}`;
-}
-
-function stringOrEmpty(value: unknown): string {
-  return typeof value === "string" ? value : "";
 }

@@ -5,9 +5,9 @@
  * never gets the present by mistake. `/sagong/history/…` lists the changes of an object, or the
  * deleted objects of a resource. Pure.
  */
-import { badRequest, notServedError } from "@sagong/api";
+import { notServedError } from "@sagong/api";
 import { isUnlistedOwnPath, OWN_PATHS } from "./own-paths.js";
-import type { RequestUrl } from "./request-info.js";
+import { decodeSegment, type RequestUrl } from "./request-info.js";
 
 export type HistoryRequest =
   | { readonly kind: "at"; readonly when: string }
@@ -40,13 +40,4 @@ export function parseHistoryUrl(url: RequestUrl): HistoryUrl {
     };
   if (!url.path.startsWith(`${CHANGES}/`)) return { past: undefined, url };
   return { past: { kind: "changes" }, url: { ...url, path: url.path.slice(CHANGES.length) } };
-}
-
-function decodeSegment(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch (error) {
-    if (!(error instanceof URIError)) throw error;
-    throw badRequest(`the path segment "${text}" is not correctly percent-encoded`);
-  }
 }

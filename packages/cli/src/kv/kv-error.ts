@@ -38,3 +38,7 @@ export class KvError extends Error {
 export function refuseArguments(message: string): never {
   throw new KvError(KV_EXIT.badArguments, message);
 }
+
+export function throwInvalidInput(message: string): never {
+  throw new KvError(KV_EXIT.invalidInput, message);
+}

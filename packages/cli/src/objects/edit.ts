@@ -1,17 +1,12 @@
 /** `sagong edit`: opens objects in an editor, and sends the changes as a patch. */
+import type { FoundObject } from "./output/print-objects.js";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isApiError, type KubeObject } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import type { Schema } from "@sagong/api/schema";
-import {
-  keyIn,
-  ObjectError,
-  patchEdited,
-  type ServerResource,
-  formatObjectName,
-} from "@sagong/client/objects";
+import { keyIn, ObjectError, patchEdited, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "@sagong/base/terminal";
 import { checkSelection, type SelectionFlags, chooseObjects } from "./choose-objects.js";
 import {
@@ -68,18 +63,13 @@ function dropManagedFields(object: KubeObject): KubeObject {
   return { ...object, metadata };
 }
 
-interface EditedObject {
-  readonly resource: ServerResource;
-  readonly object: KubeObject;
-}
-
 /**
  * Edits the objects. If the server refuses the result, the editor opens again, until the result is
  * valid or unchanged.
  */
 async function edit(
   session: Session,
-  found: readonly EditedObject[],
+  found: readonly FoundObject[],
   flags: EditFlags,
 ): Promise<void> {
   const { io } = session;
@@ -114,7 +104,7 @@ async function edit(
 async function save(
   session: Session,
   edited: {
-    readonly found: readonly EditedObject[];
+    readonly found: readonly FoundObject[];
     readonly text: string;
     readonly flags: EditFlags;
   },
@@ -150,7 +140,7 @@ function identityOf({ apiVersion = "", kind = "", metadata }: KubeObject): strin
 
 async function patch(
   session: Session,
-  { resource, object: before }: EditedObject,
+  { resource, object: before }: FoundObject,
   edited: { readonly object: KubeObject; readonly schema: Schema; readonly fieldManager: string },
 ): Promise<void> {
   const { object: after, ...options } = edited;

@@ -3,6 +3,7 @@ import { isApiError, type KubeObject } from "@sagong/api";
 import { delay, backoffMs } from "@sagong/base";
 import type { ListCall, RawEvent, ServerResource, Table } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
+import type { Target } from "../session/resource-arguments.js";
 import type { ObjectFormat, OutputFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
 import { StreamedTable, tableLines, type TableView } from "./output/print-table.js";
@@ -15,18 +16,13 @@ export interface WatchView {
   readonly view: Omit<TableView, "wide">;
 }
 
-interface WatchedTarget {
-  readonly resource: ServerResource;
-  readonly name?: string;
-}
-
 /** Pause between two watches, in case the server ends them immediately. */
 const PAUSE_MS = 200;
 
 /** Rejects when interrupted or when the server refuses the watch. A watch that simply ends is resumed. */
 export async function watchTarget(
   session: Session,
-  target: WatchedTarget,
+  target: Target,
   options: WatchView,
 ): Promise<void> {
   const { resource, name } = target;

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
 import { replaceFile } from "@sagong/base/real";
-import type { KeyPair } from "@sagong/client/pki";
+import { type KeyPair, readPair } from "@sagong/client/pki";
 import type { ClusterSettings } from "./cluster-settings.js";
 import { JoinError } from "./join-error.js";
 
@@ -67,9 +67,7 @@ export function prepareFolder(dataDir: string): void {
 }
 
 export function readServingPair(dataDir: string): KeyPair | undefined {
-  const [cert, key] = [join(dataDir, "serving.crt"), join(dataDir, "serving.key")];
-  if (!existsSync(cert) || !existsSync(key)) return undefined;
-  return { cert: readFileSync(cert, "utf8"), key: readFileSync(key, "utf8") };
+  return readPair(dataDir, "serving");
 }
 
 /** The certificate is written last: if it exists, the key exists, too. */

@@ -4,13 +4,7 @@
  * support for these fields, and later label changes have no effect. Pure.
  */
 import type { Pod, PodAffinityTerm } from "../../gen/core-v1.js";
-import type { LabelSelector } from "../../gen/meta-v1.js";
-
-interface WithLabelKeys {
-  readonly labelSelector?: LabelSelector | undefined;
-  readonly matchLabelKeys?: readonly string[] | undefined;
-  readonly mismatchLabelKeys?: readonly string[] | undefined;
-}
+import type { WithLabelKeys } from "../../types/label-keys.js";
 
 export function withMatchedLabels(pod: Pod): Pod {
   const { spec, metadata } = pod;

@@ -5,7 +5,7 @@
 import { internalError, REASON_CODES } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { errorText, isRecord } from "@sagong/base";
+import { errorText, isRecord, stringOrEmpty } from "@sagong/base";
 import { NonRetryableRefusal } from "../final-refusal.js";
 
 export const REVIEW_GROUP = "admission.k8s.io";
@@ -74,10 +74,6 @@ function checkPatch({ patch, patchType }: Tree, mayPatch: boolean): void {
 function requireRecord(value: unknown, what: string): Tree {
   if (isRecord(value)) return value;
   throw new Error(`${what} is no object`);
-}
-
-function stringOrEmpty(value: unknown): string {
-  return typeof value === "string" ? value : "";
 }
 
 function quoteString(value: unknown): string {

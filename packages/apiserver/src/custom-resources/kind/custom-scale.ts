@@ -9,7 +9,7 @@ import {
   type WithSpecAndStatus,
 } from "@sagong/api/kinds";
 import type { FieldErrors } from "@sagong/api/validation";
-import { isRecord } from "@sagong/base";
+import { isRecord, stringOrEmpty } from "@sagong/base";
 
 export function customScale(paths: CustomResourceSubresourceScale): Subresource<WithSpecAndStatus> {
   const { specReplicasPath, statusReplicasPath, labelSelectorPath = "" } = paths;
@@ -112,8 +112,4 @@ function withValueAt<T extends object>(
 
 function numberOrZero(value: unknown): number {
   return typeof value === "number" ? value : 0;
-}
-
-function stringOrEmpty(value: unknown): string {
-  return typeof value === "string" ? value : "";
 }

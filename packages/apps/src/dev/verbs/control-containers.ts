@@ -1,5 +1,5 @@
 /** Stops, starts and restarts the containers of one workload, and waits for the result. */
-import { ifFound, type KubeObject, type ObjectKey, PODS } from "@sagong/api";
+import { ifFound, keyOf, type KubeObject, PODS } from "@sagong/api";
 import {
   isStopRequested,
   RUN_REQUEST,
@@ -144,10 +144,6 @@ function replicasOf({ object }: App): number {
 
 function currentPods({ hasPod, isCurrent }: App, pods: readonly Pod[]): readonly Pod[] {
   return pods.filter((pod) => hasPod(pod) && isCurrent(pod));
-}
-
-function keyOf({ metadata: { namespace, name = "" } }: Pod): ObjectKey {
-  return { namespace, name };
 }
 
 function containerIdOf({ status }: Pod): string | undefined {

@@ -3,7 +3,7 @@
  * byte string. Errors are etcdctl's own messages, including the part that was parsed.
  */
 import { Compare, CompareResult, CompareTarget } from "@sagong/kv/client";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { throwInvalidInput } from "../kv-error.js";
 import { byteStringText, fromByteString } from "../text/byte-string.js";
 import { parseInt64, parseSafeInteger } from "../text/integer.js";
 import { quote, unquoteAt } from "../text/quote.js";
@@ -111,8 +111,4 @@ function targetOf(
 
 function quoteByteString(text: string): string {
   return quote(fromByteString(text));
-}
-
-function throwInvalidInput(message: string): never {
-  throw new KvError(KV_EXIT.invalidInput, message);
 }

@@ -1,8 +1,8 @@
 /** Parses one request of a transaction in etcdctl's syntax: `put key "a value"`. The input is a byte string. */
 import { DeleteRangeRequest, PutRequest, RangeRequest, type RequestOp } from "@sagong/kv/client";
-import { normalizeArguments } from "../global-flags.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
 import { createProgram, parseProgram } from "../command-parser.js";
+import { normalizeArguments } from "../global-flags.js";
+import { KV_EXIT, KvError, throwInvalidInput } from "../kv-error.js";
 import { addDeleteFlags, type DeleteFlags, deleteRequest } from "../requests/delete-request.js";
 import { addPutFlags, type PutFlags, putRequest } from "../requests/put-request.js";
 import { addRangeFlags, type RangeFlags, rangeRequest } from "../requests/range-request.js";
@@ -44,7 +44,3 @@ export function parseOperation(line: string): RequestOp {
 }
 
 const SILENT = { out: (): void => {}, err: (): void => {}, columns: undefined };
-
-function throwInvalidInput(message: string): never {
-  throw new KvError(KV_EXIT.invalidInput, message);
-}

@@ -3,7 +3,7 @@ import { type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
 import type { Tree } from "@sagong/api/codec";
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Endpoints, Pod } from "@sagong/api/gen/core-v1";
-import { isRecord } from "@sagong/base";
+import { isRecord, stringOrEmpty } from "@sagong/base";
 import { ObjectError } from "../object-error.js";
 import {
   daemonSetStatus,
@@ -115,9 +115,10 @@ function customReadiness({ subresources }: ReadinessResource, object: KubeObject
   const isTrue = (name: string): Tree | undefined =>
     conditions.filter(isRecord).find(({ type, status: is }) => type === name && is === "True");
   const [stalled, reconciling] = [isTrue("Stalled"), isTrue("Reconciling")];
-  if (stalled) return { state: "failed", why: `it is stalled: ${textOf(stalled["message"])}` };
+  if (stalled)
+    return { state: "failed", why: `it is stalled: ${stringOrEmpty(stalled["message"])}` };
   if (reconciling) {
-    const why = `its controller is working on it: ${textOf(reconciling["message"])}`;
+    const why = `its controller is working on it: ${stringOrEmpty(reconciling["message"])}`;
     return { state: "waiting", why };
   }
   return conditionReadiness(object);
@@ -129,11 +130,11 @@ function conditionReadiness(object: KubeObject, expected?: string): Readiness {
   const found = isRecord(status) ? status["conditions"] : undefined;
   const conditions: readonly Tree[] = Array.isArray(found) ? found.filter(isRecord) : [];
   const failed = conditions.find(({ type, status: is }) => type === "Failed" && is === "True");
-  if (failed) return { state: "failed", why: `it has failed: ${textOf(failed["message"])}` };
-  const telling = conditions.find(({ type }) => POSITIVE.includes(textOf(type)));
+  if (failed) return { state: "failed", why: `it has failed: ${stringOrEmpty(failed["message"])}` };
+  const telling = conditions.find(({ type }) => POSITIVE.includes(stringOrEmpty(type)));
   if (telling ? telling["status"] === "True" : expected === undefined) return READY;
-  const message = textOf(telling?.["message"]);
-  const type = telling ? textOf(telling["type"]) : expected;
+  const message = stringOrEmpty(telling?.["message"]);
+  const type = telling ? stringOrEmpty(telling["type"]) : expected;
   return {
     state: "waiting",
     why: `its condition ${type} is not True${message === "" ? "" : `: ${message}`}`,
@@ -141,10 +142,6 @@ function conditionReadiness(object: KubeObject, expected?: string): Readiness {
 }
 
 const POSITIVE = ["Ready", "Available", "Established", "Complete"];
-
-function textOf(value: unknown): string {
-  return typeof value === "string" ? value : "";
-}
 
 function rolloutReadiness(statusOf: () => RolloutStatus): Readiness {
   try {

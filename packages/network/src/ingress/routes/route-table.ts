@@ -3,7 +3,7 @@
  * comes before a wildcard host, and a longer wildcard host before a shorter one. If no route of a
  * host matches the request, the next host is checked.
  */
-import { compareText } from "@sagong/base";
+import { addToGroup, compareText } from "@sagong/base";
 import { applyGuards } from "./find-guard.js";
 import { withoutTrailingSlash } from "./match-path.js";
 import { matchesRequest, type RoutedRequest } from "./match-request.js";
@@ -32,9 +32,7 @@ export class RouteTable {
       guards.some(({ match }) => UNUSUAL.test(match.path.value));
     for (const route of routes.toSorted(compareRoutes)) {
       for (const entry of route.entries) {
-        const there = this.#routes[entry].get(route.host);
-        if (there) there.push(route);
-        else this.#routes[entry].set(route.host, [route]);
+        addToGroup(this.#routes[entry], route.host, route);
         this.#hasWildcards ||= route.host.startsWith("*");
       }
     }

@@ -4,7 +4,7 @@
  */
 import { allContainers, type Stored } from "@sagong/api";
 import type { ConfigMap, Container, EnvVarSource, Pod, Secret } from "@sagong/api/gen/core-v1";
-import { RuntimeError } from "../runtime/runtime.js";
+import { configError } from "../runtime/runtime.js";
 import { downwardField, type PodAddresses, resourceField } from "./downward-api.js";
 import { expandVariables } from "./expand-variables.js";
 
@@ -158,8 +158,4 @@ function decodeSecretData(secret: Secret): Record<string, string> {
       Buffer.from(base64, "base64").toString("utf8"),
     ]),
   );
-}
-
-function configError(message: string): RuntimeError {
-  return new RuntimeError("CreateContainerConfigError", message);
 }

@@ -6,7 +6,7 @@ import { allContainers, type Stored } from "@sagong/api";
 import type { Container, Pod, ResourceFieldSelector } from "@sagong/api/gen/core-v1";
 import { parseQuantity } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
-import { RuntimeError } from "../runtime/runtime.js";
+import { configError } from "../runtime/runtime.js";
 
 export interface PodAddresses {
   readonly podIp: string;
@@ -111,8 +111,4 @@ function formatMap(values: Readonly<Record<string, string>> | undefined): string
     .toSorted(([a], [b]) => compareText(a, b))
     .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
     .join("\n");
-}
-
-function configError(message: string): RuntimeError {
-  return new RuntimeError("CreateContainerConfigError", message);
 }

@@ -175,3 +175,7 @@ export class RuntimeError extends Error {
     this.reason = reason;
   }
 }
+
+export function configError(message: string): RuntimeError {
+  return new RuntimeError("CreateContainerConfigError", message);
+}

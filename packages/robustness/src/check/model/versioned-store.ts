@@ -10,6 +10,7 @@
  * V2 a key's versions are ordered by revision. If one revision changes a key several times, the
  * last change counts.
  */
+import { compareText } from "@sagong/base";
 import type { KvPair, WatchEvent } from "../../history/history.js";
 import { isInRange, type KeyRange } from "./key-range.js";
 
@@ -34,7 +35,7 @@ export class VersionedStore {
 
   /** `keys` must contain all keys that anyone may have written. */
   constructor(keys: Iterable<string>) {
-    this.#keys = [...new Set(keys)].toSorted(compareKeys);
+    this.#keys = [...new Set(keys)].toSorted(compareText);
     for (const key of this.#keys) this.#versions.set(key, []);
   }
 
@@ -134,8 +135,4 @@ function binarySearch(count: number, isSo: (place: number) => boolean): number {
 
 export function keyOf(event: StoreEvent): string {
   return event.kind === "put" ? event.kv.key : event.key;
-}
-
-function compareKeys(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -8,7 +8,7 @@ import { asHostUser } from "../host-user.js";
 import type { ContainerSecurity, ContainerUser } from "../model/container-config.js";
 import type { ProcessUser } from "../model/container-state.js";
 import { readOwnCapabilities } from "../proc-files.js";
-import { RuntimeError } from "../runtime.js";
+import { configError } from "../runtime.js";
 import { POD_USER } from "./pod-user.js";
 
 export interface ProcessUserContext {
@@ -138,8 +138,4 @@ function primaryGroup(uid: number, passwd: string): number {
   const line = passwd.split("\n").find((text) => text.split(":")[2] === String(uid));
   const gid = Number(line?.split(":")[3]);
   return Number.isInteger(gid) && line !== undefined ? gid : uid;
-}
-
-function configError(message: string): RuntimeError {
-  return new RuntimeError("CreateContainerConfigError", message);
 }
