@@ -19,7 +19,6 @@ export {
 } from "./layout/cluster-record.js";
 export { componentsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export {
-  type ClusterProcess,
   clusterProcess,
   findStoppingProcess,
   isInUse,
@@ -63,7 +62,6 @@ export {
   claimDevFolder,
   emptyDevFolder,
   listOwnEntries,
-  listUnexpectedEntries,
   recordUserFiles,
   removeOwnFiles,
 } from "./layout/own-files.js";

@@ -2,6 +2,5 @@ export {
   parseYamlFile,
   normalizeYamlText,
   withoutQuotedYaml,
-  type YamlProblem,
   findYamlProblem,
 } from "./yaml-file.js";

@@ -1,12 +1,6 @@
 /** Operations on objects of any kind, with the behaviour of kubectl, for any API server. */
 export { ApiCalls, type ListCall, type RawEvent, type Table, type TableRow } from "./api-calls.js";
-export {
-  applyManifest,
-  applyOnServer,
-  type ApplyOptions,
-  type ApplyResult,
-  type DryRun,
-} from "./apply-manifest.js";
+export { applyManifest, applyOnServer, type ApplyResult, type DryRun } from "./apply-manifest.js";
 export { applyAtomically, type ApplyTogetherOptions } from "./apply-together.js";
 export { type Deadline, startDeadline, TimeoutError } from "./deadline.js";
 export { decodeManifest } from "./decode-manifest.js";
@@ -46,12 +40,7 @@ export { type Edit, patchEdited } from "./patch-edited.js";
 export { podPort } from "./pod-port.js";
 export { readDocuments } from "./read-documents.js";
 export { readRecentChanges, type RecentChangesQuery } from "./read-recent-changes.js";
-export {
-  type ClusterResourceUsage,
-  type ClusterUsage,
-  readClusterUsage,
-  readUsage,
-} from "./read-usage.js";
+export { type ClusterUsage, readClusterUsage, readUsage } from "./read-usage.js";
 export { judgeReadiness } from "./readiness/judge-readiness.js";
 export { type PodProblem, podProblemText, podReadinessProblem } from "./readiness/pod-problem.js";
 export { countCrashes } from "./readiness/release-policy.js";
