@@ -5,11 +5,12 @@ import {
   applyManifest,
   type DryRun,
   followObject,
+  keyOfTarget,
   type ManifestTarget,
 } from "@sagong/client/objects";
 import { type Session, withTimeout } from "@sagong/client/session";
 import { objectName } from "./object-kinds.js";
-import { keyOfTarget, needsWrite, type PlanStep, targetOf } from "./plan-project.js";
+import { needsWrite, type PlanStep, targetOf } from "./plan-project.js";
 
 export interface PlanWriter {
   readonly fieldManager: string;

@@ -1,6 +1,6 @@
 /** The plan with which `sagong dev` and `sagong deploy` change a cluster. */
-import { ifFound, type KubeObject, type ObjectKey } from "@sagong/api";
-import { keyIn, type ManifestTarget, manifestTarget } from "@sagong/client/objects";
+import { ifFound, type KubeObject } from "@sagong/api";
+import { keyOfTarget, type ManifestTarget, manifestTarget } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { objectName } from "./object-kinds.js";
 
@@ -60,10 +60,6 @@ export function targetOf(session: Session, object: KubeObject): ManifestTarget {
   const { apiVersion = "", kind = "" } = object;
   const manifest = { apiVersion, kind, object, source: objectName(object), place: "" };
   return manifestTarget(manifest, { ...session, isNamespaceGiven: false });
-}
-
-export function keyOfTarget({ resource, namespace, name }: ManifestTarget): ObjectKey {
-  return keyIn(namespace, { resource, name });
 }
 
 export function needsWrite({ action }: PlanStep): boolean {

@@ -14,9 +14,14 @@ import {
 } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { readStream } from "@sagong/base/real";
 import { ConnectionError } from "../rest/connection-error.js";
-import type { Channels, RestConnection, RestRequest } from "../rest/rest-connection.js";
+import {
+  type Channels,
+  parseAnswer,
+  readAnswer,
+  type RestConnection,
+  type RestRequest,
+} from "../rest/rest-connection.js";
 import { queryText, resourcePath } from "../rest/rest-path.js";
 import { splitLines } from "./split-lines.js";
 
@@ -74,8 +79,6 @@ const CHUNK = 500;
  * shown and each page costs a round trip.
  */
 const NEXT_ROWS = 5_000;
-/** Maximum size of a response. */
-const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
 const AS_TABLE =
   "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,application/json";
 const PATCH_TYPES = {
@@ -261,22 +264,8 @@ export class ApiCalls {
 
   async json(request: RestRequest): Promise<unknown> {
     if (this.#take && request.method !== "GET") return this.#take(request);
-    const body = await readStream(
-      await this.send(request),
-      MAX_ANSWER_BYTES,
-      () =>
-        new ConnectionError(
-          `Cannot read ${request.path}: the answer is over ${MAX_ANSWER_BYTES} bytes`,
-        ),
-    );
-    const text = body.toString("utf8");
-    try {
-      return readJson(text);
-    } catch {
-      throw new ConnectionError(
-        `Cannot read ${request.path}: the answer is not JSON: ${text.slice(0, 200)}`,
-      );
-    }
+    const text = await readAnswer(await this.send(request), request);
+    return parseAnswer(text, request);
   }
 
   /** Sends any request, and resolves with the body of a successful response as a stream. */

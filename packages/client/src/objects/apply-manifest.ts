@@ -1,5 +1,5 @@
 /** Applies one manifest: creates the object, changes it with a minimal patch, or leaves it unchanged. */
-import { isApiError, type KubeObject } from "@sagong/api";
+import { isApiError, type KubeObject, type ObjectKey } from "@sagong/api";
 import { mergePatch, strategicMergePatch } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import type { WriteCall } from "./api-calls.js";
@@ -83,7 +83,7 @@ function checkName({ name, object, source }: ManifestTarget): void {
   if (name === "") throw new ObjectError(`from ${source}: resource name may not be empty`);
 }
 
-function keyOfTarget({ resource, namespace, name }: ManifestTarget) {
+export function keyOfTarget({ resource, namespace, name }: ManifestTarget): ObjectKey {
   return keyIn(namespace, { resource, name });
 }
 

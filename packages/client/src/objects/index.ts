@@ -1,6 +1,12 @@
 /** Operations on objects of any kind, with the behaviour of kubectl, for any API server. */
 export { ApiCalls, type ListCall, type RawEvent, type Table, type TableRow } from "./api-calls.js";
-export { applyManifest, applyOnServer, type ApplyResult, type DryRun } from "./apply-manifest.js";
+export {
+  applyManifest,
+  applyOnServer,
+  type ApplyResult,
+  type DryRun,
+  keyOfTarget,
+} from "./apply-manifest.js";
 export { applyAtomically, type ApplyTogetherOptions } from "./apply-together.js";
 export { type Deadline, startDeadline, TimeoutError } from "./deadline.js";
 export { decodeManifest } from "./decode-manifest.js";

@@ -108,23 +108,9 @@ export class RestConnection {
 
   /** Resolves with the parsed JSON response. Rejects with `ApiError` or `ConnectionError`. */
   async json(request: RestRequest): Promise<unknown> {
-    const body = await readStream(
-      await this.stream(request),
-      MAX_ANSWER_BYTES,
-      () =>
-        new ConnectionError(
-          `Cannot read ${request.path}: the answer is over ${MAX_ANSWER_BYTES} bytes`,
-        ),
-    );
-    const text = body.toString("utf8");
+    const text = await readAnswer(await this.stream(request), request);
     if (text === "") return undefined;
-    try {
-      return readJson(text);
-    } catch {
-      throw new ConnectionError(
-        `Cannot read ${request.path}: the answer is not JSON: ${text.slice(0, 200)}`,
-      );
-    }
+    return parseAnswer(text, request);
   }
 
   /** Resolves with the response body as a stream, after a successful status. */
@@ -281,6 +267,21 @@ export class RestConnection {
       ...(token ? { authorization: `Bearer ${token}` } : {}),
       ...(this.#config.impersonated ? userHeaders(this.#config.impersonated, "impersonate-") : {}),
     };
+  }
+}
+
+/** Reads the whole body of a response. Rejects with `ConnectionError` if it is too large. */
+export async function readAnswer(body: IncomingMessage, { path }: RestRequest): Promise<string> {
+  const tooLarge = (): Error =>
+    new ConnectionError(`Cannot read ${path}: the answer is over ${MAX_ANSWER_BYTES} bytes`);
+  return (await readStream(body, MAX_ANSWER_BYTES, tooLarge)).toString("utf8");
+}
+
+export function parseAnswer(text: string, { path }: RestRequest): unknown {
+  try {
+    return readJson(text);
+  } catch {
+    throw new ConnectionError(`Cannot read ${path}: the answer is not JSON: ${text.slice(0, 200)}`);
   }
 }
 

@@ -3,12 +3,10 @@
  * different input almost certainly have different digests. It only has to find our own mistakes, so
  * it is not cryptographic.
  */
-import { crc32c } from "@sagong/base";
+import { crc32c, hashText } from "@sagong/base";
 
 const HIGH = 0x9e3779b1;
 const LOW = 0x85ebca6b;
-const FNV_PRIME = 0x01000193;
-const FNV_START = 0x811c9dc5;
 
 export class Digest {
   #a = 0x243f6a88;
@@ -44,13 +42,6 @@ export class Digest {
   value(): string {
     return hex(this.#a) + hex(this.#b);
   }
-}
-
-/** FNV-1a (Fowler, Noll, Vo) over UTF-16 code units, 32 bits. */
-export function hashText(text: string): number {
-  let hash = FNV_START;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), FNV_PRIME);
-  return hash >>> 0;
 }
 
 function hex(word: number): string {

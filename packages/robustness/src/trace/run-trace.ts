@@ -4,7 +4,8 @@
  * for kept events. The same information reaches the digest in other ways: the world adds the time
  * and order of every event, and the network adds the bytes of every message.
  */
-import { type Digest, hashText } from "./digest.js";
+import { hashText } from "@sagong/base";
+import type { Digest } from "./digest.js";
 import type { Trace, TraceEvent } from "./trace.js";
 
 type NewEvent = Parameters<Trace["add"]>[0];

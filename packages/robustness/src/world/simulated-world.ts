@@ -11,8 +11,8 @@
  * Code inside must never wait for a real timer, file or socket: it would call back at a random
  * time, and the run would no longer follow from its seed.
  */
-import { assert, type Clock, type Random, seededRandom, type Timer } from "@sagong/base";
-import { Digest, hashText } from "../trace/digest.js";
+import { assert, type Clock, hashText, type Random, seededRandom, type Timer } from "@sagong/base";
+import { Digest } from "../trace/digest.js";
 import { RunTrace } from "../trace/run-trace.js";
 import { EventQueue } from "./event-queue.js";
 import type { World } from "./world.js";

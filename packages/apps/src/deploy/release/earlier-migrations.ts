@@ -5,10 +5,10 @@
 import { ifFound, JOBS, type KubeObject } from "@sagong/api";
 import { RELEASED_BY } from "@sagong/api/extensions";
 import { delay } from "@sagong/base";
-import { countCrashes, readinessOf } from "@sagong/client/objects";
+import { countCrashes, keyOfTarget, readinessOf } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import { isMigration, objectId, objectName } from "../../project/object-kinds.js";
-import { keyOfTarget, targetOf } from "../../project/plan-project.js";
+import { targetOf } from "../../project/plan-project.js";
 import { isRunning } from "../../project/project-apps.js";
 import type { Release } from "./release.js";
 import { readWorkload, type StageContext } from "./run-stage.js";

@@ -3,13 +3,14 @@ import { PODS } from "@sagong/api";
 import type { ReleaseFailure } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
+import { keyOfTarget } from "@sagong/client/objects";
 import { CommandError, errorLine, type Session } from "@sagong/client/session";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { explanationText } from "@sagong/insight/text";
 import { withoutHelp } from "@sagong/insight/why";
 import { useComposeFieldNames } from "../../project/compose-fields.js";
 import { objectName, podTemplateOf } from "../../project/object-kinds.js";
-import { keyOfTarget, targetOf } from "../../project/plan-project.js";
+import { targetOf } from "../../project/plan-project.js";
 import { withSchedulerSettings } from "../../project/scheduler-settings.js";
 import type { RenderedObject } from "./render-release.js";
 

@@ -11,10 +11,10 @@ import type { Gateway } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { delay, escapeLine } from "@sagong/base";
 import { styleOf } from "@sagong/base/terminal";
-import { objectEvents } from "@sagong/client/objects";
+import { keyOfTarget, objectEvents } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { groupKind, objectName } from "../../project/object-kinds.js";
-import { keyOfTarget, targetOf } from "../../project/plan-project.js";
+import { targetOf } from "../../project/plan-project.js";
 
 /** Maximum wait for the first certificate of a new route. */
 const CERTIFICATE_MS = 30_000;

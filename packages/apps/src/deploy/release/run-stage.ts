@@ -9,6 +9,7 @@ import {
   countCrashes,
   createStabilityCheck,
   judgeReadiness,
+  keyOfTarget,
   podSelector,
   type Verdict,
   verdictText,
@@ -17,7 +18,7 @@ import { ConnectionError } from "@sagong/client/rest";
 import { type Session, withSignal } from "@sagong/client/session";
 import { applyPlan } from "../../project/apply-plan.js";
 import { groupKind, isMigration, isWorkload, podTemplateOf } from "../../project/object-kinds.js";
-import { keyOfTarget, needsWrite, targetOf } from "../../project/plan-project.js";
+import { needsWrite, targetOf } from "../../project/plan-project.js";
 import { RELEASE_WRITER } from "./cluster-objects.js";
 import { RolloutError } from "./explain-failure.js";
 import type { PlannedObject, Stage } from "./plan-stages.js";
