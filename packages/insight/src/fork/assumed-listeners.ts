@@ -42,9 +42,8 @@ export class AssumedListeners {
   }
 
   /** Whether the problem only exists if a new program listens as assumed. */
-  restsOnGuess({ field, text, causes = [] }: Answer): boolean {
-    const pod = field?.endsWith(".targetPort") ? /\bpod\/[\w.-]*\w/.exec(text)?.[0] : undefined;
-    if (pod !== undefined) return this.#guessed.has(pod);
+  restsOnGuess({ backend, causes = [] }: Answer): boolean {
+    if (backend !== undefined) return this.#guessed.has(backend);
     const problems = causes.filter(({ isWell }) => !isWell);
     return problems.length > 0 && problems.every((one) => this.restsOnGuess(one));
   }

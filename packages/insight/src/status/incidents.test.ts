@@ -43,9 +43,9 @@ it("keeps a pod's crash and its log if a deeper cause is about the same pod", ()
 });
 
 it("shows the pod that crashes, if a pod that still runs has the same fault", () => {
-  const text = "connects to db, but service/db does not exist";
-  const crash = problem("pod/new", { evidence: ["no db"], causes: [problem("pod/new", { text })] });
-  const rollout = because("deployment/web", problem("pod/old", { text }), crash);
+  const fault = { text: "connects to db, but service/db does not exist", missing: "service/db" };
+  const crash = problem("pod/new", { evidence: ["no db"], causes: [problem("pod/new", fault)] });
+  const rollout = because("deployment/web", problem("pod/old", fault), crash);
   expect(outline([rollout])).toEqual([["pod/new", "deployment/web"]]);
 });
 

@@ -119,7 +119,7 @@ function keysOf(cause: Answer): readonly string[] {
     change && !isGuess ? `change ${change.revision}` : [],
   );
   // "Ended with exit code 1" says nothing about the cause. The name of an image or object does.
-  const namesCulprit = field.endsWith(".image") || /\b[a-z]+\/[\w.-]+.* not exist/.test(text);
+  const namesCulprit = field.endsWith(".image") || cause.missing !== undefined;
   const sameText = `${place} ${about.split("/")[0]} ${text.replace(/container [\w-]+/, "")}`;
   return [
     ...namesOf(cause).map((name) => `${name} ${field}`),

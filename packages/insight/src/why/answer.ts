@@ -24,6 +24,10 @@ export interface Answer {
    * The field that causes the state. It belongs to `about`, unless the text names another object.
    */
   readonly field?: string;
+  /** An object that is needed and does not exist, for example `secret/keys`. */
+  readonly missing?: string;
+  /** The pod that does not serve a Service's port, for example `pod/web-1`. */
+  readonly backend?: string;
   /** Possible solutions: commands or conditions. */
   readonly help?: readonly string[];
   /** Original lines from logs or events. */
@@ -44,7 +48,7 @@ export interface Answer {
   readonly subject?: AnswerSubject;
 }
 
-/** First words of `text` that other rules look for. A field for them would change the JSON output. */
+/** Words of `text` that its writers share with the rules that look for them. */
 export const VERDICTS = { notStarted: "cannot start", repeating: "keeps" } as const;
 
 export interface AnswerSubject {

@@ -85,6 +85,7 @@ export function explainAbsence(
     (one) => `use ${targetText({ resource, name: one })}, which exists`,
   );
   return problemAnswer(about, `${start} does not exist${namespace ? ` in ${namespace}` : ""}`, {
+    missing: targetText(reference),
     field,
     help: meant.length > 0 ? meant : [createHelp],
   });

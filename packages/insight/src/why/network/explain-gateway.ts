@@ -154,6 +154,7 @@ export function explainRouteStatus(
     const field = `spec.parentRefs[${missing}]`;
     const help = ["use a gateway from kubectl get gateways -A"];
     return problemAnswer(about, `names gateway/${lost.name}, which does not exist`, {
+      missing: `gateway/${lost.name}`,
       field,
       help,
     });

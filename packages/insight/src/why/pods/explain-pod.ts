@@ -187,6 +187,7 @@ function explainNodeProblem(facts: Facts, pod: Stored<Pod>): Answer | undefined 
   const about = nameOf("pod", pod);
   if (node === "absent") {
     return problemAnswer(about, `is on node/${name}, which does not exist`, {
+      missing: `node/${name}`,
       field: "spec.nodeName",
       help: [forceDeleteHelp(about, pod)],
     });

@@ -81,6 +81,7 @@ function guessFromDeclaredPorts(
   const text = `sends port ${port.port} to port ${target.port}/${target.protocol} of ${nameOf("pod", pod)}, which declares only ${known}`;
   return problemAnswer(nameOf("service", service), text, {
     field: `spec.ports[${service.spec?.ports?.indexOf(port)}].targetPort`,
+    backend: nameOf("pod", pod),
     help: [
       `use a declared port as targetPort; or, if the program listens on ${target.port}, declare that port`,
     ],
@@ -115,6 +116,7 @@ function explainPod(
       `sends port ${port.port} to port ${target.port} of ${nameOf("pod", pod)}, where no program listens: ${what}`,
       {
         field: `spec.ports[${index}].targetPort`,
+        backend: nameOf("pod", pod),
         help: [
           ...(reached.length === 1 ? [`targetPort: ${reached[0]}`] : []),
           `a program in the pod that listens on $POD_IP:${target.port}`,

@@ -74,6 +74,7 @@ function explainMissingVolume(claim: Stored<PersistentVolumeClaim>, what: string
   const about = nameOf("persistentvolumeclaim", claim);
   const text = `${what}: persistentvolume/${volumeName}, which it names, does not exist`;
   return problemAnswer(about, text, {
+    missing: `persistentvolume/${volumeName}`,
     field: "spec.volumeName",
     help: [
       `if its storage still exists: sagong undo persistentvolume/${quoteIfNeeded(volumeName)}`,
@@ -129,6 +130,7 @@ function explainUnbound(
   const names = storage.classes.map(({ metadata }) => metadata.name);
   if (className !== undefined && className !== "" && !storageClass && causes.length === 0) {
     return problemAnswer(about, `has no volume: storageclass/${className} does not exist`, {
+      missing: `storageclass/${className}`,
       field,
       help: [
         names.length === 0

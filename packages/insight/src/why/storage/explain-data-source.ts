@@ -76,7 +76,7 @@ function explainCopying(
 
 function explainMissingSource(about: string, source: string): Answer {
   const text = `has no volume: its data source ${source} does not exist`;
-  return problemAnswer(about, text, { field: FIELD, help: [`create ${source}`] });
+  return problemAnswer(about, text, { missing: source, field: FIELD, help: [`create ${source}`] });
 }
 
 function explainDeletedSource(about: string, source: string): Answer {

@@ -46,6 +46,7 @@ export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>):
   if (content === "absent" && (isTaken || volumeSnapshotContentName !== undefined)) {
     const text = `is not ready: volumesnapshotcontent/${contentName} does not exist`;
     return problemAnswer(about, text, {
+      missing: `volumesnapshotcontent/${contentName}`,
       field: isTaken
         ? "status.boundVolumeSnapshotContentName"
         : "spec.source.volumeSnapshotContentName",
@@ -95,7 +96,11 @@ function explainSource(
   const claim = facts.find(PERSISTENT_VOLUME_CLAIMS, { namespace, name });
   if (claim === "absent") {
     const text = `cannot be taken: ${source} does not exist`;
-    return problemAnswer(about, text, { field, help: ["use an existing claim in a new snapshot"] });
+    return problemAnswer(about, text, {
+      missing: source,
+      field,
+      help: ["use an existing claim in a new snapshot"],
+    });
   }
   if (claim && claim.status?.phase !== "Bound") {
     return problemAnswer(about, `waits until ${source} has a volume`, {
@@ -129,6 +134,7 @@ function explainClass(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer | 
     const create = `create volumesnapshotclass/${wanted}`;
     const other = `use an existing class (${formatList(names)}) in a new snapshot, or ${create}`;
     return problemAnswer(about, `cannot be taken: volumesnapshotclass/${wanted} does not exist`, {
+      missing: `volumesnapshotclass/${wanted}`,
       field,
       help: [names.length === 0 ? create : other],
     });

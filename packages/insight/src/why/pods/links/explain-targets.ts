@@ -143,6 +143,7 @@ function explainUnknownName(facts: Facts, pod: Stored<Pod>, target: PodTarget): 
   // A single word without a port may be something other than a host.
   const isAddress = target.port !== undefined || target.host.includes(".") || hints.length > 0;
   const answer = targetProblem(pod, target, `service/${name} does not exist in ${namespace}`, {
+    missing: `service/${name}`,
     help:
       hints.length > 0 ? hints : [`correct the address, or create service/${name} in ${namespace}`],
     ...(!isAddress && { isGuess: true }),
