@@ -72,7 +72,7 @@ export default defineConfig({
           // `npm test`: needs neither root nor other programs.
           name: "unit",
           include: [...besideSource(".test"), "test/*.test.ts"],
-          // test/package/docs.test.ts runs these two examples, as part of docs/develop/operators.md.
+          // test/package/docs.test.ts runs these two examples, as part of the pages on operators.
           exclude: [...besideSource(".long.test"), "examples/{site,secret-copy}/**"],
           ...unitSettings,
           // One more than CI has processors, because many tests wait for processes.

@@ -18,12 +18,12 @@ const HELP = `npm run bench -- start [flags]
 
   --rounds N       number of starts of each kind (default 3)
   --idle N         seconds without work before the memory is measured (default 30)
-  --port-offset N  number to add to every port (default 31000)`;
+  --port-offset N  number to add to every port (default 3000)`;
 
 const { flags } = readCommandLine(HELP, {
   rounds: { type: "whole", default: 3 },
   idle: { type: "whole", default: 30, min: 0 },
-  "port-offset": { type: "whole", default: 31_000, min: 0 },
+  "port-offset": { type: "whole", default: 3_000, min: 0 },
 });
 prepare();
 run(["scripts/build/bundle.mjs"]); // Builds the package as programs import it.

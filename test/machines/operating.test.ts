@@ -9,7 +9,7 @@ import { retryUntil } from "../support/until.js";
 const PAGES = [
   ["store/operating", "operate/backups", "store/recovery"],
   ["store/security"],
-  ["store/from-etcd"],
+  ["store/from-etcd", "reference/store/migration"],
 ];
 const STEP_LIMIT_MS = 120_000;
 const PAGE_LIMIT_MS = 600_000;

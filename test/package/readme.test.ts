@@ -1,5 +1,5 @@
 /**
- * Runs the README's ten lines in one shell. Requests can time out on a busy machine, so the shell
+ * Runs the README's ten lines in one shell. The shell waits for the watch and for a leader: it
  * repeats a step until its condition holds. Only the port offset is added to the commands.
  */
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs";
@@ -54,8 +54,8 @@ function scriptOf(lines: readonly string[]): string {
     until(`${findLeader} && ${kill}`),
     until(putAgain),
     until("grep -q again events"),
-    until(apply),
-    until(rollout),
+    apply,
+    rollout,
     until("sagong kv get greeting -w json > after"),
     stop,
   ].join("\n");

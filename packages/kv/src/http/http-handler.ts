@@ -75,7 +75,7 @@ interface HttpReply {
 }
 
 /**
- * All served routes. Each route includes its subpaths, and needs a row in docs/operate/access.md.
+ * All served routes. Each route includes its subpaths, and needs a row in docs/reference/operate/access.md.
  */
 export const HTTP_ROUTES: readonly string[] = [
   "/v3",

@@ -68,7 +68,7 @@ export interface AgentServerDependencies {
 
 /**
  * All routes except streams. Each route includes the paths below it, and needs a row in
- * docs/operate/access.md.
+ * docs/reference/operate/access.md.
  */
 export const AGENT_ROUTES: readonly string[] = [
   "/backups",
