@@ -1,6 +1,5 @@
 /** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
 import { hostname } from "node:os";
-import { join } from "node:path";
 import type { Io } from "@sagong/base/terminal";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {

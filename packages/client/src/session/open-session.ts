@@ -5,7 +5,7 @@ import { ApiCalls } from "../objects/api-calls.js";
 import { discover } from "../objects/discovery.js";
 import type { ObjectSession } from "../objects/object-session.js";
 import type { Kubeconfig } from "../rest/kubeconfig.js";
-import { RestConnection } from "../rest/rest-connection.js";
+import type { RestConnection } from "../rest/rest-connection.js";
 import { CommandError } from "./errors.js";
 
 export interface ConnectionFlags {
