@@ -36,20 +36,21 @@ it("the README's ten lines write, watch and roll out after the leader is killed"
 
   const read = (name: string): string => readFileSync(`${cwd}/${name}`, "utf8");
   if (code !== 0) throw new Error(`The lines failed with code ${code}:\n${stdout}${stderr}`);
-  expect(read("events")).toMatch(/^PUT\ngreeting\nhello\n[^]*PUT\ngreeting\nagain\n/);
+  expect(read("events")).toMatch(/^PUT\ngreeting\nprobe\n[^]*PUT\ngreeting\nagain\n/);
   expect(stdout).toContain('deployment "hello" successfully rolled out');
   expect(termOf(read("after"))).toBeGreaterThan(termOf(read("before")));
 });
 
 function scriptOf(lines: readonly string[]): string {
-  const [start, useCluster, watch, put, findLeader, kill, putAgain, apply, rollout, stop] = lines;
+  const [start, useCluster, put, watch, findLeader, kill, putAgain, apply, rollout, stop] = lines;
   const until = (condition: string = ""): string => `until ${condition}; do sleep 0.2; done`;
   return [
     "trap 'kill $(jobs -p) 2> /dev/null || true' EXIT",
     `${start} --port-offset ${PORT_OFFSET}`,
     useCluster,
+    put,
     `{ ${watch} } > events`,
-    until(`${put} && grep -q hello events`),
+    until("sagong kv put greeting probe && grep -q probe events"),
     until("sagong kv get greeting -w json > before"),
     until(`${findLeader} && ${kill}`),
     until(putAgain),
