@@ -23,6 +23,8 @@ interface SharedControllerState {
 interface ContextDependencies extends ComponentDependencies {
   /** Users' code may modify the objects that it reads, so these do not share parts. */
   readonly runsUserCode?: boolean;
+  /** Aborted when the component begins to stop. */
+  readonly closing?: AbortSignal;
 }
 
 /** Resources of the core group with thousands of similar objects. */
@@ -109,6 +111,20 @@ export class ControllerContext {
    */
   waitForVersion(version: string, signal: AbortSignal): Promise<void> {
     return this.#waitForAll((informer) => informer.waitForVersion(version), signal);
+  }
+
+  /** Waits for the first lists of informers that work has requested. Rejects if the component stops. */
+  waitForLists(informers: readonly Pick<Informer<KubeObject>, "synced">[]): Promise<void> {
+    const { closing } = this.#parts;
+    return new Promise((resolve, reject) => {
+      closing?.throwIfAborted();
+      const abort = (): void => reject(closing?.reason as Error); // Our abort reasons are Errors.
+      closing?.addEventListener("abort", abort);
+      void Promise.all(informers.map((one) => one.synced())).then(() => {
+        closing?.removeEventListener("abort", abort);
+        return resolve();
+      });
+    });
   }
 
   async #waitForAll(

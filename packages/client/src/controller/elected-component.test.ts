@@ -29,3 +29,31 @@ it("startElectedComponent() closes its context after each failed preparation", a
   for (const end of ends) expect(end).toHaveBeenCalledOnce();
   await cluster.close();
 });
+
+it("startElectedComponent() stops while its work waits for a list that never comes", async () => {
+  const clock = new VirtualClock();
+  const cluster = await openMemoryCluster({ clock });
+  await cluster.client.create(NAMESPACES, { metadata: { name: "kube-system" } });
+  let work: Promise<unknown> | undefined;
+  const component = startElectedComponent(
+    {
+      name: "waiting",
+      identity: "a",
+      prepare: (context) => ({
+        start: () => {
+          const unknown = context.informer({ ...PODS, resource: "unknowns" });
+          work = context.waitForLists([unknown]).catch(String);
+        },
+        close: async () => void (await work),
+      }),
+    },
+    { client: cluster.client, clock, random: seededRandom(1), logger: silentLogger },
+  );
+  await vi.waitFor(() => {
+    clock.advance(1_000);
+    expect(work).toBeDefined();
+  });
+  await component.close();
+  expect(await work).toBe("Error: closed");
+  await cluster.close();
+});

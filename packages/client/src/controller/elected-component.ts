@@ -7,6 +7,7 @@
  *
  * EC1 A new leader starts with everything that the previous leader has done, and repeats nothing.
  */
+import { setMaxListeners } from "node:events";
 import { errorText } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "./component.js";
 import { ControllerContext } from "./controller-context.js";
@@ -60,7 +61,8 @@ class Attempt {
   readonly #prepared: Promise<PreparedComponent>;
 
   constructor(prepare: ElectedComponentOptions["prepare"], dependencies: ComponentDependencies) {
-    const context = new ControllerContext(dependencies);
+    setMaxListeners(0, this.#closing.signal); // Each worker may wait for it.
+    const context = new ControllerContext({ ...dependencies, closing: this.#closing.signal });
     this.#context = context;
     // The async function turns a synchronous error into a rejection. Otherwise the informers that
     // were already requested would never be closed.

@@ -91,7 +91,7 @@ export class ConfigRestartController implements Controller {
     if (!found || !workload?.spec || !wantsRestartOnChange(workload)) return;
     const { namespace = "", annotations = {} } = workload.metadata;
     const [configMaps, secrets] = this.#configInformers(namespace);
-    await Promise.all([configMaps.synced(), secrets.synced()]);
+    await this.#context.waitForLists([configMaps, secrets]);
     const names = configNames(workload.spec.template);
     const used = {
       configMaps: names.configMaps.map((name) => configMaps.get(keyText({ namespace, name }))),

@@ -55,7 +55,7 @@ export class OnDemandServices {
     labels: Readonly<Record<string, string>>,
   ): Promise<ServiceTraffic> {
     const policies = this.#context.informer(NETWORK_POLICIES);
-    await Promise.all([this.#followEvents().synced(), policies.synced()]);
+    await this.#context.waitForLists([this.#followEvents(), policies]);
     const { namespace = "" } = autoscaler.metadata;
     const services = this.#services
       .index(BY_NAMESPACE)

@@ -1,7 +1,7 @@
-import { CONFIG_MAPS, PODS, RESOURCE_QUOTAS } from "@sagong/api";
+import { ApiError, CONFIG_MAPS, PODS, RESOURCE_QUOTAS } from "@sagong/api";
 import type { Pod, ResourceQuota, ResourceQuotaSpec } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { ResourceQuotaController } from "./reconciler.js";
 
 const KEY = { namespace: "default", name: "team" };
@@ -63,4 +63,33 @@ describe("ResourceQuotaController", () => {
     await cluster.until(async () => (await getQuotaUsage())?.["requests.cpu"] === "500m");
     await createPodWithCpu("d");
   });
+});
+
+it("keeps counting, and stops, when a counted resource is no longer served", async () => {
+  let isGone = false;
+  cluster = await openControllerCluster({
+    controllers: (context) => [new ResourceQuotaController(context)],
+    through: (client) => {
+      const list = client.list.bind(client);
+      const watch = client.watch.bind(client);
+      const resources = client.resources.bind(client);
+      vi.spyOn(client, "resources").mockImplementation(async () =>
+        (await resources()).filter(({ resource }) => !isGone || resource !== "secrets"),
+      );
+      const served = <R extends { resource: string }>(one: R): R => {
+        if (one.resource !== "secrets") return one;
+        isGone = true;
+        throw new ApiError("NotFound", "the server could not find the requested resource");
+      };
+      vi.spyOn(client, "watch").mockImplementation((one, options) => watch(served(one), options));
+      vi.spyOn(client, "list").mockImplementation(async (one, options) =>
+        list(served(one), options),
+      );
+      return client;
+    },
+  });
+  const spec = { hard: { "count/secrets": "1", pods: "1" } };
+  await cluster.client.create(RESOURCE_QUOTAS, { metadata: KEY, spec });
+  await cluster.until(async () => (await getQuotaUsage()) !== undefined);
+  expect(await getQuotaUsage()).toEqual({ pods: "0" });
 });

@@ -111,11 +111,17 @@ export class ResourceQuotaController implements Controller {
     const { resource, counter } = kind;
     const { namespace = "", resourceVersion } = quota.metadata;
     const informer = this.#watchKind(kind);
-    await informer.synced();
-    if (Number(informer.version) >= Number(resourceVersion))
+    // The first list never comes if the resource was removed, so the work must not wait for it.
+    if (!informer.hasSynced) this.#queue.addAfter(keyText(keyOf(quota)), RECHECK_MS);
+    else if (Number(informer.version) >= Number(resourceVersion))
       return { counter, objects: informer.index(BY_NAMESPACE).get(namespace) };
-    const { items } = await this.#context.client.list(resource, { namespace, resourceVersion });
-    return { counter, objects: items };
+    try {
+      const { items } = await this.#context.client.list(resource, { namespace, resourceVersion });
+      return { counter, objects: items };
+    } catch (error) {
+      if (isApiError(error, "NotFound")) this.#kinds = []; // The retry asks for the resources again.
+      throw error;
+    }
   }
 
   #watchKind(kind: CountedKind): Informer<KubeObject> {
