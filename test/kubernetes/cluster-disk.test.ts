@@ -3,6 +3,7 @@
  * once, the disk is read-only, or somebody removes the folder. The user sees a clear message, each
  * refused request names the cause, and everything continues when there is space again.
  */
+import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
@@ -15,8 +16,6 @@ const hasTools = findTool("kubectl") !== undefined && findTool("etcdctl") !== un
 const LIMIT_MS = 60_000;
 const PORT_OFFSET = 4_000;
 const MEBIBYTE = 1024 * 1024;
-/** A new role writes its whole name to the logs, and is never refused because of a full disk. */
-const LONG_NAME = "r".repeat(60_000);
 
 let cluster: LocalCluster | undefined;
 
@@ -49,16 +48,18 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
       expect((await etcdctl(["get", "a", "--print-value-only"])).stdout).toBe("b\n");
       expect((await kubectl(["get", "namespaces"])).code).toBe(0);
 
-      // The disk is filled again after the members have released their ballast, so they must exit.
       const { dataDir } = cluster;
-      let roles = 0;
-      await retryUntil("a member stops", LIMIT_MS, async () => {
+      // Members survive a full disk, so one is killed to see the supervisor wait for space.
+      const member = args?.length === 0 ? cluster.memberPid(0) : undefined;
+      // The disk is filled again after the members have released their ballast.
+      await retryUntil("even a deletion is refused", LIMIT_MS, async () => {
         fillDisk(dataDir, 0);
-        await etcdctl(["--command-timeout=1s", "role", "add", `${LONG_NAME}${roles++}`]);
-        expect(cluster?.said).toMatch(
-          /store-\d (?:stopped|ended).* as soon as this is resolved: the disk/,
-        );
+        expect((await etcdctl(["del", "missing"])).code).toBe(1);
       });
+      if (member !== undefined) {
+        spawnSync("kill", ["-9", `${member}`]);
+        await waitForOutput(/store-\d ended.* as soon as this is resolved: the disk/);
+      }
       emptyDisk(cluster.dataDir);
       await waitForOutput(
         /There is enough disk space again \(\d+ MiB free\): the store accepts writes/,
@@ -67,7 +68,10 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
         expect((await etcdctl(["put", "a", "d"])).stdout).toBe("OK\n");
         expect((await kubectl(["create", "configmap", "taken"])).stderr).toMatch(/^$|exists/);
       });
+      fillDisk(dataDir, 0);
       expect(await cluster.interrupt()).toBe(0);
+      expect(cluster.said).toContain("Stopping");
+      expect(cluster.leftovers()).toEqual([]);
     },
   );
 

@@ -79,7 +79,13 @@ export function markReady(dataDir: string, flags?: ClusterProcess["flags"]): voi
 
 /** Marks the lock as "stopping". This tells another start that the lock will soon be released. */
 export function markStopping(dataDir: string): void {
-  updateLock(dataDir, { isStopping: true });
+  try {
+    updateLock(dataDir, { isStopping: true });
+  } catch (error) {
+    // A full disk must not prevent the stop. Without the mark, another start fails instead of waiting.
+    if (!hasCode(error, "ENOSPC") && !hasCode(error, "EDQUOT")) throw error;
+    rmSync(`${dataDir}/${LOCK}.${process.pid}`, { force: true });
+  }
 }
 
 function updateLock(dataDir: string, state: Partial<Omit<ClusterProcess, "pid">>): void {
