@@ -27,7 +27,7 @@ export const HELP = `npm run bench -- store [flags]
   --chart FILE       write the ratios to FILE as an SVG
   --from FILE        do not measure; create the report and chart from an earlier --json file
   --date TEXT        date of the record (default: today)
-  --profile DIR      write a CPU profile of each Sagong member to DIR when it stops
+  --profile DIR      write a CPU profile of each member to DIR/sagong and DIR/before
   --no-build         use the existing build`;
 
 /** @typedef {"sagong" | "etcd"} Product */

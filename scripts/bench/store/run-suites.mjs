@@ -166,7 +166,7 @@ export class Bench {
       flags: suite === "stalls" ? SUITE_FLAGS.stalls : SUITE_FLAGS.standard,
       ports: await freePorts(2 * members),
       etcd,
-      profile: kind === "sagong" ? profile : undefined,
+      profile: profile && `${profile}/${kind}`,
       ...(kind === "before" && before !== undefined ? { checkout: before } : {}),
     });
     this.#clusters.push(cluster);
