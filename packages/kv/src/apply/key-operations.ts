@@ -132,12 +132,12 @@ export class KeyOperations {
    * run. If there are several errors, reports the one that etcd finds first.
    */
   #checkTxn(request: TxnRequest, path: TxnPath): void {
-    const ops = [...flattenChosenOps(request, path)];
+    const ops = flattenChosenOps(request, path);
     if (ops.length > 1) this.#store.operations.txns++;
     // The first operation with an error determines the answer, as in etcd 3.6.
-    for (const op of ops) {
-      if (op.kind === "requestRange") this.#store.readRevision(op.value.revision);
-      if (op.kind !== "requestPut") continue;
+    for (const { request: op } of ops) {
+      if (op?.kind === "requestRange") this.#store.readRevision(op.value.revision);
+      if (op?.kind !== "requestPut") continue;
       this.#checkPutKey(op.value);
       this.#checkPutLease(op.value);
     }

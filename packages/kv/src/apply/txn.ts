@@ -53,15 +53,15 @@ export function* chooseTxnPath(store: MvccStore, request: TxnRequest): Steps<Txn
 }
 
 /** The operations that will run, in order. A nested transaction is replaced by its operations. */
-export function* flattenChosenOps(
-  request: TxnRequest,
-  path: TxnPath,
-): Generator<NonNullable<RequestOp["request"]>> {
-  for (const [i, { request: op }] of chosenOps(request, path).entries()) {
+export function flattenChosenOps(request: TxnRequest, path: TxnPath): readonly RequestOp[] {
+  const ops = chosenOps(request, path);
+  if (path.nested.size === 0) return ops;
+  return ops.flatMap((op, i) => {
     const inner = path.nested.get(i);
-    if (op?.kind === "requestTxn" && inner) yield* flattenChosenOps(op.value, inner);
-    else if (op) yield op;
-  }
+    return op.request?.kind === "requestTxn" && inner
+      ? flattenChosenOps(op.request.value, inner)
+      : op;
+  });
 }
 
 /** The operations of the chosen branch. */
@@ -100,7 +100,11 @@ export function* runTxn(
  * not need the log.
  */
 export function isReadOnlyTxn({ success, failure }: TxnRequest): boolean {
-  return [...success, ...failure].every(({ request }) => request?.kind === "requestRange");
+  return success.every(isRange) && failure.every(isRange);
+}
+
+function isRange({ request }: RequestOp): boolean {
+  return request?.kind === "requestRange";
 }
 
 /** Whether this member may answer a read-only transaction alone. */

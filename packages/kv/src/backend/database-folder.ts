@@ -101,6 +101,8 @@ export class DatabaseFolder {
   #hasWritten = false;
   /** Size of the derived pairs in LevelDB's log. */
   #derivedLogBytes = 0;
+  /** The last size of LevelDB's tables, with and without derived pairs. Tables seldom change. */
+  #tables = { allBytes: 0, ownBytes: 0 };
   /** The latest record of the index, while it must not be written (D5). */
   #withheld: Write | undefined;
 
@@ -318,15 +320,20 @@ export class DatabaseFolder {
   /** Size without the derived data. */
   async sizeBytes(): Promise<number> {
     const { databases, dir } = this.#place;
-    const [allBytes, ...derived] = await Promise.all([
-      this.tableBytes(),
-      ...DERIVED_SPACES.map((space) =>
-        this.db.approximateSize(Uint8Array.of(space), Uint8Array.of(space + 1)),
-      ),
-    ]);
-    const tableBytes = derived.reduce((rest, bytes) => rest - bytes, allBytes);
+    const allBytes = await this.tableBytes();
+    if (allBytes !== this.#tables.allBytes) {
+      const derived = await Promise.all(
+        DERIVED_SPACES.map((space) =>
+          this.db.approximateSize(Uint8Array.of(space), Uint8Array.of(space + 1)),
+        ),
+      );
+      this.#tables = {
+        allBytes,
+        ownBytes: derived.reduce((rest, bytes) => rest - bytes, allBytes),
+      };
+    }
     const logBytes = (await databases.logBytes(dir)) - this.#derivedLogBytes;
-    return Math.max(0, tableBytes) + Math.max(0, logBytes) + this.blockFileBytes;
+    return Math.max(0, this.#tables.ownBytes) + Math.max(0, logBytes) + this.blockFileBytes;
   }
 
   get blockFileBytes(): number {
